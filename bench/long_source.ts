@@ -9,6 +9,7 @@ import type { SourceMark } from "../lib/tools/diagnosis/story/story.ts";
 import { Excerpts } from "../lib/tools/report/pages/excerpts.ts";
 import { sourceRows } from "../lib/tools/report/story/source_rows.ts";
 import { BRIEF } from "../lib/tools/report/story/style.ts";
+import { readSources } from "../lib/tools/source/own_source.ts";
 import { neverRan } from "../lib/tools/source_lines/never_ran.ts";
 import { ProgramText } from "../lib/tools/source_lines/program_text.ts";
 import { openSourceFiles } from "../lib/tools/source_lines/source_files.ts";
@@ -83,7 +84,8 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   ];
   const functions = [{ file, line: 1, lastLine }];
   const program = { bin: file, startedMs: Infinity };
-  sourceRows({ places, functions, program }, { room: 200 }, BRIEF);
+  const read = readSources(places, program);
+  sourceRows({ places, functions }, read, { room: 200 }, BRIEF);
   await new Excerpts(program).show(places, 200, functions);
 }
 

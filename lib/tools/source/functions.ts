@@ -1,82 +1,76 @@
-/** The functions of a source file, as their first lines and their indentation show them. */
+/** Finds the functions of a source file by their first lines and their indentation. */
 import { RUNTIMES } from "../languages/runtimes.ts";
 import { Outline } from "./outline.ts";
+import { linesOf, type Span } from "./span.ts";
 
-/** Matches the first line of a function in Ruby, Java or C. */
+/** Matches the first line of a function in Ruby, Java or C, such as `void run(int n) {`. */
 const OTHER_START =
   /^def |^(?!(if|else|for|while|switch|try|synchronized)\b)\w.*\)[\w ,]*\{$/;
-/** Captures the name in a definition, in the assignment of a closure, or of a method in JavaScript. */
-const NAMES = [
-  /^(?:[\w()]+ )*(?:func(?: \(.*?\))?|def|fn|function\*?) (\w+)(?=[([<])/,
-  /^(?:\w+ )*(\w+)(?:: \w+)? ?(?::?=|:) (?:async |move )?(?:func|[(|]|\w+ =>)/,
-  /^(?!.*(?:\bfunc|=>))(?:\w+ )*#?(\w+)\(.*\{$/,
-];
-/** Captures the type in a call such as `n.Handle("poll", …)`, or in such a decorator. */
+
+/** Captures "poll" in `func (s *Server) poll(`, `def poll(` or `pub fn poll<T>(`. */
+const DECLARED_NAME =
+  /^(?:[\w()]+ )*(?:func(?: \(.*?\))?|def|fn|function\*?) (\w+)(?=[([<])/;
+/** Captures "poll" in `poll := func(` or `const poll = async (`. */
+const ASSIGNED_NAME =
+  /^(?:\w+ )*(\w+)(?:: \w+)? ?(?::?=|:) (?:async |move )?(?:func|[(|]|\w+ =>)/;
+/** Captures "poll" in `async poll(request) {`. */
+const METHOD_NAME = /^(?!.*(?:\bfunc|=>))(?:\w+ )*#?(\w+)\(.*\{$/;
+const NAMES = [DECLARED_NAME, ASSIGNED_NAME, METHOD_NAME];
+
+/**
+ * Captures "poll" in `n.Handle("poll", …)` or `@node.on("poll")`. It skips "line"
+ * and "data", which are events of streams in Node.js.
+ */
 export const REGISTRATION =
   /(?:\bon|handler?|register|route)\w*(?:<.*>)?\(["'`](?!line|data)([\w-]+)["'`]/i;
 
-/** Some consecutive lines. */
-export interface Span {
-  from: number;
-  to: number;
-}
-
+/** A function, or a statement outside of all functions. */
 export interface Definition extends Span {
-  /** A closure has none, and neither has code outside of functions. */
+  /** Anonymous functions and statements have no name. */
   name?: string | undefined;
-  /** The type for which it is registered. */
+  /** The type of message for which it is registered. */
   handles?: string | undefined;
 }
 
-export function isWithin(line: number, { from, to }: Span): boolean {
-  return from <= line && line <= to;
-}
-
-export function linesOf({ from, to }: Span): number[] {
-  return Array.from({ length: to - from + 1 }, (_, i) => from + i);
-}
-
+/**
+ * The functions of a file. A closure counts as a part of the function around it, unless
+ * that function only sets the node up: it is `main`, or it registers handlers.
+ */
 export class Functions {
   readonly outline: Outline;
-  /** In the order of the file. A closure is part of its function, unless that only sets the node up. */
+  /** The functions in the order of the file. */
   readonly all: Definition[] = [];
-  readonly #innermost = new Map<number, Definition>();
+  /** The innermost function around each line. */
+  readonly #byLine = new Map<number, Definition>();
 
+  /** @param file The file's name, which determines its language. */
   constructor(file: string, lines: readonly string[]) {
-    const { functionStart = OTHER_START } =
-      RUNTIMES.find(({ compiler, scripts }) =>
-        (compiler ?? scripts)?.files.test(file)
-      )?.observer ?? {};
-    const outline = this.outline = new Outline(lines.join("\n"));
-    const isStart = (text: string) =>
-      functionStart.test(text) ||
-      REGISTRATION.test(text) && text.includes("=>");
+    this.outline = new Outline(lines.join("\n"));
+    const functionStart = functionStartIn(file);
     const found = linesOf({ from: 1, to: lines.length })
-      .filter((line) => outline.hasCode(line) && isStart(outline.text(line)))
+      .filter((line) => this.#opensFunction(line, functionStart))
       .map((line) => this.#definitionAt(line));
-    const handlers = found.filter(({ handles }) => handles).reverse();
-    let end = 0;
+    const laterHandlers = found.filter(({ handles }) => handles).reverse();
+    let enclosedUntil = 0;
     for (const definition of found) {
       const { from, to, name } = definition;
-      if (handlers.at(-1) === definition) handlers.pop();
-      if (from <= end) continue;
-      this.all.push(definition);
-      for (const line of linesOf(definition)) {
-        this.#innermost.set(line, definition);
-      }
-      const nextHandler = handlers.at(-1)?.from ?? Infinity;
+      if (laterHandlers.at(-1) === definition) laterHandlers.pop();
+      if (from <= enclosedUntil) continue;
+      this.#add(definition);
+      const nextHandler = laterHandlers.at(-1)?.from ?? Infinity;
       const setsUp = name === "main" || nextHandler <= to;
-      if (!setsUp) end = to;
+      if (!setsUp) enclosedUntil = to;
     }
   }
 
+  /** Whether a line is the first one of a function. */
   startsAt(line: number): boolean {
-    return this.#innermost.get(line)?.from === line;
+    return this.#byLine.get(line)?.from === line;
   }
 
   /** Returns the function around a line, or else its outermost statement, such as a script's loop. */
   around(line: number): Definition {
-    const found = this.#innermost.get(line);
+    const found = this.#byLine.get(line);
     if (found) return found;
     let from = line;
     while (this.outline.parent(from) > 0) from = this.outline.parent(from);
@@ -87,21 +81,40 @@ export class Functions {
   /** Returns the lines of a span, without those of the functions inside it. */
   ownLines(span: Span): number[] {
     return linesOf(span).filter((line) => {
-      const { from = 0 } = this.#innermost.get(line) ?? {};
-      return from <= span.from;
+      const owner = this.#byLine.get(line);
+      return owner === undefined || owner.from <= span.from;
     });
   }
 
+  #add(definition: Definition): void {
+    this.all.push(definition);
+    for (const line of linesOf(definition)) this.#byLine.set(line, definition);
+  }
+
+  #opensFunction(line: number, functionStart: RegExp): boolean {
+    if (!this.outline.hasCode(line)) return false;
+    const text = this.outline.text(line);
+    if (functionStart.test(text)) return true;
+    return REGISTRATION.test(text) && text.includes("=>");
+  }
+
   #definitionAt(from: number): Definition {
-    const [above, text] = [
-      this.outline.text(from - 1),
-      this.outline.text(from),
-    ];
+    const text = this.outline.text(from);
+    const above = this.outline.text(from - 1);
+    const isDecorated = above.startsWith("@");
     return {
       from,
       to: this.outline.end(from),
       name: NAMES.map((pattern) => pattern.exec(text)?.[1]).find(Boolean),
-      handles: REGISTRATION.exec(above.startsWith("@") ? above : text)?.[1],
+      handles: REGISTRATION.exec(isDecorated ? above : text)?.[1],
     };
   }
+}
+
+/** Returns the pattern for the first line of a function in a file's language. */
+function functionStartIn(file: string): RegExp {
+  const runtime = RUNTIMES.find(({ compiler, scripts }) =>
+    (compiler ?? scripts)?.files.test(file)
+  );
+  return runtime?.observer?.functionStart ?? OTHER_START;
 }

@@ -1,9 +1,10 @@
 /** The nesting of a source file, as its indentation shows it. Lines count from 1. */
 
-/** Labels count as comments, because their indentation says nothing. */
-const COMMENT =
-  /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
-/** Matches the end of a block or of a long signature. */
+/** Matches the start of a comment's line, but not a private method such as `#send(`. */
+const COMMENT = /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\())/;
+/** Matches a label such as `outer:`, whose indentation says nothing about the nesting. */
+const LABEL = /^(?!(else|try|except|finally|default):)\w+:$/;
+/** Matches a line that belongs to the block above it, such as `}` or the `) {` of a long signature. */
 const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
 
 // An unclosed block comment or raw string extends to the end of the file.
@@ -29,10 +30,12 @@ const LONG_TEXT = new RegExp(
   ].map(({ source }) => source).join("|"),
   "gm",
 );
+/** Matches a line that can't start a chain of calls, such as `.await`, `)` or a blank one. */
+const INSIDE_CHAIN = /^([.)\]}]|$)/;
 const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 interface Line {
-  /** Without its indentation. */
+  /** The text without its indentation. */
   text: string;
   /** The length of its indentation; -1 if it is blank. */
   depth: number;
@@ -41,11 +44,12 @@ interface Line {
   end: number;
 }
 
-/** It reads the file once, so that no question about a line needs to search it. */
+/** The blocks of a file. They are computed once, so that looking up a line takes constant time. */
 export class Outline {
   readonly #lines: readonly Line[];
 
   constructor(text: string) {
+    // The further lines of a long text become comments.
     const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
     this.#lines = ["", ...code.split("\n")].map(readLine);
     linkParents(this.#lines);
@@ -80,13 +84,12 @@ export class Outline {
 
   /** Returns the first line of the chain of calls that a line such as `.await` continues. */
   chainStart(line: number): number {
-    let start = line;
     // The chain is indented, unless it follows the arguments of a long call.
-    while (
-      start > 1 &&
-      (/^([.)\]}]|$)/.test(this.text(start)) ||
-        this.#depth(start) > this.#depth(line))
-    ) start--;
+    const isInside = (other: number) =>
+      INSIDE_CHAIN.test(this.text(other)) ||
+      this.#depth(other) > this.#depth(line);
+    let start = line;
+    while (start > 1 && isInside(start)) start--;
     return start;
   }
 
@@ -96,13 +99,13 @@ export class Outline {
     return parent > 0 ? this.end(parent) : this.#lines.length - 1;
   }
 
-  /** Returns the first line of the innermost function around a line, or 0. */
-  functionAround(line: number, functionStart: RegExp): number {
-    let start = this.parent(line);
-    while (start > 0 && !functionStart.test(this.text(start))) {
-      start = this.parent(start);
+  /** Returns the opener of the innermost block around a line that matches a pattern, or 0. */
+  findOpener(line: number, pattern: RegExp): number {
+    let opener = this.parent(line);
+    while (opener > 0 && !pattern.test(this.text(opener))) {
+      opener = this.parent(opener);
     }
-    return start;
+    return opener;
   }
 
   #depth(line: number): number {
@@ -112,8 +115,12 @@ export class Outline {
 
 function readLine(source: string, number: number): Line {
   const text = source.trim();
-  const hasCode = !COMMENT.test(text) && !ONLY_BRACKETS.test(text);
+  const hasCode = !isCommentOrLabel(text) && !ONLY_BRACKETS.test(text);
   return { text, depth: source.search(/\S/), hasCode, parent: 0, end: number };
+}
+
+function isCommentOrLabel(text: string): boolean {
+  return COMMENT.test(text) || LABEL.test(text);
 }
 
 function linkParents(lines: readonly Line[]): void {
@@ -136,7 +143,7 @@ function linkEnds(lines: readonly Line[]): void {
   let previous = 0;
   for (const [number, line] of lines.entries()) {
     const { text, depth } = line;
-    if (text === "" || COMMENT.test(text)) continue;
+    if (text === "" || isCommentOrLabel(text)) continue;
     const continues = CONTINUES.test(text);
     const lastKept = open.findLastIndex((opener) =>
       opener.depth < depth || opener.depth === depth && continues

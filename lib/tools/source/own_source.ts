@@ -7,42 +7,63 @@ import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { firstLine } from "../process/program_file.ts";
 import { all } from "../languages/runtimes.ts";
-import { ancestorsOf, changedMs, isFile } from "../languages/shared/folders.ts";
+import {
+  ancestorsOf,
+  changedMs,
+  isFile,
+  isInside,
+} from "../languages/shared/folders.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
 import { sourceAt } from "../languages/source.ts";
-import { isInProject } from "./project_folders.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";
+import { shortName } from "../diagnosis/words/thread_lines.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { shorten } from "../../util/shorten.ts";
+import { Functions } from "./functions.ts";
+import { isInProject } from "./project_folders.ts";
+import {
+  MAX_BYTES,
+  type NoSource,
+  type OutlinedSource,
+  type SourceFile,
+  type Sources,
+} from "./sources.ts";
 
-export const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */
 const MAX_LINE = 240;
-const SOURCE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
+const SOURCE_FILE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
 /** The compiled languages that Gyre doesn't build. */
 const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
 /** Control characters but the tab, and those that would reorder the text. */
 const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
-export interface SourceFile {
-  language: string;
-  lines: readonly string[];
-  /** Whether a script has started a build of it, whose age Gyre doesn't know. */
-  mayDiffer: boolean;
+/** Reads and outlines the files of some places, each of them once. */
+export function readSources(
+  places: readonly Place[],
+  program: RunProgram,
+): Sources {
+  const files = [...new Set(places.flatMap(({ file }) => file || []))];
+  return {
+    files: new Map(files.map((file) => [file, readOutlined(file, program)])),
+    localFiles: new Set(files.filter((file) => isInside(".", file))),
+    shortNames: new Map(places.map((place) => [place.name, shortName(place)])),
+  };
 }
 
-/** The reason why a file is not quoted. The lines of a `changed` file may have moved. */
-export type NoSource = "missing" | "foreign" | "large" | "changed";
+function readOutlined(
+  file: string,
+  program: RunProgram,
+): OutlinedSource | NoSource {
+  const source = readOwnSource(file, program);
+  if (typeof source === "string") return source;
+  return { ...source, functions: new Functions(file, source.lines) };
+}
 
-export const NO_SOURCE: Readonly<Record<NoSource, string>> = {
-  missing: "Gyre didn't find this file.",
-  foreign: "Gyre quotes only the source files of your project.",
-  large: `Gyre quotes no file of more than ${MAX_BYTES / 1e6} MB.`,
-  changed:
-    "This file is newer than the program that ran, so its lines may have moved.",
-};
-
-/** @param file A path or a URL, as a stack has it. */
+/**
+ * Reads a file, or returns the reason why it must not be quoted.
+ *
+ * @param file A path or a URL, as a stack has it.
+ */
 export function readOwnSource(
   file: string,
   program: RunProgram,
@@ -50,22 +71,17 @@ export function readOwnSource(
   try {
     const path = realpathSync(locate(file, program));
     const stats = statSync(path);
-    const { named, bin } = program;
-    // `--bin` may name an interpreter, and an argument its script.
-    const scripts = named?.args.filter((arg) => SOURCE.test(arg)) ?? [];
-    const isOwn = SOURCE.test(path) && isOwnFile(path) &&
-      [named?.bin ?? bin, ...scripts].some((one) => isInProject(path, one));
-    if (!isOwn || !stats.isFile()) return "foreign";
+    if (!isOwnSource(path, program) || !stats.isFile()) return "foreign";
     if (stats.size > MAX_BYTES) return "large";
     const builtMs = builtMsOf(path, program);
-    const { mtimeMs } = stats;
-    // A time in the future comes from another clock, as on a shared folder.
-    const isEdited = program.startedMs < mtimeMs && mtimeMs <= Date.now() + 1;
-    if (isEdited || mtimeMs > (builtMs ?? Infinity)) return "changed";
+    const isNewerThanBuild = builtMs !== undefined && stats.mtimeMs > builtMs;
+    if (isNewerThanBuild || isDuringCommand(stats.mtimeMs, program)) {
+      return "changed";
+    }
     const text = new TextDecoder().decode(readFileSync(path));
     return {
       language: extname(path).slice(1),
-      lines: text.replace(/\r?\n$/, "").split(/\r?\n/).map(visible),
+      lines: text.replace(/\r?\n$/, "").split(/\r?\n/).map(printableLine),
       mayDiffer: builtMs === undefined,
     };
   } catch {
@@ -73,6 +89,21 @@ export function readOwnSource(
   }
 }
 
+function isOwnSource(path: string, { named, bin }: RunProgram): boolean {
+  if (!SOURCE_FILE.test(path) || !isOwnFile(path)) return false;
+  // `--bin` may name an interpreter, and an argument its script.
+  const scripts = named?.args.filter((arg) => SOURCE_FILE.test(arg)) ?? [];
+  return [named?.bin ?? bin, ...scripts]
+    .some((program) => isInProject(path, program));
+}
+
+/** A time in the future doesn't count: it comes from another clock, as on a shared folder. */
+function isDuringCommand(ms: number, { startedMs }: RunProgram): boolean {
+  // `Date.now()` rounds down, but the times of files have fractions.
+  return startedMs < ms && ms <= Date.now() + 1;
+}
+
+/** Whether a place is in a file outside the user's project. */
 export function isForeign({ file }: Place, program: RunProgram): boolean {
   return file !== undefined && readOwnSource(file, program) === "foreign";
 }
@@ -85,7 +116,10 @@ function locate(file: string, { named, bin }: RunProgram): string {
     .map((folder) => join(folder, file)).find(isFile) ?? file;
 }
 
-/** Returns the time of the build that contains a file. It is `Infinity` if the run has read the file itself. */
+/**
+ * Returns the time of the build that contains a file. It is `Infinity` if the run has
+ * used the file itself, and `undefined` if a script has started an unknown build.
+ */
 function builtMsOf(
   path: string,
   { bin, named, staleBuild }: RunProgram,
@@ -98,6 +132,7 @@ function builtMsOf(
   return firstLine(file).startsWith("#!") ? undefined : changedMs(file);
 }
 
-export function visible(line: string): string {
+/** Cuts a long line, and replaces the characters that could disguise code. */
+export function printableLine(line: string): string {
   return shorten(line, MAX_LINE).replace(INVISIBLE, "\ufffd");
 }

@@ -1,22 +1,32 @@
 /** Short names for places in the source. */
 import type { Place } from "../languages/shared/place.ts";
 
-/** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
+/**
+ * Returns a function that names a place like "kv/main.go:12". It uses only as much
+ * of the path as distinguishes the file from those of the other places.
+ */
 export function placeNamer(places: readonly Place[]): (place: Place) => string {
   const files = [...new Set(places.map(({ file = "" }) => file))];
-  const endOf = (file: string, parts: number) =>
-    file.split(/[/\\]/).slice(-parts).join("/");
-  return ({ file = "", line }) => {
-    let parts = 1;
-    while (
-      parts < file.length &&
-      files.some((other) =>
-        other !== file && endOf(other, parts) === endOf(file, parts)
-      )
-    ) parts++;
-    // The folder that contains all files tells nothing.
-    const folder = file.slice(0, file.length - endOf(file, 1).length);
-    const isAtTop = files.every((other) => other.startsWith(folder));
-    return `${endOf(file, isAtTop ? 1 : parts)}:${line}`;
-  };
+  return ({ file = "", line }) => `${shortenPath(file, files)}:${line}`;
+}
+
+function shortenPath(file: string, files: readonly string[]): string {
+  const name = lastSegments(file, 1);
+  const folder = file.slice(0, file.length - name.length);
+  // A folder that contains all the files distinguishes none of them.
+  if (files.every((other) => other.startsWith(folder))) return name;
+
+  const others = files.filter((other) => other !== file);
+  const isAmbiguous = (count: number) =>
+    others.some((other) =>
+      lastSegments(other, count) === lastSegments(file, count)
+    );
+  let count = 1;
+  // Paths that differ only in their separators stay ambiguous at any length.
+  while (count < file.length && isAmbiguous(count)) count++;
+  return lastSegments(file, count);
+}
+
+function lastSegments(path: string, count: number): string {
+  return path.split(/[/\\]/).slice(-count).join("/");
 }

@@ -13,31 +13,30 @@ import { ancestorsOf, hasAny, isFile } from "../languages/shared/folders.ts";
  * @param program The file or folder that the user has named.
  */
 export function isInProject(file: string, program: string): boolean {
-  const path = real(program);
-  const own = isFile(path) ? dirname(path) : path;
-  const root = rootOf(own);
-  const cwd = real(".");
-  const roots = root ? [root] : [own, rootOf(cwd) ?? cwd];
+  const path = resolveLinks(program);
+  const programFolder = isFile(path) ? dirname(path) : path;
+  const root = rootOf(programFolder);
+  const cwd = resolveLinks(".");
+  const roots = root ? [root] : [programFolder, rootOf(cwd) ?? cwd];
   return [dirname(file), ...privateAncestorsOf(file)].some((folder) =>
     roots.includes(folder)
   );
 }
 
-function rootOf(folder: string): string | undefined {
-  const folders = privateAncestorsOf(folder);
-  const manifests = [...all("compiler"), ...all("projects")].flatMap((
-    { manifests },
-  ) => manifests);
-  return folders.find((one) => hasAny(one, [".git"])) ??
-    folders.findLast((one) => hasAny(one, manifests));
+function rootOf(start: string): string | undefined {
+  const folders = privateAncestorsOf(start);
+  const manifests = [...all("compiler"), ...all("projects")]
+    .flatMap((language) => language.manifests);
+  return folders.find((folder) => hasAny(folder, [".git"])) ??
+    folders.findLast((folder) => hasAny(folder, manifests));
 }
 
 /** Leaves out the folders that hold unrelated projects, such as the home folder. */
 function privateAncestorsOf(path: string): string[] {
-  const shared = [homedir(), tmpdir()].map(real).flatMap(ancestorsOf);
+  const shared = [homedir(), tmpdir()].map(resolveLinks).flatMap(ancestorsOf);
   return ancestorsOf(path).filter((folder) => !shared.includes(folder));
 }
 
-function real(path: string): string {
+function resolveLinks(path: string): string {
   return existsSync(path) ? realpathSync(path) : path;
 }

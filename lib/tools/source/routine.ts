@@ -1,20 +1,36 @@
 /** Tells the lines that compute something from routine ones, which an excerpt folds first. */
 import { memoized } from "../../util/memoized.ts";
-import { type Functions, linesOf, type Span } from "./functions.ts";
+import type { Functions } from "./functions.ts";
 import type { Outline } from "./outline.ts";
+import { linesOf, type Span } from "./span.ts";
 
-/** Matches a statement that only logs, declares, documents, or parses a request. */
-const INERT =
-  /^((\w+\.)?(s?log|logger|logging)\.(print|debug|info|warn|error)|(await )?((node|self)\.)?log\(|console\.error|(eprintln|debug|info)!|.*(file=sys\.stderr|\(os\.Stderr)|(global|nonlocal) |"""|(var|type) \w+ [^=]*$|defer cancel|.*\bUnmarshal\(\w+\.Body, &\w+\)$|\w+ +\S+ +`json:)/i;
+/** These match statements that only log, declare, document, or parse a request. */
+const INERT: readonly RegExp[] = [
+  // log.Printf(…), self.logger.info(…)
+  /^(\w+\.)?(s?log|logger|logging)\.(print|debug|info|warn|error)/i,
+  // await node.log(…), console.error(…), eprintln!(…)
+  /^((await )?((node|self)\.)?log\(|console\.error|(eprintln|debug|info)!)/i,
+  // print(…, file=sys.stderr), fmt.Fprintln(os.Stderr, …)
+  /file=sys\.stderr|\(os\.Stderr/i,
+  // global count, or a docstring
+  /^((global|nonlocal) |""")/i,
+  // var body Request, or a field of a struct with its tag
+  /^((var|type) \w+ [^=]*$|\w+ +\S+ +`json:)/i,
+  /^defer cancel/i,
+  // json.Unmarshal(msg.Body, &body)
+  /\bUnmarshal\(\w+\.Body, &\w+\)$/i,
+];
 /** Matches Go's test of an error, alone or with the parsing of a request. */
 const ERROR_TEST = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
+/** Matches the last line of a signature, which ends in `{`, `:` or `=>`, or in a comment after that. */
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
+/** Matches a statement such as `return nil, err` or `log.Fatal(err)`. */
 const PASSES_ERROR = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
 
 /**
  * Returns the lines of a span without its signature, comments, brackets, logging and the passing on of errors.
  *
- * @param blamed The line of a call whose error matters.
+ * @param blamed A line whose error matters, so that the test after it is essential.
  */
 export function essentialLines(
   functions: Functions,
@@ -29,20 +45,29 @@ export function essentialLines(
   const isRoutine = (line: number) =>
     isInert(outline, line) || passesOn(outline.parent(line)) ||
     ERROR_TEST.test(outline.text(line)) && passesOn(line);
-  const isFunction = span.from < span.to && functions.startsAt(span.from);
+  return bodyLines(functions, span).filter((line) => !isRoutine(line));
+}
+
+/** Returns a span's own lines, without the signature if the span is a function of several lines. */
+function bodyLines(functions: Functions, span: Span): number[] {
   const lines = functions.ownLines(span);
-  const signature = isFunction
-    ? lines.findIndex((line) => OPENS_BODY.test(outline.text(line)))
-    : -1;
-  return lines.slice(signature + 1).filter((line) => !isRoutine(line));
+  const hasSignature = span.from < span.to && functions.startsAt(span.from);
+  if (!hasSignature) return lines;
+  const signatureEnd = lines.findIndex((line) =>
+    OPENS_BODY.test(functions.outline.text(line))
+  );
+  return lines.slice(signatureEnd + 1);
 }
 
 function isInert(outline: Outline, line: number): boolean {
-  return !outline.hasCode(line) || INERT.test(outline.text(line));
+  const text = outline.text(line);
+  return !outline.hasCode(line) || INERT.some((pattern) => pattern.test(text));
 }
 
 function onlyPassesError(outline: Outline, opener: number): boolean {
-  const block = linesOf({ from: opener + 1, to: outline.end(opener) })
-    .filter((line) => !isInert(outline, line));
-  return block.length === 1 && PASSES_ERROR.test(outline.text(block[0]!));
+  const statements = linesOf({ from: opener + 1, to: outline.end(opener) })
+    .filter((line) => !isInert(outline, line))
+    .map((line) => outline.text(line));
+  return statements.length === 1 &&
+    statements.every((text) => PASSES_ERROR.test(text));
 }

@@ -1,8 +1,11 @@
-/** Quotes the user's source code. */
+/** Quotes a single statement of the user's source, for use in a sentence. */
 import { shorten } from "../../util/shorten.ts";
 import { textOf } from "../languages/shared/folders.ts";
 
+/** A longer quote is cut, in characters. */
 const MAX_LENGTH = 59;
+/** Matches the comma that a formatter puts after the last item of a list that spans lines. */
+const TRAILING_COMMA = /,(?=[)\]])/g;
 
 /** Returns the start of a file's line, without its indentation; `undefined` if it is missing. */
 export function sourceLine(file = "", line = 0): string | undefined {
@@ -18,6 +21,6 @@ export function quoteLines(
   if (!lines[line - 1]) return undefined;
   const joined = lines.slice(line - 1, lastLine).map((text) => text.trim())
     .join("");
-  const code = lastLine > line ? joined.replace(/,(?=[)\]])/g, "") : joined;
+  const code = lastLine > line ? joined.replace(TRAILING_COMMA, "") : joined;
   return shorten(code, MAX_LENGTH).replace(/\p{Cc}/gu, " ");
 }

@@ -14,7 +14,7 @@ import { type Part, ProgramText } from "./program_text.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 import type { Place } from "../languages/shared/place.ts";
-import { isWithin } from "../source/functions.ts";
+import { isWithin } from "../source/span.ts";
 
 const MAX_FUNCTIONS = 12;
 /** The largest number of pieces into which the branches of a dispatcher cut a function. */

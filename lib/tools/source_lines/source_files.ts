@@ -2,7 +2,8 @@
 import { memoized } from "../../util/memoized.ts";
 import { textOf } from "../languages/shared/folders.ts";
 import { Functions } from "../source/functions.ts";
-import { MAX_BYTES, visible } from "../source/own_source.ts";
+import { printableLine } from "../source/own_source.ts";
+import { MAX_BYTES } from "../source/sources.ts";
 
 export interface OutlinedFile {
   lines: readonly string[];
@@ -16,7 +17,7 @@ export function openSourceFiles(): SourceFiles {
   return memoized((file: string) => {
     const text = textOf(file);
     const lines = text.split(/\r?\n/);
-    const outlined = text.length > MAX_BYTES ? [] : lines.map(visible);
+    const outlined = text.length > MAX_BYTES ? [] : lines.map(printableLine);
     return { lines, functions: new Functions(file, outlined) };
   });
 }

@@ -102,8 +102,8 @@ function followerOf(
   functionStart: RegExp,
 ): (place: Place) => boolean {
   const { outline } = files(file).functions;
-  const start = outline.functionAround(line, functionStart);
+  const start = outline.findOpener(line, functionStart);
   return (place) =>
     place.file === file && place.line! >= line &&
-    outline.functionAround(place.line!, functionStart) === start;
+    outline.findOpener(place.line!, functionStart) === start;
 }

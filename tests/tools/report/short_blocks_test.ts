@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { quotesOf } from "../../../lib/tools/source/quotes.ts";
+import { Functions } from "../../../lib/tools/source/functions.ts";
+import { chooseQuotes } from "../../../lib/tools/source/quotes.ts";
 import { joinShortBlocks } from "../../../lib/tools/report/story/short_blocks.ts";
 
 /** Returns the rows of a function in Go whose first statement is marked, without its routine lines. */
@@ -18,11 +19,12 @@ function rowsOf(...body: string[]): string[] {
     tone: "blamed",
     label: "",
   };
-  const { shown } = quotesOf([mark], [], {
+  const file = { lines: source, functions: new Functions("node.go", source) };
+  const { shown } = chooseQuotes([mark], [], {
     room: 20,
     isTight: true,
     rowsOf: ({ lines }) => lines.length,
-    linesAt: () => source,
+    sourceAt: () => file,
   });
   return shown.flatMap(joinShortBlocks).slice(1).map(({ text }) => text.trim());
 }

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
 import { Functions } from "../../../lib/tools/source/functions.ts";
-import { quotesOf } from "../../../lib/tools/source/quotes.ts";
+import { chooseQuotes } from "../../../lib/tools/source/quotes.ts";
 import { test } from "../../support/permissions.ts";
 
 const FILES = [
@@ -21,6 +21,7 @@ for (const name of FILES) {
     );
     const source = Deno.readTextFileSync(file).split("\n");
     const functions = new Functions(file, source);
+    const outlined = { lines: source, functions };
     for (
       const line of source.flatMap((text, i) => hasCode(text) ? i + 1 : [])
     ) {
@@ -35,10 +36,10 @@ for (const name of FILES) {
         source[at - 1]
       );
       for (const room of [3, 7, 100]) {
-        const [quote, ...others] = quotesOf([mark], [], {
+        const [quote, ...others] = chooseQuotes([mark], [], {
           room,
           rowsOf: ({ lines }) => lines.length,
-          linesAt: () => source,
+          sourceAt: () => outlined,
         }).shown;
         const shown = quote!.lines.map(({ at }) => at);
         assert(

@@ -42,7 +42,7 @@ Deno.test("outline: each line has its opener, and each opener its end", () => {
     Infinity,
   ]);
   assertEquals([5, 12].map((line) => outline.endAround(line)), [5, 12]);
-  assertEquals(outline.functionAround(9, /^func /), 1);
+  assertEquals(outline.findOpener(9, /^func /), 1);
 });
 
 Deno.test("outline: an unindented line in a long text doesn't end its function", () => {

@@ -1,7 +1,8 @@
 /** The choice of source lines when only a part of a function fits. */
 import { assertEquals } from "@std/assert";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { quotesOf } from "../../../lib/tools/source/quotes.ts";
+import { Functions } from "../../../lib/tools/source/functions.ts";
+import { chooseQuotes } from "../../../lib/tools/source/quotes.ts";
 
 const SOURCE = [
   "def count():",
@@ -25,10 +26,11 @@ const MARK: SourceMark = {
 
 /** Returns the numbers of the source lines that get one of six rows. */
 function quotedLines(mark: SourceMark): number[] {
-  const { shown } = quotesOf([mark], [], {
+  const file = { lines: SOURCE, functions: new Functions("node.py", SOURCE) };
+  const { shown } = chooseQuotes([mark], [], {
     room: 6,
     rowsOf: ({ lines }) => lines.length,
-    linesAt: () => SOURCE,
+    sourceAt: () => file,
   });
   return shown.flatMap(({ lines }) => lines).map(({ at }) => at);
 }

@@ -3,7 +3,7 @@ import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { SERVICES } from "../../../core/node/services.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import type { Excerpts } from "./excerpts.ts";
+import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 import { type Html, markup } from "../../../util/html.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 
@@ -11,21 +11,22 @@ import type { Arrow } from "../../diagnosis/story/story.ts";
 const BODY_ROWS = 7;
 
 /** Returns the views, and the rules that show each while its radio button is checked. */
-export async function selectionOf(
+export async function renderMessageViews(
   arrows: readonly Arrow[],
-  excerpts: Excerpts,
+  excerpts: ExcerptRenderer,
   room: number,
 ): Promise<{ views: Html[]; style: string }> {
   const views: Html[] = [];
   for (const arrow of arrows) {
     const { m, src, dest, body, senders } = arrow;
+    const ends = plainText(`${src} → ${dest}`);
+    const times = describeTimes(arrow);
+    const code = await excerpts.render(senders, room - BODY_ROWS);
     views.push(
-      markup`<div class="view" data-message="${m}"><p><b>${
-        plainText(`${src} → ${dest}`)
-      }</b> <span class="soft">${timesOf(arrow)}</span></p>
+      markup`<div class="view" data-message="${m}"><p><b>${ends}</b> <span class="soft">${times}</span></p>
 <pre>${body}</pre>
-<p class="soft">${originOf(src, senders.length > 0)}</p>
-${await excerpts.show(senders, room - BODY_ROWS)}</div>`,
+<p class="soft">${explainMissingCode(arrow)}</p>
+${code}</div>`,
     );
   }
   const style = arrows.map(({ m }) =>
@@ -34,7 +35,7 @@ ${await excerpts.show(senders, room - BODY_ROWS)}</div>`,
   return { views, style };
 }
 
-function timesOf({ atMs, arrivedMs, fate }: Arrow): string {
+function describeTimes({ atMs, arrivedMs, fate }: Arrow): string {
   if (atMs < 0) return "sent during the set-up";
   return [
     `sent at ${formatPreciseSeconds(atMs)}`,
@@ -43,11 +44,11 @@ function timesOf({ atMs, arrivedMs, fate }: Arrow): string {
   ].filter(Boolean).join(", ");
 }
 
-function originOf(src: string, isKnown: boolean): string {
-  if (isClient(src) || SERVICES.has(src)) {
-    return `${src} is a ${
-      isClient(src) ? "client" : "service"
-    } of the test, not your code.`;
+function explainMissingCode({ src, senders }: Arrow): string {
+  if (isClient(src)) return `${src} is a client of the test, not your code.`;
+  if (SERVICES.has(src)) {
+    return `${src} is a service of the test, not your code.`;
   }
-  return isKnown ? "" : "Gyre doesn't know which line sent this message.";
+  if (senders.length > 0) return "";
+  return "Gyre doesn't know which line sent this message.";
 }

@@ -1,60 +1,97 @@
-/** Saves rows of source: a short `if` with one statement, or a short list, gets only one. */
-import { markAt, type Quote, type QuotedLine } from "../../source/quotes.ts";
+/** Saves rows of source by joining a short list, or an `if` with one statement, into one row. */
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
+import { markAt, type Quote, type QuotedLine } from "../../source/quote.ts";
 
-/** These match the first and the last line of a block that may share one row of at most this length. */
-const CONDITION = /^\s*(if|elif|else|except)\b.*[{:]$/;
-const LIST = /([([]|\S\{|[=,] \{)$/;
-const CLOSING = /^\s*[)\]}]+[;,]?$/;
+/** Matches a line such as `if ready {` or `else:`. */
+const OPENS_BRANCH = /^\s*(if|elif|else|except)\b.*[{:]$/;
+/** Matches a line that opens arguments or a literal, such as `send(`, `Body{` or `body = {`. */
+const OPENS_LIST = /([([]|\S\{|[=,] \{)$/;
+/** Matches a line that only closes blocks, such as `});`. */
+const CLOSES = /^\s*[)\]}]+[;,]?$/;
+/** A comment would seem to swallow the code that is joined to it. */
+const COMMENT = /\/\/|#/;
+/** The largest length of a joined row. */
 const MAX_JOINED = 90;
 
 export interface SourceRow {
+  /** The number of its first line. */
   at: number;
   text: string;
 }
 
+interface JoinedBlock {
+  /** The lines after the opener. */
+  lines: readonly QuotedLine[];
+  text: string;
+}
+
+/** Returns the rows of a quote. A marked line is never joined to an earlier one. */
 export function joinShortBlocks({ lines, marks }: Quote): SourceRow[] {
   const left = lines.map((line) => ({ ...line, text: withSpaces(line.text) }));
   const rows: SourceRow[] = [];
   for (let first = left.shift(); first; first = left.shift()) {
     const { at, text, fold } = first;
-    const block = fold ? undefined : shortBlock(first, left);
+    const block = fold ? undefined : joinBlock(first, left);
     if (block && block.lines.every((line) => !markAt(marks, line.at))) {
       left.splice(0, block.lines.length);
       rows.push({ at, text: block.text });
-    } else rows.push({ at, text: text + fold });
+    } else {
+      rows.push({ at, text: text + fold });
+    }
   }
   return rows;
 }
 
-/** Returns the further lines of the block that a line opens, and the text of the whole block, if it fits into a row. */
-function shortBlock(
+/** Joins the block that a line opens, if it is complete and fits into a row. */
+function joinBlock(
   opener: QuotedLine,
   later: readonly QuotedLine[],
-): { lines: QuotedLine[]; text: string } | undefined {
-  const isCondition = CONDITION.test(opener.text);
-  if (!isCondition && !LIST.test(opener.text)) return undefined;
-  const depth = depthOf(opener.text);
-  const end = later.findIndex(({ text }) => depthOf(text) <= depth);
-  const inner = later.slice(0, end === -1 ? later.length : end);
-  const last = inner.at(-1);
-  if (!last || isCondition && inner.length > 1) return undefined;
-  const closes = (text = "") =>
-    CLOSING.test(text) && depthOf(withSpaces(text)) === depth;
-  const next = later[inner.length];
-  const lines = next && closes(next.text) ? [...inner, next] : inner;
-  const parts = lines.map(({ text }) => text.trim());
-  if (lines === inner && !opener.text.endsWith(":")) {
-    // A block in one row needs its bracket, even if that is not quoted.
-    if (!last.closer || !closes(last.closer)) return undefined;
-    parts.push(last.closer.trim());
+): JoinedBlock | undefined {
+  const isBranch = OPENS_BRANCH.test(opener.text);
+  if (!isBranch && !OPENS_LIST.test(opener.text)) return undefined;
+  const end = later.findIndex(({ text }) =>
+    depthOf(text) <= depthOf(opener.text)
+  );
+  const body = end === -1 ? later : later.slice(0, end);
+  if (!isNonEmpty(body) || isBranch && body.length > 1) return undefined;
+
+  const next = later[body.length];
+  if (next && closes(opener, next.text)) {
+    return joinLines(opener, [...body, next]);
   }
-  const text = [opener.text, ...parts].join(" ");
-  const hasGap = lines.some(({ at }, i) => at !== opener.at + i + 1);
-  const hasComment = /\/\/|#/.test(text);
-  if (hasGap || hasComment || text.length > MAX_JOINED) return undefined;
-  return { lines, text: text + lines.at(-1)?.fold };
+  // Python's blocks have no bracket.
+  if (opener.text.endsWith(":")) return joinLines(opener, body);
+  // Any other block in one row needs its bracket, even if that is not quoted.
+  const { closer } = lastItem(body);
+  if (!closer || !closes(opener, closer)) return undefined;
+  return joinLines(opener, body, closer);
 }
 
+function closes(opener: QuotedLine, text: string): boolean {
+  return CLOSES.test(text) &&
+    depthOf(withSpaces(text)) === depthOf(opener.text);
+}
+
+function joinLines(
+  opener: QuotedLine,
+  lines: Readonly<NonEmpty<QuotedLine>>,
+  closer?: string,
+): JoinedBlock | undefined {
+  const pieces = lines.map(({ text }) => text.trim());
+  if (closer) pieces.push(closer.trim());
+  const text = [opener.text, ...pieces].join(" ");
+  const hasGap = lines.some(({ at }, i) => at !== opener.at + i + 1);
+  if (hasGap || COMMENT.test(text) || text.length > MAX_JOINED) {
+    return undefined;
+  }
+  return { lines, text: text + lastItem(lines).fold };
+}
+
+/** Returns the length of a line's indentation. */
 export function depthOf(text: string): number {
   return text.search(/\S|$/);
 }

@@ -1,71 +1,73 @@
-/** The functions of a failure, for the terminal. */
+/** Fits the functions of a failure into the rows that a terminal has left. */
 import { isAbsolute, relative } from "node:path";
-import { memoized } from "../../../util/memoized.ts";
-import type {
-  RunProgram,
-  SourceMark,
-  Story,
-} from "../../diagnosis/story/story.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import {
-  isForeign,
-  NO_SOURCE,
-  readOwnSource,
-} from "../../source/own_source.ts";
 import { placeNamer } from "../../source/place_namer.ts";
+import type { NamedFunction, Quote } from "../../source/quote.ts";
+import { chooseQuotes } from "../../source/quotes.ts";
+import type { Space } from "../../source/sheet.ts";
 import {
-  markAt,
+  findSource,
   type Quotable,
-  type Quote,
-  type Quotes,
-  quotesOf,
-  type Space,
-} from "../../source/quotes.ts";
-import { type Style, widthOf, wrapped } from "./style.ts";
-import { depthOf, joinShortBlocks } from "./short_blocks.ts";
-import { isInside } from "../../languages/shared/folders.ts";
+  type Sources,
+} from "../../source/sources.ts";
+import { NO_SOURCE } from "../text/no_source.ts";
+import { quoteRows } from "./quote_rows.ts";
+import { type Style, widthOf } from "./style.ts";
 
 const MAY_DIFFER =
   "A script started the program, so this file may have changed since its build.";
 
-/** @param space The number of rows that are left on the screen, and whether to save them. */
+/** The number of rows that are left on the screen, and whether to use as few as possible. */
+export type SourceRoom = Pick<Space, "room" | "isTight">;
+
+/** Returns the quotes, and then a row that names the missing functions or says why there is no source. */
 export function sourceRows(
-  { places, functions, program }: Pick<
-    Story,
-    "places" | "functions" | "program"
-  >,
-  space: Pick<Space, "room" | "isTight">,
+  { places, functions }: Pick<Story, "places" | "functions">,
+  sources: Sources,
+  space: SourceRoom,
   style: Style,
 ): string[] {
-  const marks = places
-    .filter(({ file, line }) => file && line)
-    .map((mark) =>
-      style.isShared && mark.code && isForeign(mark, program)
-        ? { ...mark, code: "…" }
-        : mark
-    );
-  const nameOf = namerOf([...marks, ...functions], style);
-  const rowsIn = (quote: Quote) => quoteRows(quote, nameOf(quote.place), style);
-  const read = readerOf(program);
-  const linesAt = (place: Quotable) => {
-    const lines = read(place);
-    return typeof lines === "string" ? undefined : lines;
-  };
-  const rowsOf = (quote: Quote) => rowsIn(quote).length;
-  const fit = (room: number) =>
-    quotesOf(marks, functions, { ...space, room, rowsOf, linesAt });
-  const { shown, leftOut } = fit(space.room);
+  const marks = places.filter(({ file, line }) => file && line);
+  const allPlaces = [...marks, ...functions];
+  const nameOf = pathNamer(allPlaces, sources, style);
+  const render = (quote: Quote) => quoteRows(quote, nameOf(quote.place), style);
+  const choose = (room: number) =>
+    chooseQuotes(marks, functions, {
+      ...space,
+      room,
+      shortNames: sources.shortNames,
+      rowsOf: (quote) => render(quote).length,
+      sourceAt(place) {
+        const source = findSource(sources, place);
+        const isQuotable = typeof source !== "string" &&
+          explainLack(sources, place) === undefined;
+        return isQuotable ? source : undefined;
+      },
+    });
+
+  const { shown, leftOut } = choose(space.room);
   if (leftOut.length > 0) {
-    const tighter = fit(space.room - 1);
-    const row = leftOutRow(tighter.leftOut, [...marks, ...functions], style);
-    return [...tighter.shown.flatMap(rowsIn), ...row];
+    // One row names the functions that are left out.
+    const tighter = choose(space.room - 1);
+    return [
+      ...tighter.shown.flatMap(render),
+      ...leftOutRow(tighter.leftOut, allPlaces, style),
+    ];
   }
-  const rows = shown.flatMap(rowsIn);
-  const [first] = [...shown.map(({ place }) => place), ...functions];
-  const lack = first && read(first);
-  const hasLines = shown.some(({ lines }) => lines.length > 0);
-  if (hasLines || typeof lack !== "string") return rows;
-  return [...rows, style.paint(`  ${lack}`, "soft")];
+  const rows = shown.flatMap(render);
+  if (shown.some(({ lines }) => lines.length > 0)) return rows;
+  const first = shown[0]?.place ?? functions[0];
+  const reason = first && explainLack(sources, first);
+  return reason ? [...rows, style.paint(`  ${reason}`, "soft")] : rows;
+}
+
+/** Returns the reason why the terminal doesn't quote a place, if there is one. */
+function explainLack(sources: Sources, place: Quotable): string | undefined {
+  const source = findSource(sources, place);
+  if (typeof source === "string") return NO_SOURCE[source];
+  // A place only has its code if the run has checked the file's age.
+  return source.mayDiffer && place.code === undefined ? MAY_DIFFER : undefined;
 }
 
 /**
@@ -74,7 +76,7 @@ export function sourceRows(
  * @param places All places of the story. If they have one file, its name is left out.
  */
 function leftOutRow(
-  functions: Quotes["leftOut"],
+  functions: readonly NamedFunction[],
   places: readonly Quotable[],
   style: Style,
 ): string[] {
@@ -85,10 +87,9 @@ function leftOutRow(
     return plainText(title ? `${title} (${where})` : where);
   });
   const rowWith = (count: number) => {
-    const rest = count < names.length
-      ? `, and ${names.length - count} more`
-      : "";
-    return `  Not shown: ${names.slice(0, count).join(", ")}${rest}`;
+    const row = `  Not shown: ${names.slice(0, count).join(", ")}`;
+    const rest = names.length - count;
+    return rest > 0 ? `${row}, and ${rest} more` : row;
   };
   let count = names.length;
   while (count > 1 && rowWith(count).length > widthOf(style)) count--;
@@ -96,103 +97,20 @@ function leftOutRow(
 }
 
 /**
- * Names places by paths that an editor can open. In a file or a pipe, a source
- * outside the working directory gets only a short name.
+ * Names places by paths that an editor can open. If the output is a file or a
+ * pipe, a source outside the working directory gets only a short name.
  */
-function namerOf(
+function pathNamer(
   places: readonly Quotable[],
+  sources: Sources,
   { columns }: Style,
 ): (place: Quotable) => string {
   const shortNameOf = placeNamer(places);
+  const isTerminal = columns !== undefined;
   return (place) => {
     const { file = "", line } = place;
     const getsPath = isAbsolute(file) &&
-      (columns !== undefined || isInside(".", file));
+      (isTerminal || sources.localFiles.has(file));
     return getsPath ? `${relative(".", file)}:${line}` : shortNameOf(place);
   };
-}
-
-/** Returns a function that gives the lines of a place's file, or the reason why they can't be quoted. */
-function readerOf(
-  program: RunProgram,
-): (place: Quotable) => readonly string[] | string {
-  const read = memoized((file: string) => readOwnSource(file, program));
-  return ({ file = "", line = 0, lack, code }) => {
-    const source = read(file);
-    if (typeof source === "string") return NO_SOURCE[source];
-    if (lack) return NO_SOURCE[lack];
-    if (line > source.lines.length) return NO_SOURCE.changed;
-    return source.mayDiffer && code === undefined ? MAY_DIFFER : source.lines;
-  };
-}
-
-function quoteRows(
-  quote: Quote,
-  name: string,
-  style: Style,
-): string[] {
-  const { paint } = style;
-  const { place, title, marks } = quote;
-  const lines = joinShortBlocks(quote);
-  const hasTitle = title && `  ${name}, in ${title}`.length <= widthOf(style);
-  const heading = `  ${paint(plainText(name), "place")}` +
-    (hasTitle ? `, in ${plainText(title)}` : "");
-  if (lines.length === 0) {
-    const code = place.code ? `  ${plainText(place.code)}` : "";
-    return [`${heading}${code}  ${remarkOf(marks, style)}`];
-  }
-  const indent = Math.min(...lines.map(({ text }) => depthOf(text)));
-  const digits = String(lines.at(-1)!.at).length;
-  const width = widthOf(style) - digits - 7;
-  const margin = `    ${paint(`${" ".repeat(digits)} |`, "soft")} `;
-  const rows = lines.flatMap(({ at, text }) => {
-    const code = codeRows(text.slice(indent), width);
-    const here = marks.filter(({ line }) => line === at);
-    if (
-      here.length > 0 && code.at(-1)!.length + wordsOf(here).length + 4 <= width
-    ) {
-      code.push(`${code.pop()}  ${remarkOf(here, style)}`);
-    } else if (here.some(({ isInTimeline }) => !isInTimeline)) {
-      code.push(
-        " ".repeat(depthOf(code[0]!)) + remarkOf(here, style, "^"),
-      );
-    }
-    const number = `${String(at).padStart(digits)} |`;
-    const covering = markAt(marks, at);
-    const start = covering
-      ? `  ${paint(`> ${number}`, toneOf(covering))} `
-      : `    ${paint(number, "soft")} `;
-    return code.map((text, row) => (row === 0 ? start : margin) + text);
-  });
-  return [heading, ...rows];
-}
-
-/** Wraps a long line, and indents the rest of it. */
-function codeRows(code: string, width: number): string[] {
-  if (code.length <= width) return [code];
-  const [first = ""] = wrapped(code, width);
-  const indent = " ".repeat(Math.min(depthOf(code) + 4, width / 2));
-  const rest = wrapped(code.slice(first.length).trim(), width - indent.length);
-  return [first, ...rest.map((text) => indent + text)];
-}
-
-function wordsOf(marks: readonly SourceMark[]): string {
-  const texts = marks.map(({ label, brief = label }) => brief);
-  return plainText([...new Set(texts)].slice(0, 2).join("; "));
-}
-
-function remarkOf(
-  marks: readonly SourceMark[],
-  { paint }: Style,
-  pointer = "←",
-): string {
-  return paint(`${pointer} ${wordsOf(marks)}`, toneOf(marks[0]!));
-}
-
-function toneOf({ tone }: SourceMark): "invalid" | "unknown" | "place" {
-  return tone === "blamed"
-    ? "invalid"
-    : tone === "unused"
-    ? "unknown"
-    : "place";
 }

@@ -1,0 +1,158 @@
+/** Renders the functions around marked lines as HTML, with a remark at each mark. */
+import { type Content, Html, markup } from "../../../util/html.ts";
+import { memoized } from "../../../util/memoized.ts";
+import type { Block } from "../../diagnosis/analysis/source_lines.ts";
+import type { SourceMark } from "../../diagnosis/story/story.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
+import { placeNamer } from "../../source/place_namer.ts";
+import { markAt, type Quote } from "../../source/quote.ts";
+import { chooseQuotes } from "../../source/quotes.ts";
+import {
+  findSource,
+  type NoSource,
+  type SourceFile,
+  type Sources,
+} from "../../source/sources.ts";
+import { NO_SOURCE } from "../text/no_source.ts";
+import { loadFormatter } from "./load_formatter.ts";
+
+/** The number of characters in a row, on a laptop. */
+const COLUMNS = 78;
+/** The rows that a file's name and the frame take. Each mark's remark takes one more. */
+const FRAME_ROWS = 2;
+/** Captures the indentation of a coloured line, which may follow some tags. */
+const INDENTATION = /^(?:<[^>]*>)*([ \t]*)/;
+
+const MAY_DIFFER =
+  "A script started the program. If this file changed after the build, the mark is on the wrong line.";
+const NO_LINE = "Gyre knows no line for this place.";
+
+/** Renders the excerpts of one report, and colours each file only once. */
+export class ExcerptRenderer {
+  readonly #sources: Sources;
+  readonly #colourLines = memoized(colourLines);
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * Renders marks in the order of their importance. Those of one function share an excerpt.
+   *
+   * @param room The number of rows that fit on the screen.
+   * @param functions The functions to quote besides those around the marks.
+   */
+  async render(
+    marks: readonly SourceMark[],
+    room: number,
+    functions: readonly Block[] = [],
+  ): Promise<Html> {
+    const { shown } = chooseQuotes(marks, functions, {
+      room,
+      rowsOf: estimateRows,
+      shortNames: this.#sources.shortNames,
+      sourceAt: (place) => {
+        const source = findSource(this.#sources, place);
+        return typeof source === "string" ? undefined : source;
+      },
+    });
+    const nameOf = placeNamer([...marks, ...functions]);
+    const figures: Html[] = [];
+    for (const quote of shown) {
+      const { file, line, name = "?" } = quote.place;
+      const caption = captionHtml(
+        file && line ? nameOf(quote.place) : name,
+        quote,
+      );
+      const body = await this.#bodyHtml(quote);
+      figures.push(markup`<figure class="excerpt">${caption}${body}</figure>`);
+    }
+    return markup`${figures}`;
+  }
+
+  async #bodyHtml(quote: Quote): Promise<Content> {
+    const source = findSource(this.#sources, quote.place);
+    if (typeof source === "string") return lackHtml(quote, source);
+    const isDoubtful = source.mayDiffer && !quote.place.code;
+    return [
+      isDoubtful && markup`<p class="doubt">${MAY_DIFFER}</p>`,
+      linesHtml(quote, await this.#colourLines(source)),
+    ];
+  }
+}
+
+function estimateRows({ marks, lines }: Quote): number {
+  return lines.reduce(
+    (sum, { text }) => sum + Math.ceil((text.length + 1) / COLUMNS),
+    FRAME_ROWS + marks.length,
+  );
+}
+
+/** Colours a whole file, because a comment or a string may begin before an excerpt. */
+async function colourLines({ lines, language }: SourceFile): Promise<string[]> {
+  const { coloured } = await loadFormatter();
+  return splitLines(coloured(lines.join("\n"), language));
+}
+
+/** Splits coloured code into lines. A span that crosses a line break is closed and reopened. */
+function splitLines(html: string): string[] {
+  const open: string[] = [];
+  return html.split("\n").map((line) => {
+    const start = open.join("");
+    for (const [tag] of line.matchAll(/<[^>]*>/g)) {
+      if (tag === "</span>") open.pop();
+      else open.push(tag);
+    }
+    return start + line + "</span>".repeat(open.length);
+  });
+}
+
+function captionHtml(name: string, { place, title }: Quote): Html {
+  const where = plainText(name);
+  const inFunction = place.line && title ? `in ${plainText(title)} ` : "";
+  return markup`<figcaption><b>${where}</b> <span class="soft">${inFunction}</span></figcaption>`;
+}
+
+/** Shows the remarks of a place whose file can't be quoted, and the reason. */
+function lackHtml({ place, marks }: Quote, lack: NoSource): Content {
+  const code = lack !== "foreign" && place.code;
+  const reason = place.line ? NO_SOURCE[lack] : NO_LINE;
+  return [
+    marks.map(remarkHtml),
+    code && markup`<div class="line"><code>${code}</code></div>`,
+    markup`<p class="soft">${reason}</p>`,
+  ];
+}
+
+/** Puts each remark below the last quoted line of its mark. */
+function linesHtml(
+  { marks, lines }: Quote,
+  colouredLines: readonly string[],
+): Content {
+  const lastLineOf = (mark: SourceMark) =>
+    lines.findLast(({ at }) => markAt([mark], at))?.at;
+  return lines.map(({ at, fold }) => {
+    const code = new Html(colouredLines[at - 1] + fold);
+    const tone = markAt(marks, at)?.tone;
+    const indent = indentOf(code);
+    return [
+      markup`<div class="line ${tone}" data-line="${at}"><code style="--indent:${indent}">${code}</code></div>`,
+      marks.filter((mark) => lastLineOf(mark) === at).map(remarkHtml),
+    ];
+  });
+}
+
+/** Returns the width of a line's indentation. The style sheet wraps a long line below its start. */
+function indentOf({ text }: Html): number {
+  const [, spaces = ""] = INDENTATION.exec(text) ?? [];
+  return spaces.replaceAll("\t", "  ").length;
+}
+
+function remarkHtml(mark: SourceMark): Html {
+  const { tone, label, text, line, lastLine } = mark;
+  const isBlock = line !== undefined && lastLine !== undefined &&
+    line < lastLine;
+  const range = isBlock ? `lines ${line} to ${lastLine}` : "";
+  const remark = plainText(text || range);
+  return markup`<div class="remark ${tone}"><b>${label}</b> ${remark}</div>`;
+}

@@ -1,0 +1,144 @@
+/** Lays a story out as the first screen of a report: the verdict, and two panes below it. */
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import {
+  type Invocation,
+  namesOf,
+  type PageNote,
+  pane,
+  type Report,
+  roomBelow,
+  uncheckedPane,
+  type Verdict,
+} from "./first_screen.ts";
+import { ExcerptRenderer } from "./excerpt_renderer.ts";
+import { renderMessageViews } from "./selection.ts";
+import { figuresPane } from "./figures_pane.ts";
+import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
+import { type Note, statementLines } from "../../diagnosis/words/note.ts";
+import { type Content, type Html, markup } from "../../../util/html.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
+import type { Sources } from "../../source/sources.ts";
+import { sequence } from "../diagram/sequence.ts";
+import { contrastRows } from "../story/contrast_rows.ts";
+
+const NO_LINE = "Gyre knows no line of your code for this run.";
+/** The pane scrolls, so whole functions may take this many rows. */
+const SCROLLED_ROWS = 200;
+
+/** Returns the first screen, and the source lines of a pass, which come below it. */
+export async function layOutPanes(
+  run: Diagnosed,
+  sources: Sources,
+  invocation: Invocation,
+): Promise<Omit<Report, "commands">> {
+  const { story } = run.diagnosis;
+  const { arrows, places, functions } = story;
+  const verdict = verdictOf(run);
+  const room = roomBelow(verdict);
+  const excerpts = new ExcerptRenderer(sources);
+  const { views, style } = await renderMessageViews(arrows, excerpts, room);
+  const caveats = caveatsOf(story);
+  const codeRows = functions.length > 0 ? SCROLLED_ROWS : room - caveats.length;
+  const code = await excerpts.render(places, codeRows, functions);
+
+  const isPass = run.passed && !run.stuck;
+  const panes = isPass
+    ? [figuresPane(run), uncheckedPane(story.unchecked)]
+    : [codePane(code, caveats, views, story), evidencePane(run)];
+  return {
+    ...verdict,
+    invocation,
+    facts: listFacts(run, invocation),
+    panes,
+    style,
+    sections: { "The lines of the hints": isPass && places.length > 0 && code },
+  };
+}
+
+function listFacts(run: Diagnosed, invocation: Invocation): Report["facts"] {
+  const { challenge, workload, seed, virtualMs, diagnosis: { story } } = run;
+  return [
+    ...namesOf(challenge, workload, invocation),
+    story.isSearch ? "gyre sim" : "gyre test",
+    virtualMs === undefined ? undefined : "virtual time",
+    `seed ${seed}`,
+    story.size,
+  ];
+}
+
+/** Returns the limits of the source lines. The pane of the code is never empty. */
+function caveatsOf({ places, functions, caveats }: Story): string[] {
+  const texts = reportTexts(caveats);
+  const isEmpty = places.length + functions.length + texts.length === 0;
+  return isEmpty ? [NO_LINE] : texts;
+}
+
+/** Returns the headline and the notes below it. */
+function verdictOf(run: Diagnosed): Verdict {
+  const { story } = run.diagnosis;
+  const { heading, word, error, rest = "" } = story.headline;
+  const rows = [...story.problems.details, ...story.problems.others];
+  const notes: PageNote[] = [
+    { label: "Error", text: error ?? "" },
+    { text: story.aboutRepeat.join(" ") },
+    {
+      label: "Reply",
+      text: "",
+      rows: contrastRows(story.problems.contrast).map((row) => row.trim()),
+    },
+    ...story.notes,
+    { label: "More", text: "", rows },
+    { text: rest },
+    { text: reportTexts(story.remarks).join(" ") },
+  ];
+  const ending = endingOf(run);
+  return {
+    shade: shadeOf(ending),
+    word: word && withWarning(word, ending),
+    headline: word ? heading : withWarning(heading, ending),
+    notes: notes.filter(({ text, rows }) => text !== "" || rows?.length),
+  };
+}
+
+/** Returns the lines of those notes that are not only for the terminal. */
+function reportTexts(notes: readonly Note[]): string[] {
+  return statementLines(
+    notes.filter(({ only }) => only !== "terminal"),
+  );
+}
+
+/** @param views The views of the messages that the reader can select. */
+function codePane(
+  code: Html,
+  caveats: readonly string[],
+  views: readonly Html[],
+  { functions }: Story,
+): Html {
+  const warning = functions.length > 0 &&
+    markup`<span class="soft failure">The mistake need not be at a marked line.</span>`;
+  const backButton = views.length > 0 &&
+    markup`<label class="button small back" for="failure">Back to the failure</label>`;
+  const caveat = plainText(caveats.join(" "));
+  return pane(
+    "code",
+    markup`<h2>Your code</h2>${warning}${backButton}`,
+    markup`<div class="view failure">${code}<p class="soft">${caveat}</p></div>${views}`,
+  );
+}
+
+/** Returns the messages of a failure, or else the figures of a valid run that missed a limit. */
+function evidencePane(run: Diagnosed): Content {
+  const { arrows, periods } = run.diagnosis.story;
+  if (!isNonEmpty(arrows)) return run.verdict === "valid" && figuresPane(run);
+  const hasCode = arrows.some(({ senders }) => senders.length > 0);
+  const shown = hasCode ? "its code" : "all of it";
+  return pane(
+    "messages",
+    markup`<h2>Messages</h2><span class="soft">An excerpt. Select a message to see ${shown}.</span>
+<input type="radio" name="shown" id="failure" value="" aria-label="The lines of the failure" checked>`,
+    sequence(arrows, periods),
+  );
+}

@@ -1,0 +1,10 @@
+/** The reasons why Gyre doesn't quote a file. */
+import { MAX_BYTES, type NoSource } from "../../source/sources.ts";
+
+export const NO_SOURCE: Readonly<Record<NoSource, string>> = {
+  missing: "Gyre didn't find this file.",
+  foreign: "Gyre quotes only the source files of your project.",
+  large: `Gyre quotes no file of more than ${MAX_BYTES / 1e6} MB.`,
+  changed:
+    "This file is newer than the program that ran, so its lines may have moved.",
+};
