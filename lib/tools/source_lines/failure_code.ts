@@ -4,17 +4,20 @@ import {
   type TracedMessage,
   typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
+import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import { groupBy } from "../../util/group_by.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
-import { type Lead, leadsOf } from "./leads.ts";
-import type { ObservedRun } from "./observed_run.ts";
-import { type Part, ProgramText } from "./program_text.ts";
-import { keyOf, type SenderIndex } from "./senders.ts";
-import type { SourceFiles } from "./source_files.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { isWithin } from "../source/span.ts";
+import { Helpers } from "./helpers.ts";
+import { findLeads, type Lead } from "./leads.ts";
+import type { ObservedRun } from "./observed_run.ts";
+import { idOf, type Part, ProgramText } from "./program_text.ts";
+import type { SenderIndex } from "./senders.ts";
+import type { SourceFiles } from "./source_files.ts";
 
 const MAX_FUNCTIONS = 12;
 /** The largest number of pieces into which the branches of a dispatcher cut a function. */
@@ -26,201 +29,154 @@ export class FailureCode {
   readonly #run: Failed;
   readonly #index: SenderIndex;
   readonly #text: ProgramText;
-  /** The calls that only send or dispatch messages, and their functions. */
-  readonly #helperCalls = new Set<string>();
-  readonly #helpers = new Set<string>();
-  readonly #helperFiles: readonly string[];
-  /** The functions through which any node has sent a message. */
-  readonly #usedSenders = new Set<string>();
+  readonly #helpers: Helpers;
 
   constructor(
     run: ObservedRun & Failed,
     index: SenderIndex,
     sources: SourceFiles,
   ) {
-    const { table, processes } = run;
-    const reports = processes.flatMap(({ report }) => report ?? []);
-    const files = reports.flatMap(({ files = [], stacks, counts = [] }) =>
-      files.concat(
-        [...stacks.flat(), ...counts].flatMap(({ file }) => file ?? []),
-      )
-    );
-    const types = table.messages
-      .filter(({ src, dest }) =>
-        table.roleOf(dest) === "node" && table.roleOf(src) !== "service"
-      )
-      .map(({ body }) => typeLabelOf(body));
     this.#run = run;
     this.#index = index;
-    this.#text = new ProgramText(
-      [...new Set(files)].filter(isOwnFile),
-      [...new Set(types)].slice(0, MAX_TYPES),
-      sources,
-    );
-    this.#helperFiles = index.helperFiles();
-    for (const loop of this.#text.loops()) this.#helpers.add(idOf(loop));
-    const examples = new Map(
-      table.messages.map((one) => [index.wholeOf(one.m), one]),
-    );
-    const dispatching = [...examples.keys()].flat().filter((place) =>
-      index.isDispatcher(place)
-    );
-    for (const place of dispatching) this.#addHelper(place);
-    const dispatchers = new Set(this.#helpers);
-    for (const [stack, message] of examples) {
-      for (const place of stack) {
-        const sender = this.#text.functionAt(place);
-        if (sender) this.#usedSenders.add(idOf(sender));
-      }
-      this.#findHelpers(stack, message, dispatchers);
-    }
+    const types = listHandledTypes(run.table);
+    this.#text = new ProgramText(listOwnFiles(run), types, sources);
+    this.#helpers = new Helpers(run.table, index, this.#text);
   }
 
   /** Returns the functions and branches, by importance. */
   blocks(): Block[] {
-    const found = new Map<string, Part>();
-    const add = (parts: readonly Part[]) => {
-      for (const part of parts) {
-        if (!found.has(idOf(part))) found.set(idOf(part), part);
-      }
-    };
-    for (const lead of leadsOf(this.#run)) {
-      const parts = this.#partsOf(lead);
-      // A function that decides something is more likely to be wrong.
-      const rankOf = (part: Part) => Number(this.#text.isPlain(part));
-      add([
-        ...parts,
-        ...this.#calleesOf(parts).sort((a, b) => rankOf(a) - rankOf(b)),
-      ]);
-    }
+    const onLeads = withoutDuplicates(
+      findLeads(this.#run).flatMap((lead) => {
+        const parts = this.#follow(lead);
+        return [...parts, ...this.#findCallees(parts)];
+      }),
+    );
     // The code around a branch may parse the request, or build the reply.
-    const around = [...found.values()].flatMap(({ file, from: line }) =>
+    const around = onLeads.flatMap(({ file, from: line }) =>
       this.#text.functionAt({ file, line }) ?? []
     );
-    add(around);
-    return [...found.values()].slice(0, MAX_FUNCTIONS)
+    return withoutDuplicates([...onLeads, ...around])
+      .slice(0, MAX_FUNCTIONS)
       .flatMap((part) => this.#text.withoutBranches(part).slice(0, MAX_PIECES))
       .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
   }
 
   /** Removes the calls in helpers, and the callers that only dispatch. */
   withoutHelpers(stack: Stack): Stack {
-    return stack.filter((place) => !this.#helperCalls.has(keyOf(place))).filter(
-      (place, i) => {
-        const part = this.#text.functionAt(place);
-        return i === 0 || !part || !this.#helpers.has(idOf(part));
-      },
-    );
+    return this.#helpers.strip(stack);
   }
 
   /** Returns the line in the handler of a request through which a message was sent, if there is one. */
   callInHandler(request: TracedMessage, m: number): Place | undefined {
-    const handlers = this.#handlersOf(request);
+    const handlers = this.#findHandlers(request);
     return this.#index.wholeOf(m).find(({ file, line = 0 }) =>
       handlers.some((part) => part.file === file && isWithin(line, part))
     );
   }
 
-  /** A helper sends several types of messages, or does nothing but call a service. A function that a dispatcher calls is a handler. */
-  #findHelpers(
-    stack: Stack,
-    { dest }: TracedMessage,
-    dispatchers: ReadonlySet<string>,
-  ): void {
-    const isToService = this.#run.table.roleOf(dest) === "service";
-    const parts = stack.map((place) => this.#text.partAt(place));
-    for (const [i, place] of stack.entries()) {
-      const [part, caller] = parts.slice(i);
-      if (!part || !caller || part.handles) return;
-      const isWrapper = isToService && this.#text.isPlain(part) &&
-        !dispatchers.has(idOf(caller));
-      if (!isWrapper && !this.#index.isShared(place)) return;
-      this.#addHelper(place);
+  #follow(lead: Lead): Part[] {
+    if (lead === "loop") return this.#findMainLoops();
+    if (lead === "background") {
+      return this.#text.background().filter((part) => !this.#helpers.has(part));
+    }
+    switch (lead.verb) {
+      case "sent":
+        return this.#findSenders(lead.message.m);
+      case "handled":
+        return this.#findHandlers(lead.message);
+      case "could-send":
+        return this.#findUnusedSenders(lead.message);
     }
   }
 
-  #addHelper(place: Place): void {
-    const part = this.#text.partAt(place);
-    if (!part || part.handles) return;
-    this.#helperCalls.add(keyOf(place));
-    this.#helpers.add(idOf(part));
-  }
-
-  /** Returns the functions that some code calls, and then those that these call. */
-  #calleesOf(parts: readonly Part[]): Part[] {
+  /** Returns the functions that some code calls, directly or not. Those that decide something are more likely to be wrong, and come first. */
+  #findCallees(parts: readonly Part[]): Part[] {
+    // A set's iterator also visits the items that are added on the way.
     const reached = new Set(parts);
     for (const part of reached) {
       if (reached.size > MAX_FUNCTIONS) break;
       for (const callee of this.#text.calleesOf(part)) {
-        if (!this.#isHelper(callee)) reached.add(callee);
+        if (!this.#helpers.has(callee)) reached.add(callee);
       }
     }
-    return [...reached].slice(parts.length);
+    const rankOf = (part: Part) => this.#text.isPlain(part) ? 1 : 0;
+    return [...reached].slice(parts.length)
+      .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
-  #isHelper(part: Part): boolean {
-    return this.#helpers.has(idOf(part)) ||
-      this.#helperFiles.includes(part.file);
-  }
-
-  #partsOf(lead: Lead): Part[] {
-    if (lead === "loop") return this.#loops();
-    if (lead === "background") {
-      return this.#text.background().filter((one) => !this.#isHelper(one));
-    }
-    if (lead.verb === "could-send") return this.#unusedSenders(lead.message);
-    return lead.verb === "sent"
-      ? this.#sendersOf(lead.message.m)
-      : this.#handlersOf(lead.message);
-  }
-
-  /** The file that prints the messages is a library, unless it also has the handler of a request. */
-  #unusedSenders(request: TracedMessage): Part[] {
-    const handlerFiles = this.#handlersOf(request).slice(0, 1).map(({ file }) =>
-      file
+  /** Returns the functions that seem to send messages, although no node has sent one through them. */
+  #findUnusedSenders(request: TracedMessage): Part[] {
+    const stacks = new Set(
+      this.#run.table.messages.map(({ m }) => this.#index.wholeOf(m)),
     );
-    const [printer] = this.#index.wholeOf(request.reply ?? -1);
-    return this.#text.senders().filter((part) => {
-      const isLibrary = part.file === printer?.file &&
-        !handlerFiles.includes(part.file);
-      return !isLibrary && !this.#usedSenders.has(idOf(part));
-    });
+    const used = new Set(
+      [...stacks].flat()
+        .flatMap((place) => this.#text.functionAt(place) ?? []).map(idOf),
+    );
+    // The file that prints the messages is a library, unless it also has the request's handler.
+    const [handler] = this.#findHandlers(request);
+    const [printer] = this.#index.wholeOf(request.reply);
+    const isLibrary = (file: string) =>
+      file === printer?.file && file !== handler?.file;
+    return this.#text.senders()
+      .filter((part) => !isLibrary(part.file) && !used.has(idOf(part)));
   }
 
-  #sendersOf(m: number | undefined): Part[] {
-    return this.withoutHelpers(this.#index.ofMessage(m ?? -1))
+  #findSenders(m: number | undefined): Part[] {
+    return this.withoutHelpers(this.#index.ofMessage(m))
       .flatMap((place) => this.#text.partAt(place) ?? [])
-      .filter(({ file }) => !this.#helperFiles.includes(file));
+      .filter(({ file }) => !this.#helpers.hasFile(file));
   }
 
-  /** The stack of a reply shows a handler for certain. Without any handler, the main loop has answered. */
-  #handlersOf({ src, body }: TracedMessage): Part[] {
+  /** Combines the text of the program with the stack of a successful reply to a request of the same type. */
+  #findHandlers({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
-    const answered = table.messages.filter((one) =>
-      !table.errorOf(one) && this.#index.wholeOf(one.reply ?? -1).length > 0
+    const answered = table.messages.filter((request) =>
+      !table.errorOf(request) && this.#index.wholeOf(request.reply).length > 0
     );
-    const alike = answered.find((one) =>
-      one.body.type === body.type && isClient(one.src) === isClient(src)
+    const alike = answered.find((request) =>
+      request.body.type === body.type && isClient(request.src) === isClient(src)
     );
-    const stack = this.#index.wholeOf((alike ?? answered.at(-1))?.reply ?? -1);
-    const replying = this.#sendersOf(alike?.reply);
-    const near = replying[0]?.file ?? stack.at(-1)?.file ?? "";
-    const named = this.#text.handlersOf(typeLabelOf(body), near);
-    const found = replying.length > 0 && named.length > 1
-      ? replying
-      : [...named, ...replying];
-    return found.length === 0 && alike && table.operationOf(alike)
-      ? this.#loops()
-      : found;
+    const replying = this.#findSenders(alike?.reply);
+    const anyReply = this.#index.wholeOf((alike ?? answered.at(-1))?.reply);
+    const nearFile = replying[0]?.file ?? anyReply.at(-1)?.file ?? "";
+    const named = this.#text.handlersOf(typeLabelOf(body), nearFile);
+    // The stack shows a handler for certain, so it settles between several names.
+    if (replying.length > 0 && named.length > 1) return replying;
+    const found = [...named, ...replying];
+    const isAnsweredInLoop = found.length === 0 && alike &&
+      table.operationOf(alike);
+    return isAnsweredInLoop ? this.#findMainLoops() : found;
   }
 
-  #loops(): Part[] {
+  #findMainLoops(): Part[] {
     return this.#text.loops().filter(({ file, from, to }) =>
-      from < to && !this.#helperFiles.includes(file)
+      from < to && !this.#helpers.hasFile(file)
     );
   }
 }
 
-function idOf({ file, from }: Part): string {
-  return `${file}:${from}`;
+/** Returns the user's files that any observer has named. */
+function listOwnFiles({ processes }: ObservedRun): string[] {
+  const reports = processes.flatMap(({ report }) => report ?? []);
+  const files = reports.flatMap(({ files = [], stacks, counts = [] }) => [
+    ...files,
+    ...[...stacks.flat(), ...counts].flatMap(({ file }) => file ?? []),
+  ]);
+  return [...new Set(files)].filter(isOwnFile);
+}
+
+/** Returns the types of the messages that clients and nodes have sent to nodes. */
+function listHandledTypes(table: MessageTable): string[] {
+  const types = table.messages
+    .filter(({ src, dest }) =>
+      table.roleOf(dest) === "node" && table.roleOf(src) !== "service"
+    )
+    .map(({ body }) => typeLabelOf(body));
+  return [...new Set(types)].slice(0, MAX_TYPES);
+}
+
+/** Keeps the first of the parts that start at the same line. */
+function withoutDuplicates(parts: readonly Part[]): Part[] {
+  return [...groupBy(parts, idOf).values()].map(([first]) => first);
 }

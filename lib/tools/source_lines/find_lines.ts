@@ -4,17 +4,19 @@ import {
   type Lack,
   type SourceLines,
 } from "../diagnosis/analysis/source_lines.ts";
-
+import type { Failed } from "../diagnosis/examine.ts";
+import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
+import type { FoundLines } from "../diagnosis/story/story_of.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-
 import { neverRan } from "./never_ran.ts";
 import { lackOfObserver, needsBuild, runtimesOf } from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
-import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
+import { findPlaces, type Places, type Repeat } from "./places.ts";
+import { quoter } from "./quoter.ts";
 import {
+  examineRepeat,
   type FailedRun,
-  graded,
   keepsProof,
   lackAfter,
   NoLines,
@@ -24,9 +26,6 @@ import {
 } from "./repeat.ts";
 import { openSourceFiles, type SourceFiles } from "./source_files.ts";
 import { matchMessages } from "./same_run.ts";
-import type { FoundLines } from "../diagnosis/story/story_of.ts";
-import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
-import type { Failed } from "../diagnosis/examine.ts";
 
 const NO_LINES: SourceLines = {
   sent: [],
@@ -49,11 +48,12 @@ export async function findLines(
   let lack: Lack | undefined;
   try {
     const way = await wayToRepeat(failed);
-    isRealTime = way === "real-time" || undefined;
+    if (way === "real-time") isRealTime = true;
     const run = await repeatIn(way, failed, signal);
     const files = openSourceFiles();
-    found = inFailedRun(first, run, placesOf(run, files));
+    found = inFailedRun(first, run, findPlaces(run, files));
     if (wantsUnusedCode(failed)) {
+      // A compiled program only counts its lines after a build with counters.
       const counted = source && way === "same-program"
         ? await repeatIn("new-build", failed, signal)
         : run;
@@ -98,28 +98,31 @@ async function repeatIn(
  * @throws {NoLines} The run could not count its lines.
  */
 function withUnusedCode(
-  { first, options, source }: FailedRun,
+  failed: FailedRun,
   run: Repeat,
   files: SourceFiles,
 ): FoundLines | undefined {
-  const places = placesOf(run, files);
+  const places = findPlaces(run, files);
   const { functions = [] } = places.lines;
-  const blocks = neverRan(
-    run,
-    run.symptoms.keepsCallback ? "reaper" : functions,
-    files,
-  );
-  if (!blocks) {
-    const reason = run.processes[0]?.report?.needsTool;
-    if (reason) throw new NoLines({ kind: "tool", reason });
-    const isCompiled = runtimesOf(options.bin, source).every(({ compiler }) =>
-      compiler
-    );
-    if (!source && isCompiled) throw new NoLines({ kind: "source" });
-  }
+  const within = run.symptoms.keepsCallback ? "reaper" : functions;
+  const blocks = neverRan(run, within, files);
+  const lack = blocks === undefined && explainMissingCounts(failed, run);
+  if (lack) throw new NoLines(lack);
   if (!blocks?.length) return undefined;
-  places.lines.neverRan = blocks.map(quoter(run, files));
-  return inFailedRun(first, run, places);
+  const lines = { ...places.lines, neverRan: blocks.map(quoter(run, files)) };
+  return inFailedRun(failed.first, run, { ...places, lines });
+}
+
+/** Returns the reason why a run has not counted its lines, if the user can change that. */
+function explainMissingCounts(
+  { options, source }: FailedRun,
+  { processes }: Repeat,
+): Lack | undefined {
+  const reason = processes[0]?.report?.needsTool;
+  if (reason) return { kind: "tool", reason };
+  const needsSource = !source &&
+    runtimesOf(options.bin, source).every(({ compiler }) => compiler);
+  return needsSource ? { kind: "source" } : undefined;
 }
 
 /** Returns the lines of a simulation, which was observed in a second run of its seed. */
@@ -131,8 +134,8 @@ export function linesIn(
   try {
     if (signal.aborted) throw new NoLines({ kind: "interrupted" });
     if (run === undefined) throw new NoLines({ kind: "no-report" });
-    const repeat = graded(failed, run);
-    const places = placesOf(repeat, openSourceFiles());
+    const repeat = examineRepeat(failed, run);
+    const places = findPlaces(repeat, openSourceFiles());
     return inFailedRun(failed.first, repeat, places);
   } catch (error) {
     return { lines: { ...NO_LINES, lack: lackAfter(error) } };
@@ -147,29 +150,28 @@ export function linesIn(
  */
 function inFailedRun(first: Failed, run: Repeat, places: Places): FoundLines {
   const { senders, lines: { unreleased } } = places;
-  // The failed run has shown the lines that wait for a lock.
+  // The failed run has already shown the lines that wait for a lock.
   const lines = first.symptoms.waitsForLock
     ? { ...NO_LINES, unreleased }
     : places.lines;
   const numbers = matchMessages(first.result, run.result);
-  if (numbers === undefined) {
-    if (!keepsProof(first, run)) {
-      // A forgotten lock is a fact about the program, whichever run shows it.
-      if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
-      throw new NoLines({ kind: "no-cause" });
-    }
-    if (!hasPlaces(lines) && !lines.uncaught) return { lines };
-    const other = splitMarksByLine(run, senders);
-    return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
+  if (numbers) return renumber({ lines, senders }, numbers);
+
+  if (!keepsProof(first, run)) {
+    // A forgotten lock is a fact about the program, whichever run shows it.
+    if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
+    throw new NoLines({ kind: "no-cause" });
   }
-  const sent = lines.sent.map((one) =>
-    one.m === undefined ? one : { ...one, m: numbers.indexOf(one.m) }
+  if (!hasPlaces(lines) && !lines.uncaught) return { lines };
+  const other = splitMarksByLine(run, senders);
+  return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
+}
+
+/** @param numbers For each message of the failed run, its number in the repeat. */
+function renumber({ lines, senders }: Places, numbers: number[]): Places {
+  const sent = lines.sent.map((send) =>
+    send.m === undefined ? send : { ...send, m: numbers.indexOf(send.m) }
   );
-  return {
-    lines: { ...lines, sent },
-    senders: {
-      ...senders,
-      byMessage: numbers.map((m) => senders.byMessage[m]),
-    },
-  };
+  const byMessage = numbers.map((m) => senders.byMessage[m]);
+  return { lines: { ...lines, sent }, senders: { ...senders, byMessage } };
 }

@@ -1,6 +1,7 @@
 /** Orders the steps of a failure whose code is worth reading. */
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 import {
   isBetweenNodes,
   isClient,
@@ -12,105 +13,142 @@ import {
   isCollection,
 } from "../../testing/explain/messages/relevance.ts";
 import { lookUpOperations } from "../../testing/explain/messages/subject.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
-import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
-import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 
+/** With "could-send", the code could have passed a request on, but has never sent anything. */
 type Verb = "sent" | "handled" | "could-send";
 
-/**
- * The code that has sent or handled a message, that could have passed it on but
- * never sent anything, that runs in the background, or that reads the input.
- */
+/** The code that did something with a message, that runs in the background, or that reads the input. */
 export type Lead =
   | { verb: Verb; message: TracedMessage }
   | "background"
   | "loop";
 
-/** The operations that write what another one reads, by the name of that one. */
-const WRITERS: Readonly<Record<string, string>> = {
-  read: "add",
-  poll: "send",
-  committed: "commit",
-};
+/** For each kind of read: the operation that writes what it returns. */
+const WRITERS: ReadonlyMap<string, string> = new Map([
+  ["read", "add"],
+  ["poll", "send"],
+  ["committed", "commit"],
+]);
 
-export function leadsOf(run: Failed): Lead[] {
-  const { table, history, marks, involved, owners } = run;
-  const { contrast } = run.problems;
-  const handling = (entry: HistoryEntry | undefined) =>
-    leadTo("handled", entry && table.requestOf(entry));
-  const wrong = lookUpOperations(
-    history,
-    contrast?.found.map(({ operation }) => operation),
+/** Returns the leads of a failure, the most promising first. */
+export function findLeads(run: Failed): Lead[] {
+  const blamed = findBlamedMarks(run);
+  const blamedLeads = blamed.flatMap((mark) => leadsOfMark(mark, run));
+  // The messages prove a wrong use of a store, so no other code matters.
+  if (blamed[0]?.role === "access") {
+    const served = findServedOperation(blamed[0], run);
+    return [...blamedLeads, ...handlingOf(served, run)];
+  }
+
+  const failed = findFailedOperations(run);
+  const writers = failed.flatMap((read) =>
+    handlingOf(findWrite(read, run), run)
   );
-  const failed = wrong.length > 0 ? wrong : involved.slice(0, 1);
-  const writers = failed.flatMap(({ f }) =>
-    handling(history.find((one) => one.f === WRITERS[f]))
-  );
-  const readers = failed.flatMap(handling);
+  // A request of the set-up is no operation, so it is not among the failed ones.
+  const unanswered = leadTo("handled", findUnansweredRequest(run));
+  const reapers: Lead[] = run.problem.check === "callbacks"
+    ? ["background"]
+    : [];
+  // If a reply only repeats what its node was given, the mistake came earlier.
+  const upstream = failed.some((entry) => repeatsInput(entry, run))
+    ? [...writers, ...replicationLeads(run)]
+    : [];
   // A node may refuse a request before its handler gets it.
-  const refusals = failed.filter(isRefused).flatMap((entry) =>
-    leadTo("sent", table.replyTo(entry))
-  );
-  const isRelayed = failed.some((entry) => repeatsInput(entry, run));
-  const leadsFor = (mark: Mark) => ofMark(mark, run);
+  const refusals = failed.filter(isRefused)
+    .flatMap((entry) => leadTo("sent", run.table.replyTo(entry)));
+  const rest: Lead[] = unanswered.length > 0
+    ? ["loop"]
+    : [...writers, ...unusedSenderLeads(failed, run), ...replicationLeads(run)];
+  return [
+    ...unanswered,
+    ...reapers,
+    ...blamedLeads,
+    ...upstream,
+    ...refusals,
+    ...failed.flatMap((entry) => handlingOf(entry, run)),
+    ...run.marks.flatMap((mark) => leadsOfMark(mark, run)),
+    ...rest,
+  ];
+}
+
+function findBlamedMarks({ marks }: Failed): Mark[] {
   const withRoles = (...roles: Role[]) =>
     marks.filter(({ role }) => roles.includes(role));
   // The code that has made the last try is the one that gave up.
   const lost = withRoles("lost", "missed").sort((a, b) => b.m - a.m);
-  const blamed = [...withRoles("access"), ...lost, ...withRoles("carrier")];
-  // A request of the set-up is no operation.
-  const unanswered = leadTo("handled", findUnansweredRequest(run));
-  // The messages prove a wrong use of a store, so no other code matters.
-  if (blamed[0]?.role === "access") {
-    const access = table.at(blamed[0].m)!;
-    const served = owners.get(access) ??
-      [...involved, ...history].find((entry) => isSentDuring(access, entry));
-    return [...blamed.flatMap(leadsFor), ...handling(served)];
-  }
-  const sentNothing = run.notes.some(({ kind }) => kind === "never-sent");
-  const couldSend = (sentNothing ? failed : []).flatMap((entry) =>
-    leadTo("could-send", table.requestOf(entry))
-  );
-  const reapers: Lead[] = run.problem.check === "callbacks"
-    ? ["background"]
-    : [];
-  return [
-    ...unanswered,
-    ...reapers,
-    ...blamed.flatMap(leadsFor),
-    ...isRelayed ? [...writers, ...replication(run)] : [],
-    ...refusals,
-    ...readers,
-    ...marks.flatMap(leadsFor),
-    ...unanswered.length > 0
-      ? ["loop" as const]
-      : [...writers, ...couldSend, ...replication(run)],
-  ];
+  return [...withRoles("access"), ...lost, ...withRoles("carrier")];
 }
 
-function leadTo(
-  verb: Verb,
-  message: TracedMessage | undefined,
-): Lead[] {
+/** Returns the operations with wrong results, or else the first one that is involved. */
+function findFailedOperations(
+  { history, involved, problems: { contrast } }: Failed,
+): HistoryEntry[] {
+  const numbers = contrast?.found.map(({ operation }) => operation);
+  const wrong = lookUpOperations(history, numbers);
+  return wrong.length > 0 ? wrong : involved.slice(0, 1);
+}
+
+/** Returns any write of the kind that a read depends on. They all have the same handler. */
+function findWrite(
+  read: HistoryEntry,
+  { history }: Failed,
+): HistoryEntry | undefined {
+  return history.find(({ f }) => f === WRITERS.get(read.f));
+}
+
+/** Returns the operation for which a node has called a store. */
+function findServedOperation(
+  { m }: Mark,
+  { table, owners, involved, history }: Failed,
+): HistoryEntry | undefined {
+  const access = table.at(m);
+  if (access === undefined) return undefined;
+  return owners.get(access) ??
+    [...involved, ...history].find((entry) => isSentDuring(access, entry));
+}
+
+function leadTo(verb: Verb, message: TracedMessage | undefined): Lead[] {
   return message ? [{ verb, message }] : [];
 }
 
-function ofMark({ m, labels }: Mark, { table }: Failed): Lead[] {
-  const message = table.at(m)!;
-  const sent = leadTo("sent", message);
+function handlingOf(
+  entry: HistoryEntry | undefined,
+  { table }: Failed,
+): Lead[] {
+  return leadTo("handled", entry && table.requestOf(entry));
+}
+
+function leadsOfMark(mark: Mark, { table }: Failed): Lead[] {
+  const message = table.at(mark.m);
+  if (message === undefined) return [];
   const isHandled = message.arrivals > 0 &&
     (isBetweenNodes(message) || isClient(message.src));
   const handled = isHandled ? leadTo("handled", message) : [];
-  return labels.some(({ kind }) => kind === "gets-value")
-    ? handled
-    : [...sent, ...handled];
+  // The sender of a value that has arrived did its job.
+  if (deliversValue(mark)) return handled;
+  return [...leadTo("sent", message), ...handled];
+}
+
+function deliversValue({ labels }: Mark): boolean {
+  return labels.some(({ kind }) => kind === "gets-value");
+}
+
+function unusedSenderLeads(
+  failed: readonly HistoryEntry[],
+  { notes, table }: Failed,
+): Lead[] {
+  if (!notes.some(({ kind }) => kind === "never-sent")) return [];
+  return failed.flatMap((entry) =>
+    leadTo("could-send", table.requestOf(entry))
+  );
 }
 
 /** Returns the code that spreads a write: that of each type between nodes, and the set-up, which names the peers. */
-function replication(
+function replicationLeads(
   { table, symptoms, operations: [first], result: { setUp = [] } }: Failed,
 ): Lead[] {
   const byType = groupBy(
@@ -122,14 +160,11 @@ function replication(
     ...leadTo("handled", message),
   ]);
   if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
-  const requests = table.messages.slice(0, setUp.length).filter((
-    { src, dest },
-  ) => isClient(src) && dest === first.node);
-  return [
-    ...exchanges,
-    "background",
-    ...requests.reverse().flatMap((one) => leadTo("handled", one)),
-  ];
+  const setUpHandlers = table.messages.slice(0, setUp.length)
+    .filter(({ src, dest }) => isClient(src) && dest === first.node)
+    .reverse()
+    .flatMap((request) => leadTo("handled", request));
+  return [...exchanges, "background", ...setUpHandlers];
 }
 
 /** Whether a reply agrees with what stores and peers gave its node, as far as the wrong value goes. */
@@ -137,24 +172,20 @@ function repeatsInput(
   entry: HistoryEntry,
   { table, problem, marks }: Failed,
 ): boolean {
-  const { kind, check, values: [value] = [] } = problem;
+  const { kind, check, values: [wrongValue] = [] } = problem;
   const reply = table.replyTo(entry);
   if (entry.status !== "ok" || !reply || kind === "wrong-order") return false;
-  if (check === "set") {
-    return !marks.some(({ labels }) =>
-      labels.some(({ kind }) => kind === "gets-value")
-    );
-  }
+  if (check === "set") return !marks.some(deliversValue);
+  const { request = Infinity } = reply;
   const inputs = table.internal
-    .filter(({ m, dest }) =>
-      reply.request! < m && m < reply.m && dest === entry.node
-    )
+    .filter(({ m, dest }) => request < m && m < reply.m && dest === entry.node)
     .map(({ body }) => dataOf(body));
-  const sum = inputs.reduce((sum, { value = 0 }) => sum + Number(value), 0);
+  if (inputs.length === 0) return false;
   if (kind === "missing-values") {
-    return inputs.some((data) => Object.values(data).some(isCollection)) &&
-      !contains(inputs, value);
+    const hasLists = inputs.flatMap(Object.values).some(isCollection);
+    return hasLists && !contains(inputs, wrongValue);
   }
-  return inputs.length > 0 &&
-    (contains(inputs, value) || kind === "wrong-sum" && sum === value);
+  if (contains(inputs, wrongValue)) return true;
+  const sum = inputs.reduce((sum, { value = 0 }) => sum + Number(value), 0);
+  return kind === "wrong-sum" && sum === wrongValue;
 }

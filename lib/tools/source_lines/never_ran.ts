@@ -7,54 +7,49 @@ import { essentialLines } from "../source/routine.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import type { SourceFiles } from "./source_files.ts";
 
-/** The largest number of a reaper's blocks. */
-const MAX_BLOCKS = 3;
+const MAX_REAPER_BLOCKS = 3;
 /** Matches the words of code that removes callbacks, or that starts such code. */
 const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
+/** Matches the boundaries of the words in "commitOffsets" and "commit_offsets". */
+const INNER_WORD_BOUNDARY = /(?<=[a-z])(?=[A-Z])|[_-]/g;
 
 /**
- * Returns `undefined` unless all processes have counted their lines.
+ * Returns the blocks with essential lines that never ran, or `undefined` unless
+ * all processes have counted their lines.
  *
- * @param within The functions to look in.
+ * @param within The functions to look in, or "reaper" for any code that seems to remove callbacks.
  */
 export function neverRan(
   { processes }: Pick<ObservedRun, "processes">,
   within: readonly Block[] | "reaper",
   sources: SourceFiles,
 ): Block[] | undefined {
-  if (
-    processes.length === 0 || !processes.every(({ report }) => report?.counts)
-  ) return undefined;
-  const files = groupBy(
-    processes.flatMap(({ report }) => report!.counts!),
-    ({ file }) => file,
+  const hasAllCounts = processes.length > 0 &&
+    processes.every(({ report }) => report?.counts);
+  if (!hasAllCounts) return undefined;
+  const counts = processes.flatMap(({ report }) => report?.counts ?? []);
+  const blocks = [...groupBy(counts, ({ file }) => file)]
+    .flatMap(([file, group]) =>
+      findMissedBlocks(file, sources(file).functions.outline, group)
+    )
+    .filter((block) => essentialLinesOf(block, sources).length > 0);
+  if (within === "reaper") {
+    return blocks.filter((block) => seemsToReap(block, sources))
+      .slice(0, MAX_REAPER_BLOCKS);
+  }
+  return blocks.filter((block) =>
+    within.some((outer) => startsInside(block, outer))
   );
-  const blocks = [...files].flatMap(([file, counts]) => {
-    const { functions } = sources(file);
-    const { outline } = functions;
-    return blocksIn(outline, counts).filter(({ line, lastLine }) => {
-      const code = essentialLines(functions, { from: line, to: lastLine });
-      if (code.length === 0) return false;
-      return within === "reaper"
-        ? [outline.parent(line), ...code].some((one) =>
-          REAPING.test(spaced(outline.text(one)))
-        )
-        : within.some((one) =>
-          one.file === file && one.line <= line && line <= one.lastLine
-        );
-    });
-  });
-  return within === "reaper" ? blocks.slice(0, MAX_BLOCKS) : blocks;
 }
 
-/** @param counts Those of one file, from each process. */
-function blocksIn(
+/** @param counts The counts of the file from each process. */
+function findMissedBlocks(
+  file: string,
   outline: Outline,
   counts: readonly LineCounts[],
 ): Block[] {
-  const { file } = counts[0]!;
-  const ran = new Set(counts.flatMap((one) => one.ran));
-  const missed = new Set(counts.flatMap((one) => one.missed));
+  const ran = new Set(counts.flatMap((count) => count.ran));
+  const missed = counts.flatMap((count) => count.missed);
   const counted = [...new Set([...ran, ...missed])]
     .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
   const laterRuns = counted.filter((line) => ran.has(line)).reverse();
@@ -63,10 +58,12 @@ function blocksIn(
   for (const line of counted) {
     const block = blocks.at(-1);
     const nextRun = laterRuns.at(-1) ?? Infinity;
-    if (line === nextRun) laterRuns.pop();
-    else if (block && line <= blockEnd) block.lastLine = line;
-    // If later code of its block ran, the line is only a part of a statement, or its count is wrong.
-    else if (outline.endAround(line) < nextRun) {
+    if (line === nextRun) {
+      laterRuns.pop();
+    } else if (block && line <= blockEnd) {
+      block.lastLine = line;
+    } else if (outline.endAround(line) < nextRun) {
+      // Had later code of its block run, the line would only be a part of a statement, or miscounted.
       blocks.push({ file, line, lastLine: line });
       blockEnd = outline.endAround(line);
     }
@@ -74,7 +71,22 @@ function blocksIn(
   return blocks;
 }
 
-/** Splits names such as "commitOffsets" and "commit_offsets" into words. */
-function spaced(text: string): string {
-  return text.replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, " ");
+function essentialLinesOf(
+  { file, line, lastLine }: Block,
+  sources: SourceFiles,
+): number[] {
+  return essentialLines(sources(file).functions, { from: line, to: lastLine });
+}
+
+/** Whether a block, or the line that opens it, has a word such as "delete" or "expired". */
+function seemsToReap(block: Block, sources: SourceFiles): boolean {
+  const { outline } = sources(block.file).functions;
+  const opener = outline.parent(block.line);
+  return [opener, ...essentialLinesOf(block, sources)].some((line) =>
+    REAPING.test(outline.text(line).replace(INNER_WORD_BOUNDARY, " "))
+  );
+}
+
+function startsInside({ file, line }: Block, outer: Block): boolean {
+  return file === outer.file && outer.line <= line && line <= outer.lastLine;
 }

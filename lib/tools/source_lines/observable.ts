@@ -18,20 +18,22 @@ export async function lackOfObserver(
   if (runtimes.length === 0) return { kind: "language" };
   if (!source && runtimes.every(needsBuild)) return { kind: "source" };
   if (isWebAssembly(bin) || source?.compiler.wasmCommand) return undefined;
+  // Any other program needs the tracer, unless its observer works in real time.
   const lack = await lackOfNative();
   if (lack === undefined || runtimes.some(isPortable)) return undefined;
+  // With the source, Gyre could build WebAssembly instead.
   return runtimes.every(({ compiler }) => compiler?.wasmCommand)
     ? { kind: "source" }
     : { kind: "virtual-time", reason: lack.reason };
 }
 
 function isPortable({ observer }: Runtime): boolean {
-  return observer!.isPortable === true;
+  return observer?.isPortable === true;
 }
 
 /** Whether a runtime's observer must be built into the program. */
 export function needsBuild({ compiler, observer }: Runtime): boolean {
-  return compiler !== undefined && observer!.reader === undefined;
+  return compiler !== undefined && observer?.reader === undefined;
 }
 
 /** Returns the runtimes with an observer that a program may have. A script may start any. */
@@ -41,10 +43,12 @@ export function runtimesOf(bin: string, source: Source | undefined): Runtime[] {
     return observed.filter(({ compiler }) => compiler === source.compiler);
   }
   const file = programFile(bin, () => readFileSync(bin));
-  if (!firstLine(bin).startsWith("#!") && !SHELL.test(file.name)) {
+  const isScript = firstLine(bin).startsWith("#!") || SHELL.test(file.name);
+  if (!isScript) {
     const runtime = runtimeOf(file);
     return runtime?.observer ? [runtime] : [];
   }
-  const own = RUNTIMES.find(({ scripts }) => scripts?.files.test(bin));
-  return observed.filter((one) => one === (own ?? one));
+  const byExtension = RUNTIMES.find(({ scripts }) => scripts?.files.test(bin));
+  if (byExtension === undefined) return observed;
+  return byExtension.observer ? [byExtension] : [];
 }

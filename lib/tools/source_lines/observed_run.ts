@@ -2,7 +2,12 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Machine } from "../process/machine.ts";
+import { orElse } from "../../util/or_else.ts";
+import type {
+  Machine,
+  NodeProcess,
+  ProcessOptions,
+} from "../process/machine.ts";
 import { openMachine, realMachine } from "../process/open_machine.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -44,7 +49,9 @@ export interface ObserverOptions {
   source: Source | undefined;
   /** The runtimes that the program may have. */
   runtimes: readonly Runtime[];
+  /** Whether the reports must say which lines ran. */
   needsCounts: boolean;
+  /** Whether a node has stopped answering in the failed run. */
   isStuck: boolean;
   /** Whether a node may still wait for a reply. */
   mayWait?: boolean;
@@ -54,115 +61,144 @@ export interface ObserverOptions {
   onUnobserved?(): void;
 }
 
+/** Returns a node's process after its last restart. */
 export function lastProcess(
   { processes }: ObservedRun,
   node: string,
 ): ObservedProcess | undefined {
-  return processes.findLast((one) => one.node === node);
+  return processes.findLast((process) => process.node === node);
 }
 
-/** Returns the observer of a process that has reported. */
-export function observerOf({ report }: ObservedProcess): Observer {
-  return RUNTIMES.find(({ name }) => name === report!.runtime)!.observer!;
+/** Returns the observer that has written a report. */
+export function observerOf({ runtime }: Report): Observer | undefined {
+  return RUNTIMES.find(({ name }) => name === runtime)?.observer;
 }
 
-/** @param options Without a `pace`, the run is in real time. */
+/**
+ * Plays a run on a machine that gives each process an observer.
+ *
+ * @param options Without a `pace`, the run is in real time.
+ */
 export async function observedRun(
   options: TestOptions,
   observing: ObserverOptions,
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
-  const { source, runtimes, needsCounts, isStuck } = observing;
-  const { mayWait = isStuck, holdMs, onUnobserved = () => {} } = observing;
-  const isRealTime = !options.pace;
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "gyre-observers-")));
   try {
-    const program = {
-      bin: options.bin,
-      args: options.args,
-      source,
-      isStuck,
-      mayWait,
-      isRealTime,
-    };
-    const observers = runtimes.flatMap(({ observer }) =>
-      observer?.signal ? observer : []
-    );
-    const loaders = observers.flatMap((one) =>
-      one.install?.(folder, program) ?? []
-    );
-    const [{ bin, args } = program] = observers.flatMap((one) =>
-      one.wrap?.(folder, program) ?? []
-    );
-    const processes: ObservedProcess[] = [];
-    const printed: ObservedRun["printed"][number][] = [];
-    const machine = isRealTime
-      ? realMachine(holdMs)
-      : await openMachine(options);
-    const result = await play({ ...options, bin, args }, {
+    const observation = new Observation(folder, options, observing);
+    const machine = options.pace
+      ? await openMachine(options)
+      : realMachine(observing.holdMs);
+    const result = await play({ ...options, ...observation.command }, {
       ...machine,
-      start(usual) {
-        const process: ObservedProcess = { node: usual.node ?? "" };
-        const reports = join(folder, String(processes.push(process) - 1));
-        mkdirSync(reports);
-        const variables = (env: Variables) =>
-          loaders.reduce<Variables>((env, load) => load(env), {
-            ...env,
-            [REPORTS_VARIABLE]: reports,
-            [COUNTS_VARIABLE]: needsCounts ? "1" : "0",
-            [REAL_TIME_VARIABLE]: isRealTime ? "1" : "0",
-          });
-        const observed = {
-          ...usual,
-          reports,
-          probe: observers.length > 0
-            ? { variables, takes: () => false }
-            : undefined,
-          onLine(text: string) {
-            // The processes for a workload's sample cases are not on the network.
-            if (usual.node !== undefined) printed.push({ process, text });
-            usual.onLine(text);
-          },
-        };
-        if (isRealTime) return startInRealTime(machine, observed, onUnobserved);
-        return mayWait
-          ? startWithStacks(machine, observed, (all) => process.stacks = all)
-          : machine.start(observed);
-      },
+      start: (usual) => observation.start(machine, usual),
     });
-    for (const [i, process] of processes.entries()) {
-      process.report = await reportIn(
-        join(folder, String(i)),
-        runtimes,
-        program,
-      );
-    }
-    return { result, processes, printed };
+    return { result, ...await observation.collect() };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** A launcher such as npm may report, too. The node is the process that wrote the most. */
-async function reportIn(
-  folder: string,
-  runtimes: readonly Runtime[],
-  program: ProbedProgram,
-): Promise<Report | undefined> {
-  const reports: Report[] = [];
-  for (const path of pathsIn(folder).filter((one) => one.endsWith(".json"))) {
-    let contents: Report;
-    try {
-      contents = JSON.parse(textOf(path));
-    } catch {
-      continue; // the process was ended while it wrote
-    }
-    const { observer } = runtimes.find(({ name }) =>
-      name === contents.runtime
-    ) ?? {};
-    reports.push(
-      await observer?.translate?.(contents, path, program) ?? contents,
+/** The observers of one run, and the processes that were started with them. */
+class Observation {
+  /** The command that starts a node. An observer may have wrapped the user's. */
+  readonly command: Pick<TestOptions, "bin" | "args">;
+  /** Holds the observers' files, and a numbered folder for the reports of each process. */
+  readonly #folder: string;
+  readonly #options: ObserverOptions;
+  readonly #program: ProbedProgram & { mayWait: boolean; isRealTime: boolean };
+  /** The observers that run inside the program, and are asked by a signal. */
+  readonly #inside: readonly Observer[];
+  readonly #loaders: readonly ((env: Variables) => Variables)[];
+  readonly #processes: ObservedProcess[] = [];
+  readonly #printed: ObservedRun["printed"][number][] = [];
+
+  constructor(
+    folder: string,
+    { bin, args, pace }: TestOptions,
+    options: ObserverOptions,
+  ) {
+    const { source, runtimes, isStuck, mayWait = isStuck } = options;
+    const program = { bin, args, source, isStuck, mayWait, isRealTime: !pace };
+    this.#folder = folder;
+    this.#options = options;
+    this.#program = program;
+    this.#inside = runtimes.flatMap(({ observer }) =>
+      observer?.signal ? observer : []
     );
+    this.#loaders = this.#inside.flatMap((observer) =>
+      observer.install?.(folder, program) ?? []
+    );
+    const [wrapped = program] = this.#inside.flatMap((observer) =>
+      observer.wrap?.(folder, program) ?? []
+    );
+    this.command = { bin: wrapped.bin, args: wrapped.args };
   }
-  return reports.sort((a, b) => b.writes.length - a.writes.length)[0];
+
+  start(machine: Machine, usual: ProcessOptions): Promise<NodeProcess> {
+    const process: ObservedProcess = { node: usual.node ?? "" };
+    const reports = this.#reportFolder(this.#processes.length);
+    this.#processes.push(process);
+    mkdirSync(reports);
+    const probe = {
+      variables: (env: Variables) => this.#addVariables(env, reports),
+      takes: () => false,
+    };
+    const observed = {
+      ...usual,
+      reports,
+      probe: this.#inside.length > 0 ? probe : undefined,
+      onLine: (text: string) => {
+        // The processes for a workload's sample cases are not on the network.
+        if (usual.node !== undefined) this.#printed.push({ process, text });
+        usual.onLine(text);
+      },
+    };
+    if (this.#program.isRealTime) {
+      const { onUnobserved = () => {} } = this.#options;
+      return startInRealTime(machine, observed, onUnobserved);
+    }
+    if (!this.#program.mayWait) return machine.start(observed);
+    return startWithStacks(machine, observed, (stacks) => {
+      process.stacks = stacks;
+    });
+  }
+
+  /** Reads the reports. Call it after all processes have ended. */
+  async collect(): Promise<Omit<ObservedRun, "result">> {
+    for (const [i, process] of this.#processes.entries()) {
+      process.report = await this.#readMainReport(this.#reportFolder(i));
+    }
+    return { processes: this.#processes, printed: this.#printed };
+  }
+
+  #reportFolder(processNumber: number): string {
+    return join(this.#folder, String(processNumber));
+  }
+
+  #addVariables(env: Variables, reports: string): Variables {
+    return this.#loaders.reduce<Variables>((loaded, load) => load(loaded), {
+      ...env,
+      [REPORTS_VARIABLE]: reports,
+      [COUNTS_VARIABLE]: this.#options.needsCounts ? "1" : "0",
+      [REAL_TIME_VARIABLE]: this.#program.isRealTime ? "1" : "0",
+    });
+  }
+
+  /** A launcher such as npm may report, too. The node is the process that wrote the most. */
+  async #readMainReport(folder: string): Promise<Report | undefined> {
+    const paths = pathsIn(folder).filter((path) => path.endsWith(".json"));
+    const reports: Report[] = [];
+    for (const path of paths) {
+      // The file is incomplete if the process was ended while it wrote.
+      const raw = orElse((): Report => JSON.parse(textOf(path)), undefined);
+      if (raw === undefined) continue;
+      const observer = this.#options.runtimes
+        .find(({ name }) => name === raw.runtime)?.observer;
+      const translated = await observer?.translate?.(raw, path, this.#program);
+      reports.push(translated ?? raw);
+    }
+    return reports.sort((a, b) => b.writes.length - a.writes.length)[0];
+  }
 }

@@ -1,35 +1,37 @@
 /** Collects the places at which a repeat sent its blamed messages, or was stuck. */
-import { statSync } from "node:fs";
+import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import {
+  isClient,
+  typeLabelOf,
+} from "../../testing/explain/messages/message.ts";
 import type {
+  FrequentLine,
   Senders,
   SentBy,
   SourceLines,
   StuckAt,
   Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
+import { hadFlood } from "../diagnosis/case.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { hasLine } from "../diagnosis/selection.ts";
-import {
-  isClient,
-  typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
-import { quoteLines } from "../source/source_line.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
-import { lastProcess, type ObservedRun } from "./observed_run.ts";
-import type { SourceFiles } from "./source_files.ts";
-import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
-import { openRequests, waitingSender } from "./waiting_senders.ts";
-import type { Failed } from "../diagnosis/examine.ts";
 import { FailureCode } from "./failure_code.ts";
-import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
-import { hadFlood } from "../diagnosis/case.ts";
-import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import { lastProcess, type ObservedRun } from "./observed_run.ts";
+import { keyOf } from "./place_key.ts";
+import { quoter } from "./quoter.ts";
+import { handlerOf, SenderIndex } from "./senders.ts";
+import type { SourceFiles } from "./source_files.ts";
+import { findWaitingSender, openRequests } from "./waiting_senders.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
 /** The number of unanswered requests whose senders are looked for. */
 const MAX_OPEN = 2;
 
+/** A failed run with the reports of its observers. */
 export type Repeat = ObservedRun & Failed;
 
 export interface Places {
@@ -37,153 +39,151 @@ export interface Places {
   senders: Senders;
 }
 
-export function placesOf(examined: Repeat, files: SourceFiles): Places {
+export function findPlaces(examined: Repeat, files: SourceFiles): Places {
   const index = new SenderIndex(examined);
   const { stacks, byMessage } = index.all();
   const run = splitMarksByLine(examined, { stacks, byMessage });
   const code = new FailureCode(run, index, files);
-  const { isFlood, isSlow, silent } = run.symptoms;
   const quote = quoter(run, files);
-  const quoted = <T extends { stack: Stack }>(one: T): T => ({
-    ...one,
-    stack: one.stack.map((place) => ({
-      ...quote(place),
-      ...index.isShared(place) && { isShared: true },
-    })),
-  });
-  const [rejection] = isSlow ? [] : run.result.rejections;
-  const setUp = run.problem.kind === "no-set-up" && findUnansweredRequest(run);
-  const sent: SentBy[] = rejection
-    ? [{
-      role: "rejected",
-      src: rejection.nodes[0],
-      ...index.ofRejection(rejection),
-    }]
-    : run.marks.filter(hasLine).map(({ m, role, operation }) => {
-      const { src, dest, body } = run.table.at(m)!;
-      // A handler that keeps sending has not returned from that call.
-      const call = setUp && code.callInHandler(setUp, m);
-      const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
-      return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
-    });
+  const describe = (place: Place): Place =>
+    index.sites.isShared(place)
+      ? { ...quote(place), isShared: true }
+      : quote(place);
+  const withCode = <T extends { stack: Stack }>(item: T): T => (
+    { ...item, stack: item.stack.map(describe) }
+  );
 
-  const open = isFlood ? [] : openRequests(run);
-  const stuck = [
-    ...open.slice(0, MAX_OPEN).flatMap((request) =>
-      waitingSender(run, index, files, request) ?? []
-    ),
-    // In a loop of retries, a thread waits for each reply only briefly.
-    ...silent && !hadFlood(run) ? stuckAt(run, silent) : [],
-    ...silentHandler(run),
-  ];
-  const uncaught = uncaughtIn(run);
+  const { isFlood } = run.symptoms;
+  const sent = isFlood ? [] : findBlamedSends(run, index, code);
+  const frequent = isFlood ? findFrequentSends(index, code) : [];
+  const uncaught = findUncaught(run);
   return {
     lines: {
-      sent: isFlood ? [] : distinct(sent).map(quoted),
-      frequent: isFlood
-        ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map((
-          one,
-        ) =>
-          quoted({
-            ...one,
-            stack: [one.stack[0]!, ...code.withoutHelpers(one.stack).slice(1)],
-          })
-        )
-        : [],
-      stuck: distinct(stuck).map(quoted),
-      uncaught: uncaught && quoted(uncaught),
-      unreleased: silent ? unreleasedBy(run, silent)?.map(quoted) : undefined,
+      sent: withoutRepeatedCalls(sent).map(withCode),
+      frequent: frequent.map(withCode),
+      stuck: withoutRepeatedCalls(findStuck(run, index, files)).map(withCode),
+      uncaught: uncaught && withCode(uncaught),
+      unreleased: findUnreleasedLocks(run)?.map(withCode),
       neverRan: [],
       // A file that is newer than the program has no `code`.
-      functions: code.blocks().map(quote).filter(({ code }) => code),
+      functions: code.blocks().map(quote).filter((block) => block.code),
     },
     senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
   };
 }
 
-/** Returns a function that adds the text of a place's line, unless the file has changed since the build. */
-export function quoter(
-  { processes }: ObservedRun,
+/** Returns the calls behind the first rejected line, or else behind the marked messages. */
+function findBlamedSends(
+  run: Repeat,
+  index: SenderIndex,
+  code: FailureCode,
+): SentBy[] {
+  const [rejection] = run.result.rejections;
+  if (rejection && !run.symptoms.isSlow) {
+    const [src] = rejection.nodes;
+    return [{ role: "rejected", src, ...index.ofRejection(rejection) }];
+  }
+  const setUp = run.problem.kind === "no-set-up" && findUnansweredRequest(run);
+  return run.marks.filter(hasLine).flatMap(({ m, role, operation }) => {
+    const message = run.table.at(m);
+    if (message === undefined) return [];
+    const { src, dest, body } = message;
+    // A handler that keeps sending has not returned from that call.
+    const call = setUp && code.callInHandler(setUp, m);
+    const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
+    return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
+  });
+}
+
+/** Each stack keeps its first call even in a helper, because that call was counted. */
+function findFrequentSends(
+  index: SenderIndex,
+  code: FailureCode,
+): FrequentLine[] {
+  return index.frequent()
+    .filter(({ share }) => share >= MIN_SHARE)
+    .map((line) => {
+      const callers = code.withoutHelpers(line.stack).slice(1);
+      return { ...line, stack: [...line.stack.slice(0, 1), ...callers] };
+    });
+}
+
+function findStuck(
+  run: Repeat,
+  index: SenderIndex,
   files: SourceFiles,
-): <T extends Place>(place: T) => T {
-  const builtMs = Math.min(
-    ...processes.map(({ report }) => report?.builtMs ?? Infinity),
+): StuckAt[] {
+  const { isFlood, silent } = run.symptoms;
+  const open = isFlood ? [] : openRequests(run).slice(0, MAX_OPEN);
+  const senders = open.flatMap((request) =>
+    findWaitingSender(run, index, files, request) ?? []
   );
-  return (place) => {
-    const quote = quoteAt(place, files);
-    return quote.code && statSync(place.file!).mtimeMs <= builtMs
-      ? { ...place, ...quote }
-      : place;
-  };
+  // In a loop of retries, a thread waits for each reply only briefly.
+  const threads = silent && !hadFlood(run) ? listThreads(run, silent) : [];
+  return [...senders, ...threads, ...findSilentHandler(run)];
 }
 
-/** A line such as `.await;` says little, so its quote starts with the call before it. */
-function quoteAt(
-  { file = "", line = 0 }: Place,
-  files: SourceFiles,
-): Pick<Place, "code" | "firstLine"> {
-  const { lines, functions } = files(file);
-  const code = quoteLines(lines, line);
-  if (!functions.outline.text(line).startsWith(".")) return { code };
-  const firstLine = functions.outline.chainStart(line);
-  return { code: quoteLines(lines, firstLine, line), firstLine };
-}
-
-function stuckAt(run: ObservedRun, node: string): StuckAt[] {
-  const { result } = run;
+/** Returns the threads of a node that were computing at the end, or else its blocked handlers. */
+function listThreads(run: ObservedRun, node: string): StuckAt[] {
+  const { looping, stacks: dumps } = run.result;
   const { running, waiting = [] } = lastProcess(run, node)?.report ?? {};
   // A runtime that is observed from outside has printed its own stacks.
-  const printed = result.looping === node
-    ? result.stacks?.find((one) => one.node === node)?.running
+  const dumped = looping === node
+    ? dumps?.find((dump) => dump.node === node)?.running
     : undefined;
-  const stacks = running ? [running] : printed;
-  return (stacks ?? waiting).map((stack) => ({
-    node,
-    isRunning: stacks !== undefined,
-    stack,
-  }));
+  const busy = running ? [running] : dumped;
+  const isRunning = busy !== undefined;
+  return (busy ?? waiting).map((stack) => ({ node, isRunning, stack }));
 }
 
 /** Returns the handler of the story's first request that has arrived and got no reply. */
-function silentHandler(run: Repeat): StuckAt[] {
-  return run.marks.flatMap(({ m }) => {
-    const { src, dest: node, body, reply, arrivals } = run.table.at(m)!;
+function findSilentHandler(run: Repeat): StuckAt[] {
+  const marked = run.marks.flatMap(({ m }) => run.table.at(m) ?? []);
+  for (const { src, dest: node, body, reply, arrivals } of marked) {
+    if (!isClient(src) || arrivals === 0 || reply !== undefined) continue;
     const process = lastProcess(run, node);
-    const stack = process && isClient(src) && arrivals > 0 &&
-      reply === undefined && handlerOf(process, body.type);
-    return stack ? { node, isRunning: false, stack, handles: body.type } : [];
-  }).slice(0, 1);
+    const stack = process && handlerOf(process, body.type);
+    if (stack) return [{ node, isRunning: false, stack, handles: body.type }];
+  }
+  return [];
 }
 
-/** Returns an uncaught error with a line. One of the blamed node comes first. */
-function uncaughtIn(
-  { result, processes, blame }: Repeat,
+/** Returns an uncaught error with a line, preferably of the blamed node. */
+function findUncaught(
+  { result: { threadError }, processes, blame }: Repeat,
 ): Uncaught | undefined {
-  const errors = [
-    ...[result.threadError ?? []].flat(),
-    ...processes.flatMap(({ node, report }) =>
-      (report?.uncaught ?? []).map((error) => ({ ...error, node }))
-    ),
-  ].map(({ node, text, stack = [] }) => ({ node, text, stack }))
+  const logged = threadError ? [threadError] : [];
+  const observed = processes.flatMap(({ node, report }) =>
+    (report?.uncaught ?? []).map((error) => ({ ...error, node }))
+  );
+  const errors = [...logged, ...observed]
+    .map(({ node, text, stack = [] }) => ({ node, text, stack }))
     .filter(({ stack }) => stack.length > 0);
   return errors.find(({ node }) => node === blame?.node) ?? errors[0];
 }
 
-function unreleasedBy(
-  run: ObservedRun,
-  node: string,
-): SourceLines["unreleased"] {
+/** A lock that is still held only matters in a node that has stopped answering. */
+function findUnreleasedLocks(run: Repeat): SourceLines["unreleased"] {
+  const { silent: node } = run.symptoms;
+  if (!node) return undefined;
   return lastProcess(run, node)?.report?.unreleased
     ?.map((place) => ({ node, stack: [place] }));
 }
 
 /** Removes the calls with which an earlier item's stack starts, too, and then the items without any. */
-function distinct<T extends { stack: Stack }>(items: readonly T[]): T[] {
-  const starts = new Set<string>();
-  return items.flatMap((item) => {
-    const keys = item.stack.map((_, i) => keyOf(...item.stack.slice(0, i + 1)));
-    const stack = item.stack.filter((_, i) => !starts.has(keys[i]!));
-    for (const key of keys) starts.add(key);
-    return stack.length > 0 ? { ...item, stack } : [];
-  });
+function withoutRepeatedCalls<T extends { stack: Stack }>(
+  items: readonly T[],
+): T[] {
+  const seenStarts = new Set<string>();
+  const distinct: T[] = [];
+  for (const item of items) {
+    const stack: Place[] = [];
+    for (const [i, place] of item.stack.entries()) {
+      const start = keyOf(...item.stack.slice(0, i + 1));
+      if (!seenStarts.has(start)) stack.push(place);
+      seenStarts.add(start);
+    }
+    if (stack.length > 0) distinct.push({ ...item, stack });
+  }
+  return distinct;
 }

@@ -4,29 +4,34 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { type Definition, REGISTRATION } from "../source/functions.ts";
-import { linesOf } from "../source/span.ts";
 import { essentialLines } from "../source/routine.ts";
-import type { Outline } from "../source/outline.ts";
-import { keyOf } from "./senders.ts";
+import { linesOf } from "../source/span.ts";
+import { findBranches, isHandlerName, mentionsType } from "./dispatch.ts";
+import { keyOf } from "./place_key.ts";
 import type { SourceFiles } from "./source_files.ts";
 
-/** Matches a name that is called or passed on, and a dot before it. */
-const REFERENCE =
-  /(\.|::)?\b(\w+)(?=(?:\[\w+\])?\(|(?<=(?:target=|, |: |\()[\w.]+)(?:[,)]|$))/g;
-/** Matches the first line of a method. */
+/** Matches after a name that is called, as in `load(` or `load[T](`. */
+const IS_CALLED = /(?:\[\w+\])?\(/;
+/** Matches after a name that is passed on, as in `Thread(target=self.gossip)` or `"read": total,`. */
+const IS_PASSED = /(?<=(?:target=|, |: |\()[\w.]+)(?:[,)]|$)/;
+/** Captures the `.` or `::` before such a name, and the name. */
+const REFERENCE = new RegExp(
+  String.raw`(\.|::)?\b(\w+)(?=${IS_CALLED.source}|${IS_PASSED.source})`,
+  "g",
+);
+/** Matches the first line of a method: `func (s *Server)`, `fn poll(&self` or `async poll(`. */
 const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
-/** Matches a line that opens one branch of a dispatcher, and captures what it tests for. */
-const BRANCH =
-  /^case (.*):|^(?:\} else |el)?if\b.*?(?:===?| in) (.*)|^(\w+::\w+|"\w+")(?=.*=>| \{$)/;
-/** Matches the words around the type in the name of a handler, or of a type's constant. */
-const AFFIX = /^(on|handle|process|(msg|message)?type)|(handler|type)$/;
+const CLOSURE = /=>|\blambda\b/;
 /** Matches a line that starts a thread, a task or a timer. */
 const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
 const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
 const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
+const READS_INPUT = /\bstdin\b|\binput\(\)/i;
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
-/** A function that only sends has at most this many statements. */
-const MAX_HELPER_STATEMENTS = 2;
+/** Matches a line whose statement goes on in the next one. */
+const UNFINISHED = /[,([{]$/;
+/** A plain function has at most this many statements. */
+const MAX_PLAIN_STATEMENTS = 2;
 /** A name with more definitions than this says nothing. */
 const MAX_NAMESAKES = 2;
 
@@ -35,18 +40,29 @@ export interface Part extends Definition {
   file: string;
 }
 
+interface CodeLine {
+  file: string;
+  line: number;
+  text: string;
+}
+
+/** Returns a string that is equal for parts which start at the same line. */
+export function idOf({ file, from }: Part): string {
+  return `${file}:${from}`;
+}
+
 export class ProgramText {
   readonly #sources: SourceFiles;
   readonly #files = new Set<string>();
-  readonly #lines: { file: string; line: number; text: string }[] = [];
+  readonly #lines: CodeLine[] = [];
   readonly #definitions: Part[] = [];
-  readonly #namesakes: ReadonlyMap<string | undefined, readonly Part[]>;
+  readonly #definitionsByName: ReadonlyMap<string | undefined, readonly Part[]>;
   readonly #branches: Part[] = [];
   /** The outermost branch around each line, by the key of its place. */
   readonly #branchAt = new Map<string, Part>();
-  /** The results of two searches that many lines ask for. */
-  readonly #meanings = new Map<string, Part[]>();
-  readonly #code = new Map<string, string[]>();
+  /** Caches, without which a long file would take quadratic time. */
+  readonly #resolvedNames = new Map<string, Part[]>();
+  readonly #essentialTexts = new Map<string, string[]>();
 
   /** @param types The types of the messages that the nodes have handled. */
   constructor(
@@ -56,7 +72,92 @@ export class ProgramText {
   ) {
     this.#sources = sources;
     for (const file of files) this.#addFile(file, types);
-    this.#namesakes = groupBy(this.#definitions, ({ name }) => name);
+    this.#definitionsByName = groupBy(this.#definitions, ({ name }) => name);
+  }
+
+  /** Returns the function around a place, unless that is outside the program's files. */
+  functionAt({ file = "", line = 0 }: Place): Part | undefined {
+    if (!this.#files.has(file)) return undefined;
+    return this.#functionAround({ file, line });
+  }
+
+  /** Returns the branch of a dispatcher around a place, or else its function. */
+  partAt(place: Place): Part | undefined {
+    return this.#branchAt.get(keyOf(place)) ?? this.functionAt(place);
+  }
+
+  /**
+   * Returns the code that is registered for a type, that is named after it, or that tests for it.
+   *
+   * @param nearFile Decides between handlers in several files.
+   */
+  handlersOf(type: string, nearFile: string): Part[] {
+    const isForType = ({ handles }: Part) => handles === type;
+    const byCertainty = [
+      this.#definitions.filter(isForType),
+      this.#findRegistered(type),
+      this.#definitions.filter((part) => this.#isNamedAfter(part, type)),
+      this.#branches.filter(isForType),
+      // The methods in a table of handlers have the bare names of their types.
+      this.#definitionsByName.get(type) ?? [],
+    ];
+    const best = byCertainty.find((parts) => parts.length > 0) ?? [];
+    return chooseNearest(best, nearFile);
+  }
+
+  /** Returns the functions that a part calls or passes on. It doesn't call the handlers that it registers. */
+  calleesOf(part: Part): Part[] {
+    const isOneLiner = part.from === part.to;
+    return this.#essentialTextOf(part)
+      .filter((text) => isOneLiner || !REGISTRATION.test(text))
+      .flatMap((text) => this.#findNamedIn(text, part.file));
+  }
+
+  /** Returns the functions that run in threads, tasks and timers, or that sleep. */
+  background(): Part[] {
+    return this.#lines.flatMap((code) => {
+      if (SLEEPS.test(code.text)) return this.#functionAround(code);
+      if (!STARTS.test(code.text)) return [];
+      const around = this.#functionAround(code);
+      const opensClosure = around.from === code.line && around.to > code.line;
+      return opensClosure ? around : this.#findNamedIn(code.text, code.file);
+    });
+  }
+
+  /** Returns the functions with a line that seems to send a message. */
+  senders(): Part[] {
+    return this.#functionsMatching(SENDS);
+  }
+
+  /** Returns the code that reads the input. */
+  loops(): Part[] {
+    return this.#functionsMatching(READS_INPUT);
+  }
+
+  /** Cuts the branches of a dispatcher out of a part, but keeps their conditions. A handler stays whole. */
+  withoutBranches(part: Part): Part[] {
+    if (part.handles) return [part];
+    const { outline } = this.#sources(part.file).functions;
+    const pieces: Part[] = [];
+    let rest = part;
+    for (const { file, from, to } of this.#branches) {
+      const isInRest = file === part.file && rest.from <= from && to <= rest.to;
+      if (!isInRest) continue;
+      pieces.push({ ...rest, to: from });
+      rest = { ...rest, from: outline.nextCode(to) };
+    }
+    return rest.from <= rest.to ? [...pieces, rest] : pieces;
+  }
+
+  /** Whether a part is a named function that is short, and decides nothing. */
+  isPlain(part: Part): boolean {
+    if (part.name === undefined) return false;
+    let statements = 0;
+    for (const text of this.#essentialTextOf(part)) {
+      if (!UNFINISHED.test(text)) statements++;
+      if (statements > MAX_PLAIN_STATEMENTS || DECIDES.test(text)) return false;
+    }
+    return true;
   }
 
   #addFile(file: string, types: readonly string[]): void {
@@ -71,196 +172,95 @@ export class ProgramText {
       this.#lines.push({ file, line, text: outline.text(line) });
     }
     for (const branch of findBranches(code, outline, types)) {
-      const part = { ...branch, file };
-      this.#branches.push(part);
-      if (this.#branchAt.has(keyOf({ file, line: part.from }))) continue;
-      for (const line of linesOf(part)) {
-        this.#branchAt.set(keyOf({ file, line }), part);
-      }
+      this.#addBranch({ ...branch, file });
     }
   }
 
-  functionAt({ file = "", line = 0 }: Place): Part | undefined {
-    if (!this.#files.has(file)) return undefined;
-    return { ...this.#sources(file).functions.around(line), file };
+  #addBranch(branch: Part): void {
+    const { file, from } = branch;
+    this.#branches.push(branch);
+    const isNested = this.#branchAt.has(keyOf({ file, line: from }));
+    if (isNested) return;
+    for (const line of linesOf(branch)) {
+      this.#branchAt.set(keyOf({ file, line }), branch);
+    }
   }
 
-  /** Returns the branch of a dispatcher around a place, or else its function. */
-  partAt(place: Place): Part | undefined {
-    return this.#branchAt.get(keyOf(place)) ?? this.functionAt(place);
-  }
-
-  /** Returns the code that is registered for a type, that tests for it, or that is named after it. */
-  handlersOf(type: string, near: string): Part[] {
-    const registered = this.#lines
+  /** Returns the handlers in lines such as `n.Handle("read", s.sum)` and `"read": total,`. */
+  #findRegistered(type: string): Part[] {
+    return this.#lines
       .filter(({ text }) =>
         REGISTRATION.exec(text)?.[1] === type || text.startsWith(`"${type}": `)
       )
-      .flatMap((place) => {
-        const around = this.functionAt(place)!;
-        const named = this.#namedIn(
-          place.text.slice(place.text.indexOf(type)),
-          place.file,
-        );
-        return /=>|\blambda\b/.test(place.text) ? around : named;
+      .flatMap((code) => {
+        const { file, text } = code;
+        // `Functions` knows neither Python's lambdas, nor the closures in a table.
+        if (CLOSURE.test(text)) return this.#functionAround(code);
+        return this.#findNamedIn(text.slice(text.indexOf(type)), file);
       });
-    const named = this.#definitions.filter(({ file, from, name = "" }) =>
-      namesType(name, type) &&
-      (AFFIX.test(bare(name)) || this.#textAt(file, from - 1).startsWith("@"))
-    );
-    const isFor = ({ handles }: Part) => handles === type;
-    const ways = [
-      this.#definitions.filter(isFor),
-      registered,
-      named,
-      this.#branches.filter(isFor),
-      // The methods in a table of handlers have the bare names of their types.
-      this.#namesakes.get(type) ?? [],
-    ];
-    return nearest(ways.find(({ length }) => length > 0) ?? [], near);
   }
 
-  calleesOf(part: Part): Part[] {
-    return this.#codeOf(part).filter((text) =>
-      !REGISTRATION.test(text) || part.from === part.to
-    )
-      .flatMap((text) => this.#namedIn(text, part.file));
+  /** A function with the bare name of a type only counts if it has a decorator. */
+  #isNamedAfter({ file, from, name = "" }: Part, type: string): boolean {
+    if (!mentionsType(name, type)) return false;
+    return isHandlerName(name) || this.#textAt(file, from - 1).startsWith("@");
   }
 
-  /** Returns the functions that run in threads, tasks and timers, or that sleep. */
-  background(): Part[] {
-    return this.#lines.filter(({ text }) =>
-      STARTS.test(text) || SLEEPS.test(text)
-    ).flatMap(
-      (place) => {
-        const around = this.functionAt(place)!;
-        const isClosure = around.from === place.line && around.to > place.line;
-        return isClosure || SLEEPS.test(place.text)
-          ? around
-          : this.#namedIn(place.text, place.file);
-      },
-    );
+  #functionsMatching(pattern: RegExp): Part[] {
+    return this.#lines.filter(({ text }) => pattern.test(text))
+      .map((code) => this.#functionAround(code));
   }
 
-  /** Returns the functions with a line that seems to send a message. */
-  senders(): Part[] {
-    return this.#lines.filter(({ text }) => SENDS.test(text))
-      .flatMap((place) => this.functionAt(place) ?? []);
+  #functionAround({ file, line }: Omit<CodeLine, "text">): Part {
+    return { ...this.#sources(file).functions.around(line), file };
   }
 
-  /** Returns the code that reads the input. */
-  loops(): Part[] {
-    return this.#lines.filter(({ text }) => /\bstdin\b|\binput\(\)/i.test(text))
-      .flatMap((place) => this.functionAt(place)!);
-  }
-
-  /** Cuts the branches of a dispatcher out of a part, but keeps their conditions. */
-  withoutBranches(part: Part): Part[] {
-    const pieces = [part];
-    for (const { file, from, to } of this.#branches) {
-      const rest = pieces.at(-1)!;
-      if (
-        part.handles || file !== part.file || from < rest.from || rest.to < to
-      ) continue;
-      const next = this.#sources(file).functions.outline.nextCode(to);
-      pieces.splice(-1, 1, { ...rest, to: from }, { ...rest, from: next });
-    }
-    return pieces.filter(({ from, to }) => from <= to);
-  }
-
-  /** Whether a named function is short, and decides nothing. */
-  isPlain(part: Part): boolean {
-    if (part.name === undefined) return false;
-    let statements = 0;
-    for (const text of this.#codeOf(part)) {
-      if (!/[,([{]$/.test(text)) statements++;
-      if (statements > MAX_HELPER_STATEMENTS || DECIDES.test(text)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  #codeOf(part: Part): string[] {
+  #essentialTextOf(part: Part): string[] {
     const { file, from, to } = part;
-    const { functions } = this.#sources(file);
-    return getOrInsert(
-      this.#code,
-      `${from} ${to} ${file}`,
-      () =>
-        essentialLines(functions, part).map((line) => this.#textAt(file, line)),
-    );
+    return getOrInsert(this.#essentialTexts, `${from} ${to} ${file}`, () => {
+      const lines = essentialLines(this.#sources(file).functions, part);
+      return lines.map((line) => this.#textAt(file, line));
+    });
   }
 
   #textAt(file: string, line: number): string {
     return this.#sources(file).functions.outline.text(line);
   }
 
-  #namedIn(text: string, near: string): Part[] {
-    return [...text.matchAll(REFERENCE)].flatMap(([reference, dot, name]) =>
+  /** Returns the functions to which a line of a file refers. */
+  #findNamedIn(text: string, file: string): Part[] {
+    const references = [...text.matchAll(REFERENCE)];
+    return references.flatMap(([reference, accessor, name]) =>
       getOrInsert(
-        this.#meanings,
-        `${reference} ${near}`,
-        () => this.#lookUp(name, dot, near),
+        this.#resolvedNames,
+        `${reference} ${file}`,
+        () => this.#resolve(name, accessor, file),
       )
     );
   }
 
-  /** Without a dot, a name is no method. With one, it is a method, or belongs to another file. */
-  #lookUp(
+  /** A bare name is no method. After a dot, it is a method, or a function of another file. */
+  #resolve(
     name: string | undefined,
-    dot: string | undefined,
-    near: string,
+    accessor: string | undefined,
+    callerFile: string,
   ): Part[] {
-    const fitting = this.#namesakes.get(name)?.filter(({ file, from }) => {
+    const namesakes = this.#definitionsByName.get(name) ?? [];
+    const fitting = namesakes.filter(({ file, from }) => {
       const isMethod = METHOD.test(this.#textAt(file, from));
-      return isMethod ? dot : dot !== "." || file !== near;
+      if (isMethod) return accessor !== undefined;
+      return accessor !== "." || file !== callerFile;
     });
-    return nearest(fitting ?? [], near);
+    return chooseNearest(fitting, callerFile);
   }
 }
 
-/** Finds the branches of dispatchers among the lines of a file. */
-function findBranches(
-  lines: readonly number[],
-  outline: Outline,
-  types: readonly string[],
-): Definition[] {
-  const branches: Definition[] = [];
-  /** The lines that open a block with such a branch. */
-  const dispatchers = new Set<number>();
-  for (const from of lines) {
-    const text = outline.text(from);
-    const test = BRANCH.exec(text)?.slice(1).join("");
-    if (!test) continue;
-    const named = types.filter((type) => namesType(test, type));
-    // The next branch of a dispatcher may be for a type that the run doesn't have.
-    const isNext = !text.startsWith("if") &&
-      dispatchers.has(outline.parent(from));
-    for (const handles of named.length === 0 && isNext ? [test] : named) {
-      branches.push({ from, to: outline.end(from), handles });
-      dispatchers.add(outline.parent(from));
-    }
-  }
-  return branches;
-}
-
-/** Whether a text has a type in any spelling, such as `"commit_offsets"` or `handleCommitOffsets`. */
-function namesType(text: string, type: string): boolean {
-  return text.split(/[^\w-]+/).map(bare).some((word) =>
-    [word, word.replace(AFFIX, "")].includes(bare(type))
+/** Prefers the parts in a file, and then those in its folder. Returns none if too many are left. */
+function chooseNearest(parts: readonly Part[], nearFile: string): Part[] {
+  const inFile = parts.filter(({ file }) => file === nearFile);
+  const inFolder = parts.filter(({ file }) =>
+    dirname(file) === dirname(nearFile)
   );
-}
-
-function bare(name: string): string {
-  return name.replace(/[_-]/g, "").toLowerCase();
-}
-
-/** Prefers the parts in a file, and then those in its folder. */
-function nearest(parts: readonly Part[], near: string): Part[] {
-  const found = [
-    parts.filter(({ file }) => file === near),
-    parts.filter(({ file }) => dirname(file) === dirname(near)),
-  ].find(({ length }) => length > 0) ?? [...parts];
-  return found.length <= MAX_NAMESAKES ? found : [];
+  const nearest = [inFile, inFolder].find(({ length }) => length > 0) ?? parts;
+  return nearest.length <= MAX_NAMESAKES ? [...nearest] : [];
 }

@@ -1,4 +1,5 @@
 /** Repeats a failed run with observers, in virtual or real time, and checks that it fails in the same way. */
+import { errorMessage } from "../../util/describe_error.ts";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
@@ -26,7 +27,14 @@ const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
 /** In real time, a failure may not come again. So a short run gets several attempts within this time, in ms. */
 const ATTEMPTS = { most: 4, withinMs: 12_000 };
 
-/** By its outcome: the reason why a repeat that shows no mistake has no lines. */
+/** After these, another attempt may still show the failure. */
+const WORTH_RETRYING: readonly Lack["kind"][] = [
+  "passed",
+  "other-failure",
+  "no-cause",
+];
+
+/** The reason why a repeat that shows no mistake has no lines, by its outcome. */
 const WITHOUT_SYMPTOMS = {
   valid: "passed",
   unknown: "no-verdict",
@@ -34,6 +42,7 @@ const WITHOUT_SYMPTOMS = {
   failed: "other-failure",
 } as const;
 
+/** A failed run, and the means to repeat it. */
 export interface FailedRun {
   ended: EndedRun;
   first: Failed;
@@ -63,7 +72,7 @@ export class NoLines extends Error {
   }
 }
 
-/** @throws {NoLines} */
+/** @throws {NoLines} No attempt has failed in the same way. */
 export async function repeatInRealTime(
   failed: FailedRun,
   signal: AbortSignal,
@@ -86,8 +95,7 @@ export async function repeatInRealTime(
       if (keepsProof(first, run)) return run;
       throw new NoLines({ kind: "no-cause" });
     } catch (error) {
-      const mayRecur = ["passed", "other-failure", "no-cause"]
-        .includes(lackAfter(error).kind);
+      const mayRecur = WORTH_RETRYING.includes(lackAfter(error).kind);
       if (left === 0 || !mayRecur) throw error;
     }
   }
@@ -105,9 +113,8 @@ export async function repeat(
   );
   const unobserved = new AbortController();
   const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
-  const { silent } = first.symptoms;
-  const isStuck = silent !== undefined;
-  const run = await observedRun(options, {
+  const isStuck = first.symptoms.silent !== undefined;
+  const observing = {
     source,
     runtimes: runtimesOf(options.bin, source),
     // In real time, Python tells a loop by the number of lines that run.
@@ -116,16 +123,24 @@ export async function repeat(
     mayWait: isStuck || openRequests(first).length > 0,
     holdMs,
     onUnobserved: () => unobserved.abort(),
-  }, (options, machine) => play(options, machine, signal));
+  };
+  const run = await observedRun(
+    options,
+    observing,
+    (observed, machine) => play(observed, machine, signal),
+  );
   if (interruption.aborted) throw new NoLines({ kind: "interrupted" });
-  if (signal.aborted) {
-    throw new NoLines({ kind: timeout.aborted ? "slow" : "no-report" });
-  }
-  return graded(failed, run);
+  if (timeout.aborted) throw new NoLines({ kind: "slow" });
+  if (unobserved.signal.aborted) throw new NoLines({ kind: "no-report" });
+  return examineRepeat(failed, run);
 }
 
-/** @throws {NoLines} The repeat did not fail in the same way. */
-export function graded(
+/**
+ * Examines a repeat, and compares it with the failed run.
+ *
+ * @throws {NoLines} The repeat did not fail in the same way.
+ */
+export function examineRepeat(
   { ended, first }: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun,
 ): Repeat {
@@ -159,11 +174,17 @@ export function keepsProof(first: Failed, run: Repeat): boolean {
   return proves(run) || !proves(first);
 }
 
+/** Turns an error of a repeat into the reason why there are no lines. */
 export function lackAfter(error: unknown): Lack {
   if (error instanceof NoLines) return error.lack;
   if (error instanceof InterruptedBuild) return { kind: "interrupted" };
-  const isBuild = error instanceof UnbuiltProgram;
-  const text = isBuild ? error.output : (error as Error).message;
-  const reason = text.split("\n").find((line) => !line.startsWith("#")) ?? "";
-  return { kind: isBuild ? "build" : "error", reason };
+  if (error instanceof UnbuiltProgram) {
+    return { kind: "build", reason: firstTellingLine(error.output) };
+  }
+  return { kind: "error", reason: firstTellingLine(errorMessage(error)) };
+}
+
+/** Skips the lines such as "# package" with which Go's compiler starts. */
+function firstTellingLine(text: string): string {
+  return text.split("\n").find((line) => !line.startsWith("#")) ?? "";
 }

@@ -1,7 +1,7 @@
 /** Compares a failed run with its repeat. */
+import { groupBy } from "../../util/group_by.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { groupBy } from "../../util/group_by.ts";
 
 const IDS = /"(msg_id|in_reply_to)": ?\d+/g;
 
@@ -16,18 +16,28 @@ export function matchMessages(
   first: TestResult,
   second: TestResult,
 ): number[] | undefined {
-  const [ours, theirs] = [first, second].map(({ setUp = [], messages }) =>
-    setUp.concat(messages)
-  ) as [SentMessage[], SentMessage[]];
+  const ours = allMessages(first);
+  const theirs = allMessages(second).map((message, m) => ({ message, m }));
   if (ours.length !== theirs.length) return undefined;
-  const bySender = groupBy([...theirs.keys()].reverse(), (m) => theirs[m]!.src);
-  const numbers = ours.map(({ src }) => bySender.get(src)?.pop() ?? -1);
-  // The network numbers all messages, and that id comes first.
-  const contentOf = ({ line, lost }: SentMessage) =>
-    lost + line.slice(line.indexOf('"src"')).replace(IDS, "");
-  return numbers.every((m, i) =>
-      m !== -1 && contentOf(ours[i]!) === contentOf(theirs[m]!)
-    )
-    ? numbers
-    : undefined;
+  const unmatched = groupBy(theirs.reverse(), ({ message }) => message.src);
+  const numbers: number[] = [];
+  for (const message of ours) {
+    const next = unmatched.get(message.src)?.pop();
+    if (!next || !isSameMessage(message, next.message)) return undefined;
+    numbers.push(next.m);
+  }
+  return numbers;
+}
+
+function allMessages({ setUp = [], messages }: TestResult): SentMessage[] {
+  return setUp.concat(messages);
+}
+
+function isSameMessage(a: SentMessage, b: SentMessage): boolean {
+  return a.lost === b.lost && withoutIds(a.line) === withoutIds(b.line);
+}
+
+function withoutIds(line: string): string {
+  // The network numbers all messages, and puts that id before `src`.
+  return line.slice(line.indexOf('"src"')).replace(IDS, "");
 }

@@ -7,12 +7,13 @@ import { MAX_BYTES } from "../source/sources.ts";
 
 export interface OutlinedFile {
   lines: readonly string[];
-  /** A file that is too large to quote has none. */
+  /** A file that is too large to quote seems to have no functions. */
   functions: Functions;
 }
 
 export type SourceFiles = (file: string) => OutlinedFile;
 
+/** Returns a reader with an empty cache. A missing file reads as empty. */
 export function openSourceFiles(): SourceFiles {
   return memoized((file: string) => {
     const text = textOf(file);

@@ -1,109 +1,130 @@
 /** Finds the place at which the sender of an unanswered request still waits. */
-import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
 import {
   isClient,
   isLost,
   type TracedMessage,
   typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
-import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
-import type { Place } from "../languages/shared/place.ts";
-import { groupBy } from "../../util/group_by.ts";
-import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
-import type { SourceFiles } from "./source_files.ts";
-import { keyOf, type SenderIndex } from "./senders.ts";
-import type { Failed } from "../diagnosis/examine.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import { groupBy } from "../../util/group_by.ts";
+import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
+import type { Stack } from "../languages/shared/observer.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
+import { keyOf } from "./place_key.ts";
+import type { SenderIndex } from "./senders.ts";
+import type { SourceFiles } from "./source_files.ts";
 
-/** Matches a line whose wait ends by itself. */
+/** Matches a line whose wait ends by itself, such as `<-ticker.C` or `event.wait(1)`. */
 const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
+
+/** A waiting thread, with its stack split at the function that has sent a request. */
+interface Wait {
+  /** The call in that function, and those inside it, such as one that reads a message. */
+  inner: Stack;
+  /** The same call, and its callers. */
+  outer: Stack;
+}
 
 /** Returns the requests whose senders may still wait: a stuck node's last one, and the marked ones without a reply. */
 export function openRequests(run: Failed): TracedMessage[] {
-  const marked = run.marks.map(({ m }) => run.table.at(m)!);
-  return [
-    ...[lastOfStuck(run) ?? []].flat(),
-    ...marked.filter((one) => isOpen(one, run.table)),
-  ];
+  const open = run.marks.flatMap(({ m }) => run.table.at(m) ?? [])
+    .filter((message) => isOpen(message, run.table));
+  const last = findLastOfStuckNode(run);
+  return last ? [last, ...open] : open;
 }
 
 /**
  * No observer can tell which thread has sent a message. So a wait counts if it follows the send in
  * the same function, and as many threads wait there as requests from that line are unanswered.
- * After a stuck node's last message, a wait with a time limit counts, too, and so does one for a
- * reply that has arrived, as the node may not have read it.
+ * After a stuck node's last message, a wait with a time limit counts, too.
  */
-export function waitingSender(
+export function findWaitingSender(
   run: ObservedRun & Failed,
   index: SenderIndex,
   files: SourceFiles,
   request: TracedMessage,
 ): StuckAt | undefined {
   const { src: node, m, body } = request;
-  const process = lastProcess(run, node);
-  const isLast = request === lastOfStuck(run);
-  const { parked: untimed = [], sleeping = [] } = process?.report ?? {};
-  const parked = process?.stacks?.parked ??
-    untimed.concat(isLast ? sleeping : []);
-  const sent = run.table.messages.filter(({ src }) => src === node);
-  const isTimed = ({ file = "", line = 0 }: Place) =>
-    TIMED.test(files(file).functions.outline.text(line));
-  for (const place of process?.report ? index.wholeOf(m) : []) {
-    const through = sent.filter((one) =>
-      index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
+  const { report, stacks: dump } = lastProcess(run, node) ?? {};
+  const observer = report && observerOf(report);
+  if (!report || !observer) return undefined;
+  const acceptsTimed = request === findLastOfStuckNode(run);
+  const { parked = [], sleeping = [] } = report;
+  const threads = dump?.parked ?? parked.concat(acceptsTimed ? sleeping : []);
+
+  for (const call of index.wholeOf(m)) {
+    const sent = run.table.messages.filter((message) =>
+      message.src === node && hasCall(index.wholeOf(message.m), call)
     );
     // A shared helper says nothing, and a main loop waits in a healthy node, too.
-    if (through.some(({ dest }) => isClient(dest))) continue;
-    const { length } = through.filter((one) =>
-      one === request || isOpen(one, run.table)
+    if (sent.some(({ dest }) => isClient(dest))) continue;
+    const unanswered = sent.filter((message) =>
+      message === request || isOpen(message, run.table)
     );
-    const follows = followerOf(
-      place,
-      files,
-      observerOf(process!).functionStart,
-    );
-    // The calls inside that function are only helpers, such as one that reads a message.
-    const waits = parked.flatMap((stack) => {
-      const at = stack.findIndex(follows);
-      return at === -1 || !isLast && stack.slice(0, at + 1).some(isTimed)
-        ? []
-        : { stack: stack.slice(at), key: keyOf(...stack.slice(0, at + 1)) };
-    });
-    const { stack } = [...groupBy(waits, ({ key }) => key).values()]
-      .find((group) => group.length === length)?.[0] ?? {};
-    if (stack) {
+    const waits = findWaitsAfter(call, threads, files, observer.functionStart)
+      .filter((wait) => acceptsTimed || !isTimed(wait, files));
+    const byPlace = groupBy(waits, ({ inner }) => keyOf(...inner));
+    for (const group of byPlace.values()) {
+      if (group.length !== unanswered.length) continue;
+      const stack = group[0].outer;
       return { node, isRunning: false, stack, sent: typeLabelOf(body) };
     }
   }
   return undefined;
 }
 
-function lastOfStuck(
+/** Returns a stuck node's last request. Even if its reply has arrived, the node may not have read that. */
+function findLastOfStuckNode(
   { result, table, symptoms: { silent } }: Failed,
 ): TracedMessage | undefined {
-  const last = silent === undefined ? undefined : lastRequestOf(result, silent);
-  return last && (isOpen(last, table) || table.at(last.reply)?.arrivals)
-    ? last
-    : undefined;
+  if (silent === undefined) return undefined;
+  const last = lastRequestOf(result, silent);
+  if (last === undefined) return undefined;
+  const reply = table.firstReplyTo(last);
+  const hasArrived = reply !== undefined && reply.arrivals > 0;
+  return hasArrived || isOpen(last, table) ? last : undefined;
 }
 
-/** A request or a reply that is still in flight at the end keeps nobody waiting for good. */
+/** Whether a node's request will never be answered. One that is still in flight at the end may be. */
 function isOpen(message: TracedMessage, table: MessageTable): boolean {
   if (isClient(message.src) || !table.isRequest(message)) return false;
-  const reply = table.at(message.reply);
-  return reply ? isLost(reply) : isLost(message) ||
-    message.arrivals > 0 && table.roleOf(message.dest) !== "service";
+  const reply = table.firstReplyTo(message);
+  if (reply) return isLost(reply);
+  if (isLost(message)) return true;
+  return message.arrivals > 0 && table.roleOf(message.dest) !== "service";
 }
 
-/** Returns a test for the lines from a place to the end of its function. */
-function followerOf(
-  { file = "", line = 0 }: Place,
+function hasCall(stack: Stack, call: Place): boolean {
+  return stack.some(({ file, line }) =>
+    file === call.file && line === call.line
+  );
+}
+
+/** Returns the threads that wait at or after a call, in the same function. */
+function findWaitsAfter(
+  { file = "", line: callLine = 0 }: Place,
+  threads: readonly Stack[],
   files: SourceFiles,
   functionStart: RegExp,
-): (place: Place) => boolean {
+): Wait[] {
+  // `Functions` counts a closure as a part of its function, but it may run in another thread.
   const { outline } = files(file).functions;
-  const start = outline.findOpener(line, functionStart);
-  return (place) =>
-    place.file === file && place.line! >= line &&
-    outline.findOpener(place.line!, functionStart) === start;
+  const functionAt = (line: number) => outline.findOpener(line, functionStart);
+  const follows = (place: Place) =>
+    place.file === file && place.line !== undefined && place.line >= callLine &&
+    functionAt(place.line) === functionAt(callLine);
+  return threads.flatMap((stack) => {
+    const at = stack.findIndex(follows);
+    if (at === -1) return [];
+    return { inner: stack.slice(0, at + 1), outer: stack.slice(at) };
+  });
+}
+
+function isTimed({ inner }: Wait, files: SourceFiles): boolean {
+  return inner.some(({ file = "", line = 0 }) =>
+    TIMED.test(files(file).functions.outline.text(line))
+  );
 }

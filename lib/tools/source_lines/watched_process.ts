@@ -13,7 +13,8 @@ import { END_FILE, WATCHING_FILE } from "../languages/shared/observer.ts";
 const REPORT_MS = 4000;
 
 /**
- * Asks for the report through a file, which needs neither signals nor a list of processes.
+ * Starts a process that is asked for its report before it is stopped or killed. The request
+ * is a file, which needs neither signals nor a list of processes.
  *
  * @param onUnobserved Called if the node sends a message although no observer has started.
  */
@@ -36,15 +37,22 @@ export async function startInRealTime(
   });
   const signal = process.signal.bind(process);
   const stop = process.stop.bind(process);
-  const report = () =>
-    ending ??= new Promise((resolve) => {
+  const askForReport = () =>
+    new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, isObserved() ? REPORT_MS : 0);
-      process.exited.then(() => resolve(clearTimeout(timer)));
+      // An observer ends its process after the report.
+      process.exited.then(() => {
+        clearTimeout(timer);
+        resolve();
+      });
       writeFileSync(join(options.reports, END_FILE), "");
+      // A paused node couldn't report.
       signal("SIGCONT");
     });
+  const report = () => ending ??= askForReport();
   let isKilled = false;
   process.signal = (name) => {
+    // The first kill waits for the report. A second one doesn't.
     if (name !== "SIGKILL" || isKilled) return signal(name);
     isKilled = true;
     report().then(() => signal(name));
@@ -54,7 +62,10 @@ export async function startInRealTime(
   return process;
 }
 
-/** Reads the stacks that the runtime prints at the end. Unless the test has asked for them, they stay out of its result. */
+/**
+ * Starts a process whose runtime prints its stacks before it is stopped. Unless the
+ * test itself has asked for them, they stay out of its log and its result.
+ */
 export async function startWithStacks(
   machine: Machine,
   options: ProcessOptions,
@@ -72,9 +83,9 @@ export async function startWithStacks(
   });
   const dumpStacks = process.dumpStacks?.bind(process);
   const stop = process.stop.bind(process);
-  process.dumpStacks = (...args) => {
+  process.dumpStacks = () => {
     askedBy ??= "test";
-    return dumpStacks?.(...args);
+    return dumpStacks?.();
   };
   process.stop = async () => {
     if (!askedBy) {

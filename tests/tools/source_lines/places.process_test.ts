@@ -6,7 +6,7 @@ import type {
   Stack,
 } from "../../../lib/tools/languages/shared/observer.ts";
 import {
-  placesOf,
+  findPlaces,
   type Repeat,
 } from "../../../lib/tools/source_lines/places.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
@@ -66,7 +66,7 @@ function linesOf(
     completedAt: 5000,
   }];
   const result = { messages, rejections: [], history } as unknown as TestResult;
-  return placesOf({
+  return findPlaces({
     processes: [process],
     printed: messages.map(({ line: text }) => ({ process, text })),
     result,

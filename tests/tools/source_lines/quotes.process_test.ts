@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { shortName } from "../../../lib/tools/diagnosis/words/thread_lines.ts";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
-import { quoter } from "../../../lib/tools/source_lines/places.ts";
+import { quoter } from "../../../lib/tools/source_lines/quoter.ts";
 import { matchMessages } from "../../../lib/tools/source_lines/same_run.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { test } from "../../support/permissions.ts";

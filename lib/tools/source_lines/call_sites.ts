@@ -1,0 +1,98 @@
+/** Tells the calls that are specific to one type of message from shared helpers and the main loop. */
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
+import type { Stack } from "../languages/shared/observer.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { keyOf } from "./place_key.ts";
+
+/** Programs often answer `init` in their main loop, before their usual way of sending exists. */
+const INIT_REPLY = "init_ok";
+
+/** The type of a printed line. A rejected line has none. */
+export type LineType = string | undefined;
+
+/** The calls in all stacks of a run, with the types of the messages that were sent through each. */
+export class CallSites {
+  readonly #typesByPlace = new Map<string, Set<LineType>>();
+  /** The distinct stacks, except those that only answered `init`. */
+  readonly #usualStacks: Readonly<NonEmpty<Place>>[] = [];
+  /** The number of those stacks that contain each place. */
+  readonly #usualCounts = new Map<string, number>();
+
+  /** Records the lines that were printed with a stack. Call it once for each distinct stack. */
+  add(stack: Stack, types: readonly LineType[]): void {
+    if (!isNonEmpty(stack)) return;
+    const isUsual = types.some((type) => type !== INIT_REPLY);
+    if (isUsual) this.#usualStacks.push(stack);
+    for (const key of new Set(stack.map((place) => keyOf(place)))) {
+      const known = getOrInsert(this.#typesByPlace, key, () => new Set());
+      for (const type of types) known.add(type);
+      if (!isUsual) continue;
+      this.#usualCounts.set(key, (this.#usualCounts.get(key) ?? 0) + 1);
+    }
+  }
+
+  /** Whether several types of messages were sent through a place. */
+  isShared(place: Place): boolean {
+    return this.#typesAt(place).size > 1;
+  }
+
+  /** Whether the replies to several types of requests were sent through a place. */
+  isDispatcher(place: Place): boolean {
+    const types = [...this.#typesAt(place)];
+    return types.filter((type) => type?.endsWith("_ok")).length > 1;
+  }
+
+  /** Returns the files that only pass on the messages of other files, as a copied library does. */
+  helperFiles(): string[] {
+    const ownFiles = new Set<string | undefined>();
+    for (const stack of this.#usualStacks) {
+      const [lead] = this.trim(stack);
+      if (lead && this.#typesAt(lead).size === 1) ownFiles.add(lead.file);
+    }
+    if (ownFiles.size === 0) return [];
+    return this.#usualStacks
+      .flatMap(([innermost]) => innermost.file ?? [])
+      .filter((file) => !ownFiles.has(file));
+  }
+
+  /** Starts a stack at the call that the fewest types of messages share, and drops the calls of the main loop. */
+  trim(stack: Stack): Stack {
+    if (!isNonEmpty(stack)) return [];
+    const typeCount = (place: Place) => this.#typesAt(place).size;
+    const fewest = Math.min(...stack.map(typeCount));
+    const calls = stack.filter((place) => !this.#isEverywhere(place));
+    const specific = calls.filter((place) => typeCount(place) === fewest);
+    if (!isNonEmpty(specific)) return [];
+
+    const lead = chooseLead(stack[0], specific);
+    const isInMainLoop = (place: Place) =>
+      typeCount(place) > fewest && this.#typesAt(place).has(INIT_REPLY);
+    const kept = calls.slice(calls.indexOf(lead))
+      .filter((place) => !isInMainLoop(place));
+    // A recursive function is named once.
+    return [...new Map(kept.map((place) => [keyOf(place), place])).values()];
+  }
+
+  /** Whether all messages after `init` were sent through a place, although their types differ. */
+  #isEverywhere(place: Place): boolean {
+    return this.isShared(place) &&
+      this.#usualCounts.get(keyOf(place)) === this.#usualStacks.length;
+  }
+
+  #typesAt(place: Place): ReadonlySet<LineType> {
+    // A handler belongs to one type of request, even if some of its replies are errors.
+    if (place.isHandler) return new Set();
+    return this.#typesByPlace.get(keyOf(place)) ?? new Set();
+  }
+}
+
+/**
+ * The file with a shared `send` may also have a helper that only one type uses,
+ * such as `rpc`. A call from another file says more.
+ */
+function chooseLead(innermost: Place, specific: NonEmpty<Place>): Place {
+  const [first] = specific;
+  if (first === innermost) return first;
+  return specific.find(({ file }) => file !== innermost.file) ?? first;
+}

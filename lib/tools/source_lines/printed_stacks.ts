@@ -1,0 +1,50 @@
+/** Matches the lines that the nodes printed with the writes that their observers recorded. */
+import { groupBy } from "../../util/group_by.ts";
+import { memoized } from "../../util/memoized.ts";
+import type { Report, Stack } from "../languages/shared/observer.ts";
+import type { ObservedProcess, ObservedRun } from "./observed_run.ts";
+
+/** Matches a line with its line break, or the unfinished line at the end of a write. */
+const LINE_OR_REST = /[^\n]*\n|[^\n]+/g;
+
+interface WrittenLine {
+  text: string;
+  stack: Stack | undefined;
+}
+
+/** Returns the stack of each printed line, if it is known. Equal lines get their stacks in turn. */
+export function findPrintedStacks(
+  printed: ObservedRun["printed"],
+): (Stack | undefined)[] {
+  const unmatchedLines = memoized(({ report }: ObservedProcess) => {
+    const lastFirst = report ? joinWrites(report).reverse() : [];
+    return groupBy(lastFirst, ({ text }) => text.replace(/\r?\n$/, ""));
+  });
+  return printed.map(({ process, text }) =>
+    unmatchedLines(process).get(text)?.pop()?.stack
+  );
+}
+
+/** Joins writes into lines. A line gets the stack of the write that has started it. */
+function joinWrites({ stacks, writes }: Report): WrittenLine[] {
+  const lines: WrittenLine[] = [];
+  let unfinished: WrittenLine | undefined;
+  for (const [index, written] of writes) {
+    const pieces: string[] = written.match(LINE_OR_REST) ?? [];
+    const stack = flushesBuffer(pieces) ? undefined : stacks[index];
+    for (const piece of pieces) {
+      const line = unfinished ?? { text: "", stack };
+      if (line !== unfinished) lines.push(line);
+      line.text += piece;
+      unfinished = piece.endsWith("\n") ? undefined : line;
+    }
+  }
+  return lines;
+}
+
+/** A write of several messages only empties a buffer, so its stack has sent none of them. */
+function flushesBuffer(pieces: readonly string[]): boolean {
+  const isIndentedJson = pieces[0] === "{\n";
+  return !isIndentedJson &&
+    pieces.filter((piece) => piece.trim() !== "").length > 1;
+}
