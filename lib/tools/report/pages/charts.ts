@@ -1,124 +1,143 @@
 /** The charts of a test's latencies and throughput. */
-import type { OperationStatus } from "../../../testing/checkers/history.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { shortened } from "../../diagnosis/analysis/node_error.ts";
+import type {
+  HistoryEntry,
+  OperationStatus,
+} from "../../../testing/checkers/history.ts";
 import { escape, Html } from "../../../util/html.ts";
+import { shortened } from "../../diagnosis/analysis/node_error.ts";
+import type { TestResult } from "../../runner/result.ts";
 
-/** Size of the charts, in px. */
+/** The size of a chart, in px. The labels of the vertical axis are left of `LEFT`. */
 const WIDTH = 900;
 const HEIGHT = 200;
 const LEFT = 60;
-/**
- * The maximum number of points in the latency chart. With more requests, it
- * shows every nth one.
- */
+/** The plot, with margins for the labels above, right of and below it. */
+const VIEW_BOX = `0 -10 ${WIDTH + 10} ${HEIGHT + 40}`;
+/** The ends of the latency chart's logarithmic scale, in ms. */
+const LATENCY_SCALE = { least: 0.1, most: 10_000, decades: 5 };
+/** With more requests, the latency chart shows only every nth one. */
 const MAX_POINTS = 5000;
-/**
- * Charts are drawn only with at least `MIN_POINTS` requests. The throughput
- * chart also needs a test of at least `MIN_SECONDS`.
- */
+/** Fewer requests get no charts. */
 const MIN_POINTS = 10;
+/** A shorter test gets no chart of its throughput. */
 const MIN_SECONDS = 2;
-/** The colour of an operation. */
+
 const COLOURS: Readonly<Record<OperationStatus, string>> = {
   ok: "var(--good)",
   fail: "var(--mark)",
   info: "var(--bad)",
 };
 
-/** Returns the charts by their titles, if there are enough requests and seconds to show something. */
-export function chartsOf(result: TestResult): Record<string, Html> {
-  const requests = result.history.filter(({ final }) => !final).length;
-  if (requests < MIN_POINTS) return {};
-  return {
-    Latency: new Html(
-      `<p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
+const LATENCY_KEY =
+  `<p>Each point is a request: <b style="color:${COLOURS.ok}">successful</b>,
 <b style="color:${COLOURS.fail}">refused</b> or
 <b style="color:${COLOURS.info}">without a known result</b>.
-The time of faults is grey.</p>
-${latencyChart(result)}`,
-    ),
-    ...result.loadMs >= MIN_SECONDS * 1000 &&
-      { Throughput: new Html(throughputChart(result)) },
-  };
+The time of faults is grey.</p>`;
+
+type Charted = Pick<TestResult, "history" | "loadMs" | "causedFaults">;
+
+/** Returns the charts by their titles, if there are enough requests and seconds to show something. */
+export function drawCharts(result: Charted): Record<string, Html> {
+  const requests = result.history.filter(({ final }) => !final);
+  if (requests.length < MIN_POINTS) return {};
+  const Latency = new Html(`${LATENCY_KEY}\n${latencyChart(result, requests)}`);
+  if (result.loadMs < MIN_SECONDS * 1000) return { Latency };
+  return { Latency, Throughput: new Html(throughputChart(result, requests)) };
 }
 
-/** A chart whose horizontal axis is the time of the test. */
-function chart(
-  result: TestResult,
-  labels: readonly [y: number, text: string][],
-  content: string,
+function latencyChart(
+  result: Charted,
+  requests: readonly HistoryEntry[],
+): string {
+  const step = Math.ceil(requests.length / MAX_POINTS);
+  const points = requests.filter((_, i) => i % step === 0).map((entry) => {
+    const { invokedAt, completedAt, status, index, node, request } = entry;
+    const ms = completedAt === Infinity
+      ? LATENCY_SCALE.most
+      : completedAt - invokedAt;
+    const outcome = status === "info"
+      ? shortened(entry.error ?? "no reply")
+      : `${ms.toFixed(1)} ms`;
+    const title = escape(
+      `operation ${index}, ${request?.type}, ${node}: ${outcome}`,
+    );
+    const [x, y] = [timeX(result, invokedAt), latencyY(ms)];
+    const colour = COLOURS[status];
+    return `<circle cx="${x}" cy="${y}" r="2" fill="${colour}"><title>${title}</title></circle>`;
+  });
+  return timeChart(result, points, [
+    { y: latencyY(1), label: "1 ms" },
+    { y: latencyY(10), label: "10 ms" },
+    { y: latencyY(100), label: "100 ms" },
+    { y: latencyY(1000), label: "1 s" },
+  ]);
+}
+
+/** Draws the number of successful requests in each second. */
+function throughputChart(
+  result: Charted,
+  requests: readonly HistoryEntry[],
+): string {
+  const counts = new Array<number>(Math.ceil(result.loadMs / 1000)).fill(0);
+  for (const { status, completedAt } of requests) {
+    const second = Math.floor(completedAt / 1000);
+    const count = counts[second];
+    if (status === "ok" && count !== undefined) counts[second] = count + 1;
+  }
+  const most = counts.reduce((a, b) => Math.max(a, b), 1);
+  const bars = counts.map((count, second) => {
+    const x = timeX(result, second * 1000);
+    // The bars are 1 px apart.
+    const width = Math.max(1, timeX(result, (second + 1) * 1000) - x - 1);
+    const height = Math.round(count / most * HEIGHT);
+    const y = HEIGHT - height;
+    return `<rect x="${x}" y="${y}" width="${width}" height="${height}" fill="${COLOURS.ok}"><title>${count}/s</title></rect>`;
+  });
+  return timeChart(result, bars, [
+    { y: 0, label: `${most}/s` },
+    { y: HEIGHT, label: "0" },
+  ]);
+}
+
+/** Draws shapes over the time of the test, with its faults behind them. */
+function timeChart(
+  result: Charted,
+  shapes: readonly string[],
+  gridLines: readonly { y: number; label: string }[],
 ): string {
   const faults = result.causedFaults.map(({ kind, fromUs, untilUs }) => {
     const x = timeX(result, fromUs / 1000);
     const width = Math.max(1, timeX(result, untilUs / 1000) - x);
     return `<rect x="${x}" y="0" width="${width}" height="${HEIGHT}" fill="var(--line)"><title>${kind}</title></rect>`;
   });
-  const lines = labels.map(([y, text]) =>
-    `<line x1="${LEFT}" x2="${WIDTH}" y1="${y}" y2="${y}" stroke="var(--edge)" stroke-width=".5"/><text x="${
-      LEFT - 6
-    }" y="${y + 4}" text-anchor="end">${text}</text>`
-  );
-  const seconds = result.loadMs / 1000;
-  return `<div class="wide"><svg viewBox="0 -10 ${WIDTH + 10} ${
-    HEIGHT + 40
-  }" font-size="12">
-${faults.join("")}${lines.join("")}${content}
-<text x="${LEFT}" y="${HEIGHT + 20}">0 s</text>
-<text x="${WIDTH}" y="${HEIGHT + 20}" text-anchor="end">${
-    Number(seconds.toPrecision(3))
-  } s</text></svg></div>`;
-}
-
-function timeX({ loadMs }: TestResult, ms: number): number {
-  const part = Math.min(1, Math.max(0, ms / Math.max(1, loadMs)));
-  return Math.round((LEFT + part * (WIDTH - LEFT)) * 10) / 10;
-}
-
-/** Latencies on a logarithmic scale from 0.1 ms to 10 s. */
-function latencyChart(result: TestResult): string {
-  const all = result.history.filter(({ final }) => !final);
-  const step = Math.ceil(all.length / MAX_POINTS);
-  const y = (ms: number) => {
-    const part = (Math.log10(Math.min(10_000, Math.max(0.1, ms))) + 1) / 5;
-    return Math.round((1 - part) * HEIGHT * 10) / 10;
-  };
-  const points = all.filter((_, i) => i % step === 0).map((entry) => {
-    const { invokedAt, completedAt, status, index, node, request } = entry;
-    const ms = completedAt === Infinity ? 10_000 : completedAt - invokedAt;
-    const title = status === "info"
-      ? shortened(entry.error ?? "no reply")
-      : `${ms.toFixed(1)} ms`;
-    return `<circle cx="${timeX(result, invokedAt)}" cy="${
-      y(ms)
-    }" r="2" fill="${COLOURS[status]}"><title>${
-      escape(`operation ${index}, ${request!.type}, ${node}: ${title}`)
-    }</title></circle>`;
+  const grid = gridLines.map(({ y, label }) => {
+    const [labelX, labelY] = [LEFT - 6, y + 4];
+    return `<line x1="${LEFT}" x2="${WIDTH}" y1="${y}" y2="${y}" stroke="var(--edge)" stroke-width=".5"/>` +
+      `<text x="${labelX}" y="${labelY}" text-anchor="end">${label}</text>`;
   });
-  return chart(result, [
-    [y(1), "1 ms"],
-    [y(10), "10 ms"],
-    [y(100), "100 ms"],
-    [y(1000), "1 s"],
-  ], points.join(""));
+  const axisY = HEIGHT + 20;
+  const seconds = Number((result.loadMs / 1000).toPrecision(3));
+  return `<div class="wide"><svg viewBox="${VIEW_BOX}" font-size="12">
+${[...faults, ...grid, ...shapes].join("")}
+<text x="${LEFT}" y="${axisY}">0 s</text>
+<text x="${WIDTH}" y="${axisY}" text-anchor="end">${seconds} s</text></svg></div>`;
 }
 
-/** Successful requests in each second. */
-function throughputChart(result: TestResult): string {
-  const seconds = Math.max(1, Math.ceil(result.loadMs / 1000));
-  const counts = new Array<number>(seconds).fill(0);
-  for (const { status, final, completedAt } of result.history) {
-    const second = Math.floor(completedAt / 1000);
-    if (status === "ok" && !final && second < seconds) counts[second]!++;
-  }
-  const most = counts.reduce((a, b) => Math.max(a, b), 1);
-  const bars = counts.map((count, second) => {
-    const x = timeX(result, second * 1000);
-    const width = Math.max(1, timeX(result, (second + 1) * 1000) - x - 1);
-    const height = Math.round(count / most * HEIGHT);
-    return `<rect x="${x}" y="${
-      HEIGHT - height
-    }" width="${width}" height="${height}" fill="${COLOURS.ok}"><title>${count}/s</title></rect>`;
-  });
-  return chart(result, [[0, `${most}/s`], [HEIGHT, "0"]], bars.join(""));
+function timeX({ loadMs }: Charted, ms: number): number {
+  const share = clamp(ms / Math.max(1, loadMs), 0, 1);
+  return roundToTenth(LEFT + share * (WIDTH - LEFT));
+}
+
+function latencyY(ms: number): number {
+  const { least, most, decades } = LATENCY_SCALE;
+  const above = Math.log10(clamp(ms, least, most)) - Math.log10(least);
+  return roundToTenth((1 - above / decades) * HEIGHT);
+}
+
+function clamp(value: number, least: number, most: number): number {
+  return Math.min(most, Math.max(least, value));
+}
+
+function roundToTenth(value: number): number {
+  return Math.round(value * 10) / 10;
 }

@@ -1,72 +1,84 @@
 /** The figures of a valid test, beside the limits of its challenge. */
+import { formatThousands } from "../../../util/format_thousands.ts";
+import { type Content, type Html, markup } from "../../../util/html.ts";
 import {
   type CheckedLimit,
   limitedFigures,
   type Summary,
 } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
-import type { Limits } from "../../../testing/maelstrom/challenges.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
-import { figureText, missText } from "../text/limits_table.ts";
+import { FIGURES, figureText, missText } from "../text/limits_table.ts";
 import { differenceLines, figureLines } from "../text/traffic_lines.ts";
-import { pane } from "./first_screen.ts";
-import { type Html, markup } from "../../../util/html.ts";
+import { pane, preformatted } from "./first_screen.ts";
 
-/** The position of the limit on its bar, in %. */
+/** The position of the limit on its gauge, in %. */
 const LIMIT_AT = 70;
 
-export function figuresPane({ figures, limits, traffic }: Summary): Html {
-  const { operations, ok, fail, info } = figures;
-  const values = limitedFigures(figures);
-  const hasLimits = limits.length > 0;
-  // The few requests of a short run make these figures meaningless.
-  const names = traffic && traffic.operations === undefined
-    ? []
-    : Object.keys(FIGURE_NAMES) as (keyof Limits)[];
-  const rows = names.map((figure) => {
-    const limit = limits.find((one) => one.figure === figure);
-    return (limit || values[figure] !== undefined) &&
-      markup`<tr><td>${FIGURE_NAMES[figure]}</td><td class="number"><b>${
-        figureText(figure, values[figure])
-      }</b></td>${limit && limitCells(limit)}</tr>`;
-  });
-  const counts = Object.entries({
-    "requests": operations,
-    "successful": ok,
-    "refused": fail,
-    "without a known result": info,
-  }).map(([name, count]) =>
-    markup`<tr><td>${name}</td><td class="number">${
-      formatThousands(count)
-    }</td>${hasLimits && markup`<td colspan="2"></td>`}</tr>`
-  );
-  const missed = limits.filter(({ met }) => !met);
-  const reasons = traffic &&
-    [
-      ...missed.map(({ figure }) => figureLines(figure, traffic)),
-      differenceLines(missed, traffic),
-    ].map((lines) =>
-      lines.length > 0 && markup`<pre>${lines.join("\n")}</pre>`
-    );
+type Measured = Pick<Summary, "figures" | "limits" | "traffic">;
+
+export function figuresPane(run: Measured): Html {
+  const hasLimits = run.limits.length > 0;
+  const remark = !hasLimits &&
+    markup`<span class="soft">No limits apply to this run.</span>`;
+  const limitHeadings = hasLimits &&
+    markup`<th class="number">limit</th><th></th>`;
+  const rows = [figureRows(run), countRows(run)];
+  const reasons = explainMisses(run);
   return pane(
     "figures",
-    markup`<h2>Figures</h2>${
-      !hasLimits &&
-      markup`<span class="soft">No limits apply to this run.</span>`
-    }`,
-    markup`<table><tr><th></th><th class="number">this run</th>${
-      hasLimits && markup`<th class="number">limit</th><th></th>`
-    }</tr>${rows}${counts}</table>${reasons}`,
+    markup`<h2>Figures</h2>${remark}`,
+    markup`<table><tr><th></th><th class="number">this run</th>${limitHeadings}</tr>${rows}</table>${reasons}`,
   );
 }
 
+function figureRows({ figures, limits, traffic }: Measured): Content {
+  // The few requests of a short run make these figures meaningless.
+  if (traffic && traffic.operations === undefined) return [];
+  const values = limitedFigures(figures);
+  return FIGURES.map((figure) => {
+    const limit = limits.find((checked) => checked.figure === figure);
+    if (!limit && values[figure] === undefined) return false;
+    const name = FIGURE_NAMES[figure];
+    const value = figureText(figure, values[figure]);
+    const cells = limit && limitCells(limit);
+    return markup`<tr><td>${name}</td><td class="number"><b>${value}</b></td>${cells}</tr>`;
+  });
+}
+
+function countRows({ figures, limits }: Measured): Html[] {
+  const filler = limits.length > 0 && markup`<td colspan="2"></td>`;
+  return Object.entries({
+    "requests": figures.operations,
+    "successful": figures.ok,
+    "refused": figures.fail,
+    "without a known result": figures.info,
+  }).map(([name, count]) => {
+    const value = formatThousands(count);
+    return markup`<tr><td>${name}</td><td class="number">${value}</td>${filler}</tr>`;
+  });
+}
+
+function explainMisses({ limits, traffic }: Measured): Content {
+  if (!traffic) return [];
+  const missed = limits.filter(({ met }) => !met);
+  return [
+    ...missed.map(({ figure }) => figureLines(figure, traffic)),
+    differenceLines(missed, traffic),
+  ].map(preformatted);
+}
+
 function limitCells(checked: CheckedLimit): Html {
-  const { figure, value = 0, limit, met, doubtful } = checked;
-  const shade = met ? "valid" : doubtful ? "unknown" : "invalid";
+  const { figure, value = 0, limit, met } = checked;
+  const text = figureText(figure, limit);
   const width = Math.min(100, Math.round(LIMIT_AT * value / limit));
-  return markup`<td class="number">${
-    figureText(figure, limit)
-  }</td><td class="${shade}"><span class="gauge" style="--value:${width}%;--limit:${LIMIT_AT}%"></span> ${
-    met ? "met" : missText(checked)
-  }</td>`;
+  const gauge =
+    markup`<span class="gauge" style="--value:${width}%;--limit:${LIMIT_AT}%"></span>`;
+  const shade = shadeOf(checked);
+  const verdict = met ? "met" : missText(checked);
+  return markup`<td class="number">${text}</td><td class="${shade}">${gauge} ${verdict}</td>`;
+}
+
+function shadeOf({ met, doubtful }: CheckedLimit): string {
+  if (met) return "valid";
+  return doubtful ? "unknown" : "invalid";
 }

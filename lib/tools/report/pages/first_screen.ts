@@ -11,6 +11,16 @@ import { LOGO, page } from "./page.ts";
 import { hiderOf } from "./secrets.ts";
 import { registerSecrets } from "../../../util/shorten.ts";
 
+/** A screen of 1366 × 768 px. */
+const LAPTOP = {
+  /** The rows of code that would fit without a verdict. */
+  codeRows: 33,
+  /** The height of a verdict's row, in rows of code. */
+  verdictRowHeight: 1.35,
+  headlineColumns: 100,
+  noteColumns: 160,
+};
+
 /** The facts about a command that its run doesn't have. */
 export interface Invocation {
   /** The words that start Gyre, for a shell. */
@@ -76,23 +86,22 @@ export function namesOf(
   workload: string,
   { program }: Invocation,
 ): (string | undefined)[] {
+  const known = challenge && CHALLENGES.get(challenge.id);
   return [
-    challenge
-      ? `Challenge ${challenge.id}, ${CHALLENGES.get(challenge.id)!.title}`
-      : workload,
+    known ? `Challenge ${challenge.id}, ${known.title}` : workload,
     // A path such as "." would say nothing.
     program && basename(resolve(program)),
   ];
 }
 
-/** Returns the number of rows of code that fit below a verdict, at 1366 × 768. */
+/** Returns the number of rows of code that fit below a verdict, on a laptop. */
 export function roomBelow({ headline, notes }: Verdict): number {
-  const lines = notes.reduce(
+  const verdictRows = notes.reduce(
     (sum, { text, rows = [] }) =>
-      sum + Math.ceil(text.length / 160) + rows.length,
-    Math.ceil(headline.length / 100),
+      sum + Math.ceil(text.length / LAPTOP.noteColumns) + rows.length,
+    Math.ceil(headline.length / LAPTOP.headlineColumns),
   );
-  return Math.floor(33 - 1.35 * lines);
+  return Math.floor(LAPTOP.codeRows - LAPTOP.verdictRowHeight * verdictRows);
 }
 
 /** Returns one half of the first screen. Its body scrolls if it doesn't fit. */
@@ -112,49 +121,56 @@ export function uncheckedPane(unchecked: readonly string[]): Html {
 
 /** Returns a text that the reader can unfold. */
 export function folded(summary: string, text: string): Html {
-  return markup`<details><summary>${summary}</summary><pre tabindex="0">${
-    text || "empty"
-  }</pre></details>`;
+  const contents = text || "empty";
+  return markup`<details><summary>${summary}</summary><pre tabindex="0">${contents}</pre></details>`;
 }
 
-/** Returns a whole report as HTML. */
+/** Returns lines that keep their layout, or nothing if there are none. */
+export function preformatted(lines: readonly string[]): Content {
+  return lines.length > 0 && markup`<pre>${lines.join("\n")}</pre>`;
+}
+
+/** Returns a whole report as HTML, with its secrets hidden. */
 export function reportHtml(report: Report): string {
-  const { shade, word, headline, notes, facts, panes, style = "" } = report;
-  const body = markup`<div class="first">
+  const { word, headline, invocation, style = "" } = report;
+  const sections = Object.entries(report.sections).map(sectionHtml);
+  const script = new Html(EMBEDDED["pages/report.js"]);
+  const body = markup`${firstScreenHtml(report)}
+${sections}<script>${script}</script>`;
+  const title = plainText(word ? `${word}: ${headline}` : headline);
+  const css = EMBEDDED["pages/report.css"] + style;
+  const hide = hiderOf(invocation);
+  return hide
+    ? page(hide(title), mapText(body.text, hide), css)
+    : page(title, body.text, css);
+}
+
+function firstScreenHtml(report: Report): Html {
+  const { shade, word, headline, notes, facts, panes, commands } = report;
+  const badge = word && markup`<span class="word">${word}</span> `;
+  return markup`<div class="first">
 <header class="top"><span class="brand">${new Html(LOGO)}Gyre</span>
 <p class="soft">${plainText(facts.filter(Boolean).join(" · "))}</p></header>
 <section class="card verdict ${shade}" tabindex="0">
-<h1>${word && markup`<span class="word">${word}</span> `}${
-    plainText(headline)
-  }</h1>
+<h1>${badge}${plainText(headline)}</h1>
 ${notes.map(noteHtml)}</section>
 ${panes.some(Boolean) && markup`<div class="panes">${panes}</div>`}
-<div class="commands">${Object.entries(report.commands).map(commandHtml)}</div>
-</div>
-${
-    Object.entries(report.sections).map(([title, content]) =>
-      content &&
-      markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`
-    )
-  }<script>${new Html(EMBEDDED["pages/report.js"])}</script>`;
-  const title = plainText(word ? `${word}: ${headline}` : headline);
-  const hide = hiderOf(report.invocation);
-  return page(
-    hide?.(title) ?? title,
-    hide ? mapText(body.text, hide) : body.text,
-    EMBEDDED["pages/report.css"] + style,
-  );
+<div class="commands">${Object.entries(commands).map(commandHtml)}</div>
+</div>`;
 }
 
 function noteHtml({ label, text, rows = [] }: PageNote): Html {
-  return markup`<div class="note ${label ? "" : "soft"}"><b>${label}</b><div>${
-    plainText(text)
-  }${
-    rows.length > 0 && markup`<pre>${rows.map(plainText).join("\n")}</pre>`
-  }</div></div>\n`;
+  const tone = label ? "" : "soft";
+  const contents = [plainText(text), preformatted(rows.map(plainText))];
+  return markup`<div class="note ${tone}"><b>${label}</b><div>${contents}</div></div>\n`;
 }
 
 function commandHtml([label, command]: [string, string | undefined]): Content {
   return command &&
     markup`<div class="command"><span>${label}</span><code tabindex="0">${command}</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
+}
+
+function sectionHtml([title, content]: [string, Content]): Content {
+  return content &&
+    markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`;
 }

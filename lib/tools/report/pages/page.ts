@@ -15,12 +15,11 @@ export const LOGO =
  * @param style The rules that this page adds to the shared ones.
  */
 export function page(title: string, body: string, style = ""): string {
+  const sharedStyle = EMBEDDED["pages/theme.css"] + EMBEDDED["pages/page.css"];
   return `<!DOCTYPE html>
 <html lang="en"><meta charset="utf-8"><title>${escape(title)}</title>
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<style>${EMBEDDED["pages/theme.css"]}${
-    EMBEDDED["pages/page.css"]
-  }${style}</style>
+<style>${sharedStyle}${style}</style>
 ${sanitizeForTerminal(body)}
 </html>
 `;

@@ -7,6 +7,7 @@ import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
 import type { Hide } from "./secrets.ts";
@@ -21,14 +22,16 @@ const MAX_CHARACTERS = 10_000_000;
 const BEFORE_US = 1_000_000;
 /** The level of compression. The default takes three times as long, and saves a fifth of the size. */
 const LEVEL = 2;
+/** Matches a string or a number in JSON. */
+const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Returns the player as HTML. It opens at the first marked message or operation. */
 export function playerPart(
   result: TestResult,
   nodeIds: readonly string[],
   diagnosis: Diagnosis,
-  logs: readonly LogLine[] = [],
-  hide?: Hide,
+  logs: readonly LogLine[],
+  hide: Hide | undefined,
 ): string {
   const { messages, messageCount, causedFaults } = result;
   if (messages.length === 0) return "<p>No messages were sent.</p>";
@@ -37,38 +40,22 @@ export function playerPart(
     return "<p>The player could not be built. In a clone, the first build needs access to an npm registry.</p>";
   }
   const { startMs, lanes } = focusOf(result, diagnosis);
-  const part = partOf(messages, startMs * 1000);
-  const recording = JSON.stringify({
+  const kept = selectMessages(messages, startMs * 1000);
+  const isWhole = kept.length === messageCount;
+  const period = periodOf(kept);
+  const keptLogs = logs.filter(({ atMs }) =>
+    isWhole || period.fromUs / 1000 <= atMs && atMs <= period.untilUs / 1000
+  );
+  // The browser turns this into a trace, so that the test needn't wait for that.
+  const data = compress({
     nodes: nodeIds,
-    // The browser turns these into a trace, so that the test needn't wait for that.
-    messages: part.map((
-      { sentUs, arrivedUs, againUs, lost, src, dest, line },
-    ) => (
-      {
-        sentUs,
-        arrivedUs,
-        againUs,
-        lost,
-        src,
-        dest,
-        line: hide ? hiddenIn(line, hide) : line,
-      }
-    )),
+    messages: kept.map((message) => recordMessage(message, hide)),
     faults: causedFaults,
     startMs,
     involved: lanes,
-    logs: logsDuring(part, logs, part.length === messageCount).map((log) =>
-      hide ? { ...log, text: hide(log.text) } : log
-    ),
-  })
-    .replaceAll("<", "\\u003c"); // it becomes part of a script element
-  const data = gzipSync(new TextEncoder().encode(recording), { level: LEVEL })
-    .toString("base64");
-  const [from, to] = [part[0]!, part.at(-1)!]
-    .map(({ sentUs }) => (sentUs / 1e6).toFixed(1));
-  const leftOut = part.length < messageCount
-    ? ` The player has only those from ${from} to ${to} s; the others would make this page too large.`
-    : "";
+    logs: keptLogs.slice(0, MAX_MESSAGES).map((log) => recordLog(log, hide)),
+  });
+  const leftOut = isWhole ? "" : ` ${describeCut(period)}`;
   const total = formatThousands(diagnosis.counts.internal);
   return `<p>The nodes exchanged ${total} messages with each other and with services.
 Press Play to watch them, and the clients' requests and replies. Without latency, a message is shown for 40 ms.${leftOut}</p>
@@ -77,9 +64,50 @@ Press Play to watch them, and the clients' requests and replies. Without latency
 <script type="text/plain" id="recording">${data}</script>`;
 }
 
+/** The times of the first and the last message in the player. */
+interface Period {
+  fromUs: number;
+  untilUs: number;
+}
+
+/** The period is empty if not even one message fits. */
+function periodOf(messages: readonly SentMessage[]): Period {
+  return {
+    fromUs: messages[0]?.sentUs ?? 0,
+    untilUs: messages.at(-1)?.sentUs ?? 0,
+  };
+}
+
+function describeCut({ fromUs, untilUs }: Period): string {
+  const [from, to] = [fromUs, untilUs].map((us) => (us / 1e6).toFixed(1));
+  return `The player has only those from ${from} to ${to} s; the others would make this page too large.`;
+}
+
+function recordMessage(message: SentMessage, hide: Hide | undefined): object {
+  const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
+  const line = hide ? hideInJson(message.line, hide) : message.line;
+  return { sentUs, arrivedUs, againUs, lost, src, dest, line };
+}
+
+function recordLog(
+  { atMs, node, text }: LogLine,
+  hide: Hide | undefined,
+): object {
+  const shown = excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH);
+  return { atMs, node, text: hide ? hide(shown) : shown };
+}
+
+/** Returns a recording as compressed JSON in Base64. */
+function compress(recording: object): string {
+  // The browser puts the JSON into a script element.
+  const json = JSON.stringify(recording).replaceAll("<", "\\u003c");
+  return gzipSync(new TextEncoder().encode(json), { level: LEVEL })
+    .toString("base64");
+}
+
 /** Hides secrets in the strings and numbers of a message, so that it stays JSON. */
-function hiddenIn(json: string, hide: Hide): string {
-  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
+function hideInJson(json: string, hide: Hide): string {
+  return json.replace(JSON_SCALAR, (token) => {
     const text: string = token.startsWith('"') ? JSON.parse(token) : token;
     const hidden = hide(text);
     return hidden === text ? token : JSON.stringify(hidden);
@@ -92,12 +120,14 @@ export function focusOf(
   { marks, operations }: Diagnosis,
 ): { startMs: number; lanes: string[] } {
   const table = tableOf(result);
-  const marked = marks.map(({ m }) => table.at(m)!);
+  const marked = marks.flatMap(({ m }) => table.at(m) ?? []);
   const entries = lookUpOperations(result.history, operations);
-  const [firstMs = (result.messages[0]?.sentUs ?? 0) / 1000] = [
+  const times = [
     ...marked.map(({ sentMs }) => sentMs).filter((ms) => ms >= 0),
     ...entries.map(({ invokedAt }) => invokedAt),
-  ].sort((a, b) => a - b);
+  ];
+  const runStartMs = (result.messages[0]?.sentUs ?? 0) / 1000;
+  const [firstMs = runStartMs] = times.sort((a, b) => a - b);
   return {
     // A long test's last messages were not kept, so the failure may be after them.
     startMs: Math.min(firstMs, table.messages.at(-1)?.sentMs ?? Infinity),
@@ -105,21 +135,6 @@ export function focusOf(
       ...new Set([...entries.map(({ node }) => node), ...endsOf(marked)]),
     ],
   };
-}
-
-/** Returns the first log lines in the time of some messages. */
-function logsDuring(
-  part: readonly SentMessage[],
-  logs: readonly LogLine[],
-  isWhole: boolean,
-): Pick<LogLine, "atMs" | "node" | "text">[] {
-  const [from, to] = [part[0]!.sentUs / 1000, part.at(-1)!.sentUs / 1000];
-  return logs.filter(({ atMs }) => isWhole || from <= atMs && atMs <= to)
-    .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
-      atMs,
-      node,
-      text: excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH),
-    }));
 }
 
 /** The page is read only once, as a checkout looks at all its sources to check that it is current. */
@@ -130,13 +145,13 @@ function readPlayer(): string | undefined {
   try {
     return playerPage ??= readAsset("player.txt").toString();
   } catch (error) {
-    console.error(`The report has no player: ${(error as Error).message}`);
+    console.error(`The report has no player: ${errorMessage(error)}`);
     return undefined;
   }
 }
 
-/** The messages that fit into a report, from shortly before a time. */
-function partOf(
+/** Returns the messages that fit into a report. If not all do, they begin shortly before a time. */
+function selectMessages(
   messages: readonly SentMessage[],
   startUs: number,
 ): readonly SentMessage[] {

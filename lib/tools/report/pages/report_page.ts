@@ -14,7 +14,7 @@ import { verdictText } from "../story/story.ts";
 import { PLAIN } from "../terminal/verdict_colour.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { trafficParts } from "./traffic_part.ts";
-import { chartsOf } from "./charts.ts";
+import { drawCharts } from "./charts.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
@@ -36,20 +36,20 @@ export async function reportPage(
   run: Diagnosed,
   context: ReportContext,
 ): Promise<string> {
-  const {
-    result,
-    options: { nodeIds },
-    logs,
-    invocation,
-    commands,
-    repeat,
-    logEnds,
-  } = context;
+  const { result, options, logs, invocation, commands, repeat } = context;
   const { diagnosis } = run;
   const screen = await storyScreen(run, invocation);
   const hide = hiderOf(invocation);
-  const player = playerPart(result, nodeIds, diagnosis, logs.lines, hide);
-  const text = verdictText(run, {
+  const conflict = conflictPart(repeat ?? result, diagnosis.story);
+  const playerTitle = repeat ? "All messages of the first run" : "All messages";
+  const player = playerPart(
+    result,
+    options.nodeIds,
+    diagnosis,
+    logs.lines,
+    hide,
+  );
+  const verdict = verdictText(run, {
     isVerbose: true,
     isShared: true,
     isUnwrapped: hide !== undefined,
@@ -60,25 +60,27 @@ export async function reportPage(
     commands,
     sections: {
       ...screen.sections,
-      "The operations that conflict": conflictPart(
-        repeat ?? result,
-        diagnosis.story,
-      ),
-      [repeat ? "All messages of the first run" : "All messages"]: new Html(
-        player,
-      ),
+      "The operations that conflict": conflict,
+      [playerTitle]: new Html(player),
       ...trafficParts(run.traffic),
-      ...chartsOf(result),
-      "Text and logs": [
-        folded(
-          result.isShort ? "The verdict and the timeline" : "The verdict",
-          text.join("\n"),
-        ),
-        nodeIds.filter((node) => Object.hasOwn(logEnds, node))
-          .map((node) => folded(`The log of ${node}`, logEnds[node]!)),
-      ],
+      ...drawCharts(result),
+      "Text and logs": textPart(verdict, context),
     },
   });
+}
+
+/** Returns the terminal's verdict and the nodes' logs, each of which the reader can unfold. */
+function textPart(
+  verdict: readonly string[],
+  { result, options, logEnds }: ReportContext,
+): Content {
+  const title = result.isShort ? "The verdict and the timeline" : "The verdict";
+  const logByNode = new Map(Object.entries(logEnds));
+  const logs = options.nodeIds.map((node) => {
+    const log = logByNode.get(node);
+    return log !== undefined && folded(`The log of ${node}`, log);
+  });
+  return [folded(title, verdict.join("\n")), logs];
 }
 
 /** Draws the operations that are not linearizable. */

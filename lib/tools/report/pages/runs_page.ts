@@ -3,7 +3,6 @@ import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
-import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import {
   LEAK_WORDS,
   leakEnding,
@@ -11,21 +10,23 @@ import {
   type StoredResults,
   type StoredRun,
 } from "../store/store.ts";
-import { figureText } from "../text/limits_table.ts";
+import { FIGURES, figureText } from "../text/limits_table.ts";
 import { serviceFaultOf } from "../text/service_fault.ts";
 import { briefVerdict } from "../../diagnosis/words/headline.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
+import { describeRun } from "./run_facts.ts";
 
 /** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
 export interface ListedRun extends StoredRun {
   results: StoredResults | StoredLeaks | undefined;
 }
 
-const FIGURES = Object.keys(FIGURE_NAMES) as (keyof Limits)[];
+/** Captures the date, the hour and the minute in "20261226T043953.123Z". */
+const COMPACT_TIME = /^(....)(..)(..)T(..)(..)/;
 
 const HEADINGS = ["started", "program", "kind", "test", "verdict"];
-const NUMBERS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
+const NUMBER_HEADINGS = ["operations", ...Object.values(FIGURE_NAMES), "seed"];
 
 /** On a phone, each run is a block whose cells have their headings before them. */
 const STYLE = `main{margin:0 12px 12px}h1{font-size:17px;font-weight:450}
@@ -38,87 +39,49 @@ td{padding:0;border:0}td:nth-child(5){flex-basis:100%}td.number::before{content:
 
 /** Returns the table of runs. */
 export function runsPage(runs: readonly ListedRun[]): string {
+  const headings = [
+    HEADINGS.map((name) => markup`<th>${name}</th>`),
+    NUMBER_HEADINGS.map((name) => markup`<th class="number">${name}</th>`),
+  ];
+  const rows = runs.map(safeRunRow);
   return storePage(
     "Stored runs",
-    markup`<table><thead><tr>${
-      HEADINGS.map((name) => markup`<th>${name}</th>`)
-    }${
-      NUMBERS.map((name) => markup`<th class="number">${name}</th>`)
-    }<th></th></tr></thead>\n${runs.map(safeRowOf)}</table>`,
+    markup`<table><thead><tr>${headings}<th></th></tr></thead>\n${rows}</table>`,
   );
 }
 
-function storePage(title: string, body: Html): string {
-  return page(
-    title,
-    markup`<header class="top"><a class="brand" href="/" title="All runs">${new Html(
-      LOGO,
-    )}Gyre</a><h1 class="soft">${title}</h1></header>
-<main class="card wide">${body}</main>`.text,
-    STYLE,
-  );
+function storePage(title: string, contents: Html): string {
+  const logo = new Html(LOGO);
+  const body =
+    markup`<header class="top"><a class="brand" href="/" title="All runs">${logo}Gyre</a><h1 class="soft">${title}</h1></header>
+<main class="card wide">${contents}</main>`;
+  return page(title, body.text, STYLE);
 }
 
 /** A damaged `results.json` must not hide the other runs. */
-function safeRowOf(run: ListedRun): Html {
+function safeRunRow(run: ListedRun): Html {
   try {
-    return rowOf(run);
+    return runRow(run);
   } catch {
-    return rowOf({ ...run, results: undefined });
+    return runRow({ ...run, results: undefined });
   }
 }
 
-function rowOf({ workload, time, results }: ListedRun): Html {
+function runRow({ workload, time, results }: ListedRun): Html {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
-  const { program, kind, challenge } = results ? factsOf(results) : NO_FACTS;
+  const facts = results && describeRun(results);
+  const test = `${facts?.challenge ?? ""} ${workload}`.trim();
   const [word, shade] = results ? verdictOf(results) : ["no results.json"];
   const { command, text: [headline] = [] } = results ?? {};
-  return markup`<tr>${[
+  const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
-    markup`<td>${program}</td><td>${kind}</td>`,
-    markup`<td title="${command}">${`${challenge} ${workload}`.trim()}</td>`,
+    markup`<td>${facts?.program}</td><td>${facts?.kind}</td>`,
+    markup`<td title="${command}">${test}</td>`,
     markup`<td class="${shade}" title="${headline}">${word}</td>`,
     numberCells(results),
     markup`<td><a href="${url}?files">files</a></td>`,
-  ]}</tr>\n`;
-}
-
-type Facts = Record<"program" | "kind" | "challenge", string>;
-const NO_FACTS: Facts = { program: "", kind: "", challenge: "" };
-const OWN_NODES = "Gyre's own nodes";
-
-function factsOf(results: StoredResults | StoredLeaks): Facts {
-  const { kind, program, challenge, command } = results;
-  const isOld = kind === undefined || kind === "leaks" && program === undefined;
-  const isVirtual = results.kind === "test" && results.virtualMs !== undefined;
-  const facts = isOld ? factsInCommand(String(command ?? "")) : {
-    ...NO_FACTS,
-    program: program ?? OWN_NODES,
-    kind: isVirtual ? "test, virtual time" : kind,
-  };
-  return { ...facts, challenge: challenge?.id ?? facts.challenge };
-}
-
-/** Extracts the columns from the command line of a run that has no fields for them. */
-function factsInCommand(command: string): Facts {
-  const words = [...command.matchAll(/(?:'[^']*'|"'"|\S)+/g)]
-    .map(([word]) => word.replace(/'([^']*)'|"(')"/g, "$1$2"));
-  const own = words.slice(
-    0,
-    words.includes("--") ? words.indexOf("--") : undefined,
-  )
-    .flatMap((word) => word.split(/(?<=^--\w+)=/));
-  const at = own.findIndex((word) =>
-    /^(test|sim|leaks|.*\/sim\/cli)$/.test(word)
-  );
-  const name = own[at]?.replace(/.*\/cli$/, "sim") ?? "";
-  const flag = own.lastIndexOf(own.includes("--bin") ? "--bin" : "--node");
-  const isVirtual = name === "test" && own.includes("--virtual-time");
-  return {
-    program: flag >= 0 ? own[flag + 1] ?? "" : name && OWN_NODES,
-    kind: isVirtual ? "test, virtual time" : name,
-    challenge: /^\d[a-z]?$/i.exec(own[at + 1] ?? "")?.[0] ?? "",
-  };
+  ];
+  return markup`<tr>${cells}</tr>\n`;
 }
 
 /** Returns the terminal's words for a verdict, and its colour. */
@@ -149,23 +112,22 @@ function numberCells(results: ListedRun["results"]): Content {
     ),
     results?.seed,
   ];
-  const missed = (test?.limits ?? []).filter((one) => !one.met && !one.doubtful)
+  const missed = (test?.limits ?? [])
+    .filter(({ met, doubtful }) => !met && !doubtful)
     .map(({ figure }) => FIGURE_NAMES[figure]);
-  return NUMBERS.map((name, i) =>
-    markup`<td class="number ${
-      missed.includes(name) && "invalid"
-    }" data-name="${name}">${texts[i]}</td>`
-  );
+  return NUMBER_HEADINGS.map((name, i) => {
+    const shade = missed.includes(name) && "invalid";
+    const text = texts[i];
+    return markup`<td class="number ${shade}" data-name="${name}">${text}</td>`;
+  });
 }
 
-/** Formats the name of a run's directory in local time. */
+/** Formats the name of a run's directory in local time, such as "2026-12-26 05:39:53". */
 function timeText(time: string): string {
-  const date = new Date(
-    time.replace(/^(....)(..)(..)T(..)(..)/, "$1-$2-$3T$4:$5:"),
-  );
+  const date = new Date(time.replace(COMPACT_TIME, "$1-$2-$3T$4:$5:"));
   if (Number.isNaN(date.getTime())) return time;
   const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, 19).replace("T", " ");
+  return local.toISOString().replace(/T(.*)\..*/, " $1");
 }
 
 /** Returns links to the entries of a directory. The names of folders end with a slash. */

@@ -14,6 +14,11 @@ const PART_LENGTH = 12;
 /** Replaces the secret parts of a text. */
 export type Hide = (text: string) => string;
 
+interface Secret {
+  name: string;
+  value: string;
+}
+
 interface Variables {
   env?: NodeCommand["env"];
   program?: string | undefined;
@@ -22,7 +27,7 @@ interface Variables {
 /** Returns the variables whose values a report hides. */
 export function findSecrets(
   { env = {}, program }: Variables,
-): { name: string; value: string }[] {
+): Secret[] {
   // A report names these anyway.
   const isPublic = (value: string) =>
     Object.hasOwn(WORKLOADS, value) || SERVICES.has(value) || value === program;
@@ -31,26 +36,25 @@ export function findSecrets(
   );
 }
 
-/** Returns `undefined` if there is nothing to hide. */
+/** Returns a function that hides the secrets, or `undefined` if there are none. */
 export function hiderOf(variables: Variables): Hide | undefined {
   const secrets = findSecrets(variables);
   if (secrets.length === 0) return undefined;
   const parts = new Set(
-    secrets.flatMap(({ value }) => listSpellings(value)).flatMap(partsOf),
+    secrets.flatMap(({ value }) => listSpellings(value)).flatMap(listParts),
   );
-  return (text) => {
-    for (const { name, value } of secrets) {
-      const [open, hidden] = [`${name}=${value}`, `${name}=${HIDDEN}`];
-      text = text.replaceAll(quoted(open), quoted(hidden)).replaceAll(
-        open,
-        hidden,
-      );
-    }
-    return withoutParts(text, parts);
-  };
+  return (text) => withoutParts(secrets.reduce(hideAssignment, text), parts);
 }
 
-function partsOf(value: string): string[] {
+/** Hides the value in `NAME=value`, even if a command has quoted that for a shell. */
+function hideAssignment(text: string, { name, value }: Secret): string {
+  const open = `${name}=${value}`;
+  const hidden = `${name}=${HIDDEN}`;
+  return text.replaceAll(quoted(open), quoted(hidden)).replaceAll(open, hidden);
+}
+
+/** Returns all substrings of `PART_LENGTH` characters, or a shorter value itself. */
+function listParts(value: string): string[] {
   const length = Math.max(1, value.length - PART_LENGTH + 1);
   return Array.from({ length }, (_, i) => value.slice(i, i + PART_LENGTH));
 }
@@ -59,15 +63,14 @@ function partsOf(value: string): string[] {
 function withoutParts(text: string, parts: ReadonlySet<string>): string {
   const ranges: [from: number, to: number][] = [];
   for (const part of parts) {
-    for (
-      let at = text.indexOf(part);
-      at >= 0;
-      at = text.indexOf(part, at + 1)
-    ) {
+    let at = text.indexOf(part);
+    while (at !== -1) {
       ranges.push([at, at + part.length]);
+      at = text.indexOf(part, at + 1);
     }
   }
-  let [result, end] = ["", 0];
+  let result = "";
+  let end = 0;
   for (const [from, to] of ranges.sort(([a], [b]) => a - b)) {
     if (from >= end) result += text.slice(end, from) + HIDDEN;
     end = Math.max(end, to);

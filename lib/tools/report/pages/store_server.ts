@@ -9,6 +9,7 @@ import {
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { filesPage, runsPage } from "./runs_page.ts";
 import { readResults, storedRuns } from "../store/store.ts";
 
@@ -43,39 +44,40 @@ export async function answer(
     start(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
     return;
   }
-  const [path = "", query] = request.url!.split("?");
+  const [path = "", query] = (request.url ?? "").split("?");
   try {
-    const found = find(store, path, query === "files");
+    const found = findContent(store, path, { wantsFiles: query === "files" });
     if (found === undefined) {
       start(404, TEXT).end("There is no such file. / lists the runs.");
-    } else if ("html" in found) start(200, HTML).end(found.html);
-    else {
+    } else if ("html" in found) {
+      start(200, HTML).end(found.html);
+    } else {
       const type = TYPES[extname(found.file)] ?? TEXT;
       await pipeline(createReadStream(found.file), start(200, type));
     }
   } catch (error) {
     if (response.headersSent) response.destroy();
-    else start(500, TEXT).end((error as Error).message);
+    else start(500, TEXT).end(errorMessage(error));
   }
 }
 
-/** Returns the page or the file for the path of a URL. */
-function find(
+/** Returns the page or the file for the path of a URL. A run's directory leads to its report, unless `wantsFiles` is set. */
+function findContent(
   store: string,
   path: string,
-  wantsFiles: boolean,
+  { wantsFiles }: { wantsFiles: boolean },
 ): { html: string } | { file: string } | undefined {
   if (path === "/") {
     const runs = storedRuns(store)
       .map((run) => ({ ...run, results: readResults(store, run) }));
     return { html: runsPage(runs) };
   }
-  const file = inside(store, path);
+  const file = resolveInStore(store, path);
   if (file === undefined) return undefined;
   const stat = statSync(file);
   if (!stat.isDirectory()) return stat.isFile() ? { file } : undefined;
   if (!wantsFiles && existsSync(join(file, "index.html"))) {
-    return find(store, `${path}/index.html`, false);
+    return findContent(store, `${path}/index.html`, { wantsFiles });
   }
   const names = readdirSync(file, { withFileTypes: true })
     .map((entry) => entry.name + (entry.isFile() ? "" : "/")).sort();
@@ -83,7 +85,7 @@ function find(
 }
 
 /** Resolves the path of a URL; `undefined` if it doesn't exist, or leads out of the store. */
-function inside(store: string, path: string): string | undefined {
+function resolveInStore(store: string, path: string): string | undefined {
   try {
     const file = realpathSync(join(store, decodeURIComponent(path)));
     return file.startsWith(realpathSync(store) + sep) ? file : undefined;

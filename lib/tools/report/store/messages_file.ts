@@ -19,10 +19,11 @@ import { shorten } from "../../../util/shorten.ts";
 export const MESSAGES_FILE = "messages.jsonl";
 /** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
 export const REPEAT_FILE = "repeat.jsonl";
+/** The version of the format, which the header names. */
 export const FORMAT = 1;
 /** The number of characters in one write. Larger strings each need fresh pages of memory. */
 const BATCH = 1 << 15;
-/** It encodes several times as fast as `writeFileSync` does in Deno. */
+/** This encodes several times as fast as `writeFileSync` does in Deno. */
 const ENCODER = new TextEncoder();
 
 /** The first line of the file. */
@@ -96,14 +97,17 @@ type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
  */
 type Between = readonly [event: StoredEvent, sent: number];
 
+/** Writes a run's messages, with the stacks of their `senders` if those are known. */
 export function writeMessages(
   directory: string,
   result: TestResult,
   logs: TimedLogs,
   { nodeIds, named }: TestOptions,
   { challenge, blame, marks }: Pick<RunHeader, "challenge" | "blame" | "marks">,
-  senders?: Senders,
-  name: string = MESSAGES_FILE,
+  { senders, name = MESSAGES_FILE }: {
+    senders?: Senders | undefined;
+    name?: string;
+  } = {},
 ): void {
   const others = eventsBetween(result, logs);
   const header: RunHeader = {
@@ -116,23 +120,33 @@ export function writeMessages(
     blame,
     marks,
     stacks: senders?.stacks,
-    pipes: result.pipeEvents.filter(({ e }) => e !== "exit")
-      .map(({ t, e, node, text }) => ({
-        t,
-        e,
-        node,
-        text: text && shorten(text, MAX_QUOTED_LINE_LENGTH),
-      })),
+    pipes: listPipeEvents(result),
     leftOut: {
       messages: result.messageCount - result.messages.length,
       logs: logs.dropped,
       echoes: logs.echoes,
     },
   };
-  const file = openSync(join(directory, name), "w");
+  const lines = formatEvents(result, others, -Infinity, senders);
+  writeInBatches(join(directory, name), stringifyExact(header), lines);
+}
+
+function listPipeEvents({ pipeEvents }: TestResult): PipeEvent[] {
+  return pipeEvents.filter(({ e }) => e !== "exit").map((event) => {
+    const { t, e, node, text } = event;
+    return { t, e, node, text: text && shorten(text, MAX_QUOTED_LINE_LENGTH) };
+  });
+}
+
+function writeInBatches(
+  path: string,
+  header: string,
+  lines: Iterable<string>,
+): void {
+  const file = openSync(path, "w");
   try {
-    let batch = `${stringifyExact(header)}\n`;
-    for (const line of linesOf(result, others, -Infinity, senders)) {
+    let batch = `${header}\n`;
+    for (const line of lines) {
       batch += `${line}\n`;
       if (batch.length < BATCH) continue;
       writeFileSync(file, ENCODER.encode(batch));
@@ -154,12 +168,13 @@ export function* storedEvents(
   fromMs: number,
 ): Generator<StoredEvent> {
   const others = eventsBetween(result, logs);
-  for (const line of linesOf(result, others, fromMs)) {
+  for (const line of formatEvents(result, others, fromMs)) {
     yield parseExact(line) as StoredEvent;
   }
 }
 
-function* linesOf(
+/** Merges the messages with the other events, and yields each as a line of JSON. */
+function* formatEvents(
   result: TestResult,
   others: readonly Between[],
   fromMs: number,
@@ -176,14 +191,14 @@ function* linesOf(
       yield JSON.stringify(event);
     }
     if (t < fromMs) continue;
-    const entry = isClient(message.src)
-      ? table.operationOf(table.at(m)!)
-      : undefined;
+    const request = isClient(message.src) ? table.at(m) : undefined;
+    const entry = request && table.operationOf(request);
     yield messageLine(message, m, entry?.index, senders?.byMessage[m]);
   }
   for (const [event] of others.slice(next)) yield JSON.stringify(event);
 }
 
+/** Returns the log lines, faults and rejections in order. At one time, faults come first and rejections last. */
 function eventsBetween(
   { causedFaults, rejections }: TestResult,
   logs: TimedLogs,

@@ -3,7 +3,7 @@
  * Maelstrom's file, with the same nesting and line breaks. Unlike in Maelstrom,
  * `:net :all` doesn't count `init` and `topology`.
  */
-import { POINTS } from "../../diagnosis/analysis/figures.ts";
+import { type Figures, POINTS } from "../../diagnosis/analysis/figures.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
 
 /**
@@ -23,8 +23,7 @@ const VALID = {
 
 /** Returns the text of `results.edn`. */
 export function resultsEdn({ verdict, figures, findings }: Summary): string {
-  const { operations, ok, messages, serverMessages, stableLatenciesMs } =
-    figures;
+  const { operations, ok, messages, serverMessages } = figures;
   const perOperation = (count: number) =>
     operations === 0 ? undefined : float(count / operations);
   const traffic = (count: number) => ({
@@ -47,19 +46,24 @@ export function resultsEdn({ verdict, figures, findings }: Summary): string {
       "ok-fraction": perOperation(ok),
     },
     net: { all: traffic(messages), servers: traffic(serverMessages) },
-    workload: figures.values && {
-      "lost-count": figures.values.lost,
-      "stable-count": figures.values.stable,
-      "stale-count": figures.values.stale,
-      "stable-latencies": stableLatenciesMs &&
-        `{${
-          POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`).join(
-            ", ",
-          )
-        }}`,
-    },
+    workload: workloadMap(figures),
     "valid?": VALID[verdict],
   }, 0) + "\n";
+}
+
+/** Only a workload that checks a set of values has this part. */
+function workloadMap(
+  { values, stableLatenciesMs }: Figures,
+): EdnMap | undefined {
+  if (!values) return undefined;
+  const quantiles = stableLatenciesMs &&
+    POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`);
+  return {
+    "lost-count": values.lost,
+    "stable-count": values.stable,
+    "stale-count": values.stale,
+    "stable-latencies": quantiles && `{${quantiles.join(", ")}}`,
+  };
 }
 
 /** Formats a number with a decimal point, and about the precision of Java's floats. */

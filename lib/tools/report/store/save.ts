@@ -19,13 +19,9 @@ import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import type { NextSteps } from "../terminal/command_result.ts";
 import { nextCommands } from "../terminal/details.ts";
+import { readLogEnds } from "./log_ends.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
-import {
-  isDiskFull,
-  logsOf,
-  type StoredResults,
-  writeResults,
-} from "./store.ts";
+import { isDiskFull, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 import type { Invocation } from "../pages/first_screen.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
@@ -69,7 +65,7 @@ export async function saveRun(
   writeMessages(directory, result, logs, options, facts);
   // This encodes several times as fast as `writeFileSync` does in Deno.
   const page = new TextEncoder().encode(
-    await pageOf(directory, run, conclusion),
+    await renderReport(directory, run, conclusion),
   );
   writeFileSync(join(directory, "index.html"), page);
 }
@@ -98,34 +94,19 @@ export async function saveLines(
   directory: string,
   run: StorableRun,
   conclusion: Conclusion,
-  { senders, other }: FoundLines,
+  found: FoundLines,
 ): Promise<void> {
-  const { result, options, logs } = run;
   const { results } = conclusion;
-  const challenge = results.challenge?.id;
-  const page = await pageOf(directory, run, conclusion, other?.result);
+  const page = await renderReport(
+    directory,
+    run,
+    conclusion,
+    found.other?.result,
+  );
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
-    writeResults(draft, results, result.history);
-    if (other) {
-      const facts = {
-        challenge,
-        blame: other.blame,
-        marks: other.marks.map(storedMark),
-      };
-      writeMessages(
-        draft,
-        other.result,
-        new TimedLogs(),
-        options,
-        facts,
-        senders,
-        REPEAT_FILE,
-      );
-    } else if (senders?.stacks.length) {
-      const facts = { challenge, ...results.diagnosis };
-      writeMessages(draft, result, logs, options, facts, senders);
-    }
+    writeResults(draft, results, run.result.history);
+    writeMessagesWithStacks(draft, run, results, found);
     writeFileSync(join(draft, "index.html"), page);
     for (const name of readdirSync(draft)) {
       renameSync(join(draft, name), join(directory, name));
@@ -135,7 +116,33 @@ export async function saveLines(
   }
 }
 
-function pageOf(
+/** The stacks belong to the repeat's messages if those differ from the run's own. */
+function writeMessagesWithStacks(
+  directory: string,
+  { result, options, logs }: StorableRun,
+  results: Conclusion["results"],
+  { senders, other }: FoundLines,
+): void {
+  const challenge = results.challenge?.id;
+  if (other) {
+    const marks = other.marks.map(storedMark);
+    const facts = { challenge, blame: other.blame, marks };
+    const file = { senders, name: REPEAT_FILE };
+    writeMessages(
+      directory,
+      other.result,
+      new TimedLogs(),
+      options,
+      facts,
+      file,
+    );
+  } else if (senders?.stacks.length) {
+    const facts = { challenge, ...results.diagnosis };
+    writeMessages(directory, result, logs, options, facts, { senders });
+  }
+}
+
+function renderReport(
   directory: string,
   run: StorableRun,
   { results, nextSteps }: Conclusion,
@@ -149,7 +156,7 @@ function pageOf(
   );
   return reportPage(results, {
     ...run,
-    logEnds: logsOf(directory),
+    logEnds: readLogEnds(directory),
     repeat,
     commands: {
       "Repeat this run": run.repeat,

@@ -5,44 +5,38 @@
 import {
   closeSync,
   existsSync,
-  fstatSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
-  readlinkSync,
-  readSync,
-  realpathSync,
-  renameSync,
-  rmdirSync,
   rmSync,
-  symlinkSync,
-  unlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Ending } from "../../diagnosis/analysis/ending.ts";
 import type { Reservation } from "../../diagnosis/analysis/reservations.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { isWindows } from "../../system/system.ts";
 import { isComplete } from "../../runner/load.ts";
 import { isInside } from "../../languages/shared/folders.ts";
+import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
 import { resultsEdn } from "./results_edn.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { leadsTo, removeLink, setLink } from "./links.ts";
 
-/** Maximum length of a node's log in the report, in bytes. */
-const MAX_LOG = 100_000;
+/** Matches the start of a run's name, such as "20261226T043953". */
+const RUN_NAME = /^\d{8}T\d{6}/;
 /**
  * The number of operations per write. A whole history may exceed the maximum
  * length of a string.
  */
 const BATCH = 200;
+
+const CHOOSE_WRITABLE = "Start the test in a directory that you may write to";
 
 /** The links in `store/` to the latest run. */
 const STORE_LINKS: readonly string[] = ["latest", "current"];
@@ -136,17 +130,17 @@ export function createStore(workload: string, parent = ""): Store {
   } catch (error) {
     const problem = isDiskFull(error)
       ? "the disk is full. Free some space"
-      : `${
-        (error as Error).message
-      }. Start the test in a directory that you may write to`;
+      : `${errorMessage(error)}. ${CHOOSE_WRITABLE}`;
     throw new StoreError(
       `the results can't be written to ${resolve(store)}: ${problem}`,
     );
   }
   const directory = join(store, workload, time);
-  link(join(store, workload, "latest"), time);
+  setLink(join(store, workload, "latest"), time);
   const latest = join(store, "latest");
-  for (const name of STORE_LINKS) link(join(store, name), join(workload, time));
+  for (const name of STORE_LINKS) {
+    setLink(join(store, name), join(workload, time));
+  }
   return {
     directory,
     shown: () => leadsTo(latest, directory) ? latest : directory,
@@ -160,15 +154,16 @@ export function removeStored(path: string): void {
   const links = [
     join(parent, "latest"),
     ...STORE_LINKS.map((name) => join(store, name)),
-  ]
-    .filter((one) => leadsTo(one, path));
-  succeeds(() => rmSync(path, { recursive: true, maxRetries: 3 }));
-  for (const one of links) {
+  ];
+  const affected = links.filter((link) => leadsTo(link, path));
+  // Nothing depends on the removal. On Windows, an open file prevents it.
+  orElse(() => rmSync(path, { recursive: true, maxRetries: 3 }), undefined);
+  for (const link of affected) {
     const next = storedRuns(store)
       .map(({ workload, time }) => join(store, workload, time))
-      .find((run) => isInside(dirname(one), run));
-    if (next === undefined) succeeds(() => unlinkSync(one));
-    else link(one, relative(dirname(one), next));
+      .find((run) => isInside(dirname(link), run));
+    if (next === undefined) removeLink(link);
+    else setLink(link, relative(dirname(link), next));
   }
 }
 
@@ -179,9 +174,9 @@ export function createStoreFolder(store: string): void {
   writeFileSync(join(store, ".gitignore"), "*\n");
 }
 
-function leadsTo(path: string, directory: string): boolean {
-  // The link may be missing.
-  return orElse(() => realpathSync(path) === realpathSync(directory), false);
+/** Returns a name such as "20261226T043953.123Z". Such names sort by time. */
+export function nameAfterTime(ms: number): string {
+  return new Date(ms).toISOString().replaceAll(/[-:]/g, "");
 }
 
 /**
@@ -191,48 +186,15 @@ function leadsTo(path: string, directory: string): boolean {
 function createRunFolder(parent: string): string {
   mkdirSync(parent, { recursive: true });
   for (let ms = Date.now();; ms++) {
-    const time = new Date(ms).toISOString().replaceAll(/[-:]/g, "");
+    const time = nameAfterTime(ms);
     try {
       mkdirSync(join(parent, time));
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "EEXIST") continue;
+      if (errorCode(error) === "EEXIST") continue;
       throw error;
     }
     mkdirSync(join(parent, time, "node-logs"));
     return time;
-  }
-}
-
-/**
- * Creates or replaces a link. Failures are ignored, because some file systems
- * have no links.
- */
-function link(path: string, target: string): void {
-  // A rename is atomic, so other processes never find the link missing.
-  // Windows can't rename over a link to a folder.
-  const temporary = `${path}.${crypto.randomUUID()}`;
-  const isReplaced = !isWindows && succeeds(() => {
-    symlinkSync(target, temporary);
-    renameSync(temporary, path);
-  });
-  if (isReplaced) return;
-  for (const old of [temporary, path]) succeeds(() => unlinkSync(old));
-  const folder = resolve(dirname(path), target);
-  // Windows allows symbolic links only in developer mode, but junctions always.
-  const tries = (to: string, type: "dir" | "junction") =>
-    succeeds(() => symlinkSync(to, path, type)) &&
-    succeeds(() => readlinkSync(path));
-  const isLinked = tries(target, "dir") || tries(folder, "junction");
-  // On a file system without junctions, the attempt leaves an empty folder.
-  if (!isLinked) succeeds(() => rmdirSync(path));
-}
-
-function succeeds(call: () => unknown): boolean {
-  try {
-    call();
-    return true;
-  } catch {
-    return false;
   }
 }
 
@@ -252,7 +214,11 @@ export function writeResults(
   const edn = resultsEdn(results);
   writeFileSync(join(directory, "results.edn"), edn);
   writeFileSync(join(directory, "jepsen.log"), jepsenLog(edn, results.verdict));
-  const file = openSync(join(directory, "history.jsonl"), "w");
+  writeHistory(join(directory, "history.jsonl"), history);
+}
+
+function writeHistory(path: string, history: readonly HistoryEntry[]): void {
+  const file = openSync(path, "w");
   try {
     for (let i = 0; i < history.length; i += BATCH) {
       const lines = history.slice(i, i + BATCH).map((entry) =>
@@ -273,7 +239,7 @@ export function storedRuns(store: string): StoredRun[] {
     .flatMap((workload) =>
       foldersIn(join(store, workload)).map((time) => ({ workload, time }))
     )
-    .filter(({ time }) => /^\d{8}T\d{6}/.test(time))
+    .filter(({ time }) => RUN_NAME.test(time))
     .sort((a, b) => a.time < b.time ? 1 : -1);
 }
 
@@ -288,23 +254,23 @@ export function readResults(
   store: string,
   { workload, time }: StoredRun,
 ): StoredResults | StoredLeaks | undefined {
+  const file = join(store, workload, time, "results.json");
   try {
-    const file = join(store, workload, time, "results.json");
-    const results: StoredResults | StoredLeaks = JSON.parse(
-      readFileSync(file, "utf8"),
-    );
-    if (results.kind === "leaks") {
-      return Array.isArray(results.text) ? results : undefined;
-    }
-    const { figures, limits, text, traffic } = results;
-    const isWhole = typeof figures.messagesPerOperation === "number" &&
-      Array.isArray(text) &&
-      (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
-      limits.every(({ value = 0 }) => typeof value === "number");
-    return isWhole ? results : undefined;
+    const results = JSON.parse(readFileSync(file, "utf8"));
+    return isWhole(results) ? results : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** Checks the fields that readers rely on. It throws if one that it looks into is missing. */
+function isWhole(results: StoredResults | StoredLeaks): boolean {
+  if (!Array.isArray(results.text)) return false;
+  if (results.kind === "leaks") return true;
+  const { figures, limits, traffic } = results;
+  return typeof figures.messagesPerOperation === "number" &&
+    (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
+    limits.every(({ value = 0 }) => typeof value === "number");
 }
 
 /**
@@ -329,25 +295,4 @@ export function lastRun(
     if (hasFigures && !last.late) return last;
   }
   return undefined;
-}
-
-/** Returns the end of each node's log. */
-export function logsOf(directory: string): Record<string, string> {
-  const logs = join(directory, "node-logs");
-  return Object.fromEntries(
-    readdirSync(logs).map((
-      file,
-    ) => [basename(file, ".log"), endOf(join(logs, file))]),
-  );
-}
-
-function endOf(path: string): string {
-  const file = openSync(path, "r");
-  // A secret at the cut may begin before it.
-  const bytes = new Uint8Array(4 * MAX_LOG);
-  const position = Math.max(0, fstatSync(file).size - bytes.length);
-  const length = readSync(file, bytes, 0, bytes.length, position);
-  closeSync(file);
-  const text = new TextDecoder().decode(bytes.subarray(0, length));
-  return excerpt(text, Math.max(0, text.length - MAX_LOG));
 }

@@ -2,14 +2,15 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../../util/or_else.ts";
-import { createStoreFolder } from "./store.ts";
+import { createStoreFolder, nameAfterTime } from "./store.ts";
 
 const FOLDER = join("store", "tables");
+/** Matches the end of a table's path, such as "20261226T043953.123Z.txt". */
 const NAME = /\d{8}T[\d.]+Z\.txt$/;
 
 /** Returns the path of the new file, or `undefined` if it can't be written. */
 export function saveTable(lines: readonly string[]): string | undefined {
-  const time = new Date().toISOString().replaceAll(/[-:]/g, "");
+  const time = nameAfterTime(Date.now());
   const file = join(FOLDER, `${time}.txt`);
   try {
     createStoreFolder("store");

@@ -29,7 +29,10 @@ export class TimedLogs {
   }
 
   add(line: LogLine): void {
-    if (repeatsMessage(line.text)) return void this.echoes++;
+    if (repeatsMessage(line.text)) {
+      this.echoes++;
+      return;
+    }
     this.#characters += line.text.length;
     const fits = this.lines.length < MAX_LINES &&
       this.#characters < MAX_CHARACTERS;

@@ -1,6 +1,11 @@
 /** Turns the events of a story into the rows of its timeline. */
 import type { Place } from "../../languages/shared/place.ts";
-import type { Arrow, Period, Story } from "../../diagnosis/story/story.ts";
+import type {
+  Arrow,
+  Aside,
+  Period,
+  Story,
+} from "../../diagnosis/story/story.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 
@@ -16,58 +21,64 @@ export interface TimelineEvent {
   /** Whether it is the request that has failed, its reply, or the call for which it has waited. */
   isEssential?: boolean | undefined;
   text: string;
-  /** The part that it plays in the failure. */
+  /** The role that it plays in the failure. */
   remark?: string | undefined;
   isBlamed?: boolean | undefined;
   /** The operation that it starts, or the line that sent it. */
   origin?: string | Place | undefined;
 }
 
+/** Returns the messages, periods and log lines of a story, in the order of time. */
 export function timelineOf(
-  { arrows, periods, asides }: Story,
+  { arrows, periods, asides }: Pick<Story, "arrows" | "periods" | "asides">,
 ): TimelineEvent[] {
   return [
     ...exchangeEvents(arrows),
     ...periods.map(periodEvent),
-    ...asides.map(({ atMs, text, sent = Infinity }) => ({
-      atMs,
-      order: sent - 0.5,
-      text,
-    })),
+    ...asides.map(asideEvent),
   ].sort((a, b) => a.atMs - b.atMs || a.order - b.order);
 }
 
-/** A service's reply and a peer's bare acknowledgement or error share the row of their request. */
 function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
-  const joinedTo = (request: Arrow) =>
-    arrows.find((reply) =>
-      reply.m === request.reply && !isClient(request.src) && !reply.isLost &&
-      (reply.isFromService || reply.fields === "" || reply.type === "error")
-    );
-  const joined = new Set(arrows.map(joinedTo));
-  return arrows.filter((one) => !joined.has(one)).map((arrow) => {
-    const { src, dest, operation, isFinal, senders } = arrow;
-    const reply = joinedTo(arrow);
-    // The order in which a service has handled its requests is the one that counts.
-    const moment = reply?.isFromService ? reply : arrow;
-    // The row of the request has the operation's number.
-    const labels = [...arrow.labels, ...reply?.labels ?? []]
-      .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
-    return {
-      atMs: moment.atMs,
-      order: moment.m,
-      ends: `${src} → ${dest}`,
-      hasClient: isClient(src) || isClient(dest),
-      isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
-      isEssential: arrow.isEssential,
-      text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
-      remark: labels.map(({ text }) => text).join(", "),
-      isBlamed: arrow.isBlamed || reply?.isBlamed,
-      origin: isClient(src) && operation !== undefined
-        ? `${isFinal ? "final " : ""}operation ${operation}`
-        : senders[0],
-    };
-  });
+  const joinedReplyTo = (request: Arrow) =>
+    arrows.find((reply) => sharesRow(request, reply));
+  const joined = new Set(arrows.map(joinedReplyTo));
+  return arrows.filter((arrow) => !joined.has(arrow))
+    .map((arrow) => messageEvent(arrow, joinedReplyTo(arrow)));
+}
+
+/** A service's reply, and a peer's bare acknowledgement or error, share the row of their request. */
+function sharesRow(request: Arrow, reply: Arrow): boolean {
+  if (reply.m !== request.reply || isClient(request.src)) return false;
+  if (reply.isLost) return false;
+  return reply.isFromService || reply.fields === "" || reply.type === "error";
+}
+
+function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
+  const { src, dest } = arrow;
+  // The order in which a service has handled its requests is the one that counts.
+  const moment = reply?.isFromService ? reply : arrow;
+  // The origin and the marker of the row already show these two kinds.
+  const labels = [...arrow.labels, ...reply?.labels ?? []]
+    .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
+  return {
+    atMs: moment.atMs,
+    order: moment.m,
+    ends: `${src} → ${dest}`,
+    hasClient: isClient(src) || isClient(dest),
+    isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
+    isEssential: arrow.isEssential,
+    text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
+    remark: labels.map(({ text }) => text).join(", "),
+    isBlamed: arrow.isBlamed || reply?.isBlamed,
+    origin: originOf(arrow),
+  };
+}
+
+function originOf(arrow: Arrow): TimelineEvent["origin"] {
+  const { src, operation, isFinal, senders } = arrow;
+  if (!isClient(src) || operation === undefined) return senders[0];
+  return isFinal ? `final operation ${operation}` : `operation ${operation}`;
 }
 
 function contentOf({ type, fields }: Arrow): string {
@@ -77,6 +88,11 @@ function contentOf({ type, fields }: Arrow): string {
 function answerText(reply: Arrow): string {
   if (reply.meaning) return reply.meaning;
   return reply.type.endsWith("_ok") ? reply.fields || "ok" : contentOf(reply);
+}
+
+/** An aside comes between the last message before it and the next one. */
+function asideEvent({ atMs, text, sent = Infinity }: Aside): TimelineEvent {
+  return { atMs, order: sent - 0.5, text };
 }
 
 function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {

@@ -19,23 +19,31 @@ const PARTIAL_LATENCIES =
 export function openingOf(run: Diagnosed): Statement[] {
   const { headline: { line }, opening, isSearch } = run.diagnosis.story;
   if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
+  const lines = run.passed ? passLines(run) : shortfallLines(run);
+  return [...lines, ...challengeLines(run)];
+}
+
+function passLines(run: Diagnosed): Statement[] {
+  const { headline: { line }, opening } = run.diagnosis.story;
+  return [
+    `${line}. ${costOf(run)}`,
+    ...figureTable(run),
+    ...lateLines(run),
+    ...shortfallNotes(run, false),
+    ...inflatedLines(run),
+    ...opening,
+  ];
+}
+
+/** Describes a run that is valid, but doesn't pass. The reason comes first: a limit, or else a hint. */
+function shortfallLines(run: Diagnosed): Statement[] {
+  const { headline: { line }, opening } = run.diagnosis.story;
   const table = [...figureTable(run), ...lateLines(run)];
-  const end = challengeLines(run);
-  if (run.passed) {
-    return [
-      `${line}. ${costOf(run)}`,
-      ...table,
-      ...shortfallNotes(run, false),
-      ...inflatedLines(run),
-      ...opening,
-      ...end,
-    ];
-  }
   const but = run.undecided ? "but the limits can't be judged" : "but";
   const reasons = run.limits.every(({ met }) => met)
     ? [`${line}, but --strict allows no such hints:`, ...opening, ...table]
     : [`${line}, ${but}:`, ...table, ...opening];
-  return [...reasons, ...inflatedLines(run), costOf(run), ...end];
+  return [...reasons, ...inflatedLines(run), costOf(run)];
 }
 
 /** The limit doesn't apply, but the kinds of messages may still show what to improve. */
@@ -52,19 +60,19 @@ function figureTable(run: Diagnosed): string[] {
     const table = limitLines(limits, traffic, last?.limits ?? []);
     return gap ? [...table, PARTIAL_LATENCIES] : table;
   }
-  if (
-    traffic && CHALLENGES.get(challenge?.id ?? "")?.showsServiceRequestCount
-  ) {
+  const { showsServiceRequestCount } = CHALLENGES.get(challenge?.id ?? "") ??
+    {};
+  if (traffic && showsServiceRequestCount) {
     return [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)];
   }
   return gap ? [] : latencyLines(figures);
 }
 
 /** Describes the time until all nodes knew a value. */
-function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
-  return ms === undefined ? [] : [
-    `All nodes had a message ${ms[0.5]} ms (median), ${
-      ms[1]
-    } ms (maximum) after a client knew that it was stored.`,
+function latencyLines({ stableLatenciesMs }: Figures): string[] {
+  if (stableLatenciesMs === undefined) return [];
+  const { 0.5: median, 1: maximum } = stableLatenciesMs;
+  return [
+    `All nodes had a message ${median} ms (median), ${maximum} ms (maximum) after a client knew that it was stored.`,
   ];
 }

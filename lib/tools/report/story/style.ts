@@ -5,12 +5,17 @@ import { type Paint, PLAIN } from "../terminal/verdict_colour.ts";
 /** A failure should fit a screen of this size. */
 export const SCREEN = { columns: 100, rows: 30 };
 
+/** The timeline and the source keep to these widths, however narrow or wide the terminal is. */
+const WIDTH = { least: 60, most: 160 };
+/** Matches a space, except that in a count such as "<14 items>", which stays together. */
+const BREAKABLE_SPACE = / (?!items?>)/g;
+
 export interface Style {
   isVerbose: boolean;
   paint: Paint;
   /** The width of the terminal. In a file or a pipe, sentences are not wrapped. */
   columns?: number | undefined;
-  /** Its height. A story uses the rows that it has beyond those of {@linkcode SCREEN}. */
+  /** The height of the terminal. A story uses the rows that it has beyond those of {@linkcode SCREEN}. */
   rows?: number | undefined;
   /** The lines that are printed after the story. */
   below?: readonly string[];
@@ -28,7 +33,8 @@ export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
 export function widthOf(
   { columns = SCREEN.columns, isUnwrapped }: Style,
 ): number {
-  return isUnwrapped ? Infinity : Math.max(60, Math.min(columns, 160));
+  if (isUnwrapped) return Infinity;
+  return Math.max(WIDTH.least, Math.min(columns, WIDTH.most));
 }
 
 /** Breaks a text at spaces, or else after commas, so that it fits a width. */
@@ -36,18 +42,20 @@ export function wrapped(text: string, width: number): string[] {
   const rows: string[] = [];
   let rest = text;
   while (rest.length > width) {
-    // A count such as "<14 items>" stays together.
-    const spaces = rest.slice(0, width + " items>".length).matchAll(
-      / (?!items?>)/g,
-    );
-    const space = [...spaces].findLast(({ index }) => index <= width)?.index ??
-      0;
-    const comma = rest.lastIndexOf(",", width - 1) + 1;
-    const end = [space, comma].find((at) => at > width / 2) ?? width;
+    const end = findBreak(rest, width);
     rows.push(rest.slice(0, end).trimEnd());
     rest = rest.slice(end).trimStart();
   }
   return [...rows, rest];
+}
+
+/** Returns the length of a long text's first row. A break in the first half of the row would waste too much. */
+function findBreak(text: string, width: number): number {
+  const start = text.slice(0, width + " items>".length);
+  const spaces = [...start.matchAll(BREAKABLE_SPACE)].map(({ index }) => index);
+  const atSpace = spaces.findLast((index) => index <= width) ?? 0;
+  const afterComma = text.lastIndexOf(",", width - 1) + 1;
+  return [atSpace, afterComma].find((end) => end > width / 2) ?? width;
 }
 
 /** Wraps a sentence at the width of the terminal, and indents its further rows. */
@@ -68,10 +76,10 @@ export function sentenceRows(
 /** Counts the rows that some lines take on the screen. */
 export function rowsOf(lines: readonly string[], style: Style): number {
   const { columns = SCREEN.columns } = style;
-  return lines.reduce(
-    (sum, line) =>
-      sum +
-      Math.max(1, Math.ceil(stripVTControlCharacters(line).length / columns)),
-    0,
-  );
+  let rows = 0;
+  for (const line of lines) {
+    const { length } = stripVTControlCharacters(line);
+    rows += Math.max(1, Math.ceil(length / columns));
+  }
+  return rows;
 }

@@ -1,113 +1,144 @@
 /** Lays the timeline of a failure out in columns: time, sender and receiver, contents, and origin. */
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
+import { placeNamer } from "../../source/place_namer.ts";
+import { formatEventTime } from "../text/event_time.ts";
 import type { TimelineEvent } from "./events.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
-import { placeNamer } from "../../source/place_namer.ts";
 
 /** The largest number of rows for the text of one event. */
 const MAX_ROWS = 3;
+/** The width of the column that marks blamed and unowned events. */
 const INDENT = 4;
 const GAP = "  ";
 /** A text gets this many columns even on a narrow terminal. */
 const MIN_WIDTH = 20;
 /** A longer place is named by its line alone, if all places are in one file. */
 const MAX_PLACE = 18;
-const UNOWNED = "  ? marks calls that may serve another request of that node.";
+const UNOWNED_KEY =
+  "  ? marks calls that may serve another request of that node.";
+
+/** One row of an event's contents. The two parts have different colours. */
+interface Cell {
+  text: string;
+  remark: string;
+}
+
+/** An event with the texts of its columns. */
+interface Entry {
+  event: TimelineEvent;
+  /** It is empty if the event before has the same time. */
+  time: string;
+  cells: Cell[];
+  origin: string;
+}
+
+/** The widths of the columns. */
+interface Widths {
+  time: number;
+  ends: number;
+  contents: number;
+}
 
 export function timelineRows(
   events: readonly TimelineEvent[],
   style: Style,
 ): string[] {
-  const { paint } = style;
-  const times = events.map(({ atMs }) =>
-    atMs < 0 ? "set-up" : formatPreciseSeconds(atMs)
-  );
-  const origins = originsOf(events);
+  const times = events.map(({ atMs }) => formatEventTime(atMs));
   const timeWidth = widest(times);
   const endsWidth = widest(events.map(({ ends = "" }) => ends)) + GAP.length;
   const room = widthOf(style) - INDENT - timeWidth - GAP.length;
-  const cells = events.map((event, i) => {
-    const taken = origins[i] ? origins[i].length + GAP.length : 0;
-    return cellsOf(
-      event,
-      event.ends === undefined ? room : room - endsWidth - taken,
-    );
+  const nameOrigin = originNamer(events);
+  const entries = events.map((event, i): Entry => {
+    const time = formatEventTime(event.atMs);
+    const origin = nameOrigin(event);
+    const originWidth = origin ? origin.length + GAP.length : 0;
+    const isMessage = event.ends !== undefined;
+    const width = isMessage ? room - endsWidth - originWidth : room;
+    const cells = splitIntoCells(event, Math.max(MIN_WIDTH, width));
+    return { event, time: time === times[i - 1] ? "" : time, cells, origin };
   });
-  // Origins line up, unless a long text needs their room.
-  const column = Math.min(
-    widest(
-      cells.filter((_, i) => origins[i]).map(([first]) => first!.join("")),
-    ),
-    room - endsWidth - widest(origins) - GAP.length,
-  );
-  const rows = events.flatMap(({ ends, isBlamed, isUnowned, origin }, i) => {
-    const margin = ends === undefined ? 0 : endsWidth;
-    const [first, ...rest] = cells[i]!.map(([text, remark]) =>
-      (ends === undefined ? paint(text, "unknown") : text) +
-      (remark && paint(remark, "invalid"))
-    );
-    const time = times[i] === times[i - 1] ? "" : times[i]!;
-    const { length } = cells[i]![0]!.join("");
-    return [
-      [
-        isBlamed
-          ? paint("  > ", "invalid")
-          : (isUnowned ? "  ?" : "").padEnd(INDENT),
-        paint(time.padStart(timeWidth), "soft") + GAP,
-        plainText(ends ?? "").padEnd(margin) + first,
-        origin && " ".repeat(Math.max(0, column - length)) + GAP,
-        origin &&
-        paint(origins[i]!, typeof origin === "string" ? "soft" : "place"),
-      ].join(""),
-      ...rest.map((text) =>
-        " ".repeat(INDENT + timeWidth + GAP.length + margin) + text
-      ),
-    ];
-  });
+
+  const contents = contentsWidth(entries, room - endsWidth);
+  const widths = { time: timeWidth, ends: endsWidth, contents };
+  const rows = entries.flatMap((entry) => entryRows(entry, widths, style));
   const needsKey = events.some(({ isBlamed, isUnowned }) =>
     isUnowned && !isBlamed
   );
-  return needsKey ? [...rows, paint(UNOWNED, "soft")] : rows;
+  return needsKey ? [...rows, style.paint(UNOWNED_KEY, "soft")] : rows;
+}
+
+/** Returns the width to which contents are padded. Origins line up, unless a long text needs their room. */
+function contentsWidth(entries: readonly Entry[], room: number): number {
+  const withOrigin = entries.filter(({ origin }) => origin);
+  const firstCells = withOrigin.flatMap(({ cells }) => cells.slice(0, 1));
+  const originWidth = widest(withOrigin.map(({ origin }) => origin));
+  return Math.min(
+    widest(firstCells.map(({ text, remark }) => text + remark)),
+    room - originWidth - GAP.length,
+  );
+}
+
+function entryRows(entry: Entry, widths: Widths, style: Style): string[] {
+  const { event, time, cells, origin } = entry;
+  const { paint } = style;
+  const isMessage = event.ends !== undefined;
+  const endsWidth = isMessage ? widths.ends : 0;
+  const start = marker(event, style) +
+    paint(time.padStart(widths.time), "soft") + GAP +
+    plainText(event.ends ?? "").padEnd(endsWidth);
+  const margin = " ".repeat(INDENT + widths.time + GAP.length + endsWidth);
+  const originTone = typeof event.origin === "string" ? "soft" : "place";
+  return cells.map(({ text, remark }, row) => {
+    const contents = (isMessage ? text : paint(text, "unknown")) +
+      (remark && paint(remark, "invalid"));
+    if (row > 0) return margin + contents;
+    if (!origin) return start + contents;
+    const padding = Math.max(0, widths.contents - text.length - remark.length);
+    return start + contents + " ".repeat(padding) + GAP +
+      paint(origin, originTone);
+  });
+}
+
+function marker({ isBlamed, isUnowned }: TimelineEvent, style: Style): string {
+  if (isBlamed) return style.paint("  >".padEnd(INDENT), "invalid");
+  return (isUnowned ? "  ?" : "").padEnd(INDENT);
 }
 
 function widest(texts: readonly string[]): number {
-  return Math.max(0, ...texts.map(({ length }) => length));
+  return texts.reduce((most, { length }) => Math.max(most, length), 0);
 }
 
-/** Breaks an event's words into rows. Its remark follows in the last one, if it fits there. */
-function cellsOf(
-  event: TimelineEvent,
-  room: number,
-): [text: string, remark: string][] {
-  const width = Math.max(MIN_WIDTH, room);
-  const parts = wrapped(plainText(event.text), width);
-  const texts = parts.length > MAX_ROWS
-    ? parts.toSpliced(1, parts.length - MAX_ROWS + 1, "…")
-    : parts;
-  const remark = event.remark ? `← ${plainText(event.remark)}` : "";
-  const fits = `${texts.at(-1)}${GAP}${remark}`.length <= width;
-  const cells = texts.map((text, i): [string, string] => [
-    text,
-    remark && fits && i === texts.length - 1 ? GAP + remark : "",
-  ]);
-  return remark && !fits
-    ? cells.concat(wrapped(remark, width).map((part) => ["", part]))
-    : cells;
+/** Breaks an event's text into rows. Its remark follows in the last one, if it fits there. */
+function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
+  const rows = wrapped(plainText(event.text), width);
+  const texts = rows.length > MAX_ROWS
+    ? rows.toSpliced(1, rows.length - MAX_ROWS + 1, "…")
+    : rows;
+  const cells = texts.map((text) => ({ text, remark: "" }));
+  if (!event.remark) return cells;
+
+  const remark = `← ${plainText(event.remark)}`;
+  const last = cells.at(-1);
+  if (last && `${last.text}${GAP}${remark}`.length <= width) {
+    return cells.with(-1, { text: last.text, remark: GAP + remark });
+  }
+  const ownRows = wrapped(remark, width);
+  return [...cells, ...ownRows.map((row) => ({ text: "", remark: row }))];
 }
 
-function originsOf(events: readonly TimelineEvent[]): string[] {
+/** Returns a function that names the operation which an event starts, or the line that sent it. */
+function originNamer(
+  events: readonly TimelineEvent[],
+): (event: TimelineEvent) => string {
   const places = events.flatMap(({ origin }) =>
     typeof origin === "object" ? origin : []
   );
   const nameOf = placeNamer(places);
-  const needsNoFile = places.every(({ file }) => file === places[0]!.file) &&
+  const hasOneFile = new Set(places.map(({ file }) => file)).size === 1;
+  const omitsFile = hasOneFile &&
     places.some((place) => nameOf(place).length > MAX_PLACE);
-  return events.map(({ origin = "" }) =>
-    typeof origin === "string"
-      ? origin
-      : needsNoFile
-      ? `line ${origin.line}`
-      : plainText(nameOf(origin))
-  );
+  return ({ origin = "" }) => {
+    if (typeof origin === "string") return origin;
+    return omitsFile ? `line ${origin.line}` : plainText(nameOf(origin));
+  };
 }

@@ -21,6 +21,7 @@ export function nextCommands(
   gyre: string,
 ): { sim: string | undefined; show: string; replay: string | undefined } {
   const { sim, show, replay, run: path = directory } = nextSteps;
+  // The commands use the latest run by default.
   const run = basename(path) === "latest" ? [] : [path];
   const command = (...words: string[]) =>
     [gyre, ...words.map(quoted)].join(" ");
@@ -41,10 +42,10 @@ export function nextStepLines(
   if (!stored?.nextSteps || !gyre) return [];
   const { nextSteps, directory } = stored;
   const { sim, show, replay } = nextCommands(nextSteps, directory, gyre);
-  return [
-    ...sim ? [`Look for a short run: ${sim}`] : [],
-    `Messages and logs: ${show}${replay ? `    Debug: ${replay}` : ""}`,
-  ].slice(0, isVerbose ? undefined : 1);
+  const debug = replay ? `    Debug: ${replay}` : "";
+  const lines = [`Messages and logs: ${show}${debug}`];
+  if (sim) lines.unshift(`Look for a short run: ${sim}`);
+  return isVerbose ? lines : lines.slice(0, 1);
 }
 
 /** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */
@@ -53,7 +54,7 @@ export function detailsLines(result: CommandResult): string[] {
   return placeLines(stored, repeat);
 }
 
-/** Returns those lines for a run's directory and command. */
+/** Like {@linkcode detailsLines}, but takes a run's directory and command. */
 export function placeLines(
   stored: Pick<StoredRun, "directory" | "files"> | undefined,
   repeat: string | undefined,

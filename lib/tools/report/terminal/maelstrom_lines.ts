@@ -20,15 +20,16 @@ const LAST_LINES: Readonly<Partial<Record<Grade, string>>> = {
 
 /** Returns the end of Maelstrom's `jepsen.log`: the text of `results.edn`, and the verdict. */
 export function jepsenLog(edn: string, verdict: Grade): string {
-  return `${timeNow()}{GMT}\tINFO\t[jepsen test runner] jepsen.core: ${edn}\n\n${
-    LAST_LINES[verdict]
-  }\n`;
+  const prefix = `${timeNow()}{GMT}\tINFO\t[jepsen test runner] jepsen.core:`;
+  return `${prefix} ${edn}\n\n${LAST_LINES[verdict]}\n`;
 }
 
+/** Formats the time as Jepsen's log does, such as "2026-12-26 04:39:53,123". */
 function timeNow(): string {
   return new Date().toISOString().replace(/T(.*)\.(.*)Z/, " $1,$2");
 }
 
+/** Returns Maelstrom's last lines, if the result has a verdict and a stored run. */
 export function maelstromLines(result: CommandResult): string[] {
   const last = LAST_LINES[result.ending.grade];
   const directory = runOf(result)?.stored?.directory;

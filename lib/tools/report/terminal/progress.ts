@@ -2,30 +2,35 @@
 import type { TestProgress } from "../../runner/run.ts";
 import { plural } from "../../../util/plural.ts";
 
-const FAULTS: Readonly<Record<string, string>> = {
-  partition: "network partitioned",
-  kill: "nodes killed",
-  pause: "nodes paused",
-};
+const FAULTS: ReadonlyMap<string, string> = new Map([
+  ["partition", "network partitioned"],
+  ["kill", "nodes killed"],
+  ["pause", "nodes paused"],
+]);
+
+type Progress = Omit<TestProgress, "messages">;
 
 /** Describes the phase of a test, and a malformed reply or else its active faults. */
-export function progressText(
-  progress: Omit<TestProgress, "messages">,
-  limitMs: number,
-): string {
-  const { nowMs, requests, faults, recoveryLeftMs, malformed } = progress;
+export function progressText(progress: Progress, limitMs: number): string {
+  const { nowMs, requests, faults, malformed } = progress;
   if (nowMs === 0 && requests === 0) return "starting the nodes";
-  const count = plural(requests, "request");
-  const phase = recoveryLeftMs !== undefined
-    ? `${count}, final reads in ${Math.ceil(recoveryLeftMs / 1000)} s`
-    : nowMs > limitMs
-    ? `${count}, waiting for the last replies`
-    : `${Math.floor(nowMs / 1000)} of ${
-      Math.round(limitMs) / 1000
-    } s, ${count}`;
+  const phase = describePhase(progress, limitMs);
   // Such a reply rarely stops a test, as enough others may be right. The user needn't wait, though.
   if (malformed) {
     return `${phase}, malformed reply to "${malformed.type}": ${malformed.detail}`;
   }
-  return [phase, ...faults.map((kind) => FAULTS[kind] ?? kind)].join(", ");
+  return [phase, ...faults.map((kind) => FAULTS.get(kind) ?? kind)].join(", ");
+}
+
+function describePhase(
+  { nowMs, requests, recoveryLeftMs }: Progress,
+  limitMs: number,
+): string {
+  const count = plural(requests, "request");
+  if (recoveryLeftMs !== undefined) {
+    return `${count}, final reads in ${Math.ceil(recoveryLeftMs / 1000)} s`;
+  }
+  if (nowMs > limitMs) return `${count}, waiting for the last replies`;
+  const seconds = Math.floor(nowMs / 1000);
+  return `${seconds} of ${Math.round(limitMs) / 1000} s, ${count}`;
 }

@@ -1,8 +1,10 @@
 /** Filters all that a command prints to the console, because any line may quote a node or a file name. */
 import process from "node:process";
 import { format } from "node:util";
+import { errorCode } from "../../../util/describe_error.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 
+/** Captures a text from its colour's code to the reset. */
 // deno-lint-ignore no-control-regex
 const COLOURED = /(\x1b\[\d+m[^\x1b]*\x1b\[0m)/;
 
@@ -31,7 +33,7 @@ export function guardConsole(): void {
       try {
         print(text);
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "EIO") throw error;
+        if (errorCode(error) !== "EIO") throw error;
       }
     };
   }

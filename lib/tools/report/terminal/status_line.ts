@@ -6,6 +6,8 @@ import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 const CLEAR = "\r\x1b[K";
 /** The shortest time between two updates on a terminal, in ms. */
 const TERMINAL_MS = 100;
+/** The width of a terminal that reports none. */
+const DEFAULT_COLUMNS = 80;
 
 /** A line that a terminal overwrites in place. */
 export class StatusLine {
@@ -50,7 +52,7 @@ export class StatusLine {
     const { isTTY, columns } = process.stderr;
     // A line that wraps can't be overwritten.
     const line = isTTY
-      ? CLEAR + text.slice(0, (columns || 80) - 1)
+      ? CLEAR + text.slice(0, (columns || DEFAULT_COLUMNS) - 1)
       : `${text}\n`;
     process.stderr.write(line);
     this.#shownAt = performance.now();

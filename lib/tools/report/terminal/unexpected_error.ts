@@ -3,6 +3,7 @@
  * runs only in other processes and in the simulator's workers.
  */
 import process from "node:process";
+import { errorCode } from "../../../util/describe_error.ts";
 
 /** The runtime throws these for a mistake in the code. Gyre throws others for the problems that it foresees. */
 const BUG_NAMES: readonly string[] = [
@@ -17,7 +18,8 @@ const BUG_CODES: readonly string[] = ["EISDIR", "EBADF"];
 /** Returns an error's message. A bug gets its stack, and a line that blames Gyre. */
 export function unexpectedText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const { name, code = "", message, stack } = error as NodeJS.ErrnoException;
+  const { name, message, stack } = error;
+  const code = errorCode(error) ?? "";
   // Deno throws a TypeError if it can't download a package.
   const isBug = code !== "ERR_MODULE_NOT_FOUND" &&
     (BUG_NAMES.includes(name) || BUG_CODES.includes(code));
@@ -26,7 +28,7 @@ export function unexpectedText(error: unknown): string {
     : message;
 }
 
-/** Lets an uncaught error end the process with that text. */
+/** Lets an uncaught error end the process with the text of {@linkcode unexpectedText}. */
 export function reportUncaught(command: string): void {
   const report = (error: unknown) => {
     console.error(`${command}: ${unexpectedText(error)}`);

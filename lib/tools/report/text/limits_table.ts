@@ -6,11 +6,19 @@ import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import {
+  COLUMN_WIDTHS,
   differenceLines,
   FIGURE_LAYOUT,
   figureLines,
   lackLines,
 } from "./traffic_lines.ts";
+
+/** The figures that a challenge may limit, in the order of all tables. */
+export const FIGURES: readonly (keyof Limits)[] = [
+  "messagesPerOperation",
+  "medianLatencyMs",
+  "maximumLatencyMs",
+];
 
 /** Formats a figure with its unit, such as "1,097 ms". */
 export function figureText(
@@ -35,35 +43,41 @@ export function limitLines(
   traffic: TrafficFigures | undefined,
   last: readonly CheckedLimit[],
 ): string[] {
-  const hasLast = last.length > 0;
-  const [heading, ...rows] = alignColumns([
-    ["", "this run", hasLast ? "last run" : "", "limit"],
-    ...limits.map(({ figure, value, limit }) => {
-      const before = last.find((other) => other.figure === figure)?.value;
-      return [
-        FIGURE_NAMES[figure],
-        figureText(figure, value),
-        hasLast ? figureText(figure, before) : "",
-        formatThousands(limit),
-      ];
-    }),
-  ], { ...FIGURE_LAYOUT, widths: [22, 10, hasLast ? 11 : 0, 8] });
+  const [heading = "", ...rows] = alignFigures(limits, last);
+  const lines = limits.flatMap((checked, i) => {
+    if (checked.met) return rows.slice(i, i + 1);
+    const reasons = traffic ? figureLines(checked.figure, traffic) : [];
+    return [
+      `${rows[i]}   ${missText(checked)}`,
+      ...reasons.map((line) => `    ${line}`),
+    ];
+  });
   const missed = limits.filter(({ met }) => !met);
-  return [
-    heading!,
-    ...limits.flatMap((one, i) => {
-      const reasons = traffic && !one.met
-        ? figureLines(one.figure, traffic)
-        : [];
-      return [
-        rows[i] + (one.met ? "" : `   ${missText(one)}`),
-        ...reasons.map((line) => `    ${line}`),
-      ];
-    }),
-    ...traffic && missed.length > 0
-      ? [...differenceLines(missed, traffic), ...lackLines(traffic)]
-      : [],
-  ];
+  const caveats = traffic && missed.length > 0
+    ? [...differenceLines(missed, traffic), ...lackLines(traffic)]
+    : [];
+  return [heading, ...lines, ...caveats];
+}
+
+/** Returns the heading, and a row for each limit. */
+function alignFigures(
+  limits: readonly CheckedLimit[],
+  last: readonly CheckedLimit[],
+): string[] {
+  const hasLast = last.length > 0;
+  const rows = limits.map(({ figure, value, limit }) => {
+    const before = last.find((other) => other.figure === figure)?.value;
+    return [
+      FIGURE_NAMES[figure],
+      figureText(figure, value),
+      hasLast ? figureText(figure, before) : "",
+      formatThousands(limit),
+    ];
+  });
+  const heading = ["", "this run", hasLast ? "last run" : "", "limit"];
+  const { name, thisRun, lastRun, limit } = COLUMN_WIDTHS;
+  const widths = [name, thisRun, hasLast ? lastRun : 0, limit];
+  return alignColumns([heading, ...rows], { ...FIGURE_LAYOUT, widths });
 }
 
 /** Describes a limit that was not met, in two words. */

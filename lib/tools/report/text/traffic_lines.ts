@@ -10,11 +10,13 @@ import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
+/** A longer name of a type is cut, in characters. */
 const MAX_NAME = 40;
 /**
  * A route names at most this many nodes that delayed its value. Each must
@@ -30,6 +32,7 @@ const NEARLY = 0.9;
 
 /** The layout of the tables that compare figures with those of the last run. */
 export const FIGURE_LAYOUT = { indent: "  ", gap: "", alignsRight: true };
+export const COLUMN_WIDTHS = { name: 22, thisRun: 10, lastRun: 11, limit: 8 };
 
 /** Returns the lines that explain a figure of a challenge. */
 export function figureLines(
@@ -51,18 +54,26 @@ export function differenceLines(
   { typical, slowest }: TrafficFigures,
 ): string[] {
   if (!typical || !slowest) return [];
-  const [median = NaN, maximum = NaN] = ["medianLatencyMs", "maximumLatencyMs"]
-    .map((name) => missed.find(({ figure }) => figure === name)?.value);
-  if (maximum > slowest.totalMs + 1) {
+  const missedValue = (figure: keyof Limits) =>
+    missed.find((checked) => checked.figure === figure)?.value;
+  const median = missedValue("medianLatencyMs");
+  const maximum = missedValue("maximumLatencyMs");
+  // Latencies are rounded to whole ms.
+  if (maximum !== undefined && maximum > slowest.totalMs + 1) {
     return [
       "The maximum latency is longer than that: a read lacked a value that had reached its node.",
     ];
   }
-  return median < typical.totalMs * NEARLY || maximum < slowest.totalMs * NEARLY
-    ? [
+  if (isMuchShorter(median, typical) || isMuchShorter(maximum, slowest)) {
+    return [
       "A latency can be shorter than a value's time: it runs from when a client knows of the value to the last read that lacks it.",
-    ]
-    : [];
+    ];
+  }
+  return [];
+}
+
+function isMuchShorter(latencyMs: number | undefined, route: Route): boolean {
+  return latencyMs !== undefined && latencyMs < route.totalMs * NEARLY;
 }
 
 /**
@@ -70,16 +81,17 @@ export function differenceLines(
  * messages, or not all messages were kept.
  */
 export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
-  return [
-    ...hasValues === false
-      ? ["Gyre can't find the values in the messages, so it can't follow them."]
-      : [],
-    ...untilMs === undefined ? [] : [
-      `Only the messages until ${
-        formatSeconds(untilMs)
-      } were kept and analysed.`,
-    ],
-  ];
+  const lines: string[] = [];
+  if (hasValues === false) {
+    lines.push(
+      "Gyre can't find the values in the messages, so it can't follow them.",
+    );
+  }
+  if (untilMs !== undefined) {
+    const until = formatSeconds(untilMs);
+    lines.push(`Only the messages until ${until} were kept and analysed.`);
+  }
+  return lines;
 }
 
 function typeLines({ types, operations }: TrafficFigures): string[] {
@@ -87,40 +99,50 @@ function typeLines({ types, operations }: TrafficFigures): string[] {
     types.map((type) => [typeLabel(type), amount(type.count, operations)]),
     { gap: " ", widths: [undefined, 5], alignsRight: true },
   );
-  return types.map((type, i) => {
-    const { count, failed, values, nothingNew = 0 } = type;
-    const mean = Number(((values ?? 0) / count).toFixed(1));
-    return [
-      rows[i],
-      values && `, with ${plural(mean, "value")} each`,
-      values && `; ${percent(nothingNew, count)} brought nothing new`,
-      failed && `; ${percent(failed, count)} got an error`,
-    ].filter(Boolean).join("");
-  });
+  return types.map((type, i) => rows[i] + describeUse(type));
+}
+
+/** Continues the row of a type with the values that its messages carried, and their errors. */
+function describeUse(type: MessageTypeStats): string {
+  const { count, failed, values, nothingNew = 0 } = type;
+  let text = "";
+  if (values) {
+    const mean = Number((values / count).toFixed(1));
+    text += `, with ${plural(mean, "value")} each`;
+    text += `; ${percent(nothingNew, count)} brought nothing new`;
+  }
+  if (failed) text += `; ${percent(failed, count)} got an error`;
+  return text;
 }
 
 function routeLines(subject: string, route: Route | undefined): string[] {
-  if (route === undefined || route.hops.length === 0) return [];
+  if (route === undefined || !isNonEmpty(route.hops)) return [];
   const { value, hops } = route;
   const totalMs = Math.round(route.totalMs);
-  const way = [hops[0]!.src, ...hops.map(({ dest }) => dest)].join(" → ");
+  const length = `${msText(totalMs)} and ${plural(hops.length, "hop")}`;
+  const way = [hops[0].src, ...hops.map(({ dest }) => dest)].join(" → ");
+  return [
+    `${subject}, ${value}, reached all nodes in ${length}: ${way}.`,
+    describeDelays(hops, totalMs),
+  ];
+}
+
+/** Divides the time of a route between the network and the nodes, and names the slowest nodes. */
+function describeDelays(hops: Route["hops"], totalMs: number): string {
   const waitedMs = Math.round(hops.reduce((sum, hop) => sum + hop.keptMs, 0));
+  const travelled = msText(totalMs - waitedMs);
+  const waited = `${msText(waitedMs)} (${percent(waitedMs, totalMs)})`;
+  const start =
+    `It spent ${travelled} on the network, and waited in nodes for ${waited}`;
   const keepers = hops
     .filter(({ keptMs }) => keptMs >= Math.max(1, totalMs * KEEPER_SHARE))
     .sort((a, b) => b.keptMs - a.keptMs).slice(0, MAX_KEEPERS)
     .map(({ src, keptMs }, i) =>
       `${src} ${i === 0 ? "kept it " : ""}for ${msText(keptMs)}`
     );
-  return [
-    `${subject}, ${value}, reached all nodes in ${msText(totalMs)} and ${
-      plural(hops.length, "hop")
-    }: ${way}.`,
-    `It spent ${
-      msText(totalMs - waitedMs)
-    } on the network, and waited in nodes for ${msText(waitedMs)} (${
-      percent(waitedMs, totalMs)
-    })${keepers.length > 0 ? `: ${joinWithAnd(keepers)}` : ""}.`,
-  ];
+  return keepers.length > 0
+    ? `${start}: ${joinWithAnd(keepers)}.`
+    : `${start}.`;
 }
 
 /** Compares the requests to services, and the messages between nodes, with those of the last run. */
@@ -129,29 +151,41 @@ export function serviceLines(
   last: TrafficFigures | undefined,
 ): string[] {
   const runs = last ? [now, last] : [now];
-  const requests = runs.flatMap(({ types }) => types)
-    .filter(({ service }) => service);
-  const rows = [...new Set(requests.map(typeLabel))].flatMap((name) => {
-    const found = runs.map(({ types }) =>
-      types.find((one) => one.service && typeLabel(one) === name)
-    );
-    const counts = found.map((type, i) =>
-      amount(type?.count ?? 0, runs[i]!.operations, 2)
-    );
-    const failed = found.map((type) =>
-      type ? percent(type.failed, type.count) : "-"
-    );
-    const isCas = found.some((one) => one?.type === "cas");
-    return [[name, ...counts], ...isCas ? [["  failed", ...failed]] : []];
-  });
-  const between = runs.map(({ betweenNodes, operations }) =>
+  const heading = ["per operation", "this run"];
+  if (last) heading.push("last run");
+  const labels = runs.flatMap(({ types }) => types)
+    .filter(({ service }) => service).map(typeLabel);
+  const rows = [...new Set(labels)].flatMap((label) =>
+    requestRows(label, runs)
+  );
+  const betweenNodes = runs.map(({ betweenNodes, operations }) =>
     amount(betweenNodes, operations, 2)
   );
-  return alignColumns([
-    ["per operation", "this run", ...last ? ["last run"] : []],
-    ...rows,
-    ["messages between nodes", ...between],
-  ], { ...FIGURE_LAYOUT, widths: [22, 10, 11] });
+  const { name, thisRun, lastRun } = COLUMN_WIDTHS;
+  return alignColumns(
+    [heading, ...rows, ["messages between nodes", ...betweenNodes]],
+    { ...FIGURE_LAYOUT, widths: [name, thisRun, lastRun] },
+  );
+}
+
+/** Returns the row of one kind of request to a service. A `cas` gets a second one for its failures. */
+function requestRows(
+  label: string,
+  runs: readonly TrafficFigures[],
+): string[][] {
+  const columns = runs.map(({ types, operations }) => ({
+    stats: types.find((type) => type.service && typeLabel(type) === label),
+    operations,
+  }));
+  const counts = columns.map(({ stats, operations }) =>
+    amount(stats?.count ?? 0, operations, 2)
+  );
+  const isCas = columns.some(({ stats }) => stats?.type === "cas");
+  if (!isCas) return [[label, ...counts]];
+  const failures = columns.map(({ stats }) =>
+    stats ? percent(stats.failed, stats.count) : "-"
+  );
+  return [[label, ...counts], ["  failed", ...failures]];
 }
 
 function typeLabel({ service, type }: MessageTypeStats): string {
@@ -177,6 +211,7 @@ function percent(part: number, whole: number): string {
   return share === 100 && part < whole ? ">99 %" : `${share} %`;
 }
 
+/** Formats a time in whole ms, such as "1,097 ms". */
 export function msText(ms: number): string {
   return `${formatThousands(Math.round(ms))} ms`;
 }

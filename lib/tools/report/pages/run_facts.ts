@@ -1,0 +1,66 @@
+/** Says which program a stored run has tested, and how. */
+import type { StoredLeaks, StoredResults } from "../store/store.ts";
+
+export interface RunFacts {
+  program: string;
+  /** The command, such as "sim" or "test, virtual time". */
+  kind: string;
+  challenge: string;
+}
+
+const OWN_NODES = "Gyre's own nodes";
+const VIRTUAL_TEST = "test, virtual time";
+
+/** Matches a word of a command line, as Gyre quotes it for a shell. */
+const SHELL_WORD = /(?:'[^']*'|"'"|\S)+/g;
+/** Captures the contents of `'a b'`, or of the quoted apostrophe `"'"`. */
+const QUOTED = /'([^']*)'|"(')"/g;
+/** Matches the `=` in `--bin=node.py`. */
+const FLAG_SEPARATOR = /(?<=^--\w+)=/;
+/** Matches the name of a command. A project may start `gyre sim` as the module `…/sim/cli`. */
+const COMMAND = /^(test|sim|leaks|.*\/sim\/cli)$/;
+const CHALLENGE_ID = /^\d[a-z]?$/i;
+
+export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
+  const { kind, program, challenge, command } = results;
+  // Earlier versions stored only the command line.
+  if (kind === undefined || kind === "leaks" && program === undefined) {
+    const facts = parseCommand(String(command ?? ""));
+    return { ...facts, challenge: challenge?.id ?? facts.challenge };
+  }
+  const isVirtual = results.kind === "test" && results.virtualMs !== undefined;
+  return {
+    program: program ?? OWN_NODES,
+    kind: isVirtual ? VIRTUAL_TEST : kind,
+    challenge: challenge?.id ?? "",
+  };
+}
+
+function parseCommand(command: string): RunFacts {
+  const words = splitOwnWords(command);
+  const nameAt = words.findIndex((word) => COMMAND.test(word));
+  const name = words[nameAt]?.replace(/.*\/cli$/, "sim") ?? "";
+  const afterName = words[nameAt + 1] ?? "";
+  const isVirtual = name === "test" && words.includes("--virtual-time");
+  return {
+    program: findProgram(words) ?? (name ? OWN_NODES : ""),
+    kind: isVirtual ? VIRTUAL_TEST : name,
+    challenge: CHALLENGE_ID.test(afterName) ? afterName : "",
+  };
+}
+
+/** Returns the words of a command line before `--`. Those after it belong to the node. */
+function splitOwnWords(command: string): string[] {
+  const words = [...command.matchAll(SHELL_WORD)]
+    .map(([word]) => word.replace(QUOTED, "$1$2"));
+  const end = words.indexOf("--");
+  const own = end === -1 ? words : words.slice(0, end);
+  return own.flatMap((word) => word.split(FLAG_SEPARATOR));
+}
+
+function findProgram(words: readonly string[]): string | undefined {
+  const flagAt = words.lastIndexOf(
+    words.includes("--bin") ? "--bin" : "--node",
+  );
+  return flagAt === -1 ? undefined : words[flagAt + 1] ?? "";
+}
