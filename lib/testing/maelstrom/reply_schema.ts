@@ -109,7 +109,8 @@ export function checkReplySchema(
   requestType: string,
   schemas: ReplySchemas | undefined,
 ): Facts | undefined {
-  const schema = schemas?.[requestType];
+  const hasSchema = schemas && Object.hasOwn(schemas, requestType);
+  const schema = hasSchema ? schemas[requestType] : undefined;
   if (schema === undefined) return undefined;
   const detail = findSchemaErrors(body, schema);
   if (detail === undefined) return undefined;

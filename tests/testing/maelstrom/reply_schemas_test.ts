@@ -275,3 +275,8 @@ Deno.test("every JSON number is a number and no object, however it is written", 
     );
   }
 });
+
+Deno.test("a request that is named like a property of all objects has no schema", () => {
+  const body = { type: "constructor_ok", value: 1 };
+  assertEquals(checkReplySchema(body, "constructor", { read: {} }), undefined);
+});

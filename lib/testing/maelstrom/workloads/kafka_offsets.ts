@@ -9,13 +9,19 @@ import {
   splitIntoBatches,
 } from "../../checkers/kafka/operations.ts";
 
+/** Returns the offset of a log, or 0 if it has none. A log may be called "constructor". */
+function offsetOf(offsets: Offsets, key: string): Offset {
+  const offset = Object.hasOwn(offsets, key) ? offsets[key] : undefined;
+  return offset ?? 0;
+}
+
 /** Raises `offsets[key]` to at least `offset`. A missing entry counts as 0. */
 export function raiseOffset(
   offsets: Offsets,
   key: string,
   offset: Offset,
 ): void {
-  const currentOffset = offsets[key] ?? 0;
+  const currentOffset = offsetOf(offsets, key);
   // `Math.max` would throw on an offset that is a bigint.
   offsets[key] = offset > currentOffset ? offset : currentOffset;
 }
@@ -28,7 +34,7 @@ export function startOffsets(
   keys: readonly string[],
   positions: Offsets = {},
 ): Offsets {
-  return Object.fromEntries(keys.map((key) => [key, positions[key] ?? 0]));
+  return Object.fromEntries(keys.map((key) => [key, offsetOf(positions, key)]));
 }
 
 /**
