@@ -54,11 +54,11 @@ function buildReplySchemas(
 }
 
 /** The differences between transactions over registers and over lists. */
-interface TransactionKind {
+export interface TransactionKind {
   writeType: WriteType;
   /** The schema of the result of a read. */
   readSchema: Schema;
-  check: Workload["check"];
+  check: typeof checkTransactions;
 }
 
 /** Creates a workload of transactions for simulated clients. */
@@ -99,18 +99,17 @@ export function transactionsWorkload(
 }
 
 /**
- * Adapts a workload of transactions to `gyre test`. Like Maelstrom, it sends no
+ * Creates a workload of transactions for `gyre test`. Like Maelstrom, it sends no
  * final reads.
  */
 export function transactionsTest(
-  workload: Workload,
-  writeType: WriteType,
+  kind: TransactionKind,
   options: WorkloadOptions,
-  check: typeof checkTransactions,
 ): TestWorkload {
+  const { writeType, check } = kind;
   const { consistencyModels, maxTxnLength } = options;
   const keys = new KeyPool(options);
-  const { final: _, ...withoutFinal } = workload;
+  const { final: _, ...withoutFinal } = transactionsWorkload(kind);
   function generateOperation(random: Random): TxnOperation {
     if (random.chance(READ_SHARE)) return ["r", keys.pick(random), null];
     const { key, value } = keys.pickWrite(random);

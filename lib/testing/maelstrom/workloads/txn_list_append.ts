@@ -3,26 +3,28 @@ import { prohibitedBy } from "../../checkers/consistency.ts";
 import { checkListAppend } from "../../checkers/list_append.ts";
 import type { Workload } from "../workload.ts";
 import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
-import { transactionsTest, transactionsWorkload } from "./transactions.ts";
+import {
+  type TransactionKind,
+  transactionsTest,
+  transactionsWorkload,
+} from "./transactions.ts";
 
-/** The workload `txn-list-append`: strict-serializable transactions over lists. */
-export const txnListAppendWorkload: Workload = transactionsWorkload({
+/** Transactions that read lists and append to them. */
+const LISTS: TransactionKind = {
   writeType: "append",
   readSchema: { listOf: "any" },
   check: checkListAppend,
-});
+};
+
+/** The workload `txn-list-append`: strict-serializable transactions over lists. */
+export const txnListAppendWorkload: Workload = transactionsWorkload(LISTS);
 
 /** Creates the `txn-list-append` workload for `gyre test`. */
 export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
   // G1a is the anomaly of reading what a failed transaction wrote.
   const allowsDirtyReads = !prohibitedBy(options.consistencyModels).has("G1a");
   return {
-    ...transactionsTest(
-      txnListAppendWorkload,
-      "append",
-      options,
-      checkListAppend,
-    ),
+    ...transactionsTest(LISTS, options),
     // A failure is provisional if the rest of the run could still explain it.
     isProvisional({ check }) {
       // A later transaction may still append an element that nobody has written yet.

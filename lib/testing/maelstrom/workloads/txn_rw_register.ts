@@ -2,21 +2,23 @@
 import { checkTransactions } from "../../checkers/transactions.ts";
 import type { Workload } from "../workload.ts";
 import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
-import { transactionsTest, transactionsWorkload } from "./transactions.ts";
+import {
+  type TransactionKind,
+  transactionsTest,
+  transactionsWorkload,
+} from "./transactions.ts";
 
-/** The workload `txn-rw-register`: read-committed transactions over registers. */
-export const txnRwRegisterWorkload: Workload = transactionsWorkload({
+/** Transactions that read and overwrite registers. */
+const REGISTERS: TransactionKind = {
   writeType: "w",
   readSchema: "any",
   check: checkTransactions,
-});
+};
+
+/** The workload `txn-rw-register`: read-committed transactions over registers. */
+export const txnRwRegisterWorkload: Workload = transactionsWorkload(REGISTERS);
 
 /** Creates the `txn-rw-register` workload for `gyre test`. */
 export function txnRwRegisterTest(options: WorkloadOptions): TestWorkload {
-  return transactionsTest(
-    txnRwRegisterWorkload,
-    "w",
-    options,
-    checkTransactions,
-  );
+  return transactionsTest(REGISTERS, options);
 }
