@@ -31,6 +31,7 @@ import {
   splitIntoBatches,
   type ValidOperation,
 } from "./kafka/operations.ts";
+import type { LogCheckName } from "./check_name.ts";
 
 /**
  * Checks the logs of Maelstrom's workload `kafka`: one log for each key, with a
@@ -83,7 +84,7 @@ export function checkLogsFrom(
   const sends = successful.filter(isSend);
   const logs = new ObservedLogs(history, successful);
   const passText = `${successful.length} operations`;
-  const report = (check: string, problems: Iterable<Problem>) =>
+  const report = (check: LogCheckName, problems: Iterable<Problem>) =>
     toFindings(check, [...problems], passText);
   return [
     report("shape", malformed),

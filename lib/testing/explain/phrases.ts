@@ -86,8 +86,8 @@ export function at(atMs: number): Phrase {
 }
 
 /** Formats a message's type, in quotes. */
-export function formatType(message: TracedMessage | undefined): string {
-  return formatValue(message?.body.type ?? "(no type)");
+export function formatType({ body }: TracedMessage): string {
+  return formatValue(body.type ?? "(no type)");
 }
 
 /**

@@ -1,20 +1,22 @@
 /** Turns a finished run of either engine into one value, which all outputs only render. */
-import { gradeOf, type Summary } from "./analysis/summary.ts";
-import type { TestResult } from "../runner/result.ts";
-import type { Note } from "./words/note.ts";
 import type {
   Blame,
   Conditions,
   StoredMark,
 } from "../../testing/explain/pointers.ts";
+import type { TestResult } from "../runner/result.ts";
 import { type NodeError, ownErrorOf } from "./analysis/node_error.ts";
-import type { Story } from "./story/story.ts";
-import { type FoundLines, storyOf } from "./story/story_of.ts";
+import { gradeOf, type Summary } from "./analysis/summary.ts";
 import { type EndedRun, type Examination, examine } from "./examine.ts";
 import { storedMark } from "./marks.ts";
 import { splitMarksByLine } from "./marks_by_line.ts";
-import { focusOn, withoutHuge } from "./story/brief_body.ts";
+import { focusOn } from "./story/brief_body.ts";
+import { withoutHuge } from "./story/huge_values.ts";
+import type { Story } from "./story/story.ts";
+import { type FoundLines, storyOf } from "./story/story_of.ts";
+import type { Note } from "./words/note.ts";
 
+/** A run's summary with its diagnosis, as `results.json` stores them. */
 export interface Diagnosed extends Summary {
   diagnosis: Diagnosis;
 }
@@ -27,21 +29,23 @@ export interface Diagnosis {
   headline: string;
   /** The further lines about the problems. */
   problems: readonly string[];
-  /** The first of the notes that proves a cause, and the first that gives a fix. */
+  /** The first note that proves a cause. */
   cause: Pick<Note, "kind" | "text"> | undefined;
+  /** The first note that gives a fix. */
   fix: Diagnosis["cause"];
   notes: readonly StoredNote[];
-  /** These include the set-up. `internal` messages have no client, and `stored` ones are in `messages.jsonl`. */
+  /** The numbers of requests and messages, including the set-up. `internal` messages have no client, and `stored` ones are in `messages.jsonl`. */
   counts: Record<"requests" | "messages" | "internal" | "stored", number>;
   /** The operations and the messages that show the first problem or hint, by importance. */
   operations: readonly number[];
   marks: readonly StoredMark[];
-  /** The keys and values that it concerns. */
+  /** The keys and values that the first problem concerns. */
   values: readonly unknown[];
   blame: Blame | undefined;
   filter: Conditions;
   /** The crash or uncaught error in a run that did not pass. */
   nodeError: NodeError | undefined;
+  /** Whether a repeat could add lines of the user's code. */
   needsLines: boolean;
   story: Story;
 }
@@ -52,33 +56,36 @@ type StoredNote = Pick<Note, "label" | "text" | "rows" | "evidence"> & {
 };
 
 /**
+ * Diagnoses a finished run.
+ *
  * @param found The lines that a repeat has shown, if Gyre has looked for them.
- * @param examined The examination of `ended`, which takes long for many messages.
+ * @param examined The examination of `ended`, if the caller has it. It takes long for many messages.
  */
 export function diagnose(
   ended: EndedRun,
   found?: FoundLines,
   examined: Examination = examine(ended),
 ): Diagnosed {
+  // If the repeat differed, its senders belong to other messages.
   const senders = found?.other ? undefined : found?.senders;
   const run = senders ? splitMarksByLine(examined, senders) : examined;
   const { result, summary, notes } = run;
   const { headline, details, others } = run.problems;
-  const inSetUp = result.setUp?.length ?? 0;
+  const setUpCount = result.setUp?.length ?? 0;
   const diagnosed: Diagnosed = {
     ...summary,
     diagnosis: {
       grade: gradeOf(summary),
       headline,
       problems: [...details, ...others],
-      cause: firstLabelled(notes, "Cause"),
-      fix: firstLabelled(notes, "Fix"),
-      notes: notes.map(storedNote),
+      cause: findLabelled(notes, "Cause"),
+      fix: findLabelled(notes, "Fix"),
+      notes: notes.map(toStoredNote),
       counts: {
         requests: summary.figures.operations,
-        messages: inSetUp + result.messageCount,
+        messages: setUpCount + result.messageCount,
         internal: result.messagesBetweenNodes,
-        stored: inSetUp + result.messages.length,
+        stored: setUpCount + result.messages.length,
       },
       operations: run.involved.map(({ index }) => index),
       marks: run.marks.map(storedMark),
@@ -90,18 +97,18 @@ export function diagnose(
       story: storyOf(ended, run, found),
     },
   };
-  return withoutHuge(diagnosed) as Diagnosed;
+  return withoutHuge(diagnosed);
 }
 
-function firstLabelled(
+function findLabelled(
   notes: readonly Note[],
   label: Note["label"],
 ): Diagnosis["cause"] {
-  const note = notes.find((one) => one.label === label);
+  const note = notes.find((note) => note.label === label);
   return note && { kind: note.kind, text: note.text };
 }
 
-function storedNote(
+function toStoredNote(
   { check, intro: _, isOptional: __, ...note }: Note,
 ): StoredNote {
   return { ...note, kind: check ?? note.kind };

@@ -1,34 +1,34 @@
 /** Draws the conclusions about one run that need no source lines. */
-import { type BlamedCase, MAX_OPERATIONS } from "./selection.ts";
-import type { Summary } from "./analysis/summary.ts";
-import type { Note, Statement } from "./words/note.ts";
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import type {
   Blame,
   Conditions,
   Mark,
 } from "../../testing/explain/pointers.ts";
-import { type Symptoms, symptomsOf } from "./symptoms.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
-import { type Case, caseOf } from "./case.ts";
-import { cautionsOf, hintsOf, replicationNotes } from "./hints.ts";
-import { failureNotes } from "./notes.ts";
-import { type Grading, summaryOf } from "./analysis/summary_of.ts";
 import {
   type Reservation,
   reservationsOf,
   warningsOf,
 } from "./analysis/reservations.ts";
-import { blameOf } from "./blame.ts";
-import { marksOf, slowestMarks } from "./marks.ts";
 import { firstStuck } from "./analysis/stuck.ts";
+import type { Summary } from "./analysis/summary.ts";
+import { type Grading, summaryOf } from "./analysis/summary_of.ts";
+import { blameOf } from "./blame.ts";
+import { type Case, caseOf } from "./case.ts";
+import { cautionsOf, hintsOf, replicationNotes } from "./hints.ts";
+import { marksOf, slowestMarks } from "./marks.ts";
+import { failureNotes } from "./notes.ts";
+import { type BlamedCase, MAX_OPERATIONS } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
-import type { TestResult } from "../runner/result.ts";
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { NO_TRAIL } from "./trail/trail.ts";
-import { problemsIn, type ProblemWords } from "./words/problem_words.ts";
-import type { TestOptions } from "../runner/options.ts";
 import type { RunProgram } from "./story/story.ts";
+import { type Symptoms, symptomsOf } from "./symptoms.ts";
+import { NO_TRAIL } from "./trail/trail.ts";
 import type { LogLine } from "./words/event_words.ts";
+import type { Note, Statement } from "./words/note.ts";
+import { problemsIn, type ProblemWords } from "./words/problem_words.ts";
 
 /** A run of either engine, and the facts of its command. */
 export interface EndedRun {
@@ -64,6 +64,7 @@ export interface Logs {
   echoes: number;
 }
 
+/** A case with all conclusions that need no source lines. */
 export interface Examination extends BlamedCase {
   summary: Summary;
   problems: ProblemWords;
@@ -71,7 +72,7 @@ export interface Examination extends BlamedCase {
   marks: readonly Mark[];
   /** The events that show the failure. */
   filter: Conditions;
-  /** It is missing if the run shows no mistake of a node. */
+  /** The way in which the run fails, or `undefined` if it shows no mistake of a node. */
   symptoms: Symptoms | undefined;
   /** The stacks of the node that seems to be stuck. */
   stacks: Stacks | undefined;
@@ -82,16 +83,55 @@ export interface Examination extends BlamedCase {
 /** A run that shows a mistake of a node. */
 export type Failed = Examination & { symptoms: Symptoms };
 
+/** Grades a run, and decides which node, messages and notes show its first problem. */
 export function examine(ended: EndedRun): Examination {
-  const { result, options, grading, durationMs } = ended;
-  const isValid = result.outcome === "valid";
+  const { result, options } = ended;
   const run = caseOf(result);
+  const { summary, notes } = gradeWithNotes(run, ended);
+  const { blame, filter } = blameOf(run, summary);
+  const symptoms = symptomsOf(run, summary);
+  const stuckRequest = run.history.find(({ unanswered, node }) =>
+    unanswered && summary.stuck?.nodes.includes(node)
+  );
+  const blamed = toBlamedCase(run, blame, stuckRequest);
+  const slowestRoute = symptoms?.isSlow ? summary.traffic?.slowest : undefined;
+  const marks = slowestRoute
+    ? slowestMarks(slowestRoute)
+    : marksOf(focusOnStuckRequest(blamed, stuckRequest));
+  const stacks = result.outcome === "valid"
+    ? result.stacks?.find(({ node }) => node === stuckRequest?.node)
+    : firstStuck(result);
+  const needsLines = symptoms !== undefined &&
+    !STACK_RULES.some((rule) => rule.hasLines?.(run, symptoms));
+  const problems = problemsIn(result, summary, options);
+  return {
+    ...blamed,
+    summary,
+    problems,
+    notes,
+    marks,
+    filter,
+    symptoms,
+    stacks,
+    needsLines,
+  };
+}
+
+/** Grades a run and writes its notes. These belong together, because a hint can fail a strict test. */
+function gradeWithNotes(
+  run: Case,
+  { result, options, grading, durationMs, search }: EndedRun,
+): { summary: Summary; notes: Note[] } {
+  const isValid = result.outcome === "valid";
   const mistakes = isValid ? hintsOf(run) : [];
   const hasMistake = mistakes.length > 0;
   const notes = isValid
     ? [...mistakes, ...cautionsOf(result), ...replicationNotes(result)]
     : failureNotes(run, options.bin);
-  const graded = summaryOf(result, options, grading, durationMs, hasMistake);
+  const graded = summaryOf(result, options, grading, {
+    durationMs,
+    hasMistake,
+  });
   const hints = isValid
     ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
     : [];
@@ -99,53 +139,31 @@ export function examine(ended: EndedRun): Examination {
   const ownReservations = graded.passed
     ? reservationsOf({ ...graded, hints: hints.length, hasMistake, staleBuild })
     : warningsOf(options);
-  const reservations = ended.search?.reservations ?? ownReservations;
-  const summary = { ...graded, hints, reservations };
-  const { blame, filter } = blameOf(run, summary);
-  const symptoms = symptomsOf(run, summary);
-  // The first request that a stuck node has left unanswered.
-  const unanswered = run.history.find((one) =>
-    one.unanswered && summary.stuck?.nodes.includes(one.node)
-  );
-  const blamed = blamedCase(run, blame, unanswered);
-  const slowest = symptoms?.isSlow && summary.traffic?.slowest;
-  return {
-    ...blamed,
-    summary,
-    problems: problemsIn(result, summary, options),
-    notes,
-    marks: slowest
-      ? slowestMarks(slowest)
-      : marksOf(withoutEarlierReads(blamed, unanswered)),
-    filter,
-    symptoms,
-    stacks: isValid
-      ? result.stacks?.find(({ node }) => node === unanswered?.node)
-      : firstStuck(result),
-    needsLines: symptoms !== undefined &&
-      !STACK_RULES.some((rule) => rule.hasLines?.(run, symptoms)),
-  };
+  const reservations = search?.reservations ?? ownReservations;
+  return { summary: { ...graded, hints, reservations }, notes };
 }
 
-function blamedCase(
+/** @param stuckRequest The first request that a stuck node left unanswered. */
+function toBlamedCase(
   run: Case,
   blame: Blame | undefined,
-  unanswered: HistoryEntry | undefined,
+  stuckRequest: HistoryEntry | undefined,
 ): BlamedCase {
   const cause = run.main ?? run.causes[0];
-  const all = [unanswered ?? [], run.operations, cause?.operations ?? []]
-    .flat();
-  const involved = [...new Set(all)].slice(0, MAX_OPERATIONS);
+  const affected = cause?.operations ?? [];
+  const operations = [stuckRequest, ...run.operations, ...affected]
+    .filter((operation) => operation !== undefined);
+  const involved = [...new Set(operations)].slice(0, MAX_OPERATIONS);
   return { ...run, cause, blame, involved };
 }
 
-/** If the verdict leads with a stuck node, the trail of a wrong read from before that doesn't matter. */
-function withoutEarlierReads(
+/** If the verdict leads with a stuck node, the trail of an earlier wrong read doesn't matter. */
+function focusOnStuckRequest(
   run: BlamedCase,
-  unanswered: HistoryEntry | undefined,
+  stuckRequest: HistoryEntry | undefined,
 ): BlamedCase {
-  if (!unanswered || run.trail.marks.length === 0) return run;
-  const involved = [unanswered];
+  if (!stuckRequest || run.trail.marks.length === 0) return run;
+  const involved = [stuckRequest];
   return {
     ...run,
     cause: undefined,

@@ -1,15 +1,19 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+import { formatValue } from "../../testing/explain/phrases.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
-import { groupBy } from "../../util/group_by.ts";
-import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { Case } from "./case.ts";
 import { hintOf, mistakeNotes } from "./notes.ts";
-import { hint, type Note } from "./words/note.ts";
-import { formatValue } from "../../testing/explain/phrases.ts";
-import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
+import { hint, type Note } from "./words/note.ts";
+import { describeRejections } from "./words/problem_words.ts";
+
+/** The largest number of hints from strict checks. */
+const MAX_CHECK_HINTS = 5;
 
 /** The lines of a hint: a sentence, and then any evidence, such as a node's output. */
 type Hint = readonly string[];
@@ -17,11 +21,11 @@ type Hint = readonly string[];
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
 export function hintsOf({ result, causes }: Case): Note[] {
   return [
-    ...rejectionsOf(result.rejections).flatMap((lines) =>
+    ...describeRejections(result.rejections).flatMap((lines) =>
       hint("output", lines)
     ),
     ...causes.map(hintOf),
-    ...checkHints(result).slice(0, MAX_SHOWN),
+    ...checkHints(result).slice(0, MAX_CHECK_HINTS),
     ...hint("null-reads", nullReadsHint(result)),
     ...hint("final-read", finalReadHint(result)),
     ...STACK_RULES.flatMap((rule) => rule.mistakes?.(result) ?? []),
@@ -69,31 +73,38 @@ function slowedLoopHint({ slowedLoop }: TestResult): Hint {
 
 function heldBackHint({ heldBack }: TestResult): Hint {
   if (heldBack === undefined) return [];
-  const { src, dest, body: { type } } = heldBack;
+  const { src, dest, body } = heldBack;
+  const quotedType = formatValue(body.type);
   return [
-    `${src} sent ${
-      formatValue(type)
-    } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
+    `${src} sent ${quotedType} to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
   ];
 }
 
-/** Returns the first problem found by each check that is stricter than Maelstrom's. */
+/**
+ * Returns the first problem found by each check that is stricter than Maelstrom's.
+ *
+ * @param ending A text to append to each problem.
+ */
 export function checkHints({ hints }: TestResult, ending = ""): Note[] {
   return [...groupBy(hints, ({ check }) => check)].flatMap(([check, [first]]) =>
-    hint("strict-check", (first!.text + ending).split("\n"))
+    hint("strict-check", (first.text + ending).split("\n"))
       .map((note) => ({ ...note, check }))
   );
 }
 
-/** A short run may read only empty keys, so this needs the hint of a check. */
+/**
+ * Points out that no transaction read a value. A short run may read only empty
+ * keys, so this applies only if a strict check has found a problem, too.
+ */
 function nullReadsHint({ history, hints }: TestResult): Hint {
-  const reads = history.filter(({ f, status }) =>
-    f === "txn" && status === "ok"
-  )
+  if (hints.length === 0) return [];
+  const reads = history
+    .filter(({ f, status }) => f === "txn" && status === "ok")
+    // The schema of a successful reply guarantees this shape.
     .flatMap(({ result }) => result as unknown[][])
-    .filter(([f]) => f === "r");
-  const areNull = reads.every(([, , value]) => value === null);
-  return hints.length > 0 && reads.length > 1 && areNull
+    .filter(([type]) => type === "r");
+  const areAllNull = reads.every(([_type, _key, value]) => value === null);
+  return reads.length > 1 && areAllNull
     ? [`all ${reads.length} reads in transactions returned null`]
     : [];
 }
@@ -102,9 +113,9 @@ function finalReadHint({ history }: TestResult): Hint {
   const refused = history.filter(({ final, f, status }) =>
     final && f === "read" && status !== "ok"
   );
+  if (!isNonEmpty(refused)) return [];
   const nodes = [...new Set(refused.map(({ node }) => node))].sort();
-  if (nodes.length === 0) return [];
-  const { code, error = "no reply" } = refused[0]!;
+  const { code, error = "no reply" } = refused[0];
   const verb = code === undefined ? "did not answer" : "failed";
   const reads = nodes.length === 1 ? "its last read" : "their last reads";
   return [`${joinWithAnd(nodes)} ${verb} ${reads}: ${error}`];

@@ -1,16 +1,10 @@
 /** Gives the messages that show a run's first problem or hint their roles and labels. */
-import { groupBy } from "../../util/group_by.ts";
-import type {
-  Label,
-  Mark,
-  StoredMark,
-} from "../../testing/explain/pointers.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import {
   mark,
   markReplies,
   MAX_EVIDENCE,
 } from "../../testing/explain/causes/marks.ts";
+import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
 import {
   isLost,
@@ -19,12 +13,26 @@ import {
 } from "../../testing/explain/messages/message.ts";
 import type { Route } from "../../testing/explain/messages/spread.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
+import { formatValue, MAX_WORD_LENGTH } from "../../testing/explain/phrases.ts";
+import type {
+  Label,
+  Mark,
+  Role,
+  StoredMark,
+} from "../../testing/explain/pointers.ts";
+import { groupBy } from "../../util/group_by.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
+import { messageAt } from "./message_at.ts";
 import { waitingMarks } from "./node_facts.ts";
 import { callsOf } from "./owners.ts";
+import {
+  type BlamedCase,
+  choose,
+  type Copies,
+  lostCopies,
+} from "./selection.ts";
 import { roleOf } from "./trail/calls.ts";
-import { type BlamedCase, choose, lostCopies } from "./selection.ts";
-import { formatValue, MAX_WORD_LENGTH } from "../../testing/explain/phrases.ts";
-import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 
 export const LOST: Label = { kind: "lost", text: "lost" };
 const NODE_CALL: Label = {
@@ -33,103 +41,124 @@ const NODE_CALL: Label = {
 };
 const NO_REPLY: Label = { kind: "no-reply", text: "no reply in time" };
 
-/** Returns the marks, by importance. */
+/** The roles of the messages that a node sends while it serves an operation. */
+const CALL_ROLES: readonly Role[] = ["read", "write", "call", "last"];
+
+/** Returns one mark for each message that should be shown, by importance. */
 export function marksOf(run: BlamedCase): Mark[] {
   const { cause, table, trail } = run;
-  const evidence = evidenceMarks(cause?.messages ?? []);
-  const isFolded = ({ m, role }: Mark) =>
-    role === "lost" && !evidence.some((one) => one.m === m);
-  const ofRule = cause
+  const evidence = markEvidence(cause?.messages ?? []);
+  const leads = markLeads(run, evidence);
+  const copiesOf = lostCopies(table);
+  const chosen = choose(run, { leads, evidence }, copiesOf);
+  const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
+  const marks = [...trail.marks, ...leads, ...evidence, ...context]
+    .filter(({ m }) => chosen.has(m));
+  const marksByMessage = groupBy(marks, ({ m }) => m);
+  return [...marksByMessage.values()].map((group) =>
+    mergeMarks(group, run, copiesOf)
+  );
+}
+
+/** Marks the messages that may lead to the faulty code: those of the cause's rule, and the operations' calls. */
+function markLeads(run: BlamedCase, evidence: readonly Mark[]): Mark[] {
+  const { cause, table, involved, owners } = run;
+  const ruleMarks = cause
     ? ALL_RULES[cause.kind].marks(cause, run)
     : markReplies(run);
-  // The last call has decided.
-  const calls = run.involved.flatMap((entry) => callsOf(entry, run.owners))
-    .filter(({ dest }) => table.roleOf(dest) === "service").reverse()
-    .flatMap((call) => mark(call, roleOf(call)));
-  const own = [...waitingMarks(run), ...ofRule, ...calls].filter((one) =>
-    !isFolded(one)
+  const serviceCalls = involved
+    .flatMap((operation) => callsOf(operation, owners))
+    .filter(({ dest }) => table.roleOf(dest) === "service");
+  // The latest call comes first, because it decided the operation's result.
+  const callMarks = serviceCalls.reverse().flatMap((call) =>
+    mark(call, roleOf(call))
   );
-  const copies = lostCopies(table);
-  const chosen = choose(run, own, evidence, copies);
-  const marks = [
-    ...trail.marks,
-    ...own,
-    ...evidence,
-    ...[...chosen].flatMap((m) => mark(table.at(m), "context")),
-  ].filter(({ m }) => chosen.has(m));
-  return [...groupBy(marks, ({ m }) => m)].map(([m, same]) => {
-    const message = table.at(m)!;
-    const { role } = same[0]!;
-    const entry = table.operationOf(message) ?? run.owners.get(message);
-    const labels = labelsFor(message, same, run);
-    const alike = same.find(({ alike }) => alike?.length)?.alike ??
-      copies(m).filter((copy) => copy !== m);
-    return { m, role, labels, operation: entry?.index, alike };
-  });
+  // A lost message that is not in the evidence has been folded into one that is.
+  const isFolded = ({ m, role }: Mark) =>
+    role === "lost" && !evidence.some((shown) => shown.m === m);
+  return [...waitingMarks(run), ...ruleMarks, ...callMarks].filter((lead) =>
+    !isFolded(lead)
+  );
+}
+
+/** Merges the marks of one message. The first of them decides its role. */
+function mergeMarks(
+  marks: NonEmpty<Mark>,
+  run: BlamedCase,
+  copiesOf: Copies,
+): Mark {
+  const { m, role } = marks[0];
+  const message = messageAt(run.table, m);
+  const operation = run.table.operationOf(message) ?? run.owners.get(message);
+  const labels = collectLabels(message, marks, run);
+  const alike = marks.find(({ alike }) => alike?.length)?.alike ??
+    copiesOf(m).filter((copy) => copy !== m);
+  return { m, role, labels, operation: operation?.index, alike };
 }
 
 /** Joins the labels of a message's marks with those that any message may get. */
-function labelsFor(
+function collectLabels(
   message: TracedMessage,
-  marks: readonly Mark[],
-  subject: BlamedCase,
+  marks: NonEmpty<Mark>,
+  run: BlamedCase,
 ): Label[] {
-  const own = marks.flatMap(({ labels }) => labels);
-  const labels = [
-    ...defectOf(message, subject),
-    ...new Map(own.map((label) => [label.text, label])).values(),
-    ...isLost(message) ? [LOST] : [],
-    ...hasOtherRequest(message, marks[0]!, subject) ? [NODE_CALL] : [],
-  ];
-  return labels.length > 0 ? labels : nameOf(message, subject);
+  const givenLabels = marks.flatMap(({ labels }) => labels);
+  const byText = new Map(givenLabels.map((label) => [label.text, label]));
+  const labels = [...labelDefect(message, run), ...byText.values()];
+  if (isLost(message)) labels.push(LOST);
+  if (
+    CALL_ROLES.includes(marks[0].role) && mayServeOtherRequest(message, run)
+  ) {
+    labels.push(NODE_CALL);
+  }
+  return labels.length > 0 ? labels : labelOperation(message, run);
 }
 
-/** Whether a call seems to belong to one of the failure's operations, although its node was also serving another one. */
-function hasOtherRequest(
+/** Whether a call was sent during one of the failure's operations, but its node was also serving another one. */
+function mayServeOtherRequest(
   call: TracedMessage,
-  { role }: Mark,
   { history, involved, owners }: BlamedCase,
 ): boolean {
-  if (!["read", "write", "call", "last"].includes(role) || owners.has(call)) {
-    return false;
-  }
+  if (owners.has(call)) return false;
   const open = history.filter((entry) => isSentDuring(call, entry));
   return open.length > 1 && open.some((entry) => involved.includes(entry));
 }
 
+/** Converts a mark to the form in `results.json`, which omits empty fields. */
 export function storedMark(mark: Mark): StoredMark {
   const { m, role, labels, operation, alike = [] } = mark;
   const label = labels.map(({ text }) => text).join(", ") || undefined;
   return { m, role, label, operation, more: alike.length || undefined };
 }
 
-/** Marks a cause's messages. One lost message stands for the later ones of its sender and type. */
-function evidenceMarks(messages: readonly TracedMessage[]): Mark[] {
-  const groups = groupBy(
-    messages,
-    (one) => isLost(one) ? `${linkOf(one)} ${one.body.type}` : one,
+/** Marks a cause's messages. One lost message stands for the later ones with the same ends and type. */
+function markEvidence(messages: readonly TracedMessage[]): Mark[] {
+  const groupKeyOf = (message: TracedMessage) =>
+    isLost(message) ? `${linkOf(message)} ${message.body.type}` : message;
+  const groups = [...groupBy(messages, groupKeyOf).values()];
+  return groups.slice(0, MAX_EVIDENCE).flatMap(([first, ...rest]) =>
+    mark(first, "evidence", { alike: rest.map(({ m }) => m) })
   );
-  return [...groups.values()].slice(0, MAX_EVIDENCE).flatMap((
-    [first, ...rest],
-  ) => mark(first, "evidence", { alike: rest.map(({ m }) => m) }));
 }
 
 /** Says what is wrong with a client's request, or with its reply. */
-function defectOf(message: TracedMessage, subject: BlamedCase): Label[] {
+function labelDefect(message: TracedMessage, subject: BlamedCase): Label[] {
   const entry = subject.table.operationOf(message);
   if (entry === undefined) return [];
   if (message.dest === entry.node) return entry.unanswered ? [NO_REPLY] : [];
-  const add = findMissingAddition(subject);
-  const isFailed = entry === subject.operations[0] ||
-    entry === subject.cause?.operations?.[1] &&
-      !subject.operations.includes(entry);
-  if (!add || !isFailed) return [];
-  const text = `lacks the value ${formatValue(add.value, MAX_WORD_LENGTH)}`;
+  const addition = findMissingAddition(subject);
+  // The cause may concern another node's read than the one that the checker reported.
+  const isReadOfCause = entry === subject.cause?.operations?.[1] &&
+    !subject.operations.includes(entry);
+  const isFailedRead = entry === subject.operations[0] || isReadOfCause;
+  if (!addition || !isFailedRead) return [];
+  const value = formatValue(addition.value, MAX_WORD_LENGTH);
+  const text = `lacks the value ${value}`;
   return [{ kind: "lacks-value", text }];
 }
 
 /** Names the reply to one of the problem's operations. */
-function nameOf(message: TracedMessage, subject: Subject): Label[] {
+function labelOperation(message: TracedMessage, subject: Subject): Label[] {
   const entry = subject.table.operationOf(message);
   const isFailed = entry && message.src === entry.node &&
     entry !== findMissingAddition(subject) &&
@@ -141,6 +170,7 @@ function nameOf(message: TracedMessage, subject: Subject): Label[] {
 
 /** Marks the longest step of a value's route. */
 export function slowestMarks({ hops }: Route): Mark[] {
-  return hops.toSorted((a, b) => b.keptMs + b.travelMs - a.keptMs - a.travelMs)
-    .slice(0, 1).map(({ m }) => ({ m, role: "slow", labels: [] }));
+  const durationOf = (hop: Route["hops"][number]) => hop.keptMs + hop.travelMs;
+  const [slowest] = hops.toSorted((a, b) => durationOf(b) - durationOf(a));
+  return slowest ? [{ m: slowest.m, role: "slow", labels: [] }] : [];
 }

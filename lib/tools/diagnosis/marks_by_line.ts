@@ -2,7 +2,7 @@
 import { isLost } from "../../testing/explain/messages/message.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
-import type { Senders } from "./analysis/source_lines.ts";
+import { type Senders, senderStackOf } from "./analysis/source_lines.ts";
 import type { Examination } from "./examine.ts";
 import { LOST } from "./marks.ts";
 
@@ -15,27 +15,29 @@ const MAX_OTHER_LINES = 2;
  */
 export function splitMarksByLine<Run extends Examination>(
   run: Run,
-  { stacks, byMessage }: Senders,
+  senders: Senders,
 ): Run {
   const lineThatSent = (m: number) => {
-    const { file, line } = stacks[byMessage[m] ?? -1]?.[0] ?? {};
-    return `${file}:${line}`;
+    const [call] = senderStackOf(m, senders);
+    return `${call?.file}:${call?.line}`;
   };
   const marked = new Set(run.marks.map(({ m }) => m));
-  const marks = run.marks.flatMap((mark): Mark[] => {
+  const marks: Mark[] = [];
+  for (const mark of run.marks) {
     const { m, role, alike = [] } = mark;
-    const byLine = groupBy(alike, lineThatSent);
-    const own = { ...mark, alike: byLine.get(lineThatSent(m)) };
-    byLine.delete(lineThatSent(m));
+    const alikeByLine = groupBy(alike, lineThatSent);
+    const ownLine = lineThatSent(m);
+    marks.push({ ...mark, alike: alikeByLine.get(ownLine) });
+    alikeByLine.delete(ownLine);
+
     const message = run.table.at(m);
-    if (!message || !isLost(message)) return [own];
-    const others = [...byLine.values()].slice(-MAX_OTHER_LINES)
-      .flatMap(([first, ...rest]) => {
-        if (first === undefined || marked.has(first)) return [];
-        marked.add(first);
-        return { m: first, role, labels: [LOST], alike: rest };
-      });
-    return [own, ...others];
-  });
+    if (!message || !isLost(message)) continue;
+    const otherLines = [...alikeByLine.values()].slice(-MAX_OTHER_LINES);
+    for (const [first, ...rest] of otherLines) {
+      if (marked.has(first)) continue;
+      marked.add(first);
+      marks.push({ m: first, role, labels: [LOST], alike: rest });
+    }
+  }
   return { ...run, marks };
 }

@@ -1,51 +1,66 @@
 /** Facts about a node that only the whole run shows. They claim no cause. */
-import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
+import { isFromCheck } from "../../testing/checkers/check_name.ts";
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { mark } from "../../testing/explain/causes/marks.ts";
 import {
   explainMissingReply,
   findUnansweredRequest,
 } from "../../testing/explain/detectors/missing_reply.ts";
+import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
+import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 import { formatType } from "../../testing/explain/phrases.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isProven } from "./case.ts";
 import type { Note } from "./words/note.ts";
 
+/** Points out a node that never sent a message, or never answered one type of request. */
 export function nodeNotes(run: Case): Note[] {
-  // After a crash or wrong output, a missing message proves nothing.
-  if (run.isTruncated || !run.main || run.operations.length === 0) return [];
-  const facts = [
-    ["never-sent", neverSent(run)],
-    ["never-answered", isProven(run.main) ? undefined : neverAnswered(run)],
-  ] as const;
-  return facts.flatMap(([kind, text]) =>
-    text ? { label: "Seen", kind, text } : []
-  );
+  const { main, operations: [failed], table } = run;
+  // After a crash or wrong output there is no main cause, and a missing message proves nothing.
+  if (run.isTruncated || !main || !failed) return [];
+  const notes = [noteSilentNode(failed, run)];
+  if (!isProven(main)) notes.push(noteIgnoredType(failed, table));
+  return notes.filter((note) => note !== undefined);
 }
 
-/** Finds a node that has told nobody about an operation which another node contradicts. */
-function neverSent(run: Case): string | undefined {
-  const { table, problem, operations: [failed, other] } = run;
-  const node = (findMissingAddition(run) ?? other)?.node;
-  const needsMessage = node && node !== failed?.node &&
-    failed?.status === "ok" && problem.check !== "unique-ids";
-  return needsMessage && !table.internal.some(({ src }) => src === node)
-    ? `${node} sent nothing to any node or service during the whole run.`
-    : undefined;
+/** Finds a node that told nobody about an operation which another node contradicts. */
+function noteSilentNode(failed: HistoryEntry, run: Case): Note | undefined {
+  const contradicted = findMissingAddition(run) ?? run.operations[1];
+  if (contradicted === undefined) return undefined;
+  const { node } = contradicted;
+  // Nodes can generate unique ids without any communication.
+  const neededMessage = node !== failed.node && failed.status === "ok" &&
+    !isFromCheck(run.problem, "unique-ids");
+  if (!neededMessage) return undefined;
+  if (run.table.internal.some(({ src }) => src === node)) return undefined;
+  const text =
+    `${node} sent nothing to any node or service during the whole run.`;
+  return { label: "Seen", kind: "never-sent", text };
 }
 
-function neverAnswered({ table, operations }: Case): string | undefined {
-  const request = table.requestOf(operations[0]!);
+/** Finds a node that kept working, but answered no request of the failed operation's type. */
+function noteIgnoredType(
+  failed: HistoryEntry,
+  table: MessageTable,
+): Note | undefined {
+  const request = table.requestOf(failed);
   if (request === undefined) return undefined;
-  const got = table.messages.filter((one) =>
-    one.dest === request.dest && one.arrivals > 0 && table.operationOf(one)
+  const received = table.messages.filter((message) =>
+    message.dest === request.dest && message.arrivals > 0 &&
+    table.operationOf(message)
   );
-  const alike = got.filter(({ body }) => body.type === request.body.type);
-  const goesOn = got.some(({ m, reply }) => m > request.m && reply);
-  const all = `${alike.length} ${formatType(request)} requests`;
-  return goesOn && alike.length > 1 && !alike.some(({ reply }) => reply)
-    ? `${request.dest} answered other requests, but none of its ${all}.`
-    : undefined;
+  const sameType = received.filter(({ body }) =>
+    body.type === request.body.type
+  );
+  const keptWorking = received.some(({ m, reply }) => m > request.m && reply);
+  const ignoredType = sameType.length > 1 &&
+    !sameType.some(({ reply }) => reply);
+  if (!keptWorking || !ignoredType) return undefined;
+  const requests = `${sameType.length} ${formatType(request)} requests`;
+  const text =
+    `${request.dest} answered other requests, but none of its ${requests}.`;
+  return { label: "Seen", kind: "never-answered", text };
 }
 
 /** Marks the call that followed an unanswered request, and the last one that failed while its client waited. */
@@ -53,13 +68,15 @@ export function waitingMarks(run: Case): Mark[] {
   const { table, main, operations: [entry] } = run;
   if (run.problem.kind === "no-set-up") return setUpMarks(run);
   if (!entry?.unanswered || !main || isProven(main)) return [];
-  const step = explainMissingReply(run)?.messages[1];
-  const refused = table.internal.findLast((call) =>
+  // The first message is the client's request.
+  const nextCall = explainMissingReply(run)?.messages[1];
+  const failedCall = table.internal.findLast((call) =>
     isSentDuring(call, entry) && call.sentMs < entry.completedAt &&
     table.errorOf(call)
   );
-  const isStuckAtStep = step && (!step.reply || table.errorOf(step));
-  const calls = isStuckAtStep ? [step] : [refused, step];
+  const isStuckAtNextCall = nextCall &&
+    (!nextCall.reply || table.errorOf(nextCall));
+  const calls = isStuckAtNextCall ? [nextCall] : [failedCall, nextCall];
   return calls.flatMap((call) => mark(call, "last"));
 }
 

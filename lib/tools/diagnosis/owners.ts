@@ -1,41 +1,62 @@
 /** Decides for which operation a node has called a peer or a service. */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import type { Links } from "../../testing/explain/messages/links.ts";
-import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
+import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 
+/** The operation for which a node made a call, by call. */
 export type Owners = ReadonlyMap<TracedMessage, HistoryEntry>;
 
-/** Returns the calls whose operation is certain, as the README defines it. */
+/**
+ * Returns the calls whose operation is certain. That requires three things:
+ * - The operation's request is the only one that the node has not answered yet.
+ * - The call is a reaction to that request, or to the reply to an earlier call for it.
+ * - No node ever sends a call of that type in the background, without an open request.
+ */
 export function ownersOf(table: Links): Owners {
   const owners = new Map<TracedMessage, HistoryEntry>();
   const backgroundTypes = new Set<string>();
-  const open = new Map<string, Set<TracedMessage>>();
+  const openRequests = new Map<string, Set<TracedMessage>>();
+  const openAt = (node: string) =>
+    getOrInsert(openRequests, node, () => new Set());
   for (const message of table.messages) {
-    const { src, dest, body, sentMs, arrivals } = message;
-    const [request, other] = open.get(src) ?? [];
-    const input = table.at(message.after);
+    const { src, dest, body, arrivals } = message;
+    const [request, secondRequest] = openAt(src);
     const answered = table.at(message.request);
-    if (answered) open.get(src)?.delete(answered);
-    else if (!request) {
+    if (answered) {
+      openAt(src).delete(answered);
+    } else if (!request) {
       if (table.roleOf(src) === "node") backgroundTypes.add(body.type);
-    } else if (!other && input && sentMs <= input.arrivedMs + REACTION_MS) {
-      const entry = table.operationOf(request);
-      const previous = table.at(input.request);
-      const follows = previous
-        ? owners.get(previous) === entry
-        : input === request;
-      if (entry && follows) owners.set(message, entry);
+    } else if (!secondRequest) {
+      const owner = findOwner(message, request, table, owners);
+      if (owner) owners.set(message, owner);
     }
-    if (arrivals > 0 && table.isRequest(message)) {
-      open.set(dest, (open.get(dest) ?? new Set()).add(message));
-    }
+    if (arrivals > 0 && table.isRequest(message)) openAt(dest).add(message);
   }
   return new Map(
     [...owners].filter(([{ body }]) => !backgroundTypes.has(body.type)),
   );
 }
 
+/** Returns the operation of a node's only open request, if `call` is the next step in serving it. */
+function findOwner(
+  call: TracedMessage,
+  request: TracedMessage,
+  table: Links,
+  owners: Owners,
+): HistoryEntry | undefined {
+  const input = table.at(call.after);
+  if (!input || call.sentMs > input.arrivedMs + REACTION_MS) return undefined;
+  const operation = table.operationOf(request);
+  const previousCall = table.at(input.request);
+  const isNextStep = previousCall
+    ? owners.get(previousCall) === operation
+    : input === request;
+  return isNextStep ? operation : undefined;
+}
+
+/** Returns the calls that certainly belong to an operation, in the order of their sending. */
 export function callsOf(entry: HistoryEntry, owners: Owners): TracedMessage[] {
   return [...owners.keys()].filter((call) => owners.get(call) === entry);
 }

@@ -1,13 +1,8 @@
 /** Chooses the few messages that show a run's first problem or hint. */
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { groupBy } from "../../util/group_by.ts";
-import { crashOf } from "./analysis/node_error.ts";
-import type { Blame, Mark } from "../../testing/explain/pointers.ts";
-import { type Case, isFlood } from "./case.ts";
-import { callsOf } from "./owners.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { listExchange } from "../../testing/explain/causes/marks.ts";
+import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import {
   byArrival,
@@ -19,13 +14,23 @@ import {
 import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { Blame, Mark } from "../../testing/explain/pointers.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { crashOf } from "./analysis/node_error.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
+import { type Case, isFlood } from "./case.ts";
+import { messageAt } from "./message_at.ts";
+import { callsOf } from "./owners.ts";
 
-/** The numbers of messages, and of nodes and services, that fit on a laptop's screen. */
+/** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
+/** The number of a cause's messages that matter more than the failed operations. */
+const LEADING_EVIDENCE = 2;
+/** The number of nodes and services that fit side by side. */
 const MAX_LANES = 5;
+/** The largest number of operations that are shown for a failure. */
 export const MAX_OPERATIONS = 4;
-/** The number of a node's last inputs, and of its last outputs. */
+/** The number of a node's last inputs, and of its last outputs, that are shown before an error. */
 const MAX_LAST = 3;
 
 /** A case, with the cause, the node and the operations that its marks should show. */
@@ -38,138 +43,169 @@ export interface BlamedCase extends Case {
 
 /** The numbers of messages that are shown together or not at all. */
 type Group = readonly number[];
-type Copies = (m: number) => readonly number[];
 
-/** Returns a function that lists a message and, if it was lost, its copies that were lost, too. */
+/** The marks that compete with those of the trail for a place on the screen. */
+interface Candidates {
+  /** The messages that may lead to the faulty code. */
+  leads: readonly Mark[];
+  /** The cause's own messages. */
+  evidence: readonly Mark[];
+}
+
+/** Returns the numbers of a message and, if it was lost, of its lost copies. */
+export type Copies = (m: number) => readonly number[];
+
+/** Creates a lookup of lost copies, which searches the table only once for each content. */
 export function lostCopies(table: MessageTable): Copies {
-  const known = new Map<number, number[]>();
+  const cache = new Map<number, number[]>();
   return (m) => {
-    const message = table.at(m)!;
-    if (!isLost(message) || known.has(m)) return known.get(m) ?? [m];
+    const message = messageAt(table, m);
+    if (!isLost(message)) return [m];
+    const cached = cache.get(m);
+    if (cached) return cached;
     const content = toExactContentKey(message);
-    const copies = table.messages.filter((one) =>
-      isLost(one) && one.src === message.src && one.dest === message.dest &&
-      toExactContentKey(one) === content
-    ).map(({ m }) => m);
-    for (const copy of copies) known.set(copy, copies);
+    const isCopy = (other: TracedMessage) =>
+      isLost(other) && other.src === message.src &&
+      other.dest === message.dest && toExactContentKey(other) === content;
+    const copies = table.messages.filter(isCopy).map(({ m }) => m);
+    for (const copy of copies) cache.set(copy, copies);
     return copies;
   };
 }
 
-/**
- * Takes groups of messages in the order of their importance, as long as they fit.
- *
- * @param own The marks of the cause's rule.
- * @param ofCause The marks of the cause's own messages.
- */
+/** Returns the numbers of the most important messages that fit on a screen. */
 export function choose(
   run: BlamedCase,
-  own: readonly Mark[],
-  ofCause: readonly Mark[],
-  copies: Copies,
+  candidates: Candidates,
+  copiesOf: Copies,
 ): Set<number> {
-  const { result, table, history, problem, blame } = run;
-  const isShrunken = result.isShort && result.outcome !== "valid";
-  // A larger run has lost messages by chance. They explain no wrong output, no data race, and no error long after the faults.
-  const isRefusedLate = run.operations.some((entry) =>
+  const { result, table, blame } = run;
+  const groups = failureGroups(run, candidates);
+  if (result.isShort && result.outcome !== "valid") {
+    if (isMostlyNoise(run)) return takeFitting(groups, table, copiesOf);
+    groups.push(...shrunkenGroups(run, candidates));
+  }
+  const chosen = takeFitting(groups, table, copiesOf);
+  if (chosen.size > 0) return chosen;
+  return takeFitting(
+    lastMessagesBefore(blame, run).map(alone),
+    table,
+    copiesOf,
+  );
+}
+
+/**
+ * Whether the other messages of a shrunken run would only distract. A run that
+ * is still large has lost some messages by chance. Those explain no wrong
+ * output, no data race, and no error long after the faults.
+ */
+function isMostlyNoise(
+  { result, history, problem, operations }: BlamedCase,
+): boolean {
+  const isRefusedLate = operations.some((entry) =>
     entry.probe && isRefused(entry)
   );
-  const hasNoise = isShrunken &&
-    (result.rejections.length > 0 || problem.kind === "data-race" ||
-      isRefusedLate) &&
-    history.filter(({ final }) => !final).length > MAX_OPERATIONS;
-  const groups = failureGroups(run, own, ofCause);
-  if (hasNoise) return fitting(groups, table, copies);
-  if (isShrunken) groups.push(...shrunkenGroups(run, ofCause.length > 0));
-  const chosen = fitting(groups, table, copies);
-  if (chosen.size > 0) return chosen;
-  return fitting(lastOf(blame, run).map(alone), table, copies);
+  const isUnrelatedToLosses = result.rejections.length > 0 ||
+    problem.kind === "data-race" || isRefusedLate;
+  const requests = history.filter(({ final }) => !final);
+  return isUnrelatedToLosses && requests.length > MAX_OPERATIONS;
 }
 
 /** Takes each group that fits beside the earlier ones. One lost message stands for its copies. */
-function fitting(
+function takeFitting(
   groups: readonly Group[],
   table: MessageTable,
-  copies: Copies,
+  copiesOf: Copies,
 ): Set<number> {
   let chosen = new Set<number>();
   for (const group of groups) {
-    const more = new Set(chosen);
+    const extended = new Set(chosen);
     for (const m of group) {
-      if (more.size > MAX_MESSAGES) break;
-      if (!copies(m).some((copy) => more.has(copy))) more.add(m);
+      if (extended.size > MAX_MESSAGES) break;
+      if (!copiesOf(m).some((copy) => extended.has(copy))) extended.add(m);
     }
-    const ends = endsOf([...more].map((m) => table.at(m)!));
-    const lanes = ends.filter((id) => !isClient(id));
-    if (more.size <= MAX_MESSAGES && lanes.length <= MAX_LANES) chosen = more;
+    if (fitsOnScreen(extended, table)) chosen = extended;
   }
   return chosen;
+}
+
+function fitsOnScreen(
+  numbers: ReadonlySet<number>,
+  table: MessageTable,
+): boolean {
+  const messages = [...numbers].map((m) => messageAt(table, m));
+  const lanes = endsOf(messages).filter((id) => !isClient(id));
+  return messages.length <= MAX_MESSAGES && lanes.length <= MAX_LANES;
 }
 
 /** Returns the messages before an error, and then those of the cause or of the trail. */
 function failureGroups(
   run: BlamedCase,
-  own: readonly Mark[],
-  ofCause: readonly Mark[],
+  { leads, evidence }: Candidates,
 ): Group[] {
   const { cause, table, trail } = run;
-  const exchange = ({ m }: Mark) => listExchange(table.at(m)!);
-  const groupOf = cause && isFlood(cause) ? alone : exchange;
-  const evidence = ofCause.map(groupOf);
+  const exchange = ({ m }: Mark) => listExchange(messageAt(table, m));
+  // In a flood, the replies would take the place of the repeats.
+  const toGroup = cause && isFlood(cause) ? alone : exchange;
+  const evidenceGroups = evidence.map(toGroup);
   const operations = [...racingOperations(run), ...run.involved];
-  const start = [
-    ...lastOf(errorOf(run), run).map(alone),
-    ...evidence.slice(0, 2),
-    ...operations.map((entry) => withClient(entry, table)),
-    ...own.filter(({ role }) => role === "last").map(exchange),
+  const essential = [
+    ...lastMessagesBefore(findErrorMoment(run), run).map(alone),
+    ...evidenceGroups.slice(0, LEADING_EVIDENCE),
+    ...operations.map((entry) => clientExchange(entry, table)),
+    ...leads.filter(({ role }) => role === "last").map(exchange),
   ];
   if (trail.marks.length > 0) {
-    const passed = trail.operations.map((entry) => withClient(entry, table));
-    return [...start, ...passed, ...trail.marks.map(exchange)];
+    const passed = trail.operations.map((entry) =>
+      clientExchange(entry, table)
+    );
+    return [...essential, ...passed, ...trail.marks.map(exchange)];
   }
   // Further messages of one role and type probably come from the same line of code.
-  const alike = groupBy(
-    own.filter(hasLine),
-    ({ m, role }) => `${role} ${table.at(m)!.body.type}`,
+  const leadsByLine = groupBy(
+    leads.filter(hasLine),
+    ({ m, role }) => `${role} ${messageAt(table, m).body.type}`,
   );
   return [
-    ...start,
-    ...[...alike.values()].map(([first]) => exchange(first!)),
-    ...evidence.slice(2),
-    ...own.map(groupOf),
+    ...essential,
+    ...[...leadsByLine.values()].map(([first]) => exchange(first)),
+    ...evidenceGroups.slice(LEADING_EVIDENCE),
+    ...leads.map(toGroup),
   ];
 }
 
 /** Any part of a shrunken run may matter, unless a race or the evidence of a cause explains it. */
-function shrunkenGroups(run: BlamedCase, hasEvidence: boolean): Group[] {
-  const { table, history } = run;
+function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
+  const { table, history, cause, owners } = run;
   if (racingOperations(run).length > 0) return [];
   const requests = history.filter(({ final }) => !final);
-  const few = requests.length <= MAX_OPERATIONS ? requests : [];
-  const groups = few.map((entry) => withClient(entry, table));
-  if (hasCause(run) && hasEvidence) return groups;
-  const all = withoutSetUp(table.messages, table);
-  return [
-    ...groups,
-    all.flatMap(alone),
-    ...all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone),
-    ...history.slice(0, MAX_MESSAGES).map((entry) =>
-      withClient(entry, table).concat(
-        callsOf(entry, run.owners).flatMap(listExchange),
-      )
-    ),
-  ];
-}
+  const requestGroups = requests.length <= MAX_OPERATIONS
+    ? requests.map((entry) => clientExchange(entry, table))
+    : [];
+  const hasCause = cause && ALL_RULES[cause.kind].label === "Cause";
+  if (hasCause && evidence.length > 0) return requestGroups;
 
-function hasCause({ cause }: BlamedCase): boolean {
-  return cause !== undefined && ALL_RULES[cause.kind].label === "Cause";
+  const messages = withoutSetUp(table.messages, table);
+  const wholeRun = messages.map(({ m }) => m);
+  const losses = messages.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);
+  const operationsWithCalls = history.slice(0, MAX_MESSAGES).map((entry) => [
+    ...clientExchange(entry, table),
+    ...callsOf(entry, owners).flatMap(listExchange),
+  ]);
+  return [
+    ...requestGroups,
+    wholeRun,
+    ...losses.map(alone),
+    ...operationsWithCalls,
+  ];
 }
 
 function alone({ m }: { m: number }): Group {
   return [m];
 }
 
-function withClient(entry: HistoryEntry, table: MessageTable): Group {
+/** Returns an operation's request and reply, if they were stored. */
+function clientExchange(entry: HistoryEntry, table: MessageTable): Group {
   const request = table.requestOf(entry);
   return request ? listExchange(request) : [];
 }
@@ -190,46 +226,55 @@ export function endsOf(messages: readonly TracedMessage[]): string[] {
 function racingOperations(
   { result, history, involved }: BlamedCase,
 ): HistoryEntry[] {
-  const { node, waits = [] } = result.threadSwitch?.place ?? {};
-  const own = history.filter((one) => one.node === node && !one.final);
-  const groups = waits.map(({ fromMs, untilMs }) =>
-    own.filter((one) => one.invokedAt <= untilMs && fromMs <= one.completedAt)
+  const place = result.threadSwitch?.place;
+  if (place === undefined) return [];
+  const served = history.filter(({ node, final }) =>
+    node === place.node && !final
   );
-  const named = own.filter((one) => involved.includes(one));
-  const several = [named, ...groups].find(({ length }) => length > 1);
-  return (several ?? groups[0] ?? []).slice(0, MAX_OPERATIONS);
+  const servedDuringWaits = place.waits.map(({ fromMs, untilMs }) =>
+    served.filter(({ invokedAt, completedAt }) =>
+      invokedAt <= untilMs && fromMs <= completedAt
+    )
+  );
+  const failed = served.filter((entry) => involved.includes(entry));
+  const several = [failed, ...servedDuringWaits].find(({ length }) =>
+    length > 1
+  );
+  return (several ?? servedDuringWaits[0] ?? []).slice(0, MAX_OPERATIONS);
 }
 
-type Moment = Pick<Blame, "node" | "atMs"> | undefined;
+type Moment = Pick<Blame, "node" | "atMs">;
 
 /** Returns the moment of a crash, the blamed node's uncaught error, or a rejected output. */
-function errorOf({ result, blame }: BlamedCase): Moment {
+function findErrorMoment({ result, blame }: BlamedCase): Moment | undefined {
   const { rejections: [rejection], threadError } = result;
-  const isBlamed = threadError?.node === (blame ?? threadError)?.node;
-  const error = crashOf(result) ?? (isBlamed ? threadError : undefined);
-  if (error || rejection?.atUs === undefined) return error;
+  const crash = crashOf(result);
+  if (crash) return crash;
+  if (threadError && (!blame || blame.node === threadError.node)) {
+    return threadError;
+  }
+  if (rejection?.atUs === undefined) return undefined;
   return { node: rejection.nodes[0], atMs: rejection.atUs / 1000 };
 }
 
 /** Returns the last messages that a node got until a moment, the latest first, and then those that it sent. */
-function lastOf(moment: Moment, subject: Subject): TracedMessage[] {
-  const { table, isTruncated } = subject;
-  const { messages } = table;
+function lastMessagesBefore(
+  moment: Moment | undefined,
+  { table, isTruncated }: Subject,
+): TracedMessage[] {
   if (moment === undefined) return [];
   const { node } = moment;
-  const ms = Math.round(moment.atMs * 1000) / 1000;
-  // The last of the kept messages need not be the node's last.
-  if (isTruncated && ms > (messages.at(-1)?.sentMs ?? 0)) return [];
-  const own = withoutSetUp(
-    messages.filter(({ src, dest, sentMs, arrivedMs }) =>
-      dest === node ? arrivedMs <= ms : src === node && sentMs <= ms
-    ),
-    table,
-  );
-  return [
-    own.filter(({ dest }) => dest === node).sort(byArrival),
-    own.filter(({ src }) => src === node),
-  ].flatMap((all) => all.slice(-MAX_LAST).reverse());
+  // The times of messages are whole µs.
+  const untilMs = Math.round(moment.atMs * 1000) / 1000;
+  // If the trace ends before the moment, it lacks the node's last messages.
+  const endOfTraceMs = table.messages.at(-1)?.sentMs ?? 0;
+  if (isTruncated && untilMs > endOfTraceMs) return [];
+  const isEarlier = ({ src, dest, sentMs, arrivedMs }: TracedMessage) =>
+    dest === node ? arrivedMs <= untilMs : src === node && sentMs <= untilMs;
+  const earlier = withoutSetUp(table.messages.filter(isEarlier), table);
+  const inputs = earlier.filter(({ dest }) => dest === node).sort(byArrival);
+  const outputs = earlier.filter(({ src }) => src === node);
+  return [inputs, outputs].flatMap((list) => list.slice(-MAX_LAST).reverse());
 }
 
 /** Leaves out the messages of the set-up, if an operation follows them. */
@@ -237,9 +282,10 @@ function withoutSetUp(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): readonly TracedMessage[] {
-  const isOfOperation = (one: TracedMessage) =>
-    table.operationOf(one) !== undefined;
-  return messages.some(isOfOperation)
-    ? messages.filter((one) => isInternal(one) || isOfOperation(one))
-    : messages;
+  const hasOperation = (message: TracedMessage) =>
+    table.operationOf(message) !== undefined;
+  if (!messages.some(hasOperation)) return messages;
+  return messages.filter((message) =>
+    isInternal(message) || hasOperation(message)
+  );
 }

@@ -1,13 +1,14 @@
 /** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
 import type { FindingKind } from "../../testing/checkers/facts.ts";
+import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
+import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
+import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import { firstStuck, lockWaitsOf } from "./analysis/stuck.ts";
-import type { Summary } from "./analysis/summary.ts";
+import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
-import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 
 /** The problems in which something has failed to happen. */
 const OMISSIONS: readonly (FindingKind | undefined)[] = [
@@ -18,6 +19,7 @@ const OMISSIONS: readonly (FindingKind | undefined)[] = [
   "none-succeeded",
 ];
 
+/** The way in which a run fails. It decides which source lines a repeat looks for. */
 export interface Symptoms {
   /** Runs that fail in the same way have the same key. */
   key: string;
@@ -27,7 +29,7 @@ export interface Symptoms {
   isFlood?: boolean;
   /** Whether something may have failed to happen, such as a retry, or the check that ends a flood. */
   isOmission?: boolean;
-  /** Whether that is the removal of a callback. */
+  /** Whether a node has failed to remove a callback. */
   keepsCallback?: boolean;
   /** The node that has stopped answering. */
   silent?: string;
@@ -44,48 +46,76 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const missed = summary.limits.filter(({ met, doubtful }) =>
     !met && !doubtful
   );
-  if (missed.length > 0) {
-    return missed.some(({ figure }) => figure === "messagesPerOperation")
-      ? { key: "message limit", isFlood: true }
-      : { key: "latency limit", isSlow: true };
-  }
+  if (missed.length > 0) return describeMissedLimits(missed);
   if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
-  const code = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
+
+  const sourceToShow = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
-  if (
-    code === "frequent" ||
-    isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST
-  ) {
-    return { key: "flood", isFlood: true, isOmission: true };
-  }
+  const isFlood = sourceToShow === "frequent" ||
+    (isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST);
+  if (isFlood) return { key: "flood", isFlood, isOmission: true };
   if (rejections.length > 0) return { key: natureOf(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };
+
   const silent = summary.stuck?.nodes[0] ?? silentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.
-  if (silent && code === "stuck") {
-    return {
-      key: "silence",
-      silent: looping ?? silent,
-      isOmission: !looping,
-      waitsForLock: !looping && lockWaitsOf(result, silent) !== undefined,
-    };
+  if (silent && sourceToShow === "stuck") {
+    return describeSilence(silent, result);
   }
   if (!problem.check || problem.kind === "unchecked") return undefined;
-  // Observers follow only the nodes on the network.
+  // A repeat observes only the nodes on the network, not those of the samples.
   if (problem.check === SAMPLES_CHECK) return undefined;
-  const isOmission = !silent && code !== "senders" &&
-    OMISSIONS.includes(problem.kind);
-  const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
-  const locked = lockWaitsOf(result, firstStuck(result)?.node);
+
+  const symptoms = {
+    ...createKeys(run),
+    isOmission: !silent && sourceToShow !== "senders" &&
+      OMISSIONS.includes(problem.kind),
+    keepsCallback: problem.kind === "kept-callback",
+  };
+  return silent ? symptoms : { ...symptoms, ...findFinalSilence(result) };
+}
+
+function describeMissedLimits(missed: readonly CheckedLimit[]): Symptoms {
+  return missed.some(({ figure }) => figure === "messagesPerOperation")
+    ? { key: "message limit", isFlood: true }
+    : { key: "latency limit", isSlow: true };
+}
+
+/** A node in an endless loop matters more than the silent one, which may only be waiting for it. */
+function describeSilence(silent: string, result: TestResult): Symptoms {
+  const { looping } = result;
+  return {
+    key: "silence",
+    silent: looping ?? silent,
+    isOmission: !looping,
+    waitsForLock: !looping && lockWaitsOf(result, silent) !== undefined,
+  };
+}
+
+/** Returns the keys of a wrong result. */
+function createKeys(
+  { result, problem, main: cause }: Case,
+): Pick<Symptoms, "key" | "unexplainedKey"> {
   const unexplainedKey = `${problem.kind} ${natureOf(result)}`;
   const isUnexplained = cause && ALL_RULES[cause.kind].label === undefined;
+  const key = isUnexplained
+    ? unexplainedKey
+    : `${cause?.kind} ${unexplainedKey}`;
+  return { key, unexplainedKey };
+}
+
+/** Finds a node that, in addition to a wrong result, never answered a final request. */
+function findFinalSilence(
+  result: TestResult,
+): Pick<Symptoms, "silent" | "waitsForLock"> | undefined {
+  const request = result.history.find((entry) =>
+    entry.final && isNeverAnswered(entry)
+  );
+  if (request === undefined) return undefined;
+  const locked = lockWaitsOf(result, firstStuck(result)?.node);
   return {
-    key: isUnexplained ? unexplainedKey : `${cause?.kind} ${unexplainedKey}`,
-    unexplainedKey,
-    isOmission,
-    keepsCallback: problem.kind === "kept-callback",
-    ...stuck && !silent &&
-      { silent: locked?.node ?? stuck.node, waitsForLock: !!locked },
+    silent: (locked ?? request).node,
+    waitsForLock: locked !== undefined,
   };
 }
 
@@ -93,7 +123,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
  * Whether two runs fail in the same way. Whether the messages prove a cause
  * depends on the example, so only two different causes tell runs apart.
  */
-export function areAlike(one: Symptoms, other: Symptoms): boolean {
-  return one.key === other.key || one.key === other.unexplainedKey ||
-    other.key === one.unexplainedKey;
+export function areAlike(a: Symptoms, b: Symptoms): boolean {
+  return a.key === b.key || a.key === b.unexplainedKey ||
+    b.key === a.unexplainedKey;
 }

@@ -1,3 +1,4 @@
+import { createMessage } from "./scripted_run.ts";
 import { assertEquals } from "@std/assert";
 import {
   at,
@@ -12,7 +13,6 @@ import {
   say,
 } from "../../../lib/testing/explain/phrases.ts";
 import { historyOf } from "../checkers/history.ts";
-import { createMessage } from "./scripted_run.ts";
 
 Deno.test("say: keeps times and messages apart, and flattens inner sentences", () => {
   const link = { text: "it", m: 3 };
@@ -36,8 +36,8 @@ Deno.test("a value in a sentence is cut after 80 characters", () => {
   assertEquals(formatValue("x".repeat(90)), `"${"x".repeat(79)}…`);
 });
 
-Deno.test("a message that is missing has no type", () => {
-  assertEquals(formatType(undefined), '"(no type)"');
+Deno.test("a message without a type is described as such", () => {
+  assertEquals(formatType(createMessage({ type: undefined })), '"(no type)"');
 });
 
 Deno.test("describeLoss: names a partition or a crash, but no other reason", () => {

@@ -4,7 +4,7 @@ import { WORKLOAD_NAMES } from "../../../lib/testing/maelstrom/workloads.ts";
 import {
   briefText,
   withoutHuge,
-} from "../../../lib/tools/diagnosis/story/brief_body.ts";
+} from "../../../lib/tools/diagnosis/story/huge_values.ts";
 import { reportPage } from "../../../lib/tools/report/pages/report_page.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 import { stringifyExact } from "../../../lib/util/exact_json.ts";

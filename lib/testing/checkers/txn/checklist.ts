@@ -1,35 +1,26 @@
 /** Collects problems by check, and converts them into findings. */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type { Anomaly } from "../consistency.ts";
 import { type Problem, toFindings } from "../finding.ts";
 import type { Finding } from "../history.ts";
-
-/** The name of a check of transactions. */
-type CheckName =
-  | Anomaly
-  | "shape"
-  | "duplicates"
-  | "unwritten"
-  | "own-writes"
-  | "monotonic";
+import type { TransactionCheckName } from "../check_name.ts";
 
 /** The enabled checks of a history, and the problems that each has found. */
 export class Checklist {
-  readonly #problemsByCheck = new Map<CheckName, Problem[]>();
+  readonly #problemsByCheck = new Map<TransactionCheckName, Problem[]>();
 
   /** Enables checks. They are reported in the order in which they were first enabled. */
-  enable(...checks: readonly CheckName[]): void {
+  enable(...checks: readonly TransactionCheckName[]): void {
     for (const check of checks) {
       getOrInsert(this.#problemsByCheck, check, () => []);
     }
   }
 
   /** Records a problem. It is ignored if its check is not enabled. */
-  add(check: CheckName, problem: Problem): void {
+  add(check: TransactionCheckName, problem: Problem): void {
     this.#problemsByCheck.get(check)?.push(problem);
   }
 
-  addAll(check: CheckName, problems: Iterable<Problem>): void {
+  addAll(check: TransactionCheckName, problems: Iterable<Problem>): void {
     for (const problem of problems) this.add(check, problem);
   }
 

@@ -4,6 +4,7 @@
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TracedFault, TracedMessage } from "../messages/message.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 
 /** The part of a run that shows a cause. */
 export interface Evidence {
@@ -150,6 +151,7 @@ export interface UnfinishedLine extends Evidence {
  */
 export interface LateInput extends Evidence {
   kind: "late-input";
+  messages: Readonly<NonEmpty<TracedMessage>>;
   /** The time from the request's arrival to the reply. */
   ms: number;
 }

@@ -10,6 +10,7 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
+import { isFromCheck } from "../../checkers/check_name.ts";
 
 /**
  * The operations involved in a failed check. `messages` holds their replies or,
@@ -51,7 +52,7 @@ export function collectFacts(subject: Subject): OperationFacts | undefined {
     remedy: undefined,
   };
   const isDuplicateId = problem.kind === "duplicate" &&
-    problem.check === "unique-ids";
+    isFromCheck(problem, "unique-ids");
   return isDuplicateId ? traceDuplicateId(facts, subject) : facts;
 }
 

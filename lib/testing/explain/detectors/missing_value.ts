@@ -28,6 +28,7 @@ import {
   remedyForDelay,
   remedyForLoss,
 } from "./value_remedies.ts";
+import { isFromCheck } from "../../checkers/check_name.ts";
 
 /**
  * The time after an addition, and before a read, that
@@ -90,10 +91,10 @@ type Carriers = readonly TracedMessage[];
 export function findMissingAddition(
   { problem, history }: Subject,
 ): HistoryEntry | undefined {
-  const { check, kind, values = [] } = problem;
+  const { kind, values = [] } = problem;
   const lacksValue = kind === "missing-values" || kind === "disagreement" ||
     kind === "stale-read";
-  if (check !== "set" || !lacksValue) return undefined;
+  if (!isFromCheck(problem, "set") || !lacksValue) return undefined;
   const missing = canonical(values[0]);
   return history.find(({ f, status, value }) =>
     f === "add" && status !== "fail" && canonical(value) === missing

@@ -9,6 +9,7 @@ import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
 import { replayStores } from "./stores/accesses.ts";
 import { selectCounterAccesses } from "./stores/counter_keys.ts";
+import { isFromCheck } from "../../checkers/check_name.ts";
 
 /** A read returned only the sum of the additions at its own node. */
 export interface OwnSum extends PlainCause {
@@ -22,7 +23,7 @@ export interface OwnSum extends PlainCause {
  */
 export function findOwnSum(subject: Subject): OwnSum | undefined {
   const { problem, operations: [read], history, table } = subject;
-  if (problem.check !== "counter" || !read) return undefined;
+  if (!isFromCheck(problem, "counter") || !read) return undefined;
   const { node, invokedAt: atMs } = read;
   // An addition with an unknown outcome counts as applied. If it wasn't, the sums
   // differ, and this detector finds nothing.

@@ -42,6 +42,7 @@ import {
 import { KafkaClients } from "./kafka_clients.ts";
 import { commitAfter, positionsAfter, startOffsets } from "./kafka_offsets.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, splitIntoChunks } from "./keys.ts";
+import { isFromCheck } from "../../checkers/check_name.ts";
 
 /** The largest number of logs in one final request. */
 const MAX_LOGS_PER_FINAL_REQUEST = 4;
@@ -204,7 +205,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     optionalRequestTypes: ["list_committed_offsets"],
     check: checkLikeMaelstrom,
     // A later poll may still return a message that no client has seen yet.
-    isProvisional: ({ check }) => check === "unseen",
+    isProvisional: (finding) => isFromCheck(finding, "unseen"),
     checkBeyondMaelstrom(history) {
       // Unlike Maelstrom's tests, a short run often polls a log that nobody
       // writes to.

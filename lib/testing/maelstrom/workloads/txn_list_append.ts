@@ -8,6 +8,7 @@ import {
   transactionsTest,
   transactionsWorkload,
 } from "./transactions.ts";
+import { isFromCheck } from "../../checkers/check_name.ts";
 
 /** Transactions that read lists and append to them. */
 const LISTS: TransactionKind = {
@@ -26,14 +27,14 @@ export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
   return {
     ...transactionsTest(LISTS, options),
     // A failure is provisional if the rest of the run could still explain it.
-    isProvisional({ check }) {
+    isProvisional(finding) {
       // A later transaction may still append an element that nobody has written yet.
-      if (check === "unwritten") return true;
+      if (isFromCheck(finding, "unwritten")) return true;
       // A write cycle (G0) disappears if one of its transactions turns out to have
       // failed, or if later reads disagree on the order. A model that prohibits
       // dirty reads treats both outcomes as anomalies too, so under such a model
       // the failure is final.
-      const isWriteCycle = check.startsWith("G0");
+      const isWriteCycle = finding.check.startsWith("G0");
       return isWriteCycle && allowsDirtyReads;
     },
   };

@@ -1,4 +1,4 @@
-/** The one value that says how a run or a search ended. Every output renders it, and none decides for itself what a pass is. */
+/** The ending of a run or a search. All outputs render this value, so that they agree on what a pass is. */
 import type { Caveats } from "../../languages/runtime.ts";
 import {
   byImportance,
@@ -11,39 +11,52 @@ import { gradeOf, type Summary } from "./summary.ts";
 /** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
 export type Grade = Summary["verdict"] | "refused" | "interrupted";
 
+/** A grade, and the reservations that qualify it. */
 export interface Ending {
-  /** It alone decides the exit code. */
+  /** The grade alone decides the exit code. */
   grade: Grade;
-  /** The most important one comes first. Only an old build also qualifies an ending that is no pass. */
+  /** The reservations, by importance. A run that did not pass can have only "old-build". */
   reservations: readonly Reservation[];
   /** A key that failures share if they have the same cause, or else the same symptom. */
   failureKind?: string | undefined;
 }
 
+/** Returns an ending without reservations. */
 export function plainEnding(grade: Grade): Ending {
   return { grade, reservations: [] };
 }
 
-/** Returns the ending of a stored run. An earlier version has stored only the facts behind its reservations. */
+/** Returns the ending of a stored run. */
 export function endingOf(summary: Summary): Ending {
-  const { passed, hints, reservations } = summary;
-  const facts = { ...summary, hints: hints.length, hasMistake: true };
-  return {
-    grade: gradeOf(summary),
-    reservations: reservations ?? (passed ? reservationsOf(facts) : []),
-  };
+  const reservations = summary.reservations ?? restoreReservations(summary);
+  return { grade: gradeOf(summary), reservations };
 }
 
-/** Returns the ending of a check that has no reservations but an old build, and `own` ones for a pass. */
+/** Runs stored by earlier versions have only the facts behind their reservations. */
+function restoreReservations(summary: Summary): Reservation[] {
+  if (!summary.passed) return [];
+  const hints = summary.hints.length;
+  return reservationsOf({ ...summary, hints, hasMistake: true });
+}
+
+/**
+ * Returns the ending of a check other than a test, such as one for leaks.
+ *
+ * @param ifPassed The reservations that apply only to a pass.
+ */
 export function checkEnding(
   grade: Grade,
   program: Caveats,
-  own: readonly Reservation[] = [],
+  ifPassed: readonly Reservation[] = [],
 ): Ending {
-  const ofPass = grade === "valid" ? own : [];
-  return { grade, reservations: [...warningsOf(program), ...ofPass] };
+  const warnings = warningsOf(program);
+  const reservations = grade === "valid"
+    ? [...warnings, ...ifPassed]
+    : warnings;
+  return { grade, reservations };
 }
 
+/** Whether a run has passed, but with a reservation. */
 export function isReservedPass({ grade, reservations }: Ending): boolean {
   return grade === "valid" && reservations.length > 0;
 }

@@ -1,6 +1,7 @@
 /** Counts the requests that nodes answered with an error. Maelstrom allows those in a valid run. */
-import type { TestResult } from "../../runner/result.ts";
+import { requestTypeOf } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { shortened } from "./node_error.ts";
 
 /** The requests of one type that got errors with one code. */
@@ -12,24 +13,24 @@ export interface ErrorReplies {
   example: string;
 }
 
+/** Counts a run's error replies by type and code, and puts the most frequent first. */
 export function errorRepliesOf(
   { history, rejections }: TestResult,
 ): ErrorReplies[] {
-  // An operation also has an `error` after a timeout or a malformed reply.
   const malformed = new Set(
-    rejections.filter(({ kind }) => kind === "malformed-reply")
+    rejections
+      .filter(({ kind }) => kind === "malformed-reply")
       .flatMap(({ operations = [] }) => operations),
   );
-  return joinErrorReplies(
-    history.flatMap(({ index, request, f, code, error, unanswered }) =>
-      error === undefined || unanswered || malformed.has(index) ? [] : {
-        type: request?.type ?? f,
-        code,
-        count: 1,
-        example: shortened(error),
-      }
-    ),
-  );
+  const replies: ErrorReplies[] = [];
+  for (const operation of history) {
+    const { index, code, error, unanswered } = operation;
+    // An operation also has an `error` after a timeout or a malformed reply.
+    if (error === undefined || unanswered || malformed.has(index)) continue;
+    const type = requestTypeOf(operation);
+    replies.push({ type, code, count: 1, example: shortened(error) });
+  }
+  return joinErrorReplies(replies);
 }
 
 /**
@@ -42,10 +43,11 @@ export function joinErrorReplies(all: readonly ErrorReplies[]): ErrorReplies[] {
   );
   const groups = groupBy(sorted, ({ type, code }) => `${type} ${code}`);
   return [...groups.values()]
-    .map((group) => ({ ...group[0]!, count: totalOf(group) }))
+    .map((group) => ({ ...group[0], count: totalOf(group) }))
     .sort((a, b) => b.count - a.count);
 }
 
+/** Adds up the counts of some entries. */
 export function totalOf(counts: readonly { count: number }[]): number {
   return counts.reduce((sum, { count }) => sum + count, 0);
 }

@@ -2,6 +2,7 @@
 import {
   countRequests,
   type HistoryEntry,
+  type OperationStatus,
 } from "../../../testing/checkers/history.ts";
 import { measurePropagation } from "../../../testing/checkers/propagation.ts";
 import { isComplete } from "../../runner/load.ts";
@@ -40,37 +41,40 @@ export interface Figures {
   values?: { stable: number; stale: number; lost: number };
 }
 
-/** Computes the figures of a test. */
+/** Computes the figures of a test. Only the workloads of sets have stable latencies. */
 export function figuresOf(
   result: TestResult,
-  hasStableLatencies: boolean,
+  { hasStableLatencies }: { hasStableLatencies: boolean },
 ): Figures {
   const { history } = result;
-  const having = (status: string) =>
-    history.filter((entry) => entry.status === status);
-  const succeeded = having("ok");
+  const withStatus = (wanted: OperationStatus) =>
+    history.filter(({ status }) => status === wanted);
   const operations = countRequests(history);
-  // A Kafka poll and its commit count as one operation, which fails if the
-  // commit does.
-  const [fail, info] = [having("fail").length, having("info").length];
-  return {
+  const fail = withStatus("fail").length;
+  const info = withStatus("info").length;
+  const figures: Figures = {
     operations,
+    // A Kafka poll and its commit count as one operation, which fails if the
+    // commit does.
     ok: operations - fail - info,
     fail,
     info,
     messages: result.messageCount,
     serverMessages: result.messagesBetweenNodes,
     messagesPerOperation: tableOf(result).messagesPerRequest,
-    latenciesMs: percentiles(
-      succeeded.map(({ invokedAt, completedAt }) =>
-        Math.round((completedAt - invokedAt) * 1000) / 1000
-      ),
-    ),
+    latenciesMs: percentiles(withStatus("ok").map(latencyOf)),
     stableLatenciesMs: undefined,
-    ...hasStableLatencies && isComplete(history) && figuresOfSet(history),
   };
+  if (!hasStableLatencies || !isComplete(history)) return figures;
+  return { ...figures, ...figuresOfSet(history) };
 }
 
+/** Returns an operation's latency in ms, rounded to whole µs. */
+function latencyOf({ invokedAt, completedAt }: HistoryEntry): number {
+  return Math.round((completedAt - invokedAt) * 1000) / 1000;
+}
+
+/** Computes the figures that describe how the values of a set spread. */
 export function figuresOfSet(
   history: readonly HistoryEntry[],
 ): Pick<Figures, "stableLatenciesMs" | "values"> {
@@ -90,8 +94,8 @@ export function percentiles(
   const { length } = values;
   if (length === 0) return undefined;
   const sorted = Float64Array.from(values).sort();
-  return Object.fromEntries(POINTS.map((point) => [
-    point,
-    sorted[Math.min(length - 1, Math.floor(length * point))],
-  ])) as Percentiles;
+  const indexOf = (point: number) =>
+    Math.min(length - 1, Math.floor(length * point));
+  const entries = POINTS.map((point) => [point, sorted[indexOf(point)]]);
+  return Object.fromEntries(entries);
 }

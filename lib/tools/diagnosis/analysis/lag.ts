@@ -22,28 +22,31 @@ const CLEAR_MISS = 1.5;
 
 /** A run in which Gyre's timers fired late because it lacked CPU time. */
 export interface LateRun extends Lag {
-  /** The number of requests before the final ones, and the number that the rate asks for. */
+  /** The number of requests before the final ones. */
   sent: number;
+  /** The number of requests that the rate asks for. */
   planned: number;
   /** Whether the machine had CPU time to spare before and after the test. */
   wasFree: boolean;
 }
 
-/**
- * Returns `undefined` if Gyre was on time.
- *
- * @param hasLatencies Whether the verdict shows latencies.
- */
+interface LagContext extends Pick<LateRun, "wasFree"> {
+  /** Whether the verdict shows latencies, which even short delays distort. */
+  showsLatencies: boolean;
+}
+
+/** Describes Gyre's delays in a run. Returns `undefined` if they were tolerable. */
 export function lateRunOf(
   { lag, history }: TestResult,
   { rate, timeLimitMs }: TestOptions,
-  wasFree: boolean,
-  hasLatencies: boolean,
+  { wasFree, showsLatencies }: LagContext,
 ): LateRun | undefined {
   if (lag === undefined) return undefined;
   const { share, longestMs } = lag;
-  const tolerated = hasLatencies ? TOLERATED : TOLERATED_FOR_COUNTS;
-  if (share <= tolerated.share && longestMs <= tolerated.longestMs) return;
+  const tolerated = showsLatencies ? TOLERATED : TOLERATED_FOR_COUNTS;
+  if (share <= tolerated.share && longestMs <= tolerated.longestMs) {
+    return undefined;
+  }
   const sent = history.filter(({ final }) => !final).length;
   const planned = Math.round(rate * timeLimitMs / 1000);
   return { ...lag, sent, planned, wasFree };

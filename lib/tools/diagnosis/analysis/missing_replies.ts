@@ -1,12 +1,14 @@
 /** Counts the requests whose clients timed out. Maelstrom allows those in a valid run. */
-import type { TestResult } from "../../runner/result.ts";
+import { requestTypeOf } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import type { TestResult } from "../../runner/result.ts";
 
-/** The requests of one type. */
+/** The number of missing replies to the requests of one type. */
 export interface MissingReplies {
   type: string;
-  /** The number of requests that got no reply in time, and of those among them that got one later. */
+  /** The number of requests that got no reply in time. */
   count: number;
+  /** The number of those that got a reply later. */
   late: number;
   /** The number of all requests of that type. */
   of: number;
@@ -15,10 +17,10 @@ export interface MissingReplies {
 /** Returns an entry for each type of request, even if all of them were answered. */
 export function replyCountsOf({ history }: TestResult): MissingReplies[] {
   return joinReplyCounts(
-    history.map(({ request, f, unanswered, isAnsweredLate }) => ({
-      type: request?.type ?? f,
-      count: unanswered ? 1 : 0,
-      late: isAnsweredLate ? 1 : 0,
+    history.map((operation) => ({
+      type: requestTypeOf(operation),
+      count: operation.unanswered ? 1 : 0,
+      late: operation.isAnsweredLate ? 1 : 0,
       of: 1,
     })),
   );
@@ -34,10 +36,12 @@ export function joinReplyCounts(
   return joined.sort((a, b) => b.count - a.count || (a.type < b.type ? -1 : 1));
 }
 
+/** Leaves out the types whose requests were all answered. */
 export function onlyMissing(all: readonly MissingReplies[]): MissingReplies[] {
   return all.filter(({ count }) => count > 0);
 }
 
+/** Adds up the counts of all types. */
 export function totalMissing(
   all: readonly MissingReplies[],
 ): Pick<MissingReplies, "count" | "late"> {

@@ -1,8 +1,8 @@
 /** Finds the crash or uncaught error of a node. */
-import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
+import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
@@ -11,12 +11,18 @@ export interface NodeError {
   isCrash: boolean;
 }
 
+/** The event in which a node's process ended. Its `text` is the node's error. */
+export interface ExitEvent extends TraceEvent {
+  node: string;
+  text: string;
+}
+
 /** The number of characters to keep at each end of a long error. */
-const KEPT = 300;
+const KEPT_LENGTH = 300;
 
 /** Returns the event in which the first process ended. */
-export function exitOf({ pipeEvents }: NodeErrors): TraceEvent | undefined {
-  return pipeEvents.find(({ e }) => e === "exit");
+export function exitOf({ pipeEvents }: NodeErrors): ExitEvent | undefined {
+  return pipeEvents.find((event): event is ExitEvent => event.e === "exit");
 }
 
 /** Returns the error that has ended a node, or else one of its threads. */
@@ -36,7 +42,10 @@ export function crashOf(
   return looping === undefined && outcome !== "unknown" ? crash : undefined;
 }
 
-/** Returns the error that has ended a thread, if a run of a search fails after it. Whatever the checks have found may only be its effect. */
+/**
+ * Returns the error that ended a thread in a failed run of a search. The verdict
+ * leads with that error, because the failed checks may be only its effect.
+ */
 export function deadThreadOf(result: TestResult): ThreadError | undefined {
   const { threadError, isShort, outcome, rejections } = result;
   const isFirstProblem = isShort && outcome === "invalid" &&
@@ -54,5 +63,5 @@ export function ownErrorOf(result: TestResult): NodeError | undefined {
  * either end.
  */
 export function shortened(text: string): string {
-  return shortenMiddle(text, KEPT);
+  return shortenMiddle(text, KEPT_LENGTH);
 }

@@ -1,40 +1,47 @@
 /** Selects the problems of a run. */
 import type { Finding } from "../../../testing/checkers/history.ts";
+import type { LoggedError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { exitOf } from "./node_error.ts";
-import type { LoggedError } from "../../runner/log_errors.ts";
+
+/** Matches a decimal number, or an address such as "0xc000012345". */
+const NUMBER = /0x[\da-f]+|\d+/g;
 
 /** Returns the findings behind a test's outcome. Those that may have caused others come first. */
 export function problemsOf({ findings, outcome }: TestResult): Finding[] {
   const wanted = outcome === "unknown" ? "unknown" : "fail";
   const rank = ({ kind }: Finding) => kind === "none-succeeded" ? 0 : 1;
-  return findings.filter((finding) => finding.outcome === wanted).sort((a, b) =>
-    rank(a) - rank(b)
-  );
+  const problems = findings.filter((finding) => finding.outcome === wanted);
+  return problems.sort((a, b) => rank(a) - rank(b));
 }
 
 /** Returns the node whose missing reply is the first problem. */
 export function silentNode(result: TestResult): string | undefined {
-  const [{ kind, nodes, operations } = {}] = problemsOf(result);
-  if (kind === "no-set-up") return nodes?.[0];
-  return result.history.find(({ index, final, unanswered }) =>
-    unanswered && (kind === "no-final-read" ? final : index === operations?.[0])
-  )?.node;
+  const [problem] = problemsOf(result);
+  if (problem === undefined) return undefined;
+  const { kind, nodes = [], operations = [] } = problem;
+  if (kind === "no-set-up") return nodes[0];
+  const unanswered = result.history.filter((entry) => entry.unanswered);
+  const request = kind === "no-final-read"
+    ? unanswered.find(({ final }) => final)
+    : unanswered.find(({ index }) => index === operations[0]);
+  return request?.node;
 }
 
-/** Returns an error that a node has caught and logged, if a reply is missing. */
+/** Returns an error that a node has caught and logged, if a reply is missing. It prefers the problem's node. */
 export function loggedErrorOf(
   result: TestResult,
 ): LoggedError & { node: string } | undefined {
-  const { warnings, threadError } = result;
-  const [{ kind, nodes = [] } = {}] = problemsOf(result);
-  if (threadError || kind !== "no-final-read" && !silentNode(result)) {
-    return undefined;
-  }
-  const node = [...nodes.slice(0, 1), ...Object.keys(warnings)].find((id) =>
-    id in warnings
-  );
-  return node === undefined ? undefined : { ...warnings[node]!, node };
+  const [problem] = problemsOf(result);
+  const lacksReply = problem?.kind === "no-final-read" ||
+    silentNode(result) !== undefined;
+  // An uncaught error explains a missing reply better.
+  if (result.threadError || !lacksReply) return undefined;
+  const errors = Object.entries(result.warnings).map(([node, error]) => ({
+    ...error,
+    node,
+  }));
+  return errors.find(({ node }) => node === problem?.nodes?.[0]) ?? errors[0];
 }
 
 /**
@@ -42,14 +49,15 @@ export function loggedErrorOf(
  * values, nodes and operations involved.
  */
 export function natureOf(result: TestResult): string {
-  const [fault] = result.rejections;
+  const [rejection] = result.rejections;
   const [finding] = problemsOf(result);
-  const { kind, type, keys, values = [] } = fault ?? finding ?? {};
+  const { kind, type, keys, values = [] } = rejection ?? finding ?? {};
   const crash = finding ? "" : exitOf(result)?.text ?? result.failure ?? "";
   // Two malformed replies count as the same bug if they lack the same fields,
   // and their other values have the same types.
-  const defect = kind === "malformed-reply" &&
-    [type, keys, values.map((value) => value === null ? null : typeof value)];
-  return JSON.stringify([crash, kind, defect])
-    .replace(/0x[\da-f]+|\d+/g, "0");
+  const valueTypes = values.map((value) =>
+    value === null ? null : typeof value
+  );
+  const defect = kind === "malformed-reply" && [type, keys, valueTypes];
+  return JSON.stringify([crash, kind, defect]).replace(NUMBER, "0");
 }

@@ -1,6 +1,4 @@
 /** Finds the remedies that need no cause, because the problem itself names the mistake. */
-import type { TestResult } from "../../runner/result.ts";
-import { ErrorCode } from "../../../util/errors.ts";
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
 import {
   clientOf,
@@ -8,25 +6,34 @@ import {
 } from "../../../testing/explain/messages/message.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import { ErrorCode } from "../../../util/errors.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { exitOf } from "./node_error.ts";
 
 /** Matches the error of Maelstrom's library for Go, and captures the type of the message. */
 const UNHANDLED_REPLY = /No handler for .*"type": ?"(\w+_ok)"/;
 
+/** Matches the name of error 20 in any spelling, such as "KeyDoesNotExist". */
+const MISSING_KEY = /key ?does ?not ?exist/i;
+
+/** Returns the remedy that a node's crash, a late reply or an error code suggests. */
 export function remedyOf(
   run: Subject & { result: TestResult },
 ): Remedy | undefined {
-  const { result, history, table, operations: [first] } = run;
-  const { node, text = "" } = exitOf(result) ?? {};
-  if (/key ?does ?not ?exist/i.test(text)) return forMissingKey(table, node!);
-  const [, reply] = UNHANDLED_REPLY.exec(text) ?? [];
-  if (node && reply) return forUnhandledReply(table, node, reply);
+  const { result, history, table, operations: [failed] } = run;
+  const exit = exitOf(result);
+  if (exit) {
+    if (MISSING_KEY.test(exit.text)) return forMissingKey(table, exit.node);
+    const [, replyType] = UNHANDLED_REPLY.exec(exit.text) ?? [];
+    if (replyType) return forUnhandledReply(table, exit.node, replyType);
+  }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
   // Only the clients of registers expect a store's error 20.
   const isRegister = history.some(({ f }) => f === "write" || f === "cas");
-  return first?.code === ErrorCode.keyDoesNotExist && !isRegister
-    ? forMissingKey(table, first.node, first.completedAt)
-    : undefined;
+  if (failed?.code !== ErrorCode.keyDoesNotExist || isRegister) {
+    return undefined;
+  }
+  return forMissingKey(table, failed.node, failed.completedAt);
 }
 
 /** A reply goes to a handler if it has no `in_reply_to`. Either the request or the reply has left out an id. */
@@ -51,30 +58,37 @@ function forUnhandledReply(
   return allHaveIds ? { kind: "add-in-reply-to", type } : undefined;
 }
 
-/** Only an addition can be answered early. Other requests need their result first. */
+/**
+ * Whether a node answered an addition too late, after its message to a peer was
+ * lost. Other requests can't be answered early, because they need their result.
+ */
 function waitedForPeer(result: TestResult, table: MessageTable): boolean {
   const { goneClient, atUs: repliedUs = 0 } = result.rejections[0] ?? {};
-  const add = result.history.findLast((one) => clientOf(one) === goneClient);
+  const add = result.history.findLast((entry) =>
+    clientOf(entry) === goneClient
+  );
   if (!add?.unanswered || add.f !== "add") return false;
   const endMs = Math.min(repliedUs / 1000, add.completedAt);
-  return table.messages.some((one) =>
-    one.src === add.node && one.lost && isBetweenNodes(one) &&
-    add.invokedAt <= one.sentMs && one.sentMs < endMs &&
-    table.carries(one, add.value)
+  return table.messages.some((message) =>
+    message.src === add.node && message.lost && isBetweenNodes(message) &&
+    add.invokedAt <= message.sentMs && message.sentMs < endMs &&
+    table.carries(message, add.value)
   );
 }
 
-/** Finds the request for which a node last got error 20 from a store. */
+/** Chooses a remedy by the request for which a node last got error 20 from a store. */
 function forMissingKey(
   table: MessageTable,
   node: string,
+  // Unlike `Infinity`, the default excludes messages that never arrived.
   untilMs: number = Number.MAX_VALUE,
 ): Remedy | undefined {
-  const error = table.messages.findLast((one) =>
-    one.dest === node && table.roleOf(one.src) === "service" &&
-    one.arrivedMs <= untilMs && one.body["code"] === ErrorCode.keyDoesNotExist
+  const error = table.messages.findLast((message) =>
+    message.dest === node && table.roleOf(message.src) === "service" &&
+    message.arrivedMs <= untilMs &&
+    message.body["code"] === ErrorCode.keyDoesNotExist
   );
   const request = table.at(error?.request);
-  return request &&
-    { kind: request.body.type === "cas" ? "create-key" : "start-empty" };
+  if (request === undefined) return undefined;
+  return { kind: request.body.type === "cas" ? "create-key" : "start-empty" };
 }

@@ -7,7 +7,7 @@ import { commonCode, type ErrorReplies, totalOf } from "./error_replies.ts";
 import { type MissingReplies, totalMissing } from "./missing_replies.ts";
 import type { Stuck } from "./stuck.ts";
 
-/** Users' scripts read these in `--json`. */
+/** A fact that weakens a pass. Users' scripts read these in `--json`. */
 export type Reservation =
   | { kind: "old-build"; build: StaleBuild }
   | { kind: "stuck"; stuck: Stuck }
@@ -78,6 +78,7 @@ export function warningsOf(
   return build ? [{ kind: "old-build", build }] : [];
 }
 
+/** Returns the reservations of a pass, by importance. */
 export function reservationsOf(facts: PassFacts): Reservation[] {
   const { stuck, gap, hints, hasMistake } = facts;
   const found = [
@@ -96,6 +97,7 @@ export function reservationsOf(facts: PassFacts): Reservation[] {
   return found.sort(byImportance);
 }
 
+/** Returns the reservation of one kind, if there is one. */
 export function findReservation<Kind extends Reservation["kind"]>(
   reservations: readonly Reservation[],
   kind: Kind,

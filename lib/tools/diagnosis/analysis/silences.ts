@@ -20,24 +20,61 @@ export interface Silence {
 
 /** Returns the longest silences between two messages of a node, during which at least half of the other nodes were active. */
 export function silencesOf({ messages, history }: TestResult): Silence[] {
-  const sentUs = new Map(history.map(({ node }) => [node, [] as number[]]));
-  for (const message of messages) sentUs.get(message.src)?.push(message.sentUs);
-  const isBusy = (fromUs: number, untilUs: number) => {
-    const partOf = (us: number) =>
-      Math.floor((us - fromUs) / (untilUs - fromUs) * PARTS);
-    const active = [...sentUs.values()].filter((times) =>
-      new Set(times.filter((us) => fromUs < us && us < untilUs).map(partOf))
-        .size === PARTS
-    );
-    return active.length > 0 && 2 * active.length >= sentUs.size - 1;
-  };
-  return [...sentUs].flatMap(([node, times]) =>
-    times.flatMap((untilUs, i) => {
-      const fromUs = times[i - 1] ?? untilUs;
-      return untilUs - fromUs >= MIN_SILENCE_US && isBusy(fromUs, untilUs)
-        ? { node, fromMs: fromUs / 1000, untilMs: untilUs / 1000 }
-        : [];
-    })
-  ).sort((a, b) => b.untilMs - b.fromMs - (a.untilMs - a.fromMs))
-    .slice(0, MAX_SILENCES);
+  const timesByNode = new Map<string, number[]>(
+    history.map(({ node }) => [node, []]),
+  );
+  for (const { src, sentUs } of messages) timesByNode.get(src)?.push(sentUs);
+
+  const silences: Silence[] = [];
+  for (const [node, timesUs] of timesByNode) {
+    for (const gap of findLongGaps(timesUs)) {
+      if (!wereOthersActive([...timesByNode.values()], gap)) continue;
+      silences.push({
+        node,
+        fromMs: gap.fromUs / 1000,
+        untilMs: gap.untilUs / 1000,
+      });
+    }
+  }
+  const durationOf = ({ fromMs, untilMs }: Silence) => untilMs - fromMs;
+  return silences.sort((a, b) => durationOf(b) - durationOf(a)).slice(
+    0,
+    MAX_SILENCES,
+  );
+}
+
+/** The time between two consecutive messages of a node. */
+interface Gap {
+  fromUs: number;
+  untilUs: number;
+}
+
+function* findLongGaps(timesUs: readonly number[]): Generator<Gap> {
+  for (const [i, untilUs] of timesUs.entries()) {
+    const fromUs = timesUs[i - 1];
+    if (fromUs !== undefined && untilUs - fromUs >= MIN_SILENCE_US) {
+      yield { fromUs, untilUs };
+    }
+  }
+}
+
+/** @param timesOfNodes The sending times of each node, including the silent one. */
+function wereOthersActive(
+  timesOfNodes: readonly (readonly number[])[],
+  gap: Gap,
+): boolean {
+  const activeCount =
+    timesOfNodes.filter((times) => wasActive(times, gap)).length;
+  const otherCount = timesOfNodes.length - 1;
+  return activeCount > 0 && activeCount >= otherCount / 2;
+}
+
+function wasActive(
+  timesUs: readonly number[],
+  { fromUs, untilUs }: Gap,
+): boolean {
+  const parts = timesUs
+    .filter((us) => fromUs < us && us < untilUs)
+    .map((us) => Math.floor((us - fromUs) / (untilUs - fromUs) * PARTS));
+  return new Set(parts).size === PARTS;
 }

@@ -1,7 +1,7 @@
 /** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
+import type { Role } from "../../../testing/explain/pointers.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
-import type { Role } from "../../../testing/explain/pointers.ts";
 
 export interface SourceLines {
   sent: SentBy[];
@@ -28,10 +28,11 @@ export interface SourceLines {
 export function hasPlaces(lines: SourceLines): boolean {
   const { sent, frequent, neverRan, stuck, unreleased = [], functions = [] } =
     lines;
-  return [sent, frequent, neverRan, stuck, unreleased, functions].flat()
-    .length > 0;
+  const lists = [sent, frequent, neverRan, stuck, unreleased, functions];
+  return lists.some((list) => list.length > 0);
 }
 
+/** A marked message, and the calls that sent it. */
 export interface SentBy {
   role: Exclude<Role, "evidence" | "context">;
   src: string;
@@ -45,6 +46,7 @@ export interface SentBy {
   isEarlierCopy?: true;
 }
 
+/** A source line that sent many messages of one type. */
 export interface FrequentLine {
   stack: Stack;
   type: string;
@@ -60,6 +62,7 @@ export interface Block extends Place {
   lastLine: number;
 }
 
+/** The place at which a node was when it should have replied. */
 export interface StuckAt {
   node: string;
   /** Whether it was computing, and not waiting. */
@@ -71,12 +74,14 @@ export interface StuckAt {
   handles?: string;
 }
 
+/** An error that ended one of a node's tasks. */
 export interface Uncaught {
   node: string;
   text: string;
   stack: Stack;
 }
 
+/** The reason why a repeat found no lines, or not all of them. */
 export type Lack =
   /** Gyre has no observer for the language, or needs the source for it. */
   | { kind: "language" | "source" }
@@ -89,8 +94,14 @@ export type Lack =
 
 /** The stacks of a run's messages. */
 export interface Senders {
-  /** Each starts with the call that tells its messages from others. */
+  /** The distinct stacks. Each starts with the call that distinguishes its messages from the others. */
   stacks: readonly Stack[];
   /** For each message, including those of the set-up: the index of its stack, if that is known. */
   byMessage: readonly (number | undefined)[];
+}
+
+/** Returns the calls that sent the message with the number `m`, or none if they are unknown. */
+export function senderStackOf(m: number, { stacks, byMessage }: Senders): Stack {
+  const index = byMessage[m];
+  return index === undefined ? [] : stacks[index] ?? [];
 }

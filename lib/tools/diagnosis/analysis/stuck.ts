@@ -1,10 +1,12 @@
 /** Finds the nodes that have stopped answering, which Maelstrom's checks accept. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import { unansweredOf } from "../../runner/unanswered.ts";
 import { problemsOf } from "./problems.ts";
 
+/** The nodes that have stopped answering. */
 export interface Stuck {
   nodes: readonly string[];
   /** Whether their stacks show threads that wait for a lock. Otherwise they may only be very slow. */
@@ -21,40 +23,47 @@ export function lockWaitsOf(
   { stacks = [] }: TestResult,
   node: string | undefined,
 ): Stacks | undefined {
-  return stacks.find((one) =>
-    one.node === node && one.waits.some(({ isLock }) => isLock)
+  return stacks.find((dump) =>
+    dump.node === node && dump.waits.some(({ isLock }) => isLock)
   );
 }
 
-/**
- * A node is stuck if it never answered its final request, or its last requests of
- * one type although no fault explains that. A single one may just have been
- * dropped, so it counts only if a thread waits for a lock.
- */
+/** Returns the stuck nodes of a run, if its verdict should lead with them. */
 export function stuckOf(result: TestResult): Stuck | undefined {
-  const { history } = result;
   if (hasIgnoredNode(result)) return undefined;
-  const waitsForLock = (id: string) => lockWaitsOf(result, id) !== undefined;
-  const last = unansweredOf(result).filter(({ entries, isStuck, isExcused }) =>
-    isStuck && !isExcused &&
-    (entries.length > 1 || waitsForLock(entries[0]!.node))
-  ).flatMap(({ entries }) => entries);
-  const final = history.filter((one) => one.final && isNeverAnswered(one));
-  const nodes = [...new Set([...last, ...final].map(({ node }) => node))]
+  const finals = result.history.filter(({ final }) => final);
+  const unansweredFinals = finals.filter(isNeverAnswered);
+  const requests = [...findAbandonedRequests(result), ...unansweredFinals];
+  if (requests.length === 0) return undefined;
+  const nodes = [...new Set(requests.map(({ node }) => node))]
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  const stuck = { nodes, waitsForLock: nodes.some(waitsForLock) };
+  const waitsForLock = nodes.some((node) => lockWaitsOf(result, node));
   // Another failure matters more, unless a deadlock has left nothing to check.
-  const leads = result.outcome === "valid" ||
-    stuck.waitsForLock && final.length > 0 &&
-      !history.some((one) => one.final && one.status === "ok");
-  return nodes.length > 0 && leads ? stuck : undefined;
+  const hasLeftNothing = waitsForLock && unansweredFinals.length > 0 &&
+    !finals.some(({ status }) => status === "ok");
+  const leadsVerdict = result.outcome === "valid" || hasLeftNothing;
+  return leadsVerdict ? { nodes, waitsForLock } : undefined;
+}
+
+/**
+ * Returns the last requests of one type that a node never answered, although no
+ * fault explains that. A single one may just have been dropped, so it counts
+ * only if a thread waits for a lock.
+ */
+function findAbandonedRequests(result: TestResult): HistoryEntry[] {
+  return unansweredOf(result)
+    .filter(({ isStuck, isExcused }) => isStuck && !isExcused)
+    .flatMap(({ entries }) =>
+      entries.length > 1
+        ? entries
+        : entries.filter(({ node }) => lockWaitsOf(result, node))
+    );
 }
 
 /** Returns the stacks that say most about a run that did not pass. */
 export function firstStuck(result: TestResult): Stacks | undefined {
-  const stuck = hasIgnoredNode(result) && !result.looping
-    ? []
-    : stuckNodes(result);
+  if (hasIgnoredNode(result) && !result.looping) return undefined;
+  const stuck = stuckNodes(result);
   return stuck.find(({ node }) => node === result.looping) ??
     stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
 }

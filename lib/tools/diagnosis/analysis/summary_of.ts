@@ -1,27 +1,27 @@
 /** Grades a run. */
 import {
-  type CheckedLimit,
-  type ChosenChallenge,
-  limitedFigures,
-  type Summary,
-} from "./summary.ts";
-import type { TestResult } from "../../runner/result.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
-import { type Figures, figuresOf } from "./figures.ts";
-import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
-import { stuckOf } from "./stuck.ts";
-import { findGap } from "../../../testing/maelstrom/gaps.ts";
-import { errorRepliesOf } from "./error_replies.ts";
-import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
-import { splitOf } from "../../runner/splits.ts";
-import { trafficOf } from "./traffic_figures.ts";
-import {
   CHALLENGES,
   type Limits,
   officialValue,
   RECOVERY_SECONDS,
 } from "../../../testing/maelstrom/challenges.ts";
+import { findGap } from "../../../testing/maelstrom/gaps.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { splitOf } from "../../runner/splits.ts";
+import { errorRepliesOf } from "./error_replies.ts";
+import { type Figures, figuresOf } from "./figures.ts";
+import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
+import { stuckOf } from "./stuck.ts";
+import {
+  type CheckedLimit,
+  type ChosenChallenge,
+  limitedFigures,
+  type Summary,
+} from "./summary.ts";
+import { trafficOf } from "./traffic_figures.ts";
 
 /**
  * The settings that affect how a test is graded and reported, but not how it
@@ -39,48 +39,58 @@ export interface Grading {
   wasFree?: boolean;
 }
 
+/** The largest number of rejected outputs in a summary. */
 const MAX_REJECTED = 20;
 
-/**
- * Grades a test. The diagnosis adds the hints in words, and the reservations.
- *
- * @param hasMistake Whether a hint shows a mistake.
- */
+const NO_LIMITS: Pick<Summary, "limits" | "inflated"> = { limits: [] };
+
+/** The facts for a summary that a run's result doesn't have. */
+interface Circumstances {
+  /** The duration of the whole test, in real time. */
+  durationMs: number;
+  /** Whether a hint shows a mistake. */
+  hasMistake: boolean;
+}
+
+/** Grades a test. The diagnosis adds the hints in words, and the reservations. */
 export function summaryOf(
   result: TestResult,
   options: TestOptions,
   grading: Grading,
-  durationMs: number,
-  hasMistake: boolean,
+  { durationMs, hasMistake }: Circumstances,
 ): Summary {
-  const { workload } = options;
-  const { command, seed = options.seed, challenge, strict } = grading;
+  const { workload, nodeIds } = options;
+  const { command, seed = options.seed, challenge, strict, wasFree = false } =
+    grading;
   const tested = WORKLOADS[workload]?.create(options);
-  const isSet = tested?.hasStableLatencies ?? false;
-  const figures = figuresOf(result, isSet);
+  const hasStableLatencies = tested?.hasStableLatencies ?? false;
+  const figures = figuresOf(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
+
   // A short run has too few requests for meaningful figures, so neither limits
   // nor lag matter.
-  const checked = isValid && !result.isShort && limitsOf(challenge, options);
+  const showsLatencies = isValid && hasStableLatencies;
   const late = result.isShort || result.stoppedEarly
     ? undefined
-    : lateRunOf(result, options, !!grading.wasFree, isValid && isSet);
-  const compared = checked ? checkLimits(figures, checked, late) : [];
-  const inflated = compared.find(({ figure, met }) =>
-    figure === "messagesPerOperation" && !met &&
-    inflatesMessages(options, challenge)
-  );
-  const limits = compared.filter((limit) => limit !== inflated);
+    : lateRunOf(result, options, { wasFree, showsLatencies });
+  const { limits, inflated } = isValid && !result.isShort
+    ? judgeLimits(figures, challenge, options, late)
+    : NO_LIMITS;
   const missed = limits.filter(({ met }) => !met);
+
   const stuck = stuckOf(result);
-  const passesChecks = isValid && !(strict && (hasMistake || stuck));
+  const failsStrictly = strict && (hasMistake || stuck !== undefined);
+  const passesChecks = isValid && !failsStrictly;
+  const isUndecided = passesChecks && missed.length > 0 &&
+    missed.every(({ doubtful }) => doubtful);
+  const lacksSplit = isValid && splitOf(result, options) === "unsplit";
   return {
     command,
     seed,
     date: options.pace && options.date,
     workload,
     challenge,
-    nodeCount: options.nodeIds.length,
+    nodeCount: nodeIds.length,
     strict,
     verdict: result.outcome,
     passed: passesChecks && missed.length === 0,
@@ -91,22 +101,37 @@ export function summaryOf(
     rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
     hints: [],
     gap: isValid && tested
-      ? findGap(tested, result.history, options.nodeIds)
+      ? findGap(tested, result.history, nodeIds)
       : undefined,
     errorReplies: isValid ? errorRepliesOf(result) : undefined,
     missingReplies: isValid ? onlyMissing(replyCountsOf(result)) : undefined,
-    lacksSplit: isValid && splitOf(result, options) === "unsplit" || undefined,
+    lacksSplit: lacksSplit || undefined,
     stuck,
     figures,
-    traffic: trafficOf(result, options.nodeIds, isSet),
+    traffic: trafficOf(result, nodeIds, hasStableLatencies),
     limits,
     inflated,
     late,
-    undecided: passesChecks && missed.length > 0 &&
-        missed.every(({ doubtful }) => doubtful) || undefined,
+    undecided: isUndecided || undefined,
     durationMs: Math.round(durationMs),
     virtualMs: options.pace && Math.round(result.elapsedMs),
   };
+}
+
+/** Compares the figures with a challenge's limits. It sets aside a miss that the test's options explain. */
+function judgeLimits(
+  figures: Figures,
+  challenge: ChosenChallenge | undefined,
+  options: TestOptions,
+  late: LateRun | undefined,
+): Pick<Summary, "limits" | "inflated"> {
+  const official = limitsOf(challenge, options);
+  if (!challenge || !official) return NO_LIMITS;
+  const all = checkLimits(figures, official, late);
+  const inflated = inflatesMessages(options, challenge)
+    ? all.find(({ figure, met }) => figure === "messagesPerOperation" && !met)
+    : undefined;
+  return { limits: all.filter((limit) => limit !== inflated), inflated };
 }
 
 /** Returns the limits of a challenge, unless a test has faults. */
@@ -115,16 +140,15 @@ export function limitsOf(
   { nemesis }: Pick<TestOptions, "nemesis">,
 ): Limits | undefined {
   return challenge && nemesis.length === 0
-    ? CHALLENGES.get(challenge.id)!.limits
+    ? CHALLENGES.get(challenge.id)?.limits
     : undefined;
 }
 
 /** The nodes' timers keep sending between requests and during the recovery, so fewer requests mean more messages for each. */
 function inflatesMessages(
   { timeLimitMs, rate, recoveryMs }: TestOptions,
-  challenge: ChosenChallenge | undefined,
+  challenge: ChosenChallenge,
 ): boolean {
-  if (challenge === undefined) return false;
   return timeLimitMs < officialValue(challenge.id, "time-limit") * 1000 ||
     rate < officialValue(challenge.id, "rate") ||
     recoveryMs > RECOVERY_SECONDS * 1000;
@@ -136,11 +160,15 @@ function checkLimits(
   late: LateRun | undefined,
 ): CheckedLimit[] {
   const values = limitedFigures(figures);
-  return (Object.keys(limits) as (keyof Limits)[]).map((figure) => {
-    const [value, limit] = [values[figure], limits[figure]];
+  const names = Object.keys(limits) as (keyof Limits)[];
+  return names.map((figure): CheckedLimit => {
+    const value = values[figure];
+    const limit = limits[figure];
     const met = value !== undefined && value < limit;
-    const doubtful = !met && late &&
-      !isClearMiss(figure, value ?? 0, limit, late);
-    return { figure, value, limit, met, ...doubtful && { doubtful } };
+    const checked = { figure, value, limit, met };
+    if (met || !late) return checked;
+    const isClear = value !== undefined &&
+      isClearMiss(figure, value, limit, late);
+    return isClear ? checked : { ...checked, doubtful: true };
   });
 }

@@ -3,8 +3,6 @@
  * explain the test's figures.
  */
 import { countRequests } from "../../../testing/checkers/history.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { tableOf } from "../../runner/trace.ts";
 import {
   countMessageTypes,
   type MessageTypeStats,
@@ -13,12 +11,15 @@ import {
   findRoutes,
   type Route,
 } from "../../../testing/explain/messages/spread.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
 
 /** The largest number of types in the results. A faulty node may invent one for each message. */
 const MAX_TYPES = 20;
 /** Figures about fewer values than this say little. */
 const MIN_VALUES = 20;
 
+/** A breakdown of a test's messages. */
 export interface TrafficFigures {
   /**
    * The number of operations in the analysed period. Undefined for a short run
@@ -42,34 +43,63 @@ export interface TrafficFigures {
   slowest?: Route | undefined;
 }
 
-/** @param isSet Whether the workload adds values to a set. */
+/**
+ * Analyses the stored messages of a test.
+ *
+ * @param isSet Whether the workload adds values to a set.
+ */
 export function trafficOf(
   result: TestResult,
   nodes: readonly string[],
   isSet: boolean,
 ): TrafficFigures {
-  const { messages, history, causedFaults, isShort } = result;
-  const isCut = messages.length < result.messageCount;
-  const untilMs = isCut ? (messages.at(-1)?.sentUs ?? 0) / 1000 : Infinity;
   const table = tableOf(result);
-  // Don't trace values if nodes were restarted, because a restarted node
-  // forgets the values it had.
-  const follows = isSet &&
-    history.filter(({ f }) => f === "add").length >= MIN_VALUES &&
-    !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
-  const values = follows && table.values.isTraceable ? table.values : undefined;
+  const tracesValues = isSet && canTraceValues(result);
+  const values = tracesValues && table.values.isTraceable
+    ? table.values
+    : undefined;
   const routes = values && findRoutes(table, nodes);
   const isNode = (id: string) => table.roleOf(id) === "node";
-  const counted = history.filter(({ invokedAt }) => invokedAt <= untilMs);
-  return {
-    ...!isShort && { operations: countRequests(counted) },
-    ...isCut && { untilMs },
+  const betweenNodes = table.internal.filter(({ src, dest }) =>
+    isNode(src) && isNode(dest)
+  );
+  const traffic: TrafficFigures = {
+    ...measurePeriod(result),
     types: countMessageTypes(table, values).slice(0, MAX_TYPES),
-    betweenNodes:
-      table.internal.filter(({ src, dest }) => isNode(src) && isNode(dest))
-        .length,
-    ...follows && { hasValues: routes !== undefined },
-    typical: routes?.[Math.floor(routes.length / 2)],
-    slowest: routes?.at(-1),
+    betweenNodes: betweenNodes.length,
   };
+  if (tracesValues) traffic.hasValues = routes !== undefined;
+  // The routes are sorted by their duration.
+  traffic.typical = routes?.[Math.floor(routes.length / 2)];
+  traffic.slowest = routes?.at(-1);
+  return traffic;
+}
+
+/** A restarted node forgets the values that it had, which would distort their routes. */
+function canTraceValues({ history, causedFaults }: TestResult): boolean {
+  const additions = history.filter(({ f }) => f === "add");
+  const hadRestart = causedFaults.some(({ kind }) =>
+    kind === "kill" || kind === "crash"
+  );
+  return additions.length >= MIN_VALUES && !hadRestart;
+}
+
+type Period = Pick<TrafficFigures, "operations" | "untilMs">;
+
+/** Describes the part of a run whose messages were stored. */
+function measurePeriod(
+  { messages, messageCount, history, isShort }: TestResult,
+): Period {
+  const isTruncated = messages.length < messageCount;
+  const untilMs = isTruncated
+    ? (messages.at(-1)?.sentUs ?? 0) / 1000
+    : Infinity;
+  const period: Period = {};
+  if (!isShort) {
+    period.operations = countRequests(
+      history.filter(({ invokedAt }) => invokedAt <= untilMs),
+    );
+  }
+  if (isTruncated) period.untilMs = untilMs;
+  return period;
 }

@@ -1,17 +1,26 @@
-/** Says what a run's first problem expected of a reply, and what it found there. */
+/** Contrasts the reply that a check expected with the reply that it found. */
+import {
+  type CheckName,
+  isFromCheck,
+  type LogCheckName,
+  type TransactionCheckName,
+} from "../../../testing/checkers/check_name.ts";
 import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
 import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { briefFields } from "../story/brief_body.ts";
-import { CALLBACKS, COUNTER, ECHO, IDS, REGISTER, SET } from "./simple.ts";
 import type { Expectation, Expectations } from "./expectation.ts";
 import { LOGS } from "./logs.ts";
+import { CALLBACKS, COUNTER, ECHO, IDS, REGISTER, SET } from "./simple.ts";
 import { TRANSACTIONS } from "./transactions.ts";
 
-/** The rules of the workloads that have one check, by its name. */
-const BY_CHECK = new Map<string, Expectations>([
+/** The rules of the workloads that have only one check, by the check's name. */
+const RULES_BY_CHECK: ReadonlyMap<string, Expectations> = new Map<
+  CheckName,
+  Expectations
+>([
   ["echo", ECHO],
   ["unique-ids", IDS],
   ["set", SET],
@@ -20,54 +29,94 @@ const BY_CHECK = new Map<string, Expectations>([
   ["linearizable", REGISTER],
 ]);
 
-/** The checks of logs and of transactions. A user's own check may mean something else by the same kind. */
-const LOG_CHECKS =
-  /^(shape|offsets|duplicates|unsent|order|skipped|lost|unseen|committed)$/;
-const TRANSACTION_CHECKS =
-  /^(shape|internal|unwritten|G1[abc]|duplicates|lost-update|agreement|monotonic|own-writes|incompatible-order)$/;
+const LOG_OPERATIONS: readonly string[] = ["send", "poll", "committed"];
 
+/**
+ * The checks to which the rules for logs apply. A user's own check may mean
+ * something else by the same kind of finding.
+ */
+const LOG_CHECKS: readonly LogCheckName[] = [
+  "shape",
+  "offsets",
+  "duplicates",
+  "unsent",
+  "order",
+  "skipped",
+  "lost",
+  "unseen",
+  "committed",
+];
+/** The checks to which the rules for transactions apply. */
+const TRANSACTION_CHECKS: readonly TransactionCheckName[] = [
+  "shape",
+  "internal",
+  "unwritten",
+  "G1a",
+  "G1b",
+  "G1c",
+  "duplicates",
+  "lost-update",
+  "agreement",
+  "monotonic",
+  "own-writes",
+  "incompatible-order",
+];
+
+/** An expectation as plain data, which refers to operations by their index. */
 export interface Contrast extends Omit<Expectation, "found"> {
-  /** `origin` names the reply that has this `part`. */
+  /** The wrong part of each reply. `origin` names that reply in words. */
   found: readonly { operation: number; part: string; origin: string }[];
 }
 
-/** Returns `undefined` if the problem is no matter of one or two replies. */
+/** Returns `undefined` unless one or two replies suffice to show the problem. */
 export function contrastOf(
-  { check, kind, operations, keys: [key] = [], values }: Finding,
+  finding: Finding,
   history: readonly HistoryEntry[],
 ): Contrast | undefined {
-  const [first, other = first] = lookUpOperations(
-    history,
-    operations?.slice(0, 2),
-  );
+  const expectation = findExpectation(finding, history);
+  if (expectation === undefined) return undefined;
+  const found = expectation.found.map(([entry, part]) => ({
+    operation: entry.index,
+    part,
+    origin: describeOrigin(entry, finding.keys?.[0]),
+  }));
+  return { ...expectation, found };
+}
 
-  if (!first || !other || !kind) return undefined;
-  const rules = rulesOf(check, first);
-  const isRefused = first.status !== "ok" && rules !== REGISTER;
+function findExpectation(
+  finding: Finding,
+  history: readonly HistoryEntry[],
+): Expectation | undefined {
+  const { check, kind, operations = [], keys = [], values } = finding;
+  const [first, second] = lookUpOperations(history, operations.slice(0, 2));
+  if (!first || !kind) return undefined;
+  const rules = selectRules(finding, first);
+  // A register may correctly answer with an error, so its rule covers errors.
+  if (first.status !== "ok" && rules !== REGISTER) return expectSuccess(first);
   // A user's own checker may leave out the values.
-  const expectation = isRefused
-    ? success(first)
-    : values && rules?.[kind]?.({ check, first, other, key, values });
-  return expectation && {
-    ...expectation,
-    found: expectation.found.map(([entry, part]) => (
-      { operation: entry.index, part, origin: originOf(entry, key) }
-    )),
-  };
+  if (!values) return undefined;
+  const other = second ?? first;
+  return rules?.[kind]?.({ check, first, other, key: keys[0], values });
 }
 
-function rulesOf(check: string, { f }: HistoryEntry): Expectations | undefined {
+function selectRules(
+  finding: Finding,
+  { f }: HistoryEntry,
+): Expectations | undefined {
   if (f === "txn") {
-    return TRANSACTION_CHECKS.test(check) ? TRANSACTIONS : undefined;
+    return isFromCheck(finding, ...TRANSACTION_CHECKS)
+      ? TRANSACTIONS
+      : undefined;
   }
-  const isOfLog = ["send", "poll", "committed"].includes(f) &&
-    LOG_CHECKS.test(check);
-  return isOfLog ? LOGS : BY_CHECK.get(check);
+  const isAboutLog = LOG_OPERATIONS.includes(f) &&
+    isFromCheck(finding, ...LOG_CHECKS);
+  return isAboutLog ? LOGS : RULES_BY_CHECK.get(finding.check);
 }
 
-function success(entry: HistoryEntry): Expectation | undefined {
+/** Returns the expectation for a request that got an error, or no reply. */
+function expectSuccess(entry: HistoryEntry): Expectation | undefined {
   const { request, code, unanswered } = entry;
-  if (!request || code === undefined && !unanswered) return undefined;
+  if (!request || (code === undefined && !unanswered)) return undefined;
   return {
     expected: `${request.type}_ok`,
     rule: "a node must serve its clients",
@@ -75,10 +124,9 @@ function success(entry: HistoryEntry): Expectation | undefined {
   };
 }
 
-function originOf(
-  { index, node, final, f, request = { type: f } }: HistoryEntry,
-  key: unknown,
-): string {
+/** Names an operation, as in "operation 4, final read at n1". */
+function describeOrigin(entry: HistoryEntry, key: unknown): string {
+  const { index, node, final, f, request = { type: f } } = entry;
   const fields = key === undefined
     ? ""
     : briefFields(request, { key, values: [key] });

@@ -1,18 +1,19 @@
-/** The declaration of the rule that a kind of problem breaks. */
+/** The types of the rules that say what a check expected of a reply. */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { formatValue } from "../../../testing/explain/phrases.ts";
 
-/** The largest length of a value, in characters. */
-const MAX_VALUE = 30;
+/** Longer values are shortened to this many characters. */
+const MAX_VALUE_LENGTH = 30;
 
+/** The result that a check expected, and the result that it found instead. */
 export interface Expectation {
   /** The mistake in the challenge's words, if the checker's sentence is harder to read. */
   headline?: string;
   expected: string;
-  /** The reason to expect that. */
+  /** The rule of the workload from which `expected` follows. */
   rule: string;
-  /** The wrong part of a reply. Two replies only contradict each other, so either may be right. */
+  /** The wrong part of a reply. If there are two, they contradict each other, and either may be right. */
   found: readonly (readonly [reply: HistoryEntry, part: string])[];
   /** The offsets that prove the problem, which a shortened reply must keep. */
   proof?: readonly number[];
@@ -21,17 +22,20 @@ export interface Expectation {
 /** The facts of a checker's finding. */
 export interface Breach {
   check: string;
-  /** The operation that shows the problem, and the one that it contradicts, or else the same again. */
+  /** The operation that shows the problem. */
   first: HistoryEntry;
+  /** The operation that `first` contradicts, or `first` itself if there is none. */
   other: HistoryEntry;
   key: unknown;
   values: readonly unknown[];
 }
 
+/** A workload's rule for each kind of finding. A rule returns `undefined` if the replies don't show the problem. */
 export type Expectations = Readonly<
   Partial<Record<FindingKind, (breach: Breach) => Expectation | undefined>>
 >;
 
+/** Formats a value so that it fits in a sentence. */
 export function brief(value: unknown): string {
-  return formatValue(value, MAX_VALUE);
+  return formatValue(value, MAX_VALUE_LENGTH);
 }

@@ -1,4 +1,5 @@
 /** The rules for the logs of challenge 5. */
+import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import {
@@ -11,16 +12,21 @@ import {
 type Pair = readonly [offset: number, message: unknown];
 
 export const LOGS: Expectations = {
-  "disagreement": (breach) => wrongPoll(breach) ?? sharedOffset(breach),
-  "duplicate": (breach) => wrongPoll(breach) ?? twoOffsets(breach),
-  "wrong-order": (breach) => wrongPoll(breach) ?? lowerOffset(breach),
-  "missing-values": (breach) => wrongPoll(breach) ?? missingMessage(breach),
-  "malformed-result": ({ first }) => negativeOffset(first),
-  "unsent-value": ({ first, key, values: [value] }) => ({
-    expected: `not ${brief(value)}`,
-    rule: `no client had stored that for key ${brief(key)}`,
-    found: [[first, brief(withMessage(first, key, value)[0] ?? value)]],
-  }),
+  "disagreement": (breach) => findWrongPoll(breach) ?? findSharedOffset(breach),
+  "duplicate": (breach) => findWrongPoll(breach) ?? findTwoOffsets(breach),
+  "wrong-order": (breach) =>
+    findWrongPoll(breach) ?? describeLowerOffset(breach),
+  "missing-values": (breach) =>
+    findWrongPoll(breach) ?? findMissingMessage(breach),
+  "malformed-result": ({ first }) => findNegativeOffset(first),
+  "unsent-value"({ first, key, values: [message] }) {
+    const [pair] = pairsWithMessage(first, key, message);
+    return {
+      expected: `not ${brief(message)}`,
+      rule: `no client had stored that for key ${brief(key)}`,
+      found: [[first, brief(pair ?? message)]],
+    };
+  },
   "stale-read": ({ first, other, values: [said, least] }) => ({
     expected: `${least} or more`,
     rule: `${other.node} had confirmed that offset in operation ${other.index}`,
@@ -28,26 +34,33 @@ export const LOGS: Expectations = {
   }),
 };
 
-/** Returns the offsets and messages that a send or a poll has shown of a log. */
-function pairsOf({ f, value, result }: HistoryEntry, key: unknown): Pair[] {
+/** Returns the offsets and messages of one log that a send or a poll revealed. */
+function listPairs({ f, value, result }: HistoryEntry, key: unknown): Pair[] {
+  // The checker reports other problems only for results of the right shape.
   if (f === "send") return [[result as number, value]];
-  return f === "poll" && Object(result)[`${key}`] || [];
+  if (f !== "poll") return [];
+  return Object(result)[`${key}`] ?? [];
 }
 
-function withMessage(
+/** Returns the offset from which a poll asked for a log. */
+function requestedOffset(poll: HistoryEntry, key: unknown): number {
+  return Object(poll.value)[`${key}`];
+}
+
+function pairsWithMessage(
   entry: HistoryEntry,
   key: unknown,
   message: unknown,
 ): Pair[] {
   const text = canonical(message);
-  return pairsOf(entry, key).filter((pair) => canonical(pair[1]) === text);
+  return listPairs(entry, key).filter((pair) => canonical(pair[1]) === text);
 }
 
-function partOf({ f }: HistoryEntry, pair: Pair): string {
+function formatPair({ f }: HistoryEntry, pair: Pair): string {
   return f === "send" ? `offset ${pair[0]}` : brief(pair);
 }
 
-function negativeOffset(send: HistoryEntry): Expectation | undefined {
+function findNegativeOffset(send: HistoryEntry): Expectation | undefined {
   const { f, result, key } = send;
   if (f !== "send" || typeof result !== "number" || result >= 0) {
     return undefined;
@@ -61,26 +74,41 @@ function negativeOffset(send: HistoryEntry): Expectation | undefined {
 }
 
 /** Finds a poll that is wrong whatever the other replies say. */
-function wrongPoll({ first, other, key }: Breach): Expectation | undefined {
+function findWrongPoll({ first, other, key }: Breach): Expectation | undefined {
   for (const poll of [first, other].filter(({ f }) => f === "poll")) {
-    const pairs = pairsOf(poll, key);
-    const from = Object(poll.value)[`${key}`];
-    if (pairs[0] && pairs[0][0] < from) {
-      return {
-        headline: `a poll asked for offset ${from}, but got offset ${
-          pairs[0][0]
-        }`,
-        expected: `offset ${from} or more`,
-        rule: "a poll starts at the requested offset",
-        found: [[poll, brief(pairs[0])]],
-        proof: [pairs[0][0]],
-      };
-    }
-    const at = pairs.findIndex(([offset], i) =>
-      i > 0 && offset <= pairs[i - 1]![0]
-    );
-    const [before, after] = [pairs[at - 1], pairs[at]];
-    if (!before || !after) continue;
+    const expectation = findEarlyStart(poll, key) ?? findDisorder(poll, key);
+    if (expectation) return expectation;
+  }
+  return undefined;
+}
+
+function findEarlyStart(
+  poll: HistoryEntry,
+  key: unknown,
+): Expectation | undefined {
+  const [firstPair] = listPairs(poll, key);
+  if (firstPair === undefined) return undefined;
+  const [offset] = firstPair;
+  const requested = requestedOffset(poll, key);
+  const startsEarly = offset < requested;
+  if (!startsEarly) return undefined;
+  return {
+    headline: `a poll asked for offset ${requested}, but got offset ${offset}`,
+    expected: `offset ${requested} or more`,
+    rule: "a poll starts at the requested offset",
+    found: [[poll, brief(firstPair)]],
+    proof: [offset],
+  };
+}
+
+function findDisorder(
+  poll: HistoryEntry,
+  key: unknown,
+): Expectation | undefined {
+  const pairs = listPairs(poll, key);
+  for (const [i, after] of pairs.entries()) {
+    const before = pairs[i - 1];
+    if (before === undefined || before[0] < after[0]) continue;
     return {
       headline: `a poll returned offset ${after[0]} after offset ${before[0]}`,
       expected: "rising offsets",
@@ -92,88 +120,104 @@ function wrongPoll({ first, other, key }: Breach): Expectation | undefined {
   return undefined;
 }
 
-function sharedOffset(
-  { first, other, key, values }: Breach,
-): Expectation | undefined {
-  const earlier = withMessage(other, key, values[1]);
-  for (const pair of withMessage(first, key, values[0])) {
-    const rival = earlier.find(([offset]) => offset === pair[0]);
-    if (rival === undefined) continue;
-    const offset = `offset ${pair[0]}`;
-    const name = `key ${brief(key)}`;
-    const words = first.f === "send" && other.f === "send"
-      ? {
-        headline: `messages ${brief(rival[1])} and ${
-          brief(pair[1])
-        } of ${name} both got ${offset}`,
-        expected: "different offsets",
-        rule: "each offset of a log has one message",
-      }
-      : {
-        headline: `two replies disagree on the message at ${offset} of ${name}`,
-        expected: "one message",
-        rule:
-          "a poll returns pairs of offset and message, as send_ok gave them",
-      };
+function describeSharedOffset(
+  { first, other, key }: Breach,
+  [offset, message]: Pair,
+  [, rivalMessage]: Pair,
+): Omit<Expectation, "found"> {
+  const log = `key ${brief(key)}`;
+  if (first.f === "send" && other.f === "send") {
+    const messages = `${brief(rivalMessage)} and ${brief(message)}`;
     return {
-      ...words,
-      found: [[other, partOf(other, rival)], [first, partOf(first, pair)]],
+      headline: `messages ${messages} of ${log} both got offset ${offset}`,
+      expected: "different offsets",
+      rule: "each offset of a log has one message",
+    };
+  }
+  return {
+    headline:
+      `two replies disagree on the message at offset ${offset} of ${log}`,
+    expected: "one message",
+    rule: "a poll returns pairs of offset and message, as send_ok gave them",
+  };
+}
+
+/** Finds the offset at which two replies have different messages. */
+function findSharedOffset(breach: Breach): Expectation | undefined {
+  const { first, other, key, values } = breach;
+  const rivals = pairsWithMessage(other, key, values[1]);
+  for (const pair of pairsWithMessage(first, key, values[0])) {
+    const rival = rivals.find(([offset]) => offset === pair[0]);
+    if (rival === undefined) continue;
+    return {
+      ...describeSharedOffset(breach, pair, rival),
+      found: [[other, formatPair(other, rival)], [
+        first,
+        formatPair(first, pair),
+      ]],
     };
   }
   return undefined;
 }
 
-function twoOffsets(
+function findTwoOffsets(
   { first, other, key, values: [message] }: Breach,
 ): Expectation | undefined {
-  const own = withMessage(first, key, message);
-  const [earlier] = own.length > 1 ? own : withMessage(other, key, message);
+  const own = pairsWithMessage(first, key, message);
+  const [earlier] = own.length > 1
+    ? own
+    : pairsWithMessage(other, key, message);
   const later = own.at(-1);
   if (!earlier || !later) return undefined;
+  const name = `message ${brief(message)} of key ${brief(key)}`;
   return {
-    headline: `message ${brief(message)} of key ${
-      brief(key)
-    } is at two offsets`,
+    headline: `${name} is at two offsets`,
     expected: "one offset",
     rule: "a message keeps the offset that its send_ok gave it",
     found: own.length > 1
       ? [[first, `${brief(earlier)} and ${brief(later)}`]]
-      : [[other, partOf(other, earlier)], [first, partOf(first, later)]],
+      : [[other, formatPair(other, earlier)], [
+        first,
+        formatPair(first, later),
+      ]],
   };
 }
 
-function lowerOffset({ first, other, key }: Breach): Expectation {
+function describeLowerOffset({ first, other, key }: Breach): Expectation {
+  const offsets = `offset ${first.result} after offset ${other.result}`;
   return {
-    headline: `a send to key ${
-      brief(key)
-    } got offset ${first.result} after offset ${other.result}`,
+    headline: `a send to key ${brief(key)} got ${offsets}`,
     expected: "rising offsets",
     rule: "a send appends to its log",
-    found: [other, first].map((one) => [one, `offset ${one.result}`]),
+    found: [other, first].map((send) => [send, `offset ${send.result}`]),
   };
 }
 
-function missingMessage(
-  { check, first, other, key, values: [message] }: Breach,
-): Expectation | undefined {
+/** Finds the place in a poll's reply at which a message should have been. */
+function findMissingMessage(breach: Breach): Expectation | undefined {
+  const { first, other, key, values: [message] } = breach;
   const [poll, source] = first.f === "send" ? [other, first] : [first, other];
-  const [pair] = withMessage(source, key, message);
-  if (poll.f !== "poll" || !pair) return undefined;
-  const pairs = pairsOf(poll, key);
-  const isDue = Object(poll.value)[`${key}`] <= pair[0] &&
-    !pairs.some(([offset]) => offset === pair[0]);
-  if (!isDue) return undefined;
-  const before = pairs.findLast(([offset]) => offset < pair[0]);
-  const after = pairs.find(([offset]) => offset > pair[0]);
+  const [missing] = pairsWithMessage(source, key, message);
+  if (poll.f !== "poll" || !missing) return undefined;
+  const [missingOffset] = missing;
+  const pairs = listPairs(poll, key);
+  const wasRequested = requestedOffset(poll, key) <= missingOffset;
+  const hasOffset = pairs.some(([offset]) => offset === missingOffset);
+  if (!wasRequested || hasOffset) return undefined;
+
+  const before = pairs.findLast(([offset]) => offset < missingOffset);
+  const after = pairs.find(([offset]) => offset > missingOffset);
+  const neighbours = [before, after].filter((pair) => pair !== undefined);
   const next = after ? brief(after) : "nothing";
-  const start = check === "unseen" ? "no poll returned" : "a poll left out";
+  const start = isFromCheck(breach, "unseen")
+    ? "no poll returned"
+    : "a poll left out";
   return {
     headline: `${start} message ${brief(message)} of key ${brief(key)}`,
-    expected: brief(pair),
-    rule: `${source.f}_ok gave that message the offset ${
-      pair[0]
-    }, in operation ${source.index}`,
+    expected: brief(missing),
+    rule:
+      `${source.f}_ok gave that message the offset ${missingOffset}, in operation ${source.index}`,
     found: [[poll, before ? `${next} after ${brief(before)}` : next]],
-    proof: [before, after].flatMap((one) => one?.[0] ?? []),
+    proof: neighbours.map(([offset]) => offset),
   };
 }

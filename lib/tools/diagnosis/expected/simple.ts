@@ -1,8 +1,9 @@
 /** The rules for echoes, ids, sets, counters and registers. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { plural } from "../../../util/plural.ts";
-import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
-import { briefValue } from "../story/brief_body.ts";
+import { briefDifference } from "../story/brief_body.ts";
 import {
   type Breach,
   brief,
@@ -14,10 +15,7 @@ export const ECHO: Expectations = {
   "wrong-value": ({ first }) => ({
     expected: brief(first.value),
     rule: "a reply repeats the text of its request",
-    found: [[
-      first,
-      briefValue(first.result, { values: [], key: undefined }, [first.value]),
-    ]],
+    found: [[first, briefDifference(first.result, [first.value])]],
   }),
 };
 
@@ -25,17 +23,17 @@ export const IDS: Expectations = {
   "duplicate": ({ first, other }) => ({
     expected: "different ids",
     rule: "each id is unique among all nodes",
-    found: [other, first].map((one) => [one, brief(one.result)]),
+    found: [other, first].map((entry) => [entry, brief(entry.result)]),
   }),
 };
 
 export const SET: Expectations = {
   "missing-values": (breach) =>
-    lacking(breach, "every message must reach every node"),
+    expectValue(breach, "every message must reach every node"),
   "stale-read": (breach) =>
-    lacking(breach, "a node keeps what it has acknowledged or returned"),
+    expectValue(breach, "a node keeps what it has acknowledged or returned"),
   "disagreement": (breach) =>
-    lacking(breach, "in the end, all nodes have the same messages"),
+    expectValue(breach, "in the end, all nodes have the same messages"),
   "unsent-value": ({ first, values: [value] }) => ({
     expected: `a list without ${brief(value)}`,
     rule: "a read returns only what clients have added",
@@ -43,8 +41,8 @@ export const SET: Expectations = {
   }),
   "duplicate"({ first, values: [value] }) {
     const text = canonical(value);
-    const copies = [first.result].flat().filter((one) =>
-      canonical(one) === text
+    const copies = [first.result].flat().filter((item) =>
+      canonical(item) === text
     );
     return {
       expected: `${brief(value)} once`,
@@ -56,10 +54,11 @@ export const SET: Expectations = {
 
 export const COUNTER: Expectations = {
   "wrong-sum"({ first, values: [result, least, most] }) {
+    // Additions with an unknown outcome allow only some of the sums in the range.
     const isInGap = Number(least) < Number(result) &&
       Number(result) < Number(most);
     return {
-      expected: isInGap ? "another sum" : rangeText(least, most),
+      expected: isInGap ? "another sum" : formatRange(least, most),
       rule: "a read returns the sum of the additions at all nodes",
       found: [[first, brief(result)]],
     };
@@ -72,29 +71,33 @@ export const COUNTER: Expectations = {
   "disagreement": ({ first, other }) => ({
     expected: "the same sum",
     rule: "in the end, all nodes agree",
-    found: [other, first].map((one) => [one, brief(one.result)]),
+    found: [other, first].map((read) => [read, brief(read.result)]),
   }),
 };
 
 export const CALLBACKS: Expectations = {
-  "wrong-value": wrongCount,
-  "kept-callback": wrongCount,
+  "wrong-value": expectCount,
+  "kept-callback": expectCount,
 };
 
 export const REGISTER: Expectations = {
   "not-linearizable": ({ first, other }) => ({
     expected: "the latest value",
     rule: "each operation takes effect at one moment, for all nodes",
-    found: [...new Set([other, first])].map((one) => [
-      one,
-      one.code === undefined
-        ? describeRegisterOperation(one)
-        : `error ${one.code}`,
-    ]),
+    found: [...new Set([other, first])].map((
+      entry,
+    ) => [entry, describeOutcome(entry)]),
   }),
 };
 
-function lacking(
+function describeOutcome(entry: HistoryEntry): string {
+  const { code } = entry;
+  return code === undefined
+    ? describeRegisterOperation(entry)
+    : `error ${code}`;
+}
+
+function expectValue(
   { first, values: [value] }: Breach,
   rule: string,
 ): Expectation {
@@ -107,17 +110,17 @@ function lacking(
   };
 }
 
-function wrongCount(
+function expectCount(
   { first, values: [count, least, most] }: Breach,
 ): Expectation | undefined {
   if (count === undefined) return undefined;
   return {
-    expected: rangeText(least, most),
+    expected: formatRange(least, most),
     rule: "a callback is pending until its reply or its timeout",
     found: [[first, brief(count)]],
   };
 }
 
-function rangeText(least: unknown, most: unknown): string {
+function formatRange(least: unknown, most: unknown): string {
   return least === most ? `${least}` : `${least} to ${most}`;
 }

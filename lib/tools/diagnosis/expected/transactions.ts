@@ -1,5 +1,5 @@
 /** The rules for transactions over registers and lists. */
-import { briefValue } from "../story/brief_body.ts";
+import { briefDifference, briefValue } from "../story/brief_body.ts";
 import {
   type Breach,
   brief,
@@ -8,28 +8,31 @@ import {
 } from "./expectation.ts";
 
 export const TRANSACTIONS: Expectations = {
-  "wrong-value": (breach) => ({
-    ...wrongRead(breach, "a transaction sees its own earlier writes and reads"),
-    ...breach.values.length > 1 && { expected: brief(breach.values[1]) },
-    headline: `a transaction contradicted itself on key ${brief(breach.key)}`,
-  }),
+  "wrong-value"(breach) {
+    const { key, values } = breach;
+    const rule = "a transaction sees its own earlier writes and reads";
+    const expectation = expectOtherValue(breach, rule);
+    // The second value, if there is one, is the one that it should have read.
+    if (values.length > 1) expectation.expected = brief(values[1]);
+    const headline = `a transaction contradicted itself on key ${brief(key)}`;
+    return { ...expectation, headline };
+  },
   "unsent-value": (breach) =>
-    wrongRead(breach, "a read returns only what was written before"),
+    expectOtherValue(breach, "a read returns only what was written before"),
   "stale-read": (breach) =>
-    wrongRead(
+    expectOtherValue(
       breach,
       `the node already had the later value ${brief(breach.values[1])}`,
     ),
   "dirty-read"(breach) {
     const { index, status } = breach.other;
+    const key = brief(breach.key);
     const fate = status === "fail"
       ? "failed"
       : "changed the key again before its end";
     return {
-      ...wrongRead(breach, `operation ${index} wrote that, but ${fate}`),
-      headline: `a transaction read an uncommitted value of key ${
-        brief(breach.key)
-      }`,
+      ...expectOtherValue(breach, `operation ${index} wrote that, but ${fate}`),
+      headline: `a transaction read an uncommitted value of key ${key}`,
     };
   },
   "missing-values": ({ first, values: [value] }) => ({
@@ -43,34 +46,29 @@ export const TRANSACTIONS: Expectations = {
     found: [[first, `${brief(value)} more than once`]],
   }),
   "disagreement"({ first, other, key, values }) {
-    const partOf = (value: unknown) =>
+    const format = (value: unknown) =>
       briefValue(value, { values: [], key }, values);
     return {
       headline: `two reads of key ${brief(key)} contradict each other`,
       expected: "one order of writes",
       rule: "all nodes apply the writes to a key in the same order",
-      found: [[other, partOf(values[1])], [first, partOf(values[0])]],
+      found: [[other, format(values[1])], [first, format(values[0])]],
     };
   },
   "lost-update": ({ first, other, values: [value] }) => ({
     expected: "different reads",
     rule: "of two updates of a key, the later one sees the earlier one",
-    found: [other, first].map((one) => [one, brief(value)]),
+    found: [other, first].map((txn) => [txn, brief(value)]),
   }),
   "malformed-result": ({ first }) => ({
     headline: "the reply to a transaction doesn't match its request",
-    expected: briefValue(first.value, { values: [], key: undefined }, [
-      first.result,
-    ]),
+    expected: briefDifference(first.value, [first.result]),
     rule: "only the values of reads may change",
-    found: [[
-      first,
-      briefValue(first.result, { values: [], key: undefined }, [first.value]),
-    ]],
+    found: [[first, briefDifference(first.result, [first.value])]],
   }),
 };
 
-function wrongRead(
+function expectOtherValue(
   { first, values: [value] }: Breach,
   rule: string,
 ): Expectation {

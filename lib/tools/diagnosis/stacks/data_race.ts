@@ -1,20 +1,20 @@
 /** The rule for the data races that a node's detector has reported. */
-import type { StackRule } from "./rule.ts";
-import { hint, type Note } from "../words/note.ts";
-import { problemsOf } from "../analysis/problems.ts";
-import { MAX_PLACES, stackMarks, unblamed } from "./places.ts";
-import { all } from "../../languages/runtimes.ts";
-import { exitOf } from "../analysis/node_error.ts";
-import type { Race } from "../../runner/threads/races.ts";
-import type { SourceMark } from "../story/story.ts";
 import type { Blame } from "../../../testing/explain/pointers.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { fileAndLine, shortName } from "../words/thread_lines.ts";
 import { alignColumns } from "../../../util/columns.ts";
-import { raceFixText } from "../words/race_fix.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { HeldLock } from "../../languages/runtime.ts";
+import { all } from "../../languages/runtimes.ts";
 import type { Place } from "../../languages/shared/place.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { Race } from "../../runner/threads/races.ts";
+import { exitOf } from "../analysis/node_error.ts";
+import { problemsOf } from "../analysis/problems.ts";
+import type { SourceMark } from "../story/story.ts";
+import { hint, type Note } from "../words/note.ts";
+import { raceFixText } from "../words/race_fix.ts";
+import { fileAndLine, shortName } from "../words/thread_lines.ts";
+import { MAX_PLACES, stackMarks, unblamed } from "./places.ts";
+import type { StackRule } from "./rule.ts";
 
 const CAUSE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
@@ -46,10 +46,13 @@ export const DATA_RACE: StackRule = {
   places({ result }) {
     const { races = [] } = result;
     const [problem] = problemsOf(result);
+    const markRaces = (count: number) =>
+      races.slice(0, count).flatMap((race, i) =>
+        accessMarks(race, i + 1, races.length)
+      );
     // A data race beside another failure may have nothing to do with it.
-    return problem === undefined || problem.kind === "data-race"
-      ? races.slice(0, MAX_PLACES).flatMap((race) => accessMarks(race, races))
-      : races.slice(0, 1).flatMap((race) => unblamed(accessMarks(race, races)));
+    const isMainProblem = problem === undefined || problem.kind === "data-race";
+    return isMainProblem ? markRaces(MAX_PLACES) : unblamed(markRaces(1));
   },
   caveats({ result, first }) {
     // A repeat has no race detector. A valid run has shown its races as a hint.
@@ -57,16 +60,24 @@ export const DATA_RACE: StackRule = {
     const evidence = isUnshown ? raceLines(first) : [];
     if (evidence.length > 0) return [{ ...IN_FIRST_RUN, evidence }];
     const step = result.races?.find(({ forLines }) => forLines)?.forLines;
+    if (!step) return [];
     const text = `For the files and lines of a data race, ${step}.`;
-    return step ? [{ kind: "no-lines", text, only: "report" }] : [];
+    return [{ kind: "no-lines", text, only: "report" }];
   },
   hasLines: ({ problem }) => problem.kind === "data-race",
   isRace: ({ result, problem }, blame) =>
     problem.kind === "data-race" || overlapsWithRace(blame, result) ||
-    all("races").some(({ crash }) => crash?.test(exitOf(result)?.text ?? "")),
+    hasCrashedOfRace(result),
 };
 
-/** Describes the races that the source doesn't show. It shows the first ones, if they have lines. */
+/** A runtime may itself end a program that races, as Go does after concurrent writes to a map. */
+function hasCrashedOfRace(result: TestResult): boolean {
+  const exit = exitOf(result);
+  return exit !== undefined &&
+    all("races").some(({ crash }) => crash?.test(exit.text));
+}
+
+/** Describes the races that aren't marked in the source: those without lines, and all after the first `markedCount`. */
 function unmarkedLines(races: readonly Race[], markedCount: number): string[] {
   const unmarked = races.filter((race, i) =>
     i >= markedCount || race.accesses.some(({ frame }) => !frame?.line)
@@ -74,25 +85,22 @@ function unmarkedLines(races: readonly Race[], markedCount: number): string[] {
   return raceLines({ races: unmarked });
 }
 
-function accessMarks(race: Race, races: readonly Race[]): SourceMark[] {
-  const label = races.length > 1
-    ? `Data race ${races.indexOf(race) + 1} of ${races.length}`
-    : "Data race";
-  const name = races.length > 1
-    ? `Data race ${races.indexOf(race) + 1}`
-    : label;
+/** Marks both accesses of a race, and their locks. `number` counts from 1 to `total`. */
+function accessMarks(race: Race, number: number, total: number): SourceMark[] {
+  const name = total > 1 ? `Data race ${number}` : "Data race";
+  const label = total > 1 ? `${name} of ${total}` : name;
   return race.accesses.flatMap(({ frame, isWrite, inside, lock }, i) => {
-    const access = `a ${isWrite ? "write" : "read"}${
-      inside ? ` inside ${inside}` : ""
-    }`;
+    if (!frame) return [];
+    const action = isWrite ? "a write" : "a read";
+    const access = inside ? `${action} inside ${inside}` : action;
     const order = i === 0 ? "earlier" : "later";
-    const marks = stackMarks(frame ? [frame] : [], {
+    const marks = stackMarks([frame], {
       kind: "data-race",
       label,
       brief: `${name}: ${access}`,
       text: `The ${order} access in ${race.node}: ${access}`,
     });
-    return lock && frame ? [...marks, lockMark(lock, frame)] : marks;
+    return lock ? [...marks, lockMark(lock, frame)] : marks;
   });
 }
 
@@ -109,11 +117,12 @@ function overlapsWithRace(
   { node, operations }: Blame,
   { races = [], history }: TestResult,
 ): boolean {
-  const [first, second] = history.filter((one) =>
-    one.node === node && operations.includes(one.index)
+  if (!races.some((race) => race.node === node)) return false;
+  const [first, second] = history.filter((entry) =>
+    entry.node === node && operations.includes(entry.index)
   );
-  return races.some((race) => race.node === node) && second !== undefined &&
-    second.invokedAt < first!.completedAt;
+  if (!first || !second) return false;
+  return second.invokedAt < first.completedAt;
 }
 
 /** Describes each data race of a run. */
@@ -121,21 +130,27 @@ export function raceLines(
   { races = [] }: Pick<TestResult, "races">,
   indent = "  ",
 ): string[] {
+  // The logs of other seeds are not stored.
   const logged = races.filter(({ seed }) => seed === undefined);
-  const forLines = logged.find(({ forLines }) => forLines)?.forLines;
-  const nodes = [...new Set(logged.map(({ node }) => node))];
-  const notes = [
-    nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
-    nodes.length > 1 && `The logs of ${joinWithAnd(nodes)} have their stacks.`,
-    forLines && `For files and lines, ${forLines}.`,
-  ].filter(Boolean).join(" ");
-  return races.flatMap((race) => [
-    `Two accesses in ${race.node} are a data race${
-      race.seed === undefined ? "" : `, in seed ${race.seed}`
-    }:`,
-    ...alignColumns(race.accesses.map(accessRow), { indent }),
-    ...race === logged.at(-1) && notes ? [indent + notes] : [],
-  ]);
+  const lines: string[] = [];
+  for (const race of races) {
+    const seed = race.seed === undefined ? "" : `, in seed ${race.seed}`;
+    lines.push(
+      `Two accesses in ${race.node} are a data race${seed}:`,
+      ...alignColumns(race.accesses.map(accessRow), { indent }),
+    );
+    if (race === logged.at(-1)) lines.push(indent + pointToLogs(logged));
+  }
+  return lines;
+}
+
+function pointToLogs(races: readonly Race[]): string {
+  const nodes = [...new Set(races.map(({ node }) => node))];
+  const pointer = nodes.length === 1
+    ? `The log of ${nodes[0]} has their stacks.`
+    : `The logs of ${joinWithAnd(nodes)} have their stacks.`;
+  const step = races.find(({ forLines }) => forLines)?.forLines;
+  return step ? `${pointer} For files and lines, ${step}.` : pointer;
 }
 
 function accessRow({ isWrite, frame }: Race["accesses"][number]): string[] {
@@ -149,5 +164,6 @@ export function raceText({ node, accesses }: Race): string {
     frame?.line ? fileAndLine(frame) : []
   );
   const where = [...new Set(places)].join(" and ");
-  return `${node} has a data race${where && ` at ${where}`}`;
+  const text = `${node} has a data race`;
+  return where ? `${text} at ${where}` : text;
 }

@@ -1,22 +1,23 @@
 /** The rules for a crash, an uncaught error that has ended only a thread or a task, and a logged error. */
+import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
-import type { StackedRun, StackRule } from "./rule.ts";
+import type { NodeErrors } from "../../runner/result.ts";
 import {
   crashOf,
   deadThreadOf,
   exitOf,
   shortened,
 } from "../analysis/node_error.ts";
-import { stackMarks, unblamed } from "./places.ts";
-import type { Period, SourceMark } from "../story/story.ts";
-import { fileAndLine } from "../words/thread_lines.ts";
-import type { NodeErrors } from "../../runner/result.ts";
-import { type Note, notesOf } from "../words/note.ts";
-import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import { loggedErrorOf } from "../analysis/problems.ts";
+import type { Period, SourceMark } from "../story/story.ts";
+import { type Note, notesOf } from "../words/note.ts";
+import { fileAndLine } from "../words/thread_lines.ts";
+import { stackMarks, unblamed } from "./places.ts";
+import type { StackedRun, StackRule } from "./rule.ts";
 
-type NodeError = Omit<ThreadError, "atMs">;
+type UntimedError = Omit<ThreadError, "atMs">;
 
+/** A node's process has ended. */
 export const CRASH: StackRule = {
   periods: (run) =>
     errorPeriods(crashOf(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
@@ -33,6 +34,7 @@ export const CRASH: StackRule = {
     exitOf(result) !== undefined && result.looping === undefined,
 };
 
+/** An error has ended a thread or a task, but not its process. */
 export const UNCAUGHT_ERROR: StackRule = {
   // The headline names a thread that has died.
   notes: ({ result }) => deadThreadOf(result) ? [] : threadErrorNotes(result),
@@ -47,15 +49,17 @@ export const UNCAUGHT_ERROR: StackRule = {
       ? []
       : errorMarks(errorWithLines(run), crashOf(run.result)),
   hasLines: ({ result: { threadError: error } }, { silent }) =>
-    error?.node === silent && !!error?.stack?.length,
+    error?.node === silent && hasStack(error),
 };
 
+/** A node has caught and logged an error instead of replying. */
 export const LOGGED_ERROR: StackRule = {
   places({ result }) {
-    const { node, stack = [] } = loggedErrorOf(result) ?? {};
-    return stackMarks(crashOf(result) ? [] : stack, {
+    const error = loggedErrorOf(result);
+    if (!error?.stack || crashOf(result)) return [];
+    return stackMarks(error.stack, {
       kind: "logged-error",
-      label: `${node} logged an error from here`,
+      label: `${error.node} logged an error from here`,
     });
   },
 };
@@ -66,12 +70,18 @@ export const ERROR_ELSEWHERE: StackRule = {
     isElsewhere(run) ? unblamed(errorMarks(errorWithLines(run))) : [],
 };
 
-function errorWithLines({ result, lines }: StackedRun): NodeError | undefined {
-  return result.threadError?.stack?.length
-    ? result.threadError
-    : lines?.uncaught;
+function hasStack(error: UntimedError | undefined): boolean {
+  return error?.stack !== undefined && error.stack.length > 0;
 }
 
+/** Returns the run's uncaught error if its stack is known, or else that of the repeat. */
+function errorWithLines(
+  { result, lines }: StackedRun,
+): UntimedError | undefined {
+  return hasStack(result.threadError) ? result.threadError : lines?.uncaught;
+}
+
+/** Whether the blame falls on another node than the one with the uncaught error. */
 function isElsewhere(run: StackedRun): boolean {
   return run.blame !== undefined &&
     run.blame.node !== errorWithLines(run)?.node;
@@ -80,19 +90,22 @@ function isElsewhere(run: StackedRun): boolean {
 function errorPeriods(error: ThreadError | undefined, verb: string): Period[] {
   if (error === undefined) return [];
   const { node, atMs: fromMs, stack: [place] = [] } = error;
-  const text = `${node} ${verb}${place ? ` at ${fileAndLine(place)}` : ""}`;
+  const where = place ? ` at ${fileAndLine(place)}` : "";
+  const text = `${node} ${verb}${where}`;
   return [{ kind: "error", fromMs, node, text, isMoment: true }];
 }
 
-export function crashMarks(crash: NodeError | undefined): SourceMark[] {
-  const label = `${crash?.node} crashed here`;
-  return stackMarks(crash?.stack ?? [], { kind: "crash", label });
+/** Marks the stack of a crash, if there is one. */
+export function crashMarks(crash: UntimedError | undefined): SourceMark[] {
+  if (!crash?.stack) return [];
+  const label = `${crash.node} crashed here`;
+  return stackMarks(crash.stack, { kind: "crash", label });
 }
 
 /** Marks the stack of an uncaught error, unless it is the error of a crash. */
 export function errorMarks(
-  error: NodeError | undefined,
-  crash?: NodeError,
+  error: UntimedError | undefined,
+  crash?: UntimedError,
 ): SourceMark[] {
   if (!error || error.text === crash?.text) return [];
   return stackMarks(error.stack ?? [], {
@@ -123,8 +136,12 @@ export function repeatErrorNotes({ result, lines }: StackedRun): Note[] {
   return [{ ...errorNote(lines.uncaught), kind: "repeat-error" }];
 }
 
-/** @param atMs The time of the error, if the note should have it. */
-export function errorNote({ node, text }: NodeError, atMs?: number): Note {
+/**
+ * States an uncaught error.
+ *
+ * @param atMs The time of the error, if the note should have it.
+ */
+export function errorNote({ node, text }: UntimedError, atMs?: number): Note {
   let intro = `a thread or task of ${node} had an uncaught error or a panic`;
   if (atMs !== undefined) {
     intro += atMs < 0 ? " during the set-up" : ` at ${formatSeconds(atMs)}`;

@@ -1,11 +1,11 @@
 /** The rule for a lock that a node has taken, and never released. */
-import type { StackRule } from "./rule.ts";
-import { MAX_PLACES, repeatMarks } from "./places.ts";
+import { RUNTIMES } from "../../languages/runtimes.ts";
 import { lockWaitsOf } from "../analysis/stuck.ts";
 import { notesOf } from "../words/note.ts";
-import { RUNTIMES } from "../../languages/runtimes.ts";
+import { MAX_PLACES, repeatMarks } from "./places.ts";
+import type { StackRule } from "./rule.ts";
 
-const INNOCENT =
+const WAITS_MAY_BE_INNOCENT =
   "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it.";
 
 export const FORGOTTEN_LOCK: StackRule = {
@@ -21,11 +21,12 @@ export const FORGOTTEN_LOCK: StackRule = {
     ),
   caveats: ({ result, stacks, lines }) =>
     lockWaitsOf(result, stacks?.node) && !lines?.unreleased?.length
-      ? notesOf("innocent-waits", INNOCENT)
+      ? notesOf("innocent-waits", WAITS_MAY_BE_INNOCENT)
       : [],
   hasLines({ result }, { silent, waitsForLock }) {
     const locked = lockWaitsOf(result, silent);
     if (!locked || silent === result.looping) return false;
+    // A repeat is worthwhile only if it can find the line that took the lock.
     const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>
       stacks?.unit === locked.unit && observer?.findsLocks
     );

@@ -1,19 +1,25 @@
 /** The hint on requests that a node never answered, although the test is valid. */
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { tableOf } from "../../runner/trace.ts";
-import { type Unanswered, unansweredOf } from "../../runner/unanswered.ts";
-import { plural } from "../../../util/plural.ts";
-import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
+import {
+  type HistoryEntry,
+  requestTypeOf,
+} from "../../../testing/checkers/history.ts";
 import { explainMissingReply } from "../../../testing/explain/detectors/missing_reply.ts";
-import { isInternal } from "../../../testing/explain/messages/message.ts";
-import { createSubject } from "../../../testing/explain/messages/subject.ts";
 import {
   formatBody,
   formatOperation,
   formatTimelineLine,
 } from "../../../testing/explain/evidence_lines.ts";
+import {
+  isInternal,
+  type TracedMessage,
+} from "../../../testing/explain/messages/message.ts";
+import { createSubject } from "../../../testing/explain/messages/subject.ts";
 import { formatValue } from "../../../testing/explain/phrases.ts";
+import { plural } from "../../../util/plural.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { type Unanswered, unansweredOf } from "../../runner/unanswered.ts";
+import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
 import { stacksLines } from "../words/thread_lines.ts";
 
 /**
@@ -26,46 +32,58 @@ export function hangLines(result: TestResult): string[] {
   // Final requests follow a recovery period. If a thread still waits for a lock
   // after that, an earlier fault is no excuse.
   const hasRecovered = history.some(({ final }) => final);
-  const found = unansweredOf(result).find((one) =>
-    !one.isExcused ||
-    hasRecovered && lockWaitsOf(result, one.entries[0]!.node)
-  );
-  if (found === undefined) return [];
-  const own = stacks.find(({ node }) => node === found.entries[0]!.node);
-  return [
-    headingOf(found),
-    ...messageLines(found.entries[0]!, result),
-    ...own ? stacksLines(own, result.looping) : [],
-  ];
+  for (const unanswered of unansweredOf(result)) {
+    const [first] = unanswered.entries;
+    if (first === undefined) continue;
+    const staysLocked = hasRecovered &&
+      lockWaitsOf(result, first.node) !== undefined;
+    if (unanswered.isExcused && !staysLocked) continue;
+    const nodeStacks = stacks.find(({ node }) => node === first.node);
+    const threadLines = nodeStacks
+      ? stacksLines(nodeStacks, result.looping)
+      : [];
+    return [
+      describeHang(first, unanswered),
+      ...messageLines(first, result),
+      ...threadLines,
+    ];
+  }
+  return [];
 }
 
-function headingOf({ entries, isStuck }: Unanswered): string {
-  const { node, index, request } = entries[0]!;
-  const type = formatValue(request!.type);
-  const later = entries.length - 1;
+function describeHang(
+  first: HistoryEntry,
+  { entries, isStuck }: Unanswered,
+): string {
+  const { node, index } = first;
+  const type = formatValue(requestTypeOf(first));
+  const laterCount = entries.length - 1;
   if (isStuck) {
-    const since = later === 0
+    const requests = laterCount === 0
       ? `its last ${type} request, operation ${index},`
-      : `its last ${later + 1} ${type} requests, from operation ${index} on,`;
-    return `${node} may be stuck, as it left ${since} unanswered:`;
+      : `its last ${entries.length} ${type} requests, from operation ${index} on,`;
+    return `${node} may be stuck, as it left ${requests} unanswered:`;
   }
-  const others = later === 0 ? "" : ` and ${plural(later, "later one")}`;
+  const others = laterCount === 0
+    ? ""
+    : ` and ${plural(laterCount, "later one")}`;
   return `${node} left a request${others} unanswered, although no fault disturbed it:`;
 }
 
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
   const subject = { ...createSubject(tableOf(result)), operations: [entry] };
-  const messages = explainMissingReply(subject)?.messages.filter(isInternal) ??
-    [];
+  const messages = explainMissingReply(subject)?.messages ?? [];
   return [
     formatTimelineLine(entry.invokedAt, formatOperation(entry)),
-    ...messages.map(({ sentMs, src, dest, body, lost }) => {
-      const fate = lost === undefined ? "" : `; it was lost (${lost})`;
-      return formatTimelineLine(
-        sentMs,
-        `${src} sent ${formatBody(body)} to ${dest}${fate}`,
-      );
-    }),
+    ...messages.filter(isInternal).map(formatMessage),
   ];
+}
+
+function formatMessage(
+  { sentMs, src, dest, body, lost }: TracedMessage,
+): string {
+  const fate = lost === undefined ? "" : `; it was lost (${lost})`;
+  const text = `${src} sent ${formatBody(body)} to ${dest}${fate}`;
+  return formatTimelineLine(sentMs, text);
 }

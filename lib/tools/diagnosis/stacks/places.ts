@@ -1,7 +1,7 @@
 /** Turns stacks into marked source lines. */
-import type { SourceMark } from "../story/story.ts";
-import type { Place } from "../../languages/shared/place.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import type { SourceMark } from "../story/story.ts";
 import { fileAndLine } from "../words/thread_lines.ts";
 
 /** The largest number of calls of a stack that are shown. */
@@ -14,6 +14,7 @@ export type Remark = Omit<SourceMark, keyof Place | "tone">;
 
 /** Marks the innermost call of a stack, and its callers. */
 export function stackMarks(stack: Stack, remark: Remark): SourceMark[] {
+  // A recursive call appears only once.
   const distinct = new Map(
     stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
   );
@@ -39,13 +40,13 @@ function callerMark(place: Place, callee: Place): SourceMark {
   };
 }
 
-/** Marks a stack of a repeat. */
+/** Like {@linkcode stackMarks}, but for a stack from a repeat, whose source may have changed. */
 export function repeatMarks(stack: Stack, remark: Remark): SourceMark[] {
-  return stackMarks(stack, remark).map(withAge);
+  return stackMarks(stack, remark).map(flagIfChanged);
 }
 
-/** A repeat has the `code` of each line, unless the file is newer than the program. */
-export function withAge(mark: SourceMark): SourceMark {
+/** Flags a mark whose file is newer than the program. A repeat omits the `code` of such lines. */
+export function flagIfChanged(mark: SourceMark): SourceMark {
   return mark.code === undefined ? { ...mark, lack: "changed" } : mark;
 }
 

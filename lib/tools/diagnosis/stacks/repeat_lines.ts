@@ -1,33 +1,40 @@
 /** The rule for the lines that a repeat has found: those that sent the marked messages, wait, or never ran. */
+import { formatValue } from "../../../testing/explain/phrases.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { RUNTIMES } from "../../languages/runtimes.ts";
+import type { Stack } from "../../languages/shared/observer.ts";
+import type { Place } from "../../languages/shared/place.ts";
 import {
   type Block,
+  type FrequentLine,
   hasPlaces,
   type Lack,
   type SentBy,
   type SourceLines,
   type StuckAt,
 } from "../analysis/source_lines.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
-import { RUNTIMES } from "../../languages/runtimes.ts";
-import type { Stack } from "../../languages/shared/observer.ts";
-import type { Place } from "../../languages/shared/place.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
+import type { SourceMark } from "../story/story.ts";
+import { type Note, notesOf } from "../words/note.ts";
 import {
+  flagIfChanged,
   MAX_CALLS,
   type Remark,
   repeatMarks,
   unblamed,
-  withAge,
 } from "./places.ts";
 import type { StackRule } from "./rule.ts";
-import { type Note, notesOf } from "../words/note.ts";
-import type { SourceMark } from "../story/story.ts";
 
 /** The largest number of places, besides the blocks that never ran. */
 const MAX_PLACES = 5;
 /** A line that sent this share of a flood is blamed, even if another sent more. */
 const MAJOR_SHARE = 0.1;
+
+/**
+ * The rank of a place is the position of its item, plus this much for each level
+ * of callers. So the first item's caller comes between the second and the third item.
+ */
+const RANK_PER_CALLER = 1.5;
 
 const NO_REPEAT =
   "Gyre has not looked for lines: it skips that in a table, and after Ctrl-C. The command “Repeat this run” looks for them.";
@@ -42,7 +49,7 @@ interface Item extends Remark {
 export const REPEAT_LINES: StackRule = {
   places({ lines }) {
     if (lines === undefined) return [];
-    const items = fitted(itemsOf(lines), MAX_PLACES);
+    const items = fitItems(listItems(lines));
     return [...items.flatMap(itemMarks), ...lines.neverRan.map(blockMark)];
   },
   caveats({ lines, awaitsLines }, places) {
@@ -58,10 +65,12 @@ function lackNotes(
   lines: SourceLines,
   places: readonly Place[],
 ): Note[] {
-  const reason = lines.lack && lackText(lines.lack, lines);
+  const reason = lines.lack && describeLack(lines.lack, lines);
   if (hasPlaces(lines)) {
-    const text = `Not checked for code that never ran: ${reason}.`;
-    return reason ? notesOf("no-counts", text) : [];
+    return notesOf(
+      "no-counts",
+      reason && `Not checked for code that never ran: ${reason}.`,
+    );
   }
   if (places.some(({ line }) => line)) {
     return notesOf("no-lines", reason && `No further lines: ${reason}.`);
@@ -82,7 +91,7 @@ function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {
 }
 
 function blockMark(block: Block): SourceMark {
-  return withAge({
+  return flagIfChanged({
     ...block,
     kind: "never-ran",
     tone: "unused",
@@ -90,45 +99,46 @@ function blockMark(block: Block): SourceMark {
   });
 }
 
-function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
-  return [
-    ...stuck.map(stuckItem),
-    ...sent.map((one): Item => ({
-      kind: "sent",
-      label: "Sent here",
-      text: messageText(one),
-      brief: briefOf(one),
-      isInTimeline: one.m !== undefined,
-      isMinor: sent[0]?.role === "access" && one.role !== "access",
-      stack: one.stack,
-    })),
-    ...frequent.map(({ type, count, share, stack }, i): Item => {
-      const text = `${formatThousands(count)} messages ${formatValue(type)}, ${
-        Math.round(100 * share)
-      } % of the nodes' traffic`;
-      const brief = `Sent ${text}`;
-      const isMinor = i > 0 && share < MAJOR_SHARE;
-      return {
-        kind: "frequent",
-        label: "Sent here",
-        text,
-        brief,
-        isMinor,
-        stack,
-      };
-    }),
-  ];
+function listItems({ stuck, sent, frequent }: SourceLines): Item[] {
+  // If a cause names an access to a store, the other messages only accompany it.
+  const leadsWithAccess = sent[0]?.role === "access";
+  const sentItems = sent.map((message): Item => ({
+    kind: "sent",
+    label: "Sent here",
+    text: describeMessage(message),
+    brief: describeBriefly(message),
+    isInTimeline: message.m !== undefined,
+    isMinor: leadsWithAccess && message.role !== "access",
+    stack: message.stack,
+  }));
+  return [...stuck.map(stuckItem), ...sentItems, ...frequent.map(frequentItem)];
 }
 
-function briefOf({ type, isEarlierCopy, stack: [place] }: SentBy): string {
+function frequentItem(
+  { type, count, share, stack }: FrequentLine,
+  position: number,
+): Item {
+  const messages = `${formatThousands(count)} messages ${formatValue(type)}`;
+  const percent = Math.round(100 * share);
+  const text = `${messages}, ${percent} % of the nodes' traffic`;
+  return {
+    kind: "frequent",
+    label: "Sent here",
+    text,
+    brief: `Sent ${text}`,
+    isMinor: position > 0 && share < MAJOR_SHARE,
+    stack,
+  };
+}
+
+function describeBriefly(
+  { type, isEarlierCopy, stack: [place] }: SentBy,
+): string {
   if (isEarlierCopy) return "Printed the first copy";
-  if (place?.isHandler && type === "error") {
-    return "This handler ended with an error";
-  }
   if (place?.isHandler) {
-    return `This handler returned ${
-      type ? formatValue(type) : "the wrong reply"
-    }`;
+    if (type === "error") return "This handler ended with an error";
+    const reply = type ? formatValue(type) : "the wrong reply";
+    return `This handler returned ${reply}`;
   }
   return type === undefined
     ? "Printed the wrong output"
@@ -145,34 +155,33 @@ function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
       stack,
     };
   }
-  const after = sent === undefined
-    ? ""
-    : `, after sending ${formatValue(sent)}`;
-  return {
-    kind: isRunning ? "runs" : "waits",
-    label: isRunning ? "Still runs here" : "Waits here",
-    text: `${node} at the end of the run${after}`,
-    ...after && { brief: `Still waits here${after}` },
-    stack,
-  };
+  const kind = isRunning ? "runs" : "waits";
+  const label = isRunning ? "Still runs here" : "Waits here";
+  const text = `${node} at the end of the run`;
+  if (sent === undefined) return { kind, label, text, stack };
+  const after = `after sending ${formatValue(sent)}`;
+  const brief = `Still waits here, ${after}`;
+  return { kind, label, text: `${text}, ${after}`, brief, stack };
 }
 
-/** Shortens items to a number of places. The first item's caller comes before a third item. */
-function fitted(items: readonly Item[], room: number): Item[] {
-  const kept = items.flatMap(({ stack }, item) =>
-    stack.slice(0, MAX_CALLS).map((_, depth) => ({
+/** Shortens the stacks of items, and drops whole items, until `MAX_PLACES` places remain. */
+function fitItems(items: readonly Item[]): Item[] {
+  const places = items.flatMap((item, position) =>
+    item.stack.slice(0, MAX_CALLS).map((place, depth) => ({
       item,
-      rank: item + 1.5 * depth,
+      place,
+      rank: position + RANK_PER_CALLER * depth,
     }))
-  ).sort((a, b) => a.rank - b.rank).slice(0, room);
-  return items.map((one, i) => ({
-    ...one,
-    stack: one.stack.slice(0, kept.filter(({ item }) => item === i).length),
-  }))
+  );
+  const kept = places.sort((a, b) => a.rank - b.rank).slice(0, MAX_PLACES);
+  const keptStackOf = (item: Item) =>
+    kept.filter((entry) => entry.item === item).map(({ place }) => place);
+  return items
+    .map((item) => ({ ...item, stack: keptStackOf(item) }))
     .filter(({ stack }) => stack.length > 0);
 }
 
-function messageText(
+function describeMessage(
   { role, src, dest, type, operation, isEarlierCopy }: SentBy,
 ): string {
   const message = `${formatValue(type)} from ${src} to ${dest}`;
@@ -210,16 +219,11 @@ function messageText(
   }
 }
 
-function lackText(lack: Lack, { isRealTime }: SourceLines): string {
+function describeLack(lack: Lack, { isRealTime }: SourceLines): string {
   const repeat = `a repeat in ${isRealTime ? "real" : "virtual"} time`;
   switch (lack.kind) {
     case "language":
-      return `Gyre finds them only in ${
-        joinWithAnd(
-          RUNTIMES.filter(({ observer }) => observer).map(({ name }) => name)
-            .sort(),
-        )
-      }`;
+      return `Gyre finds them only in ${listObservableLanguages()}`;
     case "source":
       return "for that, --bin must name the source";
     case "virtual-time":
@@ -233,9 +237,9 @@ function lackText(lack: Lack, { isRealTime }: SourceLines): string {
     case "other-failure":
       return `${repeat} failed in another way`;
     case "no-cause":
-      return `${repeat} failed without this cause${
-        isRealTime ? "" : "; add --virtual-time"
-      }`;
+      return isRealTime
+        ? `${repeat} failed without this cause`
+        : `${repeat} failed without this cause; add --virtual-time`;
     case "tool":
       return lack.reason;
     case "no-verdict":
@@ -247,4 +251,9 @@ function lackText(lack: Lack, { isRealTime }: SourceLines): string {
     case "no-report":
       return "Gyre could not observe this program in a repeat";
   }
+}
+
+function listObservableLanguages(): string {
+  const observable = RUNTIMES.filter(({ observer }) => observer);
+  return joinWithAnd(observable.map(({ name }) => name).sort());
 }

@@ -1,13 +1,13 @@
 /** The declaration of something that a node's stacks can show, such as a forgotten lock. */
-import type { TestResult } from "../../runner/result.ts";
+import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
 import type { Blame } from "../../../testing/explain/pointers.ts";
+import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { SourceLines } from "../analysis/source_lines.ts";
 import type { Case } from "../case.ts";
-import type { Note } from "../words/note.ts";
-import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
 import type { Period, SourceMark } from "../story/story.ts";
 import type { Symptoms } from "../symptoms.ts";
+import type { Note } from "../words/note.ts";
 
 /** A run, with all that is known about its stacks. */
 export interface StackedRun {
@@ -24,21 +24,22 @@ export interface StackedRun {
   first: TestResult;
 }
 
-/** Each part tests its own condition, and returns nothing if that doesn't hold. */
+/** A rule's contributions to a diagnosis. Each method returns nothing, or `false`, if the rule doesn't apply to a run. */
 export interface StackRule {
-  /** Its statements about a run that is not valid. */
+  /** Returns the notes on a run that is not valid. */
   notes?(run: Case): Note[];
-  /** Its hints on a valid run. A mistake fails the run with `--strict`, and a caution doesn't. */
+  /** Returns the hints on a valid run that fail it with `--strict`. */
   mistakes?(result: TestResult): Note[];
+  /** Returns the hints on a valid run that are only warnings. */
   cautions?(result: TestResult): Note[];
-  /** Its events in the timeline of some messages. */
+  /** Returns the events to add to a timeline that shows `messages`. */
   periods?(result: TestResult, messages: readonly TracedMessage[]): Period[];
-  /** Its source lines, by importance. */
+  /** Returns the source lines to mark, by importance. */
   places?(run: StackedRun): SourceMark[];
-  /** The limits of those lines, given the places of all rules and of the timeline. */
+  /** Returns notes on what the marked lines can't show. `places` has the lines of all rules and of the timeline. */
   caveats?(run: StackedRun, places: readonly SourceMark[]): Note[];
-  /** Whether it explains the failure's lines, so that no repeat is needed. */
+  /** Whether the rule already has the failure's source lines, so that no repeat is needed. */
   hasLines?(run: Case, symptoms: Symptoms): boolean;
-  /** Whether it makes the failure depend on the order of threads. */
+  /** Whether the failure depends on the order of threads. */
   isRace?(run: Case, blame: Blame): boolean;
 }

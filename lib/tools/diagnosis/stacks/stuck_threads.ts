@@ -1,17 +1,17 @@
 /** The rule for the threads that were blocked or still running when a run ended. */
-import type { StackRule } from "./rule.ts";
-import { firstStuck } from "../analysis/stuck.ts";
-import { stacksLines, waitLines } from "../words/thread_lines.ts";
-import { hangLines } from "./hang_hint.ts";
-import { hint } from "../words/note.ts";
-import type { TestResult } from "../../runner/result.ts";
-import type { Stacks } from "../../runner/threads/stacks.ts";
-import type { SourceMark } from "../story/story.ts";
-import { MAX_PLACES, stackMarks } from "./places.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Frame } from "../../languages/runtime.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import { firstStuck } from "../analysis/stuck.ts";
 import { type Case, hadFlood } from "../case.ts";
+import type { SourceMark } from "../story/story.ts";
+import { hint } from "../words/note.ts";
+import { stacksLines, waitLines } from "../words/thread_lines.ts";
+import { hangLines } from "./hang_hint.ts";
+import { MAX_PLACES, stackMarks } from "./places.ts";
+import type { StackRule } from "./rule.ts";
 
 /** Matches the function that Go's compiler makes of a `go` statement. */
 const GO_STATEMENT = /\.gowrap\d+$/;
@@ -33,7 +33,8 @@ export const STUCK_THREADS: StackRule = {
   places({ result, stacks, causes }) {
     if (stacks === undefined) return [];
     const loops = stacks.node === result.looping ? loopMarks(stacks) : [];
-    return [...loops, ...showsWaits(stacks, causes) ? waitMarks(stacks) : []];
+    const waits = showsWaits(stacks, causes) ? waitMarks(stacks) : [];
+    return [...loops, ...waits];
   },
   hasLines: ({ result: { looping, stacks = [] } }, { silent }) =>
     silent === looping &&
@@ -42,7 +43,7 @@ export const STUCK_THREADS: StackRule = {
     ),
 };
 
-/** In a loop of retries, a thread waits for each reply only briefly. */
+/** Whether a node's waits are evidence. In a flood of retries, a thread waits for each reply only briefly, so only locks count. */
 function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
   return waits.some(({ isLock }) => isLock || !hadFlood({ causes }));
 }
@@ -51,7 +52,9 @@ function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
 function blockedLines({ stacks = [], history }: TestResult): string[] {
   const blocked = stacks.find(({ node, waits }) =>
     waits.length > 0 &&
-    history.some((one) => one.node === node && one.final && one.unanswered)
+    history.some((entry) =>
+      entry.node === node && entry.final && entry.unanswered
+    )
   );
   if (blocked === undefined) return [];
   const [heading, ...rows] = waitLines(blocked, "");
@@ -71,7 +74,7 @@ function loopMarks({ node, unit, threads, running }: Stacks): SourceMark[] {
 function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
   const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
   return [...byLine.values()].slice(0, MAX_PLACES).flatMap((group) => {
-    const { frame, call, isLock } = group[0]!;
+    const { frame, call, isLock } = group[0];
     return stackMarks(isLock ? callsTo(frame, threads) : [frame], {
       kind: "waits",
       label: "Waits here",
@@ -81,10 +84,13 @@ function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
   });
 }
 
-/** Of the threads at one lock, the deepest is the most likely to hold it already. */
+/**
+ * Returns the call that waits for a lock, and its caller. Among the threads at
+ * that line, it picks the deepest, which is the most likely to hold the lock already.
+ */
 function callsTo(lock: Frame, threads: Stacks["threads"]): Frame[] {
   const [deepest = [lock]] = threads
-    .filter(([first]) => first!.file === lock.file && first!.line === lock.line)
+    .filter(([top]) => top?.file === lock.file && top?.line === lock.line)
     .sort((a, b) => b.length - a.length);
   return deepest.filter(({ name }) => !GO_STATEMENT.test(name)).slice(0, 2);
 }

@@ -1,15 +1,15 @@
 /** The rule for the thread switch that triggers a failure. */
-import type { ThreadSwitch } from "../../runner/threads/switch.ts";
-import type { Place } from "../../languages/shared/place.ts";
+import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
 import { indentedTable } from "../../../util/columns.ts";
+import type { Stack } from "../../languages/shared/observer.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import type { Period } from "../story/story.ts";
 import type { Note } from "../words/note.ts";
 import { fileAndLine } from "../words/thread_lines.ts";
-import type { StackRule } from "./rule.ts";
 import { stackMarks } from "./places.ts";
-import type { TestResult } from "../../runner/result.ts";
-import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
-import type { Period } from "../story/story.ts";
-import type { Stack } from "../../languages/shared/observer.ts";
+import type { StackRule } from "./rule.ts";
 
 /**
  * Matches a source line that takes a lock, or that is truncated and so might.
@@ -29,16 +29,17 @@ const ROUNDING_MS = 0.002;
 
 export const THREAD_SWITCH: StackRule = {
   notes: ({ result: { threadSwitch, hasPauses = false } }) =>
-    threadSwitch ? [switchNote(threadSwitch, hasPauses)] : [],
-  periods: waitsOf,
+    threadSwitch ? [switchNote(threadSwitch, { hasPauses })] : [],
+  periods: waitPeriods,
   places({ result: { threadSwitch, hasPauses } }) {
-    const { unit, place } = threadSwitch ?? {};
+    if (!threadSwitch?.place) return [];
+    const { unit, place } = threadSwitch;
     const where = hasPauses ? "at" : "before";
-    return stackMarks(place?.frames ?? [], {
+    return stackMarks(place.frames, {
       kind: "thread-switch",
       label: "Overtaken here",
       text:
-        `The run fails if a ${unit} of ${place?.node} waits ${where} this line, and passes if none does`,
+        `The run fails if a ${unit} of ${place.node} waits ${where} this line, and passes if none does`,
     });
   },
   caveats: ({ result: { threadSwitch } }) =>
@@ -49,8 +50,11 @@ export const THREAD_SWITCH: StackRule = {
   isRace: ({ result }) => result.threadSwitch !== undefined,
 };
 
-/** @param isPause Whether Python was paused within a line, and not a compiled program before a lock. */
-function switchNote({ unit, place }: ThreadSwitch, isPause: boolean): Note {
+/** With `hasPauses`, Gyre paused Python within a line. Otherwise it delayed a compiled program before a lock. */
+function switchNote(
+  { unit, place }: ThreadSwitch,
+  { hasPauses }: { hasPauses: boolean },
+): Note {
   if (place === undefined) {
     const text = `the failure depends on the order of ${unit}s.`;
     return { label: "Seen", kind: "thread-switch", text };
@@ -58,28 +62,34 @@ function switchNote({ unit, place }: ThreadSwitch, isPause: boolean): Note {
   const { frames } = place;
   const code = frames[0]?.code;
   const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
-  const when = isPause
+  const when = hasPauses
     ? "at a line where Python can switch threads"
     : `just before it ${step}`;
   return {
     label: "Cause",
     kind: "thread-switch",
     text: `a ${unit} of ${place.node} was overtaken ${when}.`,
-    evidence: [
-      ...indentedTable(
-        frames.toReversed().map((frame) => [
-          labelOf(frame),
-          frame.line ? frame.code ?? frame.name ?? "" : "",
-        ]),
-      ),
-      "  The run fails if it waits only there, and passes if it doesn't.",
-      ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
-    ],
+    evidence: evidenceLines(frames),
   };
 }
 
+/** Lists the calls that led to the switch, outermost first. */
+function evidenceLines(frames: Stack): string[] {
+  const rows = frames.toReversed().map((frame) => {
+    // Without a line, the first column already has the name.
+    const detail = frame.line ? frame.code ?? frame.name : undefined;
+    return [nameFrame(frame), detail ?? ""];
+  });
+  const lines = [
+    ...indentedTable(rows),
+    "  The run fails if it waits only there, and passes if it doesn't.",
+  ];
+  if (!frames[0]?.line) lines.push(`  ${FOR_SWITCH_LINE}`);
+  return lines;
+}
+
 /** Returns the waits of overtaken threads during which most of the shown messages were sent. */
-function waitsOf(
+function waitPeriods(
   { threadSwitch }: TestResult,
   messages: readonly TracedMessage[],
 ): Period[] {
@@ -90,7 +100,7 @@ function waitsOf(
   const countIn = ({ fromMs, untilMs }: typeof waits[number]) =>
     times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
   return waits.toSorted((a, b) => countIn(b) - countIn(a))
-    .filter((wait, i) => i === 0 || i < MAX_WAITS && countIn(wait) > 0)
+    .filter((wait, i) => i === 0 || (i < MAX_WAITS && countIn(wait) > 0))
     .map(({ fromMs, untilMs }) => {
       const ms = Number((untilMs - fromMs).toPrecision(2));
       const text = `a ${unit} waits ${ms} ms at ${where}`;
@@ -104,10 +114,10 @@ function waitsOf(
 
 /** Describes where a thread was held up, for the timeline of a whole run. */
 export function waitText(unit: string, node: string, frames: Stack): string {
-  const calls = frames.toReversed().map(labelOf).join(" → ");
+  const calls = frames.toReversed().map(nameFrame).join(" → ");
   return `a ${unit} of ${node} was held up at ${calls || "a lock"}`;
 }
 
-function labelOf(frame: Place): string {
+function nameFrame(frame: Place): string {
   return frame.line ? fileAndLine(frame) : frame.name ?? "?";
 }

@@ -1,6 +1,7 @@
 /** Describes the marked messages for the timeline and the diagram. */
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import {
+  bySendOrder,
   isClient,
   isLost,
   isStore,
@@ -12,18 +13,19 @@ import {
   formatValue,
   MAX_WORD_LENGTH,
 } from "../../../testing/explain/phrases.ts";
+import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
+import { excerpt } from "../../../util/shorten.ts";
+import { type Senders, senderStackOf } from "../analysis/source_lines.ts";
+import type { Examination } from "../examine.ts";
+import { messageAt } from "../message_at.ts";
+import { repeatMarks } from "../stacks/places.ts";
 import { fateOf, plainText } from "../words/event_words.ts";
 import { briefFields, briefValue, type Focus, focusOn } from "./brief_body.ts";
-import type { Examination } from "../examine.ts";
-import type { Senders } from "../analysis/source_lines.ts";
 import type { Arrow } from "./story.ts";
-import type { Label } from "../../../testing/explain/pointers.ts";
-import { repeatMarks } from "../stacks/places.ts";
-import { excerpt } from "../../../util/shorten.ts";
 
 /** The largest length of a body, in characters. */
-const MAX_BODY = 1000;
+const MAX_BODY_LENGTH = 1000;
 /** The fields of a store's messages that have the value of a key. */
 const VALUE_FIELDS = ["value", "from", "to"];
 /** The meanings of a store's errors. Their own texts repeat whole values. */
@@ -32,84 +34,127 @@ const STORE_ERRORS: Readonly<Record<string, string>> = {
   22: "error 22 (conflict)",
 };
 
-export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
-  const { table, marks } = run;
-  const { stacks = [], byMessage = [] } = senders ?? {};
-  const { contrast } = run.problems;
-  const focus = focusOn(run);
-  // Of replies that only contradict each other, none is blamed.
+/** The facts about a failure on which all of its arrows depend. */
+interface Scene {
+  table: MessageTable;
+  /** The marked messages. */
+  messages: readonly TracedMessage[];
+  senders: Senders | undefined;
+  /** The index of the operation whose reply is wrong, if a single one can be blamed. */
+  wrongOperation: number | undefined;
+  focus: Focus;
+  /** The focus for the wrong reply, which must keep the values that prove it wrong. */
+  wrongReplyFocus: Focus;
+  /** The numbers of the failed request, its reply, and the call that it waited for. */
+  essential: readonly (number | undefined)[];
+}
+
+/** Returns an arrow for each marked message, in the order of their sending. */
+export function arrowsOf(
+  run: Examination,
+  senders: Senders | undefined,
+): Arrow[] {
+  const scene = createScene(run, senders);
+  return run.marks.map((mark) => toArrow(mark, scene)).sort((a, b) =>
+    a.m - b.m
+  );
+}
+
+function createScene(run: Examination, senders: Senders | undefined): Scene {
+  const { table, marks, problem, problems: { contrast }, involved } = run;
+  const messages = marks.map(({ m }) => messageAt(table, m));
+  // If two replies only contradict each other, neither is blamed.
   const suspects = contrast?.found.map(({ operation }) => operation) ??
-    run.problem.operations;
-  const wrong = suspects?.length === 1 ? suspects[0] : undefined;
-  const proof = { ...focus, values: contrast?.proof ?? focus.values };
-  const messages = marks.map(({ m }) => table.at(m)!);
-  const request = failedRequest(run, wrong ?? run.involved[0]?.index, messages);
+    problem.operations;
+  const wrongOperation = suspects?.length === 1 ? suspects[0] : undefined;
+  const focus = focusOn(run);
+  const wrongReplyFocus = { ...focus, values: contrast?.proof ?? focus.values };
+  const request = findFailedRequest(
+    wrongOperation ?? involved[0]?.index,
+    messages,
+    table,
+  );
   const awaited = marks.find(({ role }) => role === "last");
   const essential = [request?.m, request?.reply, awaited?.m];
-  return marks.map(({ m, labels, operation, alike = [] }): Arrow => {
-    const message = table.at(m)!;
-    const { src, dest, body, reply, arrivals } = message;
-    const fields = fieldsOf(
-      message,
-      operation === wrong && isClient(dest) ? proof : focus,
-      (field) => versionsOf(field, message, messages, table),
-    );
-    const similar: Label = {
-      kind: "similar",
-      text: `and ${alike.length} more like it`,
-    };
-    const stack = stacks[byMessage[m] ?? -1] ?? [];
-    return {
-      m,
-      reply,
-      atMs: message.sentMs,
-      arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
-      src,
-      dest,
-      type: plainText(excerpt(typeLabelOf(body), 0, MAX_WORD_LENGTH)),
-      fields: plainText(fields),
-      body: plainText(formatValue(body, MAX_BODY)),
-      meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
-      fate: fateOf(message),
-      isReply: isReply(message),
-      isLost: isLost(message),
-      isFromService: table.roleOf(src) === "service",
-      operation,
-      isFinal: !!table.operationOf(message)?.final,
-      isEssential: essential.includes(m),
-      labels: alike.length > 0 ? [...labels, similar] : labels,
-      isBlamed: labels.some(({ kind }) =>
-        kind === "operation" ? operation === wrong : kind !== "node-call"
-      ),
-      senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
-    };
-  }).sort((a, b) => a.m - b.m);
+  return {
+    table,
+    messages,
+    senders,
+    wrongOperation,
+    focus,
+    wrongReplyFocus,
+    essential,
+  };
+}
+
+function toArrow(mark: Mark, scene: Scene): Arrow {
+  const { m, labels, operation } = mark;
+  const { table, senders } = scene;
+  const message = messageAt(table, m);
+  const { src, dest, body, reply, arrivals } = message;
+  const isOfWrongOperation = operation === scene.wrongOperation;
+  const focus = isOfWrongOperation && isClient(dest)
+    ? scene.wrongReplyFocus
+    : scene.focus;
+  const blames = ({ kind }: Label) =>
+    kind === "operation" ? isOfWrongOperation : kind !== "node-call";
+  const stack = senders ? senderStackOf(m, senders) : [];
+  return {
+    m,
+    reply,
+    atMs: message.sentMs,
+    arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
+    src,
+    dest,
+    type: plainText(excerpt(typeLabelOf(body), 0, MAX_WORD_LENGTH)),
+    fields: plainText(formatFields(message, focus, scene)),
+    body: plainText(formatValue(body, MAX_BODY_LENGTH)),
+    meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
+    fate: fateOf(message),
+    isReply: isReply(message),
+    isLost: isLost(message),
+    isFromService: table.roleOf(src) === "service",
+    operation,
+    isFinal: table.operationOf(message)?.final ?? false,
+    isEssential: scene.essential.includes(m),
+    labels: labelsWithCount(mark),
+    isBlamed: labels.some(blames),
+    senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
+  };
+}
+
+/** Adds a label that counts the other messages for which a mark stands. */
+function labelsWithCount({ labels, alike = [] }: Mark): readonly Label[] {
+  if (alike.length === 0) return labels;
+  const text = `and ${alike.length} more like it`;
+  return [...labels, { kind: "similar", text }];
 }
 
 /** Returns the request of an operation. A crash or wrong output has none, but may leave a marked request unanswered. */
-function failedRequest(
-  { table }: Examination,
+function findFailedRequest(
   operation: number | undefined,
   marked: readonly TracedMessage[],
+  table: MessageTable,
 ): TracedMessage | undefined {
-  const requests = marked.filter(({ src }) => isClient(src)).sort((a, b) =>
-    a.m - b.m
+  const requests = marked.filter(({ src }) => isClient(src)).sort(bySendOrder);
+  if (operation === undefined) {
+    return requests.find(({ reply }) => reply === undefined);
+  }
+  return requests.find((request) =>
+    table.operationOf(request)?.index === operation
   );
-  return operation === undefined
-    ? requests.find(({ reply }) => reply === undefined)
-    : requests.find((request) =>
-      table.operationOf(request)?.index === operation
-    );
 }
 
-/** A store's messages need few names, as in `"sum" from 1 to 3`. */
-function fieldsOf(
-  { src, dest, body }: TracedMessage,
+/** Formats a message's fields. Those of a store need few names, as in `"sum" from 1 to 3`. */
+function formatFields(
+  message: TracedMessage,
   focus: Focus,
-  versionsOf: (field: string) => unknown[],
+  scene: Scene,
 ): string {
+  const { src, body } = message;
+  const versionsOf = (field: string) => findVersions(field, message, scene);
   const names = ["key", ...VALUE_FIELDS].filter((name) => name in body);
-  if (![src, dest].some(isStore) || names.length === 0) {
+  if (!involvesStore(message) || names.length === 0) {
     return briefFields(body, focus, versionsOf);
   }
   return names.map((name) => {
@@ -118,21 +163,26 @@ function fieldsOf(
   }).join(" ");
 }
 
-/** Returns the values of a field in the messages of one type, or all values of one key of a store. */
-function versionsOf(
+/** Returns the values of a field in the marked messages of one type, or all marked values of one key of a store. */
+function findVersions(
   field: string,
   message: TracedMessage,
-  messages: readonly TracedMessage[],
-  table: MessageTable,
+  { table, messages }: Scene,
 ): unknown[] {
-  const topicOf = (one: TracedMessage) => {
-    const { dest, body } = table.at(one.request) ?? one;
-    return isStore(dest) ? canonical([dest, body["key"]]) : one.body.type;
-  };
-  const isStored = VALUE_FIELDS.includes(field) &&
-    [message.src, message.dest].some(isStore);
-  return messages.filter((one) => topicOf(one) === topicOf(message))
-    .flatMap(({ body }) =>
-      (isStored ? VALUE_FIELDS : [field]).map((name) => body[name])
-    );
+  const topic = topicOf(message, table);
+  const isStoredValue = VALUE_FIELDS.includes(field) && involvesStore(message);
+  const fields = isStoredValue ? VALUE_FIELDS : [field];
+  return messages
+    .filter((other) => topicOf(other, table) === topic)
+    .flatMap(({ body }) => fields.map((name) => body[name]));
+}
+
+/** Returns the store and the key that a message concerns, or else its type. */
+function topicOf(message: TracedMessage, table: MessageTable): string {
+  const { dest, body } = table.at(message.request) ?? message;
+  return isStore(dest) ? canonical([dest, body["key"]]) : message.body.type;
+}
+
+function involvesStore({ src, dest }: TracedMessage): boolean {
+  return isStore(src) || isStore(dest);
 }

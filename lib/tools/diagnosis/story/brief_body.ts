@@ -1,29 +1,31 @@
 /** Shortens a message's fields, but keeps the values that matter and those that changed. */
+import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
   contains,
   dataOf,
   isCollection,
 } from "../../../testing/explain/messages/relevance.ts";
+import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { formatValue } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
-import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
-import type { Finding } from "../../../testing/checkers/history.ts";
-import { shortened } from "../analysis/node_error.ts";
+import { plural } from "../../../util/plural.ts";
 import { excerpt, shortenMiddle } from "../../../util/shorten.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;
+/** A body with more fields is shortened. */
 const MAX_FIELDS = 12;
+/** Lists and maps that are nested more deeply are left out. */
 const MAX_DEPTH = 4;
-const MAX_SCALAR = 40;
-/** Of a map with a longer text, only the key that matters is shown. */
-const MAX_MAP = 50;
-/** The number of characters that a shortened text keeps before its first change. */
-const LEAD = 8;
-/** A text or a value is huge if its JSON is longer. */
-const MAX_TEXT = 2000;
+const MAX_SCALAR_LENGTH = 40;
+/** If a map's text is longer, only the problem's key is shown. */
+const MAX_MAP_LENGTH = 50;
+/** The number of characters that a shortened string keeps before its first change. */
+const CONTEXT_LENGTH = 8;
+/** The number of a problem's values that shortened messages keep. */
+const MAX_FOCUSED_VALUES = 3;
 
+/** The parts of a message that must survive when it is shortened. */
 export interface Focus {
   /** The keys and values that a problem concerns. */
   values: readonly unknown[];
@@ -31,11 +33,21 @@ export interface Focus {
   key: unknown;
 }
 
+/** The entries of a list or a map. `Object.entries` would need many times the memory of a huge list. */
+interface Entries {
+  items: readonly unknown[];
+  /** The keys of a map. A list has none. */
+  names: readonly string[];
+}
+
+/** A list or a map from a related message, with which a value is compared. */
+type Version = Record<string, unknown>;
+
 export function focusOn(subject: Subject): Focus {
   const { kind, values = [], keys = [] } = subject.problem;
   const wrong = values.some(Array.isArray) ? findWrongValues(subject) : values;
   return {
-    values: [...wrong.slice(0, 3), ...keys.slice(0, 1)],
+    values: [...wrong.slice(0, MAX_FOCUSED_VALUES), ...keys.slice(0, 1)],
     // A value that nobody sent may stem from any key.
     key: kind === "unsent-value" ? undefined : keys[0],
   };
@@ -57,128 +69,164 @@ export function briefFields(
     // A field such as "txn" only repeats the type.
     const isImplied = fields.length === 1 &&
       [name, `${name}_ok`].includes(`${body["type"]}`);
-    return isImplied ? text : `${excerpt(name, 0, MAX_SCALAR)} ${text}`;
+    return isImplied ? text : `${excerpt(name, 0, MAX_SCALAR_LENGTH)} ${text}`;
   });
-  return [...texts, ...fields.length > MAX_FIELDS ? ["…"] : []].join(", ");
+  if (fields.length > MAX_FIELDS) texts.push("…");
+  return texts.join(", ");
 }
 
-/** @param versions The values with which to compare it. */
+/** Formats a value briefly, but keeps the parts in which it differs from its other versions. */
+export function briefDifference(
+  value: unknown,
+  versions: readonly unknown[],
+): string {
+  return briefValue(value, { values: [], key: undefined }, versions);
+}
+
+/** Like {@linkcode briefDifference}, but also keeps the parts that are in focus. */
 export function briefValue(
-  part: unknown,
+  value: unknown,
   focus: Focus,
   versions: readonly unknown[],
   depth = 1,
 ): string {
-  if (typeof part === "string") return stringText(part, versions);
-  if (!isCollection(part)) return formatValue(part, MAX_SCALAR);
-  const isList = Array.isArray(part);
+  if (typeof value === "string") return briefString(value, versions);
+  if (!isCollection(value)) return formatValue(value, MAX_SCALAR_LENGTH);
+  const isList = Array.isArray(value);
   if (depth > MAX_DEPTH) return isList ? "[…]" : "{…}";
-  const others = versions.filter(isCollection) as Record<string, unknown>[];
-  const items = Object.values(part);
-  const names = isList ? [] : Object.keys(part);
-  const kept = keptOf(part, focus, others);
-  const texts = kept.flatMap((at, i) => {
-    const key = names[at] ?? `${at}`;
-    const inOthers = others.map((other) => other[key]);
-    const text = briefValue(items[at], focus, inOthers, depth + 1);
-    return isList
-      ? [...gapOf(at - (kept[i - 1] ?? -1) - 1), text]
-      : `${excerpt(key, 0, MAX_SCALAR)}:${text}`;
-  });
+
+  const others = versions.filter(isVersion);
+  const items = Object.values(value);
+  const names = isList ? [] : Object.keys(value);
+  const shown = selectPositions(value, { items, names }, focus, others);
+  const formatItem = (position: number) => {
+    const inOthers = others.map((other) => other[names[position] ?? position]);
+    return briefValue(items[position], focus, inOthers, depth + 1);
+  };
   return isList
-    ? `[${[...texts, ...gapOf(items.length - (kept.at(-1) ?? -1) - 1)]}]`
-    : `{${[...texts, ...kept.length < items.length ? ["…"] : []]}}`;
+    ? formatList(items.length, shown, formatItem)
+    : formatMap(names, new Set(shown), formatItem);
 }
 
-/** Says how many items of a list are left out, so that the positions of the others are clear. */
-function gapOf(count: number): string[] {
-  return count === 0 ? [] : [count === 1 ? "<1 item>" : `<${count} items>`];
+function isVersion(value: unknown): value is Version {
+  return isCollection(value);
 }
 
-/** Returns the positions of the entries to show. */
-function keptOf(
+/** Formats some items of a list. It counts the others, so that all positions are clear. */
+function formatList(
+  length: number,
+  shown: readonly number[],
+  formatItem: (position: number) => string,
+): string {
+  const texts: string[] = [];
+  let next = 0;
+  const skipTo = (position: number) => {
+    if (position > next) texts.push(`<${plural(position - next, "item")}>`);
+  };
+  for (const position of shown) {
+    skipTo(position);
+    texts.push(formatItem(position));
+    next = position + 1;
+  }
+  skipTo(length);
+  return `[${texts.join(",")}]`;
+}
+
+function formatMap(
+  names: readonly string[],
+  shown: ReadonlySet<number>,
+  formatItem: (position: number) => string,
+): string {
+  const texts: string[] = [];
+  for (const [position, name] of names.entries()) {
+    if (!shown.has(position)) continue;
+    const shortName = excerpt(name, 0, MAX_SCALAR_LENGTH);
+    texts.push(`${shortName}:${formatItem(position)}`);
+  }
+  if (shown.size < names.length) texts.push("…");
+  return `{${texts.join(",")}}`;
+}
+
+/** Returns the positions of the entries to show, in ascending order. */
+function selectPositions(
   collection: object,
+  entries: Entries,
   { key, values }: Focus,
-  others: readonly Record<string, unknown>[],
+  others: readonly Version[],
 ): number[] {
-  const isList = Array.isArray(collection);
-  // For a huge list, `Object.entries` would need many times its memory.
-  const items = Object.values(collection);
-  const names = isList ? [] : Object.keys(collection);
-  const all = [...items.keys()];
-  const named = key === undefined ? -1 : names.indexOf(`${key}`);
-  const isLong = named >= 0 && formatValue(collection).length > MAX_MAP;
-  if (all.length <= MAX_ENTRIES && !isLong) return all;
-  if (named >= 0) return [named];
-  const wanted = all.filter((i) => {
-    const part = items[i];
-    return values.some((value) =>
-      (isCollection(part) ? contains([part], value) : part === value) ||
-      !isList && names[i] === `${value}`
-    );
-  });
-  const changed = all.filter((i) => {
-    const [key, part] = [names[i] ?? i, items[i]];
-    return others.some((other) => canonical(other[key]) !== canonical(part));
-  });
+  const all = [...entries.items.keys()];
+  const keyPosition = key === undefined ? -1 : entries.names.indexOf(`${key}`);
+  const hasKey = keyPosition >= 0;
+  const isLongMap = hasKey && formatValue(collection).length > MAX_MAP_LENGTH;
+  if (all.length <= MAX_ENTRIES && !isLongMap) return all;
+  if (hasKey) return [keyPosition];
+
   const kept = new Set([
-    ...wanted.slice(-MAX_ENTRIES),
-    ...changed.length <= MAX_ENTRIES ? changed : [changed[0]!, changed.at(-1)!],
+    ...findFocused(entries, values).slice(-MAX_ENTRIES),
+    ...findChanged(entries, others),
   ]);
-  // The shortest of several versions has nothing new, and its length says enough.
-  const isStart = isList &&
+  const isList = Array.isArray(collection);
+  // If other versions only extend this list, its length says enough.
+  const isPrefix = isList &&
     others.some(({ length }) => Number(length) > all.length);
-  if (kept.size === 0 && !isStart) return [0, 1, all.length - 1];
-  // One item is shorter than its count.
-  return all.filter((i) =>
-    kept.has(i) ||
-    isList && (i === 0 || kept.has(i - 1)) &&
-      (i === all.length - 1 || kept.has(i + 1))
+  if (kept.size === 0 && !isPrefix) return [0, 1, all.length - 1];
+  // A single item is usually shorter than "<1 item>".
+  const endsGap = (i: number) => kept.has(i) || i < 0 || i === all.length;
+  const isSingle = (i: number) => isList && endsGap(i - 1) && endsGap(i + 1);
+  return all.filter((i) => kept.has(i) || isSingle(i));
+}
+
+/** Returns the positions of the entries that have one of `values` as their key or in their value. */
+function findFocused(
+  { items, names }: Entries,
+  values: readonly unknown[],
+): number[] {
+  const hasValue = (i: number, value: unknown) => {
+    const name = names[i];
+    if (name !== undefined && name === `${value}`) return true;
+    const item = items[i];
+    return isCollection(item) ? contains([item], value) : item === value;
+  };
+  return [...items.keys()].filter((i) =>
+    values.some((value) => hasValue(i, value))
   );
 }
 
-/** Leaves out the middle of a long text, and the start that it shares with its other versions. */
-function stringText(text: string, versions: readonly unknown[]): string {
-  if (text.length <= MAX_SCALAR) return quoted(text);
-  const others = versions.filter((one) =>
-    typeof one === "string" && one !== text
-  ) as string[];
-  let same = 0;
-  while (
-    others.length > 0 && others.every((other) => other[same] === text[same])
-  ) same++;
-  const rest = same > LEAD ? `…${excerpt(text, same - LEAD)}` : text;
-  return quoted(shortenMiddle(rest, MAX_SCALAR / 2));
-}
-
-/** Nodes often store JSON as a text, which is easier to read in single quotes. */
-function quoted(text: string): string {
-  return /^[^'\\]*"[^'\\]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
-}
-
-/** Returns the text of a problem. Its huge values keep the parts in which they differ. */
-export function briefText({ text, values = [] }: Finding): string {
-  for (const value of values.filter(isHuge)) {
-    const brief = briefValue(value, { values: [], key: undefined }, values);
-    text = text.replaceAll(canonical(value), () => brief);
-  }
-  return withoutHuge(text) as string;
-}
-
-/** Copies a diagnosis without huge texts and values. The fields that repeat a run stay whole. */
-export function withoutHuge(data: unknown, field = ""): unknown {
-  if (["command", "program", "blame"].includes(field)) return data;
-  if (typeof data === "string") return isHuge(data) ? shortened(data) : data;
-  if (["keys", "values"].includes(field) && Array.isArray(data)) {
-    return data.map((value) => isHuge(value) ? formatValue(value) : value);
-  }
-  if (Array.isArray(data)) return data.map((item) => withoutHuge(item));
-  if (data?.constructor !== Object) return data;
-  return Object.fromEntries(
-    Object.entries(data).map(([name, part]) => [name, withoutHuge(part, name)]),
+/** Returns the positions at which another version differs. If there are many, it returns the first and the last. */
+function findChanged(
+  { items, names }: Entries,
+  others: readonly Version[],
+): number[] {
+  const changed = [...items.keys()].filter((i) =>
+    others.some((other) =>
+      canonical(other[names[i] ?? i]) !== canonical(items[i])
+    )
   );
+  if (changed.length <= MAX_ENTRIES) return changed;
+  return [...changed.slice(0, 1), ...changed.slice(-1)];
 }
 
-function isHuge(value: unknown): boolean {
-  return formatValue(value, MAX_TEXT).length > MAX_TEXT;
+/** Leaves out the middle of a long string, and the start that it shares with its other versions. */
+function briefString(text: string, versions: readonly unknown[]): string {
+  if (text.length <= MAX_SCALAR_LENGTH) return quote(text);
+  const others = versions
+    .filter((version) => typeof version === "string")
+    .filter((version) => version !== text);
+  const start = commonPrefixLength(text, others) - CONTEXT_LENGTH;
+  const rest = start > 0 ? `…${excerpt(text, start)}` : text;
+  return quote(shortenMiddle(rest, MAX_SCALAR_LENGTH / 2));
+}
+
+/** @param others Strings that differ from `text`. */
+function commonPrefixLength(text: string, others: readonly string[]): number {
+  if (others.length === 0) return 0;
+  let length = 0;
+  while (others.every((other) => other[length] === text[length])) length++;
+  return length;
+}
+
+/** Nodes often store JSON in a string, which is easier to read in single quotes. */
+function quote(text: string): string {
+  const suitsSingleQuotes = text.includes('"') && !/['\\]/.test(text);
+  return suitsSingleQuotes ? `'${text}'` : JSON.stringify(text);
 }

@@ -3,57 +3,73 @@ import {
   isBetweenNodes,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
-import type { TestResult } from "../../runner/result.ts";
-import type { Period } from "./story.ts";
-import { endsOf } from "../selection.ts";
-import { plainFaults } from "../../runner/trace.ts";
-import { plural } from "../../../util/plural.ts";
-import { STACK_RULES } from "../stacks/rules.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { plural } from "../../../util/plural.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { plainFaults } from "../../runner/trace.ts";
+import { endsOf } from "../selection.ts";
+import { STACK_RULES } from "../stacks/rules.ts";
 import { faultText, plainText, rejectionText } from "../words/event_words.ts";
+import type { Period } from "./story.ts";
 
 /** The largest number of faults in a diagram. */
 const MAX_FAULTS = 3;
 
-type Messages = readonly TracedMessage[];
+/** The messages of a timeline, in the order of their sending. */
+type Messages = Readonly<NonEmpty<TracedMessage>>;
 
+/** Returns the periods that concern the senders and receivers of some messages. */
 export function periodsOf(result: TestResult, messages: Messages): Period[] {
   const lanes = endsOf(messages);
   const faults = faultsAmong(plainFaults(result.causedFaults), messages)
     .flatMap((fault) => faultPeriod(fault, lanes) ?? []);
-  const [next, ...later] = faults.splice(MAX_FAULTS);
-  if (next) {
-    const text = `from here on, ${plural(later.length + 1, "fault")} not drawn`;
-    faults.push({ kind: "fault", fromMs: next.fromMs, text, isMoment: true });
-  }
-  return [
-    ...faults,
+  const periods = [
+    ...limitFaults(faults),
     ...STACK_RULES.flatMap((rule) => rule.periods?.(result, messages) ?? []),
     ...rejectionPeriods(result),
-  ].filter(({ node }) => node === undefined || lanes.includes(node));
+  ];
+  return periods.filter(({ node }) =>
+    node === undefined || lanes.includes(node)
+  );
+}
+
+/** Replaces the faults that don't fit in a diagram with one remark. */
+function limitFaults(faults: Period[]): Period[] {
+  const firstOmitted = faults[MAX_FAULTS];
+  if (firstOmitted === undefined) return faults;
+  const omitted = plural(faults.length - MAX_FAULTS, "fault");
+  const text = `from here on, ${omitted} not drawn`;
+  const { fromMs } = firstOmitted;
+  return [...faults.slice(0, MAX_FAULTS), {
+    kind: "fault",
+    fromMs,
+    text,
+    isMoment: true,
+  }];
 }
 
 /** Returns the faults of the shown nodes, and those of the network during a shown message. */
 function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
   const lanes = endsOf(messages);
-  const [firstMs, lastMs] = [messages[0]!.sentMs, messages.at(-1)!.sentMs];
+  const firstMs = messages[0].sentMs;
+  const lastMs = lastItem(messages).sentMs;
   // With latency, a partition can begin while a message is in flight.
   const cut = messages.filter(({ lost }) => lost === "partition");
-  const cutters = cut.map(({ src, dest, sentMs }) =>
+  const cuttingPartitions = cut.map(({ src, dest, sentMs }) =>
     faults.find((fault) =>
       fault.kind === "partition" && sentMs <= fault.until &&
       fault.drops?.[dest]?.includes(src)
     )
   );
+  const betweenNodes = messages.filter(isBetweenNodes);
   return faults.filter((fault) => {
     const { at, until } = fault;
     if ("node" in fault) {
       return lanes.includes(fault.node) && at <= lastMs && firstMs <= until;
     }
-    return cutters.includes(fault) ||
-      messages.some((one) =>
-        isBetweenNodes(one) && at <= one.sentMs && one.sentMs <= until
-      );
+    return cuttingPartitions.includes(fault) ||
+      betweenNodes.some(({ sentMs }) => at <= sentMs && sentMs <= until);
   });
 }
 
@@ -69,11 +85,10 @@ function faultPeriod(
   const period = { kind: "fault", fromMs, end, node } as const;
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };
+  const isShown = (id: string) => lanes.includes(id);
   const links = Object.entries(fault.drops ?? {})
-    .map(([dest, from]) =>
-      [dest, from.filter((id) => lanes.includes(id))] as const
-    )
-    .filter(([dest, from]) => lanes.includes(dest) && from.length > 0);
+    .map(([dest, senders]) => [dest, senders.filter(isShown)] as const)
+    .filter(([dest, senders]) => isShown(dest) && senders.length > 0);
   if (links.length === 0) return undefined;
   const drops = Object.fromEntries(links);
   return { ...period, text: faultText({ ...fault, drops }), drops };

@@ -1,13 +1,14 @@
 /** All that the outputs show about a run, as plain data. It survives a round trip through JSON. */
-import type { Note, Statement } from "../words/note.ts";
-import type { Summary } from "../analysis/summary.ts";
 import type { Label } from "../../../testing/explain/pointers.ts";
-import type { Place } from "../../languages/shared/place.ts";
-import type { PlaceKind } from "../words/claim_kind.ts";
 import type { NodeCommand, StaleBuild } from "../../languages/runtime.ts";
-import type { ProblemWords } from "../words/problem_words.ts";
+import type { Place } from "../../languages/shared/place.ts";
 import type { Block } from "../analysis/source_lines.ts";
+import type { Summary } from "../analysis/summary.ts";
+import type { PlaceKind } from "../words/claim_kind.ts";
+import type { Note, Statement } from "../words/note.ts";
+import type { ProblemWords } from "../words/problem_words.ts";
 
+/** The content of a verdict, which the terminal, a table and the report lay out. */
 export interface Story {
   /** Whether the run is one of a search. */
   isSearch: boolean;
@@ -18,13 +19,13 @@ export interface Story {
   isComplete: boolean;
   /** The run that the notes, the events and the places describe. */
   run: "first" | "repeat";
-  /** The sentences that say so, if that is the repeat. */
+  /** The sentences that introduce the repeat, if the story describes it. */
   aboutRepeat: readonly string[];
   problems: ProblemWords;
   notes: readonly Note[];
   /** The numbers of nodes, requests and faults in the first run. */
   size: string;
-  /** In a search: the words before that size, above the timeline. */
+  /** The heading of a search's timeline, which precedes `size`. */
   title: string | undefined;
   /** The events of the timeline. */
   arrows: readonly Arrow[];
@@ -32,8 +33,9 @@ export interface Story {
   asides: readonly Aside[];
   /** The operations that a report draws on a time axis. */
   drawnOperations: readonly number[];
-  /** The source lines, by importance, and their limits. */
+  /** The source lines, by importance. */
   places: readonly SourceMark[];
+  /** The notes on what those lines can't show. */
   caveats: readonly Note[];
   /** The functions to quote, by importance. */
   functions: readonly Block[];
@@ -55,37 +57,43 @@ export interface Headline {
   line: string;
   /** The row of a table. */
   row: string;
-  /** The report's heading, and the verdict before it unless the heading has that. */
+  /** The report's heading. */
   heading: string;
+  /** The verdict before the heading, unless the heading states it. */
   word: string | undefined;
-  /** The parts of `line` that the heading lacks: the error of a crash, or the problem beside a stuck node. */
+  /** The error of a crash, which is too long for the heading. */
   error: string | undefined;
+  /** The problem, if the heading names a stuck node instead. */
   rest: string | undefined;
 }
 
 /** A marked message. */
 export interface Arrow {
-  /** Its number in `messages.jsonl`, and that of its reply. */
+  /** The message's number in `messages.jsonl`. */
   m: number;
+  /** The number of its reply. */
   reply: number | undefined;
-  /** The times at which it was sent, and first arrived. */
+  /** The time at which it was sent. */
   atMs: number;
+  /** The time at which it first arrived. */
   arrivedMs: number | undefined;
   src: string;
   dest: string;
   type: string;
-  /** The fields that matter, and the start of the whole body. */
+  /** The fields that matter, in short form. */
   fields: string;
+  /** The start of the whole body, as JSON. */
   body: string;
   /** The meaning of a store's error. */
   meaning: string | undefined;
-  /** It is empty if the network has delivered the message once. */
+  /** The network's effect, such as "lost (partition)". It is empty if the message arrived once. */
   fate: string;
   isReply: boolean;
   isLost: boolean;
   isFromService: boolean;
-  /** The operation to which it belongs, and whether that is a final one. */
+  /** The index of the operation to which it belongs. */
   operation: number | undefined;
+  /** Whether it is the request or the reply of a final operation. */
   isFinal: boolean;
   /** Whether it is the request that has failed, its reply, or the call for which it has waited. Stories of earlier versions lack it. */
   isEssential?: boolean;
@@ -100,7 +108,7 @@ export interface Period {
   kind: "fault" | "wait" | "error";
   fromMs: number;
   text: string;
-  /** It is missing if the period never ended, or is only a moment. */
+  /** The period's end. It is missing if the period never ended, or is only a moment. */
   end?: { atMs: number; text: string } | undefined;
   isMoment?: true;
   /** The node that it affects. */

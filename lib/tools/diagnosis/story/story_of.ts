@@ -1,10 +1,14 @@
 /** Puts the story of a run together. */
+import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
+import type { TestOptions } from "../../runner/options.ts";
 import type { Senders, SourceLines } from "../analysis/source_lines.ts";
+import type { Summary } from "../analysis/summary.ts";
 import type { EndedRun, Examination } from "../examine.ts";
-import type { Story } from "./story.ts";
+import { repeatErrorNotes } from "../stacks/errors.ts";
 import type { StackedRun } from "../stacks/rule.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
 import { capitalized, headlineOf } from "../words/headline.ts";
+import { type Note, notesOf, onlyIn, type Statement } from "../words/note.ts";
 import {
   challengeLines,
   costOf,
@@ -14,14 +18,10 @@ import {
   shortfallNotes,
   sizeText,
 } from "../words/remarks.ts";
-import { repeatErrorNotes } from "../stacks/errors.ts";
-import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
-import { uncheckedNotes, uncheckedOf } from "./unchecked.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import type { Summary } from "../analysis/summary.ts";
-import { type Note, notesOf, onlyIn } from "../words/note.ts";
-import { wholeRunLines } from "./whole_run.ts";
 import { eventsOf } from "./events.ts";
+import type { RunProgram, Story } from "./story.ts";
+import { uncheckedNotes, uncheckedOf } from "./unchecked.ts";
+import { wholeRunLines } from "./whole_run.ts";
 
 /** The result of the search for lines. */
 export interface FoundLines {
@@ -31,34 +31,38 @@ export interface FoundLines {
   other?: Examination;
 }
 
+/** Returns the story of the `first` run, or of its repeat if only that has source lines. */
 export function storyOf(
   ended: EndedRun,
   first: Examination,
   found: FoundLines | undefined,
 ): Story {
-  const { options, search, invocation: { startedMs } } = ended;
+  const { options, search, last } = ended;
   const { summary, result: { history, causedFaults } } = first;
-  const { bin, named, staleBuild } = options;
+
   const run = found?.other ?? first;
   const stacked: StackedRun = {
     ...run,
     lines: found?.lines,
-    awaitsLines: named !== undefined && first.needsLines,
+    awaitsLines: options.named !== undefined && first.needsLines,
     first: first.result,
   };
   const places = STACK_RULES.flatMap((rule) => rule.places?.(stacked) ?? []);
   const logs = found?.other ? [] : ended.logs.lines; // a repeat keeps none
   const events = eventsOf(run, found?.senders, logs);
-  const all = [...places, ...events.arrows.flatMap(({ senders }) => senders)];
+  const allPlaces = [
+    ...places,
+    ...events.arrows.flatMap(({ senders }) => senders),
+  ];
   const isValid = summary.verdict === "valid";
-  const hints = isValid
-    ? [...first.notes, ...summary.passed ? uncheckedNotes(ended) : []]
-    : [];
+  const drawsOperations = run.causes.some(({ kind }) =>
+    ALL_RULES[kind].drawsOperations
+  );
   const requests = search ? requestCount(history) : summary.figures.operations;
   return {
     isSearch: search !== undefined,
     headline: headlineOf(first, ended),
-    opening: search ? search.opening ?? [] : hints,
+    opening: listOpening(first, ended),
     isComplete: search ? search.title === undefined : isValid,
     run: found?.other ? "repeat" : "first",
     aboutRepeat: repeatSentences(first, found, options),
@@ -67,26 +71,40 @@ export function storyOf(
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
     title: search?.title,
     ...events,
-    drawnOperations:
-      run.causes.some(({ kind }) => ALL_RULES[kind].drawsOperations)
-        ? run.involved.map(({ index }) => index)
-        : [],
+    drawnOperations: drawsOperations
+      ? run.involved.map(({ index }) => index)
+      : [],
     places,
-    caveats: STACK_RULES.flatMap((rule) => rule.caveats?.(stacked, all) ?? []),
+    caveats: STACK_RULES.flatMap((rule) =>
+      rule.caveats?.(stacked, allPlaces) ?? []
+    ),
     functions: found?.lines.functions ?? [],
     hasLookedForLines: found !== undefined,
-    remarks: remarksOf(summary, ended),
-    extras: extrasOf(first, ended),
+    remarks: listRemarks(summary, ended),
+    extras: listExtras(first, ended),
     unchecked: isValid ? uncheckedOf(ended) : [],
-    last: ended.last &&
-      { limits: ended.last.limits, traffic: ended.last.traffic },
-    // The variables may be secret.
-    program: {
-      bin,
-      named: named && { bin: named.bin, args: named.args },
-      staleBuild,
-      startedMs,
-    },
+    last: last && { limits: last.limits, traffic: last.traffic },
+    program: describeProgram(ended),
+  };
+}
+
+function listOpening(
+  { summary, notes }: Examination,
+  ended: EndedRun,
+): readonly Statement[] {
+  if (ended.search) return ended.search.opening ?? [];
+  if (summary.verdict !== "valid") return [];
+  return summary.passed ? [...notes, ...uncheckedNotes(ended)] : notes;
+}
+
+/** Leaves out the program's environment variables, which may be secret. */
+function describeProgram({ options, invocation }: EndedRun): RunProgram {
+  const { bin, named, staleBuild } = options;
+  return {
+    bin,
+    named: named && { bin: named.bin, args: named.args },
+    staleBuild,
+    startedMs: invocation.startedMs,
   };
 }
 
@@ -107,37 +125,40 @@ function repeatSentences(
     : [`${start}:`, `${capitalized(headline, options.nodeIds)}.`];
 }
 
-function remarksOf(summary: Summary, { options, search }: EndedRun): Note[] {
-  const { staleBuild, substitute } = options;
+function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   // The terminal has these in its opening, or before the run starts.
-  const ofProgram = onlyIn("report", [
+  const remarks = onlyIn("report", [
     ...shortfallNotes(summary, search !== undefined),
     ...inflatedNotes(summary.inflated),
-    ...notesOf(
-      "old-build",
-      staleBuild && `The build is older than its source. ${staleBuild.step}.`,
-    ),
-    ...notesOf(
-      "substitute",
-      substitute &&
-        `Gyre used ${substitute.used} in place of ${substitute.wanted}.`,
-    ),
+    ...programNotes(options),
   ]);
   const unofficial = notesOf("unofficial", ...challengeLines(summary));
   if (!search) {
     const lag = summary.failure ? [] : notesOf("lag", ...lateLines(summary));
-    return [...ofProgram, ...lag, ...unofficial];
+    return [...remarks, ...lag, ...unofficial];
   }
-  // A search compares a failure with the challenge itself.
-  const isCompared = ["invalid", "failed"].includes(summary.verdict);
-  return [
-    ...ofProgram,
-    ...search.remarks ?? [],
-    ...isCompared ? [] : onlyIn("report", unofficial),
-  ];
+  remarks.push(...search.remarks ?? []);
+  // After a failure, the search's own remarks compare it with the challenge.
+  const hasFailed = summary.verdict === "invalid" ||
+    summary.verdict === "failed";
+  return hasFailed ? remarks : [...remarks, ...onlyIn("report", unofficial)];
 }
 
-function extrasOf(run: Examination, { search, logs }: EndedRun): string[] {
+function programNotes({ staleBuild, substitute }: TestOptions): Note[] {
+  const notes: Note[] = [];
+  if (staleBuild) {
+    const text = `The build is older than its source. ${staleBuild.step}.`;
+    notes.push({ kind: "old-build", text });
+  }
+  if (substitute) {
+    const text =
+      `Gyre used ${substitute.used} in place of ${substitute.wanted}.`;
+    notes.push({ kind: "substitute", text });
+  }
+  return notes;
+}
+
+function listExtras(run: Examination, { search, logs }: EndedRun): string[] {
   const { summary } = run;
   if (search) {
     return search.title ? ["The whole run:", ...wholeRunLines(run, logs)] : [];

@@ -1,29 +1,29 @@
 /** Lists the kinds of bugs that a valid run can't rule out. */
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { addedArguments } from "../../runner/samples/words.ts";
+import type { EndedRun } from "../examine.ts";
 import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
-import type { EndedRun } from "../examine.ts";
 
-/** Returns all of them, for a report. */
+/** Returns the full list, for a report. */
 export function uncheckedOf(ended: EndedRun): string[] {
   const { options, blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
   const { leakLoad } = WORKLOADS[options.workload]?.create(options) ?? {};
   return [
-    ...dutiesOf(ended),
+    ...listUncheckedDuties(ended),
     "rare orders of messages, as a test tries only one (use gyre sim)",
     "most races between threads",
-    ...missingConditions(ended),
+    ...listMissingConditions(ended),
     options.named && leakLoad ? "leaks (use gyre leaks)" : "leaks",
   ];
 }
 
-/** Names those that a user may not expect, for the terminal. The note on a workload's duties includes races. */
+/** Returns a note for the terminal, which names only the limits that a user may not expect. */
 export function uncheckedNotes(ended: EndedRun): Note[] {
   const { options: { workload }, blindSpots = [] } = ended;
-  const duties = dutiesOf(ended);
+  const duties = listUncheckedDuties(ended);
   if (duties.length === 0) {
     return blindSpots.length > 0
       ? [uncheckedNote(joinWithAnd(blindSpots))]
@@ -39,7 +39,7 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
 }
 
 /** Returns the requirements of the workload that the run has not checked. */
-function dutiesOf({ result, options }: EndedRun): string[] {
+function listUncheckedDuties({ result, options }: EndedRun): string[] {
   const { unchecked = [] } = WORKLOADS[options.workload]?.create(options) ?? {};
   const added = addedArguments(result.samples ?? []);
   const asTyped = added
@@ -48,18 +48,24 @@ function dutiesOf({ result, options }: EndedRun): string[] {
   return [...asTyped, ...missedCases(result), ...unchecked];
 }
 
-function missingConditions({ result, options }: EndedRun): string[] {
-  const { length: nodes } = options.nodeIds;
-  const had = (...kinds: string[]) =>
-    result.causedFaults.some(({ kind }) => kinds.includes(kind));
-  const faults = [
-    ...nodes > 1 && !had("partition") ? ["partitions"] : [],
-    ...had("kill", "crash") ? [] : ["restarts of nodes"],
-  ];
-  return [
-    ...nodes === 1 ? ["several nodes, as this run had only one"] : [],
-    ...faults.length > 0
-      ? [`${joinWithAnd(faults)}, as this run had none`]
-      : [],
-  ];
+/** Returns the conditions that the run never put the nodes in. */
+function listMissingConditions({ result, options }: EndedRun): string[] {
+  const nodeCount = options.nodeIds.length;
+  const kinds = new Set(result.causedFaults.map(({ kind }) => kind));
+  const missingFaults: string[] = [];
+  if (nodeCount > 1 && !kinds.has("partition")) {
+    missingFaults.push("partitions");
+  }
+  if (!kinds.has("kill") && !kinds.has("crash")) {
+    missingFaults.push("restarts of nodes");
+  }
+
+  const conditions: string[] = [];
+  if (nodeCount === 1) {
+    conditions.push("several nodes, as this run had only one");
+  }
+  if (missingFaults.length > 0) {
+    conditions.push(`${joinWithAnd(missingFaults)}, as this run had none`);
+  }
+  return conditions;
 }

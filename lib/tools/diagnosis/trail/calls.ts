@@ -1,8 +1,5 @@
 /** Selects the messages that a node sent while it served an operation. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { canonical } from "../../../util/canonical.ts";
-import { groupBy } from "../../../util/group_by.ts";
-import type { Mark, Role } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import {
   type Access,
@@ -22,68 +19,110 @@ import {
   toExactContentKey,
 } from "../../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import type { Mark, Role } from "../../../testing/explain/pointers.ts";
+import { canonical } from "../../../util/canonical.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 
 /** Up to this many similar calls are not folded. */
 const MAX_ALIKE = 3;
 
+/** The marks of an operation's calls. In each list, the latest call comes first. */
 export interface CallMarks {
-  /** The requests to peers, then the writes and the calls that failed. The latest come first. */
+  /** The requests to peers, followed by the writes and the failed reads. */
   decisive: Mark[];
-  others: Mark[];
+  /** The successful reads from stores. */
+  reads: Mark[];
   /** The write whose value the node read last. If it found none: the last write of that key, in any store. */
-  earlier: Mark[];
+  earlierWrite: Mark[];
 }
 
+/** A call, and the numbers of the similar calls that it stands for. */
+interface FoldedCall {
+  call: TracedMessage;
+  alike: number[];
+}
+
+/**
+ * Marks the calls that a node made for an operation.
+ *
+ * @param ownCalls The calls that certainly belong to the operation.
+ * @param accesses All accesses to stores during the run.
+ */
 export function callMarks(
-  entry: HistoryEntry,
-  own: readonly TracedMessage[],
+  operation: HistoryEntry,
+  ownCalls: readonly TracedMessage[],
   subject: Subject,
   accesses: readonly Access[],
 ): CallMarks {
   const { table } = subject;
-  const request = table.requestOf(entry);
-  // Once its client has given up, the next request begins.
-  const direct = (request ? callsDuring(request, own, subject) : [])
-    .filter(({ sentMs }) => !entry.unanswered || sentMs < entry.completedAt);
-  // A node may forward the operation to the owner of its key.
-  const forwarded = direct.flatMap((call) =>
-    table.roleOf(call.dest) === "node" ? callsDuring(call, [], subject) : []
-  ).filter(({ dest }) => isStore(dest));
-  const calls = folded([...direct, ...forwarded], subject);
-  const marksOf = ([call, alike]: [TracedMessage, number[]]) => [
+  const calls = foldCalls(listCalls(operation, ownCalls, subject), subject);
+  const latestFirst = calls.toReversed();
+  const isPlainRead = ({ call }: FoldedCall) =>
+    roleOf(call) === "read" && !table.errorOf(call);
+  const decisive = latestFirst
+    .filter((folded) => !isPlainRead(folded))
+    .sort((a, b) =>
+      Number(isStore(a.call.dest)) - Number(isStore(b.call.dest))
+    );
+  const toMarks = ({ call, alike }: FoldedCall) => [
     ...mark(call, roleOf(call), { alike }),
-    ...answerMarks(call, subject),
+    ...markAnswer(call, subject),
   ];
-  const groups = groupBy(
-    [...calls].reverse(),
-    ([call]) => roleOf(call) !== "read" || !!table.errorOf(call),
-  );
-  const read = accesses.findLast(({ request, didWrite }) =>
-    !didWrite && calls.has(request)
-  );
-  const hasItsKey = ({ body }: TracedMessage) =>
-    canonical(body["key"]) === canonical(read?.request.body["key"]);
-  const write = read && (findWriteOfSameValue(read) ??
-    accesses.findLast(({ request, reply, didWrite }) =>
-      didWrite && reply.m < read.reply.m && hasItsKey(request)
-    ));
-  const decisive = groups.get(true)?.sort(([a], [b]) =>
-    Number(isStore(a.dest)) - Number(isStore(b.dest))
-  );
+  const shown = new Set(calls.map(({ call }) => call));
   return {
-    decisive: decisive?.flatMap(marksOf) ?? [],
-    others: groups.get(false)?.flatMap(marksOf) ?? [],
-    earlier: mark(write?.request, "write"),
+    decisive: decisive.flatMap(toMarks),
+    reads: latestFirst.filter(isPlainRead).flatMap(toMarks),
+    earlierWrite: mark(findEarlierWrite(shown, accesses)?.request, "write"),
   };
 }
 
+/** Returns the role of a node's call to a peer or a service. */
 export function roleOf({ dest, body }: TracedMessage): Role {
   if (!isStore(dest)) return "call";
   return body.type === "read" ? "read" : "write";
 }
 
+function listCalls(
+  operation: HistoryEntry,
+  ownCalls: readonly TracedMessage[],
+  subject: Subject,
+): TracedMessage[] {
+  const { table } = subject;
+  const request = table.requestOf(operation);
+  if (request === undefined) return [];
+  // Once its client has given up, the next request begins.
+  const direct = listCallsDuring(request, ownCalls, subject)
+    .filter(({ sentMs }) =>
+      !operation.unanswered || sentMs < operation.completedAt
+    );
+  // A node may forward the operation to the owner of its key.
+  const forwarded = direct
+    .filter(({ dest }) => table.roleOf(dest) === "node")
+    .flatMap((call) => listCallsDuring(call, [], subject))
+    .filter(({ dest }) => isStore(dest));
+  return [...direct, ...forwarded];
+}
+
+/** Finds the write behind the last read among some calls. */
+function findEarlierWrite(
+  calls: ReadonlySet<TracedMessage>,
+  accesses: readonly Access[],
+): Access | undefined {
+  const read = accesses.findLast(({ request, didWrite }) =>
+    !didWrite && calls.has(request)
+  );
+  if (read === undefined) return undefined;
+  const key = canonical(read.request.body["key"]);
+  const isEarlierWriteOfKey = ({ request, reply, didWrite }: Access) =>
+    didWrite && reply.m < read.reply.m &&
+    canonical(request.body["key"]) === key;
+  return findWriteOfSameValue(read) ?? accesses.findLast(isEarlierWriteOfKey);
+}
+
 /** Marks a peer's reply that has data, because its line may have computed the result. */
-function answerMarks(call: TracedMessage, { table }: Subject): Mark[] {
+function markAnswer(call: TracedMessage, { table }: Subject): Mark[] {
   const reply = table.at(call.reply);
   return reply && hasData(reply) && table.roleOf(reply.src) === "node"
     ? mark(reply, "input")
@@ -94,86 +133,106 @@ function answerMarks(call: TracedMessage, { table }: Subject): Mark[] {
  * Returns the messages that a request's receiver sent before its reply. If some
  * concern the problem's key, it leaves out those for other keys.
  *
- * @param own The calls that are known to belong to the request.
+ * @param ownCalls The calls that certainly belong to the request.
  */
-function callsDuring(
+function listCallsDuring(
   request: TracedMessage,
-  own: readonly TracedMessage[],
-  { table, operations, problem: { keys: [key] = [] } }: Subject,
+  ownCalls: readonly TracedMessage[],
+  subject: Subject,
 ): TracedMessage[] {
-  const { m: first, reply: last = -1, dest: node, arrivedMs } = request;
-  // A wrong reply can't depend on a peer that has not answered. An earlier write may spread through one.
-  const isWrong = key === undefined ||
+  const { table, operations, problem } = subject;
+  const reply = table.at(request.reply);
+  if (reply === undefined) return [];
+  const key = problem.keys?.[0];
+  const isDuringRequest = ({ m, src, sentMs }: TracedMessage) =>
+    request.m < m && m < reply.m && src === request.dest &&
+    sentMs >= request.arrivedMs;
+  // A wrong reply can't depend on a peer that has not answered. An earlier
+  // write, however, may spread through such a peer.
+  const mayBeWrong = key === undefined ||
     table.operationOf(request) === operations[0];
-  const needsAnswer = isWrong && !table.errorOf(request);
-  const sent = table.internal.filter((one) =>
-    first < one.m && one.m < last && one.src === node &&
-    one.sentMs >= arrivedMs && !table.isAcknowledgement(one) &&
-    (isStore(one.dest) || !needsAnswer || (one.reply ?? Infinity) < last)
-  );
-  const hasKey = (one: TracedMessage) =>
-    isStore(one.dest)
-      ? guessKeyName(one) === `${key}` ||
-        valuesIn(one, table.at(one.reply)).some((value) =>
-          !Array.isArray(value) && Object.hasOwn(Object(value), `${key}`)
-        )
-      : containsUnderKey(one.body, key);
-  if (key !== undefined && sent.some(hasKey)) {
-    return sent.filter((one) =>
-      hasKey(one) || own.includes(one) && guessKeyName(one) === undefined
-    );
-  }
-  return sent.filter((one) => isStore(one.dest) || key === undefined);
+  const needsAnswer = mayBeWrong && !table.errorOf(request);
+  const wasAnswered = (call: TracedMessage) =>
+    call.reply !== undefined && call.reply < reply.m;
+  const calls = table.internal
+    .filter((call) => isDuringRequest(call) && !table.isAcknowledgement(call))
+    .filter((call) => isStore(call.dest) || !needsAnswer || wasAnswered(call));
+  if (key === undefined) return calls;
+
+  const hasKey = (call: TracedMessage) => concernsKey(call, key, subject);
+  if (!calls.some(hasKey)) return calls.filter(({ dest }) => isStore(dest));
+  const isOwnWithoutKey = (call: TracedMessage) =>
+    ownCalls.includes(call) && guessKeyName(call) === undefined;
+  return calls.filter((call) => hasKey(call) || isOwnWithoutKey(call));
+}
+
+function concernsKey(
+  call: TracedMessage,
+  key: unknown,
+  { table }: Subject,
+): boolean {
+  if (!isStore(call.dest)) return containsUnderKey(call.body, key);
+  const name = `${key}`;
+  // A node may keep all keys in one map, under a single key of the store.
+  const isMapWithKey = (value: unknown) =>
+    !Array.isArray(value) && Object.hasOwn(Object(value), name);
+  return guessKeyName(call) === name ||
+    storedValuesOf(call, table).some(isMapWithKey);
 }
 
 /** Returns the values that a request to a store has stored or read. */
-function valuesIn(request: TracedMessage, reply?: TracedMessage): unknown[] {
-  return [request.body["value"], request.body["to"], reply?.body["value"]];
+function storedValuesOf(call: TracedMessage, table: MessageTable): unknown[] {
+  const reply = table.at(call.reply);
+  return [call.body["value"], call.body["to"], reply?.body["value"]];
 }
 
-/**
- * Drops exact repeats. Of many similar calls, it keeps the first, the last, and the first with a wrong value.
- *
- * @returns For each call that is kept, the numbers of the others that it stands for.
- */
-function folded(
+/** Reduces each group of similar calls to a few examples, in the order of their sending. */
+function foldCalls(
   calls: readonly TracedMessage[],
   subject: Subject,
-): Map<TracedMessage, number[]> {
-  const { table } = subject;
-  const values = findWrongValues(subject);
-  const shapeOf = (call: TracedMessage) =>
-    canonical([
-      call.src,
-      call.body.type,
-      canonical(call.body["key"]).replace(/\d+/g, ""),
-      table.errorOf(call)?.["code"],
-    ]);
-  const hasValue = (call: TracedMessage) =>
-    values.some((value) =>
-      contains(valuesIn(call, table.at(call.reply)), value)
+): FoldedCall[] {
+  const groups = groupBy(calls, (call) => shapeOf(call, subject.table));
+  const folded = [...groups.values()].flatMap((group) => {
+    const examples = selectExamples(group, subject);
+    const rest = group.filter((call) => !examples.includes(call)).map(({ m }) =>
+      m
     );
-  const contentOf = (call: TracedMessage) =>
-    linkOf(call) +
-    [call, table.at(call.reply) ?? call].map((one) =>
-      isStore(one.dest) ? table.contentOf(one) : toExactContentKey(one)
-    );
-  const counts = [...groupBy(calls, shapeOf).values()].flatMap((group) => {
-    const different = [...groupBy(group, contentOf).values()].map(([one]) =>
-      one!
-    );
-    const kept = different.length <= MAX_ALIKE ? different : [
-      ...new Set([
-        group[0]!,
-        group.find(hasValue) ?? group[0]!,
-        group.at(-1)!,
-      ]),
-    ];
-    const rest = group.filter((call) => !kept.includes(call)).map(({ m }) => m);
-    return kept.map((
-      call,
-      i,
-    ): [TracedMessage, number[]] => [call, i === 0 ? rest : []]);
+    return examples.map((call, i) => ({ call, alike: i === 0 ? rest : [] }));
   });
-  return new Map(counts.sort(([a], [b]) => a.m - b.m));
+  return folded.sort((a, b) => a.call.m - b.call.m);
+}
+
+/** Calls are similar if they differ only in their values and in the numbers in their keys. */
+function shapeOf(call: TracedMessage, table: MessageTable): string {
+  const keyWithoutNumbers = canonical(call.body["key"]).replace(/\d+/g, "");
+  const errorCode = table.errorOf(call)?.["code"];
+  return canonical([call.src, call.body.type, keyWithoutNumbers, errorCode]);
+}
+
+/** Drops exact repeats. Of many different calls, it keeps the first, the first with a wrong value, and the last. */
+function selectExamples(
+  calls: NonEmpty<TracedMessage>,
+  subject: Subject,
+): TracedMessage[] {
+  const { table } = subject;
+  const byContent = groupBy(calls, (call) => exchangeKeyOf(call, table));
+  if (byContent.size <= MAX_ALIKE) {
+    return [...byContent.values()].map(([first]) => first);
+  }
+  const wrongValues = findWrongValues(subject);
+  const withWrongValue = calls.find((call) =>
+    wrongValues.some((value) => contains(storedValuesOf(call, table), value))
+  );
+  const examples = new Set([calls[0], withWrongValue, lastItem(calls)]);
+  return [...examples].filter((call) => call !== undefined);
+}
+
+/** Returns a key that is equal for calls with the same ends, content and reply. */
+function exchangeKeyOf(call: TracedMessage, table: MessageTable): string {
+  const contentOf = (message: TracedMessage) =>
+    isStore(message.dest)
+      ? table.contentOf(message)
+      : toExactContentKey(message);
+  const reply = table.at(call.reply) ?? call;
+  return `${linkOf(call)} ${contentOf(call)} ${contentOf(reply)}`;
 }

@@ -1,13 +1,13 @@
 /** Selects the last inputs of a node that may have shaped its wrong result. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { groupBy } from "../../../util/group_by.ts";
-import type { Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
+  arrivedBeforeSending,
   byArrival,
   isBetweenNodes,
   isClient,
+  isError,
   isStore,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
@@ -15,16 +15,19 @@ import {
   containsUnderKey,
   hasData,
 } from "../../../testing/explain/messages/relevance.ts";
-import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import type { Mark } from "../../../testing/explain/pointers.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { lastItem } from "../../../util/non_empty.ts";
 
 /** The largest number of sources whose last message is marked. */
 const MAX_SOURCES = 3;
-/** The operations that write what another one reads, by the name of that one. */
-const WRITES: Readonly<Record<string, string>> = {
-  poll: "send",
-  committed: "commit",
-};
+/** The operation that writes what another one reads. Any other, such as `txn`, does both. */
+const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
+  ["poll", "send"],
+  ["committed", "commit"],
+]);
 
 export interface InputMarks {
   /** The last messages from peers that had a wrong value. */
@@ -33,59 +36,95 @@ export interface InputMarks {
   latest: Mark[];
 }
 
-export function inputMarks(entry: HistoryEntry, subject: Subject): InputMarks {
-  const { table, problem: { kind, keys: [key] = [] } } = subject;
-  const { m: last, request, sentMs, body: reply } = table.replyTo(entry)!;
-  const inputs = table.messages.filter((one) =>
-    one.m < last && one.dest === entry.node && one.arrivedMs <= sentMs &&
-    one.body.type !== "error" && hasData(one)
-  ).sort(byArrival);
+/** Marks the inputs that a node got before it sent `reply`, its wrong reply to `operation`. */
+export function inputMarks(
+  operation: HistoryEntry,
+  reply: TracedMessage,
+  subject: Subject,
+): InputMarks {
+  const { table, problem } = subject;
+  const inputs = listInputsBefore(reply, table);
   const fromPeers = inputs.filter(isBetweenNodes);
-  const marksOf = (input: TracedMessage | undefined): Mark[] => {
-    if (input === undefined) return [];
-    const isFromPeer = isBetweenNodes(input);
-    return [
-      ...mark(input, isFromPeer ? "input" : "context"),
-      // The line of an acknowledgement is in the handler that took the input.
-      ...mark(table.at(input.reply), "receipt"),
-    ];
-  };
+  const markAll = (messages: readonly (TracedMessage | undefined)[]) =>
+    messages.flatMap((input) => input ? markInput(input, table) : []);
   // A node that asks a store during the operation need not remember anything.
-  const usesMemory = !table.internal.some(({ m, src, dest }) =>
-    request! < m && m < last && src === entry.node && isStore(dest)
-  );
+  const usesMemory = !askedStoreBefore(reply, table);
+
+  const key = problem.keys?.[0];
   if (key === undefined) {
-    const fromStores = inputs.filter(({ src }) => usesMemory && isStore(src));
-    const sources = groupBy(
-      [...preferRequests(fromPeers, table), ...fromStores],
-      (one) => `${one.src} ${table.at(one.request)?.body["key"]}`,
-    );
-    const recent = [...sources.values()]
-      .sort((a, b) => byArrival(b.at(-1)!, a.at(-1)!)).slice(0, MAX_SOURCES);
-    // Two messages of one source show what it repeats.
-    const latest = [...recent.map((all) => all.at(-1)), recent[0]?.at(-2)];
-    return { withValue: [], latest: latest.flatMap(marksOf) };
+    const fromStores = usesMemory
+      ? inputs.filter(({ src }) => isStore(src))
+      : [];
+    const candidates = [...preferRequests(fromPeers, table), ...fromStores];
+    return { withValue: [], latest: markAll(selectLatest(candidates, table)) };
   }
-  // Other problems name the writes that they contradict.
+
+  // Other problems already name the writes that they contradict.
   const needsWrite = usesMemory &&
-    (kind === "stale-read" || subject.operations.length === 1);
-  const writes = inputs.filter((one) =>
-    needsWrite && isClient(one.src) && one.m !== request &&
-    table.operationOf(one)?.f === (WRITES[entry.f] ?? entry.f)
-  );
-  // The reply has such a value, or should have had it.
+    (problem.kind === "stale-read" || subject.operations.length === 1);
+  const writeType = WRITE_BY_READ.get(operation.f) ?? operation.f;
+  const isOtherWrite = (input: TracedMessage) =>
+    isClient(input.src) && input.m !== reply.request &&
+    table.operationOf(input)?.f === writeType;
+  const writes = needsWrite ? inputs.filter(isOtherWrite) : [];
+  // In a disagreement, only the value in this reply came from this node's inputs.
   const values = findWrongValues(subject).filter((value) =>
-    kind !== "disagreement" || containsUnderKey(reply, key, value)
+    problem.kind !== "disagreement" || containsUnderKey(reply.body, key, value)
+  );
+  const carriers = values.map((value) =>
+    fromPeers.findLast(({ body }) => containsUnderKey(body, key, value))
   );
   const hasKey = ({ body }: TracedMessage) => containsUnderKey(body, key);
   return {
-    withValue: values.flatMap((value) =>
-      marksOf(
-        fromPeers.findLast(({ body }) => containsUnderKey(body, key, value)),
-      )
-    ),
-    latest: [fromPeers, writes].flatMap((all) => marksOf(all.findLast(hasKey))),
+    withValue: markAll(carriers),
+    latest: markAll([fromPeers.findLast(hasKey), writes.findLast(hasKey)]),
   };
+}
+
+/** Returns the messages with data that a node got before its reply, in the order of their arrival. */
+function listInputsBefore(
+  reply: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
+  return table.messages
+    .filter((input) =>
+      input.dest === reply.src && arrivedBeforeSending(input, reply) &&
+      !isError(input) && hasData(input)
+    )
+    .sort(byArrival);
+}
+
+/** Whether a node called a store between a request and its reply. */
+function askedStoreBefore(reply: TracedMessage, table: MessageTable): boolean {
+  const { request } = reply;
+  if (request === undefined) return false;
+  return table.internal.some(({ m, src, dest }) =>
+    request < m && m < reply.m && src === reply.src && isStore(dest)
+  );
+}
+
+/** Returns the last input from each of the most recent sources. A source is a peer, or one key of a store. */
+function selectLatest(
+  inputs: readonly TracedMessage[],
+  table: MessageTable,
+): TracedMessage[] {
+  const sourceOf = ({ src, request }: TracedMessage) =>
+    `${src} ${table.at(request)?.body["key"]}`;
+  const recent = [...groupBy(inputs, sourceOf).values()]
+    .sort((a, b) => byArrival(lastItem(b), lastItem(a)))
+    .slice(0, MAX_SOURCES);
+  const latest = recent.map((messages) => lastItem(messages));
+  // Two messages from one source show what it repeats.
+  const previous = recent[0]?.at(-2);
+  return previous ? [...latest, previous] : latest;
+}
+
+function markInput(input: TracedMessage, table: MessageTable): Mark[] {
+  return [
+    ...mark(input, isBetweenNodes(input) ? "input" : "context"),
+    // The line of an acknowledgement is in the handler that took the input.
+    ...mark(table.at(input.reply), "receipt"),
+  ];
 }
 
 /** If peers send data on their own, their replies are probably acknowledgements, whatever fields those have. */

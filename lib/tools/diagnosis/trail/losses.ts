@@ -1,9 +1,10 @@
 /** Finds the messages that a node never got before it returned a wrong result. */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { groupBy } from "../../../util/group_by.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
+  bySendOrder,
+  hasArrived,
   isBetweenNodes,
   isLost,
   type TracedMessage,
@@ -15,125 +16,171 @@ import {
 } from "../../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
-const LACKS: readonly (FindingKind | undefined)[] = [
+const KINDS_WITH_LACK: readonly (FindingKind | undefined)[] = [
   "missing-values",
   "stale-read",
   "disagreement",
 ];
 
+/** Lost messages that might have corrected a wrong result. */
 export interface Losses {
-  /** They have one type and one receiver. */
-  messages: readonly TracedMessage[];
+  /** The lost messages, which all have the same type and receiver. */
+  messages: Readonly<NonEmpty<TracedMessage>>;
   /** Whether no later message can have replaced them. */
   isFinal: boolean;
   /** The amount that a counter lacks, if one of their fields adds up to it. */
   sum?: number | undefined;
-  /** Their number. In a sum, the copies of a message count once. */
+  /** The number of lost messages. With a `sum`, the copies of a message count once. */
   count: number;
 }
 
+/** Finds the losses before `reply`, the wrong reply to `operation`. It prefers final ones. */
 export function lossesOf(
-  entry: HistoryEntry,
+  operation: HistoryEntry,
+  reply: TracedMessage,
   subject: Subject,
 ): Losses | undefined {
-  const {
-    table,
-    problem: { kind, keys: [key] = [], values: [result, least] = [] },
-  } = subject;
-  // A loss explains only a result that lacks something.
-  const lacks = kind === "wrong-sum"
-    ? Number(result) < Number(least)
-    : LACKS.includes(kind);
-  if (!lacks) return undefined;
-  const { m: last } = table.replyTo(entry)!;
-  const sent = table.internal.filter((one) =>
-    one.m < last && one.dest === entry.node && isBetweenNodes(one) &&
-    hasData(one)
+  if (!lacksSomething(subject)) return undefined;
+  const fromPeers = subject.table.internal.filter((message) =>
+    message.m < reply.m && message.dest === operation.node &&
+    isBetweenNodes(message) && hasData(message)
   );
-  const relevant = key === undefined ? [sent] : findWrongValues(subject)
+  const candidates = selectRelevant(fromPeers, subject)
+    .flatMap((
+      messages,
+    ) => [...groupBy(messages, ({ body }) => body.type).values()])
+    .flatMap((ofOneType) =>
+      findLossesAmong(ofOneType, operation, subject) ?? []
+    );
+  return candidates.find(({ isFinal }) => isFinal) ?? candidates[0];
+}
+
+/** A loss can explain only a result that lacks something. */
+function lacksSomething({ problem: { kind, values = [] } }: Subject): boolean {
+  if (kind !== "wrong-sum") return KINDS_WITH_LACK.includes(kind);
+  const [result, least] = values;
+  return Number(result) < Number(least);
+}
+
+/**
+ * Returns the lists of messages to examine. If the problem has a key, these are
+ * the carriers of each wrong value that never arrived.
+ */
+function selectRelevant(
+  sent: TracedMessage[],
+  subject: Subject,
+): TracedMessage[][] {
+  const key = subject.problem.keys?.[0];
+  if (key === undefined) return [sent];
+  return findWrongValues(subject)
     .map((value) =>
       sent.filter(({ body }) => containsUnderKey(body, key, value))
     )
     .filter((carriers) => carriers.every(isLost));
-  const all = relevant.flatMap((messages) =>
-    [...groupBy(messages, ({ body }) => body.type).values()]
-      .flatMap((ofType) => lossesAmong(ofType, entry, subject) ?? [])
-  );
-  return all.find(({ isFinal }) => isFinal) ?? all[0];
 }
 
 /** @param sent The messages of one type to the node. */
-function lossesAmong(
+function findLossesAmong(
   sent: readonly TracedMessage[],
   { final }: HistoryEntry,
   subject: Subject,
 ): Losses | undefined {
   const { table } = subject;
-  if (!sent.some(isLost)) return undefined;
-  const sum = sumOf(sent, subject);
-  const resent = sum ? undefined : sumWithoutCopies(sent, subject);
-  if (resent) return { ...resent, isFinal: final };
-  const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
-  const known = new Set(sent.filter(({ arrivals }) => arrivals > 0).map(keyOf));
-  const isKnown = (one: TracedMessage) => known.has(keyOf(one));
-  // If the sum lacks all lost amounts, an equal message had another addition.
-  const all = sent.filter((one) => isLost(one) && (sum || !isKnown(one)))
-    .sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
-  const arrived = groupBy(sent.filter((one) => !isLost(one)), ({ src }) => src);
-  const lastTwoAfter = ({ src, m }: TracedMessage) =>
-    (arrived.get(src) ?? []).slice(-2).filter((later) => later.m > m);
-  // A peer that keeps repeating one message sends its whole state.
-  const isMadeUpFor = (one: TracedMessage) => {
-    const [before, last] = lastTwoAfter(one);
-    return last && table.contentOf(before!) === table.contentOf(last);
-  };
-  // Any later message may have the whole state, unless the sum shows otherwise.
-  const lost = sum ? all : all.filter((one) => !isMadeUpFor(one));
-  const lasting = sum
-    ? all
-    : all.filter((one) => lastTwoAfter(one).length === 0);
-  if (lost.length === 0) return undefined;
+  const lost = sent.filter(isLost);
+  if (!isNonEmpty(lost)) return undefined;
+  const contentKeyOf = (message: TracedMessage) =>
+    `${message.src} ${table.contentOf(message)}`;
+  const received = new Set(sent.filter(hasArrived).map(contentKeyOf));
+  const hasTwin = (message: TracedMessage) =>
+    received.has(contentKeyOf(message));
+
+  const sum = findMissingSum(sent, subject);
+  if (sum !== undefined) {
+    // All lost amounts are missing, so an equal message had another addition.
+    // A message without such a twin is the clearer example, so it comes first.
+    const messages = lost.sort((a, b) =>
+      Number(hasTwin(a)) - Number(hasTwin(b))
+    );
+    const losses = { messages, count: messages.length, isFinal: final };
+    return final ? { ...losses, sum } : losses;
+  }
+  const despiteRetries = findSumWithoutCopies(sent, subject);
+  if (despiteRetries) return { ...despiteRetries, isFinal: final };
+
+  const unique = lost.filter((message) => !hasTwin(message));
+  const { lasting, doubtful } = compareWithLaterMessages(unique, sent, table);
   // Before the final read, a node may still be about to repeat them.
   const isFinal = final && lasting.length > 0;
-  return isFinal
-    ? { messages: lasting, count: lasting.length, sum, isFinal }
-    : { messages: lost, count: lost.length, isFinal };
+  const messages = isFinal ? lasting : doubtful;
+  if (!isNonEmpty(messages)) return undefined;
+  return { messages, count: messages.length, isFinal };
+}
+
+/**
+ * A later message may make up for a lost one, if it has its sender's whole state.
+ * The `lasting` losses have no later message. The `doubtful` ones also include
+ * those whose later messages may or may not have the whole state.
+ */
+function compareWithLaterMessages(
+  lost: readonly TracedMessage[],
+  sent: readonly TracedMessage[],
+  table: MessageTable,
+): { lasting: TracedMessage[]; doubtful: TracedMessage[] } {
+  const notLost = sent.filter((message) => !isLost(message));
+  const bySender = groupBy(notLost, ({ src }) => src);
+  const lastTwoAfter = ({ src, m }: TracedMessage) =>
+    (bySender.get(src) ?? []).slice(-2).filter((later) => later.m > m);
+  // A peer that keeps repeating one message sends its whole state.
+  const isMadeUpFor = (message: TracedMessage) => {
+    const [previous, last] = lastTwoAfter(message);
+    return previous && last &&
+      table.contentOf(previous) === table.contentOf(last);
+  };
+  return {
+    lasting: lost.filter((message) => lastTwoAfter(message).length === 0),
+    doubtful: lost.filter((message) => !isMadeUpFor(message)),
+  };
 }
 
 /** Finds the messages of which all copies were lost, if those add up to the missing amount. A copy repeats the `msg_id`. */
-function sumWithoutCopies(
+function findSumWithoutCopies(
   sent: readonly TracedMessage[],
   subject: Subject,
 ): Omit<Losses, "isFinal"> | undefined {
-  const copyKey = (message: TracedMessage) =>
+  const copyKeyOf = (message: TracedMessage) =>
     message.body.msg_id === undefined
       ? message
       : `${message.src} ${message.body.msg_id}`;
-  const groups = [...groupBy(sent, copyKey).values()];
+  const groups = [...groupBy(sent, copyKeyOf).values()];
   const lostGroups = groups.filter((copies) => copies.every(isLost));
-  if (lostGroups.length === 0) return undefined;
-  const distinct = groups.flatMap((copies) =>
-    copies.find((copy) => !isLost(copy)) ?? copies.slice(0, 1)
+  const messages = lostGroups.flat().sort(bySendOrder);
+  if (!isNonEmpty(messages)) return undefined;
+  const distinct = groups.map((copies) =>
+    copies.find((copy) => !isLost(copy)) ?? copies[0]
   );
-  const sum = sumOf(distinct, subject);
-  const messages = lostGroups.flat().sort((a, b) => a.m - b.m);
-  return sum ? { messages, count: lostGroups.length, sum } : undefined;
+  const sum = findMissingSum(distinct, subject);
+  if (sum === undefined) return undefined;
+  return { messages, count: lostGroups.length, sum };
 }
 
 /** Returns the amount that a counter lacks, if the lost ones among these messages carried it. */
-function sumOf(
+function findMissingSum(
   sent: readonly TracedMessage[],
-  { table, problem: { kind, values: [result, least, most] = [] } }: Subject,
+  { table, problem: { kind, values = [] } }: Subject,
 ): number | undefined {
+  const [result, least, most] = values;
   if (kind !== "wrong-sum" || least !== most) return undefined;
   const missing = Number(least) - Number(result);
-  const payloads = sent.filter(isLost).map((one) => table.payloadOf(one));
+  const payloads = sent.filter(isLost).map((lost) => table.payloadOf(lost));
+  if (!isNonEmpty(payloads)) return undefined;
   const addsUp = (field: string) =>
     amountOf(payloads.map((payload) => payload[field])) === missing &&
     passesOnAdditions(field, sent, table);
-  return Object.keys(payloads[0]!).some(addsUp) ? missing : undefined;
+  return Object.keys(payloads[0]).some(addsUp) ? missing : undefined;
 }
 
 /**
@@ -150,11 +197,12 @@ function passesOnAdditions(
       f === "add" && status === "ok" && node === sender
     );
     const totals = new Set(runningTotals(additions.map(({ value }) => value)));
-    return runningTotals(messages.map((one) => table.payloadOf(one)[field]))
-      .every((total) => totals.has(total));
+    const amounts = messages.map((message) => table.payloadOf(message)[field]);
+    return runningTotals(amounts).every((total) => totals.has(total));
   });
 }
 
+/** Returns the sum of each prefix of `values`, starting with the empty one. */
 function runningTotals(values: readonly unknown[]): number[] {
   let total = 0;
   return [0, ...values.map((value) => total += amountOf(value))];
@@ -163,6 +211,6 @@ function runningTotals(values: readonly unknown[]): number[] {
 /** Adds up the numbers in a field. A missing one is 0, and other text is `NaN`. */
 function amountOf(value: unknown): number {
   return isCollection(value)
-    ? Object.values(value).reduce((sum, one) => sum + amountOf(one), 0)
+    ? Object.values(value).reduce((sum, item) => sum + amountOf(item), 0)
     : Number(value ?? 0);
 }

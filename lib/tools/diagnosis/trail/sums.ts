@@ -1,23 +1,32 @@
 /** Finds the operation at which a wrong sum began. */
+import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+
+/** A read of a counter that returned more than clients had added. */
+export interface Excess {
+  read: HistoryEntry;
+  /** The largest sum that the read could have returned. */
+  most: number;
+}
 
 /** Returns the first read that exceeds all additions so far, unless that is the failed one. */
 export function firstExcess(
   { problem, operations: [failed], history }: Subject,
-): { read: HistoryEntry; most: number } | undefined {
-  if (problem.check !== "counter" || !failed) return undefined;
-  const additions = history.filter(({ f }) => f === "add").reverse();
-  let most = 0;
-  const reads = history.filter(({ f, status }) =>
-    f === "read" && status === "ok"
-  )
+): Excess | undefined {
+  if (!isFromCheck(problem, "counter") || !failed) return undefined;
+  const reads = history
+    .filter(({ f, status }) => f === "read" && status === "ok")
     .sort((a, b) => a.completedAt - b.completedAt);
+  // The history is in the order of invocation.
+  const additions = history.filter(({ f }) => f === "add").values();
+  let addition = additions.next().value;
+  let most = 0;
   for (const read of reads) {
-    while (
-      additions.at(-1) && additions.at(-1)!.invokedAt <= read.completedAt
-    ) {
-      most += Math.max(0, Number(additions.pop()!.value));
+    while (addition && addition.invokedAt <= read.completedAt) {
+      // A negative delta may not have reached the reading node.
+      most += Math.max(0, Number(addition.value));
+      addition = additions.next().value;
     }
     if (Number(read.result) > most) {
       return read === failed ? undefined : { read, most };

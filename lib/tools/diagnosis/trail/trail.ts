@@ -1,72 +1,76 @@
 /** Follows a wrong result one step back through the messages. It only observes, and proves no cause. */
 import { isRefused } from "../../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import { replayStores } from "../../../testing/explain/detectors/stores/accesses.ts";
 import { findWriters } from "../../../testing/explain/messages/focus.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { callsOf, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";
 import { type Losses, lossesOf } from "./losses.ts";
-import { firstExcess } from "./sums.ts";
+import { type Excess, firstExcess } from "./sums.ts";
 
 export interface Trail {
-  /** The operations that it passes, beyond those of the problem. */
+  /** The operations on the trail, apart from those of the problem. */
   operations: readonly HistoryEntry[];
-  /** Its messages, by importance. */
+  /** The messages on the trail, by importance. */
   marks: readonly Mark[];
+  /** The lost messages that might have corrected the result. */
   losses?: Losses | undefined;
 }
 
 export const NO_TRAIL: Trail = { operations: [], marks: [] };
 
+/** Returns the trail of the problem's first operation. It is empty if that operation got no reply. */
 export function trailOf(subject: Subject, owners: Owners): Trail {
   const { table, operations } = subject;
+  // An earlier read that is too large is closer to the mistake than the failed one.
   const excess = firstExcess(subject);
-  const first = excess?.read ?? operations[0];
-  if (first === undefined || !table.replyTo(first)) return NO_TRAIL;
+  const wrong = excess?.read ?? operations[0];
+  const reply = wrong && table.replyTo(wrong);
+  if (!wrong || !reply) return NO_TRAIL;
+
   const accesses = replayStores(table);
-  const replyOf = (entry: HistoryEntry, label?: Label) =>
-    mark(table.replyTo(entry), "reply", { label });
-  const marksOf = (entry: HistoryEntry) =>
+  const markCalls = (entry: HistoryEntry) =>
     callMarks(entry, callsOf(entry, owners), subject, accesses);
-  const writers = findWriters(subject).filter((one) =>
-    !operations.includes(one)
+  const writers = findWriters(subject).filter((writer) =>
+    !operations.includes(writer)
   );
-  const losses = excess ? undefined : lossesOf(first, subject);
-  const [firstLost, ...laterLost] = losses?.messages ?? [];
-  const lost = mark(firstLost, "missed", {
-    alike: laterLost.map(({ m }) => m),
-  });
+  const related = [...operations.slice(1), ...writers];
+  const calls = markCalls(wrong);
+  const relatedCalls = related.map(markCalls);
+
+  const losses = excess ? undefined : lossesOf(wrong, reply, subject);
+  const lost = losses ? markLosses(losses) : [];
+  const finalLosses = losses?.isFinal ? lost : [];
   // A node's inputs shape its results, but don't show why it has refused a request.
-  const inputs = isRefused(first)
+  const inputs = isRefused(wrong)
     ? { withValue: [], latest: [] }
-    : inputMarks(first, subject);
-  const own = marksOf(first);
-  const others = [...operations.slice(1), ...writers];
-  const theirs = others.map(marksOf);
-  return {
-    operations: excess ? [first] : writers,
-    losses,
-    marks: [
-      ...losses?.isFinal ? lost : [],
-      ...inputs.withValue,
-      ...own.decisive,
-      ...replyOf(first, excess && excessLabel(excess.most)),
-      ...own.others.slice(0, 1),
-      ...theirs.flatMap(({ decisive }) => decisive),
-      ...own.others.slice(1),
-      ...inputs.latest,
-      ...others.flatMap((one) => replyOf(one)),
-      ...lost,
-      ...own.earlier,
-      ...theirs.flatMap(({ others }) => others),
-    ],
-  };
+    : inputMarks(wrong, reply, subject);
+  const marks = [
+    ...finalLosses,
+    ...inputs.withValue,
+    ...calls.decisive,
+    ...mark(reply, "reply", { label: excess && labelExcess(excess) }),
+    ...calls.reads.slice(0, 1),
+    ...relatedCalls.flatMap(({ decisive }) => decisive),
+    ...calls.reads.slice(1),
+    ...inputs.latest,
+    ...related.flatMap((entry) => mark(table.replyTo(entry), "reply")),
+    ...lost,
+    ...calls.earlierWrite,
+    ...relatedCalls.flatMap(({ reads }) => reads),
+  ];
+  return { operations: excess ? [wrong] : writers, losses, marks };
 }
 
-function excessLabel(most: number): Label {
+/** Marks the first lost message, which stands for the later ones. */
+function markLosses({ messages: [first, ...later] }: Losses): Mark[] {
+  return mark(first, "missed", { alike: later.map(({ m }) => m) });
+}
+
+function labelExcess({ most }: Excess): Label {
   return { kind: "exceeds-sum", text: `only ${most} had been added` };
 }

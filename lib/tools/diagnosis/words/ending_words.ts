@@ -14,10 +14,10 @@ import { briefErrorsText, briefMissingText } from "./remarks.ts";
 /** The maximum number of stuck nodes that are named. */
 const MAX_STUCK = 5;
 
-/** A reservation's words, and those that join them to "passed". */
-type Phrase = [joint: "but" | "with" | "on", words: string];
+/** A reservation in words, and the conjunction that joins it to "passed". */
+type Phrase = [conjunction: "but" | "with" | "on", words: string];
 
-function phraseOf(reservation: Reservation): Phrase {
+function toPhrase(reservation: Reservation): Phrase {
   switch (reservation.kind) {
     case "old-build":
       return ["with", "build older than its source"];
@@ -58,8 +58,9 @@ function phraseOf(reservation: Reservation): Phrase {
   }
 }
 
+/** Describes a reservation in a few words, such as "no race detector". */
 export function reservationText(reservation: Reservation): string {
-  const [, words] = phraseOf(reservation);
+  const [, words] = toPhrase(reservation);
   return words;
 }
 
@@ -79,8 +80,8 @@ export function sizeQualifier(reservations: readonly Reservation[]): string {
 export function mainQualifier(reservations: readonly Reservation[]): string {
   const main = reservations.find(({ kind }) => kind !== "old-build");
   if (main === undefined || main.kind === "other-size") return "";
-  const [joint, words] = phraseOf(main);
-  return `, ${joint} ${words}`;
+  const [conjunction, words] = toPhrase(main);
+  return `, ${conjunction} ${words}`;
 }
 
 /** Returns the verdict of a pass, such as "passed, with 1 hint". A stuck node matters more than that word. */
@@ -108,11 +109,12 @@ export function reservedPassesText(passes: readonly NamedEnding[]): string {
       ending.reservations.map((reservation) => ({ name, reservation }))
     )
     .sort((a, b) => byImportance(a.reservation, b.reservation));
-  const example = main &&
-    ` (${main.name}: ${reservationText(main.reservation)})`;
-  return `${passes.length} passed with a reservation${example ?? ""}`;
+  const count = `${passes.length} passed with a reservation`;
+  if (main === undefined) return count;
+  return `${count} (${main.name}: ${reservationText(main.reservation)})`;
 }
 
+/** Names the stuck nodes. Only a wait for a lock proves that they aren't just slow. */
 export function stuckText({ nodes, waitsForLock }: Stuck): string {
   const who = nodes.length > MAX_STUCK
     ? `${nodes[0]} and ${nodes.length - 1} other nodes`

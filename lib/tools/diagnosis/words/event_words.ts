@@ -1,11 +1,11 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
+import { formatBody } from "../../../testing/explain/evidence_lines.ts";
 import {
   type AddressedBody,
   isReply,
   type LinkedMessage,
 } from "../../../testing/explain/messages/linker.ts";
-import { formatBody } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import type { TracedBody } from "../../../testing/trace/event.ts";
 import {
@@ -15,7 +15,7 @@ import {
 } from "../../../testing/trace/fault.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
-/** The date and time at the start of a log line. */
+/** Matches the time at the start of a log line, such as "2024/05/01 12:00:00 " or "[12:00:00.123] ". */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
 /**
  * Matches words such as "received" that commonly surround a logged message, and
@@ -23,7 +23,7 @@ const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
  */
 const FILLER =
   /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
-/** Matches a logged message, either as JSON or in a language's debug format. */
+/** Matches a logged message, either as JSON or in Go's format, `{c1 n0 {…}}`. */
 const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
 /**
  * Matches the lines in which Maelstrom's Go library logs every message. This is
@@ -68,15 +68,18 @@ export function contentText(
   return formatBody(content);
 }
 
+/** Returns the verb for sending a message: "sent" or "replied". */
 export function verbOf(message: LinkedMessage): string {
   return isReply(message) ? "replied" : "sent";
 }
 
+/** Describes a message from its sender's point of view. */
 export function sentText(message: LinkedMessage): string {
   const { src, dest, body } = message;
   return `${src} ${verbOf(message)} ${contentText(body)} to ${dest}`;
 }
 
+/** Describes a message from its receiver's point of view. */
 export function gotText({ src, dest, body }: AddressedBody): string {
   return `${dest} got ${contentText(body)} from ${src}`;
 }
@@ -96,6 +99,7 @@ export function faultText(fault: Fault): string {
     : describeFault(fault);
 }
 
+/** Describes a line after which Maelstrom ignores a node's output. */
 export function rejectionText(node: string, line: string): string {
   const start = excerpt(line, 0, MAX_QUOTED_LINE_LENGTH);
   return `${node} printed ${start}, and is ignored from now on`;
@@ -117,9 +121,13 @@ export function isTrouble(line: string): boolean {
 /** Whether a log line only says that a message was sent or received. */
 export function repeatsMessage(line: string): boolean {
   if (LIBRARY_ECHO.test(line) && line.endsWith("}")) return true;
-  const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
-  const message = line.slice(start, end < start ? undefined : end);
-  const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
-  return start >= 0 && MESSAGE.test(message) && !LEVEL.test(message) &&
-    around.replace(STAMP, "").replace(FILLER, "") === "";
+  const start = line.indexOf("{");
+  if (start < 0) return false;
+  // A message that was cut off has no closing brace.
+  const lastBrace = line.lastIndexOf("}");
+  const end = lastBrace > start ? lastBrace : line.length;
+  const message = line.slice(start, end);
+  if (!MESSAGE.test(message) || LEVEL.test(message)) return false;
+  const surroundings = line.slice(0, start) + line.slice(end);
+  return surroundings.replace(STAMP, "").replace(FILLER, "") === "";
 }

@@ -3,7 +3,7 @@ import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
 import type { Note } from "./note.ts";
 
 /** Formats a duration, with a fraction only if it is very short. */
-function duration(ms: number): string {
+function formatDuration(ms: number): string {
   return `${ms < 10 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`;
 }
 
@@ -16,32 +16,33 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
   switch (remedy.kind) {
     case "repeat":
       return "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that";
-    case "keep-repeating":
-      return `${remedy.node} stopped trying, although nothing had acknowledged the value${
-        remedy.followsOtherReply
-          ? ". It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries"
-          : ": go on until an acknowledgement comes"
-      }`;
-    case "repeat-on-timer":
-      return `${remedy.node} was idle for ${
-        duration(remedy.ms)
-      }, and repeated the value only when its next input came: retry on a timer`;
-    case "send-sooner":
-      return `${remedy.node} kept the value for ${
-        duration(remedy.ms)
-      }: pass values on sooner`;
-    case "wait-for-reply":
-      return `${remedy.node} repeats a message after ${
-        duration(remedy.everyMs)
-      }, but its reply takes ${
-        duration(remedy.replyMs)
-      }: raise the timeout or the interval`;
-    case "repeat-less":
-      return `${remedy.node} repeats a message every ${
-        duration(remedy.everyMs)
-      }${
-        remedy.isAnswered ? ", even after its reply: stop then, or" : ":"
-      } repeat it less often`;
+    case "keep-repeating": {
+      const problem =
+        `${remedy.node} stopped trying, although nothing had acknowledged the value`;
+      return remedy.followsOtherReply
+        ? `${problem}. It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries`
+        : `${problem}: go on until an acknowledgement comes`;
+    }
+    case "repeat-on-timer": {
+      const idle = formatDuration(remedy.ms);
+      return `${remedy.node} was idle for ${idle}, and repeated the value only when its next input came: retry on a timer`;
+    }
+    case "send-sooner": {
+      const delay = formatDuration(remedy.ms);
+      return `${remedy.node} kept the value for ${delay}: pass values on sooner`;
+    }
+    case "wait-for-reply": {
+      const interval = formatDuration(remedy.everyMs);
+      const latency = formatDuration(remedy.replyMs);
+      return `${remedy.node} repeats a message after ${interval}, but its reply takes ${latency}: raise the timeout or the interval`;
+    }
+    case "repeat-less": {
+      const interval = formatDuration(remedy.everyMs);
+      const problem = `${remedy.node} repeats a message every ${interval}`;
+      return remedy.isAnswered
+        ? `${problem}, even after its reply: stop then, or repeat it less often`
+        : `${problem}: repeat it less often`;
+    }
     case "forward-once":
       return "pass a message on only the first time";
     case "ignore-replies":
@@ -68,12 +69,12 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
       return "lww-kv loses writes: use lin-kv";
     case "start-empty":
       return "error 20 only says that a key has no value yet: continue with an empty one, such as 0";
-    case "create-key":
-      return `a cas got error 20, because its key has no value yet: ${
-        usesLibrary
-          ? "use kv.update, or kv.createIfNotExists"
-          : "set 'create_if_not_exists', or with Gyre's library use kv.update"
-      }`;
+    case "create-key": {
+      const advice = usesLibrary
+        ? "use kv.update, or kv.createIfNotExists"
+        : "set 'create_if_not_exists', or with Gyre's library use kv.update";
+      return `a cas got error 20, because its key has no value yet: ${advice}`;
+    }
     case "own-ids":
       return `different nodes make the same ids: build each id from the 'node_id' from "init", a separator and a counter, as in "n1-7"`;
     case "id-as-string":
@@ -102,7 +103,7 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
 /** Returns the note "Fix", if there is a remedy. */
 export function fixNotes(
   remedy: Remedy | undefined,
-  usesLibrary = false,
+  { usesLibrary = false }: { usesLibrary?: boolean } = {},
 ): Note[] {
   if (remedy === undefined) return [];
   const text = `${fixText(remedy, usesLibrary)}.`;

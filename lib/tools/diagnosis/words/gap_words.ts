@@ -1,18 +1,20 @@
 /** Says what a valid test has shown, and what it hasn't. */
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
-import type { TestResult } from "../../runner/result.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import type { TestResult } from "../../runner/result.ts";
 import type { Summary } from "../analysis/summary.ts";
 
-const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
-  {
-    "no-request": "no request was sent",
-    "no-write": "no acknowledged request changed anything",
-    "no-read": "no request read what another one had written",
-    "one-id": "there is only one id",
-    "no-rules": "Elle has no rules for this consistency model",
-  };
+/** The kinds of gaps whose words never vary. */
+type SimpleGapKind = Exclude<Gap["kind"], "no-final-read">;
+
+const GAP_TEXTS: Readonly<Record<SimpleGapKind, string>> = {
+  "no-request": "no request was sent",
+  "no-write": "no acknowledged request changed anything",
+  "no-read": "no request read what another one had written",
+  "one-id": "there is only one id",
+  "no-rules": "Elle has no rules for this consistency model",
+};
 
 /** The name of each figure. */
 export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
@@ -23,11 +25,11 @@ export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
 
 /** Describes a gap in a few words. */
 export function gapText(gap: Gap): string {
-  if (gap.kind !== "no-final-read") return MISSING[gap.kind];
-  const { type, nodes: { length }, of, isSilent } = gap;
-  if (length < of) {
+  if (gap.kind !== "no-final-read") return GAP_TEXTS[gap.kind];
+  const { type, nodes, of: nodeCount, isSilent } = gap;
+  if (nodes.length < nodeCount) {
     const verb = isSilent ? "answered no" : "had no successful";
-    return `${length} of ${of} nodes ${verb} final ${type}`;
+    return `${nodes.length} of ${nodeCount} nodes ${verb} final ${type}`;
   }
   return isSilent
     ? `no node answered its final ${type}`

@@ -1,22 +1,24 @@
 /** The verdict of a run in words, for each output. */
-import { endingOf } from "../analysis/ending.ts";
-import type { Reservation } from "../analysis/reservations.ts";
-import { gradeOf, type Summary } from "../analysis/summary.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../../util/plural.ts";
-import { passText, sizeQualifier, stuckText } from "./ending_words.ts";
-import type { EndedRun, Examination } from "../examine.ts";
-import type { Headline } from "../story/story.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { endingOf } from "../analysis/ending.ts";
 import { crashOf, shortened } from "../analysis/node_error.ts";
+import { findReservation, type Reservation } from "../analysis/reservations.ts";
+import { gradeOf, type Summary } from "../analysis/summary.ts";
+import type { EndedRun, Examination, SearchWords } from "../examine.ts";
+import type { Headline } from "../story/story.ts";
+import { passText, sizeQualifier, stuckText } from "./ending_words.ts";
 
-const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
-  valid: "Valid",
+/** The heading of a run that did not pass. A valid one has then missed a limit, or has failed `--strict`. */
+const FAILURE_HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
+  valid: "Invalid",
   invalid: "Invalid",
   unknown: "No verdict",
   failed: "Failed",
 };
 
+/** Words a run's verdict and first problem for the terminal, a table and the report. */
 export function headlineOf(
   run: Examination,
   { options: { nodeIds }, search }: EndedRun,
@@ -25,7 +27,7 @@ export function headlineOf(
   const { verdict } = summary;
   const isValid = verdict === "valid";
   const line = search
-    ? search.verdict + (isValid ? "" : `: ${problem}`)
+    ? searchLine(search, summary, problem)
     : testLine(summary, claim ?? problem, nodeIds);
   // The error of a crash is too long for a heading.
   const crash = isValid ? undefined : crashOf(result);
@@ -36,12 +38,20 @@ export function headlineOf(
     line,
     row: search ? `${line}.` : testRow(summary, problem),
     error: crash && shortened(crash.text),
-    ...headingOf(summary, text, nodeIds),
+    ...createHeading(summary, text, nodeIds),
   };
 }
 
+function searchLine(
+  search: SearchWords,
+  { verdict }: Summary,
+  problem: string,
+): string {
+  return verdict === "valid" ? search.verdict : `${search.verdict}: ${problem}`;
+}
+
 /** Returns the top of a report. */
-function headingOf(
+function createHeading(
   summary: Summary,
   text: string,
   nodeIds: readonly string[],
@@ -59,22 +69,23 @@ function headingOf(
 }
 
 function leadsWithStuck(summary: Summary): boolean {
-  return summary.passed ? isReserved(summary, "stuck") : !!summary.stuck;
+  return summary.passed
+    ? hasReservation(summary, "stuck")
+    : summary.stuck !== undefined;
 }
 
 function leadsWithGap(summary: Summary): boolean {
-  return isReserved(summary, "proves-little") && !leadsWithStuck(summary);
+  return hasReservation(summary, "proves-little") && !leadsWithStuck(summary);
 }
 
-function isReserved(summary: Summary, kind: Reservation["kind"]): boolean {
-  return endingOf(summary).reservations.some((found) => found.kind === kind);
+function hasReservation(summary: Summary, kind: Reservation["kind"]): boolean {
+  return findReservation(endingOf(summary).reservations, kind) !== undefined;
 }
 
 /** @param claim It starts with the words of the gap, so the verdict must not repeat them. */
 function gapLine(word: string, summary: Summary, claim: string): string {
-  return `${word}${
-    sizeQualifier(endingOf(summary).reservations)
-  }, but ${claim}`;
+  const size = sizeQualifier(endingOf(summary).reservations);
+  return `${word}${size}, but ${claim}`;
 }
 
 /** Returns the verdict in a few words, without the reason for a failure. */
@@ -101,9 +112,8 @@ export function briefVerdict(summary: Summary): string {
     return "no verdict on the limits: Gyre lacked CPU time";
   }
   const meetsLimits = limits.every(({ met }) => met);
-  return `failed: ${
-    meetsLimits ? plural(hints.length, "hint") : "over a limit"
-  }`;
+  const reason = meetsLimits ? plural(hints.length, "hint") : "over a limit";
+  return `failed: ${reason}`;
 }
 
 /** Puts the challenge and the verdict before the headline. */
@@ -115,17 +125,15 @@ function testLine(
   const { challenge, verdict, passed, stuck } = summary;
   const { reservations } = endingOf(summary);
   const sentence = capitalized(text, nodeIds);
-  if (challenge !== undefined) {
-    const { title } = CHALLENGES.get(challenge.id)!;
+  const title = challenge && CHALLENGES.get(challenge.id)?.title;
+  if (challenge && title) {
     const rest = leadsWithGap(summary)
       ? gapLine("passed", summary, text)
       : `${verdictWords(summary)}. ${sentence}`;
     return `Challenge ${challenge.id}, ${title}: ${rest}`;
   }
   if (stuck) return `${verdictWords(summary)}. ${sentence}`;
-  if (!passed) {
-    return `${verdict === "valid" ? "Invalid" : HEADINGS[verdict]}: ${text}`;
-  }
+  if (!passed) return `${FAILURE_HEADINGS[verdict]}: ${text}`;
   if (leadsWithGap(summary)) return gapLine("Valid", summary, text);
   const words = passText(reservations, "Valid");
   return words === "Valid" ? `Valid: ${text}` : `${words}. ${sentence}`;
@@ -133,7 +141,8 @@ function testLine(
 
 /** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */
 export function capitalized(text: string, ids: readonly string[]): string {
-  return ids.includes(text.split(/[ ':,]/, 1)[0]!)
+  const [firstWord] = text.split(/[ ':,]/, 1);
+  return ids.some((id) => id === firstWord)
     ? text
     : text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,10 +1,11 @@
 /** The statements below a verdict. The terminal and the report lay them out differently. */
 import type { ClaimKind } from "./claim_kind.ts";
 
+/** A statement about a run, such as its cause, a fix, or a limit of the verdict. */
 export interface Note {
   label?: "Cause" | "Seen" | "Hint" | "Fix" | "Also" | "Not checked";
   kind: ClaimKind;
-  /** It is empty if the note has only evidence. */
+  /** The sentence after the label. It is empty if the note has only evidence. */
   text: string;
   /** A table, or a node's output. */
   rows?: readonly string[];
@@ -23,7 +24,7 @@ export interface Note {
 /** A note, or a plain line. */
 export type Statement = string | Note;
 
-/** Returns a note for each sentence that is there. */
+/** Returns a note without a label for each text that is defined. */
 export function notesOf(
   kind: ClaimKind,
   ...texts: (string | undefined)[]
@@ -39,6 +40,7 @@ export function hint(
   return text ? [{ label: "Hint", kind, text, rows }] : [];
 }
 
+/** Restricts notes to one output. */
 export function onlyIn(
   only: "terminal" | "report",
   notes: readonly Note[],
@@ -59,7 +61,11 @@ export function isUnchecked(statement: Statement): boolean {
   return typeof statement !== "string" && statement.kind === "unchecked";
 }
 
-/** @param sameErrorAs The row of a table that already has the node's error. */
+/**
+ * Returns a note's label and text as one line.
+ *
+ * @param sameErrorAs The row of a table that already has the node's error.
+ */
 export function noteText(note: Note, sameErrorAs?: string): string {
   const { label, intro } = note;
   const text = intro && sameErrorAs
@@ -73,14 +79,16 @@ export function statementLines(
   statements: readonly Statement[],
   sameErrorAs?: string,
 ): string[] {
-  return statements.flatMap((one) => {
-    if (typeof one === "string") return one;
-    const { label, text, rows = [], evidence = [] } = one;
-    const indent = label === "Fix" ? "  " : "";
-    return [
-      ...text ? [indent + noteText(one, sameErrorAs)] : [],
-      ...rows.map((row) => `  ${row}`),
-      ...evidence,
-    ];
-  });
+  return statements.flatMap((statement) =>
+    typeof statement === "string"
+      ? statement
+      : noteLines(statement, sameErrorAs)
+  );
+}
+
+function noteLines(note: Note, sameErrorAs: string | undefined): string[] {
+  const { label, text, rows = [], evidence = [] } = note;
+  const indent = label === "Fix" ? "  " : "";
+  const sentence = text ? [indent + noteText(note, sameErrorAs)] : [];
+  return [...sentence, ...rows.map((row) => `  ${row}`), ...evidence];
 }

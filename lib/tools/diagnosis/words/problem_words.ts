@@ -1,40 +1,40 @@
 /** The problems of a run in words. */
+import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
-import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
-import type { Rejection } from "../../runner/network.ts";
-import type { TestResult } from "../../runner/result.ts";
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
-import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
-import type { Summary } from "../analysis/summary.ts";
-import { briefText } from "../story/brief_body.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
-import { shortfallText, shownText } from "./gap_words.ts";
-import { type Contrast, contrastOf } from "../expected/contrast.ts";
 import { excerpt } from "../../../util/shorten.ts";
+import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
+import type { Rejection } from "../../runner/network.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
 import { deadThreadOf, shortened } from "../analysis/node_error.ts";
+import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
+import type { Summary } from "../analysis/summary.ts";
+import { type Contrast, contrastOf } from "../expected/contrast.ts";
+import { briefText } from "../story/huge_values.ts";
+import { shortfallText, shownText } from "./gap_words.ts";
 
-/** The maximum number of hints from checks. */
-export const MAX_SHOWN = 5;
-
+/** The problems of a run, in words. */
 export interface ProblemWords {
   /** The first problem, without a full stop. */
   headline: string;
   /** The claim that a valid run supports, even if it misses a limit. */
   claim?: string;
-  /** Its further lines, and the facts that concern the whole run. */
+  /** The further lines of the first problem, and the facts that concern the whole run. */
   details: string[];
-  /** The expected and the found part of its reply. */
+  /** The expected and the found part of the wrong reply. */
   contrast?: Contrast | undefined;
-  /** The lines of the first problem of each other kind, and the number of those kinds. */
+  /** The lines of the first problem of each other kind. */
   others: string[];
+  /** The number of those other kinds. */
   count: number;
 }
 
@@ -59,102 +59,136 @@ export function problemsIn(
   return { headline, claim, details: [], others: [], count: 0 };
 }
 
-/** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
+/** Describes the problems of a run that is not valid. */
 export function problemWords(result: TestResult): ProblemWords {
-  const { failure, rejections, history } = result;
-  const problems = problemsOf(result);
-  const [first] = problems;
-  const isCrash = failure !== undefined && first === undefined;
-  // These findings would only repeat the wrong output.
-  const isRepeat = ({ check, kind, type }: Finding) =>
-    check === OUTPUT_CHECK ||
-    kind === "none-succeeded" && type === rejections[0]?.type;
-  const listed = first?.check === "set" && first.kind === "missing-values"
-    ? [[describeMissing(first, history)]]
-    : listOf(problems.filter((one) => !isRepeat(one)));
-  const contrast = first && rejections.length === 0
-    ? contrastOf(first, history)
+  const [first] = problemsOf(result);
+  const contrast = first && result.rejections.length === 0
+    ? contrastOf(first, result.history)
     : undefined;
-  const [lines = [], ...others] = [
-    ...isCrash ? [[failure]] : [],
-    ...rejectionsOf(rejections),
-    ...listed,
+  const [firstLines = [], ...others] = describeProblems(result);
+  const [text = "", ...details] = [
+    ...firstLines,
+    ...describeCircumstances(result),
   ];
-  if (result.outcome === "invalid" && failure !== undefined) {
-    lines.push(
-      `The test ended early (${failure}), so only the replies until then were checked.`,
-    );
-  }
-  if (result.stoppedEarly && first?.outcome === "unknown" && isRepeat(first)) {
-    lines.push(`So far, ${first.text}.`);
-  }
-  const logged = loggedErrorOf(result);
-  if (logged) {
-    lines.push(
-      `The log of ${logged.node}: ${
-        excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH)
-      }`,
-    );
-  }
-  const [text = "", ...details] = lines;
   const symptom = contrast?.headline ?? text;
-  const dead = deadThreadOf(result);
-  return {
-    headline: dead
-      ? `a thread of ${dead.node} died of ${shortened(dead.text)}`
-      : symptom,
-    details: dead ? [`The failed check: ${symptom}.`, ...details] : details,
+  const words = {
+    headline: symptom,
+    details,
     contrast,
     others: others.flat(),
     count: others.length,
   };
+  const dead = deadThreadOf(result);
+  if (dead === undefined) return words;
+  return {
+    ...words,
+    headline: `a thread of ${dead.node} died of ${shortened(dead.text)}`,
+    details: [`The failed check: ${symptom}.`, ...details],
+  };
 }
 
-/** Returns the lines of the first problem of each kind. A user's own check may name no kinds. */
-function listOf(problems: readonly Finding[]): string[][] {
-  const kinds = groupBy(
-    problems.filter(({ unlisted }) => unlisted === undefined),
+/**
+ * Returns the lines of each problem. Rejected output comes before the checkers'
+ * findings, because it loses replies and so may have caused them.
+ */
+function describeProblems(result: TestResult): string[][] {
+  const { failure, rejections, history } = result;
+  const problems = problemsOf(result);
+  const [first] = problems;
+  const rejected = describeRejections(rejections);
+  if (first === undefined) {
+    return failure === undefined ? rejected : [[failure], ...rejected];
+  }
+  if (isFromCheck(first, "set") && first.kind === "missing-values") {
+    return [...rejected, [describeMissing(first, history)]];
+  }
+  const findings = problems.filter((problem) =>
+    !repeatsRejection(problem, result)
+  );
+  return [...rejected, ...describeFindings(findings)];
+}
+
+/** Whether a finding says no more than the rejected output does. */
+function repeatsRejection(
+  { check, kind, type }: Finding,
+  { rejections }: TestResult,
+): boolean {
+  return check === OUTPUT_CHECK ||
+    (kind === "none-succeeded" && type === rejections[0]?.type);
+}
+
+/** Returns the lines about an early end, and about an error in a node's log. */
+function describeCircumstances(result: TestResult): string[] {
+  const { outcome, failure, stoppedEarly } = result;
+  const [first] = problemsOf(result);
+  const lines: string[] = [];
+  if (outcome === "invalid" && failure !== undefined) {
+    lines.push(
+      `The test ended early (${failure}), so only the replies until then were checked.`,
+    );
+  }
+  if (
+    stoppedEarly && first?.outcome === "unknown" &&
+    repeatsRejection(first, result)
+  ) {
+    lines.push(`So far, ${first.text}.`);
+  }
+  const logged = loggedErrorOf(result);
+  if (logged) {
+    const error = excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH);
+    lines.push(`The log of ${logged.node}: ${error}`);
+  }
+  return lines;
+}
+
+/** Returns the lines of the first finding of each kind. A user's own check may name no kinds. */
+function describeFindings(findings: readonly Finding[]): string[][] {
+  const byKind = groupBy(
+    findings.filter(({ unlisted }) => unlisted === undefined),
     ({ check, kind, type }) => `${check} ${kind} ${type}`,
   );
   const texts = new Set(
-    [...kinds.values()].map(([first]) => briefText(first!)),
+    [...byKind.values()].map(([first]) => briefText(first)),
   );
-
   // A text can have several lines: it may list a cycle, or come from a user's
   // own check. Drop trailing colons, as callers end the first line with a period.
   return [...texts].map((text) => text.split(/:?\n/));
 }
 
+/** Says how many values a set lacks, with an example. */
 function describeMissing(
-  { nodes, values = [], operations = [] }: Finding,
+  { nodes = [], values = [], operations }: Finding,
   history: readonly HistoryEntry[],
 ): string {
   const [read] = lookUpOperations(history, operations);
-  const untilMs = read?.final === false ? read.invokedAt : Infinity;
-  const adds = history.filter(({ f, status, completedAt }) =>
+  const earlyRead = read?.final === false ? read : undefined;
+  const untilMs = earlyRead?.invokedAt ?? Infinity;
+  const additions = history.filter(({ f, status, completedAt }) =>
     f === "add" && status === "ok" && completedAt <= untilMs
   );
-  const who = read?.final === false
-    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
-    : nodes![0];
-  const acknowledged = new Set(adds.map(({ value }) => canonical(value)));
+  const reader = earlyRead
+    ? `no final read succeeded, so the last other one counts: operation ${earlyRead.index}, a read of ${earlyRead.node},`
+    : nodes[0];
+  const acknowledged = new Set(additions.map(({ value }) => canonical(value)));
   // A value also counts once a read has returned it.
-  const what = values.every((value) => acknowledged.has(canonical(value)))
-    ? `${values.length} of ${plural(adds.length, "acknowledged message")}`
+  const amount = values.every((value) => acknowledged.has(canonical(value)))
+    ? `${values.length} of ${plural(additions.length, "acknowledged message")}`
     : `${plural(values.length, "message")} that had been acknowledged or read`;
-  return `${who} is missing ${what}, for example ${canonical(values[0])}`;
+  return `${reader} is missing ${amount}, for example ${canonical(values[0])}`;
 }
 
 /** Describes the first rejected output of each kind, followed by the line that the node printed. */
-export function rejectionsOf(rejections: readonly Rejection[]): string[][] {
+export function describeRejections(
+  rejections: readonly Rejection[],
+): string[][] {
   return [...groupBy(rejections, ({ kind }) => kind).values()].map((group) => {
-    const [{ text, line }] = group as [Rejection];
+    const [{ text, line }] = group;
     const printers = new Set(group.map(({ nodes }) => nodes[0]));
     const where = printers.size > 1 ? `, in ${printers.size} nodes` : "";
-    const more = group.length > 1 ? ` (${group.length} times${where})` : "";
-    return [
-      text + more,
-      ...line === "" ? [] : [excerpt(line, 0, MAX_QUOTED_LINE_LENGTH)],
-    ];
+    const heading = group.length > 1
+      ? `${text} (${group.length} times${where})`
+      : text;
+    if (line === "") return [heading];
+    return [heading, excerpt(line, 0, MAX_QUOTED_LINE_LENGTH)];
   });
 }

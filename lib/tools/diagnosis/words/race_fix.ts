@@ -1,6 +1,6 @@
 /** The advice on a data race. It is more specific if the source shows the locks of the two accesses. */
-import { fileAndLine } from "./thread_lines.ts";
 import type { Race } from "../../runner/threads/races.ts";
+import { fileAndLine } from "./thread_lines.ts";
 
 const ONE_MUTEX = "hold the same mutex at both accesses";
 
@@ -13,6 +13,7 @@ export function raceFixText({ accesses }: Race): string {
     const place = fileAndLine(first);
     return `${ONE_MUTEX}, such as ${first.mutex}, which ${place} takes`;
   }
+  // "s.mu" and "server.mu" are probably the same mutex.
   const fields = new Set(locks.map(({ mutex }) => mutex.split(".").at(-1)));
   if (fields.size > 1) return ONE_MUTEX;
   const write = accesses.find(({ isWrite, lock }) => isWrite && lock?.isShared);

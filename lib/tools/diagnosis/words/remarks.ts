@@ -1,22 +1,22 @@
 /** The facts about a run as a whole: its size, its cost, its shortfalls, and Gyre's own delays. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { plural } from "../../../util/plural.ts";
 import {
   commonCode,
   type ErrorReplies,
   totalOf,
 } from "../analysis/error_replies.ts";
+import { type LateRun, TOLERATED } from "../analysis/lag.ts";
 import {
   type MissingReplies,
   totalMissing,
 } from "../analysis/missing_replies.ts";
-import { type Note, notesOf } from "./note.ts";
 import type { CheckedLimit, Summary } from "../analysis/summary.ts";
-import { formatValue } from "../../../testing/explain/phrases.ts";
-import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { plural } from "../../../util/plural.ts";
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { type LateRun, TOLERATED } from "../analysis/lag.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { type Note, notesOf } from "./note.ts";
 
 /** The maximum number of kinds of errors that are named. */
 const MAX_KINDS = 3;
@@ -33,9 +33,8 @@ export function briefErrorsText(
 export function briefMissingText(
   { count, late }: Pick<MissingReplies, "count" | "late">,
 ): string {
-  return `${plural(count, "request")} got no reply${
-    late > 0 ? " in time" : ""
-  }`;
+  const missing = late > 0 ? "no reply in time" : "no reply";
+  return `${plural(count, "request")} got ${missing}`;
 }
 
 /** Describes the errors and the missing replies of a valid test or search, and partitions that were too mild. */
@@ -54,9 +53,10 @@ export function shortfallNotes(
 /** Names the most frequent error replies, if there are any. */
 function errorsText(errors: readonly ErrorReplies[]): string | undefined {
   if (errors.length === 0) return undefined;
-  const kinds = errors.slice(0, MAX_KINDS).map(({ count, type, example }) =>
-    `${count} "${type}" (${count > 1 ? "such as " : ""}${formatValue(example)})`
-  );
+  const kinds = errors.slice(0, MAX_KINDS).map(({ count, type, example }) => {
+    const intro = count > 1 ? "such as " : "";
+    return `${count} "${type}" (${intro}${formatValue(example)})`;
+  });
   const rest = totalOf(errors.slice(MAX_KINDS));
   if (rest > 0) kinds.push(`and ${rest} more`);
   const all = { count: totalOf(errors), code: commonCode(errors) };
@@ -96,7 +96,7 @@ export function sizeText(
   faults: number,
 ): string {
   return Object.entries({ node: nodes, request: requests, fault: faults })
-    .map(([what, count]) => count === 0 ? `no ${what}s` : plural(count, what))
+    .map(([noun, count]) => count === 0 ? `no ${noun}s` : plural(count, noun))
     .join(", ");
 }
 
@@ -119,11 +119,11 @@ export function lateLines({ late }: Summary): string[] {
 
 /** Says how late Gyre was. */
 function lagText({ share, longestMs, sent, planned }: LateRun): string {
-  const [ms, some, all] = [longestMs, sent, planned].map(formatThousands);
-  const requests = share > TOLERATED.share && sent < planned
-    ? `it sent only ${some} of ${all} requests, and `
-    : "";
-  return `Gyre lacked CPU time: ${requests}its timers were up to ${ms} ms late`;
+  const delay = `its timers were up to ${formatThousands(longestMs)} ms late`;
+  const skippedRequests = share > TOLERATED.share && sent < planned;
+  if (!skippedRequests) return `Gyre lacked CPU time: ${delay}`;
+  const requests = `${formatThousands(sent)} of ${formatThousands(planned)}`;
+  return `Gyre lacked CPU time: it sent only ${requests} requests, and ${delay}`;
 }
 
 /** Says how a run differs from the official challenge. */
@@ -132,20 +132,19 @@ export function challengeLines(
 ): string[] {
   if (challenge === undefined || challenge.changed.length === 0) return [];
   const flags = joinWithAnd(challenge.changed.map((name) => `--${name}`));
-  const isExempt = verdict === "valid" && limits.length === 0 &&
-    CHALLENGES.get(challenge.id)!.limits !== undefined;
-  return [
-    `This run differs from the official challenge in ${flags}.${
-      isExempt ? " The limits don't apply with faults." : ""
-    }`,
-  ];
+  const text = `This run differs from the official challenge in ${flags}.`;
+  const hasLimits = CHALLENGES.get(challenge.id)?.limits !== undefined;
+  const isExempt = hasLimits && verdict === "valid" && limits.length === 0;
+  return [isExempt ? `${text} The limits don't apply with faults.` : text];
 }
 
+/** Describes the cost of a test, such as "100 requests, 2.5 messages each, 10 s in 0.4 s." */
 export function costOf({ figures, durationMs, virtualMs }: Summary): string {
-  const virtual = virtualMs === undefined
-    ? ""
-    : `${Math.round(virtualMs / 1000)} s in `;
-  return `${plural(figures.operations, "request")}, ${
-    figures.messagesPerOperation.toFixed(1)
-  } messages each, ${virtual}${(durationMs / 1000).toFixed(1)} s.`;
+  const requests = plural(figures.operations, "request");
+  const messages = `${figures.messagesPerOperation.toFixed(1)} messages each`;
+  const realTime = `${(durationMs / 1000).toFixed(1)} s`;
+  const time = virtualMs === undefined
+    ? realTime
+    : `${Math.round(virtualMs / 1000)} s in ${realTime}`;
+  return `${requests}, ${messages}, ${time}.`;
 }

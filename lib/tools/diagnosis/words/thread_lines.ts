@@ -1,17 +1,21 @@
 /** Running and blocked threads in words. */
 import { basename, isAbsolute, relative } from "node:path";
-import { isInside } from "../../languages/shared/folders.ts";
-import type { Stacks } from "../../runner/threads/stacks.ts";
-import type { Frame } from "../../languages/runtime.ts";
-import type { Place } from "../../languages/shared/place.ts";
 import { alignColumns, indentedTable } from "../../../util/columns.ts";
+import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
+import type { Frame, Wait } from "../../languages/runtime.ts";
+import { isInside } from "../../languages/shared/folders.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
 
 /** The maximum number of distinct stacks or blocking calls to show. */
 const MAX_PLACES = 8;
 /** The largest number of frames of a stack that are shown. */
 const MAX_FRAMES = 4;
-const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
+const NUMBER_WORDS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
+
+/** Matches a closure in a Rust symbol, such as "::{{closure}}" or "::{async_fn#0}". */
+const RUST_CLOSURE = /::\{+[^{}]*\}+/g;
 
 /**
  * Shows where a node's threads run or are blocked, or else points to its log.
@@ -19,10 +23,11 @@ const NUMBERS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
  * @param looping The node that was seen to keep running. In any other, a running thread is no evidence.
  */
 export function stacksLines(stacks: Stacks, looping?: string): string[] {
-  return [
-    ...stacks.node === looping ? loopLines(stacks) : [],
-    ...stacks.waits.length > 0 ? waitLines(stacks) : [pointerTo(stacks)],
-  ];
+  const loop = stacks.node === looping ? loopLines(stacks) : [];
+  const waits = stacks.waits.length > 0
+    ? waitLines(stacks)
+    : [pointToLog(stacks)];
+  return [...loop, ...waits];
 }
 
 /** Shows the threads that may be in a node's endless loop. */
@@ -33,7 +38,7 @@ export function loopLines(stacks: Stacks): string[] {
     : stackLines(stacks);
 }
 
-function pointerTo({ node, unit }: Stacks): string {
+function pointToLog({ node, unit }: Stacks): string {
   return `The log of ${node} ends with the stacks of its ${unit}s.`;
 }
 
@@ -56,53 +61,72 @@ export function stackLines(
 }
 
 /** Describes the places at which a node's threads are blocked. */
-export function waitLines(
-  { node, unit, waits, isPartial }: Stacks,
-  indent = "  ",
-): string[] {
-  const rows = new Map<string, { cells: string[]; count: number }>();
-  const sorted = waits.toSorted((a, b) =>
-    (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
-    (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call)
-  );
-  for (const { frame, call } of sorted) {
-    const cells = [fileAndLine(frame), shortName(frame), call];
-    const count = (rows.get(cells.join())?.count ?? 0) + 1;
-    rows.set(cells.join(), { cells, count });
-  }
-  const { length } = waits;
-  const [one, many] = waits.every(({ isLock }) => isLock)
-    ? ["waits for a lock", "wait for locks"]
-    : ["is blocked", "are blocked"];
-  const table = [...rows.values()].slice(0, MAX_PLACES)
-    .map((
-      { cells, count },
-    ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]);
-  const rest = rows.size - MAX_PLACES;
-  return [
-    `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
-      length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
-    }:`,
-    ...alignColumns(table, { indent }),
-    ...rest > 0 ? [`${indent}and at ${plural(rest, "other place")}`] : [],
+export function waitLines(stacks: Stacks, indent = "  "): string[] {
+  const { unit, waits } = stacks;
+  const toCells = (
+    { frame, call }: Wait,
+  ) => [fileAndLine(frame), shortName(frame), call];
+  const places = [
+    ...groupBy(waits.toSorted(byPlace), (wait) => toCells(wait).join())
+      .values(),
   ];
+  const rows = places.slice(0, MAX_PLACES).map((group) => {
+    const count = group.length > 1 ? `(${group.length} ${unit}s)` : "";
+    return [...toCells(group[0]), count];
+  });
+  const lines = [describeWaits(stacks), ...alignColumns(rows, { indent })];
+  const omitted = places.length - rows.length;
+  if (omitted > 0) {
+    lines.push(`${indent}and at ${plural(omitted, "other place")}`);
+  }
+  return lines;
+}
+
+function byPlace(a: Wait, b: Wait): number {
+  return (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
+    (a.frame.line ?? 0) - (b.frame.line ?? 0) || a.call.localeCompare(b.call);
+}
+
+/** Returns a heading such as "Two goroutines of n1 wait for locks:". */
+function describeWaits({ node, unit, waits, isPartial }: Stacks): string {
+  const { length } = waits;
+  const count = isPartial
+    ? `At least ${length}`
+    : NUMBER_WORDS[length - 1] ?? length;
+  const areLocks = waits.every(({ isLock }) => isLock);
+  if (length === 1) {
+    const state = areLocks ? "waits for a lock" : "is blocked";
+    return `${count} ${unit} of ${node} ${state}:`;
+  }
+  const state = areLocks ? "wait for locks" : "are blocked";
+  return `${count} ${unit}s of ${node} ${state}:`;
 }
 
 /** Returns the name of a place's function. In Rust, that has no modules, traits, closures or type arguments. */
 export function shortName({ name = "", file = "" }: Place): string {
   if (!file.endsWith(".rs")) return name;
-  // "<Type as Trait>" becomes "Type<Trait>", and "<Type>" loses its brackets.
-  let plain = name.replace(/::\{+[^{}]*\}+/g, "").replace(/^<(.*?) as /, "$1<");
-  if (plain.startsWith("<")) plain = plain.slice(1).replace(/>(?=::\w)/, "");
-  for (let before = ""; before !== plain;) {
-    before = plain;
-    plain = plain.replace(/(::)?<[^<>]*>/g, "");
-  }
-  const parts = plain.split("::");
-  return parts.slice(/^[A-Z]/.test(parts.at(-2) ?? "") ? -2 : -1).join("::");
+  const path = withoutTypeArguments(
+    unqualified(name.replace(RUST_CLOSURE, "")),
+  );
+  const segments = path.split("::");
+  // A method keeps its type, which is capitalized, unlike a module.
+  const isMethod = /^[A-Z]/.test(segments.at(-2) ?? "");
+  return segments.slice(isMethod ? -2 : -1).join("::");
 }
 
-/** A file below the working directory gets its path, so that editors can open it. */
+/** Turns "<Type as Trait>::f" into "Type<Trait>::f", and "<Type>::f" into "Type::f". */
+function unqualified(name: string): string {
+  const path = name.replace(/^<(.*?) as /, "$1<");
+  return path.startsWith("<") ? path.slice(1).replace(/>(?=::\w)/, "") : path;
+}
+
+/** Removes all angle brackets with their contents, from the inside out. */
+function withoutTypeArguments(path: string): string {
+  const shorter = path.replace(/(::)?<[^<>]*>/g, "");
+  return shorter === path ? path : withoutTypeArguments(shorter);
+}
+
+/** Formats a place as "main.go:12". A file below the working directory keeps its path, so that editors can open it. */
 export function fileAndLine(
   { file, line }: Pick<Frame, "file" | "line">,
 ): string {

@@ -10,6 +10,7 @@ import { orElse } from "../../../../util/or_else.ts";
 import { isNumeric } from "../../messages/fields.ts";
 import { isCollection } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
+import { isFromCheck } from "../../../checkers/check_name.ts";
 
 /** Whether two values are equal as JSON. `undefined` equals `null`. */
 export function areEqual(a: unknown, b: unknown): boolean {
@@ -18,7 +19,7 @@ export function areEqual(a: unknown, b: unknown): boolean {
 
 /** Whether the problem is a counter's wrong sum. */
 export function isAboutCounter({ problem }: Subject): boolean {
-  return problem.check === "counter";
+  return isFromCheck(problem, "counter");
 }
 
 /**

@@ -1,0 +1,53 @@
+/**
+ * The names of the built-in checks. Explanations depend on these names, so the
+ * compiler must notice if one changes. A user's own check may have any name,
+ * which is why `Finding.check` is a plain string.
+ */
+import type { Anomaly } from "./consistency.ts";
+
+/** The name of a check of the workload `kafka`. */
+export type LogCheckName =
+  | "shape"
+  | "unrequested"
+  | "offsets"
+  | "duplicates"
+  | "unsent"
+  | "order"
+  | "skipped"
+  | "lost"
+  | "committed"
+  | "refused-commit"
+  | "unseen";
+
+/** The name of a check of transactions. */
+export type TransactionCheckName =
+  | Anomaly
+  | "shape"
+  | "duplicates"
+  | "unwritten"
+  | "own-writes"
+  | "monotonic"
+  | "agreement";
+
+/** The name of a built-in check. */
+export type CheckName =
+  | LogCheckName
+  | TransactionCheckName
+  | "echo"
+  | "unique-ids"
+  | "set"
+  | "counter"
+  | "callbacks"
+  | "proof"
+  | "linearizable"
+  | "succeeded"
+  | "maelstrom-crash"
+  | "samples";
+
+/** Whether a finding comes from one of the given built-in checks. */
+export function isFromCheck(
+  { check }: { check: string },
+  ...names: readonly CheckName[]
+): boolean {
+  return names.some((name) => name === check);
+}
