@@ -1,5 +1,4 @@
 /** Selects the events that `gyre show` prints. */
-import type { Conditions } from "../../testing/explain/pointers.ts";
 import { Linker } from "../../testing/explain/messages/linker.ts";
 import {
   isClient,
@@ -10,13 +9,26 @@ import {
   isCollection,
 } from "../../testing/explain/messages/relevance.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { Conditions } from "../../testing/explain/pointers.ts";
+import { canonical } from "../../util/canonical.ts";
+import { parseUnsafeInteger } from "../../util/exact_json.ts";
+import { logText } from "../diagnosis/words/event_words.ts";
 import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
-import { logText } from "../diagnosis/words/event_words.ts";
-import { canonical } from "../../util/canonical.ts";
-import { parseUnsafeInteger } from "../../util/exact_json.ts";
+
+/** The value of `--value`. */
+interface WantedValue {
+  text: string;
+  /** Finds the value in a log line. */
+  pattern: RegExp;
+  /** The forms that it may have in a message: a string and, for an integer, a number. */
+  forms: readonly unknown[];
+}
+
+/** The first item of a transaction's step, such as `["w", 9, 16]`. */
+const STEP_TYPES: readonly unknown[] = ["r", "w", "append"];
 
 /**
  * Decides which events match. It tracks open requests, so it must be given the
@@ -33,12 +45,7 @@ export class Filter {
    */
   readonly #unanswered: Set<number>;
   readonly #conditions: Conditions;
-  readonly #value: RegExp | undefined;
-  /**
-   * The forms in which `--value` may appear in a message: a string and, for an
-   * integer, a number.
-   */
-  readonly #forms: unknown[];
+  readonly #value: WantedValue | undefined;
   readonly #key: RegExp | undefined;
   /** The requests of the selected operations or key. Their replies rarely contain the key. */
   readonly #linker = new Linker<StoredMessage>();
@@ -48,13 +55,11 @@ export class Filter {
   /** @param table The run's table. With it, a set's value matches no bookkeeping. */
   constructor(conditions: Conditions, table?: MessageTable) {
     this.#table = table;
-    const { value, key } = this.#conditions = conditions;
+    this.#conditions = conditions;
+    const { value, key } = conditions;
     this.#toMs = conditions.toMs ?? Infinity;
     this.#unanswered = new Set(conditions.operations);
-    this.#value = value === undefined ? undefined : wordPattern(value);
-    this.#forms = value && /^-?\d+$/.test(value)
-      ? [parseUnsafeInteger(value) ?? Number(value), value]
-      : [value];
+    this.#value = value === undefined ? undefined : parseValue(value);
     this.#key = key === undefined ? undefined : wordPattern(key);
   }
 
@@ -86,78 +91,108 @@ export class Filter {
    * `overlaps`, because a message is sent and received at different times.
    */
   matches(event: StoredEvent): boolean {
-    const { ends = [] } = this.#conditions;
-    // These steps also track open requests, so they must run for every event.
     const hasOwnKey = this.#hasKey(event);
-    const isWanted = (one: StoredMessage) =>
-      this.#key && hasOwnKey || this.#unanswered.has(one.op!);
+    // These two steps track open requests, so they must run for every event.
     const request = event.e === "send"
-      ? this.#linker.add(event, isWanted(event) ? event : undefined)
+      ? this.#link(event, hasOwnKey)
       : undefined;
-    const isPart = this.#isOfOperation(event, request);
-    const hasKey = hasOwnKey || request !== undefined && this.#hasKey(request);
-    return isPart && hasKey && this.#hasType(event) && this.#hasValue(event) &&
-      (ends.length === 0 || ends.some((id) => concerns(event, id)));
+    const isOfOperation = this.#trackOperations(event, request);
+    const hasKey = hasOwnKey ||
+      (request !== undefined && this.#hasKey(request));
+    return isOfOperation && hasKey && this.#hasType(event) &&
+      this.#hasValue(event) && this.#hasEnd(event);
+  }
+
+  /** Remembers a selected request. For a reply to such a request, it returns that request. */
+  #link(message: StoredMessage, hasKey: boolean): StoredMessage | undefined {
+    const isSelected = (this.#key !== undefined && hasKey) ||
+      this.#startsOperation(message);
+    return this.#linker.add(message, isSelected ? message : undefined);
+  }
+
+  #startsOperation({ op }: StoredMessage): boolean {
+    return op !== undefined && this.#unanswered.has(op);
   }
 
   /**
-   * Whether an event belongs to a selected operation: its request, its reply,
-   * or anything that happened at its node in between.
+   * Returns whether an event belongs to a selected operation: its request, its
+   * reply, or anything that happened at its node in between.
+   *
+   * @param answered The request that the event answers, if it is a reply.
    */
-  #isOfOperation(event: StoredEvent, answered?: StoredMessage): boolean {
+  #trackOperations(
+    event: StoredEvent,
+    answered: StoredMessage | undefined,
+  ): boolean {
     if (!this.#conditions.operations?.length) return true;
-    if (event.e === "send" && this.#unanswered.has(event.op!)) {
+    if (event.e === "send" && this.#startsOperation(event)) {
       this.#requests.add(event);
     }
-    const requests = [...this.#requests];
-    if (answered && this.#requests.delete(answered)) {
-      this.#unanswered.delete(answered.op!);
+    const isOfOperation = [...this.#requests].some(({ dest }) =>
+      concerns(event, dest)
+    );
+    if (answered?.op !== undefined && this.#requests.delete(answered)) {
+      this.#unanswered.delete(answered.op);
       if (this.#unanswered.size === 0) {
         this.#toMs = Math.min(this.#toMs, event.t);
       }
     }
-    return requests.some(({ dest }) => concerns(event, dest));
+    return isOfOperation;
+  }
+
+  #hasEnd(event: StoredEvent): boolean {
+    const { ends = [] } = this.#conditions;
+    return ends.length === 0 || ends.some((id) => concerns(event, id));
   }
 
   #hasType(event: StoredEvent): boolean {
     const { types = [] } = this.#conditions;
-    return types.length === 0 || event.e === "fault" ||
-      event.e === "send" && types.includes(typeLabelOf(event.body));
+    if (types.length === 0 || event.e === "fault") return true;
+    return event.e === "send" && types.includes(typeLabelOf(event.body));
   }
 
   #hasValue(event: StoredEvent): boolean {
-    const { value } = this.#conditions;
-    if (value === undefined || event.e === "fault") return true;
-    if (event.e !== "send") return this.#value!.test(logText(event.text));
-    return this.#forms.some((form) => contains(event.body, form)) &&
-      !(this.#table && isBookkeeping(value, event.m, this.#table));
+    if (this.#value === undefined || event.e === "fault") return true;
+    const { text, pattern, forms } = this.#value;
+    if (event.e !== "send") return pattern.test(logText(event.text));
+    if (!forms.some((form) => contains(event.body, form))) return false;
+    return !this.#table || !isBookkeeping(text, event.m, this.#table);
   }
 
   #hasKey(event: StoredEvent | StoredMessage): boolean {
-    if (this.#key === undefined || event.e === "fault") return true;
-    if (event.e !== "send") return this.#key.test(logText(event.text));
-    return keysIn(event.body).some((key) => this.#key!.test(key));
+    const pattern = this.#key;
+    if (pattern === undefined || event.e === "fault") return true;
+    if (event.e !== "send") return pattern.test(logText(event.text));
+    return keysIn(event.body).some((key) => pattern.test(key));
   }
 }
 
-/** Whether the message with the number `m` can have an added value only in its bookkeeping. */
-function isBookkeeping(
-  value: unknown,
-  m: number,
-  table: MessageTable,
-): boolean {
+/**
+ * Whether a set's value appears in the message numbered `m` only by coincidence,
+ * for example as a counter or an id.
+ */
+function isBookkeeping(value: string, m: number, table: MessageTable): boolean {
   const { values } = table;
   const message = table.at(m);
   if (!message || !values.has(value)) return false;
   if (values.findCarriers(value).has(message)) return false;
   const { dest, body } = message;
   if (isClient(dest)) {
-    const read = [body["messages"], body["value"]].flat().map(String);
-    return !contains(read, `${value}`);
+    const readValues = [body["messages"], body["value"]].flat().map(String);
+    return !contains(readValues, value);
   }
-  return values.isTraceable && values.valueFields.length > 0 &&
-    (table.isAcknowledgement(message) ||
-      !values.unconfirmedFields.some(({ field }) => field.type === body.type));
+  const knowsValueFields = values.isTraceable && values.valueFields.length > 0;
+  const mayCarryValues = !table.isAcknowledgement(message) &&
+    values.unconfirmedFields.some(({ field }) => field.type === body.type);
+  return knowsValueFields && !mayCarryValues;
+}
+
+function parseValue(text: string): WantedValue {
+  const isInteger = /^-?\d+$/.test(text);
+  const forms = isInteger
+    ? [parseUnsafeInteger(text) ?? Number(text), text]
+    : [text];
+  return { text, pattern: wordPattern(text), forms };
 }
 
 /**
@@ -177,16 +212,18 @@ function concerns(event: StoredEvent, id: string): boolean {
 function keysIn(value: unknown, depth = 0): string[] {
   if (!isCollection(value)) return [];
   if (Array.isArray(value)) {
-    const isStep = ["r", "w", "append"].includes(value[0]);
-    return isStep
-      ? [String(value[1])]
-      : value.filter(isCollection).flatMap((item) => keysIn(item, depth + 1));
+    const [type, key] = value;
+    if (STEP_TYPES.includes(type)) return [String(key)];
+    return value.flatMap((item) => keysIn(item, depth + 1));
   }
-  return Object.entries(value).flatMap(([field, inner]) =>
-    field === "key" || field === "keys"
-      ? [inner].flat().map(canonical)
-      : [...depth > 0 ? [field] : [], ...keysIn(inner, depth + 1)]
-  );
+  return Object.entries(value).flatMap(([field, inner]) => {
+    if (field === "key" || field === "keys") {
+      return [inner].flat().map(canonical);
+    }
+    const innerKeys = keysIn(inner, depth + 1);
+    // The body's own fields are no keys.
+    return depth > 0 ? [field, ...innerKeys] : innerKeys;
+  });
 }
 
 /** Matches a text that is not part of a longer word or number: 7 in "log_7", but not in "n7", "17" or "0.7". */

@@ -3,8 +3,8 @@ import { plural } from "../../util/plural.ts";
 import type { Input, NodeScript } from "./node_script.ts";
 
 /** The number of inputs that are shown before and after each part of the failure. */
-const BEFORE = 5;
-const AFTER = 2;
+const INPUTS_BEFORE = 5;
+const INPUTS_AFTER = 2;
 /** The number of messages that are shown after one input. A ticker may send many more. */
 const MAX_SENT = 30;
 /**
@@ -12,24 +12,25 @@ const MAX_SENT = 30;
  * printed rather than folded. The buffer also gives context when something
  * unexpected happens.
  */
-const KEPT = 12;
+const MAX_BUFFERED = 12;
 
+/** Prints the lines near the failure, and replaces each long run of other lines with their number. */
 export class Folding {
   readonly #print: (line: string) => void;
   /** The inputs near the failure; `undefined` if nothing is folded. */
   readonly #near: ReadonlySet<Input> | undefined;
   #isNear = true;
-  #sent = 0;
-  #hidden = 0;
-  #kept: string[] = [];
+  #sentCount = 0;
+  #hiddenCount = 0;
+  #buffered: string[] = [];
 
   constructor(
     script: NodeScript,
     print: (line: string) => void,
-    showsAll: boolean,
+    { showsAll }: { showsAll: boolean },
   ) {
     this.#print = print;
-    this.#near = showsAll || !script.blame ? undefined : nearFailure(script);
+    this.#near = showsAll ? undefined : findInputsNearFailure(script);
   }
 
   /**
@@ -38,47 +39,68 @@ export class Folding {
    */
   moveTo(input: Input): void {
     this.#isNear = this.#near?.has(input) ?? true;
-    this.#sent = 0;
+    this.#sentCount = 0;
   }
 
   /** Prints a line if it is near the failure. */
-  add(line: string, isSent = false): void {
-    const isSurplus = isSent && this.#near && ++this.#sent > MAX_SENT;
-    if (this.#isNear && !isSurplus) return this.show(line);
-    this.#hidden++;
-    if (this.#kept.push(line) > KEPT) this.#kept.shift();
+  add(line: string): void {
+    if (this.#isNear) this.show(line);
+    else this.#hide(line);
+  }
+
+  /** Like {@linkcode add}, but also hides the messages beyond the first few after an input. */
+  addSent(line: string): void {
+    this.#sentCount++;
+    const isFolding = this.#near !== undefined;
+    if (isFolding && this.#sentCount > MAX_SENT) this.#hide(line);
+    else this.add(line);
   }
 
   /** Prints a line even if it is far from the failure. */
   show(line: string): void {
-    if (this.#hidden > KEPT) this.#kept = [];
+    if (this.#hiddenCount > MAX_BUFFERED) this.#buffered = [];
     this.reveal();
     this.#print(line);
   }
 
   /** Prints how many lines were folded, and then the buffered lines. */
   reveal(): void {
-    const folded = this.#hidden - this.#kept.length;
+    const folded = this.#hiddenCount - this.#buffered.length;
     if (folded > 0) {
       this.#print(
         `        …  ${plural(folded, "line")} folded; --all prints them`,
       );
     }
-    for (const line of this.#kept) this.#print(line);
-    [this.#hidden, this.#kept] = [0, []];
+    for (const line of this.#buffered) this.#print(line);
+    this.#hiddenCount = 0;
+    this.#buffered = [];
+  }
+
+  #hide(line: string): void {
+    this.#hiddenCount++;
+    this.#buffered.push(line);
+    if (this.#buffered.length > MAX_BUFFERED) this.#buffered.shift();
   }
 }
 
-function nearFailure({ node, inputs, marked, blame }: NodeScript): Set<Input> {
-  const lastBefore = (ms: number) =>
+/** Returns the inputs around the blamed moment and each marked message, or `undefined` if the run has no failure. */
+function findInputsNearFailure(
+  { node, inputs, marked, blame }: NodeScript,
+): Set<Input> | undefined {
+  if (blame === undefined) return undefined;
+  const lastInputUntil = (ms: number) =>
     inputs.findLastIndex(({ atMs }) => atMs <= ms);
-  const positions = [...marked].map((one) =>
-    one.src === node
-      ? lastBefore(one.t)
-      : inputs.findIndex(({ message }) => message === one)
+  const positions = [...marked].map((message) =>
+    message.src === node
+      ? lastInputUntil(message.t)
+      : inputs.findIndex((input) => input.message === message)
   );
+  const inputsAround = (position: number) =>
+    inputs.slice(
+      Math.max(0, position - INPUTS_BEFORE),
+      position + INPUTS_AFTER + 1,
+    );
   return new Set(
-    [lastBefore(blame!.atMs), ...positions]
-      .flatMap((at) => inputs.slice(Math.max(0, at - BEFORE), at + AFTER + 1)),
+    [lastInputUntil(blame.atMs), ...positions].flatMap(inputsAround),
   );
 }

@@ -1,15 +1,12 @@
 /** Turns the events of a run into the lines of `gyre show`. */
+import { formatTimelineLine } from "../../testing/explain/evidence_lines.ts";
 import {
   type LinkedMessage,
   Linker,
 } from "../../testing/explain/messages/linker.ts";
-import { formatTimelineLine } from "../../testing/explain/evidence_lines.ts";
 import { formatPreciseSeconds } from "../../testing/explain/phrases.ts";
-import type {
-  RunHeader,
-  StoredEvent,
-  StoredMessage,
-} from "../report/store/messages_file.ts";
+import type { StoredMark } from "../../testing/explain/pointers.ts";
+import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import {
   fateOf,
   faultText,
@@ -19,13 +16,18 @@ import {
   rejectionText,
   sentText,
 } from "../diagnosis/words/event_words.ts";
-import type { Fault } from "../../testing/trace/fault.ts";
-import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
-import type { Filter } from "./filter.ts";
-import type { StoredMark } from "../../testing/explain/pointers.ts";
+import type {
+  RunHeader,
+  StoredEvent,
+  StoredMessage,
+} from "../report/store/messages_file.ts";
 import { placeNamer } from "../source/place_namer.ts";
+import type { Filter } from "./filter.ts";
 
-/** Formats a line with its time in ms. */
+/** A message's line has the time of its arrival only if it took at least this long. */
+const MIN_SHOWN_DELAY_MS = 1;
+
+/** Formats a line of a timeline. `t` is its time in ms. */
 export function timedLine(t: number, text: string): string {
   return formatTimelineLine(t, plainText(text), formatPreciseSeconds);
 }
@@ -35,10 +37,10 @@ export class OperationLabels {
   readonly #linker = new Linker<string>();
 
   /**
-   * Adds the prefix of a message's line, such as "operation 5: ". Call it
-   * for a request before calling it for the reply.
+   * Returns a message with the prefix of its line, such as "operation 5: ". A
+   * request must be added before its reply.
    */
-  of(
+  add(
     message: LinkedMessage & { op?: number },
   ): LinkedMessage & { label: string } {
     const { src, dest, body, op } = message;
@@ -59,8 +61,8 @@ export class Listing {
    */
   readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
 
-  /** The place that leads each stack, in words. */
-  readonly #places: readonly string[];
+  /** The name of the innermost call of each stack. */
+  readonly #places: readonly (string | undefined)[];
   readonly #marks: readonly StoredMark[];
 
   /** @param print Gets each line, and its time unless it is about a fault. */
@@ -70,68 +72,86 @@ export class Listing {
     { stacks = [], marks = [] }: Pick<RunHeader, "stacks" | "marks"> = {},
   ) {
     this.#marks = marks;
-    const leads = stacks.map(([lead]) => lead!);
-    this.#places = leads.map(placeNamer(leads));
+    const leads = stacks.map(([lead]) => lead);
+    const namePlace = placeNamer(leads.filter((lead) => lead !== undefined));
+    this.#places = leads.map((lead) => lead && namePlace(lead));
     this.#filter = filter;
     this.#print = print;
   }
 
+  /** Takes the run's next event. */
   add(event: StoredEvent): void {
-    const { t } = event;
-    this.flush(t);
+    this.flush(event.t);
     if (event.e === "send") return this.#addMessage(event);
     if (!this.#filter.matches(event)) return;
-    if (event.e !== "fault") {
-      const { e, node, text } = event;
-      return this.#line(
-        t,
-        e === "log"
-          ? `${node} logged: ${logText(text)}`
-          : rejectionText(node, text),
-      );
-    }
-    if (!this.#filter.overlaps(t, event.until ?? Infinity)) return;
-    const end = event.until === null
-      ? "the end"
-      : formatPreciseSeconds(event.until);
-    const fault = { ...event, at: t } as Fault;
-    this.#print(timedLine(t, `until ${end}, ${faultText(fault)}`));
+    if (event.e === "fault") return this.#addFault(event);
+    const { t, e, node, text } = event;
+    const line = e === "log"
+      ? `${node} logged: ${logText(text)}`
+      : rejectionText(node, text);
+    this.#printEvent(t, line);
   }
 
   /** Prints the arrivals up to a time. */
   flush(untilMs: number): void {
     const arrivals = this.#arrivals;
-    while (arrivals.size > 0 && arrivals.firstDeadline <= untilMs) {
-      this.#line(arrivals.firstDeadline, arrivals.first!.text);
-      arrivals.remove(arrivals.first!);
+    while (arrivals.first && arrivals.firstDeadline <= untilMs) {
+      const { first, firstDeadline } = arrivals;
+      arrivals.remove(first);
+      this.#printEvent(firstDeadline, first.text);
     }
+  }
+
+  #addFault(event: Extract<StoredEvent, { e: "fault" }>): void {
+    const { t } = event;
+    // JSON has `null` for the end of a fault that never ended.
+    const until = event.until ?? Infinity;
+    if (!this.#filter.overlaps(t, until)) return;
+    const end = until === Infinity ? "the end" : formatPreciseSeconds(until);
+    const description = faultText({ ...event, at: t, until });
+    this.#print(timedLine(t, `until ${end}, ${description}`));
   }
 
   #addMessage(message: StoredMessage & { t: number }): void {
-    const linked = this.#labels.of(message);
+    const linked = this.#labels.add(message);
     if (!this.#filter.matches(message)) return;
-    const { t, src, dest, arrived, lost, turn = 0, stack = -1 } = message;
-    const place = this.#places[stack] ? `  [${this.#places[stack]}]` : "";
-    const mark = this.#marks.find(({ m, label }) => m === message.m && label);
-    const notes = place + (mark && !lost ? `  <- ${mark.label}` : "");
-    const showsArrivals = this.#filter.follows(dest) && arrived.length > 0;
-    for (const at of showsArrivals ? arrived : []) {
-      const text = linked.label + gotText(message) + notes;
-      this.#arrivals.push({ id: turn, position: -1, text }, at);
+    const { t, src, dest, arrived, turn = 0 } = message;
+    const annotation = this.#annotate(message);
+    if (this.#filter.follows(dest) && arrived.length > 0) {
+      const text = linked.label + gotText(message) + annotation;
+      // The heap orders arrivals with the same time by their `id`.
+      for (const atMs of arrived) {
+        this.#arrivals.push({ id: turn, position: -1, text }, atMs);
+      }
+      if (!this.#filter.follows(src)) return;
     }
-    if (showsArrivals && !this.#filter.follows(src)) return;
-    const [first = t] = arrived;
-    const fate = fateOf({ lost, arrivals: arrived.length });
-    const arrival = first - t < 1
-      ? ""
-      : `, arrived at ${formatPreciseSeconds(first)}`;
-    this.#line(
-      t,
-      linked.label + sentText(linked) + (fate && `, ${fate}`) + arrival + notes,
-    );
+    const text = sentText(linked) + describeDelivery(message);
+    this.#printEvent(t, linked.label + text + annotation);
   }
 
-  #line(t: number, text: string): void {
+  /** Returns the end of a message's line: the source line that sent it, and its part in the failure. */
+  #annotate({ m, stack, lost }: StoredMessage): string {
+    const place = stack === undefined ? undefined : this.#places[stack];
+    const mark = this.#marks.find((mark) => mark.m === m && mark.label);
+    const placeText = place ? `  [${place}]` : "";
+    // The line of a lost message already says what its label would.
+    return mark && !lost ? `${placeText}  <- ${mark.label}` : placeText;
+  }
+
+  #printEvent(t: number, text: string): void {
     if (this.#filter.overlaps(t, t)) this.#print(timedLine(t, text), t);
   }
+}
+
+/** Says if a message was lost, duplicated or noticeably delayed. Otherwise, it returns "". */
+function describeDelivery(
+  { t, arrived, lost }: StoredMessage & { t: number },
+): string {
+  const fate = fateOf({ lost, arrivals: arrived.length });
+  const fateText = fate ? `, ${fate}` : "";
+  const [arrivedMs] = arrived;
+  if (arrivedMs === undefined || arrivedMs - t < MIN_SHOWN_DELAY_MS) {
+    return fateText;
+  }
+  return `${fateText}, arrived at ${formatPreciseSeconds(arrivedMs)}`;
 }

@@ -1,5 +1,7 @@
 /** Turns a diagnosis into the arguments of `gyre show` and `gyre replay`. */
 import type { Conditions } from "../../testing/explain/pointers.ts";
+import { isNonEmpty, lastItem, type NonEmpty } from "../../util/non_empty.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { NextSteps } from "../report/terminal/command_result.ts";
@@ -8,7 +10,6 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { Filter } from "./filter.ts";
 import { Listing } from "./listing.ts";
-import type { Diagnosis } from "../diagnosis/diagnose.ts";
 
 /**
  * The number of lines that the suggested `gyre show` should print at most:
@@ -30,12 +31,12 @@ export function nextStepsOf(
   const ofNode = { ends: blame ? [blame.node] : [] };
   // The excerpt may be empty, because the end of a very long run isn't stored.
   // Then fall back to the blamed node's events.
-  const conditions = narrowed(filter, centreMs, result, logs) ??
-    narrowed(ofNode, centreMs, result, logs) ?? {};
+  const conditions = narrow(filter, centreMs, result, logs) ??
+    narrow(ofNode, centreMs, result, logs) ?? {};
   const canReplay = blame && named && !blame.isRace &&
     nodeIds.includes(blame.node);
   return {
-    show: flagsOf(conditions),
+    show: toFlags(conditions),
     replay: canReplay ? blame.node : undefined,
   };
 }
@@ -44,41 +45,67 @@ export function nextStepsOf(
  * Narrows an excerpt's time range to the `MAX_LINES` lines around `centreMs`.
  * Returns `undefined` if nothing matches the excerpt.
  */
-function narrowed(
+function narrow(
   conditions: Conditions,
   centreMs: number,
   result: TestResult,
   logs: TimedLogs,
 ): Conditions | undefined {
+  const times = listLineTimes(conditions, centreMs, result, logs);
+  if (!isNonEmpty(times)) return undefined;
+  const nearest = selectNearest(times, centreMs);
+  if (!nearest) return conditions;
+  const [fromMs] = nearest;
+  const toMs = lastItem(nearest);
+  return fromMs > times[0]
+    ? { ...conditions, fromMs, toMs }
+    : { ...conditions, toMs };
+}
+
+/** Returns the times of the lines that `gyre show` would print, until enough of them follow `centreMs`. */
+function listLineTimes(
+  conditions: Conditions,
+  centreMs: number,
+  result: TestResult,
+  logs: TimedLogs,
+): number[] {
   const filter = new Filter(conditions, tableOf(result));
   const times: number[] = [];
-  const listing = new Listing(
-    filter,
-    (_, t) => t !== undefined && times.push(t),
-  );
-  for (
-    const event of storedEvents(result, logs, conditions.fromMs ?? -Infinity)
-  ) {
-    const hasEnough = times.length > MAX_LINES &&
-      times.at(-MAX_LINES)! > centreMs;
+  let laterCount = 0;
+  const listing = new Listing(filter, (_line, t) => {
+    if (t === undefined) return;
+    times.push(t);
+    if (t > centreMs) laterCount++;
+  });
+  const events = storedEvents(result, logs, conditions.fromMs ?? -Infinity);
+  for (const event of events) {
+    const hasEnough = times.length > MAX_LINES && laterCount >= MAX_LINES;
     if (hasEnough || filter.isOver(event.t)) break;
     listing.add(event);
   }
   listing.flush(Infinity);
-  if (times.length === 0) return undefined;
-  if (times.length <= MAX_LINES) return conditions;
+  return times;
+}
+
+/** Returns the times that are nearest to `centreMs` and fit, or `undefined` if all of them fit. */
+function selectNearest(
+  times: readonly number[],
+  centreMs: number,
+): NonEmpty<number> | undefined {
+  const distanceOf = (t: number) => Math.abs(t - centreMs);
+  const distances = times.map(distanceOf).sort((a, b) => a - b);
+  const firstTooFar = distances[MAX_LINES];
+  if (firstTooFar === undefined) return undefined;
   // The suggested --from and --to are rounded to whole ms, and a stack dump can
   // put thousands of lines into one ms. So stop 1 ms short of the first line
   // that doesn't fit, but always keep the nearest line.
-  const distanceOf = (t: number) => Math.abs(t - centreMs);
-  const distances = times.map(distanceOf).sort((a, b) => a - b);
-  const radius = Math.max(distances[0]!, distances[MAX_LINES]! - 1);
-  const nearest = times.filter((t) => distanceOf(t) <= radius);
-  const [fromMs, toMs] = [nearest[0]!, nearest.at(-1)!];
-  return { ...conditions, ...times[0]! < fromMs && { fromMs }, toMs };
+  const fits = (distance: number) =>
+    distance <= firstTooFar - 1 || distance === distances[0];
+  const nearest = times.filter((t) => fits(distanceOf(t)));
+  return isNonEmpty(nearest) ? nearest : undefined;
 }
 
-function flagsOf(
+function toFlags(
   { ends, operations, types, value, key, fromMs, toMs }: Conditions,
 ): string[] {
   const flags = {

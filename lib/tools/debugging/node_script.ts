@@ -1,5 +1,4 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
-import type { Blame } from "../../testing/explain/pointers.ts";
 import {
   type AddressedBody,
   isReply,
@@ -7,8 +6,12 @@ import {
   Linker,
 } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
-import type { StoredMessage } from "../report/store/messages_file.ts";
+import type { Blame } from "../../testing/explain/pointers.ts";
 import { canonical } from "../../util/canonical.ts";
+import type {
+  StoredEvent,
+  StoredMessage,
+} from "../report/store/messages_file.ts";
 import { eachEvent, type OpenRun } from "./stored_run.ts";
 
 /**
@@ -17,8 +20,10 @@ import { eachEvent, type OpenRun } from "./stored_run.ts";
  */
 const INSTANT_MS = 1e-6;
 
+/** A stored message with the time of its sending, in ms. */
 export type TimedMessage = StoredMessage & LinkedMessage & { t: number };
 
+/** One arrival of a message at the node. A duplicated message has two. */
 export interface Input {
   message: TimedMessage;
   /** The time at which the node received the message. */
@@ -27,6 +32,7 @@ export interface Input {
   request: TimedMessage | undefined;
 }
 
+/** One node's part in a stored run. */
 export interface NodeScript {
   node: string;
   /** The messages that the node received, in the order of their arrival. */
@@ -54,52 +60,55 @@ export interface NodeScript {
  * for a stored one only if they have the same role.
  */
 export function roleOf({ dest, body }: AddressedBody): string {
-  return !isReply({ body }) && !(isClient(dest) && body.in_reply_to === 0)
-    ? canonical([dest, body.type, body["key"]])
-    : canonical([dest, body.in_reply_to]);
+  // Go writes 0 for a missing id, but a client may really have used that id.
+  const isAnswer = isReply({ body }) ||
+    (isClient(dest) && body.in_reply_to === 0);
+  return isAnswer
+    ? canonical([dest, body.in_reply_to])
+    : canonical([dest, body.type, body["key"]]);
 }
 
+/**
+ * Reads one node's part of a stored run.
+ *
+ * @throws {UsageError} The run's file is damaged.
+ */
 export async function readScript(
   run: OpenRun,
   node: string,
 ): Promise<NodeScript> {
-  const inputs: Input[] = [];
-  const outputs: TimedMessage[] = [];
-  const linker = new Linker<TimedMessage>();
-  const crashesMs: number[] = [];
-  let rejected: { t: number; text: string } | undefined;
+  const events: StoredEvent[] = [];
   await eachEvent(run, (event) => {
-    if (event.e === "rejected" && event.node === node) rejected ??= event;
-    if (event.e === "fault" && event.kind === "crash" && event.node === node) {
-      crashesMs.push(event.t);
-    }
-    if (event.e !== "send") return;
-    const { src, dest, arrived } = event;
-    if (src !== node && dest !== node) return;
-    const request = linker.add(event, event);
-    if (dest === node) {
-      for (const atMs of arrived) {
-        inputs.push({ message: event, atMs, request });
-      }
-    }
-    if (src !== node) return;
-    outputs.push(Object.assign(event, { request }));
-    // A peer may answer a reply, too. A request with the same id has priority,
-    // because some nodes copy the `msg_id` of a peer into their reply.
-    if (!linker.get(event)) linker.set(event, event);
+    if (isRelevant(event, node)) events.push(event);
   });
+  return createScript(node, events, run.blame);
+}
+
+/** Builds a node's script from the events of a run, which must be in their stored order. */
+export function createScript(
+  node: string,
+  events: readonly StoredEvent[],
+  blame: Blame | undefined,
+): NodeScript {
+  const ownEvents = events.filter((event) => isRelevant(event, node));
+  const messages = ownEvents.filter((event) => event.e === "send");
+  const crashes = ownEvents.filter(({ e }) => e === "fault");
+  const [rejected] = ownEvents.flatMap((event) =>
+    event.e === "rejected" ? event : []
+  );
+  const { inputs, outputs } = linkMessages(node, messages);
+  for (const downMs of [-Infinity, ...crashes.map(({ t }) => t)]) {
+    holdBack(inputs, outputs, downMs);
+  }
+  const marked = selectMarked(blame, inputs, outputs);
   // After a rejected line, the node's output wasn't stored. Stop the replay
-  // there, because later replies couldn't be compared with anything.
+  // there, because later replies couldn't be compared with anything. Inputs that
+  // were held back forever have the time `Infinity`, and are always left out.
   const endMs = rejected?.t ?? Number.MAX_VALUE;
-  for (const ms of [-Infinity, ...crashesMs]) holdBack(inputs, outputs, ms);
-  const { blame } = run;
-  const marked = markedBy(blame, inputs, outputs);
   return {
     node,
-    inputs: inputs.filter(({ atMs }) => atMs <= endMs).sort((a, b) =>
-      a.atMs - b.atMs || a.message.turn! - b.message.turn!
-    ),
-    awaited: awaitedOf(outputs, inputs, marked),
+    inputs: inputs.filter(({ atMs }) => atMs <= endMs).sort(byArrival),
+    awaited: selectAwaited(outputs, inputs, marked),
     outputs,
     rejected: rejected?.text,
     blame,
@@ -107,23 +116,62 @@ export async function readScript(
   };
 }
 
+/** Whether an event is one of a node's messages, its crash, or its rejected line. */
+function isRelevant(event: StoredEvent, node: string): boolean {
+  if (event.e === "send") return event.src === node || event.dest === node;
+  if (event.e === "fault") return event.kind === "crash" && event.node === node;
+  return event.e === "rejected" && event.node === node;
+}
+
+/** Splits a node's messages into inputs and outputs, and links each reply to its request. */
+function linkMessages(
+  node: string,
+  messages: readonly TimedMessage[],
+): Pick<NodeScript, "inputs" | "outputs"> {
+  const inputs: Input[] = [];
+  const outputs: TimedMessage[] = [];
+  const linker = new Linker<TimedMessage>();
+  for (const message of messages) {
+    const request = linker.add(message, message);
+    if (message.dest === node) {
+      for (const atMs of message.arrived) {
+        inputs.push({ message, atMs, request });
+      }
+    }
+    if (message.src !== node) continue;
+    message.request = request;
+    outputs.push(message);
+    // A peer may answer a reply, too. A request with the same id has priority,
+    // because some nodes copy the `msg_id` of a peer into their reply.
+    if (!linker.get(message)) linker.set(message, message);
+  }
+  return { inputs, outputs };
+}
+
+/** Orders inputs by their time, and then by the order in which the network delivered them. */
+function byArrival(a: Input, b: Input): number {
+  return a.atMs - b.atMs || (a.message.turn ?? 0) - (b.message.turn ?? 0);
+}
+
 /** Returns the role of the reply to a request. */
 export function replyRoleOf({ src, body }: AddressedBody): string {
   return canonical([src, body.msg_id ?? 0]);
 }
 
-function markedBy(
+function selectMarked(
   blame: Blame | undefined,
   inputs: readonly Input[],
   outputs: readonly TimedMessage[],
 ): Set<TimedMessage> {
   const { operations = [], messages = [] } = blame ?? {};
   const got = inputs.map(({ message }) => message)
-    .filter(({ m, op }) => messages.includes(m) || operations.includes(op!));
+    .filter(({ m, op }) =>
+      messages.includes(m) || (op !== undefined && operations.includes(op))
+    );
   const replies = got.filter(({ src }) => isClient(src)).map(replyRoleOf);
-  const sent = outputs.filter((one) =>
-    messages.includes(one.m) ||
-    isClient(one.dest) && replies.includes(roleOf(one))
+  const sent = outputs.filter((output) =>
+    messages.includes(output.m) ||
+    (isClient(output.dest) && replies.includes(roleOf(output)))
   );
   return new Set([...got, ...sent]);
 }
@@ -155,7 +203,7 @@ function holdBack(
  * depends on the other messages, and their number varies between runs if a
  * timer sends them.
  */
-function awaitedOf(
+function selectAwaited(
   outputs: readonly TimedMessage[],
   inputs: readonly Input[],
   marked: ReadonlySet<TimedMessage>,
@@ -166,8 +214,8 @@ function awaitedOf(
     const role = roleOf(request);
     lastAnswered.set(role, Math.max(request.m, lastAnswered.get(role) ?? 0));
   }
-  return outputs.filter((one) =>
-    marked.has(one) || isReply(one) ||
-    one.m <= (lastAnswered.get(roleOf(one)) ?? -1)
+  return outputs.filter((output) =>
+    marked.has(output) || isReply(output) ||
+    output.m <= (lastAnswered.get(roleOf(output)) ?? -1)
   );
 }

@@ -33,10 +33,12 @@ interface Candidate {
   identity: string;
 }
 
+/** Returns a key that is equal for messages with the same role and content. */
 export function identityOf(message: AddressedBody): string {
   return roleOf(message) + contentOf(message.body);
 }
 
+/** Matches the messages of a replay with the awaited ones, each at most once. */
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
   readonly bodies: Map<TimedMessage, TracedBody> = new Map();
@@ -48,6 +50,7 @@ export class Pairing {
 
   constructor(awaited: readonly TimedMessage[]) {
     for (const message of awaited) {
+      // Messages with other roles can never be paired, so `offer` drops them.
       this.#candidates.set(roleOf(message), []);
       this.#count(identityOf(message), 1);
     }
@@ -71,20 +74,20 @@ export class Pairing {
     stored: TimedMessage,
     mayReplace: (body: TracedBody) => boolean = () => true,
   ): "equal" | "similar" | undefined {
-    const candidates = this.#candidates.get(roleOf(stored))!;
+    const candidates = this.#candidates.get(roleOf(stored)) ?? [];
     const identity = identityOf(stored);
-    const equal = candidates.findIndex((one) => one.identity === identity);
-    const at = equal >= 0
-      ? equal
-      : candidates.findIndex((one) =>
-        !this.#unpaired.get(one.identity) && mayReplace(one.body)
-      );
-    if (at < 0) return undefined;
-    const { body } = candidates.splice(at, 1)[0]!;
-    this.bodies.set(stored, body);
-    this.#paired.add(body);
+    const isReplacement = (candidate: Candidate) =>
+      !this.#unpaired.get(candidate.identity) && mayReplace(candidate.body);
+    const equal = candidates.find((candidate) =>
+      candidate.identity === identity
+    );
+    const match = equal ?? candidates.find(isReplacement);
+    if (match === undefined) return undefined;
+    candidates.splice(candidates.indexOf(match), 1);
+    this.bodies.set(stored, match.body);
+    this.#paired.add(match.body);
     this.#count(identity, -1);
-    return equal >= 0 ? "equal" : "similar";
+    return equal ? "equal" : "similar";
   }
 
   /** Whether a message from the replay has been paired with a stored one. */

@@ -1,10 +1,10 @@
 /** Decides whether a replay has reproduced the failure of the stored run. */
-import type { ReplayCheck } from "../../testing/explain/pointers.ts";
 import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { contains } from "../../testing/explain/messages/relevance.ts";
-import { LogErrors } from "../runner/log_errors.ts";
+import type { ReplayCheck } from "../../testing/explain/pointers.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
+import { LogErrors } from "../runner/log_errors.ts";
 import {
   type NodeScript,
   replyRoleOf,
@@ -90,10 +90,12 @@ function carriesLostValue(
  * Watches the output of a replayed node for the symptom of the stored failure.
  */
 export class Recurrence {
+  /** The errors in the node's log. The caller adds the log's lines. */
   readonly errors: LogErrors = new LogErrors();
+  /** The wrong line to look for, if that is the symptom. */
+  readonly misprint: WrongLine | undefined;
   readonly #script: NodeScript;
   readonly #sent: AddressedBody[] = [];
-  readonly misprint: WrongLine | undefined;
 
   constructor(script: NodeScript) {
     this.#script = script;
@@ -119,53 +121,57 @@ export class Recurrence {
     { hasExited, wasWatched, wasMisled }: ReplayCourse,
   ): boolean | undefined {
     const symptom = symptomOf(this.#script);
+    // Whether a message that hasn't come by now can be taken as missing.
+    const provesAbsence = wasWatched && !this.#hasNewType();
     switch (symptom?.kind) {
       case "crash":
-        return hasExited &&
-          withoutNumbers(this.errors.ofCrash()?.text ?? "") ===
-            withoutNumbers(symptom.text);
+        return hasExited && this.#hasLogged(symptom.text);
       case "misprint":
-        return this.misprint!.hasRecurred;
+        return this.misprint?.hasRecurred;
       case "messages":
         return wasMisled ? undefined : this.#repeatsMarked();
       case "silence":
-        return wasWatched && !this.#hasNewType()
-          ? this.#leavesUnanswered()
-          : undefined;
-      case "withheld": {
-        const count = (messages: readonly AddressedBody[]) =>
-          messages.filter(({ dest, body }) =>
-            dest === symptom.dest && contains(body, symptom.value)
-          ).length;
-        if (count(this.#sent) > count(this.#script.outputs)) return false;
-        return wasWatched && !this.#hasNewType() || undefined;
-      }
+        return provesAbsence ? this.#leavesUnanswered() : undefined;
+      case "withheld":
+        if (this.#sentMoreOften(symptom.value, symptom.dest)) return false;
+        return provesAbsence ? true : undefined;
     }
   }
 
-  #repeatsMarked(): boolean | undefined {
-    const { marked, outputs } = this.#script;
-    const wanted = outputs.filter((one) => marked.has(one));
-    if (wanted.length === 0) return undefined;
-    const sent = new Set(this.#sent.map(identityOf));
-    return wanted.every((one) => sent.has(identityOf(one)));
+  #hasLogged(crashError: string): boolean {
+    const logged = this.errors.ofCrash()?.text ?? "";
+    return withoutNumbers(logged) === withoutNumbers(crashError);
   }
 
+  /** Whether the node has sent a value to `receiver` more often than in the stored run. */
+  #sentMoreOften(value: unknown, receiver: string): boolean {
+    const countIn = (messages: readonly AddressedBody[]) =>
+      messages.filter(({ dest, body }) =>
+        dest === receiver && contains(body, value)
+      ).length;
+    return countIn(this.#sent) > countIn(this.#script.outputs);
+  }
+
+  /** Whether the node has sent all its marked messages again; `undefined` if it has none. */
+  #repeatsMarked(): boolean | undefined {
+    const { marked, outputs } = this.#script;
+    const wanted = outputs.filter((output) => marked.has(output));
+    if (wanted.length === 0) return undefined;
+    const sent = new Set(this.#sent.map(identityOf));
+    return wanted.every((output) => sent.has(identityOf(output)));
+  }
+
+  /** Whether the marked requests without a stored reply still have none; `undefined` if there are no such requests. */
   #leavesUnanswered(): boolean | undefined {
     const { marked, outputs } = this.#script;
-    const unanswered = (
-      requests: TimedMessage[],
-      sent: readonly AddressedBody[],
-    ) => {
-      const roles = new Set(sent.map(roleOf));
-      return requests.filter((one) => !roles.has(replyRoleOf(one)));
-    };
-    const then = unanswered(
-      [...marked].filter(({ src }) => isClient(src)),
-      outputs,
-    );
-    if (then.length === 0) return undefined;
-    return unanswered(then, this.#sent).length === then.length;
+    const storedRoles = new Set(outputs.map(roleOf));
+    const missingRoles = [...marked]
+      .filter(({ src }) => isClient(src))
+      .map(replyRoleOf)
+      .filter((role) => !storedRoles.has(role));
+    if (missingRoles.length === 0) return undefined;
+    const sentRoles = new Set(this.#sent.map(roleOf));
+    return !missingRoles.some((role) => sentRoles.has(role));
   }
 
   /**

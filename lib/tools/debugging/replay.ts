@@ -3,12 +3,15 @@
  * sent once the node has repeated the output that preceded it, rather than at
  * its original time.
  */
+import { SERVICES } from "../../core/node/services.ts";
 import {
   type AddressedBody,
   asksForReply,
 } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
-import { SERVICES } from "../../core/node/services.ts";
+import { deferred } from "../../util/deferred.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import type { NodeCommand } from "../languages/runtime.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import {
@@ -18,9 +21,6 @@ import {
 } from "../process/run_folder.ts";
 import { parseLine } from "../runner/parse_line.ts";
 import { INIT_MS } from "../runner/set_up.ts";
-import type { NodeCommand } from "../languages/runtime.ts";
-import { deferred } from "../../util/deferred.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
 import type { Input, NodeScript, TimedMessage } from "./node_script.ts";
 import { identityOf, Pairing } from "./pairing.ts";
 import { mayReplace } from "./recurrence.ts";
@@ -38,10 +38,13 @@ const SETTLE_MS = 10;
 
 /** Receives the events of a replay. */
 export interface ReplayListener {
+  /** The replay has given the node an input. */
   gave(input: Input): void;
+  /** The node has sent a message, by printing `line`. */
   sent(message: AddressedBody, line: string): void;
   /** The node has printed a line that is not a valid message. */
   misprinted(line: string, problem: string): void;
+  /** The node has written a line to stderr. */
   logged(line: string): void;
   /**
    * The node sent a request that differs from `stored`, and the replay accepted
@@ -78,6 +81,7 @@ export interface ReplayWaits {
   finished(): Promise<void>;
 }
 
+/** The state in which a replay ended. */
 export interface ReplayEnd {
   /** The stored message that the replay was still waiting for when it ended. */
   missing?: TimedMessage | undefined;
@@ -90,6 +94,7 @@ export interface ReplayEnd {
   isCancelled: boolean;
 }
 
+/** One replay of a node's script against a program. */
 export class Replay {
   readonly #script: NodeScript;
   readonly #program: NodeCommand;
@@ -104,15 +109,15 @@ export class Replay {
   #change = deferred<void>();
   readonly #end = deferred<void>();
   /** The index of the first message in `script.awaited` that isn't due yet. */
-  #due = 0;
+  #dueIndex = 0;
   /** The time of the latest input in the stored run. */
   #nowMs = 0;
   /**
-   * The requests that the node has sent. The first `#earlier` of them came
+   * The requests that the node has sent. The first `#earlierCount` of them came
    * before the latest input.
    */
   readonly #requests: AddressedBody[] = [];
-  #earlier = 0;
+  #earlierCount = 0;
 
   constructor(
     script: NodeScript,
@@ -127,6 +132,7 @@ export class Replay {
     this.#pairing = new Pairing(script.awaited);
   }
 
+  /** Ends the replay early. `run` then stops the process, and returns. */
   cancel(): void {
     this.#isCancelled = true;
     this.#end.resolve();
@@ -141,10 +147,12 @@ export class Replay {
   async run(): Promise<ReplayEnd> {
     try {
       const missing = await this.#play();
-      const surplus = this.#surplus(0).find(({ dest }) => SERVICES.has(dest));
+      const surplus = this.#unpairedRequests(0).find(({ dest }) =>
+        SERVICES.has(dest)
+      );
       const early = missing && surplus &&
-        this.#script.awaited.find((one) =>
-          one.m > missing.m && identityOf(one) === identityOf(surplus)
+        this.#script.awaited.find((stored) =>
+          stored.m > missing.m && identityOf(stored) === identityOf(surplus)
         );
       return {
         missing,
@@ -159,6 +167,7 @@ export class Replay {
     }
   }
 
+  /** Gives the node all inputs. Returns the first stored message that it fails to send, if any. */
   async #play(): Promise<TimedMessage | undefined> {
     for (const input of this.#script.inputs) {
       const { src, body } = input.message;
@@ -166,16 +175,16 @@ export class Replay {
       const due = this.#process
         ? this.#takeDue(input.atMs, input.message.m)
         : [];
-      const missing = await this.#await(due);
+      const missing = await this.#awaitAll(due);
       if (missing || this.isOver) return missing;
       if (isClient(src) && body.type === "init") await this.#start();
       else if (isClient(src) && due.length === 0) {
-        await this.#within(Math.min(SETTLE_MS, input.atMs - this.#nowMs));
+        await this.#sleep(Math.min(SETTLE_MS, input.atMs - this.#nowMs));
       }
       if (this.isOver) return undefined;
       this.#give(input);
     }
-    const missing = await this.#await(this.#takeDue(Infinity));
+    const missing = await this.#awaitAll(this.#takeDue(Infinity));
     if (missing || this.isOver) return missing;
     await Promise.race([this.#waits.finished(), this.#end.promise]);
     return undefined;
@@ -188,30 +197,32 @@ export class Replay {
    */
   #takeDue(beforeMs: number, beforeNumber = 0): TimedMessage[] {
     const { awaited } = this.#script;
-    const first = this.#due;
-    const isDue = ({ t, m }: TimedMessage) => t < beforeMs || m < beforeNumber;
-    while (this.#due < awaited.length && isDue(awaited[this.#due]!)) {
-      this.#due++;
+    const due: TimedMessage[] = [];
+    for (;;) {
+      const next = awaited[this.#dueIndex];
+      const isDue = next && (next.t < beforeMs || next.m < beforeNumber);
+      if (!isDue) return due;
+      due.push(next);
+      this.#dueIndex++;
     }
-    return awaited.slice(first, this.#due);
   }
 
   /**
    * Waits for the node to repeat the stored messages. Returns the first one
    * that it fails to send, if any.
    */
-  async #await(
+  async #awaitAll(
     messages: readonly TimedMessage[],
   ): Promise<TimedMessage | undefined> {
     const startMs = performance.now();
     for (const stored of messages) {
       const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
-      if (await this.#pairsBy(stored, lateMs)) continue;
+      if (await this.#pairUntil(stored, lateMs)) continue;
       if (this.isOver) return stored;
       const timeoutMs = this.#waits.timeoutMs ?? this.#defaultTimeoutMs(stored);
-      const surplus = this.#surplus(this.#earlier).at(-1);
+      const surplus = this.#unpairedRequests(this.#earlierCount).at(-1);
       this.#listener.late(stored, surplus, timeoutMs);
-      if (!await this.#pairsBy(stored, lateMs + timeoutMs)) return stored;
+      if (!await this.#pairUntil(stored, lateMs + timeoutMs)) return stored;
     }
     return undefined;
   }
@@ -222,7 +233,8 @@ export class Replay {
    */
   #defaultTimeoutMs({ body }: TimedMessage): number {
     if (body.type === "init_ok") return INIT_MS;
-    const pausesMs = this.#nowMs - this.#script.inputs[0]!.atMs;
+    const [firstInput] = this.#script.inputs;
+    const pausesMs = firstInput ? this.#nowMs - firstInput.atMs : 0;
     return Math.min(MIN_TIMEOUT_MS + pausesMs, MAX_TIMEOUT_MS);
   }
 
@@ -230,13 +242,14 @@ export class Replay {
    * Returns the node's requests from index `start` on that match no stored
    * message.
    */
-  #surplus(start: number): AddressedBody[] {
-    return this.#requests.slice(start).filter((one) =>
-      !this.#pairing.isPaired(one)
+  #unpairedRequests(start: number): AddressedBody[] {
+    return this.#requests.slice(start).filter((request) =>
+      !this.#pairing.isPaired(request)
     );
   }
 
-  async #pairsBy(stored: TimedMessage, untilMs: number): Promise<boolean> {
+  /** Waits until the node repeats a stored message, and returns whether it did so by `untilMs`. */
+  async #pairUntil(stored: TimedMessage, untilMs: number): Promise<boolean> {
     for (;;) {
       const match = this.#pairing.pair(
         stored,
@@ -249,12 +262,12 @@ export class Replay {
       const leftMs = untilMs - performance.now();
       if (this.isOver || leftMs <= 0) return false;
       this.#change = deferred();
-      await this.#within(Math.min(leftMs, LATE_MS), this.#change.promise);
+      await this.#sleep(Math.min(leftMs, LATE_MS), this.#change.promise);
     }
   }
 
   /** Waits for some time, unless an event comes or the replay ends. */
-  async #within(ms: number, ...events: Promise<void>[]): Promise<void> {
+  async #sleep(ms: number, ...events: Promise<void>[]): Promise<void> {
     const timeout = deferred<void>();
     const timer = setTimeout(timeout.resolve, ms);
     await Promise.race([timeout.promise, this.#end.promise, ...events]);
@@ -263,10 +276,11 @@ export class Replay {
 
   #give(input: Input): void {
     const { message: { m: id, src, dest, body: stored }, request } = input;
+    // The node's request may have another id than in the stored run.
     const sent = request && this.#pairing.bodies.get(request);
     const body = sent ? { ...stored, in_reply_to: sent.msg_id } : stored;
     this.#nowMs = input.atMs;
-    this.#earlier = this.#requests.length;
+    this.#earlierCount = this.#requests.length;
     this.#listener.gave(input);
     this.#process?.send(stringifyExact({ id, src, dest, body }));
   }
@@ -278,17 +292,19 @@ export class Replay {
   async #start(): Promise<void> {
     await this.#stop(0);
     const { bin: file, args, env } = this.#program;
-    const place = placeIn(this.#folder ??= createRunFolder());
-    const counts = () => this.#process === process;
+    this.#folder ??= createRunFolder();
+    const place = placeIn(this.#folder);
+    // A process that is being stopped may still print lines, and exits.
+    const isCurrent = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({
       file,
       args,
       env: { ...place.env, ...env },
       cwd: place.cwd,
-      onLine: (line) => counts() && this.#read(line),
-      onLog: (line) => counts() && this.#listener.logged(line),
+      onLine: (line) => isCurrent() && this.#read(line),
+      onLog: (line) => isCurrent() && this.#listener.logged(line),
       onExit: (exit) => {
-        if (!counts()) return;
+        if (!isCurrent()) return;
         this.#exit = exit;
         this.#end.resolve();
       },

@@ -10,6 +10,12 @@ import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { isCollection } from "../../testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
 import { CHALLENGES, workloadOf } from "../../testing/maelstrom/challenges.ts";
+import { UsageError } from "../../util/command_line.ts";
+import { parsesExactly, tryParseExact } from "../../util/exact_json.ts";
+import { isObject } from "../../util/is_object.ts";
+import { orElse } from "../../util/or_else.ts";
+import { didYouMean } from "../../util/suggest.ts";
+import { plainText } from "../diagnosis/words/event_words.ts";
 import {
   FORMAT,
   MESSAGES_FILE,
@@ -18,18 +24,13 @@ import {
   type StoredEvent,
 } from "../report/store/messages_file.ts";
 import { readResults, storedRuns } from "../report/store/store.ts";
-import { plainText } from "../diagnosis/words/event_words.ts";
-import { UsageError } from "../../util/command_line.ts";
-import { parsesExactly, tryParseExact } from "../../util/exact_json.ts";
-import { orElse } from "../../util/or_else.ts";
-import { didYouMean } from "../../util/suggest.ts";
 
 const STORE = "store";
 /**
  * The maximum length of a line in the file, in characters. It is twice the
  * limit for a message.
  */
-const MAX_LINE = 1 << 26;
+const MAX_LINE_LENGTH = 1 << 26;
 /**
  * Naming one of these files opens the run in its directory. Any other file is
  * read as a copy of `messages.jsonl`.
@@ -42,7 +43,9 @@ const OTHER_FILES = [
   "history.jsonl",
 ];
 
+/** A stored run, with the header of its messages. */
 export interface OpenRun extends RunHeader {
+  /** The path of its messages. */
   file: string;
   /**
    * Tells the user which run was opened. A search that passes stores no run, so
@@ -62,12 +65,7 @@ export interface OpenRun extends RunHeader {
  * @throws {UsageError} The run can't be read.
  */
 export async function openRun(name: string = latestRun()): Promise<OpenRun> {
-  // A name such as "3d" may also be the folder of a solution. Read it as a
-  // challenge, unless that folder contains a stored run.
-  const id = name.toLowerCase();
-  const isChallenge = CHALLENGES.has(id) &&
-    !existsSync(join(name, MESSAGES_FILE));
-  const path = isChallenge ? latestRunOf(id) : name;
+  const path = resolveName(name);
   if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
   const folder = statSync(path).isDirectory() ? path : dirname(path);
   // Follow a link only once, because another run may replace `store/latest`.
@@ -78,36 +76,66 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     !OTHER_FILES.includes(basename(path));
   const file = isCopy ? path : join(shown, MESSAGES_FILE);
   if (!existsSync(file)) throw new UsageError(whyMissing(shown));
+  const header = await readHeader(file);
+  if (header === undefined) {
+    if (!isCopy) throw damaged(file, 1);
+    throw new UsageError(
+      `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
+    );
+  }
   const isOwn = existsSync(STORE) &&
     realpathSync(file).startsWith(realpathSync(STORE) + sep);
-  for await (const [first] of linesOf(file)) {
-    if (first === undefined) continue;
-    const header = tryParseExact(first) as RunHeader | undefined;
-    if (header?.e !== "run") break;
-    if (header.format !== FORMAT) {
+  const repeat = join(shown, REPEAT_FILE);
+  return {
+    ...header,
+    file,
+    isOwn,
+    repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
+    title: isCopy ? undefined : describeRun(shown),
+  };
+}
+
+/**
+ * Returns the path that a name stands for. A name such as "3d" may also be the
+ * folder of a solution. It means the challenge, unless that folder has a stored run.
+ */
+function resolveName(name: string): string {
+  const id = name.toLowerCase();
+  const isChallenge = CHALLENGES.has(id) &&
+    !existsSync(join(name, MESSAGES_FILE));
+  return isChallenge ? latestRunOf(id) : name;
+}
+
+/**
+ * Returns the first line of a file of messages, or `undefined` if that is no valid header.
+ *
+ * @throws {UsageError} The file can't be read, or has a later format.
+ */
+async function readHeader(file: string): Promise<RunHeader | undefined> {
+  for await (const [firstLine] of readLines(file)) {
+    if (firstLine === undefined) continue;
+    const header = tryParseExact(firstLine);
+    if (!isObject(header) || header["e"] !== "run") return undefined;
+    if (header["format"] !== FORMAT) {
       throw new UsageError(`${file} is from a later version: update Gyre`);
     }
-    if (!Array.isArray(header.nodes) || !header.leftOut) break;
-    const { operations = [], messages = [] } = header.blame ?? {};
-    if (!Array.isArray(operations) || !Array.isArray(messages)) break;
-    const { stacks = [], marks = [] } = header;
-    if (!Array.isArray(marks) || !marks.every(isCollection)) break;
-    const isStack = (one: unknown) =>
-      Array.isArray(one) && typeof one[0]?.file === "string";
-    if (!Array.isArray(stacks) || !stacks.every(isStack)) break;
-    const repeat = join(shown, REPEAT_FILE);
-    return {
-      ...header,
-      file,
-      isOwn,
-      repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
-      title: isCopy ? undefined : titleOf(shown),
-    };
+    return hasHeaderFields(header) ? header : undefined;
   }
-  if (!isCopy) throw damaged(file, 1);
-  throw new UsageError(
-    `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
-  );
+  return undefined;
+}
+
+/** Checks the fields of a header on whose types `gyre show` and `gyre replay` rely. */
+function hasHeaderFields(
+  header: Record<string, unknown>,
+): header is Record<string, unknown> & RunHeader {
+  const { nodes, leftOut, blame, marks = [], stacks = [] } = header;
+  const { operations = [], messages = [] } = isObject(blame) ? blame : {};
+  const isStack = (stack: unknown) =>
+    Array.isArray(stack) && typeof stack[0]?.file === "string";
+  return Boolean(leftOut) &&
+    [nodes, operations, messages].every(Array.isArray) &&
+    Array.isArray(marks) && marks.every(isCollection) &&
+    Array.isArray(stacks) && stacks.every(isStack);
 }
 
 /**
@@ -125,8 +153,9 @@ function latestRun(): string {
 }
 
 function latestRunOf(id: string): string {
-  const run = storedRuns(STORE).find((one) => {
-    const results = one.workload === workloadOf(id) && readResults(STORE, one);
+  const run = storedRuns(STORE).find((stored) => {
+    if (stored.workload !== workloadOf(id)) return false;
+    const results = readResults(STORE, stored);
     return results && results.kind !== "leaks" && results.challenge?.id === id;
   });
   if (run) return join(STORE, run.workload, run.time);
@@ -145,7 +174,7 @@ function resultsIn(directory: string): ReturnType<typeof readResults> {
   return readResults(dirname(path), { workload: "", time: basename(path) });
 }
 
-function titleOf(directory: string): string | undefined {
+function describeRun(directory: string): string | undefined {
   const results = resultsIn(directory);
   if (results === undefined || results.kind === "leaks") return undefined;
   const path = withoutLinks(directory);
@@ -206,16 +235,19 @@ export async function eachEvent(
   take: (event: StoredEvent, line: string) => void,
   pause: () => Promise<boolean> | boolean = () => true,
 ): Promise<void> {
-  let [number, taken] = [0, 0];
-  for await (const lines of linesOf(file)) {
-    const events = allParsed(lines);
-    lines.forEach((line, i) => {
-      if (++number === 1 || line.trim() === "") return;
-      const event = events[i] as StoredEvent | undefined;
-      if (!event || !isWhole(event)) throw damaged(file, number);
+  let lineNumber = 0;
+  let taken = 0;
+  for await (const lines of readLines(file)) {
+    const events = parseLines(lines);
+    for (const [i, line] of lines.entries()) {
+      lineNumber++;
+      const isHeader = lineNumber === 1;
+      if (isHeader || line.trim() === "") continue;
+      const event = events[i];
+      if (!isWellFormed(event)) throw damaged(file, lineNumber);
       take(event, line);
       taken++;
-    });
+    }
     if (!await pause()) return;
   }
   if (taken < total) {
@@ -229,19 +261,23 @@ export async function readMessageTable(
   untilMs: number,
 ): Promise<MessageTable> {
   const table = new MessageTable();
-  await eachEvent(run, (event) => {
+  const add = (event: StoredEvent) => {
     if (event.e !== "send") return;
     table.add(event);
     for (const t of event.arrived) table.add({ t, e: "recv", m: event.m });
-  }, () => (table.messages.at(-1)?.sentMs ?? -Infinity) <= untilMs);
+  };
+  const needsMore = () =>
+    (table.messages.at(-1)?.sentMs ?? -Infinity) <= untilMs;
+  await eachEvent(run, add, needsMore);
   return table;
 }
 
-function isWhole(event: StoredEvent): boolean {
-  if (typeof event.t !== "number") return false;
-  if (event.e === "fault") return typeof event.kind === "string";
-  if (event.e !== "send") return typeof event.text === "string";
-  const { src, dest, body, arrived } = event;
+function isWellFormed(event: unknown): event is StoredEvent {
+  if (!isObject(event)) return false;
+  const { t, e, kind, text, src, dest, body, arrived } = event;
+  if (typeof t !== "number") return false;
+  if (e === "fault") return typeof kind === "string";
+  if (e !== "send") return typeof text === "string";
   return typeof src === "string" && typeof dest === "string" &&
     body instanceof Object && Array.isArray(arrived);
 }
@@ -251,7 +287,7 @@ function isWhole(event: StoredEvent): boolean {
  * falls back to single lines if one is damaged, or has numbers that
  * `JSON.parse` would alter.
  */
-function allParsed(lines: readonly string[]): unknown[] {
+function parseLines(lines: readonly string[]): unknown[] {
   const text = `[${lines.join()}]`;
   const all = parsesExactly(text) && orElse(() => JSON.parse(text), undefined);
   return Array.isArray(all) && all.length === lines.length
@@ -272,7 +308,7 @@ function unreadable(file: string, problem: string): UsageError {
 }
 
 /** Reads a file in chunks, and yields the complete lines of each chunk. */
-async function* linesOf(file: string): AsyncGenerator<string[]> {
+async function* readLines(file: string): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
   const stream = createReadStream(file);
   const closed = new Promise<void>((resolve) => stream.on("close", resolve));
@@ -281,12 +317,13 @@ async function* linesOf(file: string): AsyncGenerator<string[]> {
     for await (const piece of stream) {
       const lines = decoder.decode(piece, { stream: true }).split("\n");
       lines[0] = rest + lines[0];
-      rest = lines.pop()!;
-      if (rest.length > MAX_LINE) throw new Error("a line is too long");
+      // The last line of a chunk is incomplete, or empty.
+      rest = lines.pop() ?? "";
+      if (rest.length > MAX_LINE_LENGTH) throw new Error("a line is too long");
       yield lines;
     }
   } catch (error) {
-    const { message } = error as Error;
+    const message = error instanceof Error ? error.message : String(error);
     throw new UsageError(`${file} can't be read: ${message}`);
   } finally {
     await closed; // Windows can't remove an open file

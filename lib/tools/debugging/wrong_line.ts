@@ -1,47 +1,60 @@
 /** Recognizes a wrong line of a stored run in a replay, where its ids may differ. */
-import { parseLine } from "../runner/parse_line.ts";
-import { MAX_SHOWN } from "../runner/network.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
+import { MAX_SHOWN } from "../runner/network.ts";
+import { parseLine } from "../runner/parse_line.ts";
 import type { NodeScript } from "./node_script.ts";
 import { identityOf } from "./pairing.ts";
 
+/** Matches the value of a `msg_id` in JSON or in a Python dict, even if the line ends within it. */
 const MSG_ID = /(?<=msg_id["']:\s*)(-?\d+|"[^"]*"?|'[^']*'?)/g;
+/** Matches a UUID, an address such as "0xc000012345", or a decimal number. */
 const NUMBER = /[\da-f]{8}(-?[\da-f]{4}){6}|0x[\da-f]+|\d+/g;
 
+/** Watches a node's output for one wrong line. */
 export class WrongLine {
+  /** Whether the node has printed the wrong line again. */
   hasRecurred = false;
   readonly #matches: (line: string) => boolean;
   /** The number of equal lines that are still valid, such as a first `init_ok`. */
-  #valid: number;
+  #validCopies = 0;
 
+  /** @param storedLine The wrong line, as the run has stored it. */
   constructor(
-    text: string,
+    storedLine: string,
     { outputs, rejected }: Pick<NodeScript, "outputs" | "rejected">,
   ) {
-    const [key, start] = [keyOf(text), withoutIds(text)];
-    // Only the start of a long line is stored.
-    this.#matches = text.length < MAX_SHOWN
-      ? (line) => keyOf(line) === key
-      : (line) =>
-        "message" in parseLine(line)
-          ? withoutIds(line).startsWith(start)
-          : keyOf(line).startsWith(key);
-    this.#valid = text !== rejected
-      ? 0
-      : outputs.filter(({ src, dest, body }) =>
-        this.#matches(stringifyExact({ src, dest, body }))
-      ).length;
+    this.#matches = createMatcher(storedLine);
+    if (storedLine !== rejected) return;
+    const validLines = outputs.map(({ src, dest, body }) =>
+      stringifyExact({ src, dest, body })
+    );
+    this.#validCopies = validLines.filter(this.#matches).length;
   }
 
   /** Takes the node's next line, and returns whether it is the wrong one. */
   check(line: string): boolean {
-    const isWrong = this.#matches(line) && this.#valid-- <= 0;
-    this.hasRecurred ||= isWrong;
-    return isWrong;
+    if (!this.#matches(line)) return false;
+    if (this.#validCopies > 0) {
+      this.#validCopies--;
+      return false;
+    }
+    this.hasRecurred = true;
+    return true;
   }
 }
 
-/** A message keeps its numbers in the key, because one of them may be the mistake. */
+function createMatcher(storedLine: string): (line: string) => boolean {
+  const key = keyOf(storedLine);
+  if (storedLine.length < MAX_SHOWN) return (line) => keyOf(line) === key;
+  // Only the start of a long line is stored.
+  const start = withoutIds(storedLine);
+  return (line) =>
+    "message" in parseLine(line)
+      ? withoutIds(line).startsWith(start)
+      : keyOf(line).startsWith(key);
+}
+
+/** Returns a key for comparing lines. A message keeps its numbers in it, because one of them may be the mistake. */
 function keyOf(line: string): string {
   const parsed = parseLine(line);
   if ("problem" in parsed) return withoutNumbers(withoutIds(line));
