@@ -101,7 +101,10 @@ export interface Senders {
 }
 
 /** Returns the calls that sent the message with the number `m`, or none if they are unknown. */
-export function senderStackOf(m: number, { stacks, byMessage }: Senders): Stack {
+export function senderStackOf(
+  m: number,
+  { stacks, byMessage }: Senders,
+): Stack {
   const index = byMessage[m];
   return index === undefined ? [] : stacks[index] ?? [];
 }

@@ -1,0 +1,150 @@
+/** The symptoms that a repeat must share with a failed run. */
+import { assertEquals } from "@std/assert";
+import type { CheckedLimit } from "../../../lib/tools/diagnosis/analysis/summary.ts";
+import { areAlike, symptomsOf } from "../../../lib/tools/diagnosis/symptoms.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import type { Script } from "../../testing/explain/scripted_run.ts";
+import { examined } from "./diagnosed.ts";
+import { finding, lockedStacks, resultOf } from "./scripted_result.ts";
+
+const echo: Script = (run) => run.operation({ f: "echo" });
+const hang: Script = (run) =>
+  run.operation({ f: "echo", unanswered: "timeout" });
+const symptomsIn = (changes: Partial<TestResult>, script = echo) =>
+  examined(resultOf(script, changes)).symptoms;
+
+Deno.test("symptoms: a pass, an undecided check and a sample have none", () => {
+  assertEquals(symptomsIn({}), undefined);
+  assertEquals(symptomsIn({ outcome: "unknown" }), undefined);
+  assertEquals(
+    symptomsIn({ findings: [finding({ kind: "unchecked" })] }),
+    undefined,
+  );
+  assertEquals(
+    symptomsIn({ findings: [finding({ check: "samples" })] }),
+    undefined,
+  );
+});
+
+Deno.test("symptoms: a clearly missed limit is a flood or slowness", () => {
+  const run = examined(resultOf(echo));
+  const after = (figure: CheckedLimit["figure"], facts: object = {}) =>
+    symptomsOf(run, {
+      ...run.summary,
+      limits: [{ figure, value: 9, limit: 1, met: false, ...facts }],
+    });
+  assertEquals(after("messagesPerOperation"), {
+    key: "message limit",
+    isFlood: true,
+  });
+  assertEquals(after("medianLatencyMs"), {
+    key: "latency limit",
+    isSlow: true,
+  });
+  assertEquals(after("medianLatencyMs", { doubtful: true }), undefined);
+  assertEquals(after("medianLatencyMs", { met: true }), undefined);
+});
+
+Deno.test("symptoms: a run that was cut short has a flood or a loop", () => {
+  assertEquals(symptomsIn({ outcome: "unknown", messagesBetweenNodes: 100 }), {
+    key: "flood",
+    isFlood: true,
+    isOmission: true,
+  });
+  assertEquals(symptomsIn({ outcome: "unknown", looping: "n1" }), {
+    key: "silence",
+    silent: "n1",
+  });
+});
+
+Deno.test("symptoms: a missing reply is a silence, unless another node loops", () => {
+  const failed = {
+    findings: [finding({ kind: "none-succeeded" })],
+    causes: [],
+  };
+  const silence = {
+    key: "silence",
+    silent: "n0",
+    isOmission: true,
+    waitsForLock: false,
+  };
+  const stacks = [lockedStacks("n0")];
+  assertEquals(symptomsIn(failed, hang), silence);
+  assertEquals(symptomsIn({ ...failed, stacks }, hang), {
+    ...silence,
+    waitsForLock: true,
+  });
+  assertEquals(symptomsIn({ ...failed, stacks, looping: "n1" }, hang), {
+    ...silence,
+    silent: "n1",
+    isOmission: false,
+  });
+});
+
+Deno.test("symptoms: only a result that lacks something is an omission", () => {
+  const kinds = [
+    "missing-values",
+    "kept-callback",
+    "wrong-sum",
+    "stale-read",
+    "none-succeeded",
+    "duplicate",
+  ] as const;
+  const all = kinds.map((kind) =>
+    symptomsIn({ findings: [finding({ kind })], causes: [] })
+  );
+  assertEquals(all.map((found) => found?.isOmission), [
+    true,
+    true,
+    true,
+    true,
+    true,
+    false,
+  ]);
+  assertEquals(all.map((found) => found?.keepsCallback), [
+    false,
+    true,
+    false,
+    false,
+    false,
+    false,
+  ]);
+});
+
+Deno.test("symptoms: a wrong result also names a node that missed its final request", () => {
+  const script: Script = (run) => {
+    echo(run);
+    run.operation({
+      f: "read",
+      node: "n1",
+      final: true,
+      unanswered: "timeout",
+    });
+    run.operation({ f: "read", final: true });
+  };
+  const silenceWith = (changes: Partial<TestResult>) => {
+    const symptoms = symptomsIn({
+      findings: [finding()],
+      causes: [],
+      ...changes,
+    }, script);
+    return [symptoms?.silent, symptoms?.waitsForLock];
+  };
+  assertEquals(silenceWith({}), ["n1", false]);
+  assertEquals(silenceWith({ stacks: [lockedStacks("n2")] }), ["n2", true]);
+});
+
+Deno.test("symptoms: only two different causes tell runs apart", () => {
+  const caused = (key: string) => ({ key, unexplainedKey: "plain" });
+  const others = [caused("lost"), caused("plain"), caused("stale")];
+  assertEquals(others.map((other) => areAlike(caused("lost"), other)), [
+    true,
+    true,
+    false,
+  ]);
+  assertEquals(others.map((other) => areAlike(other, caused("lost"))), [
+    true,
+    true,
+    false,
+  ]);
+});
