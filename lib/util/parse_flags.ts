@@ -133,6 +133,21 @@ export function parseFlags<T extends Flags>(
   return { values, given: [...rawValues.keys()], labels, positionals, rest };
 }
 
+/**
+ * Parses arguments that can't ask for help, because Gyre has composed them or
+ * has parsed them before.
+ *
+ * @throws {UsageError} As {@linkcode parseFlags} does.
+ */
+export function parseWithoutHelp<T extends Flags>(
+  syntax: Syntax<T>,
+  args: readonly string[],
+): Arguments<T> {
+  const parsed = parseFlags(syntax, args);
+  if (parsed === "help") throw new UsageError("Unexpected option '--help'");
+  return parsed;
+}
+
 /** Converts a table of flags for `parseArgs`. */
 export function toOptionsConfig(flags: Flags): OptionsConfig {
   const config: OptionsConfig = {};

@@ -1,6 +1,6 @@
 /** Results that must not be taken at face value. */
 import { assertEquals } from "@std/assert";
-import { summaryOfRow } from "../../lib/commands/shared/table/table.ts";
+import { summaryOfRow } from "../../lib/commands/shared/table/row.ts";
 import { resultWith } from "../support/results.ts";
 
 const FAILED = resultWith("invalid", { summary: "wrong" });

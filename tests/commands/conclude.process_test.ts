@@ -54,10 +54,8 @@ async function stepsOf(
     progress() {},
     started() {},
     stored: () => step("watch"),
-    printOpening() {
-      step("first line");
-      return onOpening(() => controller.abort());
-    },
+    tellsStory: () => onOpening(() => controller.abort()),
+    printOpening: () => step("first line"),
   });
   step("end");
   return { steps, ...concluded };

@@ -2,15 +2,16 @@
  * Shows the requests that command lines lead to, without building or running
  * anything. Run as a script, it prints them for the working directory.
  */
-import { plainResult } from "../../lib/tools/report/terminal/command_result.ts";
 import { fileURLToPath } from "node:url";
+import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import type { ChallengeCommand } from "../../lib/commands/shared/challenges/command.ts";
 import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
-import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
-import { needsBin, SIM } from "../../lib/commands/sim/flags.ts";
+import { needsBin } from "../../lib/commands/sim/arguments.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
-import { NotOneProgram } from "../../lib/tools/languages/shared/toolchain.ts";
 import { isFile } from "../../lib/tools/languages/shared/folders.ts";
+import { NotOneProgram } from "../../lib/tools/languages/shared/toolchain.ts";
+import { plainResult } from "../../lib/tools/report/terminal/command_result.ts";
 import type { Flags } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";
 

@@ -6,18 +6,15 @@ import type {
   RunContext,
   Task,
 } from "../../lib/commands/shared/challenges/command.ts";
+import type { EndedRow, Row } from "../../lib/commands/shared/table/row.ts";
 import { runRows } from "../../lib/commands/shared/table/run_rows.ts";
-import {
-  type EndedRow,
-  type Row,
-  tableLines,
-} from "../../lib/commands/shared/table/table.ts";
+import { tableLines } from "../../lib/commands/shared/table/table.ts";
 import { LiveTable } from "../../lib/commands/shared/table/table_view.ts";
-import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
 import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
-import { resultWith } from "../support/results.ts";
-import { paintFor } from "../../lib/tools/report/terminal/verdict_colour.ts";
+import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
 import { errorNote } from "../../lib/tools/diagnosis/stacks/errors.ts";
+import { paintFor } from "../../lib/tools/report/terminal/verdict_colour.ts";
+import { resultWith } from "../support/results.ts";
 
 interface Plan {
   needs?: Needs;

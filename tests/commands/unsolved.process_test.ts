@@ -1,15 +1,13 @@
 /** A table asks a program for all challenges which of them it solves. */
 import { match } from "node:assert/strict";
 import { assert, assertEquals } from "@std/assert";
-import {
-  type EndedRow,
-  tableLines,
-} from "../../lib/commands/shared/table/table.ts";
+import type { EndedRow } from "../../lib/commands/shared/table/row.ts";
+import { tableLines } from "../../lib/commands/shared/table/table.ts";
+import { NO_PROGRAM } from "../../lib/commands/shared/table/unsolved.ts";
+import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 import { examiner } from "../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../lib/tools/runner/reaction.ts";
-import { NO_PROGRAM } from "../../lib/commands/shared/table/unsolved.ts";
 import { resultWith } from "../support/results.ts";
-import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
 type Handler = (type: string, json: string) => Partial<Reaction>;
 

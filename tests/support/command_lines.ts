@@ -1,17 +1,17 @@
 /** The tables of all commands and nodes of `gyre`. */
-import { ASK } from "../../lib/commands/ask/main.ts";
+import { ASK } from "../../lib/commands/ask/flags.ts";
+import { LEAKS } from "../../lib/commands/leaks/flags.ts";
+import { NEW } from "../../lib/commands/new/flags.ts";
+import { PLAYGROUND } from "../../lib/commands/playground/flags.ts";
+import { REPLAY } from "../../lib/commands/replay/flags.ts";
+import { SERVE } from "../../lib/commands/serve/flags.ts";
 import type { COMMANDS } from "../../lib/commands/shared/commands.ts";
-import { HELP as LEAKS } from "../../lib/commands/leaks/main.ts";
-import { HELP as NEW } from "../../lib/commands/new/main.ts";
 import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
-import { HELP as PLAYGROUND } from "../../lib/commands/playground/main.ts";
-import { HELP as REPLAY } from "../../lib/commands/replay/main.ts";
-import { HELP as SERVE } from "../../lib/commands/serve/main.ts";
-import { HELP as SHOW } from "../../lib/commands/show/main.ts";
-import { SIM } from "../../lib/commands/sim/flags.ts";
-import { STATUS } from "../../lib/commands/status/main.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { UP } from "../../lib/commands/up/main.ts";
+import { SHOW } from "../../lib/commands/show/flags.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
+import { STATUS } from "../../lib/commands/status/flags.ts";
+import { UP } from "../../lib/commands/up/flags.ts";
 import { describeProgram } from "../../lib/core/stdio/program_help.ts";
 import type { CommandLine } from "../../lib/util/command_line.ts";
 

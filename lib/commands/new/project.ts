@@ -17,7 +17,7 @@ export const CHECKOUT: string | undefined = IS_SOURCE
   : undefined;
 
 /** The path to Gyre in the templates. */
-const UP = "../..";
+const TEMPLATE_PATH = "../..";
 /** The folder of a project's copy of the package. */
 const COPY = "gyre";
 
@@ -26,7 +26,12 @@ interface DenoConfig {
   imports: Record<string, string>;
   links?: string[];
   exclude: string[];
-  tasks: Record<string, { description: string; command: string }>;
+  tasks: Record<string, Task> & Record<"gyre" | "compile", Task>;
+}
+
+interface Task {
+  description: string;
+  command: string;
 }
 
 /** Returns the files of a project for Deno in `dir` that links to a checkout. */
@@ -60,7 +65,7 @@ function fill(
       const config = JSON.parse(text);
       adapt(config);
       text = `${JSON.stringify(config, null, 2)}\n`;
-    } else text = text.replaceAll(UP, () => gyre);
+    } else text = text.replaceAll(TEMPLATE_PATH, () => gyre);
     // npm drops files named .gitignore from packages.
     filled.set(name === "gitignore" ? ".gitignore" : name, Buffer.from(text));
   }
@@ -75,6 +80,7 @@ function pathTo(file: string, dir: string): string {
     : path.replaceAll(sep, "/");
 }
 
+/** Points the link, and the scripts of the tasks, to the checkout. */
 function linkTo(checkout: string, config: DenoConfig): void {
   config.links = [checkout];
   for (const task of Object.values(config.tasks)) {
@@ -97,8 +103,8 @@ function useCopy(config: DenoConfig): void {
   delete config.links;
   config.exclude.push(`${COPY}/`);
   delete tasks["setup"];
-  tasks["gyre"]!.command = `deno run -A --config deno.json ${built}/gyre.js`;
-  tasks["compile"]!.command = "deno compile --output dist/node main.ts";
+  tasks.gyre.command = `deno run -A --config deno.json ${built}/gyre.js`;
+  tasks.compile.command = "deno compile --output dist/node main.ts";
   for (const task of Object.values(tasks)) {
     task.command = task.command.replace(
       "deno task --quiet setup --no-wait && ",

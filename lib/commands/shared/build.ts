@@ -1,5 +1,4 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
-import { lackOfNative } from "../../tools/process/native/open.ts";
 import type { Source, Target } from "../../tools/languages/runtime.ts";
 import { keepProgram } from "../../tools/languages/shared/cache.ts";
 import {
@@ -8,6 +7,9 @@ import {
   ProgramError,
   UnbuiltProgram,
 } from "../../tools/languages/shared/toolchain.ts";
+import { type Lack, lackOfNative } from "../../tools/process/native/open.ts";
+import { errorCode, errorMessage } from "../../util/describe_error.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 
 /** If a build takes longer than this, in ms, Gyre prints "Building …". */
 const LONG_BUILD_MS = 2000;
@@ -24,15 +26,28 @@ export type Purpose =
   | "debugger"
   | "lines";
 
-/** The target of each purpose, and the one in WebAssembly if virtual time needs that. */
-const TARGETS: Readonly<Record<Purpose, readonly [Target, Target?]>> = {
-  "real-time": ["plain"],
-  "virtual-time": ["plain", "wasm"],
-  "search": ["race", "wasm-with-switches"],
-  "real-time-search": ["race"],
-  "debugger": ["debug"],
-  "lines": ["observed", "wasm-observed"],
+interface Targets {
+  native: Target;
+  /** The target for systems on which virtual time can't run native programs. */
+  wasm?: Target;
+}
+
+const TARGETS: Readonly<Record<Purpose, Targets>> = {
+  "real-time": { native: "plain" },
+  "virtual-time": { native: "plain", wasm: "wasm" },
+  "search": { native: "race", wasm: "wasm-with-switches" },
+  "real-time-search": { native: "race" },
+  "debugger": { native: "debug" },
+  "lines": { native: "observed", wasm: "wasm-observed" },
 };
+
+/** Matches a compiler's first error. Go prints "# package" above it. */
+const FIRST_ERROR = /^[^#\n].*/m;
+
+export interface BuildOptions {
+  /** Whether the program gets the probe of `gyre leaks`. */
+  isProbed?: boolean;
+}
 
 /**
  * Builds a program, and says so on stderr.
@@ -44,19 +59,18 @@ const TARGETS: Readonly<Record<Purpose, readonly [Target, Target?]>> = {
 export type Build = (
   source: Source,
   purpose: Purpose,
-  isProbed?: boolean,
+  options?: BuildOptions,
 ) => Promise<string>;
 
 /** Returns a function that builds each program only once, for all challenges of a command. */
-export function builder(note: (line: string) => void): Build {
+export function createBuilder(note: (line: string) => void): Build {
   const builds = new Map<string, Promise<string>>();
-  return (source, purpose, isProbed = false) => {
-    const key = JSON.stringify([source.typed, purpose, isProbed]);
-    if (!builds.has(key)) {
-      builds.set(key, build(source, purpose, note, isProbed));
-    }
-    return builds.get(key)!;
-  };
+  return (source, purpose, { isProbed = false } = {}) =>
+    getOrInsert(
+      builds,
+      JSON.stringify([source.typed, purpose, isProbed]),
+      () => build(source, purpose, note, { isProbed }),
+    );
 }
 
 /**
@@ -67,39 +81,47 @@ export async function build(
   source: Source,
   purpose: Purpose,
   note: (line: string) => void,
-  isProbed = false,
+  { isProbed = false }: BuildOptions = {},
 ): Promise<string> {
   const { compiler } = source;
-  const [native, wasm] = TARGETS[purpose];
+  const { native, wasm } = TARGETS[purpose];
   const lack = compiler.wasmCommand && wasm ? await lackOfNative() : undefined;
-  const timer = setTimeout(
-    () => note(`Building ${source.typed} …`),
-    LONG_BUILD_MS,
-  );
-  const buildFor = async (target: Target, reason = ""): Promise<string> => {
+
+  async function buildFor(target: Target, reason = ""): Promise<string> {
     let command = "";
     const path = await keepProgram(async (output) => {
       command = await compiler.build({ source, target, output, isProbed });
     });
     note(`Built ${source.typed} with ${command}${reason}.`);
     return path;
-  };
+  }
+
+  function fallBackToNative(error: unknown): Promise<string> {
+    // The native build would run in real time, which the search for lines can't use.
+    if (!(error instanceof BuildFailure) || purpose === "lines") throw error;
+    const reason = FIRST_ERROR.exec(error.output)?.[0] ?? error.message;
+    return buildFor(native, `, as it can't run as WebAssembly (${reason})`);
+  }
+
+  const timer = setTimeout(
+    () => note(`Building ${source.typed} …`),
+    LONG_BUILD_MS,
+  );
   try {
-    if (!lack) return await buildFor(native);
-    return await buildFor(
-      wasm!,
-      `, as ${lack.reason}. A native build shows more: ${lack.step}`,
-    ).catch((error) => {
-      // The repeat that finds lines can't run in real time.
-      if (!(error instanceof BuildFailure) || purpose === "lines") throw error;
-      const [reason] = /^[^#\n].*/m.exec(error.output) ?? [error.message];
-      return buildFor(native, `, as it can't run as WebAssembly (${reason})`);
-    });
+    if (!wasm || !lack) return await buildFor(native);
+    const reason =
+      `, as ${lack.reason}. A native build shows more: ${lack.step}`;
+    return await buildFor(wasm, reason).catch(fallBackToNative);
   } catch (error) {
-    throw explained(error as Error, source);
+    throw explainFailure(error, source);
   } finally {
     clearTimeout(timer);
   }
+}
+
+/** Returns the warning for a program that virtual time can't run on this system. */
+export function describeRealTime({ reason }: Lack): string {
+  return `running in real time, as ${reason}.`;
 }
 
 /**
@@ -115,16 +137,17 @@ export function unlessInterrupted(
   });
 }
 
-function explained(error: Error, { typed }: Source): Error {
+/** Turns the errors of the compiler and of the file system into messages for the user. */
+function explainFailure(error: unknown, { typed }: Source): unknown {
   if (error instanceof BuildFailure) {
     return new UnbuiltProgram(
       `${typed} can't be built with ${error.message}`,
       error.output,
     );
   }
-  return "code" in error
-    ? new ProgramError(
-      `the build of ${typed} can't be stored: ${error.message}. Set XDG_CACHE_HOME to a folder that you can write to`,
-    )
-    : error;
+  if (errorCode(error) === undefined) return error;
+  const reason = errorMessage(error);
+  return new ProgramError(
+    `the build of ${typed} can't be stored: ${reason}. Set XDG_CACHE_HOME to a folder that you can write to`,
+  );
 }

@@ -8,6 +8,7 @@ import {
 import { DEFAULT_SERVER, readLogin } from "../../protocols/nats/login.ts";
 import { checkToken, Subjects } from "../../protocols/nats/subjects.ts";
 import type { Flags, FlagValues } from "../../util/command_line.ts";
+import { errorMessage } from "../../util/describe_error.ts";
 
 /** Parses a flag whose value must be valid as part of a NATS subject. */
 export function token(text: string, label: string): string {
@@ -59,7 +60,7 @@ export async function withCluster(
     const isUnreachable = error instanceof ConnectionFailure &&
       error.isUnreachable;
     const hint = isUnreachable ? ". gyre up starts a cluster" : "";
-    print(`${(error as Error).message}${hint}`);
+    print(`${errorMessage(error)}${hint}`);
     return 1;
   } finally {
     await connection?.close();

@@ -1,6 +1,6 @@
 /**
  * The commands of `gyre` besides its nodes. To add one, list it here, and export a
- * {@linkcode Command} named `main` from the file of the same name in this folder.
+ * {@linkcode Command} named `main` from `lib/commands/NAME/main.ts`.
  */
 
 /** The description of each command, by name. */
@@ -30,6 +30,9 @@ export interface Self {
    */
   args: readonly string[];
 }
+
+/** The exit code after Ctrl-C, as shells report it. */
+export const EXIT_INTERRUPTED = 130;
 
 /** Runs a command with the arguments after its name, and returns the exit code. */
 export type Command = (args: readonly string[], self: Self) => Promise<number>;

@@ -1,5 +1,16 @@
 /** The way from a finished run of `gyre test` or `gyre sim` to its verdict and its files. */
 import { join, relative } from "node:path";
+import { nextStepsOf } from "../../tools/debugging/next_steps.ts";
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { diagnose } from "../../tools/diagnosis/diagnose.ts";
+import {
+  type Examination,
+  examine,
+  type Failed,
+} from "../../tools/diagnosis/examine.ts";
+import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
+import { sourceAt } from "../../tools/languages/source.ts";
+import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
 import {
   type Conclusion,
   resultsOf,
@@ -8,7 +19,6 @@ import {
   saveRun,
   type StorableRun,
 } from "../../tools/report/store/save.ts";
-import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 import type { Store } from "../../tools/report/store/store.ts";
 import {
   type NextSteps,
@@ -17,17 +27,12 @@ import {
   type StoredRun,
   withStore,
 } from "../../tools/report/terminal/command_result.ts";
-import type { RunContext } from "./challenges/command.ts";
-import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
-import { diagnose } from "../../tools/diagnosis/diagnose.ts";
-import { examine, type Failed } from "../../tools/diagnosis/examine.ts";
-import { failureKind } from "../../tools/search/judge.ts";
-import { nextStepsOf } from "../../tools/debugging/next_steps.ts";
-import { lackOfObserver } from "../../tools/source_lines/observable.ts";
-import { sourceAt } from "../../tools/languages/source.ts";
-import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
-import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
 import { diagnosedResult } from "../../tools/report/terminal/result_text.ts";
+import { failureKind } from "../../tools/search/judge.ts";
+import { lackOfObserver } from "../../tools/source_lines/observable.ts";
+import { errorMessage } from "../../util/describe_error.ts";
+import type { RunContext } from "./challenges/command.ts";
+import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 
 /** A run whose verdict a command shows, with the parts in which the commands differ. */
 export interface ShownRun extends StorableRun, Repeatable {
@@ -54,10 +59,11 @@ export async function conclude(
   context: RunContext,
 ): Promise<RunResult> {
   const isInterrupted = context.signal.aborted;
-  const first = examine(run);
-  const firstResults = resultsOf(run, diagnose(run, undefined, first));
-  const verdict = resultOf(run, firstResults, isInterrupted);
-  const isPrinted = context.printOpening?.(verdict);
+  const examined = examine(run);
+  const firstResults = resultsOf(run, diagnose(run, undefined, examined));
+  const verdict = createResult(run, firstResults, isInterrupted);
+  const tellsStory = context.tellsStory?.(verdict) ?? false;
+  if (tellsStory) context.printOpening?.(verdict);
   const result = await withStore(
     verdict,
     () => store(run, firstResults, verdict.ending.grade, context),
@@ -65,15 +71,15 @@ export async function conclude(
   context.stored?.(result);
 
   const canRepeat = run.options.named ?? run.observe;
-  if (!firstResults.diagnosis.needsLines || !canRepeat || isInterrupted) {
+  const { needsLines } = firstResults.diagnosis;
+  if (!needsLines || !hasSymptoms(examined) || !canRepeat || isInterrupted) {
     return result;
   }
-  if (!isPrinted) return await withCommandForLines(result, run);
+  if (!tellsStory) return await withCommandForLines(result, run);
 
-  // A run needs lines only if it has symptoms.
-  const found = await lookForLines(run, first as Failed, context);
+  const found = await lookForLines(run, examined, context);
   const results = {
-    ...resultsOf(run, diagnose(run, found, first)),
+    ...resultsOf(run, diagnose(run, found, examined)),
     lines: found.lines,
   };
   const { stored } = result;
@@ -81,7 +87,11 @@ export async function conclude(
   return { ...result, json: results, stored: { ...stored, nextSteps } };
 }
 
-function resultOf(
+function hasSymptoms(examined: Examination): examined is Failed {
+  return examined.symptoms !== undefined;
+}
+
+function createResult(
   run: ShownRun,
   results: Conclusion["results"],
   isInterrupted: boolean,
@@ -108,21 +118,26 @@ async function store(
   grade: Grade,
   { isRow }: RunContext,
 ): Promise<StoredRun> {
-  const { result, options, logs, sim, search } = run;
+  const { result, search } = run;
   const { directory: path, shown } = run.openStore();
   // An interrupted search has still found its failure.
   const hasFailed = !results.passed && (search || grade !== "interrupted");
-  const nextSteps = hasFailed
-    ? {
-      ...nextStepsOf(result, options, results.diagnosis, logs),
-      // The suggested search would replace store/latest.
-      ...sim && { sim, run: path },
-    }
-    : undefined;
+  const nextSteps = hasFailed ? suggestSteps(run, results, path) : undefined;
   await saveRun(path, run, { results, nextSteps });
   const files = result.files && saveNodeFiles(path, result.files);
   const directory = relative("", isRow ? path : shown());
   return { path, directory, files, nextSteps };
+}
+
+/** @param path The run's own directory. */
+function suggestSteps(
+  { result, options, logs, sim }: ShownRun,
+  { diagnosis }: Conclusion["results"],
+  path: string,
+): NextSteps {
+  const steps = nextStepsOf(result, options, diagnosis, logs);
+  // The suggested search would replace store/latest, so the other steps name the run.
+  return sim ? { ...steps, sim, run: path } : steps;
 }
 
 /** A row of a table only gets the command that looks for its lines. */
@@ -134,7 +149,10 @@ async function withCommandForLines(
   return lack ? result : { ...result, forLines: args };
 }
 
-/** Returns the next steps that fit the files. They point to the repeat if the story is about that. */
+/**
+ * Adds the found lines to a stored run, and returns the next steps that fit its
+ * files. If the story now describes the repeat of the run, so do those steps.
+ */
 async function storeAgain(
   run: ShownRun,
   { path, nextSteps: earlier }: StoredRun,
@@ -143,11 +161,11 @@ async function storeAgain(
   { signal, note }: RunContext,
 ): Promise<NextSteps | undefined> {
   if (signal.aborted) return earlier;
-  const { other } = found;
-  const nextSteps = earlier && other
+  const { other: repeat } = found;
+  const nextSteps = earlier && repeat
     ? {
       ...earlier,
-      ...nextStepsOf(other.result, run.options, other),
+      ...nextStepsOf(repeat.result, run.options, repeat),
       run: relative("", join(path, REPEAT_FILE)),
     }
     : earlier;
@@ -155,7 +173,7 @@ async function storeAgain(
     await saveLines(path, run, { results, nextSteps }, found);
     return nextSteps;
   } catch (error) {
-    note(`The lines can't be stored: ${(error as Error).message}`);
+    note(`The lines can't be stored: ${errorMessage(error)}`);
     return earlier;
   }
 }

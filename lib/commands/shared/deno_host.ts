@@ -18,13 +18,13 @@ export function denoHost(main: ImportMeta, version: string): Host {
   return {
     version,
     main: main.url,
-    self: () => selfOf(main.filename!),
+    self: () => describeSelf(main.filename ?? main.url),
     beforeCommand: (name) => beforeCommand(name, main),
     beforeNode,
   };
 }
 
-function selfOf(script: string): Omit<Self, "version"> {
+function describeSelf(script: string): Omit<Self, "version"> {
   const file = Deno.execPath();
   if (Deno.build.standalone) return { typed: ["gyre"], file, args: [] };
   const args = ["run", "-A", script];
@@ -67,7 +67,7 @@ function refuse(lack: string): number {
 async function beforeNode(
   args: readonly string[],
 ): Promise<number | undefined> {
-  const path = journalIn(args);
+  const path = findJournal(args);
   if (Deno.build.standalone) {
     if (path && !isGranted({ name: "write", path })) {
       return refuse("may not write the files of --journal");
@@ -84,10 +84,12 @@ async function beforeNode(
 }
 
 /** Returns the value of `--journal`. */
-function journalIn(args: readonly string[]): string | undefined {
-  const at = args.findIndex((arg) => arg.split("=")[0] === "--journal");
-  if (at === -1) return undefined;
-  return args[at]!.slice("--journal=".length) || args[at + 1];
+function findJournal(args: readonly string[]): string | undefined {
+  for (const [index, arg] of args.entries()) {
+    if (arg.split("=")[0] !== "--journal") continue;
+    return arg.slice("--journal=".length) || args[index + 1];
+  }
+  return undefined;
 }
 
 function isGranted(permission: Deno.PermissionDescriptor): boolean {
@@ -99,10 +101,11 @@ function isGranted(permission: Deno.PermissionDescriptor): boolean {
  * but a compiled binary ignores that variable.
  */
 async function loadProbe(): Promise<void> {
-  const requests = Deno.env.get("GYRE_PROBE");
-  if (!requests) return;
+  // The probe is in the same folder as the file from which it reads requests.
+  const requestFile = Deno.env.get("GYRE_PROBE");
+  if (!requestFile) return;
   const { createRequire } = await import("node:module");
-  const path = requests.replace(/\w+$/, "gyre_probe.cjs");
-  const code = Deno.readTextFileSync(path);
-  new Function("require", code)(createRequire(requests));
+  const probeFile = requestFile.replace(/\w+$/, "gyre_probe.cjs");
+  const code = Deno.readTextFileSync(probeFile);
+  new Function("require", code)(createRequire(requestFile));
 }

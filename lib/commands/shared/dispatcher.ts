@@ -36,10 +36,9 @@ export async function runCommandIn(
   if (refusal !== undefined) return refusal;
   // The path is computed on purpose. With literal imports, Deno would read
   // every command and download its packages whenever a node starts.
+  const extension = host.main.slice(host.main.lastIndexOf("."));
   const load = (path: string) =>
-    import(
-      new URL(`lib/${path}${host.main.slice(-".ts".length)}`, host.main).href
-    );
+    import(new URL(`lib/${path}${extension}`, host.main).href);
   const module: { main: Command } = await load(`commands/${name}/main`);
   const terminal: { guardConsole(): void } = await load(
     "tools/report/terminal/safe_console",
@@ -58,7 +57,9 @@ export async function runNode(
   host: Host,
   connect: Connect = connectTo({}),
 ): Promise<number> {
-  return await host.beforeNode?.(args) ?? await runProgram(SUBCOMMANDS, {
+  const refusal = await host.beforeNode?.(args);
+  if (refusal !== undefined) return refusal;
+  return await runProgram(SUBCOMMANDS, {
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
     version: BUILD_COMMIT ? `${host.version} (${BUILD_COMMIT})` : host.version,

@@ -1,22 +1,23 @@
 /** Repeats a failed run to find the lines of the user's code, and shows the progress. */
-import type { FailedRun } from "../../tools/source_lines/repeat.ts";
-import type { ObservedRun } from "../../tools/source_lines/observed_run.ts";
-import type { TestOptions } from "../../tools/runner/options.ts";
-import type { Machine } from "../../tools/process/machine.ts";
-import type { TestRun } from "../../tools/runner/run.ts";
-import type { TestResult } from "../../tools/runner/result.ts";
-import type { RunContext } from "./challenges/command.ts";
-import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
 import type { EndedRun, Failed } from "../../tools/diagnosis/examine.ts";
-import { findLines, linesIn } from "../../tools/source_lines/find_lines.ts";
-import { USUAL_PACE } from "./test_options/options.ts";
+import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
-import { build } from "./build.ts";
+import type { Machine } from "../../tools/process/machine.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import type { TestResult } from "../../tools/runner/result.ts";
+import type { TestRun } from "../../tools/runner/run.ts";
+import { findLines, linesIn } from "../../tools/source_lines/find_lines.ts";
+import type { ObservedRun } from "../../tools/source_lines/observed_run.ts";
+import type { FailedRun } from "../../tools/source_lines/repeat.ts";
+import { build } from "./build.ts";
+import type { RunContext } from "./challenges/command.ts";
+import { USUAL_PACE } from "./test_options/options.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 100;
 
+/** The means to run a failed test again. */
 export interface Repeatable extends Pick<FailedRun, "holdMs"> {
   /** Plays a run of the user's module again in the simulator. */
   observe?: (() => Promise<ObservedRun | undefined>) | undefined;
@@ -30,6 +31,7 @@ export interface Repeatable extends Pick<FailedRun, "holdMs"> {
   isWatched?: boolean;
 }
 
+/** @param first The examination of the run that has failed. */
 export async function lookForLines(
   run: EndedRun & Repeatable,
   first: Failed,
@@ -37,20 +39,16 @@ export async function lookForLines(
 ): Promise<FoundLines> {
   const { options, observe, play, holdMs, isWatched } = run;
   if (observe) return linesIn({ ended: run, first }, await observe(), signal);
-  let describe = () => "starting";
   const skip = isWatched ? "" : " (Ctrl-C skips this)";
-  const timer = setInterval(
-    () => progress(`Looking for your lines${skip}: ${describe()}`),
-    PROGRESS_MS,
-  );
-  const found = await findLines({
+  let describeStep = () => "starting";
+  const failedRun: FailedRun = {
     ended: run,
     first,
     options: { ...options, pace: options.pace ?? USUAL_PACE },
-    source: sourceAt(options.named!.bin),
+    source: options.named && sourceAt(options.named.bin),
     holdMs,
     build(source) {
-      describe = () => `building ${source.typed}`;
+      describeStep = () => `building ${source.typed}`;
       return build(source, "lines", () => {});
     },
     announce(ms, attempts) {
@@ -62,11 +60,18 @@ export async function lookForLines(
     },
     play: (options, machine, stop) =>
       play(options, machine, (repeat) => {
-        describe = () => progressText(repeat.progress, options.timeLimitMs);
+        describeStep = () => progressText(repeat.progress, options.timeLimitMs);
         stop.onabort = () => repeat.abandon("interrupted");
         if (stop.aborted) repeat.abandon("interrupted");
       }),
-  }, signal);
-  clearInterval(timer);
-  return found;
+  };
+  const timer = setInterval(
+    () => progress(`Looking for your lines${skip}: ${describeStep()}`),
+    PROGRESS_MS,
+  );
+  try {
+    return await findLines(failedRun, signal);
+  } finally {
+    clearInterval(timer);
+  }
 }

@@ -1,18 +1,19 @@
 /** The subcommands of the binary, one for each workload. A workload is loaded only when it runs. */
-import type { FileJournal } from "../../protocols/raft/file_journal.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
-import {
-  REPLICA_DEFAULTS,
-  type ReplicaOptions,
-} from "../../protocols/raft/options.ts";
-import { UsageError } from "../../util/usage.ts";
-import { wrapDescription } from "../../util/wrap.ts";
 import type {
   SetUp,
   Subcommand,
   SubcommandOption,
 } from "../../core/stdio/program_types.ts";
+import type { FileJournal } from "../../protocols/raft/file_journal.ts";
+import {
+  REPLICA_DEFAULTS,
+  type ReplicaOptions,
+} from "../../protocols/raft/options.ts";
+import { errorMessage } from "../../util/describe_error.ts";
+import { UsageError } from "../../util/usage.ts";
+import { wrapDescription } from "../../util/wrap.ts";
 
 const { electionTimeoutMs, heartbeatMs, requestTimeoutMs } = REPLICA_DEFAULTS;
 
@@ -90,7 +91,7 @@ async function openJournals(
     return journalsIn(directory);
   } catch (error) {
     throw new UsageError(
-      `--journal can't use ${directory}: ${(error as Error).message}`,
+      `--journal can't use ${directory}: ${errorMessage(error)}`,
     );
   }
 }
@@ -138,7 +139,8 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
       const { broadcast } = await import(
         "../../protocols/solutions/broadcast.ts"
       );
-      return (node) => broadcast(node, { aim: aim as "speed" | "thrift" });
+      return (node) =>
+        broadcast(node, { aim: aim === "thrift" ? "thrift" : "speed" });
     },
   },
   "g-set": {

@@ -3,23 +3,12 @@ import { existsSync, realpathSync } from "node:fs";
 import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import {
-  findProgram,
-  withExtension,
-} from "../../tools/process/find_program.ts";
-import {
-  interpreted,
-  type InterpretedScript,
-} from "../../tools/process/interpreters.ts";
-import {
-  commandOf,
-  problemWithProgram,
-} from "../../tools/process/program_file.ts";
-import {
   executableFor,
   staleExecutable,
 } from "../../tools/languages/executables.ts";
 import type {
   Caveats,
+  ImportRoot,
   NodeCommand,
   Source,
   StaleBuild,
@@ -32,8 +21,20 @@ import {
   ProgramError,
   shownPath,
 } from "../../tools/languages/shared/toolchain.ts";
-import { UsageError } from "../../util/command_line.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
+import {
+  findProgram,
+  withExtension,
+} from "../../tools/process/find_program.ts";
+import {
+  interpreted,
+  type InterpretedScript,
+} from "../../tools/process/interpreters.ts";
+import {
+  commandOf,
+  problemWithProgram,
+} from "../../tools/process/program_file.ts";
+import { UsageError } from "../../util/command_line.ts";
 
 /** The variables that list the folders of a program's imports. */
 const IMPORT_PATHS: readonly string[] = [
@@ -52,168 +53,221 @@ export interface Program extends NodeCommand, Caveats {
   forMaelstrom?: string | undefined;
 }
 
-/** The value of `--bin`, its real path, and the user's arguments and variables. */
-interface TypedProgram {
+/** A program as the user has named it. */
+interface NamedProgram {
+  /** The value of `--bin`. */
   bin: string;
+  /** Its real path. */
   path: string;
   args: readonly string[];
-  given: Variables | undefined;
+  /** The variables of `--env`. */
+  env: Variables | undefined;
 }
+
+/** Matches a command with at most one argument, such as "python3 ./node.py". */
+const SHELL_COMMAND = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/;
 
 /** @throws {UsageError} `bin` is not source, and can't be started either. */
 export function sourceOrProgramOf(
-  bin: string | undefined,
+  bin: string,
   args: readonly string[],
   env?: Variables,
 ): Program {
   const source = bin ? sourceAt(bin) : undefined;
-  return source
-    ? { source, bin: source.folder, args, ...env && { env } }
-    : programOf(bin, args, env);
+  if (!source) return programOf(bin, args, env);
+  const program = { source, bin: source.folder, args };
+  return env ? { ...program, env } : program;
 }
 
 /**
- * @param env The variables of `--env`.
+ * Returns the command that starts a program which needs no build.
+ *
+ * @param givenEnv The variables of `--env`.
  * @throws {UsageError} The file can't be started.
  */
 export function programOf(
-  bin: string | undefined,
+  bin: string,
   args: readonly string[],
-  env?: Variables,
+  givenEnv?: Variables,
 ): Program {
-  env &&= withAbsolutePaths(env);
-  const program = commandFor(bin, args, env);
-  const variables = { ...process.env, ...env, ...program.env };
-  for (const file of [bin!, ...args]) {
-    for (const one of all("scripts")) one.removeStaleCaches?.(file, variables);
+  if (bin === "") {
+    throw new UsageError(
+      "--bin is empty: name the program that runs a node, or its source, such as --bin .",
+    );
   }
+  const env = givenEnv && withAbsolutePaths(givenEnv);
+  const program = findCommand({ bin, path: realPath(bin), args, env });
+  removeStaleCaches([bin, ...args], { ...process.env, ...env, ...program.env });
   return env ? { ...program, env: { ...env, ...program.env } } : program;
 }
 
 /** Nodes start in a temporary folder, where a relative path would lead nowhere. */
 function withAbsolutePaths(env: Variables): Variables {
-  const paths = IMPORT_PATHS.filter((name) => env[name]).map((name) => [
-    name,
-    env[name]!.split(delimiter).map((path) => resolve(path)).join(delimiter),
-  ]);
-  return { ...env, ...Object.fromEntries(paths) };
+  const changed = { ...env };
+  for (const name of IMPORT_PATHS) {
+    const folders = env[name];
+    if (!folders) continue;
+    changed[name] = folders.split(delimiter)
+      .map((folder) => resolve(folder))
+      .join(delimiter);
+  }
+  return changed;
 }
 
-/** The variables of the result already take the user's into account. */
-function commandFor(
-  bin: string | undefined,
-  args: readonly string[],
-  given: Variables | undefined,
-): Program {
-  if (bin === undefined || bin === "") {
-    throw new UsageError(
-      "--bin is empty: name the program that runs a node, or its source, such as --bin .",
-    );
+/**
+ * Resolves symbolic links as Maelstrom does, so that a wrapper script finds the
+ * files next to its real location.
+ */
+function realPath(bin: string): string {
+  const path = withExtension(resolve(bin));
+  return existsSync(path) ? realpathSync(path) : path;
+}
+
+function removeStaleCaches(files: readonly string[], env: Variables): void {
+  for (const file of files) {
+    for (const scripts of all("scripts")) {
+      scripts.removeStaleCaches?.(file, env);
+    }
   }
-  // Resolve symbolic links as Maelstrom does, so that a wrapper script finds
-  // the files next to its real location.
-  const named = withExtension(resolve(bin));
-  const path = existsSync(named) ? realpathSync(named) : named;
-  const file = { bin, path, args, given };
-  const ofProject = projectCommand(file);
+}
+
+function findCommand(named: NamedProgram): Program {
+  const { bin, path, args, env } = named;
+  const ofProject = projectCommand(named);
   if (ofProject) return ofProject;
+
   const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
   const problem = problemWithProgram(shown);
   const built = problem && executableFor(path);
-  if (built) return { bin: built, args, ...starting(built) };
-  const script = interpreted(path, given);
+  if (built) return { bin: built, args, ...announceBuild(built) };
+
+  const script = interpreted(path, env);
   if (script) {
-    return withImportRoot(file, script) ?? scriptCommand(file, script);
+    return scriptWithImportRoot(named, script) ?? scriptCommand(named, script);
   }
-  if (problem) throw unstartable(bin, problem);
-  return withImportRoot(file) ??
-    { ...commandOf(path, args), ...staleness(path) };
+  if (problem) throw new ProgramError(problem + adviseOnShellCommand(bin));
+  return executableWithImportRoot(named) ??
+    { ...commandOf(path, args), ...warnIfStale(path) };
 }
 
 /** Returns the command for the build of a project, if the path is a project's folder. */
 function projectCommand(
-  { bin, path, args }: TypedProgram,
+  { bin, path, args }: NamedProgram,
 ): Program | undefined {
-  const project = all("projects").find((one) =>
-    one.commandOf && hasAny(path, one.manifests)
-  );
-  if (!project) return undefined;
-  const { file, ...built } = project.commandOf!(path);
-  const found = isAbsolute(built.bin) ? built.bin : findProgram(built.bin);
-  if (found === undefined) throw notInPath(bin, built.bin);
-  return { bin: found, args: [...built.args, ...args], ...starting(file) };
+  const project = all("projects")
+    .find(({ commandOf, manifests }) => commandOf && hasAny(path, manifests));
+  const command = project?.commandOf?.(path);
+  if (!command) return undefined;
+  const found = isAbsolute(command.bin)
+    ? command.bin
+    : findProgram(command.bin);
+  if (found === undefined) throw notInPath(bin, command.bin);
+  return {
+    bin: found,
+    args: [...command.args, ...args],
+    ...announceBuild(command.file),
+  };
 }
 
 /** Returns the command for a script that finds its imports only with further settings. */
-function withImportRoot(
-  { bin, path, args, given }: TypedProgram,
-  script?: InterpretedScript,
+function scriptWithImportRoot(
+  named: NamedProgram,
+  script: InterpretedScript,
 ): Program | undefined {
-  const root = all("scripts").find(({ files }) => files.test(path))
-    ?.importRootOf?.(
-      path,
-      { ...process.env, ...given },
-      script?.args.length === 1 ? script.bin : undefined,
-    );
-  // The root's arguments are for an interpreter, which must be installed.
-  if (!root || (script ? !script.bin : root.args)) return undefined;
-  const start = script
-    ? {
-      bin: script.bin!,
-      args: [...script.args.slice(0, -1), ...root.args ?? [path], ...args],
-    }
-    : commandOf(path, args);
-  const variables = Object.entries(root.env).map((pair) => pair.join("="));
-  const settings = [...variables, ...root.args ?? []].join(" ");
+  if (script.bin === undefined) return undefined;
+  const options = interpreterOptions(script);
+  const root = findImportRoot(
+    named,
+    options.length === 0 ? script.bin : undefined,
+  );
+  if (!root) return undefined;
+  const start = root.args ?? [named.path];
+  const args = [...options, ...start, ...named.args];
+  return { bin: script.bin, args, ...announceImportRoot(named.bin, root) };
+}
+
+/** Does the same for a script that the system starts by its first line. */
+function executableWithImportRoot(named: NamedProgram): Program | undefined {
+  const root = findImportRoot(named, undefined);
+  // Gyre can't pass arguments to an interpreter that it doesn't start itself.
+  if (!root || root.args) return undefined;
+  const { bin, path, args } = named;
+  return { ...commandOf(path, args), ...announceImportRoot(bin, root) };
+}
+
+/** @param interpreter The interpreter to ask, if it is known and needs no options. */
+function findImportRoot(
+  { path, env }: NamedProgram,
+  interpreter: string | undefined,
+): ImportRoot | undefined {
+  const language = all("scripts").find(({ files }) => files.test(path));
+  return language?.importRootOf?.(
+    path,
+    { ...process.env, ...env },
+    interpreter,
+  );
+}
+
+function announceImportRoot(
+  bin: string,
+  { env, args = [] }: ImportRoot,
+): Pick<Program, "env" | "warning" | "forMaelstrom"> {
+  const variables = Object.entries(env).map((pair) => pair.join("="));
+  const settings = [...variables, ...args].join(" ");
   return {
-    ...start,
-    env: root.env,
+    env,
     warning: `starting ${bin} with ${settings}, so that it finds its imports`,
     forMaelstrom: "Maelstrom needs that, too",
   };
 }
 
 function scriptCommand(
-  { bin, path, args, given }: TypedProgram,
+  named: NamedProgram,
   script: InterpretedScript,
 ): Program {
-  const { interpreter, forMaelstrom, env, substitute, defaultArgs = [] } =
-    script;
-  if (script.bin === undefined) throw notInPath(bin, interpreter);
-  return {
+  const { interpreter, forMaelstrom, defaultArgs = [] } = script;
+  if (script.bin === undefined) throw notInPath(named.bin, interpreter);
+  const args = named.args.length > 0 ? named.args : defaultArgs;
+  const program: Program = {
     bin: script.bin,
-    args: [...script.args, ...args.length > 0 ? args : defaultArgs],
-    env: env && { ...env, ...given },
-    substitute,
-    ...forMaelstrom && {
-      warning: `starting ${bin} with ${interpreter}`,
-      forMaelstrom: `Maelstrom needs more: ${forMaelstrom}`,
-    },
-    ...staleness(path, [interpreter, ...script.args.slice(0, -1)]),
+    args: [...script.args, ...args],
+    // The user's own variables take precedence over those of the project.
+    env: script.env && { ...script.env, ...named.env },
+    substitute: script.substitute,
   };
+  if (forMaelstrom) {
+    program.warning = `starting ${named.bin} with ${interpreter}`;
+    program.forMaelstrom = `Maelstrom needs more: ${forMaelstrom}`;
+  }
+  const runner = [interpreter, ...interpreterOptions(script)];
+  return { ...program, ...warnIfStale(named.path, runner) };
 }
 
-/** Adds advice if `bin` is a command, such as "python3 node.py". */
-function unstartable(bin: string, problem: string): ProgramError {
-  const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
-    .exec(bin) ?? [];
-  const advice = program && findProgram(program)
-    ? `. To test a script, name it instead of ${program}: --bin ./${file}`
-    : "";
-  return new ProgramError(problem + advice);
+/** The last argument of an interpreter is the script itself. */
+function interpreterOptions({ args }: InterpretedScript): string[] {
+  return args.slice(0, -1);
 }
 
-function starting(file: string): Pick<Program, "warning" | "staleBuild"> {
-  return { warning: `starting ${shownPath(file)}`, ...staleness(file) };
+/** Returns advice if `bin` is a command, such as "python3 node.py", or else "". */
+function adviseOnShellCommand(bin: string): string {
+  const [, program, file = "SCRIPT"] = SHELL_COMMAND.exec(bin) ?? [];
+  if (!program || !findProgram(program)) return "";
+  return `. To test a script, name it instead of ${program}: --bin ./${file}`;
 }
 
-function staleness(
+function announceBuild(file: string): Pick<Program, "warning" | "staleBuild"> {
+  return { warning: `starting ${shownPath(file)}`, ...warnIfStale(file) };
+}
+
+/** The warning replaces any other, because an old build makes the whole verdict doubtful. */
+function warnIfStale(
   file: string,
   runner?: readonly string[],
 ): Pick<Program, "warning" | "forMaelstrom" | "staleBuild"> | undefined {
   const staleBuild = staleBuildOf(file, runner);
   if (staleBuild === undefined) return undefined;
-  const [program, build] = [file, staleBuild.file].map(shownPath);
+  const program = shownPath(file);
+  const build = shownPath(staleBuild.file);
   const subject = build === program ? "which" : `whose import ${build}`;
   return {
     staleBuild,
@@ -223,13 +277,18 @@ function staleness(
   };
 }
 
-/** Says whether a program is older than the source that Gyre can find for it. */
+/**
+ * Finds a build that a program uses, and that is older than its source.
+ *
+ * @param runner The interpreter that starts the program, with its options.
+ */
 export function staleBuildOf(
   file: string,
   runner?: readonly string[],
 ): StaleBuild | undefined {
-  return all("projects").map((one) => one.staleBuildOf?.(file, runner)).find(
-    Boolean,
-  ) ??
-    staleExecutable(file);
+  for (const projects of all("projects")) {
+    const staleBuild = projects.staleBuildOf?.(file, runner);
+    if (staleBuild) return staleBuild;
+  }
+  return staleExecutable(file);
 }

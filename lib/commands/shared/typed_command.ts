@@ -6,11 +6,11 @@ import { quoted } from "../../util/shell.ts";
  * uses npx too, because `deno` may not be on the PATH.
  */
 export function typedCommand(
-  [program, ...args]: readonly string[],
+  words: readonly string[],
   { env, versions }: Pick<NodeJS.Process, "env" | "versions">,
 ): string {
-  const words = program === "deno" && env["npm_command"] === "exec"
-    ? ["npx", "-y", `deno@${versions["deno"]}`]
-    : [quoted(program!)];
-  return [...words, ...args.map(quoted)].join(" ");
+  const [program, ...args] = words;
+  const isDenoFromNpx = program === "deno" && env["npm_command"] === "exec";
+  if (!isDenoFromNpx) return words.map(quoted).join(" ");
+  return [`npx -y deno@${versions["deno"]}`, ...args.map(quoted)].join(" ");
 }

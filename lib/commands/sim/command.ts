@@ -1,18 +1,13 @@
 /** Prepares and runs the search of one challenge, for `gyre sim` and for a watch. */
-import { resolve } from "node:path";
 import process from "node:process";
 import {
   type Invocation,
   invocationOf,
 } from "../../tools/report/pages/first_screen.ts";
 import { errorResult } from "../../tools/report/terminal/command_result.ts";
-import { NodeEngine } from "../../tools/search/nodes/engine.ts";
-import { prepareNode } from "../../tools/search/nodes/prepare.ts";
-import type { Task as NodeTask } from "../../tools/search/nodes/tasks.ts";
 import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
 import { realTimeLine } from "../../tools/search/words.ts";
-import { Workers } from "../../tools/search/workers.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import type {
@@ -20,12 +15,12 @@ import type {
   RunContext,
   TaskResult,
 } from "../shared/challenges/command.ts";
-import { staleBuildOf } from "../shared/program.ts";
-import { argumentsWith, needsBin, SIM, type SimRequest } from "./flags.ts";
-import { nodeSearchOf } from "./node_options.ts";
+import { conclude } from "../shared/conclude.ts";
+import { needsBin } from "./arguments.ts";
+import { argumentsWith, SIM } from "./flags.ts";
+import { forNodes } from "./node_search.ts";
 import { forProgram, type Prepared } from "./program_search.ts";
 import { shownRunOf } from "./shown_run.ts";
-import { conclude } from "../shared/conclude.ts";
 
 /**
  * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
@@ -80,27 +75,6 @@ export function simCommand(program: string, gyre?: string): SimCommand {
   };
 }
 
-async function forNodes(request: SimRequest): Promise<Prepared> {
-  const { plan, settings } = await nodeSearchOf(request);
-  const { node, "stall-seconds": stallSeconds } = request.parsed.values;
-  const staleBuild = node ? staleBuildOf(resolve(node)) : undefined;
-  const test = { ...settings.test, staleBuild };
-  const workers = new Workers<NodeTask>(
-    "tools/search/nodes/worker",
-    stallSeconds,
-  );
-  const start = async (_: RunContext, cleanUps: (() => void)[]) => {
-    const first = { ...settings.choices, seed: plan.firstSeed };
-    try {
-      const choices = await prepareNode(first, workers, cleanUps);
-      return new NodeEngine({ ...settings, test, choices }, workers);
-    } catch (error) {
-      return { refusal: (error as Error).message };
-    }
-  };
-  return { plan, workers, start };
-}
-
 async function search(
   options: SimOptions,
   program: string,
@@ -117,11 +91,7 @@ async function search(
       return errorResult("refused", "can't start", engine.refusal);
     }
     if (plan.playsAll && plan.seeds > 1 && !plan.json) {
-      // The first seed is random, so say at once how to get the same ones again.
-      const seed = String(plan.firstSeed);
-      const seeds = plan.maxMs === Infinity && { seeds: String(plan.seeds) };
-      const again = argumentsWith(args, { seed, ...seeds });
-      console.log(`Seeds from ${seed}: ${program} ${again}`);
+      console.log(describeSeeds(options, program));
     }
     const found = await new Search(plan, {
       engine,
@@ -131,7 +101,7 @@ async function search(
       commandWith,
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
       signal,
-      progress: progressOf(context),
+      progress: createProgress(context),
     }).run();
     if (!("played" in found)) return found;
     const observe = engine.observerOf?.(found.played);
@@ -157,7 +127,19 @@ async function search(
   }
 }
 
-function progressOf({ progress, note }: RunContext): (text: string) => void {
+/** The first seed is random, so this says at once how to get the same ones again. */
+function describeSeeds({ plan, args }: SimOptions, program: string): string {
+  const flags: Record<string, string> = { seed: String(plan.firstSeed) };
+  if (plan.maxMs === Infinity) flags["seeds"] = String(plan.seeds);
+  return `Seeds from ${plan.firstSeed}: ${program} ${
+    argumentsWith(args, flags)
+  }`;
+}
+
+/** Without a terminal, progress becomes a line of the log from time to time. */
+function createProgress(
+  { progress, note }: RunContext,
+): (text: string) => void {
   if (process.stderr.isTTY) return progress;
   let loggedMs = performance.now();
   return (text) => {

@@ -1,10 +1,8 @@
 /** The flags of `gyre sim`, for both engines. */
 import { LOG_LEVELS } from "../../core/node/options.ts";
-import { SCRIPT_FAULTS } from "../../tools/runner/script.ts";
-import { isFile } from "../../tools/languages/shared/folders.ts";
-import type { SearchPlan } from "../../tools/search/plan.ts";
 import { FAULT_KINDS } from "../../testing/sim/mod.ts";
 import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
+import { SCRIPT_FAULTS } from "../../tools/runner/script.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -17,13 +15,9 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import {
-  endOfOptions,
-  isChallengeWord,
-} from "../shared/challenges/arguments.ts";
+import { endOfOptions, takesValue } from "../shared/challenges/arguments.ts";
 import type { Request } from "../shared/challenges/command.ts";
 import { COMMANDS } from "../shared/commands.ts";
-import { locateSaved } from "../shared/saved/location.ts";
 import {
   flagList,
   TEST,
@@ -31,8 +25,9 @@ import {
 } from "../shared/test_options/flags.ts";
 
 /** The limits of a search, unless the user sets one. */
-const DEFAULT_SEEDS = 500;
-const DEFAULT_MS = 30_000;
+export const DEFAULT_SEEDS = 500;
+export const DEFAULT_SECONDS = 30;
+
 const TIME = numberIn({ min: 0, whole: false });
 export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
 
@@ -55,7 +50,8 @@ function range(text: string, label: string): number[] {
 /** Accepts a list of numbers and ranges, or "none". */
 export const NUMBERS: Parser<number[]> = listOrNone<number>(range);
 
-type Trait =
+/** Tags that say when `gyre sim` accepts a flag. */
+export type Trait =
   | TestTrait
   | "not-with-bin"
   | "not-with-challenge"
@@ -68,8 +64,22 @@ const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
 const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
 /** The scenarios that run a workload against another of Gyre's nodes. */
-const NODE_VARIANTS: readonly string[] = Object.keys(SCENARIOS)
-  .filter((name) => /-(raft|proxy)$/.test(name));
+const NODE_VARIANTS = Object.keys(SCENARIOS)
+  .filter((name) => /-(raft|proxy)$/.test(name))
+  .join(", ");
+
+/** The values of `--faults` without `--bin`. A user's node gets the last two only if they are named. */
+export const SIMULATOR_FAULTS = [
+  ...FAULT_KINDS,
+  "wipe",
+  "max-pending",
+] as const;
+const COMMON_FAULTS: readonly string[] = SCRIPT_FAULTS;
+const FAULT_LISTS = {
+  common: COMMON_FAULTS.join(", "),
+  simulator: SIMULATOR_FAULTS.filter((kind) => !COMMON_FAULTS.includes(kind))
+    .join(", "),
+};
 
 /**
  * The flags that `gyre sim` adds to those of `gyre test`, or redefines. A flag
@@ -90,9 +100,7 @@ const OWN_FLAGS = {
     short: "w",
     value: "NAME",
     help:
-      `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${
-        NODE_VARIANTS.join(", ")
-      }`,
+      `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${NODE_VARIANTS}`,
     traits: ["in-link"],
   },
   nodes: {
@@ -108,13 +116,8 @@ const OWN_FLAGS = {
   },
   faults: {
     value: "A,B,…",
-    help: `all, none, or some of ${
-      SCRIPT_FAULTS.join(", ")
-    }; without --bin also ${
-      [...FAULT_KINDS, "wipe", "max-pending"].filter((kind) =>
-        !SCRIPT_FAULTS.some((other) => other === kind)
-      ).join(", ")
-    }. They are added to those of a challenge or of --nemesis`,
+    help:
+      `all, none, or some of ${FAULT_LISTS.common}; without --bin also ${FAULT_LISTS.simulator}. They are added to those of a challenge or of --nemesis`,
     traits: ["in-link"],
   },
   seed: {
@@ -126,9 +129,8 @@ const OWN_FLAGS = {
   },
   seeds: {
     value: "N",
-    help: `number of seeds (default: as many as fit into ${
-      DEFAULT_MS / 1000
-    } s, up to ${DEFAULT_SEEDS}; 1 with --seed; 100 without a challenge or a program)`,
+    help:
+      `number of seeds (default: as many as fit into ${DEFAULT_SECONDS} s, up to ${DEFAULT_SEEDS}; 1 with --seed; 100 without a challenge or a program)`,
     parse: numberIn({ min: 1, max: 1e9 }),
     traits: ["in-link", "not-repeated"],
   },
@@ -282,7 +284,12 @@ const TEST_FLAGS = Object.fromEntries(
 
 const FLAGS = { ...TEST_FLAGS, ...OWN_FLAGS } as const;
 
-type Name = keyof typeof FLAGS;
+/** The inherited flags that the help names. */
+const USABLE_TEST_FLAGS = flagList(
+  Object.keys(TEST_FLAGS)
+    .filter((name) => !flagsWithTrait(FLAGS, "only-test").includes(name)),
+);
+
 export type Parsed = Arguments<typeof FLAGS>;
 export type SimRequest = Request<typeof FLAGS>;
 
@@ -349,13 +356,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
   },
   common: ["bin", "seed", "seeds", "minutes", "verbose"],
   notes: [
-    `gyre test --help describes the challenges, and these further options: ${
-      flagList(
-        Object.keys(TEST_FLAGS).filter((name) =>
-          !flagsWithTrait(FLAGS, "only-test").includes(name)
-        ),
-      )
-    }.`,
+    `gyre test --help describes the challenges, and these further options: ${USABLE_TEST_FLAGS}.`,
     "The seed chooses --concurrency, unless you do. Only with --bin, you can also set --key-count, and --time-limit as an upper limit; --rate has no effect.",
     "Without --bin and without a challenge, the seed also chooses the nodes, the latencies and faults of all kinds, and --faults replaces its choice. Then 100 seeds run, from a random one, and a failure doesn't stop them.",
     "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
@@ -364,55 +365,25 @@ export const SIM: CommandLine<typeof FLAGS> = {
   allowsRepeats: true,
 };
 
-/** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
-export function needsBin({ given, positionals }: Parsed): boolean {
-  if (given.includes("node")) return false;
-  if (positionals.some(isChallengeWord)) return true;
-  return !given.includes("workload") &&
-    flagsWithTrait(SIM.flags, "not-with-bin", given).length === 0 &&
-    isFile(locateSaved(".").path);
-}
-
-/** Returns the seeds that the flags ask for. */
-export function seedsOf(
-  { values: { seed, seeds, minutes } }: Parsed,
-): Pick<SearchPlan, "firstSeed" | "seeds" | "maxMs"> {
-  if (minutes !== undefined && seeds !== undefined) {
-    throw new UsageError("use --minutes or --seeds, not both");
-  }
-  const firstSeed = seed ?? 1;
-  if (minutes !== undefined) {
-    return { firstSeed, seeds: Infinity, maxMs: minutes * 60_000 };
-  }
-  return seed === undefined && seeds === undefined
-    ? { firstSeed, seeds: DEFAULT_SEEDS, maxMs: DEFAULT_MS }
-    : { firstSeed, seeds: seeds ?? 1, maxMs: Infinity };
-}
-
-/**
- * Throws the usage error "--FLAG PROBLEM" if the user gave a flag that has
- * `trait`.
- */
-export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
-  const [name] = flagsWithTrait<Trait>(FLAGS, trait, given);
-  if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
-}
-
 /** Returns arguments with other values for some flags, for a shell. `undefined` removes a flag, and "" adds one without a value. */
 export function argumentsWith(
   args: readonly string[],
-  flags: Readonly<Record<string, string | undefined>>,
+  changes: Readonly<Record<string, string | undefined>>,
 ): string {
   const end = endOfOptions(args);
-  const isReplaced = (arg = "") =>
-    arg.startsWith("--") && Object.hasOwn(flags, arg.slice(2));
-  const isValue = (i: number) =>
-    isReplaced(args[i - 1]) && "value" in FLAGS[args[i - 1]!.slice(2) as Name];
-  const kept = args.slice(0, end)
-    .filter((arg, i) => !isReplaced(arg.split("=", 1)[0]) && !isValue(i));
-  const added = Object.entries(flags)
-    .flatMap(([name, value]) =>
-      value === undefined ? [] : [`--${name}`, ...value === "" ? [] : [value]]
-    );
-  return [...kept, ...added, ...args.slice(end)].map(quoted).join(" ");
+  const changed = Object.keys(changes).map((name) => `--${name}`);
+  const isChangedFlag = (arg: string) =>
+    changed.includes(arg.replace(/=.*/s, ""));
+  const isChangedValue = (index: number) => {
+    const previous = args[index - 1] ?? "";
+    return changed.includes(previous) && takesValue(FLAGS, previous);
+  };
+  const words = args.slice(0, end)
+    .filter((arg, index) => !isChangedFlag(arg) && !isChangedValue(index));
+  for (const [name, value] of Object.entries(changes)) {
+    if (value === undefined) continue;
+    words.push(`--${name}`);
+    if (value !== "") words.push(value);
+  }
+  return [...words, ...args.slice(end)].map(quoted).join(" ");
 }

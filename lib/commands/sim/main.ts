@@ -1,9 +1,9 @@
 /** `gyre sim`: searches many short runs for a failure. */
 import process from "node:process";
-import type { Self } from "../shared/commands.ts";
 import { eachChallenge } from "../shared/challenges/each_challenge.ts";
-import { simCommand } from "./command.ts";
+import type { Self } from "../shared/commands.ts";
 import { typedCommand } from "../shared/typed_command.ts";
+import { simCommand } from "./command.ts";
 
 /** Runs `gyre sim`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
@@ -21,6 +21,7 @@ export function sim(
   typed: readonly string[],
   gyre?: string,
 ): Promise<number> {
+  // `--bin` would otherwise take this for its value.
   const isHelp = args.join(" ") === "--bin --help";
   const command = simCommand(typedCommand(typed, process), gyre);
   return eachChallenge(command, isHelp ? ["--help"] : args);

@@ -1,9 +1,11 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
+import type { Source } from "../../tools/languages/runtime.ts";
 import { capacityOfMachine } from "../../tools/process/capacity.ts";
 import { lackOfNative } from "../../tools/process/native/open.ts";
 import { realMachine } from "../../tools/process/open_machine.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import type { Engine } from "../../tools/search/engine.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
 import type { RunSpace } from "../../tools/search/programs/draw_run.ts";
 import { ProgramEngine } from "../../tools/search/programs/engine.ts";
 import { playIn, type Task } from "../../tools/search/programs/tasks.ts";
@@ -13,12 +15,11 @@ import {
   RealTimeEngine,
 } from "../../tools/search/real_time/engine.ts";
 import { Runs } from "../../tools/search/real_time/runs.ts";
-import type { SearchPlan } from "../../tools/search/plan.ts";
 import { Workers } from "../../tools/search/workers.ts";
 import { build } from "../shared/build.ts";
 import type { RunContext, Workshop } from "../shared/challenges/command.ts";
 import type { SimRequest } from "./flags.ts";
-import { programSearchOf } from "./program_options.ts";
+import { type ProgramSearch, programSearchOf } from "./program_options.ts";
 
 /**
  * The wait before the final requests of a run that only looks for data races,
@@ -49,35 +50,27 @@ export interface Prepared {
   adviseOnRaces?: (() => Promise<string>) | undefined;
 }
 
+/** @throws {UsageError} An argument is wrong, or the program can't be built. */
 export async function forProgram(
   request: SimRequest,
   workshop: Workshop,
 ): Promise<Prepared> {
-  const lack = await lackOfNative();
-  const asked = programSearchOf(request, lack);
-  const built = asked.source &&
-    await workshop.build(
-      asked.source,
-      asked.isRealTime ? "real-time-search" : "search",
-    );
-  // Only the build shows whether a source can run as WebAssembly.
-  const { plan, space, source, warnings, isRealTime } = built && lack
-    ? programSearchOf(request, lack, built)
-    : asked;
+  const search = await readAndBuild(request, workshop);
+  const { plan, space, source, warnings, isRealTime } = search;
   const { test } = space;
-  if (built) test.bin = built;
   for (const line of warnings) workshop.warn(line);
-  // A single seed in WebAssembly gets no second build.
-  const triesDetector = !isWebAssembly(test.bin) || plan.seeds > 1;
-  const advise = triesDetector && source?.compiler.adviseOnRaces;
-  const adviseOnRaces = advise ? () => advise(source) : undefined;
+  // WebAssembly has no race detector, so several seeds get a second, native build.
+  const isWasm = isWebAssembly(test.bin);
+  const hasSecondBuild = isWasm && plan.seeds > 1;
+  const advise = !isWasm || hasSecondBuild
+    ? source?.compiler.adviseOnRaces
+    : undefined;
+  const adviseOnRaces = source && advise && (() => advise(source));
+  const prepared = { plan, test, adviseOnRaces };
   if (isRealTime) {
-    const workers = { size: MAX_RUNS, end() {} };
     return {
-      plan,
-      test,
-      workers,
-      adviseOnRaces,
+      ...prepared,
+      workers: { size: MAX_RUNS, end() {} },
       start: ({ signal }) => inRealTime(space, signal),
     };
   }
@@ -86,26 +79,62 @@ export async function forProgram(
     "tools/search/programs/worker",
     stallSeconds,
   );
-  const forRaces = async (context: RunContext) => {
-    if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
-    // If this build fails, the verdict lists data races under "Not checked".
-    const bin = await build(source, "real-time-search", context.note).catch(
-      () => {},
-    );
-    if (!bin) return;
-    const brief = { ...test, bin, recoveryMs: RACE_RECOVERY_MS };
-    const faults = space.faults.filter((kind) =>
-      !NOT_IN_REAL_TIME.includes(kind)
-    );
-    return inRealTime({ ...space, test: brief, faults }, context.signal);
+  return {
+    ...prepared,
+    workers,
+    start: (context) =>
+      new ProgramEngine(
+        space,
+        playIn(workers),
+        () => buildForLines(source, context),
+      ),
+    forRaces: async (context) =>
+      source && hasSecondBuild
+        ? await raceEngine(source, space, context)
+        : undefined,
   };
-  const start = ({ note }: RunContext) =>
-    new ProgramEngine(space, playIn(workers), async () => {
-      if (!source?.compiler.needsDebugForLines) return undefined;
-      // If this build fails, the verdict names functions instead of lines.
-      return await build(source, "debugger", note).catch(() => undefined);
-    });
-  return { plan, test, workers, start, forRaces, adviseOnRaces };
+}
+
+/** Returns the search, with the built program in place of its source. */
+async function readAndBuild(
+  request: SimRequest,
+  workshop: Workshop,
+): Promise<ProgramSearch> {
+  const lack = await lackOfNative();
+  const asked = programSearchOf(request, lack);
+  if (!asked.source) return asked;
+  const purpose = asked.isRealTime ? "real-time-search" : "search";
+  const bin = await workshop.build(asked.source, purpose);
+  // Only the build shows whether a source can run as WebAssembly, or needs real time.
+  const search = lack ? programSearchOf(request, lack, bin) : asked;
+  const test = { ...search.space.test, bin };
+  return { ...search, space: { ...search.space, test } };
+}
+
+/** If this build fails, the verdict names functions instead of lines. */
+async function buildForLines(
+  source: Source | undefined,
+  { note }: RunContext,
+): Promise<string | undefined> {
+  if (!source?.compiler.needsDebugForLines) return undefined;
+  return await build(source, "debugger", note).catch(() => undefined);
+}
+
+/** If this build fails, the verdict lists data races under "Not checked". */
+async function raceEngine(
+  source: Source,
+  space: RunSpace,
+  { note, signal }: RunContext,
+): Promise<Engine | undefined> {
+  const bin = await build(source, "real-time-search", note).catch(() =>
+    undefined
+  );
+  if (!bin) return undefined;
+  const test = { ...space.test, bin, recoveryMs: RACE_RECOVERY_MS };
+  const faults = space.faults.filter((kind) =>
+    !NOT_IN_REAL_TIME.includes(kind)
+  );
+  return inRealTime({ ...space, test, faults }, signal);
 }
 
 function inRealTime(space: RunSpace, signal: AbortSignal): Engine {

@@ -2,13 +2,13 @@
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
+import { TEST, type TestValues } from "../shared/test_options/flags.ts";
 import {
   type TestCommand,
   testCommandOf,
   type TestWords,
 } from "../shared/test_options/options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
-import { TEST } from "../shared/test_options/flags.ts";
 
 /**
  * Returns the test that the runs are short variants of.
@@ -22,21 +22,36 @@ export function testOf(
   program?: Pick<TestOptions, "bin" | "args">,
 ): TestCommand {
   const { node: _file, workload, nodes, ...shared } = givenValues(parsed);
-  const { workload: name, "node-count": count } = TEST.flags;
+  const label = parsed.labels["workload"] ?? "--workload";
   const flags = {
     ...shared,
-    ...workload !== undefined &&
-      { workload: name.parse(workload, parsed.labels["workload"]!) },
-    // Maelstrom reads `--nodes 3` as one node with the id "3". In gyre sim, it
-    // means three nodes.
-    ...nodes && /^\d+$/.test(nodes)
-      ? { "node-count": count.parse(nodes, "--nodes") }
-      : nodes !== undefined && { nodes },
+    ...readWorkload(workload, label),
+    ...readNodes(nodes),
   };
   return testCommandOf(flags, words, program);
 }
 
-/** Returns the kinds in `--faults`, which must be among the `known` ones. */
+/** `gyre sim` parses this flag late, because its own nodes have further workloads. */
+function readWorkload(
+  text: string | undefined,
+  label: string,
+): Partial<TestValues> {
+  if (text === undefined) return {};
+  return { workload: TEST.flags.workload.parse(text, label) };
+}
+
+/** Maelstrom reads `--nodes 3` as one node with the id "3". In `gyre sim`, it means three nodes. */
+function readNodes(text: string | undefined): Partial<TestValues> {
+  if (text === undefined) return {};
+  if (!/^\d+$/.test(text)) return { nodes: text };
+  return { "node-count": TEST.flags["node-count"].parse(text, "--nodes") };
+}
+
+/**
+ * Returns the kinds in `--faults`, which must be among the `known` ones.
+ *
+ * @param all The kinds that "all" stands for.
+ */
 export function addedFaults<Kind extends string>(
   { values: { faults } }: Parsed,
   known: readonly Kind[],

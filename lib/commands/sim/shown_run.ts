@@ -1,16 +1,17 @@
 /** Prepares the run that a search has found for its verdict. It is stored in the same form as a run of `gyre test`. */
-import { join } from "node:path";
 import { writeFileSync } from "node:fs";
-import type { ShownRun } from "../shared/conclude.ts";
+import { join } from "node:path";
 import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
-import type { FoundRun } from "../../tools/search/search.ts";
-import { TimedLogs } from "../../tools/report/store/timed_logs.ts";
-import { holdsOf } from "../../tools/search/real_time/runs.ts";
-import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
-import { USUAL_PACE } from "../shared/test_options/options.ts";
-import { playRun } from "../../tools/search/programs/play_run.ts";
 import { createStore } from "../../tools/report/store/store.ts";
+import { TimedLogs } from "../../tools/report/store/timed_logs.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
 import type { Played } from "../../tools/search/engine.ts";
+import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
+import { playRun } from "../../tools/search/programs/play_run.ts";
+import { holdsOf } from "../../tools/search/real_time/runs.ts";
+import type { FoundRun } from "../../tools/search/search.ts";
+import type { ShownRun } from "../shared/conclude.ts";
+import { USUAL_PACE } from "../shared/test_options/options.ts";
 
 /** The facts of the command that has searched. */
 export interface SearchCommand
@@ -43,15 +44,27 @@ export function shownRunOf(
     args: commandWith(flags, "sim"),
     searched,
     observe,
-    holdMs: holdsOf({ ...options as ScriptedRun, pace: USUAL_PACE }),
-    play: async (options, machine, onStart) =>
-      (await playRun(options as ScriptedRun, demands, machine, onStart)).result,
+    holdMs: holdsOf({ ...withScript(options), pace: USUAL_PACE }),
+    async play(options, machine, onStart) {
+      const repeat = await playRun(
+        withScript(options),
+        demands,
+        machine,
+        onStart,
+      );
+      return repeat.result;
+    },
     openStore() {
       const store = createStore(options.workload, directory);
       writeLogs(store.directory, played);
       return store;
     },
   };
+}
+
+/** Each run of a program has a script. Runs of the simulator lack one, but they are repeated through `observe`. */
+function withScript(options: TestOptions): ScriptedRun {
+  return options as ScriptedRun;
 }
 
 function writeLogs(directory: string, { options, logs }: Played): void {

@@ -1,6 +1,11 @@
 /** Runs one test of `gyre test`. */
 import { join } from "node:path";
 import process from "node:process";
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import {
+  type Grading,
+  limitsOf,
+} from "../../tools/diagnosis/analysis/summary_of.ts";
 import { staysFree } from "../../tools/process/capacity.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import { openMachine } from "../../tools/process/open_machine.ts";
@@ -19,22 +24,22 @@ import { TestRun } from "../../tools/runner/run.ts";
 import { hasBlindSpot, joinCoverage } from "../../tools/search/blind_spots.ts";
 import { mayBeDelay } from "../../tools/search/delays.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { withoutSwitch, withSeed } from "../shared/challenges/arguments.ts";
+import { quoted } from "../../util/shell.ts";
+import {
+  describeRepeat,
+  withoutSwitch,
+  withSeed,
+} from "../shared/challenges/arguments.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
-import type { SampleSet } from "./samples/sample.ts";
+import { conclude, type ShownRun } from "../shared/conclude.ts";
+import { record, recordFolders, type Round } from "../shared/round/round.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import {
   randomSeed,
   type TestCommand,
 } from "../shared/test_options/options.ts";
+import type { SampleSet } from "./samples/sample.ts";
 import { canShrink } from "./to_sim.ts";
-import { record, recordFolders, type Round } from "../shared/round/round.ts";
-import {
-  type Grading,
-  limitsOf,
-} from "../../tools/diagnosis/analysis/summary_of.ts";
-import { quoted } from "../../util/shell.ts";
-import { conclude, type ShownRun } from "../shared/conclude.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -62,6 +67,7 @@ export interface GradedTest {
   blindSpots?: readonly string[];
 }
 
+/** Runs a test, and diagnoses and stores it. */
 export async function runTest(
   graded: GradedTest,
   context: RunContext,
@@ -70,6 +76,7 @@ export async function runTest(
   const start = performance.now();
   const options = { ...test, seed: test.seed ?? randomSeed() };
   const hasLimits = limitsOf(grading.challenge, options) !== undefined;
+  // If the machine is busy before or after a run, that may explain a missed limit.
   const isFree = async () => hasLimits && !options.pace && await staysFree();
   const wasFreeBefore = await isFree();
   recordFolders(round); // a row may have a thread of its own
@@ -91,20 +98,20 @@ export async function runTest(
   const command = ["gyre", "test", ...graded.args].map(quoted).join(" ");
   const { workload } = options;
   const { challenge } = grading;
-  const verdict = await conclude({
-    ...repeatsOf(graded, options, result),
+  const isValid = result.outcome === "valid";
+  const run: ShownRun = {
+    ...waysToRepeat(graded, options, result),
     result,
     options,
     grading: { ...grading, command, wasFree },
     durationMs,
     logs,
     invocation: graded.invocation,
-    last: result.outcome === "valid"
-      ? lastRun({ workload, challenge }, hasLimits)
-      : undefined,
-    blindSpots: blindSpotsOf(graded, result),
+    last: isValid ? lastRun({ workload, challenge }, hasLimits) : undefined,
+    blindSpots: listBlindSpots(graded, result),
     openStore: () => store,
-  }, {
+  };
+  const verdict = await conclude(run, {
     ...context,
     stored(result) {
       const name = challenge?.id ?? workload;
@@ -112,19 +119,23 @@ export async function runTest(
       context.stored?.(result);
     },
   });
-  const { grade } = verdict.ending;
-  const isDoubtful = !options.pace && grade !== "interrupted" &&
-    (grade === "valid"
-      ? result.history.some(({ unanswered }) => unanswered)
-      : mayBeDelay(result, options));
-  return {
-    ...verdict,
-    ...isDoubtful && { retry: { ...graded, test: options } },
-  };
+  if (!mayDependOnLoad(verdict.ending.grade, result, options)) return verdict;
+  return { ...verdict, retry: { ...graded, test: options } };
+}
+
+/** Whether a busy machine could be the reason for a failure, or for the unanswered requests of a pass. */
+function mayDependOnLoad(
+  grade: Grade,
+  result: TestResult,
+  options: TestOptions,
+): boolean {
+  if (options.pace || grade === "interrupted") return false;
+  if (grade !== "valid") return mayBeDelay(result, options);
+  return result.history.some(({ unanswered }) => unanswered);
 }
 
 /** Returns the ways in which the user or Gyre can run a test again. */
-function repeatsOf(
+function waysToRepeat(
   { args, sim, invocation, round }: GradedTest,
   options: TestOptions,
   result: TestResult,
@@ -138,7 +149,7 @@ function repeatsOf(
   return {
     args: again,
     repeat: `${invocation.gyre} ${again}`,
-    shortRepeat: `add --seed ${seed}${date ? ` --date ${date}` : ""}`,
+    shortRepeat: describeRepeat(seed, date),
     sim: canShrink(result, options) ? sim : undefined,
     isWatched: round !== undefined,
     play(options, machine, onStart) {
@@ -153,7 +164,7 @@ function repeatsOf(
 }
 
 /** Virtual time runs one thread at a time, so a test in it rarely shows a race. */
-function blindSpotsOf(
+function listBlindSpots(
   { test, blindSpots }: GradedTest,
   { coverage = [] }: TestResult,
 ): string[] {

@@ -8,7 +8,7 @@ import type { TestResult } from "../../tools/runner/result.ts";
 import { SAMPLES_CHECK } from "../../tools/runner/samples/workload_samples.ts";
 import { failureKind, judged } from "../../tools/search/judge.ts";
 import { flagsWithTrait, givenValues } from "../../util/command_line.ts";
-import { envFlags } from "../shared/challenges/arguments.ts";
+import { envFlags, programArguments } from "../shared/challenges/arguments.ts";
 import type { Request } from "../shared/challenges/command.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 
@@ -25,20 +25,22 @@ const NOT_COPIED: readonly string[] = [
 /** Returns the arguments of `gyre sim` for the same program, nodes and faults. */
 export function simArguments(
   { challenge, parsed }: Request<typeof TEST.flags>,
-  { workload, nodeIds, named }: Omit<TestOptions, "seed">,
+  test: Omit<TestOptions, "seed">,
 ): string[] {
-  const { bin, args, env } = named!;
-  const [nodesFlag] = flagsWithTrait(TEST.flags, "names-nodes", parsed.given);
-  const nodes = parsed.given.includes("node-count") ? nodeIds.length : nodeIds;
-  return [
-    ...challenge ? [challenge] : ["-w", workload],
-    ...["--bin", bin, ...envFlags(env)],
-    ...nodesFlag ? ["--nodes", String(nodes)] : [],
-    ...Object.entries(givenValues(parsed))
-      .filter(([name]) => !NOT_COPIED.includes(name))
-      .flatMap(([name, value]) => [`--${name}`, String(value)]),
-    ...args.length > 0 ? ["--", ...args] : [],
-  ];
+  const { bin, args, env } = test.named ?? test;
+  const words = challenge ? [challenge] : ["-w", test.workload];
+  words.push("--bin", bin, ...envFlags(env));
+  if (parsed.given.includes("node-count")) {
+    words.push("--nodes", String(test.nodeIds.length));
+  } else if (
+    flagsWithTrait(TEST.flags, "names-nodes", parsed.given).length > 0
+  ) {
+    words.push("--nodes", test.nodeIds.join());
+  }
+  for (const [name, value] of Object.entries(givenValues(parsed))) {
+    if (!NOT_COPIED.includes(name)) words.push(`--${name}`, String(value));
+  }
+  return [...words, ...programArguments(args)];
 }
 
 /**
@@ -50,12 +52,12 @@ export function canShrink(
   result: TestResult,
   { availability }: TestOptions,
 ): boolean {
-  const [{ check, kind, type } = {}] = problemsOf(result);
   if (result.outcome === "valid" || result.history.length <= FEW_REQUESTS) {
     return false;
   }
-  if (check === SAMPLES_CHECK) return false;
-  if (kind === "unavailable" && availability !== 1) return false;
-  return failureKind(judged(result, { strict: false, mustSucceed: type })) !==
-    undefined;
+  const [problem] = problemsOf(result);
+  if (problem?.check === SAMPLES_CHECK) return false;
+  if (problem?.kind === "unavailable" && availability !== 1) return false;
+  const demands = { strict: false, mustSucceed: problem?.type };
+  return failureKind(judged(result, demands)) !== undefined;
 }

@@ -1,7 +1,7 @@
 /** Start scripts, substituted runners, and the programs that users build themselves. */
-import { assertEquals } from "@std/assert";
 import { match, throws } from "node:assert/strict";
 import { join, relative } from "node:path";
+import { assertEquals } from "@std/assert";
 import {
   programsFor,
   withProgramFor,
@@ -158,7 +158,7 @@ test("compiled JavaScript says if it is out of date, and gives way to its source
         for (const path of paths) Deno.utimeSync(path, 1, 1);
         assertEquals(staleBuildOf(paths[0]!), undefined);
         Deno.utimeSync(paths.at(-1)!, 2, 2);
-        match(programOf(paths[0], []).warning!, /older than its source/);
+        match(programOf(paths[0]!, []).warning!, /older than its source/);
         const { picks } = await programsFor(["1"], ["all"], folder);
         const single = await withProgramFor(
           "1",

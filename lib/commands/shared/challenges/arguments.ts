@@ -12,14 +12,18 @@ import {
   type CommandLine,
   type Flags,
   givenValues,
-  parseFlags,
+  parseWithoutHelp,
   UsageError,
 } from "../../../util/command_line.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Request } from "./command.ts";
+import { commonValues } from "./common_values.ts";
 
 /** Matches anything that looks like a challenge id, such as "3c". */
 export const CHALLENGE = /^\d[a-z]?$/i;
+
+/** Matches words such as "3a-3c", "1,2" and "ALL". */
+const MISTYPED_CHALLENGES = /^(\d[a-z]?[-,.]+\d?[a-z]?\b|ALL$|All$)/;
 
 /** Whether a word is "all", or looks like a challenge id. */
 export function isChallengeWord(word: string): boolean {
@@ -41,12 +45,17 @@ export function requestOf<T extends Flags>(
 ): Request<T> {
   const [word = "", ...positionals] = parsed.positionals;
   const id = word.toLowerCase();
-  const workload = parsed.given.includes("workload") &&
-    parsed.values["workload"];
-  const [isFirst, isBare] = [args[0] === word, word.length === 1];
-  const isChallenge = workload
-    ? isFirst && CHALLENGES.has(id) && (!isBare || workloadOf(id) === workload)
-    : CHALLENGE.test(word) && (isFirst || !isBare || !passesNumbersOn);
+  const isFirst = args[0] === word;
+  const isBareNumber = word.length === 1;
+  let isChallenge: boolean;
+  if (parsed.given.includes("workload")) {
+    const fitsWorkload = workloadOf(id) === commonValues(parsed).workload;
+    isChallenge = isFirst && CHALLENGES.has(id) &&
+      (!isBareNumber || fitsWorkload);
+  } else {
+    const goesToProgram = passesNumbersOn && isBareNumber && !isFirst;
+    isChallenge = CHALLENGE.test(word) && !goesToProgram;
+  }
   return isChallenge
     ? { parsed: { ...parsed, positionals }, challenge: id, args }
     : { parsed, challenge: undefined, args };
@@ -57,8 +66,9 @@ export function leadingChallenges<T extends Flags>(
   parsed: Arguments<T>,
   args: readonly string[],
 ): string[] {
-  const end = [...args, ""].findIndex((word) => !isChallenge(parsed, word));
-  return args.slice(0, end).map((word) => word.toLowerCase());
+  const end = args.findIndex((word) => !selectsChallenges(parsed, word));
+  const words = end === -1 ? args : args.slice(0, end);
+  return words.map((word) => word.toLowerCase());
 }
 
 /** Returns a word after the options that the user probably meant as a challenge, although it goes to the program. */
@@ -67,10 +77,12 @@ export function misplacedChallenge<T extends Flags>(
   args: readonly string[],
 ): string | undefined {
   const { length } = leadingChallenges(parsed, args);
-  return parsed.positionals.find((word, i) =>
-    i >= length && isChallenge(parsed, word) &&
-    (word === "all" || i > 0 && word.length > 1 && CHALLENGES.has(word))
-  );
+  return parsed.positionals.find((word, index) => {
+    if (index < length || !selectsChallenges(parsed, word)) return false;
+    // The first positional does run as a challenge, and a bare number is a likely argument.
+    const isLateId = index > 0 && word.length > 1 && CHALLENGES.has(word);
+    return word === "all" || isLateId;
+  });
 }
 
 /**
@@ -81,15 +93,15 @@ export function malformedChallenges<T extends Flags>(
   { given }: Arguments<T>,
   [first = ""]: readonly string[],
 ): string | undefined {
-  const isSimilar = /^(\d[a-z]?[-,.]+\d?[a-z]?\b|ALL$|All$)/.test(first);
-  return isSimilar && !given.includes("workload") ? first : undefined;
+  const isMistyped = MISTYPED_CHALLENGES.test(first);
+  return isMistyped && !given.includes("workload") ? first : undefined;
 }
 
 /**
  * Whether a word selects challenges. With `-w`, "all" and bare numbers don't,
  * because Maelstrom would pass them to the program.
  */
-function isChallenge<T extends Flags>(
+function selectsChallenges<T extends Flags>(
   { given }: Arguments<T>,
   word: string,
 ): boolean {
@@ -120,35 +132,37 @@ export type Start = Partial<Pick<NodeCommand, "args" | "env">>;
 export function withProgram<T extends Flags>(
   request: Request<T>,
   bin: string,
-  stated: Start = {},
+  start: Start = {},
 ): Request<T> {
   const { parsed, args } = request;
   if (!parsed.given.includes("bin")) return request;
-  const end = endOfOptions(args);
-  const options = args.slice(0, end).map((arg, i) => {
-    if (args[i - 1] === "--bin") return bin;
-    return arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
-  });
-  const own = (parsed.values["env"] ?? []) as [string, string][];
-  const added = Object.entries(stated.env ?? {}).filter(([name]) =>
-    !own.some(([other]) => other === name)
-  );
+  const { env: ownEnv = [] } = commonValues(parsed);
+  const ownNames = new Set(ownEnv.map(([name]) => name));
+  const addedEnv = Object.entries(start.env ?? {})
+    .filter(([name]) => !ownNames.has(name));
   const hasArguments = parsed.positionals.length + parsed.rest.length > 0;
-  const rest = hasArguments ? parsed.rest : [...stated.args ?? []];
+  const rest = hasArguments ? parsed.rest : [...start.args ?? []];
   return {
     ...request,
     parsed: {
       ...parsed,
       rest,
-      given: added.length > 0 ? [...parsed.given, "env"] : parsed.given,
-      values: { ...parsed.values, bin, env: [...added, ...own] },
+      given: addedEnv.length > 0 ? [...parsed.given, "env"] : parsed.given,
+      values: { ...parsed.values, bin, env: [...addedEnv, ...ownEnv] },
     },
     args: [
-      ...options,
-      ...envFlags(Object.fromEntries(added)),
-      ...rest.length > 0 ? ["--", ...rest] : [],
+      ...replaceBin(args.slice(0, endOfOptions(args)), bin),
+      ...envFlags(Object.fromEntries(addedEnv)),
+      ...programArguments(rest),
     ],
   };
+}
+
+function replaceBin(options: readonly string[], bin: string): string[] {
+  return options.map((arg, index) => {
+    if (options[index - 1] === "--bin") return bin;
+    return arg.startsWith("--bin=") ? `--bin=${bin}` : arg;
+  });
 }
 
 /** Returns a request with further flags, which the user has not given. */
@@ -158,7 +172,7 @@ export function withFlags<T extends Flags>(
   flags: readonly string[],
 ): Request<T> {
   const { parsed, args } = request;
-  const added = parseFlags(line, flags) as Arguments<T>;
+  const added = parseWithoutHelp(line, flags);
   return {
     ...request,
     parsed: {
@@ -168,6 +182,13 @@ export function withFlags<T extends Flags>(
     },
     args: withArguments(args, flags),
   };
+}
+
+/** Whether an argument is a flag whose value is the next argument. */
+export function takesValue(flags: Flags, arg: string | undefined): boolean {
+  return Object.entries(flags).some(([name, { value, short }]) =>
+    value !== undefined && (arg === `--${name}` || arg === `-${short}`)
+  );
 }
 
 /** Returns the position of `--`, or else the number of arguments. */
@@ -189,20 +210,34 @@ export function withoutSwitch(args: readonly string[], flag: string): string[] {
   return args.filter((arg, i) => i >= end || arg !== flag);
 }
 
-/** Returns arguments for a shell. It adds a seed and a date that they lack, before the program's arguments. */
+/** Joins arguments for a shell, and adds the seed and the date unless they are given. */
 export function withSeed(
   args: readonly string[],
   { seed, date }: { seed: number; date?: string | undefined },
 ): string {
-  const end = endOfOptions(args);
-  const given = args.slice(0, end).map((word) => word.split("=")[0]);
-  const added = Object.entries({ "--seed": seed, "--date": date })
-    .filter(([flag, value]) => value !== undefined && !given.includes(flag));
-  return withArguments(args, added.flat().map(String)).map(quoted).join(" ");
+  const options = args.slice(0, endOfOptions(args));
+  const given = options.map((word) => word.split("=")[0]);
+  const added: string[] = [];
+  if (!given.includes("--seed")) added.push("--seed", String(seed));
+  if (date !== undefined && !given.includes("--date")) {
+    added.push("--date", date);
+  }
+  return withArguments(args, added).map(quoted).join(" ");
 }
 
+/** Tells the user which flags repeat a run. Only a run in virtual time has a date. */
+export function describeRepeat(seed: number, date: string | undefined): string {
+  return date ? `add --seed ${seed} --date ${date}` : `add --seed ${seed}`;
+}
+
+/** Returns an `--env` flag for each variable. */
 export function envFlags(env: NodeCommand["env"] = {}): string[] {
   return Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
+}
+
+/** Returns the end of a command line that passes arguments to the program. */
+export function programArguments(args: readonly string[]): string[] {
+  return args.length > 0 ? ["--", ...args] : [];
 }
 
 /** @param known The challenges that the command can run. */

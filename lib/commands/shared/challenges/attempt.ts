@@ -1,19 +1,19 @@
 /** Runs a task once, and turns an error into a result. */
+import { isDiskFull } from "../../../tools/report/store/store.ts";
 import {
   type ErrorResult,
   errorResult,
   LateError,
 } from "../../../tools/report/terminal/command_result.ts";
-import { isDiskFull } from "../../../tools/report/store/store.ts";
-import { type Flags, UsageError } from "../../../util/command_line.ts";
 import { unexpectedText } from "../../../tools/report/terminal/unexpected_error.ts";
-import { unlessUnloadable } from "./substitute.ts";
+import { type Flags, UsageError } from "../../../util/command_line.ts";
 import type {
   ChallengeCommand,
   RunContext,
   Task,
   TaskResult,
 } from "./command.ts";
+import { unlessUnloadable } from "./substitute.ts";
 
 /** @throws {UsageError} An argument turned out to be wrong during the run. */
 export async function attempt<Options>(
@@ -29,21 +29,26 @@ export async function attempt<Options>(
   }
 }
 
+/** If only the storing has failed, the result keeps the verdict. */
 export function resultOfError(
   { errorGrade }: Task<unknown>,
   thrown: unknown,
 ): ErrorResult {
   if (thrown instanceof LateError) {
     const { result: verdict, cause } = thrown;
-    const result = errorResult(errorGrade, verdict.summary, textOf(cause));
+    const result = errorResult(
+      errorGrade,
+      verdict.summary,
+      describeFailure(cause),
+    );
     return { ...result, verdict };
   }
-  const error = textOf(thrown);
+  const error = describeFailure(thrown);
   const summary = `no verdict: ${error.split("\n", 1)[0]}`;
   return errorResult(errorGrade, summary, error);
 }
 
-function textOf(error: unknown): string {
+function describeFailure(error: unknown): string {
   if (isDiskFull(error)) {
     return "the disk is full, so the run is not stored completely. Free some space, for example in store/";
   }

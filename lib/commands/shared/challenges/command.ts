@@ -14,6 +14,7 @@ import type {
   Flags,
 } from "../../../util/command_line.ts";
 import type { Build } from "../build.ts";
+import { EXIT_INTERRUPTED } from "../commands.ts";
 import type { Round } from "../round/round.ts";
 
 /** The part of a command line that concerns one challenge and one program. */
@@ -56,8 +57,10 @@ export interface RunContext {
    * `store/latest`, because other rows replace that link.
    */
   isRow: boolean;
-  /** Prints the start of a verdict at once. Returns whether its story will follow, with the lines of the user's code. */
-  printOpening?(verdict: CommandResult): boolean;
+  /** Whether the verdict is printed with its story, which needs the lines of the user's code. */
+  tellsStory?(verdict: CommandResult): boolean;
+  /** Prints the start of such a verdict, so that it doesn't wait for those lines. */
+  printOpening?(verdict: CommandResult): void;
   /** Gets the result as soon as its run is stored. A watch may kill the process after that. */
   stored?(result: CommandResult): void;
   /**
@@ -141,7 +144,7 @@ export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   failed: 1,
   refused: 2,
   unknown: 3,
-  interrupted: 130,
+  interrupted: EXIT_INTERRUPTED,
 };
 
 /** The grades from the best to the worst. */

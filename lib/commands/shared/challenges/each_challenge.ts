@@ -2,15 +2,21 @@
 import type { Grade } from "../../../tools/diagnosis/analysis/ending.ts";
 import { type Flags, runCommand } from "../../../util/command_line.ts";
 import { unlessInterrupted } from "../build.ts";
+import { describeIgnored } from "../saved/location.ts";
+import { runTable } from "../table/run_table.ts";
 import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
-import { type ChallengeCommand, EXIT_CODES, worstOf } from "./command.ts";
+import {
+  type ChallengeCommand,
+  EXIT_CODES,
+  type Workshop,
+  worstOf,
+} from "./command.ts";
+import { commonValues } from "./common_values.ts";
+import { withExercise } from "./exercise.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
-import { runTable } from "../table/run_table.ts";
-import { selectionOf } from "./selection.ts";
-import { workshopOf } from "./workshop.ts";
-import { describeIgnored } from "../saved/location.ts";
-import { withExercise } from "./exercise.ts";
+import { type Selection, selectionOf } from "./selection.ts";
+import { createWorkshop } from "./workshop.ts";
 
 /** Returns the exit code of the worst result. */
 export function eachChallenge<T extends Flags, Options>(
@@ -21,37 +27,54 @@ export function eachChallenge<T extends Flags, Options>(
   const running = runCommand(line, words, async (given) => {
     const typed = withNodeAsBin(given, words);
     const selection = selectionOf(command, typed);
-    const { parsed, args } = selection;
-    if (command.watch && parsed.values["watch"]) {
-      await command.watch(parsed, typed);
+    if (command.watch && commonValues(selection.parsed).watch) {
+      await command.watch(selection.parsed, typed);
       return exitCodes.interrupted;
     }
-    const misplaced = misplacedChallenge(parsed, args);
-    if (misplaced !== undefined) {
-      console.error(
-        `${line.name}: ${misplaced} is an argument for the program. To run it as a challenge, name it before the options`,
-      );
+    for (const text of findTypos(selection)) {
+      console.error(`${line.name}: ${text}`);
     }
-    const malformed = malformedChallenges(parsed, args);
-    if (malformed !== undefined) {
-      console.error(
-        `${line.name}: ${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
-      );
-    }
-    const workshop = workshopOf(command);
+    const workshop = createWorkshop(command);
     if (selection.ignored) workshop.warn(describeIgnored(selection.ignored));
     const selections = command.findsExercise
       ? await withExercise(command, selection, typed, workshop)
       : [selection];
-    const grades: Grade[] = [];
-    for (const one of selections) {
-      const grade = one.table
-        ? await runTable(command, one, one.table, workshop)
-        : await runOne(command, one, workshop);
-      grades.push(grade);
-      if (grade === "interrupted") break;
-    }
-    return exitCodes[worstOf(grades) ?? "interrupted"];
+    return exitCodes[await runInTurn(command, selections, workshop)];
   });
   return unlessInterrupted(running, exitCodes.interrupted);
+}
+
+/** Warns of arguments for the program that the user probably meant as challenges. */
+function findTypos<T extends Flags>({ parsed, args }: Selection<T>): string[] {
+  const warnings: string[] = [];
+  const misplaced = misplacedChallenge(parsed, args);
+  if (misplaced !== undefined) {
+    warnings.push(
+      `${misplaced} is an argument for the program. To run it as a challenge, name it before the options`,
+    );
+  }
+  const malformed = malformedChallenges(parsed, args);
+  if (malformed !== undefined) {
+    warnings.push(
+      `${malformed} is no challenge, so it is an argument for the program. Write all, or a list such as 3a 3b 3c`,
+    );
+  }
+  return warnings;
+}
+
+/** Returns the worst grade. There are no selections only if the user has interrupted. */
+async function runInTurn<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  selections: readonly Selection<T>[],
+  workshop: Workshop,
+): Promise<Grade> {
+  const grades: Grade[] = [];
+  for (const selection of selections) {
+    const grade = selection.table
+      ? await runTable(command, selection, selection.table, workshop)
+      : await runOne(command, selection, workshop);
+    grades.push(grade);
+    if (grade === "interrupted") break;
+  }
+  return worstOf(grades) ?? "interrupted";
 }

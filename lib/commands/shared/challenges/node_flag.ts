@@ -8,6 +8,7 @@ import {
   UsageError,
 } from "../../../util/command_line.ts";
 import { endOfOptions } from "./arguments.ts";
+import { commonValues } from "./common_values.ts";
 
 /**
  * Replaces `--node FILE` with `--bin FILE`.
@@ -15,20 +16,20 @@ import { endOfOptions } from "./arguments.ts";
  * @throws {UsageError} The file is missing, or the arguments name two programs.
  */
 export function withNodeAsBin<T extends Flags>(
-  { values, given, labels }: Arguments<T>,
+  parsed: Arguments<T>,
   args: readonly string[],
 ): readonly string[] {
-  const names: unknown = values["node"];
+  const { node: names } = commonValues(parsed);
   // Only `gyre test` takes a list.
-  if (!Array.isArray(names)) return args;
-  const hasBin = given.includes("bin");
+  if (typeof names !== "object") return args;
+  const hasBin = parsed.given.includes("bin");
   // Maelstrom requires --bin, so its ids can still be host names with dots.
-  const isAlone = names.length === 1 && !hasBin;
-  const [file, second]: string[] = names.filter((name) =>
-    hasSourceName(name) || isAlone && (/[./\\]/.test(name) || isFile(name))
+  const mayBeAnyPath = names.length === 1 && !hasBin;
+  const [file, second] = names.filter((name) =>
+    hasSourceName(name) || (mayBeAnyPath && looksLikePath(name))
   );
   if (file === undefined) return args;
-  const node = labels["node"];
+  const node = parsed.labels["node"];
   if (hasBin || second !== undefined) {
     const other = hasBin ? "--bin" : `${node} ${second}`;
     throw new UsageError(`use ${other} or ${node} ${file}, not both`);
@@ -38,6 +39,11 @@ export function withNodeAsBin<T extends Flags>(
       `${node}: ${file} does not exist. If it is a node's id, use --nodes`,
     );
   }
+  return replaceFlag(args, file);
+}
+
+/** Replaces each spelling of `--node FILE`. */
+function replaceFlag(args: readonly string[], file: string): string[] {
   const end = endOfOptions(args);
   return args.flatMap((arg, i) => {
     if (i >= end) return arg;
@@ -45,6 +51,10 @@ export function withNodeAsBin<T extends Flags>(
     const isFlag = ["--node", "-n"].includes(arg) && args[i + 1] === file;
     return isFlag ? "--bin" : arg;
   });
+}
+
+function looksLikePath(name: string): boolean {
+  return /[./\\]/.test(name) || isFile(name);
 }
 
 function hasSourceName(name: string): boolean {

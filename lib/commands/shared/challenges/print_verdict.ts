@@ -1,41 +1,24 @@
 /** Runs one task, and prints its verdict. */
 import process from "node:process";
-import { interruptibly } from "../../../tools/system/interrupt.ts";
-import { firstLines } from "../../../tools/report/story/fit.ts";
-import { storyLines, storyWithin } from "../../../tools/report/story/story.ts";
-import {
-  rowsOf,
-  sentenceRows,
-  type Style,
-} from "../../../tools/report/story/style.ts";
-import { shadeOf } from "../../../tools/diagnosis/analysis/ending.ts";
-import { withWarning } from "../../../tools/diagnosis/words/ending_words.ts";
+import { rowsOf, type Style } from "../../../tools/report/story/style.ts";
 import {
   type CommandResult,
-  runOf,
-  searchOf,
   verdictOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import {
   detailsLines,
   nextStepLines,
-  placeLines,
 } from "../../../tools/report/terminal/details.ts";
+import { resultJson } from "../../../tools/report/terminal/result_text.ts";
 import { StatusLine } from "../../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
+import { interruptibly } from "../../../tools/system/interrupt.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
-import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { attempt } from "./attempt.ts";
+import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { mayNotLoad } from "./substitute.ts";
-import {
-  isUnchecked,
-  type Statement,
-  statementLines,
-} from "../../../tools/diagnosis/words/note.ts";
-import { resultJson } from "../../../tools/report/terminal/result_text.ts";
-
-const LATEST = { directory: "store/latest", files: undefined };
+import { openingRows, restWithin, wholeRest } from "./verdict_rows.ts";
 
 /** A result that is printed in place of a whole verdict, and the rows that it may take. */
 export interface Abridged extends Pick<Output, "rows"> {
@@ -58,8 +41,9 @@ export async function runWithVerdict<T extends Flags, Options>(
 ): Promise<TaskResult<Options>> {
   const { isRow, label } = output;
   const status = new StatusLine(task.logMs);
+  /** The first lines of the verdict, once they are on the screen. */
   let opening: readonly string[] | undefined;
-  let isReported = false;
+  const report = once(onResult);
   const result = await interruptibly((signal, listen) =>
     attempt(command, task, {
       signal,
@@ -69,39 +53,41 @@ export async function runWithVerdict<T extends Flags, Options>(
         status.show(label && !opening ? `${label}: ${text}` : text),
       started() {},
       blocks: () => listen(false),
+      tellsStory: (verdict) => !abridge(verdict) && !mayNotLoad(verdict, task),
       printOpening(verdict) {
-        if (abridge(verdict) || mayNotLoad(verdict, task)) return false;
         // Ctrl-C must only skip the lines, even if it comes right after the verdict.
         listen(true);
         status.end();
         opening = printOpening(verdict, output);
-        return true;
       },
       stored(result) {
-        // Without an opening, a failed check of the runner may still replace the result.
-        if (!opening) return;
-        onResult(result);
-        isReported = true;
+        // Until the opening is printed, `attempt` may still withdraw the verdict.
+        if (opening) report(result);
       },
     })
   ).finally(() => status.end());
-  if (!isReported) onResult(result);
-  const abridged = opening ? undefined : abridge(result);
-  const shown = abridged?.result ?? result;
-  const space = { ...output, rows: abridged?.rows ?? output.rows };
-  printRest(command, shown, space, opening ?? printOpening(shown, space));
+  report(result);
+  if (opening) printRest(command, result, output, opening);
+  else printWhole(command, abridge(result) ?? { result }, output);
   return result;
 }
 
-function styleOf({ isVerbose }: Output): Style {
-  const { stdout, env } = process;
-  const columns = stdout.isTTY && stdout.columns || undefined;
-  return {
-    isVerbose,
-    paint: paintFor(stdout, env),
-    columns,
-    rows: stdout.rows,
+/** Returns a function that ignores all calls after the first. */
+function once<T>(callback: (value: T) => void): (value: T) => void {
+  let isCalled = false;
+  return (value) => {
+    if (!isCalled) callback(value);
+    isCalled = true;
   };
+}
+
+function printWhole<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  { result, rows }: Abridged,
+  output: Output,
+): void {
+  const fitted = { ...output, rows: rows ?? output.rows };
+  printRest(command, result, fitted, printOpening(result, fitted));
 }
 
 /** Prints the lines that don't wait for the lines of the user's code, and returns them. */
@@ -109,53 +95,21 @@ function printOpening(
   result: CommandResult,
   output: Output,
 ): readonly string[] {
-  const lines = output.isJson ? [] : openingRows(verdictOf(result), output);
+  if (output.isJson) return [];
+  const lines = openingRows(verdictOf(result), output, terminalStyle(output));
   print(lines);
   return lines;
 }
 
-function openingRows(result: CommandResult, output: Output): readonly string[] {
-  const { ending, lines } = result;
-  const { preface = [] } = searchOf(result) ?? {};
-  const { label, rows } = output;
-  const style = styleOf(output);
-  const wrap = (line: string) =>
-    rows === undefined ? [line] : sentenceRows(line, style);
-  const [first, ...rest] = lines;
-  if (first === undefined) return [];
-  const rowsFor = (part: readonly Statement[]) =>
-    statementLines(part).flatMap(wrap);
-  const verdict = withWarning(statementLines([first]).join(), ending);
-  const start = [
-    ...preface,
-    ...wrap(label ? `${label}: ${verdict}` : verdict).map((row) =>
-      style.paint(row, shadeOf(ending))
-    ),
-  ];
-  const all = [...start, ...rowsFor(rest)];
-  if (rows === undefined) return all;
-  const details = shortDetails(result, style);
-  const room = rows - rowsOf(details, style);
-  if (rowsOf(all, style) <= room) return all;
-  // However many hints a pass has, it says what it did not check.
-  const limits = rowsFor(rest.filter(isUnchecked));
-  const others = [
-    ...start,
-    ...rowsFor(rest.filter((one) => !isUnchecked(one))),
-  ];
-  return [...firstLines(others, room - limits.length, style), ...limits];
-}
-
+/** Prints the story and the details, or else the JSON. */
 function printRest<T extends Flags, Options>(
-  { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
+  { line, gyre, closingLines }: ChallengeCommand<T, Options>,
   result: CommandResult,
   output: Output,
   opening: readonly string[],
 ): void {
-  const run = runOf(result);
-  const diagnosed = run?.kind === "run" ? run.json : undefined;
   const { isJson, isVerbose, rows } = output;
-  const style = styleOf(output);
+  const style = terminalStyle(output);
   const details = [
     ...detailsLines(result),
     ...nextStepLines(result, gyre, isVerbose),
@@ -163,30 +117,25 @@ function printRest<T extends Flags, Options>(
   if (isJson) {
     const json = resultJson(result);
     if (json) console.log(stringifyExact(json));
-    for (const line of details) console.error(line);
+    for (const detail of details) console.error(detail);
   } else if (rows !== undefined) {
-    const below = shortDetails(result, style);
-    const room = rows - rowsOf([...opening, ...below], style);
-    print([...diagnosed ? storyWithin(diagnosed, room, style) : [], ...below]);
+    print(restWithin(result, rows - rowsOf(opening, style), style));
   } else if (opening.length > 0) {
-    const below = [...details, ...closingLines?.(result) ?? []];
-    print([
-      ...diagnosed ? storyLines(diagnosed, { ...style, below }) : [],
-      ...below,
-    ]);
+    const closing = closingLines?.(result) ?? [];
+    print(wholeRest(result, [...details, ...closing], style));
   }
-  if (result.kind === "error") console.error(`${name}: ${result.error}`);
+  if (result.kind === "error") console.error(`${line.name}: ${result.error}`);
 }
 
-/** Leaves out a test's command if it would take further rows. A search's command stays, because the watch never prints it otherwise. */
-function shortDetails(result: CommandResult, style: Style): string[] {
-  // A test is stored only after its opening, which must leave room for these lines.
-  const expected = result.kind === "run" ? LATEST : undefined;
-  const { stored = expected, repeat } = runOf(result) ?? {};
-  const lines = placeLines(stored, repeat);
-  if (rowsOf(lines, style) === lines.length || !stored) return lines;
-  const command = searchOf(result) ? placeLines(undefined, repeat) : [];
-  return [...placeLines(stored, undefined), ...command];
+function terminalStyle({ isVerbose }: Output): Style {
+  const { stdout, env } = process;
+  const hasWidth = stdout.isTTY && stdout.columns > 0;
+  return {
+    isVerbose,
+    paint: paintFor(stdout, env),
+    columns: hasWidth ? stdout.columns : undefined,
+    rows: stdout.rows,
+  };
 }
 
 function print(lines: readonly string[]): void {

@@ -1,14 +1,17 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
-import { storeSizeLines } from "../../../tools/report/store/size.ts";
 import type { Grade } from "../../../tools/diagnosis/analysis/ending.ts";
+import { storeSizeLines } from "../../../tools/report/store/size.ts";
 import {
   type CommandResult,
   verdictOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import type { Arguments, Flags } from "../../../util/command_line.ts";
-import { save, savedFlags } from "../saved/requests.ts";
+import { withProgramFor } from "../picking/programs.ts";
+import { describeProgram } from "../picking/words.ts";
 import { recordResult, unsaid } from "../round/round.ts";
 import { rowsForVerdict, VERDICT_ROWS } from "../round/screen.ts";
+import { save, savedFlags } from "../saved/requests.ts";
+import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
 import type {
   ChallengeCommand,
   Output,
@@ -16,11 +19,9 @@ import type {
   TaskResult,
   Workshop,
 } from "./command.ts";
-import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
-import { withProgramFor } from "../picking/programs.ts";
-import type { Selection } from "./selection.ts";
-import { programText } from "../table/table.ts";
+import { commonValues } from "./common_values.ts";
 import { type Abridged, runWithVerdict } from "./print_verdict.ts";
+import type { Selection } from "./selection.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
@@ -40,12 +41,14 @@ export async function runOne<T extends Flags, Options>(
 /** @param tableRows The height of the table that follows, if one does. */
 export function outputOf<T extends Flags, Options>(
   { round }: ChallengeCommand<T, Options>,
-  { values }: Arguments<T>,
+  parsed: Arguments<T>,
   tableRows = 0,
 ): Output {
-  const isVerbose = !!values["verbose"];
+  const { json: isJson = false, verbose: isVerbose = false } = commonValues(
+    parsed,
+  );
   return {
-    isJson: !!values["json"],
+    isJson,
     isVerbose,
     isRow: tableRows > 0,
     rows: round && !isVerbose ? rowsForVerdict(tableRows) : undefined,
@@ -53,8 +56,10 @@ export function outputOf<T extends Flags, Options>(
 }
 
 /**
- * Runs a task as often as it asks for, and prints each verdict. In a watch, a short search comes first.
- * Returns the last result, and the finding of that search.
+ * Runs a task as often as it asks for, and prints each verdict. In a watch, a
+ * short search comes first.
+ *
+ * @returns The last result, and the finding of that search.
  */
 export async function runAndPrint<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
@@ -66,29 +71,39 @@ export async function runAndPrint<T extends Flags, Options>(
 > {
   const { task = prepared, finding } =
     await command.search?.(prepared, workshop, output) ?? {};
-  // Only a failure of another kind may push a finding off the screen.
-  const abridge = (result: CommandResult): Abridged | undefined => {
-    const { ending, ending: { grade }, summary } = result;
-    const keepsFinding = finding && output.rows !== undefined &&
-      (grade === "valid" || grade === "unknown" ||
-        ending.failureKind === finding.ending.failureKind);
-    if (!keepsFinding) return undefined;
-    const lines = verdictOf(result).lines.slice(0, 1);
-    return {
-      result: { kind: "plain", ending, summary, lines },
-      rows: VERDICT_ROWS,
-    };
-  };
+  const isScreenTaken = finding !== undefined && output.rows !== undefined;
+  const abridge = (result: CommandResult) =>
+    isScreenTaken ? abridgeBelow(finding, result) : undefined;
   const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
-  for (let left = task.count ?? 1;; left--) {
+  for (let runsLeft = task.count ?? 1;; runsLeft--) {
     const result = await runWithVerdict(command, task, output, abridge, report);
-    if (result.ending.grade !== "valid" || left === 1) {
+    if (result.ending.grade !== "valid" || runsLeft === 1) {
       return { result, finding };
     }
   }
 }
 
+/**
+ * Shortens a test's verdict to its first line, so that the finding of the search
+ * stays on the screen. Only a failure of another kind is printed in full.
+ */
+function abridgeBelow(
+  finding: CommandResult,
+  result: CommandResult,
+): Abridged | undefined {
+  const { ending, summary } = result;
+  const hasFailed = ending.grade !== "valid" && ending.grade !== "unknown";
+  const isOtherKind = ending.failureKind !== finding.ending.failureKind;
+  if (hasFailed && isOtherKind) return undefined;
+  const lines = verdictOf(result).lines.slice(0, 1);
+  return {
+    result: { kind: "plain", ending, summary, lines },
+    rows: VERDICT_ROWS,
+  };
+}
+
+/** Completes the request with `gyre.json`, finds its program, and saves both if the user asks for that. */
 async function prepare<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   { parsed, args, saved, programs }: Selection<T>,
@@ -96,6 +111,7 @@ async function prepare<T extends Flags, Options>(
 ): Promise<Task<Options>> {
   const { line, passesNumbersOn } = command;
   const { warn } = workshop;
+  const { bin = "", save: isSaving } = commonValues(parsed);
   const typed = requestOf(parsed, args, passesNumbersOn);
   const id = typed.challenge ?? "";
   const options = savedFlags(line, parsed, saved.entries.get(id));
@@ -103,14 +119,13 @@ async function prepare<T extends Flags, Options>(
   const prepareWith = async (program: string, start?: Start) => {
     const complete = withProgram(request, program, start);
     const task = await command.prepare(complete, workshop);
-    if (parsed.values["save"]) warn(save(saved, [complete], warn));
+    if (isSaving) warn(save(saved, [complete], warn));
     return task;
   };
   const entry = programs.get(id);
-  const bin = String(parsed.values["bin"] ?? "");
   if (entry || options.length > 0) {
     const program = entry?.bin ?? bin;
-    const text = programText({ program, saved: entry, options });
+    const text = describeProgram({ program, saved: entry, options });
     warn(`with ${saved.path}, challenge ${id} is ${text}`);
   }
   return entry

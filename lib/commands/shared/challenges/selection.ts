@@ -5,13 +5,15 @@ import { WORKLOAD_NAMES } from "../../../testing/maelstrom/workloads.ts";
 import {
   type Arguments,
   type Flags,
-  parseFlags,
+  parseWithoutHelp,
   UsageError,
 } from "../../../util/command_line.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { quoted } from "../../../util/shell.ts";
+import type { NamedFile } from "../picking/pick_program.ts";
 import type { Entry } from "../saved/entry.ts";
 import { readSaved, type SavedFile } from "../saved/file.ts";
+import { type IgnoredFile, locateSaved } from "../saved/location.ts";
 import {
   defaultFolder,
   savedPrograms,
@@ -22,13 +24,13 @@ import {
   isChallengeWord,
   leadingChallenges,
   requestOf,
+  takesValue,
   unknownChallenge,
   withArguments,
   withoutSwitch,
 } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
-import type { NamedFile } from "../picking/pick_program.ts";
-import { type IgnoredFile, locateSaved } from "../saved/location.ts";
+import { commonValues } from "./common_values.ts";
 
 /** The challenges and programs that a command line asks for. */
 export interface Selection<T extends Flags> {
@@ -44,6 +46,7 @@ export interface Selection<T extends Flags> {
   programs: ReadonlyMap<string, Entry>;
 }
 
+/** The challenges of a table. */
 export interface Table {
   ids: readonly string[];
   /** The challenges that must have a program, and "all" if Gyre looks for more. */
@@ -61,70 +64,88 @@ export function selectionOf<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   typed: readonly string[],
 ): Selection<T> {
-  const given = parseFlags(command.line, typed) as Arguments<T>;
-  const complete = withDefaults(command, given, typed);
-  const parsed = parseFlags(command.line, complete) as Arguments<T>;
+  const { line, passesNumbersOn } = command;
+  const asTyped = parseWithoutHelp(line, typed);
+  const complete = withDefaults(command, asTyped, typed);
+  const parsed = parseWithoutHelp(line, complete);
   const args = withoutSwitch(complete, "--save");
+  const { bin = "", save } = commonValues(parsed);
+
   const named = leadingChallenges(parsed, args);
   const isTable = named.length > 1 || named[0] === "all";
-  const { challenge } = requestOf(parsed, args, command.passesNumbersOn);
+  const { challenge } = requestOf(parsed, args, passesNumbersOn);
   if (!isTable && challenge !== undefined && !CHALLENGES.has(challenge)) {
     throw unknownChallenge(challenge);
   }
   const hasChallenge = isTable || challenge !== undefined;
-  if (parsed.values["save"] && !hasChallenge) {
+  if (save && !hasChallenge) {
     throw new UsageError(
       "--save needs a challenge, as in gyre test 3d --bin ./node --save",
     );
   }
-  const bin = parsed.values["bin"] as string | undefined;
-  const readsFile = bin && hasChallenge;
-  const location = readsFile ? locateSaved(bin) : undefined;
+
+  const location = bin && hasChallenge ? locateSaved(bin) : undefined;
   const saved = location ? readSaved(location.path) : NO_FILE;
-  const hasBin = given.given.includes("bin");
-  const folder = hasBin ? bin! : defaultFolder(saved);
-  const programs = savedPrograms(
+  const hasBin = asTyped.given.includes("bin");
+  const folder = hasBin ? bin : defaultFolder(saved);
+  const mayBeProgram = hasBin && !named.includes("all");
+  const programs = savedPrograms(saved, folder, { mayBeProgram });
+  const selection = {
+    parsed,
+    args,
     saved,
-    folder,
-    hasBin && !named.includes("all"),
-  );
+    ignored: location?.ignored,
+    programs,
+  };
+  if (!isTable) return selection;
+
   // A parent's file doesn't list the challenges of a subfolder's own programs.
   const isForOthers = programs.size === 0 && saved.path.startsWith("..");
   const known = command.ids ?? [...CHALLENGES.keys()];
-  const table = isTable
-    ? tableOf(named, known, isForOthers ? NO_FILE : saved, folder)
-    : undefined;
-  return { parsed, args, table, saved, ignored: location?.ignored, programs };
+  const table = planTable(named, known, isForOthers ? NO_FILE : saved, folder);
+  return { ...selection, table };
 }
 
 /** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */
 function withDefaults<T extends Flags, Options>(
-  { line, needsBin = () => true }: ChallengeCommand<T, Options>,
+  command: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,
   args: readonly string[],
 ): readonly string[] {
-  const { given, positionals, values } = parsed;
-  const bin = given.includes("bin") ? [] : ["--bin", "."];
-  // Maelstrom lacks these flags, so its rules for a command line don't apply.
-  const isOwn = (values["save"] || values["watch"]) &&
-    leadingChallenges(parsed, args).length === 0;
-  if (bin.length > 0 ? !needsBin(parsed) : !isOwn) return args;
-  const stray = positionals.find((word) => !isChallengeWord(word));
+  if (!hasDefaults(command, parsed, args)) return args;
+  const { given, positionals } = parsed;
   const hasSamples = given.includes("samples");
-  if (stray !== undefined && bin.length > 0) throw strayWord(stray, hasSamples);
-  if (given.includes("workload") || hasSamples) return withArguments(args, bin);
+  let complete = args;
+  if (!given.includes("bin")) {
+    const stray = positionals.find((word) => !isChallengeWord(word));
+    if (stray !== undefined) throw strayWord(stray, hasSamples);
+    complete = withArguments(args, ["--bin", "."]);
+  }
+  if (given.includes("workload") || hasSamples) return complete;
+  return withChallengesFirst(command.line.flags, complete);
+}
+
+/** A command line with `--bin` means the same as in Maelstrom, unless it has a flag that Maelstrom lacks. */
+function hasDefaults<T extends Flags, Options>(
+  { needsBin = () => true }: ChallengeCommand<T, Options>,
+  parsed: Arguments<T>,
+  args: readonly string[],
+): boolean {
+  if (!parsed.given.includes("bin")) return needsBin(parsed);
+  const { save, watch } = commonValues(parsed);
+  if (!save && !watch) return false;
+  return leadingChallenges(parsed, args).length === 0;
+}
+
+/** Moves the challenges in front of the options. If there are none, it adds "all". */
+function withChallengesFirst(flags: Flags, args: readonly string[]): string[] {
   const end = endOfOptions(args);
-  const takesValue = (arg = "") =>
-    Object.entries(line.flags).some(([name, { value, short }]) =>
-      value !== undefined && (arg === `--${name}` || arg === `-${short}`)
-    );
-  const isNamed = (word: string, i: number) =>
-    i < end && isChallengeWord(word) && !takesValue(args[i - 1]);
-  const named = args.filter(isNamed);
-  return [
-    ...named.length > 0 ? named : ["all"],
-    ...withArguments(args.filter((word, i) => !isNamed(word, i)), bin),
-  ];
+  const isChallenge = (word: string, index: number) =>
+    index < end && isChallengeWord(word) && !takesValue(flags, args[index - 1]);
+  const challenges = args.filter(isChallenge);
+  const others = args.filter((word, index) => !isChallenge(word, index));
+  if (challenges.length === 0) return ["all", ...others];
+  return [...challenges, ...others];
 }
 
 /** With `--bin`, such a word goes to the program. Without it, the user has probably left out a flag. */
@@ -144,7 +165,8 @@ function strayWord(word: string, hasSamples: boolean): UsageError {
   );
 }
 
-function tableOf(
+/** @param known The challenges that the command can run. */
+function planTable(
   named: readonly string[],
   known: readonly string[],
   saved: SavedFile,

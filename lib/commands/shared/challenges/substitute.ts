@@ -1,33 +1,35 @@
 /** Withdraws a verdict if Gyre has used a runner that isn't the project's, and that can't load the program. */
 import { execFile } from "node:child_process";
 import process from "node:process";
+import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import type { NodeCommand } from "../../../tools/languages/runtime.ts";
 import {
   createRunFolder,
   placeIn,
   removeRunFolder,
 } from "../../../tools/process/run_folder.ts";
-import { system } from "../../../tools/system/system.ts";
-import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
-import type { NodeCommand } from "../../../tools/languages/runtime.ts";
-import type { Task, TaskResult } from "./command.ts";
 import {
   type CommandResult,
   plainResult,
   runOf,
 } from "../../../tools/report/terminal/command_result.ts";
+import { system } from "../../../tools/system/system.ts";
+import type { Task, TaskResult } from "./command.ts";
 
 /** A program that still waits for input after this time has loaded, in ms. */
 const LOAD_MS = 3000;
 const MAX_ERROR_LINES = 8;
 
+/** Returns the result, or "no verdict" if the substitute runner is the reason for a crash. */
 export async function unlessUnloadable<Options>(
   result: TaskResult<Options>,
   task: Task<Options>,
 ): Promise<TaskResult<Options>> {
   const { test } = task;
-  const error = test && mayNotLoad(result, task) && await loadError(test);
+  if (!test?.substitute || !mayNotLoad(result, task)) return result;
+  const error = await findLoadError(test);
   if (!error) return result;
-  const { used, wanted, step } = test.substitute!;
+  const { used, wanted, step } = test.substitute;
   const summary =
     `no verdict: Gyre used ${used} in place of ${wanted}, and ${used} can't load the program`;
   const quote = error.split("\n", MAX_ERROR_LINES).map((line) =>
@@ -49,12 +51,13 @@ export function mayNotLoad(
   result: CommandResult,
   { test }: Task<unknown>,
 ): boolean {
-  const { nodeError } = runOf(result) ?? {};
-  return !!test?.substitute && !test.staleBuild && !!nodeError?.isCrash;
+  // An old build is the likelier reason, and the verdict already warns of it.
+  if (!test?.substitute || test.staleBuild) return false;
+  return runOf(result)?.nodeError?.isCrash ?? false;
 }
 
 /** Starts a program without sending it anything, so that no handler runs. Returns its stderr if it fails. */
-function loadError(command: NodeCommand): Promise<string | undefined> {
+function findLoadError(command: NodeCommand): Promise<string | undefined> {
   const { file, args, ...quoting } = system.commandOf(
     command.bin,
     command.args,

@@ -1,10 +1,10 @@
-/** The means with which a command prepares all of its tasks. */
+/** Shares builds and warnings between the tasks of one command. */
 import type { Flags } from "../../../util/command_line.ts";
-import { builder } from "../build.ts";
+import { createBuilder } from "../build.ts";
 import { unsaid } from "../round/round.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
 
-export function workshopOf<T extends Flags, Options>(
+export function createWorkshop<T extends Flags, Options>(
   { line, gyre = "gyre", round }: ChallengeCommand<T, Options>,
 ): Workshop {
   const warnings = new Set<string>();
@@ -12,7 +12,7 @@ export function workshopOf<T extends Flags, Options>(
     for (const fresh of unsaid(round, [text])) console.error(fresh);
   };
   return {
-    build: builder(note),
+    build: createBuilder(note),
     gyre,
     warn(text) {
       if (!warnings.has(text)) note(`${line.name}: ${text}`);

@@ -25,7 +25,7 @@ export function describeJsonError(text: string, error: JsonError): string {
   if (codePoint === undefined) {
     return `the JSON ends before ${EXPECTED[expected]}`;
   }
-  const before = text.slice(0, offset).split("\n").at(-1)!;
+  const before = text.slice(0, offset).split("\n").at(-1) ?? "";
   const found = describeCharacter(String.fromCodePoint(codePoint));
   const column = before.length + 1;
   const needed = EXPECTED[expected];

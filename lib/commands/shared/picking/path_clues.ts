@@ -54,6 +54,19 @@ const USUAL_WORD =
 const GENERIC =
   /( \/ (maelstrom )?(main|index|node|app|server|service|solution|program|src|go|rust|python|js|(cmd|bin)( \/ [^/]+$)?))+$/;
 
+/** Matches a part's letter as the last word, as in "broadcast b". */
+const LAST_LETTER = /(?:^| )([a-e])$/;
+/** Matches the place before a capital in "kafkaLog". */
+const CAMEL_CASE = /(?<=[a-z])(?=[A-Z])/g;
+/**
+ * Matches punctuation, and the places between letters and digits, as in "part3"
+ * and "3echo". The letters of parts stay with their number, as in "3abc".
+ */
+const WORD_BREAK =
+  /[^a-z\d/\\]+|(?<=[a-z])(?=\d)|(?<=\d)(?=[a-z]{3})(?![a-e]+(?![a-z]))/g;
+/** A larger number is no position in a sequence, but for example a year. */
+const MAX_POSITION = 99;
+
 /** The clues that a program's path gives about the challenges it solves. */
 export interface PathClues {
   /** The challenges' numbers, without letters. */
@@ -89,87 +102,120 @@ export interface PathClues {
   isDoubtful: boolean;
 }
 
-export function pathCluesOf(path: string, folder: string): PathClues {
-  const whole = wordsOf(relative(folder, path));
+/** Returns the number of a challenge, such as "3" for "3c". */
+export function challengeNumber(id: string): string {
+  return id.charAt(0);
+}
+
+/** Reads the part of a program's path that is below `folder`. */
+export function readPathClues(path: string, folder: string): PathClues {
+  const whole = splitIntoWords(relative(folder, path));
   // Drop a generic ending, unless it names a challenge, as in cmd/echo.
-  const short = whole.replace(GENERIC, "");
-  const hasOwnName = saysSomething(whole.split(" / ").at(-1)!);
-  const text = hasOwnName ? whole : short;
-  const { digits, numberedIn, letters, workloads, title } = matchesIn(text);
-  const series = seriesIn(text.split(" / ").findLast((one) => /\d/.test(one)));
-  const number = workloads[0] ?? (digits! in WORKLOADS ? digits : undefined);
-  const parts = letters ? [...letters].map((one) => number + one) : title;
-  const ids = series ?? [...digits ? [digits] : [], ...parts ?? []]
-    .filter((id) => id[0] === number && CHALLENGES.has(id));
-  const last = text.split(" / ").at(-1)!;
-  const isSilent = !saysSomething(last);
+  const text = hasClue(lastSegment(whole)) ? whole : whole.replace(GENERIC, "");
+  const matches = findMatches(text);
+  const { digits, numberedIn, workloads } = matches;
+  const number = workloads[0] ??
+    Object.keys(WORKLOADS).find((known) => known === digits);
+  const parts = namedParts(matches, number ?? "");
+  const series = findSeries(lastSegmentWithDigit(text));
+  const ids = series ?? partsOfChallenge(number, [digits, ...parts ?? []]);
+  const numbers = series?.map(challengeNumber) ??
+    (number === undefined ? [] : [number, ...workloads]);
+
+  const name = lastSegment(text);
+  const isSilent = !hasClue(name);
   const isTool = TOOL.test(whole);
-  const numbers = series?.map((id) => id[0]!) ??
-    [number ?? [], workloads].flat();
+  const hasOtherWorkload = OTHER_WORKLOAD.test(whole) ||
+    workloads.some((own) => series ? !numbers.includes(own) : own !== number);
+  const hasUnknownParts = parts !== undefined && ids.length === 0;
+  const isPosition = Number(digits) <= MAX_POSITION && digits !== number;
   return {
     numbers,
     ids,
     numberedIn,
-    onlyCounts: !series && !isTool && Number(digits) < 100 && digits !== number,
+    onlyCounts: isPosition && !series && !isTool,
     hasWorkload: workloads.length > 0,
     isSilent,
-    isPlain: last.split(" ").every((word) => USUAL_WORD.test(word)),
+    isPlain: name.split(" ").every((word) => USUAL_WORD.test(word)),
     isTool,
-    isDoubtful: isSilent || isTool || OTHER_WORKLOAD.test(whole) ||
-      workloads.some((one) =>
-        series ? !numbers.includes(one) : one !== number
-      ) ||
-      parts !== undefined && ids.length === 0,
+    isDoubtful: isSilent || isTool || hasOtherWorkload || hasUnknownParts,
   };
 }
 
 /** Returns the parts of one challenge that a heading, a target or a path names. */
 export function partsNamedIn(name: string, number: string): string[] {
-  const text = wordsOf(name);
-  const { digits = number, letters, title = [] } = matchesIn(text);
-  const parts = letters ? [...letters].map((one) => digits + one) : title;
-  return (seriesIn(text) ?? parts)
-    .filter((id) => id[0] === number && CHALLENGES.has(id));
+  const text = splitIntoWords(name);
+  const matches = findMatches(text);
+  const parts = findSeries(text) ??
+    namedParts(matches, matches.digits ?? number);
+  return partsOfChallenge(number, parts ?? []);
+}
+
+/** Letters count for more than the words of a title. */
+function namedParts(
+  { letters, title }: Matches,
+  number: string,
+): string[] | undefined {
+  return letters ? [...letters].map((letter) => number + letter) : title;
+}
+
+/** Keeps the ids that exist, and that belong to a challenge. */
+function partsOfChallenge(
+  number: string | undefined,
+  ids: readonly (string | undefined)[],
+): string[] {
+  return ids.filter((id) => id !== undefined)
+    .filter((id) => challengeNumber(id) === number && CHALLENGES.has(id));
 }
 
 /** Splits a path into words, such as "cmd / 3c fault tolerant broadcast". */
-function wordsOf(path: string): string {
-  return path.replace(/\.[a-z]+$/, "")
-    .replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase()
-    .replace(
-      /[^a-z\d/\\]+|(?<=[a-z])(?=\d)|(?<=\d)(?=[a-z]{3})(?![a-e]+(?![a-z]))/g,
-      " ",
-    )
-    .replace(/ *[/\\] */g, " / ").replace(/\b0+(?=\d)/g, "").trim();
+function splitIntoWords(path: string): string {
+  const withoutExtension = path.replace(/\.[a-z]+$/, "");
+  const words = withoutExtension.replace(CAMEL_CASE, " ").toLowerCase()
+    .replace(WORD_BREAK, " ");
+  const segments = words.replace(/ *[/\\] */g, " / ");
+  const withoutLeadingZeros = segments.replace(/\b0+(?=\d)/g, "");
+  return withoutLeadingZeros.trim();
 }
 
-function saysSomething(name: string): boolean {
-  const { digits, letters, title, workloads } = matchesIn(name);
-  return Boolean(
-    digits || letters || title || workloads[0] || SERIES.test(name),
-  );
+function lastSegment(text: string): string {
+  return text.split(" / ").at(-1) ?? text;
+}
+
+function lastSegmentWithDigit(text: string): string {
+  return text.split(" / ").findLast((segment) => /\d/.test(segment)) ?? "";
+}
+
+function hasClue(name: string): boolean {
+  const { digits, letters, title, workloads } = findMatches(name);
+  if (digits || letters || title) return true;
+  return workloads.length > 0 || SERIES.test(name);
 }
 
 interface Matches {
+  /** The last number that may name a challenge, and the letters of its parts. */
   digits: string | undefined;
-  numberedIn: string | undefined;
   letters: string | undefined;
+  numberedIn: string | undefined;
   /** The numbers of the challenges whose workloads appear in the path. */
   workloads: string[];
   /** The challenges that match a title word in the path, such as "fault". */
   title: string[] | undefined;
 }
 
-function matchesIn(text: string): Matches {
+function findMatches(text: string): Matches {
   const last = [...text.matchAll(NUMBER)].at(-1);
-  const [, first, itsLetters, other, otherLetters] = last ?? [];
+  const [, leadingDigits, leadingLetters, innerDigit, innerLetters] = last ??
+    [];
+  const [, titled] = TITLES.find(([words]) => words.test(text)) ?? [];
   return {
-    digits: first ?? other,
-    numberedIn: last && text.slice(0, last.index).replace(/[^/]*$/, ""),
-    letters: itsLetters ?? otherLetters ?? /(?:^| )([a-e])$/.exec(text)?.[1],
+    digits: leadingDigits ?? innerDigit,
+    letters: leadingLetters ?? innerLetters ?? LAST_LETTER.exec(text)?.[1],
+    numberedIn: last && text.slice(0, text.lastIndexOf("/", last.index) + 1),
     workloads: Object.entries(WORKLOADS)
-      .flatMap(([number, word]) => word.test(text) ? number : []),
-    title: TITLES.find(([words]) => words.test(text))?.[1].split(" "),
+      .filter(([, words]) => words.test(text))
+      .map(([number]) => number),
+    title: titled?.split(" "),
   };
 }
 
@@ -177,18 +223,28 @@ function matchesIn(text: string): Matches {
  * Returns the challenges in a name that lists several. Exactly two, as in "3a
  * 3c", are read as a range, unless "and" joins them.
  */
-function seriesIn(name = ""): string[] | undefined {
+function findSeries(name: string): string[] | undefined {
   const [series] = SERIES.exec(name) ?? [];
   if (series === undefined) return undefined;
-  let digit = "";
-  const named = series.split(/ (?:to |and )?/).flatMap((word) => {
-    digit = /^\d/.exec(word)?.[0] ?? digit;
-    return word.match(/[a-e]/g)?.map((letter) => digit + letter) ?? digit;
-  });
-  const isRange = named.length === 2 && !series.includes(" and ");
-  const ids = [...CHALLENGES.keys()].filter((id) =>
-    named.some((start) => id.startsWith(start)) ||
-    isRange && named[0]! < id && id < named[1]!
-  );
+  const listed = expandSeries(series);
+  const [first = "", last = ""] = listed;
+  const isRange = listed.length === 2 && !series.includes(" and ");
+  const isListed = (id: string) => listed.some((start) => id.startsWith(start));
+  const isBetween = (id: string) => isRange && first < id && id < last;
+  const ids = [...CHALLENGES.keys()]
+    .filter((id) => isListed(id) || isBetween(id));
   return ids.length > 0 ? ids : undefined;
+}
+
+/** Turns "3ab and c" into "3a", "3b" and "3c". */
+function expandSeries(series: string): string[] {
+  const ids: string[] = [];
+  let number = "";
+  for (const word of series.split(/ (?:to |and )?/)) {
+    number = /^\d/.exec(word)?.[0] ?? number;
+    for (const letter of word.match(/[a-e]/g) ?? [""]) {
+      ids.push(number + letter);
+    }
+  }
+  return ids;
 }

@@ -5,8 +5,14 @@
 import { basename, extname } from "node:path";
 import type { Found } from "../../../tools/languages/programs.ts";
 import type { NodeCommand } from "../../../tools/languages/runtime.ts";
-import { type PathClues, pathCluesOf } from "./path_clues.ts";
+import { narrowDown, onlyItem } from "./narrow_down.ts";
+import {
+  challengeNumber,
+  type PathClues,
+  readPathClues,
+} from "./path_clues.ts";
 
+/** A file of the user, with the clues in its path. */
 export type NamedFile = Found & PathClues;
 
 /**
@@ -35,91 +41,132 @@ export function withNames(
   folder: string,
 ): NamedFile[] {
   // Cargo's build script has a function `main`, but is no node.
-  return found.filter(({ path }) => basename(path) !== "build.rs").map(
-    (file) => {
-      const name = pathCluesOf(file.alias ?? file.path, folder);
-      // A script with extra words in its name may be a helper, so trust the name
-      // only if the script reads its input, as a node does.
-      const mayBeHelper = !name.isPlain && file.ignoresInput === true;
-      return { ...file, ...name, isDoubtful: name.isDoubtful || mayBeHelper };
-    },
-  )
-    .filter(({ kind, numbers, isSilent }) =>
-      kind === "program" || numbers.length > 0 && !isSilent
-    );
+  return found.filter(({ path }) => basename(path) !== "build.rs")
+    .map((file) => addClues(file, folder))
+    .filter((file) => file.kind === "program" || isNamedAfterChallenge(file));
+}
+
+function addClues(file: Found, folder: string): NamedFile {
+  const clues = readPathClues(file.alias ?? file.path, folder);
+  // A script with extra words in its name may be a helper, so trust the name
+  // only if the script reads its input, as a node does.
+  const mayBeHelper = !clues.isPlain && file.ignoresInput === true;
+  return { ...file, ...clues, isDoubtful: clues.isDoubtful || mayBeHelper };
+}
+
+function isNamedAfterChallenge({ numbers, isSilent }: PathClues): boolean {
+  return numbers.length > 0 && !isSilent;
 }
 
 /** Whether a file's name fits a challenge. */
 export function fits({ numbers, ids }: PathClues, id: string): boolean {
-  return ids.length > 0 ? ids.includes(id) : numbers.includes(id[0]!);
+  if (ids.length > 0) return ids.includes(id);
+  return numbers.includes(challengeNumber(id));
 }
 
+/** Whether a file's name can mean only this part of a challenge, provided that it fits. */
+export function namesPart({ ids }: PathClues, id: string): boolean {
+  const hasParts = id !== challengeNumber(id);
+  return !hasParts || ids.includes(id);
+}
+
+/** Picks among sources, then among builds, and then among files that Gyre can't start. */
 export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
-  const programs = files.filter(({ kind, alias }) =>
-    kind === "program" && !alias
-  );
+  const programs = files
+    .filter(({ kind, alias }) => kind === "program" && !alias);
   // If a program in another language fits the challenge, a script next to it is
   // more likely a helper tool than a solution.
-  const rivals = programs.filter((one) => fits(one, id) && !one.isDoubtful);
+  const rivals = programs.filter((file) => fits(file, id) && !file.isDoubtful);
   const scripts = files.filter(({ kind, path, isTool }) =>
     kind === "script" && !isTool &&
-    rivals.every((one) => extname(one.path) === extname(path))
+    rivals.every((rival) => extname(rival.path) === extname(path))
   );
-  const picked = pickAmong(id, [...programs, ...scripts]);
+  const source = pickAmong(id, [...programs, ...scripts]);
   // A build may be old, so source that Gyre can start comes first.
   const built = pickAmong(id, files.filter(({ alias }) => alias));
-  if (built.program && !picked.program && rivals.length === 0) return built;
-  if (picked.candidates.length > 0) return picked;
+  if (built.program && !source.program && rivals.length === 0) return built;
+  if (source.candidates.length > 0) return source;
   if (built.candidates.length > 0) return built;
-  const pathsOf = (wanted: Found["kind"]) =>
-    files.filter((one) => one.kind === wanted && !one.isTool && fits(one, id))
+
+  const fittingPaths = (kind: Found["kind"]) =>
+    files.filter((file) => file.kind === kind && !file.isTool && fits(file, id))
       .map(({ path }) => path);
   // A module is no candidate if it serves the programs of the challenge's other parts.
-  const hasParts = programs.some(({ numbers }) => numbers.includes(id[0]!));
-  const modules = hasParts ? [] : pathsOf("module");
-  const foreign = pathsOf("foreign");
-  return modules.length > 0 || foreign.length === 0
-    ? { program: undefined, candidates: modules }
-    : { program: foreign[0], candidates: foreign };
+  const hasOtherParts = programs
+    .some(({ numbers }) => numbers.includes(challengeNumber(id)));
+  const modules = hasOtherParts ? [] : fittingPaths("module");
+  if (modules.length > 0) return { program: undefined, candidates: modules };
+  const foreign = fittingPaths("foreign");
+  return { program: foreign[0], candidates: foreign };
 }
 
 function pickAmong(id: string, files: readonly NamedFile[]): Picked {
-  // In a folder that also contains 04-broadcast or 07-x, the programs are
-  // numbered in sequence, so a bare 04 doesn't mean challenge 4.
-  const isCounted = ({ numberedIn }: PathClues) =>
-    files.some((one) => one.onlyCounts && one.numberedIn === numberedIn);
-  const fitting = files.filter((one) => fits(one, id));
-  const sure = fitting.filter((one) =>
-    !one.isDoubtful && (one.hasWorkload || !isCounted(one))
+  const fitting = files.filter((file) => fits(file, id));
+  const trusted = fitting.filter((file) =>
+    !file.isDoubtful && (file.hasWorkload || !isInSequence(file, files))
   );
+  if (trusted.length === 0) return undecided(fitting);
+
   const isExact = ({ ids }: PathClues) => ids.includes(id);
-  // "counter-alt" is a variant of "counter". But "kafka-v2" may solve a later
-  // part than "kafka".
-  const isOriginal = (one: NamedFile) =>
-    (id.length === 1 || isExact(one)) &&
-    sure.filter((other) => id.length === 1 || isExact(other))
-      .every(({ path }) => path.startsWith(one.path.replace(/\.\w+$/, "")));
-  const best = [
+  const ofThisPart = trusted.filter((file) => namesPart(file, id));
+  const best = narrowDown(trusted, [
     isExact,
-    ({ kind }: Found) => kind === "program",
-    ({ path }: Found) => !/^generate(\.|$)/.test(basename(path)),
+    ({ kind }) => kind === "program",
+    // That name more likely means a generator of code than the request of challenge 2.
+    ({ path }) => !/^generate(\.|$)/.test(basename(path)),
     winsTies,
-    isOriginal,
-  ].reduce(preferring<NamedFile>, sure);
-  // Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both.
-  // Use it for the earlier part, and report the later one as unclear.
-  const [taken] = files.flatMap(({ ids, isDoubtful }) => isDoubtful ? [] : ids)
-    .filter((other) => other[0] === id[0]).sort();
-  const isUnclear = !sure.some(isExact) && taken! < id && taken !== `${id[0]}a`;
-  const earlier = files.filter(({ ids }) =>
-    isUnclear && best.length > 0 && ids.includes(taken!)
+    (file) => isOriginal(file, ofThisPart),
+  ]);
+  const earlier = trusted.some(isExact)
+    ? undefined
+    : findEarlierPart(id, files);
+  if (earlier !== undefined) {
+    const ofEarlierPart = files.filter(({ ids }) => ids.includes(earlier));
+    return undecided([...best, ...ofEarlierPart]);
+  }
+  return { ...undecided(best), program: onlyItem(best)?.path };
+}
+
+function undecided(files: readonly NamedFile[]): Picked {
+  return { program: undefined, candidates: files.map(({ path }) => path) };
+}
+
+/**
+ * In a folder that also contains 04-broadcast or 07-x, the programs are numbered
+ * in sequence, so a bare 04 doesn't mean challenge 4.
+ */
+function isInSequence(file: PathClues, files: readonly PathClues[]): boolean {
+  return files.some(({ onlyCounts, numberedIn }) =>
+    onlyCounts && numberedIn === file.numberedIn
   );
-  return {
-    program: best.length === 1 && !isUnclear ? best[0]!.path : undefined,
-    candidates: (best.length > 0 ? [...best, ...earlier] : fitting).map((
-      { path },
-    ) => path),
-  };
+}
+
+/**
+ * Whether the other files for a part are variants of this one, as "counter-alt"
+ * is of "counter". The part must be certain, because "kafka-v2" may solve a later
+ * one than "kafka".
+ */
+function isOriginal(file: NamedFile, ofPart: readonly NamedFile[]): boolean {
+  const stem = file.path.replace(/\.\w+$/, "");
+  return ofPart.includes(file) &&
+    ofPart.every(({ path }) => path.startsWith(stem));
+}
+
+/**
+ * Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both. Gyre
+ * uses it for 5a. For 5c, this returns "5b", which makes the choice unclear.
+ */
+function findEarlierPart(
+  id: string,
+  files: readonly NamedFile[],
+): string | undefined {
+  const number = challengeNumber(id);
+  const [firstTaken] = files.filter(({ isDoubtful }) => !isDoubtful)
+    .flatMap(({ ids }) => ids)
+    .filter((other) => challengeNumber(other) === number)
+    .sort();
+  if (firstTaken === undefined || firstTaken === `${number}a`) return undefined;
+  return firstTaken < id ? firstTaken : undefined;
 }
 
 /**
@@ -130,9 +177,4 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
 export function winsTies({ path, isDeclared, alias }: Found): boolean {
   if (alias) return false;
   return isDeclared ? /\.[cm]?js$/.test(path) : !/\.[cm]?ts$/.test(path);
-}
-
-/** Returns the files that pass a test, or all if none does. */
-export function preferring<T>(files: T[], test: (file: T) => boolean): T[] {
-  return files.some(test) ? files.filter(test) : files;
 }

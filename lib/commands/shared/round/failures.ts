@@ -1,5 +1,6 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
-import { type EndedRow, type Row, sectionOf } from "../table/table.ts";
+import { sectionOf } from "../table/details.ts";
+import { type EndedRow, hasEnded, type Row } from "../table/row.ts";
 import type { Round } from "./round.ts";
 
 /**
@@ -11,21 +12,27 @@ export function failurePrinter(
   round: Round,
   gyre: string | undefined,
 ): () => void {
-  const print = (row: Row) => {
+  function print(row: EndedRow | undefined): void {
+    if (!row) return;
     row.isPrinted = true;
-    console.log(`${sectionOf(row as EndedRow, gyre)}\n`);
-  };
-  const hasFailed = ({ result }: Row) =>
-    result?.ending.grade === "invalid" || result?.ending.grade === "failed";
-  const unstarted = rows.filter((row) => row.verdict && hasFailed(row));
-  unstarted.slice(0, 1).forEach(print);
-  const others = rows.filter((row) =>
-    !unstarted.includes(row) && !row.isPrinted && !round.failed.includes(row.id)
+    console.log(`${sectionOf(row, gyre)}\n`);
+  }
+
+  const failedStarts = failedRows(rows).filter(({ verdict }) => verdict);
+  print(failedStarts[0]);
+  const unstarted = new Set<Row>(failedStarts);
+  const mayBeNew = rows.filter((row) =>
+    !unstarted.has(row) && !row.isPrinted && !round.failed.includes(row.id)
   );
   return () => {
-    if (others.some(({ isPrinted }) => isPrinted)) return;
-    others.filter((row) => hasFailed(row) && !row.finding).slice(0, 1).forEach(
-      print,
-    );
+    if (mayBeNew.some(({ isPrinted }) => isPrinted)) return;
+    // The finding of a search is on the screen already.
+    print(failedRows(mayBeNew).find(({ finding }) => !finding));
   };
+}
+
+function failedRows(rows: readonly Row[]): EndedRow[] {
+  return rows.filter(hasEnded).filter(({ result: { ending } }) =>
+    ending.grade === "invalid" || ending.grade === "failed"
+  );
 }

@@ -1,6 +1,6 @@
 /** Decides which rows of a table the user is waiting for. */
 import { resolve, sep } from "node:path";
-import type { Row } from "../table/table.ts";
+import type { Row } from "../table/row.ts";
 import type { Round } from "./round.ts";
 
 type Past = Pick<Round, "changed" | "failed" | "passed">;
@@ -19,15 +19,16 @@ export function orderOf(rows: readonly Row[], past: Past): RowOrder {
   const changed = new Set(past.changed.flatMap((file) => nearest(rows, file)));
   const hasFailed = ({ id }: Row) => past.failed.includes(id);
   const hasPassed = ({ id }: Row) => past.passed.includes(id);
-  const rankOf = (row: Row) =>
-    (changed.has(row) ? 2 : 0) + Number(hasFailed(row));
-  const ordered = rows.toSorted((a, b) => rankOf(b) - rankOf(a));
+  const ordered = rows.toSorted((a, b) =>
+    Number(changed.has(b)) - Number(changed.has(a)) ||
+    Number(hasFailed(b)) - Number(hasFailed(a))
+  );
   // A row that has never run may turn out to be unsolved.
   const isSolved = (row: Row) => !row.mayBeUnsolved || hasPassed(row);
   return {
     ordered,
     first: ordered.find((row) =>
-      hasFailed(row) || changed.has(row) && isSolved(row)
+      hasFailed(row) || (changed.has(row) && isSolved(row))
     ),
     searched: ordered.filter((row) =>
       changed.size === 0 || changed.has(row) || !hasPassed(row)
@@ -37,12 +38,17 @@ export function orderOf(rows: readonly Row[], past: Past): RowOrder {
 
 /** Returns the rows whose programs share the longest path with a file. A common library is equally near to all of them. */
 function nearest(rows: readonly Row[], file: string): Row[] {
-  const parts = file.split(sep);
-  const lengths = rows.map(({ program }) => {
-    if (program === undefined) return 0;
-    const own = resolve(program).split(sep);
-    const end = own.findIndex((part, i) => part !== parts[i]);
-    return end === -1 ? own.length : end;
-  });
-  return rows.filter((_, i) => lengths[i] === Math.max(...lengths));
+  const closeness = ({ program }: Row) =>
+    program === undefined ? 0 : countSharedSegments(resolve(program), file);
+  const best = Math.max(...rows.map(closeness));
+  return rows.filter((row) => closeness(row) === best);
+}
+
+function countSharedSegments(path: string, other: string): number {
+  const segments = path.split(sep);
+  const otherSegments = other.split(sep);
+  const end = segments.findIndex((name, index) =>
+    name !== otherSegments[index]
+  );
+  return end === -1 ? segments.length : end;
 }

@@ -3,17 +3,18 @@
  * own, so a watch can end it at any time, and inherits no state from it.
  */
 import { appendFileSync } from "node:fs";
-import { onRunFolder } from "../../../tools/process/run_folder.ts";
 import {
   type Ending,
   plainEnding,
 } from "../../../tools/diagnosis/analysis/ending.ts";
-import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
 import { textOf } from "../../../tools/languages/shared/folders.ts";
+import { onRunFolder } from "../../../tools/process/run_folder.ts";
+import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
 
 /** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
 export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
 
+/** The order that a watch gives to a round, with the facts from earlier ones. */
 export interface Round {
   /** The arguments of `gyre test`. */
   args: readonly string[];
@@ -51,11 +52,12 @@ export function recordFolders(round: Round | undefined): void {
   onRunFolder((path) => record(round, { kind: "folder", path }));
 }
 
-/** Any thread may call this. */
+/** Appends an event to the journal, unless there is no watch. Any thread may call this. */
 export function record(round: Round | undefined, event: RoundEvent): void {
   if (round) appendFileSync(round.journal, `${JSON.stringify(event)}\n`);
 }
 
+/** Records the result of a search or a test, unless the round was cancelled. */
 export function recordResult(
   round: Round | undefined,
   step: StepResult["step"],
@@ -79,8 +81,8 @@ export function endingOfProgram(result: CommandResult): Ending {
 
 /** Whether a run has failed, or has no verdict but a proven cause. */
 export function isFinding({ grade, failureKind }: Ending): boolean {
-  return grade === "invalid" || grade === "failed" ||
-    grade === "unknown" && failureKind !== undefined;
+  if (grade === "unknown") return failureKind !== undefined;
+  return grade === "invalid" || grade === "failed";
 }
 
 /** Returns the notes that no earlier round has printed. The caller must print them. */
@@ -93,7 +95,7 @@ export function unsaid(
   return fresh;
 }
 
-/** The last line is left out if the round was killed while it wrote that. */
+/** Reads a journal. It ignores an incomplete last line, which a killed round may leave. */
 export function eventsIn(journal: string): RoundEvent[] {
   const lines = textOf(journal).split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line));

@@ -1,6 +1,6 @@
 /** Searches the rows of a watch's table, and reports their results to the watch. */
 import type { Searched, Task } from "../challenges/command.ts";
-import { endingOfTest, type Row } from "../table/table.ts";
+import { endingOfTest, type Row } from "../table/row.ts";
 import { record, recordResult, type Round } from "./round.ts";
 
 /** Searches rows in turn. It stops at the first finding, because the screen has room for only one. */

@@ -10,7 +10,7 @@ interface Screen {
 /** The rows of a round's two last lines, and of the cursor. With a reservation, the last line may wrap. */
 const END_ROWS = 4;
 /** A verdict gets this many rows, even above a long table. */
-const LEAST_ROWS = 12;
+const MIN_ROWS = 12;
 /** The rows that a finding of the search leaves for the verdict of the test. */
 export const VERDICT_ROWS = 3;
 
@@ -26,7 +26,7 @@ export function screenOf(): Screen | undefined {
 /** Returns the rows that a verdict may take, or `undefined` in a file or a pipe. */
 export function rowsForVerdict(tableRows: number): number | undefined {
   const screen = screenOf();
-  return screen && Math.max(LEAST_ROWS, screen.rows - END_ROWS - tableRows);
+  return screen && Math.max(MIN_ROWS, screen.rows - END_ROWS - tableRows);
 }
 
 /** Clears the screen, but not the terminal's scrollback. */
@@ -57,15 +57,21 @@ export function wordRows(
   gyre: string,
 ): string[] {
   if (/^\s/.test(line) || line.includes("\x1b")) return [line];
-  const colon = line.indexOf(`: ${gyre} `);
-  const words = colon === -1
-    ? line.split(" ")
-    : [...line.slice(0, colon + 1).split(" "), line.slice(colon + 2)];
-  const rows = words.splice(0, 1);
-  for (const word of words) {
-    const longer = `${rows.at(-1)} ${word}`;
-    if (longer.length <= columns) rows[rows.length - 1] = longer;
-    else rows.push(`  ${word}`);
+  const rows: string[] = [];
+  for (const word of splitAtSpaces(line, gyre)) {
+    const last = rows.at(-1);
+    if (last === undefined) rows.push(word);
+    else if (`${last} ${word}`.length > columns) rows.push(`  ${word}`);
+    else rows[rows.length - 1] = `${last} ${word}`;
   }
   return rows;
+}
+
+/** A command after a colon counts as one word. */
+function splitAtSpaces(line: string, gyre: string): string[] {
+  const colon = line.indexOf(`: ${gyre} `);
+  if (colon === -1) return line.split(" ");
+  const text = line.slice(0, colon + ":".length);
+  const command = line.slice(colon + ": ".length);
+  return [...text.split(" "), command];
 }

@@ -1,6 +1,7 @@
 /** One challenge in `gyre.json`: its contents, and the errors in them. */
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { type Flag, UsageError } from "../../../util/command_line.ts";
+import { isObject } from "../../../util/is_object.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { didYouMean } from "../../../util/suggest.ts";
 import { TEST } from "../test_options/flags.ts";
@@ -22,18 +23,22 @@ const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
  * The flags that an entry may have. They say what is tested. Others, such as
  * `--seed` and `--virtual-time`, concern one run or one machine.
  */
-export const SAVED_FLAGS: readonly string[] = Object.keys(FLAGS).filter((
-  name,
-) =>
-  name === "strict" ||
-  !FLAGS[name]!.traits?.includes("neutral") &&
-    !["workload", "node", "nodes-file"].includes(name)
-);
+export const SAVED_FLAGS: readonly string[] = Object.entries(FLAGS)
+  .filter(([name, { traits = [] }]) =>
+    name === "strict" || !traits.includes("neutral")
+  )
+  .map(([name]) => name)
+  // The challenge decides the workload, and the other two may name files.
+  .filter((name) => !["workload", "node", "nodes-file"].includes(name));
+
+/** An error quotes this many characters of a wrong value. */
+const MAX_QUOTED = 60;
 
 /** A wrong key or value. The message starts with the key's path. */
 export class Mistake extends Error {
   constructor(keys: readonly string[], problem: string) {
-    super(`${keys.length > 0 ? keys.join(".") : "the file"} ${problem}`);
+    const place = keys.length > 0 ? keys.join(".") : "the file";
+    super(`${place} ${problem}`);
   }
 }
 
@@ -54,10 +59,13 @@ export function entriesIn(contents: unknown): Map<string, Entry> {
   const all = objectAt(keys, top["challenges"] ?? {}, '{"1": {"bin": "echo"}}');
   checkKeys(keys, all, ids);
   return new Map(
-    Object.entries(all).map(([id, one]) => [id, entryAt([...keys, id], one)]),
+    Object.entries(all).map((
+      [id, entry],
+    ) => [id, entryAt([...keys, id], entry)]),
   );
 }
 
+/** @param keys The path of the value in the file, for errors. */
 function entryAt(keys: readonly string[], value: unknown): Entry {
   const example = typeof value === "string" ? value : "cmd/echo";
   const entry = objectAt(keys, value, `{"bin": ${JSON.stringify(example)}}`);
@@ -76,7 +84,8 @@ function entryAt(keys: readonly string[], value: unknown): Entry {
   }
   checkOptions([...keys, "options"], options);
   checkVariables([...keys, "env"], env);
-  return entry as unknown as Entry;
+  // The entry keeps the order of its keys, so that saving another one doesn't change it.
+  return { ...entry, bin };
 }
 
 function checkOptions(keys: readonly string[], value: unknown): void {
@@ -94,19 +103,33 @@ function checkOptions(keys: readonly string[], value: unknown): void {
   }
   checkKeys(keys, options, SAVED_FLAGS);
   for (const [name, value] of Object.entries(options)) {
-    const { value: takesValue, parse } = FLAGS[name]!;
-    const types = takesValue ? ["string", "number"] : ["boolean"];
-    if (!types.includes(typeof value)) {
-      const kind = takesValue ? "a string or a number" : "true or false";
-      throw wrongType([...keys, name], kind, value);
+    const flag = FLAGS[name];
+    if (flag) checkOption([...keys, name], flag, value);
+  }
+}
+
+function checkOption(
+  keys: readonly string[],
+  flag: Flag,
+  value: unknown,
+): void {
+  const isSwitch = flag.value === undefined;
+  if (isSwitch) {
+    if (typeof value === "boolean") return;
+    throw wrongType(keys, "true or false", value);
+  }
+  if (typeof value !== "string" && typeof value !== "number") {
+    throw wrongType(keys, "a string or a number", value);
+  }
+  try {
+    flag.parse?.(String(value), "the value");
+    // This flag has no parser, because its meaning depends on the number of nodes.
+    if (flag === TEST.flags.concurrency) {
+      concurrencyOf(String(value), 1, "the value");
     }
-    try {
-      parse?.(String(value), "the value");
-      if (name === "concurrency") concurrencyOf(String(value), 1, "the value");
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      throw new Mistake([...keys, name], `is wrong: ${error.message}`);
-    }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    throw new Mistake(keys, `is wrong: ${error.message}`);
   }
 }
 
@@ -130,9 +153,7 @@ function objectAt(
   value: unknown,
   example: string,
 ): Record<string, unknown> {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) {
-    return value as Record<string, unknown>;
-  }
+  if (isObject(value)) return value;
   throw wrongType(keys, `an object, such as ${example}`, value);
 }
 
@@ -156,6 +177,6 @@ function wrongType(
 ): Mistake {
   const found = value === undefined
     ? "but is missing"
-    : `not ${JSON.stringify(value).slice(0, 60)}`;
+    : `not ${JSON.stringify(value).slice(0, MAX_QUOTED)}`;
   return new Mistake(keys, `must be ${kind}, ${found}`);
 }

@@ -10,6 +10,8 @@ import {
   oddCharacters,
 } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
+import { JSON_STRING } from "../../../util/exact_json.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { decodeText } from "../copied/decode.ts";
 import { entriesIn, type Entry, Mistake } from "./entry.ts";
@@ -20,6 +22,12 @@ const MAX_BYTES = 1_000_000;
 
 /** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
 const ROOT = "${root}";
+
+/** Captures a string, and the colon that makes it a key. */
+const STRING_OR_BRACE = new RegExp(
+  String.raw`(${JSON_STRING.source})(\s*:)?|[{}]`,
+  "g",
+);
 
 export interface SavedFile {
   /** The path, as the user would type it. The file need not exist. */
@@ -101,20 +109,24 @@ function portable(entry: Entry, folder: string): Entry {
 
 /** Replaces a folder in all paths of an entry. */
 function relocated(entry: Entry, from: string, to: string): Entry {
-  const change = (text: string) =>
-    text.split(from).reduce((start, rest) =>
-      // The name of another folder may start like this one.
-      start + (/^[\w.-]/.test(rest) ? from : to) + rest
-    );
-  const { bin, options, env = {}, args = [] } = entry;
+  const change = (text: string) => replaceFolder(text, from, to);
+  const { bin, options = {}, env = {}, args = [] } = entry;
   const variables = Object.entries(env)
     .map(([name, value]) => [name, change(value)]);
-  return {
-    bin: change(bin),
-    ...options && Object.keys(options).length > 0 && { options },
-    ...variables.length > 0 && { env: Object.fromEntries(variables) },
-    ...args.length > 0 && { args: args.map(change) },
-  };
+  // Empty parts are left out, so that the file stays short.
+  const changed: Entry = { bin: change(bin) };
+  if (Object.keys(options).length > 0) changed.options = options;
+  if (variables.length > 0) changed.env = Object.fromEntries(variables);
+  if (args.length > 0) changed.args = args.map(change);
+  return changed;
+}
+
+function replaceFolder(text: string, from: string, to: string): string {
+  return text.split(from).reduce((start, rest) => {
+    // The name of another folder may start like this one.
+    const isOtherFolder = /^[\w.-]/.test(rest);
+    return start + (isOtherFolder ? from : to) + rest;
+  });
 }
 
 /** Returns the text without its byte order mark, or `undefined` if there is no file. */
@@ -124,7 +136,7 @@ function textAt(path: string): string | undefined {
     if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
     return decodeText(readFileSync(path));
   } catch (error) {
-    throw new UsageError(`${path} can't be read: ${(error as Error).message}`);
+    throw new UsageError(`${path} can't be read: ${errorMessage(error)}`);
   }
 }
 
@@ -141,18 +153,20 @@ function parse(path: string, text = ""): Map<string, Entry> {
 
 /** `JSON.parse` keeps only the last value of a repeated key, so the next `--save` would lose the others. */
 function checkRepeats(json: string): void {
-  /** The keys so far of each object that is open. */
-  const open: Set<string>[] = [];
-  const tokens = json.matchAll(/("(?:\\.|[^"\\])*")(\s*:)?|[{}]/g);
-  for (const [token, text, colon] of tokens) {
-    if (token === "{") open.push(new Set());
-    if (token === "}") open.pop();
-    if (colon === undefined) continue;
-    const key: string = JSON.parse(text!);
-    if (open.at(-1)!.has(key)) {
-      const parents = open.slice(0, -1).map((keys) => [...keys].at(-1)!);
-      throw new Mistake([...parents, key], "appears twice: remove one");
+  /** For each open object: its keys so far, and the last of them. */
+  const objects: { keys: Set<string>; lastKey: string }[] = [];
+  for (const [token, text, colon] of json.matchAll(STRING_OR_BRACE)) {
+    if (token === "{") objects.push({ keys: new Set(), lastKey: "" });
+    if (token === "}") objects.pop();
+    const object = objects.at(-1);
+    const isKey = text !== undefined && colon !== undefined;
+    if (!isKey || !object) continue;
+    const key: string = JSON.parse(text);
+    object.lastKey = key;
+    if (object.keys.has(key)) {
+      const path = objects.map(({ lastKey }) => lastKey);
+      throw new Mistake(path, "appears twice: remove one");
     }
-    open.at(-1)!.add(key);
+    object.keys.add(key);
   }
 }

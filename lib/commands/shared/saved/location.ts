@@ -54,7 +54,7 @@ export function describeIgnored({ path, reason }: IgnoredFile): string {
     : `${path} is ignored, because another user owns it. If you trust it, run Gyre in its folder`;
 }
 
-/** Returns the folders above the working directory, up to the repository's root. */
+/** Returns the folders above the working directory, up to the repository's root. Outside a repository, there are none. */
 function parentFolders(): string[] {
   const ancestors = orElse(() => ancestorsOf("."), []);
   const root = ancestors.findIndex((folder) => has(folder, ".git"));
@@ -71,8 +71,9 @@ function findMisnamed(folder: string): IgnoredFile | undefined {
 /** Another user's link may point to any file, and the paths in that would start at the link's folder. */
 function isOwnedBy(userId: number | undefined, path: string): boolean {
   if (userId === undefined) return true;
-  const owners = orElse(() => [lstatSync(path).uid, statSync(path).uid], [NaN]);
-  return owners.every((owner) => owner === userId);
+  const ownsLinkAndFile = () =>
+    lstatSync(path).uid === userId && statSync(path).uid === userId;
+  return orElse(ownsLinkAndFile, false);
 }
 
 function has(folder: string, name: string): boolean {

@@ -1,9 +1,13 @@
 /** Compares the programs in `gyre.json` with those in the repository. */
 import { dirname, relative, resolve } from "node:path";
-import { programsIn } from "../../../tools/languages/programs.ts";
 import { isInside } from "../../../tools/languages/shared/folders.ts";
-import { type NamedFile, withNames } from "../picking/pick_program.ts";
-import { isProgramFolder, isRunnable, scriptIn } from "../picking/programs.ts";
+import {
+  isProgramFolder,
+  isRunnable,
+  namedFilesIn,
+  scriptIn,
+} from "../picking/main_program.ts";
+import type { NamedFile } from "../picking/pick_program.ts";
 import type { Entry } from "./entry.ts";
 import type { SavedFile } from "./file.ts";
 
@@ -14,25 +18,26 @@ const MAIN_FILE = /^(src[/\\])?[^/\\]+\.\w+$/;
  * Returns the entries whose programs apply. `--bin` overrides an entry unless it
  * names that program, or a folder of solutions that contains it.
  *
- * @param mayBeProgram Whether the user may mean a folder as one program, such as a Go package.
+ * @param options.mayBeProgram Whether the user may mean a folder as one program, such as a Go package.
  */
 export function savedPrograms(
   { path, entries }: SavedFile,
   bin: string,
-  mayBeProgram: boolean,
+  { mayBeProgram }: { mayBeProgram: boolean },
 ): Map<string, Entry> {
   if (entries.size === 0) return new Map();
   const isProgram = mayBeProgram && isProgramFolder(bin);
   const isTop = resolve(bin) === resolve(dirname(path));
-  return new Map(
-    [...entries].filter(([, entry]) =>
-      isProgram
-        ? resolve(bin) === resolve(entry.bin)
-        : isTop || isInside(bin, entry.bin)
-    ).map((
-      [id, entry],
-    ) => [id, { ...entry, bin: scriptIn(entry.bin, id) ?? entry.bin }]),
-  );
+  const applies = (entry: Entry) => {
+    if (isProgram) return resolve(bin) === resolve(entry.bin);
+    return isTop || isInside(bin, entry.bin);
+  };
+  const programs = new Map<string, Entry>();
+  for (const [id, entry] of entries) {
+    if (!applies(entry)) continue;
+    programs.set(id, { ...entry, bin: scriptIn(entry.bin, id) ?? entry.bin });
+  }
+  return programs;
 }
 
 /**
@@ -57,7 +62,7 @@ export function unsavedPrograms(
     [...entries.values()].some(({ bin }) =>
       isInside(path, bin) || MAIN_FILE.test(relative(bin, path))
     );
-  return withNames(programsIn(folder), folder).filter((file) =>
+  return namedFilesIn(folder).filter((file) =>
     isRunnable(file) && !file.isTool && !file.ignoresInput &&
     !isSaved(file.path)
   );

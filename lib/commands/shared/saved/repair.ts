@@ -1,6 +1,7 @@
 /** Turns the text of `gyre.json` into JSON, even if it was copied from a page. */
 import { describeCharacter, oddCharacters } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
+import { JSON_STRING } from "../../../util/exact_json.ts";
 import {
   brokenRule,
   describeJsonError,
@@ -26,8 +27,9 @@ export function repairJson(path: string, text: string): string {
   );
   if (suspect === undefined) return json;
   const { character, kind } = suspect;
-  const string = stringsIn(json).find((text) => text.includes(character))!;
-  const line = lineNumberAt(text, text.indexOf(string));
+  // The repair has removed the line breaks, but has left each string as it was.
+  const content = stringsIn(json).find((text) => text.includes(character));
+  const line = lineNumberAt(text, text.indexOf(content ?? character));
   const name = describeCharacter(character);
   const advice = kind === "undecodable"
     ? "Save the file as UTF-8"
@@ -39,6 +41,6 @@ export function repairJson(path: string, text: string): string {
 
 /** Returns the text between the quotes of each string. */
 function stringsIn(json: string): string[] {
-  const strings = json.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"/g);
-  return [...strings].map(([, content]) => content!);
+  const strings = json.match(new RegExp(JSON_STRING, "g")) ?? [];
+  return strings.map((string) => string.slice(1, -1));
 }

@@ -1,4 +1,5 @@
 /** Moves settings between `gyre.json` and the request for a challenge. */
+import { findSecrets } from "../../../tools/report/pages/secrets.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -7,13 +8,14 @@ import {
   givenValues,
 } from "../../../util/command_line.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
 import type { Request } from "../challenges/command.ts";
-import { exactProgram } from "../picking/programs.ts";
-import type { Row } from "../table/table.ts";
+import { commonValues } from "../challenges/common_values.ts";
+import { exactProgram } from "../picking/main_program.ts";
+import type { Row } from "../table/row.ts";
 import { TEST } from "../test_options/flags.ts";
 import { type Entry, SAVED_FLAGS } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";
-import { findSecrets } from "../../../tools/report/pages/secrets.ts";
 
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
 const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
@@ -31,13 +33,14 @@ export function savedFlags<T extends Flags>(
     (line.name === TEST.name || SHARED_OPTIONS.includes(name));
   return Object.entries(entry?.options ?? {})
     .filter(([name, value]) => isUsed(name) && value !== false)
-    .flatMap(([name, value]) =>
-      value === true
-        ? `--${name}`
-        : String(value).startsWith("-")
-        ? `--${name}=${value}`
-        : [`--${name}`, String(value)]
-    );
+    .flatMap(([name, value]) => formatFlag(name, value));
+}
+
+function formatFlag(name: string, value: string | number | boolean): string[] {
+  if (value === true) return [`--${name}`];
+  const text = String(value);
+  // As a word of its own, such a value would look like the next flag.
+  return text.startsWith("-") ? [`--${name}=${text}`] : [`--${name}`, text];
 }
 
 /**
@@ -45,7 +48,8 @@ export function savedFlags<T extends Flags>(
  * only asking it would tell whether it solves the challenge.
  */
 export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
-  return verdict === undefined || verdict === "not-started" && !mayBeUnsolved;
+  if (verdict === "not-started") return !mayBeUnsolved;
+  return verdict === undefined;
 }
 
 /**
@@ -58,10 +62,11 @@ export function save<T extends Flags>(
   requests: readonly Request<T>[],
   warn: (text: string) => void,
 ): string {
-  if (requests.length === 0) return `no challenge ran, so ${path} is unchanged`;
-  const entries = new Map(
-    requests.map((request) => [request.challenge!, entryOf(request)]),
-  );
+  if (!isNonEmpty(requests)) return `no challenge ran, so ${path} is unchanged`;
+  const entries = new Map<string, Entry>();
+  for (const { challenge, parsed } of requests) {
+    if (challenge !== undefined) entries.set(challenge, createEntry(parsed));
+  }
   const variables = findNewSecrets(entries, before);
   if (variables.length > 0) {
     const values = variables.length === 1 ? "value" : "values";
@@ -72,11 +77,11 @@ export function save<T extends Flags>(
   }
   writeSaved(path, entries);
   const ids = [...entries.keys()];
-  const left = requests[0]!.parsed.given
+  const unsaved = requests[0].parsed.given
     .filter((name) => ![...SAVED_FLAGS, "bin", "env", "save"].includes(name))
     .map((name) => `--${name}`);
   const noun = ids.length === 1 ? "challenge" : "challenges";
-  const rest = left.length > 0 ? `, without ${joinWithAnd(left)}` : "";
+  const rest = unsaved.length > 0 ? `, without ${joinWithAnd(unsaved)}` : "";
   return `saved ${noun} ${joinWithAnd(ids)} in ${path}${rest}`;
 }
 
@@ -93,17 +98,18 @@ function findNewSecrets(
   return [...new Set(names)];
 }
 
-function entryOf<T extends Flags>({ parsed }: Request<T>): Entry {
-  const { bin, env = [], ...given }: Record<string, unknown> = givenValues(
-    parsed,
-  );
-  const options = Object.entries(given)
+function createEntry<T extends Flags>(parsed: Arguments<T>): Entry {
+  const { bin = "", env = [] } = commonValues(parsed);
+  const options = Object.entries(givenValues(parsed))
     .filter(([name]) => SAVED_FLAGS.includes(name))
-    .map(([name, value]) => [name, Array.isArray(value) ? `${value}` : value]);
+    // The file has a list as the user types it, separated by commas.
+    .map((
+      [name, value],
+    ) => [name, Array.isArray(value) ? value.join() : value]);
   return {
-    bin: exactProgram(String(bin)),
+    bin: exactProgram(bin),
     options: Object.fromEntries(options),
-    env: Object.fromEntries(env as [string, string][]),
+    env: Object.fromEntries(env),
     args: [...parsed.positionals, ...parsed.rest],
   };
 }

@@ -9,8 +9,10 @@ import {
 } from "node:fs";
 import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
 import { UsageError } from "../../../util/command_line.ts";
+import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { orElse } from "../../../util/or_else.ts";
 
+/** The longest wait for another process's lock, and the pause between two tries, in ms. */
 const PATIENCE_MS = 5000;
 const RETRY_MS = 10;
 
@@ -35,8 +37,7 @@ export function updateFile(path: string, newText: () => string): void {
   } catch (error) {
     if (hasLock) rmSync(lock, { force: true });
     if (error instanceof UsageError) throw error;
-    const { message } = error as Error;
-    throw new UsageError(`${path} can't be written: ${message}`);
+    throw new UsageError(`${path} can't be written: ${errorMessage(error)}`);
   }
 }
 
@@ -45,11 +46,15 @@ function acquire(lock: string): void {
     try {
       return writeFileSync(lock, "", { flag: "wx" });
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+      if (errorCode(error) !== "EEXIST") throw error;
     }
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
+    sleepSync(RETRY_MS);
   }
   throw new Error(
     `it is locked. If no other --save is running, remove ${shownPath(lock)}`,
   );
+}
+
+function sleepSync(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

@@ -6,62 +6,68 @@ import {
 } from "../../../tools/languages/shared/toolchain.ts";
 import { plainResult } from "../../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../../util/command_line.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type {
   ChallengeCommand,
   Request,
   Task,
   Workshop,
 } from "../challenges/command.ts";
-import type { Row } from "./table.ts";
+import type { Row } from "./row.ts";
 import { NO_PROGRAM, untested } from "./unsolved.ts";
 
 /**
  * Returns a function that builds the programs of some rows. That precedes their
- * runs, because a compiler would slow those down. If a program can't be built or started, its row gets a result
- * immediately instead of a task.
+ * runs, because a compiler would slow those down. If a program can't be built or
+ * started, its row gets a result instead of a task.
+ *
+ * @param bin The value of `--bin`.
  */
-export function preparer<T extends Flags, Options>(
-  command: ChallengeCommand<T, Options>,
+export function createPreparer<T extends Flags, Options>(
+  command: Pick<ChallengeCommand<T, Options>, "prepare">,
   requestOf: (row: Row) => Request<T>,
   bin: string,
   workshop: Workshop,
 ): (rows: readonly Row[]) => Promise<Map<Row, Task<Options>>> {
-  const unready = new Map<string, Row>();
+  /** The first row that needs each command, such as `npm install`. */
+  const firstToNeed = new Map<string, Row>();
+
+  /** Any other error would be the same in each row, so it ends the whole command. */
+  function concernsOnly(row: Row, error: ProgramError): boolean {
+    const hasOwnProgram = row.program !== bin || row.saved !== undefined;
+    return hasOwnProgram || error instanceof UnbuiltProgram;
+  }
+
+  function explain(row: Row, error: ProgramError): Partial<Row> {
+    if (row.isGuess) return NO_PROGRAM;
+    if (!(error instanceof UnreadyProgram)) return explainFailedStart(error);
+    const first = getOrInsert(firstToNeed, error.step, () => row);
+    const lack = first === row ? error.lack : `the same as ${first.id}`;
+    const result = untested(`needs ${lack}`, [error.step]);
+    return { verdict: "not-started", result };
+  }
+
   return async (rows) => {
     const tasks = new Map<Row, Task<Options>>();
     for (const row of rows.filter(({ result }) => !result)) {
       try {
         tasks.set(row, await command.prepare(requestOf(row), workshop));
       } catch (error) {
-        const isPicked = row.program !== bin || row.saved !== undefined;
-        const isOwn = isPicked || error instanceof UnbuiltProgram;
-        if (!(error instanceof ProgramError && isOwn)) throw error;
-        Object.assign(
-          row,
-          row.isGuess ? NO_PROGRAM : notStarted(row, error, unready),
-        );
+        const isOwn = error instanceof ProgramError && concernsOnly(row, error);
+        if (!isOwn) throw error;
+        Object.assign(row, explain(row, error));
       }
     }
     return tasks;
   };
 }
 
-/** @param unready The first row that needs each command. This may add to it. */
-function notStarted(
-  row: Row,
-  error: ProgramError,
-  unready: Map<string, Row>,
-): Pick<Row, "verdict" | "result" | "lacks"> {
+function explainFailedStart(error: ProgramError): Partial<Row> {
   const verdict = "not-started";
-  if (error instanceof UnreadyProgram) {
-    const first = unready.get(error.step);
-    if (!first) unready.set(error.step, row);
-    const summary = `needs ${first ? `the same as ${first.id}` : error.lack}`;
-    return { verdict, result: untested(summary, [error.step]) };
+  if (error instanceof UnbuiltProgram) {
+    const lines = [error.message, ...error.output.split("\n")];
+    return { verdict, result: plainResult("failed", "doesn't build", lines) };
   }
-  const isUnbuilt = error instanceof UnbuiltProgram;
-  const summary = isUnbuilt ? "doesn't build" : "can't start";
-  const lines = [error.message, ...isUnbuilt ? error.output.split("\n") : []];
-  const lacks = isUnbuilt ? undefined : "program";
-  return { verdict, lacks, result: plainResult("failed", summary, lines) };
+  const result = plainResult("failed", "can't start", [error.message]);
+  return { verdict, lacks: "program", result };
 }

@@ -4,7 +4,7 @@ import {
   type Thread,
 } from "../../../tools/process/worker_thread.ts";
 import { runOf } from "../../../tools/report/terminal/command_result.ts";
-import { parseExact } from "../../../util/exact_json.ts";
+import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import { moduleUrl } from "../../../util/installation.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 import { resultOfError } from "../challenges/attempt.ts";
@@ -15,12 +15,36 @@ export type Order =
   | { command: string; task: Task<unknown>; core: number | undefined }
   | "interrupt";
 
-/** A message from a thread. The JSON of a result's run comes as text, as a structured clone would lose numbers such as `1.0`. */
+/** A message from a thread. */
 export type Report =
   | { note: string }
   | { progress: string }
   | { started: true }
-  | { result: TaskResult<unknown>; json: string | undefined };
+  | PackedResult;
+
+/** A result whose run's JSON is text, because a structured clone would lose numbers such as `1.0`. */
+interface PackedResult {
+  result: TaskResult<unknown>;
+  json: string | undefined;
+}
+
+/** Prepares a result for the way to the main thread. It takes the JSON out of its run. */
+export function packResult(result: TaskResult<unknown>): PackedResult {
+  const run = runOf(result);
+  if (!run) return { result, json: undefined };
+  const json = stringifyExact(run.json);
+  run.json = {};
+  return { result, json };
+}
+
+/** Reverses {@linkcode packResult}. Types don't cross threads, so the caller knows the options. */
+export function unpackResult<Options>(
+  { result, json }: PackedResult,
+): TaskResult<Options> {
+  const run = runOf(result);
+  if (run && json) run.json = parseExact(json) as object;
+  return result as TaskResult<Options>;
+}
 
 /**
  * Keeps one worker thread per slot, and starts it when the slot gets its first
@@ -57,18 +81,14 @@ export class RowThreads<Options> {
         else if ("note" in report) context.note(report.note);
         else if ("progress" in report) context.progress(report.progress);
         else if ("started" in report) context.started();
-        else {
-          const { result, json } = report;
-          const run = runOf(result);
-          if (run && json) run.json = parseExact(json) as object;
-          resolve(result as TaskResult<Options>);
-        }
+        else resolve(unpackResult(report));
       })
     ).finally(stopListening);
   }
 
   #start(slot: number): Thread {
-    const tell = (report: Report | Error) => this.#listeners.get(slot)!(report);
+    const tell = (report: Report | Error) =>
+      this.#listeners.get(slot)?.(report);
     const url = moduleUrl("commands/shared/table/worker");
     const thread = startThread<Report>(url, tell, (text) => {
       this.#threads.delete(slot);

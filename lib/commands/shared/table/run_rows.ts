@@ -13,9 +13,9 @@ import type {
   Task,
   TaskResult,
 } from "../challenges/command.ts";
+import { type EndedRow, hasEnded, type Row } from "./row.ts";
 import type { RowThreads } from "./row_threads.ts";
-import { type Room, sideBySide } from "./side_by_side.ts";
-import type { Row } from "./table.ts";
+import { type Job, type Room, sideBySide } from "./side_by_side.ts";
 import type { TableView } from "./table_view.ts";
 
 export interface RowsContext<Options> extends Pick<Room, "maxJobs" | "signal"> {
@@ -33,7 +33,7 @@ interface Work<Options> {
   row: Row;
   task: Task<Options>;
   /** The number of runs that must still pass. */
-  left: number;
+  runsLeft: number;
   /** The options of the next run, if it repeats a failure. */
   retry?: Options | undefined;
   /** The pass with the most important reservation so far. It stands for all runs of the row. */
@@ -41,6 +41,14 @@ interface Work<Options> {
   /** Whether another row ran at the same time. */
   hasShared?: boolean;
 }
+
+/** A row that can run beside others. */
+interface RowJob<Options> extends Job {
+  work: Work<Options>;
+}
+
+/** The context, and all rows of the table. */
+type TableContext<Options> = RowsContext<Options> & { rows: readonly Row[] };
 
 type Run<Options> = (
   task: Task<Options>,
@@ -58,30 +66,35 @@ export async function runRows<Options>(
   const context = { ...given, rows: [...tasks.keys()] };
   const { command, threads, maxJobs, signal } = context;
   const works = [...tasks].map(([row, task]): Work<Options> => (
-    { row, task, left: task.count ?? 1 }
+    { row, task, runsLeft: task.count ?? 1 }
   ));
-  const jobs = works.flatMap((work) => {
-    const { needs, processes = 0 } = work.task;
-    if (needs === "machine") return [];
-    const run = (slot: number, started: () => void) =>
-      play(work, context, (task, own) =>
-        threads.run(slot, task, {
-          ...own,
-          core: needs === "core" ? slot : undefined,
-          started,
-        }));
-    return { work, needs, processes, run };
-  });
+  const jobs = works.flatMap((work) => createJob(work, context) ?? []);
   if (maxJobs > 1 && jobs.length > 1) {
     const room = { ...context.machine(), maxJobs, signal };
     await sideBySide(jobs, room, ({ work }) => work.hasShared = true)
       .finally(() => threads.end());
   }
   for (const work of works) {
-    if (work.row.result !== undefined || signal.aborted) continue;
+    if (hasEnded(work.row) || signal.aborted) continue;
     work.hasShared = false;
     await play(work, context, (task, own) => attempt(command, task, own));
   }
+}
+
+/** Returns `undefined` if the row needs the whole machine. */
+function createJob<Options>(
+  work: Work<Options>,
+  context: TableContext<Options>,
+): RowJob<Options> | undefined {
+  const { needs, processes = 0 } = work.task;
+  if (needs === "machine") return undefined;
+  function run(slot: number, started: () => void): Promise<void> {
+    const core = needs === "core" ? slot : undefined;
+    const inThread: Run<Options> = (task, own) =>
+      context.threads.run(slot, task, { ...own, core, started });
+    return play(work, context, inThread);
+  }
+  return { work, needs, processes, run };
 }
 
 /**
@@ -90,27 +103,18 @@ export async function runRows<Options>(
  */
 async function play<Options>(
   work: Work<Options>,
-  { view, signal, onEnded, rows }: RowsContext<Options> & { rows: Row[] },
+  { view, signal, onEnded, rows }: TableContext<Options>,
   run: Run<Options>,
 ): Promise<void> {
   const { row, task } = work;
-  const context: RunContext = {
+  view.began(row, task.logMs);
+  const result = await runWhilePassing(work, run, {
     signal,
     isRow: true,
     note: (line) => view.print(() => console.error(`${row.id}: ${line}`)),
     progress: (text) => view.progress(row, text),
     started() {},
-  };
-  view.began(row, task.logMs);
-  let result: TaskResult<Options>;
-  let hasPassed: boolean;
-  do {
-    const options = work.retry ?? task.options;
-    result = await run({ ...task, options }, context);
-    hasPassed = result.ending.grade === "valid";
-    work.retry = hasPassed ? undefined : result.retry;
-    if (hasPassed) result = work.weakest = weakerPass(work.weakest, result);
-  } while (hasPassed && --work.left > 0 && !signal.aborted);
+  });
   row.mayBeDelayed = work.hasShared && result.retry !== undefined;
   if (work.hasShared && work.retry) row.unconfirmed = result;
   else settle(row, result, rows);
@@ -118,21 +122,48 @@ async function play<Options>(
   onEnded();
 }
 
-/** A row without a verdict keeps its own reason, because Gyre may have ended its node. */
-function comparedError(result?: CommandResult): NodeError | undefined {
-  if (!result || result.ending.grade === "unknown") return undefined;
-  return runOf(result)?.nodeError;
+/** Returns the first result that is no pass, or else the weakest pass. */
+async function runWhilePassing<Options>(
+  work: Work<Options>,
+  run: Run<Options>,
+  context: RunContext,
+): Promise<TaskResult<Options>> {
+  while (true) {
+    const options = work.retry ?? work.task.options;
+    const result = await run({ ...work.task, options }, context);
+    if (result.ending.grade !== "valid") {
+      work.retry = result.retry;
+      return result;
+    }
+    work.retry = undefined;
+    work.weakest = weakerPass(work.weakest, result);
+    work.runsLeft--;
+    if (work.runsLeft <= 0 || context.signal.aborted) return work.weakest;
+  }
 }
 
+/** Gives a row its final result. */
 function settle(row: Row, result: CommandResult, rows: readonly Row[]): void {
-  const nodeError = comparedError(result);
-  row.sameErrorAs = nodeError && rows.find((other) => {
-    const error = other.sameErrorAs ? undefined : comparedError(other.result);
-    return error?.text === nodeError.text &&
-      error.isCrash === nodeError.isCrash;
-  });
+  const error = comparableError(result);
+  row.sameErrorAs = error && findFirstWithError(error, rows);
   row.result = result;
   const { grade } = result.ending;
   const isConfirmed = grade !== "valid" && grade !== "interrupted";
   if (isConfirmed) row.unconfirmed = undefined;
+}
+
+function findFirstWithError(
+  { text, isCrash }: NodeError,
+  rows: readonly Row[],
+): EndedRow | undefined {
+  return rows.filter(hasEnded).find(({ result, sameErrorAs }) => {
+    const error = comparableError(result);
+    return !sameErrorAs && error?.text === text && error.isCrash === isCrash;
+  });
+}
+
+/** A row without a verdict keeps its own reason, because Gyre may have ended its node. */
+function comparableError(result: CommandResult): NodeError | undefined {
+  if (result.ending.grade === "unknown") return undefined;
+  return runOf(result)?.nodeError;
 }

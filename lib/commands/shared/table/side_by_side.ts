@@ -27,30 +27,47 @@ export async function sideBySide<J extends Job>(
   { capacity, cores, maxJobs, signal }: Room,
   onShared: (job: J) => void,
 ): Promise<void> {
+  /** The running jobs, by slot. */
   const running = new Map<number, { job: J; ended: Promise<void> }>();
-  const all: Promise<void>[] = [];
-  const others = () => [...running.values()];
-  const hasPlace = ({ needs, processes }: J) =>
-    running.size < Math.min(maxJobs, needs === "core" ? cores : Infinity) &&
-    others().reduce((sum, { job }) => sum + job.processes, processes) <=
-      capacity.processes;
-  for (const job of jobs) {
+  const runs: Promise<void>[] = [];
+
+  function hasPlace({ needs, processes }: J): boolean {
+    const limit = needs === "core" ? Math.min(maxJobs, cores) : maxJobs;
+    let allProcesses = processes;
+    for (const { job } of running.values()) allProcesses += job.processes;
+    return running.size < limit && allProcesses <= capacity.processes;
+  }
+
+  /** A job always starts once no other is running. */
+  async function waitForRoom(job: J): Promise<void> {
     while (running.size > 0 && !signal.aborted) {
-      if (!hasPlace(job)) await Promise.race(others().map((one) => one.ended));
-      else if (job.needs === "core" || await staysFree(capacity)) break;
+      if (!hasPlace(job)) {
+        await Promise.race([...running.values()].map(({ ended }) => ended));
+      } else if (job.needs === "core" || await staysFree(capacity)) return;
     }
-    if (signal.aborted) break;
+  }
+
+  /** Resolves when the next job may measure the machine's load. */
+  async function start(job: J): Promise<void> {
     let slot = 0;
     while (running.has(slot)) slot++;
     const started = deferred<void>();
     const run = job.run(slot, started.resolve);
     const ended = run.catch(() => {}).then(() => void running.delete(slot));
-    all.push(run);
+    runs.push(run);
     running.set(slot, { job, ended });
-    if (running.size > 1) others().forEach(({ job }) => onShared(job));
+    if (running.size > 1) {
+      for (const other of running.values()) onShared(other.job);
+    }
     if (job.needs === "cpu-time") await Promise.race([started.promise, ended]);
   }
+
+  for (const job of jobs) {
+    await waitForRoom(job);
+    if (signal.aborted) break;
+    await start(job);
+  }
   // Let every job stop its processes before rethrowing the first error.
-  await Promise.allSettled(all);
-  await Promise.all(all);
+  await Promise.allSettled(runs);
+  await Promise.all(runs);
 }

@@ -5,14 +5,15 @@ import {
   type Paint,
   paintFor,
 } from "../../../tools/report/terminal/verdict_colour.ts";
+import { describeProgram } from "../picking/words.ts";
 import {
-  folded,
-  labelsOf,
-  programText,
+  hasEnded,
+  mergeEmptyRows,
   type Row,
   shadeOfRow,
   summaryOfRow,
-} from "./table.ts";
+  withLabels,
+} from "./row.ts";
 
 /** The shortest time between two updates for progress, in ms. */
 const UPDATE_MS = 200;
@@ -36,7 +37,8 @@ export interface TableView {
   close(): void;
 }
 
-export function viewOf(rows: readonly Row[]): TableView {
+/** Returns the view that suits stderr. */
+export function createView(rows: readonly Row[]): TableView {
   const { stderr, env } = process;
   return stderr.isTTY && env["TERM"] !== "dumb"
     ? new LiveTable(rows, stderr, paintFor(stderr, env))
@@ -59,7 +61,7 @@ class TableLog implements TableView {
   began(row: Row, logMs?: number): void {
     const { id, unconfirmed } = row;
     const again = unconfirmed ? ", again and alone" : "";
-    console.error(`== Challenge ${id}: ${programText(row)}${again}`);
+    console.error(`== Challenge ${id}: ${describeProgram(row)}${again}`);
     this.#lines.set(row, new StatusLine(logMs));
   }
 
@@ -68,11 +70,9 @@ class TableLog implements TableView {
   }
 
   ended(row: Row): void {
-    const { id, result } = row;
     this.#lines.get(row)?.end();
-    console.error(
-      `${id}: ${result ? summaryOfRow({ ...row, result }) : WILL_REPEAT}`,
-    );
+    const text = hasEnded(row) ? summaryOfRow(row) : WILL_REPEAT;
+    console.error(`${row.id}: ${text}`);
   }
 
   close(): void {}
@@ -128,28 +128,26 @@ export class LiveTable implements TableView {
     // The cursor can't return to a line that has wrapped or has scrolled away.
     const width = (this.#terminal.columns || 80) - 1;
     const height = Math.max((this.#terminal.rows || 24) - 1, 1);
-    const rows = folded(this.#rows);
-    const lines = labelsOf(rows, width).map((label, i) => {
-      const row = rows[i]!;
-      const line = printable(label + this.#textOf(row)).slice(0, width);
-      return row.result && !row.isOptional
-        ? line.slice(0, label.length) +
-          this.#paint(
-            line.slice(label.length),
-            shadeOfRow({ ...row, result: row.result }),
-          )
-        : line;
-    });
-    const firstOpen = rows.findIndex(({ result }) => !result);
+    const rows = mergeEmptyRows(this.#rows);
+    const lines = withLabels(rows, width)
+      .map(({ row, label }) => this.#formatRow(row, label, width));
+    // On a short screen, scroll down as far as the first row without a result.
+    const firstOpen = rows.findIndex((row) => !hasEnded(row));
     const start = Math.max(0, Math.min(firstOpen, lines.length - height));
     this.#replace(lines.slice(start, start + height));
     this.#drawnAt = performance.now();
   }
 
-  #textOf(row: Row): string {
-    const { result, unconfirmed } = row;
-    if (result) return summaryOfRow({ ...row, result });
-    return this.#texts.get(row) ?? (unconfirmed ? WILL_REPEAT : "waiting");
+  #formatRow(row: Row, label: string, width: number): string {
+    const line = printable(label + this.#describeState(row)).slice(0, width);
+    if (!hasEnded(row) || row.isOptional) return line;
+    const summary = line.slice(label.length);
+    return line.slice(0, label.length) + this.#paint(summary, shadeOfRow(row));
+  }
+
+  #describeState(row: Row): string {
+    if (hasEnded(row)) return summaryOfRow(row);
+    return this.#texts.get(row) ?? (row.unconfirmed ? WILL_REPEAT : "waiting");
   }
 
   #replace(lines: readonly string[]): void {

@@ -9,7 +9,7 @@ import { examiner, type Knowledge } from "../../../tools/runner/knowledge.ts";
 import { asker } from "../../../tools/runner/reaction.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Task } from "../challenges/command.ts";
-import type { Row } from "./table.ts";
+import type { Row } from "./row.ts";
 
 const MAX_USAGE_LINES = 8;
 
@@ -18,6 +18,7 @@ export function untested(summary: string, lines: string[] = []): PlainResult {
   return plainResult("unknown", summary, lines);
 }
 
+/** The fields of a row for whose challenge there is no program. */
 export const NO_PROGRAM = {
   program: undefined,
   verdict: "no-program",
@@ -25,49 +26,61 @@ export const NO_PROGRAM = {
   result: untested("no program"),
 } as const satisfies Partial<Row>;
 
-/** Gives those rows their results, and removes their tasks. */
+/** A program that refuses every workload may be broken before it looks at the type, so its rows count. */
+const REFUSES_ALL = {
+  isOptional: false,
+  result: untested("not implemented", [
+    "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
+    HOW_TO_PASS,
+  ]),
+} as const satisfies Partial<Row>;
+
+/** A row whose program may not solve its challenge. */
+interface Doubtful {
+  row: Row;
+  test: NonNullable<Task<unknown>["test"]>;
+}
+
+/** Asks each shared program what it solves. The other rows get their results, and lose their tasks. */
 export async function dropUnsolved(
   tasks: Map<Row, Task<unknown>>,
   signal: AbortSignal,
 ): Promise<void> {
-  const testOf = (row: Row) => tasks.get(row)!.test!;
-  const doubtful = [...tasks.keys()].filter((row) =>
-    row.mayBeUnsolved && tasks.get(row)!.test
+  const doubtful = [...tasks].flatMap(([row, { test }]): Doubtful[] =>
+    row.mayBeUnsolved && test ? [{ row, test }] : []
   );
-  const unsolved: Row[] = [];
-  for (
-    const rows of groupBy(doubtful, (row) => JSON.stringify(testOf(row).named))
-      .values()
-  ) {
-    const test = testOf(rows[0]!);
-    const examine = examiner(asker(test, signal));
-    await Promise.all(rows.map(async (row) => {
+  const byProgram = groupBy(doubtful, ({ test }) => JSON.stringify(test.named));
+  for (const group of byProgram.values()) {
+    const examine = examiner(asker(group[0].test, signal));
+    await Promise.all(group.map(async ({ row, test }) => {
       // If the program can't be started, the row's own run says why.
-      const knowledge = await examine(testOf(row).workload).catch(() =>
-        undefined
-      );
-      if (row.isGuess && knowledge?.kind !== "known") {
-        return void tasks.delete(Object.assign(row, NO_PROGRAM));
-      }
-      const end = knowledge && endOf(knowledge);
-      if (!end || signal.aborted) return;
-      unsolved.push(Object.assign(row, end));
+      const knowledge = await examine(test.workload).catch(() => undefined);
+      const end = decide(row, knowledge, signal);
+      if (!end) return;
+      Object.assign(row, end);
       tasks.delete(row);
     }));
   }
-  // A program that refuses everything may be broken before it looks at the type.
   const running = [...tasks.keys()].map(({ program }) => program);
-  for (const row of unsolved) {
-    if (!row.isOptional || running.includes(row.program)) continue;
-    row.isOptional = false;
-    row.result!.lines = [
-      "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
-      HOW_TO_PASS,
-    ];
+  for (const { row } of doubtful) {
+    const refusesAll = row.verdict === "not-implemented" &&
+      !running.includes(row.program);
+    if (refusesAll) Object.assign(row, REFUSES_ALL);
   }
 }
 
-function endOf(knowledge: Knowledge): Partial<Row> | undefined {
+/** Returns the fields that end a row, or `undefined` if it must run. */
+function decide(
+  row: Row,
+  knowledge: Knowledge | undefined,
+  signal: AbortSignal,
+): Partial<Row> | undefined {
+  if (row.isGuess && knowledge?.kind !== "known") return NO_PROGRAM;
+  if (!knowledge || signal.aborted) return undefined;
+  return endFor(knowledge);
+}
+
+function endFor(knowledge: Knowledge): Partial<Row> | undefined {
   switch (knowledge.kind) {
     case "known":
     case "no-init":

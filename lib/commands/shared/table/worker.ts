@@ -2,14 +2,12 @@
  * The entry point of a worker thread that runs rows of a table, one at a time.
  */
 import { joinParent } from "../../../tools/process/worker_thread.ts";
-import { runOf } from "../../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../../util/command_line.ts";
-import { stringifyExact } from "../../../util/exact_json.ts";
 import { LEAKS_COMMAND } from "../../leaks/main.ts";
 import { TEST_COMMAND } from "../../test/main.ts";
 import { attempt } from "../challenges/attempt.ts";
 import type { ChallengeCommand } from "../challenges/command.ts";
-import type { Order, Report } from "./row_threads.ts";
+import { type Order, packResult, type Report } from "./row_threads.ts";
 
 type Command = Pick<ChallengeCommand<Flags, unknown>, "line" | "run">;
 
@@ -20,7 +18,8 @@ const interruption = new AbortController();
 
 const say = joinParent<Order, Report>(async (order) => {
   if (order === "interrupt") return interruption.abort();
-  const command = COMMANDS.find(({ line }) => line.name === order.command)!;
+  const command = COMMANDS.find(({ line }) => line.name === order.command);
+  if (!command) throw new Error(`${order.command} can't run in a thread`);
   const result = await attempt(command, order.task, {
     signal: interruption.signal,
     isRow: true,
@@ -29,8 +28,5 @@ const say = joinParent<Order, Report>(async (order) => {
     progress: (progress) => say({ progress }),
     started: () => say({ started: true }),
   });
-  const run = runOf(result);
-  const json = run && stringifyExact(run.json);
-  if (run) run.json = {};
-  say({ result, json });
+  say(packResult(result));
 });

@@ -1,12 +1,11 @@
 /** Combines the flags of `gyre test` with the defaults of a challenge or workload. */
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import {
-  type Arguments,
   flagsWithTrait,
-  parseFlags,
+  parseWithoutHelp,
   UsageError,
 } from "../../../util/command_line.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { TEST, type TestValues } from "./flags.ts";
 
 /**
@@ -18,9 +17,9 @@ export function defaultsOf(
   id: string | undefined,
 ): TestValues {
   const args = id === undefined
-    ? WORKLOADS[workload]!.defaults ?? []
-    : CHALLENGES.get(id)!.options.split(" ");
-  return (parseFlags(TEST, args) as Arguments<typeof TEST.flags>).values;
+    ? WORKLOADS[workload]?.defaults
+    : CHALLENGES.get(id)?.options.split(" ");
+  return parseWithoutHelp(TEST, args ?? []).values;
 }
 
 /** Fills in the defaults, and refuses flags that the workload can't be checked with. */
@@ -31,22 +30,20 @@ export function withDefaults(
   const given = Object.keys(flags);
   const namesNodes =
     flagsWithTrait(TEST.flags, "names-nodes", given).length > 0;
-  const all: TestValues = {
-    ...defaults,
-    ...namesNodes && { "node-count": undefined },
-    ...flags,
-  };
-  const { refused = [] } = WORKLOADS[all.workload]!;
+  // A default number of nodes would override the ids that the user has given.
+  const nodeCount = namesNodes ? undefined : defaults["node-count"];
+  const values: TestValues = { ...defaults, "node-count": nodeCount, ...flags };
+  const refused = WORKLOADS[values.workload]?.refused ?? [];
   const wrong = given.find((name) => refused.includes(name));
-  if (wrong === undefined) return all;
+  if (wrong === undefined) return values;
   throw new UsageError(
-    `the workload ${all.workload} can't be checked with --${wrong}: leave it out`,
+    `the workload ${values.workload} can't be checked with --${wrong}: leave it out`,
   );
 }
 
 /** Returns the flags whose values differ from those of a challenge. */
 export function changedFlags(
-  given: string[],
+  given: readonly string[],
   values: Record<string, unknown>,
   official: Record<string, unknown>,
 ): string[] {

@@ -1,13 +1,19 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
-import { firstOfMonth } from "../../../tools/process/node_clock.ts";
-import { MODEL_NAMES } from "../../../testing/maelstrom/consistency_names.ts";
 import {
   CHALLENGES,
+  type Limits,
   RECOVERY_SECONDS,
 } from "../../../testing/maelstrom/challenges.ts";
+import { MODEL_NAMES } from "../../../testing/maelstrom/consistency_names.ts";
 import { DISTRIBUTIONS } from "../../../testing/maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../../../testing/maelstrom/topology.ts";
-import { HIDDEN } from "../../../util/secrets.ts";
+import {
+  WORKLOAD_NAMES,
+  WORKLOADS,
+} from "../../../testing/maelstrom/workloads.ts";
+import { compiledLanguages } from "../../../tools/languages/runtimes.ts";
+import { firstOfMonth } from "../../../tools/process/node_clock.ts";
+import { NEMESIS_FAULTS } from "../../../tools/runner/options.ts";
 import {
   type CommandLine,
   type Flags,
@@ -19,13 +25,8 @@ import {
   UsageError,
 } from "../../../util/command_line.ts";
 import { formatHelpEntry } from "../../../util/help.ts";
+import { HIDDEN } from "../../../util/secrets.ts";
 import { COMMANDS } from "../commands.ts";
-import { compiledLanguages } from "../../../tools/languages/runtimes.ts";
-import { NEMESIS_FAULTS } from "../../../tools/runner/options.ts";
-import {
-  WORKLOAD_NAMES,
-  WORKLOADS,
-} from "../../../testing/maelstrom/workloads.ts";
 
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
@@ -47,15 +48,36 @@ export type TestTrait =
 
 const IGNORED = { traits: ["ignored", "neutral", "needs-bin"] } as const;
 
-function variable(text: string): readonly [name: string, value: string] {
+const TOPOLOGIES = TOPOLOGY_SHAPES.join(", ");
+
+/** An environment variable, as `--env` gives it. */
+export type Variable = readonly [name: string, value: string];
+
+function variable(text: string): Variable {
   const [, name, value] = /^([a-z_]\w*)=(.*)$/is.exec(text) ?? [];
+  if (name === undefined || value === undefined) {
+    throw new UsageError(`--env must have the form NAME=VALUE, got '${text}'`);
+  }
   if (value === HIDDEN) {
     throw new UsageError(
       `--env ${name}: replace ${HIDDEN} with the value, which reports hide`,
     );
   }
-  if (name !== undefined) return [name, value!];
-  throw new UsageError(`--env must have the form NAME=VALUE, got '${text}'`);
+  return [name, value];
+}
+
+function pastDate(text: string, label: string): string {
+  const date = new Date(text);
+  const isSince1970 = date.getTime() >= 0; // false for an invalid date, too
+  if (!isSince1970 || date.toISOString().split("T")[0] !== text) {
+    throw new UsageError(
+      `${label} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
+    );
+  }
+  if (date.getTime() <= Date.now()) return text;
+  throw new UsageError(
+    `${label} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
+  );
 }
 
 const FLAGS = {
@@ -177,9 +199,7 @@ const FLAGS = {
   },
   topology: {
     value: "NAME",
-    help: `the neighbours that broadcast nodes are given: ${
-      TOPOLOGY_SHAPES.join(", ")
-    }`,
+    help: `the neighbours that broadcast nodes are given: ${TOPOLOGIES}`,
     default: "grid",
     parse: oneOf(TOPOLOGY_SHAPES),
     traits: ["in-link"],
@@ -306,16 +326,25 @@ export function flagList(names: readonly string[]): string {
 
 /** Lists the challenges for the help. */
 function challengesHelp(): string {
-  const entries = [...CHALLENGES].map(([id, { title, options, limits }]) => {
-    const below = limits === undefined
-      ? ""
-      : `\nlimits: ${limits.messagesPerOperation} messages per operation, median latency ${limits.medianLatencyMs} ms, maximum ${limits.maximumLatencyMs} ms`;
-    return formatHelpEntry(id, `${title}\n${options}${below}`);
-  });
-  return `Challenges of Gossip Glomers; further options override theirs:\n${
-    entries.join("\n")
-  }`;
+  const lines = [
+    "Challenges of Gossip Glomers; further options override theirs:",
+  ];
+  for (const [id, { title, options, limits }] of CHALLENGES) {
+    const description = [title, options];
+    if (limits) description.push(describeLimits(limits));
+    lines.push(formatHelpEntry(id, description.join("\n")));
+  }
+  return lines.join("\n");
 }
+
+function describeLimits(
+  { messagesPerOperation, medianLatencyMs, maximumLatencyMs }: Limits,
+): string {
+  return `limits: ${messagesPerOperation} messages per operation, median latency ${medianLatencyMs} ms, maximum ${maximumLatencyMs} ms`;
+}
+
+const CALLBACKS_DEFAULTS = WORKLOADS["callbacks"]?.defaults?.join(" ");
+const IGNORED_FLAGS = flagList(flagsWithTrait(FLAGS, "ignored"));
 
 /** The forms that all commands with challenges have. */
 export const CHALLENGE_USAGE: readonly string[] = [
@@ -375,12 +404,8 @@ export const TEST: CommandLine<typeof FLAGS> = {
   },
   common: ["bin", "watch", "virtual-time", "seed", "verbose"],
   notes: [
-    `The default workload applies only with --bin and without a challenge. A challenge has its own defaults, and so does the workload callbacks: ${
-      WORKLOADS["callbacks"]!.defaults!.join(" ")
-    }. ARGUMENTS go to the program.`,
-    `These options of Maelstrom have no effect: ${
-      flagList(flagsWithTrait(FLAGS, "ignored"))
-    }.`,
+    `The default workload applies only with --bin and without a challenge. A challenge has its own defaults, and so does the workload callbacks: ${CALLBACKS_DEFAULTS}. ARGUMENTS go to the program.`,
+    `These options of Maelstrom have no effect: ${IGNORED_FLAGS}.`,
     challengesHelp(),
     "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file. A single program that answers pending_count gets the callback exercise.",
     "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 no verdict, 254 wrong arguments or samples, 255 the test could not go on, for example because a node crashed.",
@@ -389,16 +414,3 @@ export const TEST: CommandLine<typeof FLAGS> = {
   allowsRepeats: true,
   usageExitCode: 254,
 };
-
-function pastDate(text: string, label: string): string {
-  const date = new Date(text);
-  if (!(date.getTime() >= 0) || date.toISOString().split("T")[0] !== text) {
-    throw new UsageError(
-      `${label} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
-    );
-  }
-  if (date.getTime() <= Date.now()) return text;
-  throw new UsageError(
-    `${label} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
-  );
-}

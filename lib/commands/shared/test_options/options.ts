@@ -1,6 +1,6 @@
 /** Turns the arguments of `gyre test` into the options of a test. */
 import { readFileSync } from "node:fs";
-import type { ChosenChallenge } from "../../../tools/diagnosis/analysis/summary.ts";
+import { SERVICES } from "../../../core/node/services.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { workloadOf } from "../../../testing/maelstrom/challenges.ts";
 import { resolveModels } from "../../../testing/maelstrom/consistency_names.ts";
@@ -8,25 +8,28 @@ import {
   isGyreOnlyWorkload,
   WORKLOAD_NAMES,
 } from "../../../testing/maelstrom/workloads.ts";
-import { SERVICES } from "../../../core/node/services.ts";
+import type { ChosenChallenge } from "../../../tools/diagnosis/analysis/summary.ts";
+import type { NodeCommand, Source } from "../../../tools/languages/runtime.ts";
 import type { Pace } from "../../../tools/process/machine.ts";
 import { firstOfMonth } from "../../../tools/process/node_clock.ts";
 import {
   NEMESIS_FAULTS,
   type TestOptions,
 } from "../../../tools/runner/options.ts";
-import type { Source } from "../../../tools/languages/runtime.ts";
 import {
   type Arguments,
   type Flags,
   flagsWithTrait,
   UsageError,
 } from "../../../util/command_line.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { unknownChallenge } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { type Program, sourceOrProgramOf } from "../program.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./defaults.ts";
 import { TEST, type TestValues } from "./flags.ts";
+
+const MAX_CLIENTS = 100_000;
 
 /** The challenge of a command line, and the arguments for its program. */
 export type TestWords = Pick<Request<Flags>, "challenge"> & {
@@ -52,7 +55,10 @@ export function randomSeed(): number {
 /** The tests that a command line asks for. */
 export interface TestCommand {
   /** The test; its seed is missing if none was given. */
-  options: Omit<TestOptions, "seed"> & { seed: number | undefined };
+  options: Omit<TestOptions, "seed"> & {
+    seed: number | undefined;
+    date: string;
+  };
   /** The source that `--bin` names. The caller builds it, and replaces `options.bin`. */
   source: Source | undefined;
   testCount: number;
@@ -80,29 +86,22 @@ export function testCommandOf(
 ): TestCommand {
   const given = Object.keys(flags).filter((name) => name in TEST.flags);
   if (id !== undefined) checkChallenge(id, flags.workload);
-  const programArgs = [...positionals, ...rest];
+  const args = [...positionals, ...rest];
   const defaults = defaultsOf(flags, id);
   const values = withDefaults(flags, defaults);
-  checkProgramArguments(flags, programArgs, id);
+  checkProgramArguments(flags, args, id);
   const nodeIds = nodeIdsOf(values);
-  if (id !== undefined && /^\d+$/.test(values.nodes ?? "")) {
-    throw new UsageError(
-      `'${values.nodes}' is not a list of node ids: did you mean --node-count ${values.nodes}?`,
-    );
-  }
-  const env = values.env.length > 0
-    ? Object.fromEntries(values.env)
-    : undefined;
-  const named = program
-    ? undefined
-    : { bin: values.bin!, args: programArgs, ...env && { env } };
+  if (id !== undefined) refuseCountAsIds(values);
+
+  const named = namedProgram(values, args);
   const { source, warning, forMaelstrom, ...command }: Program = program ??
-    sourceOrProgramOf(values.bin, programArgs, env);
-  const advice =
-    forMaelstrom && !isGyreOnlyWorkload(values.workload) && !values.samples
-      ? `. ${forMaelstrom}`
-      : "";
+    sourceOrProgramOf(named.bin, args, named.env);
   const ignored = flagsWithTrait(TEST.flags, "ignored", given);
+  const warnings = ignored.map(hasNoEffect);
+  if (warning) {
+    const mentionsMaelstrom = forMaelstrom && canMaelstromRun(values);
+    warnings.push(mentionsMaelstrom ? `${warning}. ${forMaelstrom}` : warning);
+  }
   return {
     source,
     testCount: values["test-count"],
@@ -113,36 +112,63 @@ export function testCommandOf(
       !given.includes("samples"),
     strict: values.strict,
     ignored,
-    warnings: [
-      ...ignored.map(hasNoEffect),
-      ...warning ? [warning + advice] : [],
-    ],
+    warnings,
     options: {
       workload: values.workload,
       ...command,
-      named,
-      pace: values["virtual-time"] ? USUAL_PACE : undefined,
-      date: values.date ?? firstOfMonth(),
-      nodeIds,
-      concurrency: concurrencyOf(values.concurrency, nodeIds.length),
-      timeLimitMs: values["time-limit"] * 1000,
-      recoveryMs: values["recovery-time"] * 1000,
-      rate: values.rate,
-      latency: { distribution: values["latency-dist"], meanMs: values.latency },
-      nemesis: values.nemesis,
-      nemesisIntervalMs: values["nemesis-interval"] * 1000,
-      topology: values.topology,
-      availability: values.availability,
-      consistencyModels: resolveModels(values["consistency-models"]),
-      keyCount: values["key-count"],
-      maxTxnLength: values["max-txn-length"],
-      maxWritesPerKey: values["max-writes-per-key"],
-      logStderr: values["log-stderr"],
-      logNetSend: values["log-net-send"],
-      logNetRecv: values["log-net-recv"],
-      seed: values.seed,
+      named: program ? undefined : named,
+      ...runOptions(values, nodeIds),
     },
   };
+}
+
+function namedProgram(
+  { bin = "", env }: TestValues,
+  args: readonly string[],
+): NodeCommand {
+  if (env.length === 0) return { bin, args };
+  return { bin, args, env: Object.fromEntries(env) };
+}
+
+function canMaelstromRun({ workload, samples }: TestValues): boolean {
+  return !isGyreOnlyWorkload(workload) && !samples;
+}
+
+/** Returns the options that don't depend on the program. */
+function runOptions(
+  values: TestValues,
+  nodeIds: readonly string[],
+): Omit<TestCommand["options"], "workload" | "bin" | "args"> {
+  return {
+    pace: values["virtual-time"] ? USUAL_PACE : undefined,
+    date: values.date ?? firstOfMonth(),
+    nodeIds,
+    concurrency: concurrencyOf(values.concurrency, nodeIds.length),
+    timeLimitMs: values["time-limit"] * 1000,
+    recoveryMs: values["recovery-time"] * 1000,
+    rate: values.rate,
+    latency: { distribution: values["latency-dist"], meanMs: values.latency },
+    nemesis: values.nemesis,
+    nemesisIntervalMs: values["nemesis-interval"] * 1000,
+    topology: values.topology,
+    availability: values.availability,
+    consistencyModels: resolveModels(values["consistency-models"]),
+    keyCount: values["key-count"],
+    maxTxnLength: values["max-txn-length"],
+    maxWritesPerKey: values["max-writes-per-key"],
+    logStderr: values["log-stderr"],
+    logNetSend: values["log-net-send"],
+    logNetRecv: values["log-net-recv"],
+    seed: values.seed,
+  };
+}
+
+/** Maelstrom reads `--nodes 3` as one node with the id "3", which no challenge needs. */
+function refuseCountAsIds({ nodes = "" }: TestValues): void {
+  if (!/^\d+$/.test(nodes)) return;
+  throw new UsageError(
+    `'${nodes}' is not a list of node ids: did you mean --node-count ${nodes}?`,
+  );
 }
 
 function checkChallenge(id: string, given: string | undefined): void {
@@ -163,9 +189,10 @@ function checkProgramArguments(
   [first = ""]: readonly string[],
   id: string | undefined,
 ): void {
-  const isOther = first !== TEST.flags.workload.default;
-  const isNamed = id || workload || samples;
-  if (!isNamed && isOther && WORKLOAD_NAMES.includes(first)) {
+  const usesDefault = !id && !workload && !samples;
+  const isOtherWorkload = WORKLOAD_NAMES.includes(first) &&
+    first !== TEST.flags.workload.default;
+  if (usesDefault && isOtherWorkload) {
     throw new UsageError(
       `'${first}' would be an argument for the program: did you mean -w ${first}?`,
     );
@@ -205,13 +232,15 @@ function readLines(file: string): string[] {
   try {
     return readFileSync(file, "utf8").split("\n");
   } catch (error) {
-    throw new UsageError(
-      `--nodes-file can't be read: ${(error as Error).message}`,
-    );
+    throw new UsageError(`--nodes-file can't be read: ${errorMessage(error)}`);
   }
 }
 
-/** @throws {UsageError} The text is no value of `--concurrency`. */
+/**
+ * Reads a number of clients, such as "10" or "2n".
+ *
+ * @throws {UsageError} The text is no value of `--concurrency`.
+ */
 export function concurrencyOf(
   text: string,
   nodes: number,
@@ -219,7 +248,7 @@ export function concurrencyOf(
 ): number {
   const [, count, perNode] = /^(\d+)(n?)$/.exec(text) ?? [];
   const clients = Number(count) * (perNode === "n" ? nodes : 1);
-  if (clients >= 1 && clients <= 100_000) return clients;
+  if (clients >= 1 && clients <= MAX_CLIENTS) return clients;
   throw new UsageError(
     `${label} must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
   );

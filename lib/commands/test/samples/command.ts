@@ -23,7 +23,7 @@ import type { SampleSet } from "./sample.ts";
 import { samplesVerdict } from "./verdict.ts";
 
 /** All other flags concern a cluster, or several challenges. */
-const FLAGS: readonly string[] = [
+const ALLOWED_FLAGS: readonly string[] = [
   "samples",
   "bin",
   "env",
@@ -46,15 +46,15 @@ export function samplesOf(
   { challenge, parsed: { given, labels, values } }: Request<typeof TEST.flags>,
 ): SampleSet | undefined {
   if (values.samples === undefined) return undefined;
-  const flag = given.find((name) => !FLAGS.includes(name));
-  if (!flag && !challenge) return readSamples(values.samples);
-  throw new UsageError(
-    `--samples runs only the samples: leave out ${
-      challenge ? "the challenge" : labels[flag!]
-    }`,
-  );
+  const refuse = (part: string) =>
+    new UsageError(`--samples runs only the samples: leave out ${part}`);
+  if (challenge) throw refuse("the challenge");
+  const flag = given.find((name) => !ALLOWED_FLAGS.includes(name));
+  if (flag) throw refuse(labels[flag] ?? `--${flag}`);
+  return readSamples(values.samples);
 }
 
+/** After Ctrl-C, the verdict covers the samples that have run. */
 export async function runSamples(
   set: SampleSet,
   graded: GradedTest,
@@ -77,7 +77,7 @@ export async function runSamples(
   } catch (error) {
     if (!signal.aborted) {
       const needsRealTime = error instanceof MachineError;
-      if (!(needsRealTime && graded.triesVirtualTime)) throw error;
+      if (!needsRealTime || !graded.triesVirtualTime) throw error;
       return await runSamples(set, inRealTime(graded, context), context);
     }
     // A watch cancels a round only to start the next one, or to end.

@@ -38,6 +38,7 @@ interface Place {
   outputLine?: number;
 }
 
+/** A line of a sample that looks wrong. */
 export interface Doubt extends Place {
   flaw: Flaw;
   /** Whether the file is more likely at fault than the program. The sample then gets no verdict. */
@@ -154,8 +155,8 @@ export function describeDoubt({ flaw, line }: Doubt): string {
       return `${place} is not JSON: ${problem}`;
     }
     case "text-among-messages": {
-      const what = isBlank(line.text) ? "empty" : "text";
-      return `${place} is ${what}, but the other lines are messages`;
+      const content = isBlank(line.text) ? "empty" : "text";
+      return `${place} is ${content}, but the other lines are messages`;
     }
     case "odd-character":
       return `${place} has ${describeCharacter(flaw.character)}`;

@@ -89,11 +89,11 @@ function readPair(files: readonly string[]): CopiedSample {
     );
   }
   const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };
-  return sampleFrom(title, readBlock(input), readBlock(expected));
+  return sampleFrom(title, readFile(input), readFile(expected));
 }
 
 /** Reads an input or an output. It may have been copied with its code fence. */
-function readBlock(path: string): Line[] {
+function readFile(path: string): Line[] {
   const lines = withoutBlankEnd(withoutButtons(readLines(path)));
   const isFenced = [lines[0], lines.at(-1)]
     .every((line) => line && isFence(line.text));

@@ -1,6 +1,6 @@
 /** Recognises the labels around the samples of a page. */
 import { scanJson } from "../../shared/copied/scan_json.ts";
-import { asSeen, isButton, isJson, type Line } from "./lines.ts";
+import { asSeen, isBlank, isButton, isJson, type Line } from "./lines.ts";
 
 // These patterns apply to a line without its markup. Pasting may append the label of a button.
 export const INPUT = /^(sample )?input( \d+)?( \(stdin\))?( ?copy)?$/i;
@@ -29,11 +29,13 @@ export function withoutQuoting(lines: readonly Line[]): readonly Line[] {
   }));
 }
 
+/** Removes the marks of a heading or of bold text, and a closing colon. */
 export function withoutMarkup(text: string): string {
   return asSeen(text).replace(HEADING, "").replaceAll("*", "").trim()
     .replace(/:$/, "");
 }
 
+/** Returns a sample's title, without its number and its timeout. A rule of dashes has none. */
 export function titleIn(text: string): string {
   return text.replace(TIMEOUT, "").replace(/^\d+\. |^-+$/, "").trim();
 }
@@ -50,26 +52,31 @@ export function splitAtLabels(line: Line): Line[] {
   const { text } = line;
   // Most lines are whole messages, and parsing is faster than scanning.
   if (text.trimEnd().endsWith("}") && isJson(text)) return [line];
-  const parts: string[] = [];
-  let hasLabel = false;
-  for (let offset = 0;;) {
-    const brace = text.indexOf("{", offset);
-    const words = text.slice(offset, brace === -1 ? undefined : brace);
-    const labels = words.split(BEFORE_INPUT).filter((part) => asSeen(part));
-    // With a colon, "Input: {…}" is an example in the exercise's prose.
-    if (!labels.every(isJoinedLabel)) return [line];
-    hasLabel ||= labels.length > 0;
-    parts.push(...labels);
-    if (brace === -1) break;
-    const { end, error } = scanJson(text, brace);
-    if (error) return [line];
-    parts.push(text.slice(brace, end));
-    offset = end;
-  }
+  const parts = splitIntoParts(text) ?? [];
+  const hasLabel = parts.some((part) => !part.startsWith("{"));
   const isJoined = hasLabel && parts.length > 1;
   return isJoined ? parts.map((text) => ({ ...line, text })) : [line];
 }
 
+/** Returns the labels and JSON objects of a text, or `undefined` if it has anything else. */
+function splitIntoParts(text: string): string[] | undefined {
+  const parts: string[] = [];
+  let offset = 0;
+  while (true) {
+    const brace = text.indexOf("{", offset);
+    const words = text.slice(offset, brace === -1 ? undefined : brace);
+    const labels = words.split(BEFORE_INPUT).filter((part) => !isBlank(part));
+    if (!labels.every(isJoinedLabel)) return undefined;
+    parts.push(...labels);
+    if (brace === -1) return parts;
+    const { end, error } = scanJson(text, brace);
+    if (error) return undefined;
+    parts.push(text.slice(brace, end));
+    offset = end;
+  }
+}
+
+/** With a colon, "Input: {…}" is an example in the exercise's prose. */
 function isJoinedLabel(text: string): boolean {
-  return isButton(text) || isLabel(text) && !asSeen(text).endsWith(":");
+  return isButton(text) || (isLabel(text) && !asSeen(text).endsWith(":"));
 }

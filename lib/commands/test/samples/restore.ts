@@ -26,36 +26,39 @@ export interface Restored {
 /** @throws {UsageError} Copying has damaged a message, and its meaning is uncertain. */
 export function restoreMessages(block: readonly Line[]): Restored {
   const text = block.map((line) => line.text).join("\n");
-  const repairs = new Set<OddKind>();
+  const restored: Restored = { lines: [], repairs: new Set() };
+  /** The offset of the current line in `text`. */
+  let offset = 0;
+  /** The lines before this index belong to messages that have been restored. */
+  let nextIndex = 0;
+  for (const [index, line] of block.entries()) {
+    if (index >= nextIndex) nextIndex = index + restoreAt(line, index);
+    offset += line.text.length + 1;
+  }
+  return restored;
 
-  /** Restores the lines of one message, or of several joined ones. `count` is their number in the block. */
-  const restoreAt = (index: number, offset: number) => {
-    const line = block[index]!;
+  /** Restores one message, or several joined ones. Returns the number of lines that they took. */
+  function restoreAt(line: Line, index: number): number {
     const isIntact = !opensObject(line.text) || isJson(line.text);
-    if (isIntact) return { lines: [line], count: 1 };
-
-    const { messages, end } = readMessages(text, offset, repairs);
+    if (isIntact) {
+      restored.lines.push(line);
+      return 1;
+    }
+    const { messages, end } = readMessages(text, offset, restored.repairs);
     const breaks = text.slice(offset, end).split("\n").length - 1;
     if (messages) {
-      const lines = messages.map((json) => ({ ...line, text: json }));
-      return { lines, count: breaks + 1 };
+      for (const json of messages) restored.lines.push({ ...line, text: json });
+      return breaks + 1;
     }
-    refuseDamage(block.slice(index, index + MAX_WRAPPED), breaks);
+    const following = block.slice(index, index + MAX_WRAPPED);
+    refuseDamage(following, following[breaks] ?? line);
     // The line of the error may start a message of its own.
     const count = Math.max(breaks, 1);
-    return { lines: block.slice(index, index + count), count };
-  };
-
-  const parts: Line[][] = [];
-  for (let index = 0, offset = 0; index < block.length;) {
-    const { lines, count } = restoreAt(index, offset);
-    parts.push(lines);
-    for (const line of block.slice(index, index + count)) {
-      offset += line.text.length + 1;
+    for (const kept of block.slice(index, index + count)) {
+      restored.lines.push(kept);
     }
-    index += count;
+    return count;
   }
-  return { lines: parts.flat(), repairs };
 }
 
 /** Reads messages until one ends with its line. There are none if other text comes first. */
@@ -85,10 +88,9 @@ function endsLine(text: string, offset: number): boolean {
  * pattern in an expected line.
  *
  * @param lines The lines from the start of the broken JSON.
- * @param errorIndex The index of the line in which it breaks.
+ * @param line The line in which it breaks.
  */
-function refuseDamage(lines: readonly Line[], errorIndex: number): void {
-  const line = lines[errorIndex] ?? lines[0]!;
+function refuseDamage(lines: readonly Line[], line: Line): void {
   const texts = lines.map(({ text }) => text);
   const joined = scanJson(texts.join(""), 0);
   const isWrapped = !joined.error && isMessage(joined.json) &&

@@ -1,9 +1,9 @@
 /** Makes a sample from the lines of its input and its output. */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
 import { type Doubt, findDoubts } from "./doubts.ts";
 import { type Line, mistakeIn } from "./lines.ts";
 import { restoreMessages } from "./restore.ts";
-import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
 
 /** A sample from the user's files. */
 export interface CopiedSample extends Sample {

@@ -5,22 +5,26 @@ import {
   type Grade,
 } from "../../../tools/diagnosis/analysis/ending.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
-import { uncheckedNote } from "../../../tools/diagnosis/words/note.ts";
+import {
+  type Statement,
+  uncheckedNote,
+} from "../../../tools/diagnosis/words/note.ts";
 import type { Invocation } from "../../../tools/report/pages/first_screen.ts";
 import type { CheckResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { SampleResult } from "../../../tools/runner/samples/check.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import { plural } from "../../../util/plural.ts";
+import { describeRepeat } from "../../shared/challenges/arguments.ts";
 import { describeDoubt, relevantDoubt } from "./doubts.ts";
 import type { SampleSet } from "./sample.ts";
 import {
-  detailsOf,
-  hintsOf,
+  collectHints,
+  collectRemarks,
+  describeSample,
   type Judged,
-  remarksOf,
   replyReservations,
-  rowOf,
+  tableRow,
 } from "./words.ts";
 
 export interface SamplesRun extends SampleSet {
@@ -38,32 +42,34 @@ export function samplesVerdict(
   const judged = judge(run);
   const grade = gradeOf(judged, run);
   const passed = grade === "valid";
-  const hints = hintsOf(judged);
+  const hints = collectHints(judged);
   const reservations = replyReservations(judged);
   if (hints.length > 0) {
     reservations.push({ kind: "risk", hints: hints.length });
   }
   const ending = checkEnding(grade, options, reservations);
-  const summary = summaryOf(ending, judged, run);
-  const lines = [
+  const summary = summarize(ending, judged, run);
+  const lines: Statement[] = [
     summary,
-    ...indentedTable(judged.map(rowOf)),
-    ...judged.flatMap((result) => detailsOf(result, isVerbose)),
-    ...remarksOf(judged, run.skipped, isVerbose),
+    ...indentedTable(judged.map(tableRow)),
+    ...judged.flatMap((result) => describeSample(result, isVerbose)),
+    ...collectRemarks(judged, run.skipped, isVerbose),
     ...hints.map((text) => `Hint: ${text}.`),
-    ...passed ? [uncheckedNote(limitsOf(options))] : [],
   ];
+  if (passed) lines.push(uncheckedNote(describeUnchecked(options)));
+  // Only a run in virtual time can be repeated exactly.
+  const timing = pace ? { seed, date } : {};
   const json = {
     kind: "samples",
     program,
     verdict: passed || grade === "invalid" ? grade : "unknown",
     passed,
-    ...pace && { seed, date },
-    samples: judged.map(jsonOf),
+    ...timing,
+    samples: judged.map(toJson),
     skipped: run.skipped,
     hints,
   };
-  const repeat = pace && `add --seed ${seed} --date ${date}`;
+  const repeat = pace && describeRepeat(seed, date);
   return {
     kind: "check",
     ending,
@@ -79,7 +85,7 @@ export function samplesVerdict(
 function judge({ samples, results }: SamplesRun): Judged[] {
   return results.map((result, index) => {
     const { difference } = result;
-    const doubt = relevantDoubt(samples[index]!.doubts, difference);
+    const doubt = relevantDoubt(samples[index]?.doubts ?? [], difference);
     const failure = doubt?.blamesFile ? "unclear" : "failed";
     const outcome = difference ? failure : "passed";
     return { ...result, number: index + 1, outcome, doubt };
@@ -94,7 +100,7 @@ function gradeOf(judged: readonly Judged[], run: SamplesRun): Grade {
   return has("unclear") ? "refused" : "valid";
 }
 
-function summaryOf(
+function summarize(
   { grade, reservations }: Ending,
   judged: readonly Judged[],
   { samples }: SamplesRun,
@@ -112,14 +118,14 @@ function summaryOf(
     : `Valid: ${all} passed${mainQualifier(reservations)}.`;
 }
 
-function limitsOf({ pace }: TestOptions): string {
+function describeUnchecked({ pace }: TestOptions): string {
   const races = pace
     ? "; races that change the order of lines (they need real time)"
     : "";
   return `any other input${races}. Only these samples ran, and the task may have more tests`;
 }
 
-function jsonOf(result: Judged): object {
+function toJson(result: Judged): object {
   const { sample, lines, log, number: _, doubt, ...facts } = result;
   return {
     name: sample.name,

@@ -23,8 +23,9 @@ import { plural } from "../../../util/plural.ts";
 import { describeDoubt, type Doubt } from "./doubts.ts";
 import { listFiles } from "./files.ts";
 
-const MAX_NAME = 60;
+const MAX_NAME_LENGTH = 60;
 
+/** The result of a sample, weighed against the doubts about its file. */
 export interface Judged extends SampleResult {
   /** It counts from 1. */
   number: number;
@@ -33,9 +34,9 @@ export interface Judged extends SampleResult {
   doubt: Doubt | undefined;
 }
 
-export function rowOf(result: Judged): string[] {
+export function tableRow(result: Judged): string[] {
   const { number, outcome, sample } = result;
-  const name = plainText(sample.name.slice(0, MAX_NAME));
+  const name = plainText(sample.name.slice(0, MAX_NAME_LENGTH));
   const qualifier = mainQualifier(replyReservations([result]));
   return [String(number), outcome + qualifier, name];
 }
@@ -53,7 +54,8 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
   return found;
 }
 
-export function detailsOf(result: Judged, isVerbose: boolean): string[] {
+/** Returns the evidence of a failure, or the remarks on a pass. */
+export function describeSample(result: Judged, isVerbose: boolean): string[] {
   const { number, difference, doubt, uncompared, unanswered, exit, log } =
     result;
   const paragraph = (heading: string, lines: readonly string[]) => [
@@ -89,7 +91,7 @@ function doubtText(doubt: Doubt): string {
 }
 
 /** Says what Gyre has left out or added. */
-export function remarksOf(
+export function collectRemarks(
   results: readonly Judged[],
   skipped: readonly string[],
   isVerbose: boolean,
@@ -126,7 +128,7 @@ export function remarksOf(
 }
 
 /** Returns each kind of hint at most once, for the first sample that has it. */
-export function hintsOf(results: readonly Judged[]): string[] {
+export function collectHints(results: readonly Judged[]): string[] {
   const firstOf = (hintFor: (result: Judged) => string | undefined) =>
     results.flatMap((result) => hintFor(result) ?? []).slice(0, 1);
   return [

@@ -14,7 +14,8 @@ export function onEnter(listener: () => void): (() => void) | undefined {
 /** The system stops a background job that reads from its terminal. Only Linux has this file. */
 function isInBackground(): boolean {
   const stat = textOf("/proc/self/stat");
-  const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(")") + 2)
-    .split(" ");
-  return group !== foreground;
+  // The fields follow the program's name, which is in parentheses and may contain any character.
+  const fields = stat.slice(stat.lastIndexOf(")") + ") ".length).split(" ");
+  const [_state, _parent, group, _session, _terminal, foregroundGroup] = fields;
+  return group !== foregroundGroup;
 }

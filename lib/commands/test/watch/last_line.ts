@@ -11,6 +11,7 @@ import {
   withWarning,
 } from "../../../tools/diagnosis/words/ending_words.ts";
 import type { Paint } from "../../../tools/report/terminal/verdict_colour.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isFinding, type StepResult } from "../../shared/round/round.ts";
 
 /** The words for the results that are no pass, from the worst to the best. */
@@ -21,19 +22,27 @@ const OTHERS = {
   "without a verdict": "unknown",
 } as const satisfies Record<string, Grade>;
 
+/** Returns a line such as "Short search: passed. Test: failed." For a table, it has counts. */
 export function lastLine(results: readonly StepResult[], paint: Paint): string {
-  const isTable = results.some(({ name }) => name !== results[0]?.name);
-  const textOf = (step: StepResult["step"]) => {
-    const own = results.filter((result) => result.step === step);
-    const latest = [...new Map(own.map((last) => [last.name, last])).values()];
+  const isTable = new Set(results.map(({ name }) => name)).size > 1;
+  function describe(step: StepResult["step"]): string {
+    const latest = latestByName(
+      results.filter((result) => result.step === step),
+    );
+    if (latest.length === 0) return paint("not run", "unknown");
     const parts = [
       ...otherParts(latest, isTable),
       ...passParts(latest, isTable),
     ];
-    return parts.map((part) => paint(...part)).join(", ") ||
-      paint("not run", "unknown");
-  };
-  return `Short search: ${textOf("search")}. Test: ${textOf("test")}.`;
+    return parts.map(([text, shade]) => paint(text, shade)).join(", ");
+  }
+  return `Short search: ${describe("search")}. Test: ${describe("test")}.`;
+}
+
+/** A round may record a row several times. */
+function latestByName(results: readonly StepResult[]): StepResult[] {
+  const byName = new Map(results.map((result) => [result.name, result]));
+  return [...byName.values()];
 }
 
 type Part = [text: string, shade: Grade];
@@ -64,7 +73,7 @@ function passParts(results: readonly StepResult[], isTable: boolean): Part[] {
   const reserved = passes.filter(({ ending }) => isReservedPass(ending));
   const plain = passes.length - reserved.length;
   const parts: Part[] = [];
-  if (reserved[0]) {
+  if (isNonEmpty(reserved)) {
     const { ending } = reserved[0];
     const text = isTable
       ? reservedPassesText(reserved)

@@ -9,6 +9,7 @@ import {
   type StepResult,
 } from "../../shared/round/round.ts";
 
+/** Learns from the events of each round, and removes the runs that later ones supersede. */
 export class Memory {
   /** By challenge: whether its latest test passed. */
   readonly #tests = new Map<string, boolean>();
@@ -16,7 +17,9 @@ export class Memory {
   readonly #findings = new Set<string>();
   /** The latest complete run of each name that this watch has stored. */
   readonly #kept = new Map<string, string>();
+  /** The files that have changed since the last complete round. */
   readonly #changed = new Set<string>();
+  /** The notes that complete rounds have printed. */
   readonly #said = new Set<string>();
 
   get facts(): Omit<Round, "args" | "journal"> {

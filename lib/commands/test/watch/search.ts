@@ -1,9 +1,11 @@
 /** The short search before each test of a watch. It finds many mistakes sooner, and races that virtual time hides. */
+import { isHint, noteText } from "../../../tools/diagnosis/words/note.ts";
 import {
-  type Arguments,
-  parseFlags,
-  UsageError,
-} from "../../../util/command_line.ts";
+  type CommandResult,
+  runOf,
+  searchOf,
+} from "../../../tools/report/terminal/command_result.ts";
+import { parseWithoutHelp, UsageError } from "../../../util/command_line.ts";
 import { requestOf, withArguments } from "../../shared/challenges/arguments.ts";
 import type {
   Output,
@@ -12,12 +14,9 @@ import type {
   Workshop,
 } from "../../shared/challenges/command.ts";
 import {
-  type SimCommand,
-  simCommand,
-  type SimOptions,
-} from "../../sim/command.ts";
-import { SIM } from "../../sim/flags.ts";
-import type { GradedTest } from "../run.ts";
+  type Abridged,
+  runWithVerdict,
+} from "../../shared/challenges/print_verdict.ts";
 import {
   endingOfProgram,
   isFinding,
@@ -26,15 +25,12 @@ import {
 } from "../../shared/round/round.ts";
 import { VERDICT_ROWS } from "../../shared/round/screen.ts";
 import {
-  type CommandResult,
-  runOf,
-  searchOf,
-} from "../../../tools/report/terminal/command_result.ts";
-import { isHint, noteText } from "../../../tools/diagnosis/words/note.ts";
-import {
-  type Abridged,
-  runWithVerdict,
-} from "../../shared/challenges/print_verdict.ts";
+  type SimCommand,
+  simCommand,
+  type SimOptions,
+} from "../../sim/command.ts";
+import { SIM } from "../../sim/flags.ts";
+import type { GradedTest } from "../run.ts";
 
 /** Four seeds in a row include each style of run. */
 const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
@@ -56,7 +52,7 @@ export async function searchBriefly(
   const abridge = (result: CommandResult): Abridged | undefined =>
     isFinding(endingOfProgram(result))
       ? undefined
-      : { result: briefly(result, output.isRow) };
+      : { result: shortenResult(result, output.isRow) };
   const report = (result: CommandResult) => {
     const path = runOf(result)?.stored?.directory;
     record(round, { kind: "stored", name: `search of ${name}`, path });
@@ -82,7 +78,7 @@ export async function searchBriefly(
  * Shortens a result without a finding. The test will probably have the same problem, and
  * explain it. But it may lack the search's hints, so the first of those stays.
  */
-function briefly(result: CommandResult, isRow: boolean): CommandResult {
+function shortenResult(result: CommandResult, isRow: boolean): CommandResult {
   const { ending, summary } = result;
   if (isRow) return { kind: "plain", ending, summary, lines: [] };
   if (result.kind === "error") {
@@ -98,14 +94,11 @@ async function prepare(
   { sim, test: { seed, date } }: GradedTest,
   workshop: Workshop,
 ): Promise<Task<SimOptions> | undefined> {
-  const args = withArguments(sim, [
-    ...FLAGS,
-    "--seed",
-    String(seed),
-    ...date ? ["--date", date] : [],
-  ]);
+  const flags = [...FLAGS, "--seed", String(seed)];
+  if (date) flags.push("--date", date);
+  const args = withArguments(sim, flags);
   try {
-    const parsed = parseFlags(SIM, args) as Arguments<typeof SIM.flags>;
+    const parsed = parseWithoutHelp(SIM, args);
     // The test has given the same warnings.
     const task = await command.prepare(requestOf(parsed, args), {
       ...workshop,

@@ -2,16 +2,16 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
+import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
 import {
   createRunFolder,
   removeRunFolder,
 } from "../../../tools/process/run_folder.ts";
+import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
 import {
   interruptibly,
   outlastInterrupts,
 } from "../../../tools/system/interrupt.ts";
-import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
-import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
 import { UsageError } from "../../../util/command_line.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 import { plural } from "../../../util/plural.ts";
@@ -20,14 +20,14 @@ import {
   withoutSwitch,
 } from "../../shared/challenges/arguments.ts";
 import type { Self } from "../../shared/commands.ts";
+import { eventsIn, type StepResult } from "../../shared/round/round.ts";
+import { clearScreen, screenOf } from "../../shared/round/screen.ts";
 import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
 import { onEnter } from "./enter.ts";
 import { lastLine } from "./last_line.ts";
 import { Memory } from "./memory.ts";
-import { eventsIn, type StepResult } from "../../shared/round/round.ts";
 import { RoundProcess } from "./round_process.ts";
-import { clearScreen, screenOf } from "../../shared/round/screen.ts";
 import { Sources } from "./sources.ts";
 
 /**
@@ -46,9 +46,9 @@ export async function watch(
   }
   outlastInterrupts(); // a second Ctrl-C must not skip the clean-up
   const folder = createRunFolder();
-  const state = new Watch(self, join(folder, "journal"), new Sources(samples));
-  const own = withoutSwitch(args, "--watch");
-  await interruptibly((signal) => state.run(values, own, signal))
+  const rounds = new Watch(self, join(folder, "journal"), new Sources(samples));
+  const roundArgs = withoutSwitch(args, "--watch");
+  await interruptibly((signal) => rounds.run(values, roundArgs, signal))
     .finally(() => removeRunFolder(folder));
 }
 
@@ -57,7 +57,10 @@ class Watch {
   readonly #journal: string;
   readonly #sources: Sources;
   readonly #memory = new Memory();
+  /** The process of the next round, which has started ahead of time. */
   #next: RoundProcess;
+  /** Ends the current wait for a change. */
+  #wakeUp = new AbortController();
 
   constructor(self: Self, journal: string, sources: Sources) {
     this.#sources = sources;
@@ -67,37 +70,46 @@ class Watch {
   }
 
   async run(
-    { bin, json, seed: fixedSeed }: TestValues,
+    { bin = ".", json, seed: fixedSeed }: TestValues,
     args: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    this.#sources.add(bin!, Infinity);
+    this.#sources.add(bin, Infinity);
     const ownsScreen = !json && screenOf() !== undefined;
-    let enter = new AbortController();
-    const stopReading = ownsScreen ? onEnter(() => enter.abort()) : undefined;
-    onAbort(signal, () => enter.abort());
-    let seed = randomSeed();
+    const wake = () => this.#wakeUp.abort();
+    const stopReading = ownsScreen ? onEnter(wake) : undefined;
+    onAbort(signal, wake);
     if (ownsScreen) clearScreen();
+    let seed = randomSeed();
     while (!signal.aborted) {
-      enter = new AbortController();
       const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
-      const change = this.#sources.changes(enter.signal);
+      const change = this.#nextChange();
       const results = await this.#play(withArguments(args, added), change);
       if (signal.aborted) break;
       this.#next = new RoundProcess(this.#self);
-      if (results) this.#printEnd(results, stopReading !== undefined);
+      if (results) {
+        this.#printEnd(results, { hasKeyboard: stopReading !== undefined });
+      }
+
       const files = await change;
       if (signal.aborted) break;
       this.#memory.addChanges(files);
+      // The same seed shows whether a change has fixed a failure.
       const keepsSeed = files.length > 0 &&
         this.#memory.facts.failed.length > 0;
       if (!keepsSeed) seed = randomSeed();
       if (ownsScreen) clearScreen();
       else console.error("");
-      console.error(`──── ${reasonText(files, fixedSeed ?? seed)} ────`);
+      console.error(`──── ${describeReason(files, fixedSeed ?? seed)} ────`);
     }
     stopReading?.();
     await this.#next.end();
+  }
+
+  /** Resolves with the changed files. After Enter or Ctrl-C, there are none. */
+  #nextChange(): Promise<string[]> {
+    this.#wakeUp = new AbortController();
+    return this.#sources.changes(this.#wakeUp.signal);
   }
 
   /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */
@@ -115,10 +127,15 @@ class Watch {
       if (event.kind === "folder") removeRunFolder(event.path);
     }
     this.#memory.learn(events, isWhole);
-    return isWhole ? events.filter((one) => one.kind === "result") : undefined;
+    return isWhole
+      ? events.filter((event) => event.kind === "result")
+      : undefined;
   }
 
-  #printEnd(results: readonly StepResult[], hasKeyboard: boolean): void {
+  #printEnd(
+    results: readonly StepResult[],
+    { hasKeyboard }: { hasKeyboard: boolean },
+  ): void {
     const paint = paintFor(process.stderr, process.env);
     const files = plural(this.#sources.count, "file");
     const keys = `${hasKeyboard ? "Enter runs again. " : ""}Ctrl-C ends this.`;
@@ -128,7 +145,7 @@ class Watch {
 }
 
 /** Says why a round starts. Without changed files, the user has pressed Enter. */
-function reasonText(
+function describeReason(
   [first, ...others]: readonly string[],
   seed: number,
 ): string {

@@ -1,5 +1,5 @@
 /** Reads the files of a repository that may contain commands. */
-import { lstatSync, realpathSync } from "node:fs";
+import { lstatSync, realpathSync, type Stats } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
 import {
   isInside,
@@ -8,13 +8,17 @@ import {
 } from "../../../../tools/languages/shared/folders.ts";
 import { orElse } from "../../../../util/or_else.ts";
 
+/** Matches folders with output, other people's code or discarded work. */
 const SKIPPED =
   /^(\..*|node_modules|vendor|venv|target|dist|store|demo|gyre|old|archived?)$/;
+// These limits keep the search short in any repository.
 const MAX_PATHS = 5000;
 const MAX_FILES = 100;
 const MAX_BYTES = 100_000;
 
+/** The kind of file: targets with commands, a README, or a script. */
 export type Format = "recipes" | "prose" | "shell";
+
 const FORMATS: readonly (readonly [RegExp, Format])[] = [
   [/^((gnu)?makefile|\.?justfile|taskfile\.ya?ml|package\.json)$/i, "recipes"],
   [/^readme(\.\w+)?$/i, "prose"],
@@ -37,14 +41,24 @@ export function commandFilesIn(folder: string): CommandFile[] {
     if (statsOf(path)?.isDirectory() && !SKIPPED.test(basename(path))) {
       paths.push(...pathsIn(path).slice(0, MAX_PATHS - paths.length));
     }
-    const format = FORMATS.find(([names]) => names.test(basename(path)))?.[1];
-    if (format === undefined) continue;
-    const name = nameIn(folder, path);
-    const text = smallText(folder, name);
-    if (!text.includes("--bin") || !/-w(orkload)?\b/.test(text)) continue;
-    if (files.push({ name, format, text }) === MAX_FILES) break;
+    const file = readCommandFile(folder, path);
+    if (file) files.push(file);
+    if (files.length === MAX_FILES) break;
   }
   return files;
+}
+
+function readCommandFile(
+  folder: string,
+  path: string,
+): CommandFile | undefined {
+  const [, format] = FORMATS.find(([names]) => names.test(basename(path))) ??
+    [];
+  if (format === undefined) return undefined;
+  const name = nameIn(folder, path);
+  const text = smallText(folder, name);
+  const mentionsTest = text.includes("--bin") && /-w(orkload)?\b/.test(text);
+  return mentionsTest ? { name, format, text } : undefined;
 }
 
 /** Returns the text of a small, regular file inside the repository, or else "". */
@@ -55,6 +69,7 @@ export function smallText(folder: string, name: string): string {
   return isSmall && isReallyInside(folder, path) ? textOf(path) : "";
 }
 
+/** Returns the path below a repository, with forward slashes. */
 export function nameIn(folder: string, path: string): string {
   return relative(folder, path).replaceAll(sep, "/");
 }
@@ -64,6 +79,6 @@ export function isReallyInside(folder: string, path: string): boolean {
   return isInside(realpathSync(folder), realpathSync(path));
 }
 
-function statsOf(path: string) {
+function statsOf(path: string): Stats | undefined {
   return orElse(() => lstatSync(path), undefined);
 }

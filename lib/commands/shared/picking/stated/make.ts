@@ -1,13 +1,19 @@
 /** Finds the parts of a Makefile whose meaning the reader of recipes would get wrong. */
+import { addToGroup } from "../../../../util/group_by.ts";
+import type { Line } from "./line.ts";
 
 /** Matches the features that may change every recipe. */
 const GLOBAL =
   /^ *((-|s)?include\s|unexport\b|export *(#|\$|$)|\.(ONESHELL|EXPORT_ALL_VARIABLES|RECIPEPREFIX)\b)|^[^#]*\$[({]eval\s/;
+/** Matches the start of a condition, or of a definition with several lines. */
 const BLOCK = /^ *(ifn?(eq|def)|((export|override) +)*define)\b/;
+const BLOCK_END = /^ *end(if|ef)\b/;
 /** Captures the keywords in front of a variable, its name, and the rest of a list of names. */
 const VARIABLE =
   /^( *(?:(?:export|override|private|define|undefine)\s+)*)([\w-]+)(?:\s*[:?+!]*=|([\w ]*)(?:#|$))/;
+/** Captures the targets of a rule, and its prerequisites or its own variable. */
 const RULE = /^([^\t#:=][^#:=]*)::?(?![:=])([^#;]*)/;
+/** Matches a recipe that runs Make again, which may override variables. */
 const SUB_MAKE = /^\t.*(\$[({]MAKE[)}]|\bmake\s)/;
 
 export interface Doubts {
@@ -20,38 +26,46 @@ export interface Doubts {
 }
 
 export function doubtsIn(
-  lines: readonly { text: string; number: number }[],
+  lines: readonly Pick<Line, "text" | "number">[],
 ): Doubts {
   const doubts: Doubts = {
     variables: new Set(),
     exported: new Set(),
     lines: new Set(),
   };
-  const isGlobal = lines.some(({ text }) => GLOBAL.test(text));
-  const special = targetsWithVariables(lines.map(({ text }) => text));
-  const hasPattern = /[%$]/.test([...special].join());
+  const texts = lines.map(({ text }) => text);
+  const specialTargets = targetsWithVariables(texts);
+  // A pattern or a variable in such a target may stand for any other.
+  const doubtsAllLines = texts.some((text) => GLOBAL.test(text)) ||
+    [...specialTargets].some((target) => /[%$]/.test(target));
   const defined = new Set<string>();
-  let [depth, isSpecial] = [0, false];
+  let depth = 0;
+  let isInSpecialRule = false;
   for (const { text, number } of lines) {
     if (BLOCK.test(text)) depth++;
-    else if (/^ *end(if|ef)\b/.test(text)) depth--;
+    else if (BLOCK_END.test(text)) depth--;
+    const isInBlock = depth > 0;
     const [, targets] = RULE.exec(text) ?? [];
-    if (targets) isSpecial = wordsOf(targets).some((one) => special.has(one));
-    if (isGlobal || hasPattern || isSpecial || depth > 0) {
+    if (targets) {
+      isInSpecialRule = splitWords(targets)
+        .some((target) => specialTargets.has(target));
+    }
+    if (doubtsAllLines || isInSpecialRule || isInBlock) {
       doubts.lines.add(number);
     }
+
     // Inside a condition, a definition may start with a tab.
-    const [, keywords = "", first = "", others] =
-      VARIABLE.exec(depth > 0 ? text.trim() : text) ?? [];
-    for (const name of wordsOf(first + (others ?? ""))) {
-      const isPlain = /^(export +)?$/.test(keywords) && others === undefined;
-      if (!isPlain || depth > 0 || defined.has(name)) {
+    const { names, isPlain, isExported } = readVariables(
+      isInBlock ? text.trim() : text,
+    );
+    for (const name of names) {
+      if (!isPlain || isInBlock || defined.has(name)) {
         doubts.variables.add(name);
       }
-      if (keywords.includes("export")) doubts.exported.add(name);
+      if (isExported) doubts.exported.add(name);
       defined.add(name);
     }
-    for (const name of SUB_MAKE.test(text) && text.match(/\b\w+(?==)/g) || []) {
+    for (const name of overriddenVariables(text)) {
       doubts.variables.add(name);
       doubts.exported.add(name);
     }
@@ -59,24 +73,44 @@ export function doubtsIn(
   return doubts;
 }
 
+/** Reads a line that defines or declares variables. Only `NAME = value` and `export NAME = value` are plain. */
+function readVariables(
+  text: string,
+): { names: string[]; isPlain: boolean; isExported: boolean } {
+  const [, keywords = "", first = "", others] = VARIABLE.exec(text) ?? [];
+  return {
+    names: splitWords(first + (others ?? "")),
+    isPlain: /^(export +)?$/.test(keywords) && others === undefined,
+    isExported: keywords.includes("export"),
+  };
+}
+
+/** Returns the variables that a line such as `make test BIN=x` sets. */
+function overriddenVariables(text: string): readonly string[] {
+  if (!SUB_MAKE.test(text)) return [];
+  return text.match(/\b\w+(?==)/g) ?? [];
+}
+
 /** Returns the targets that have variables of their own, and their prerequisites, which inherit those. */
 function targetsWithVariables(texts: readonly string[]): Set<string> {
   const found = new Set<string>();
-  const needs = new Map<string, string>();
+  const prerequisites = new Map<string, string[]>();
   for (const text of texts) {
     const [, targets = "", rest = ""] = RULE.exec(text) ?? [];
-    for (const target of wordsOf(targets)) {
-      if (/^[^$]*=/.test(rest)) found.add(target);
-      else needs.set(target, `${needs.get(target) ?? ""} ${rest}`);
+    const setsVariable = /^[^$]*=/.test(rest);
+    for (const target of splitWords(targets)) {
+      if (setsVariable) found.add(target);
+      else addToGroup(prerequisites, target, rest);
     }
   }
   // The loop also visits the targets that it adds.
   for (const target of found) {
-    for (const one of wordsOf(needs.get(target) ?? "")) found.add(one);
+    const lists = prerequisites.get(target) ?? [];
+    for (const name of lists.flatMap(splitWords)) found.add(name);
   }
   return found;
 }
 
-function wordsOf(text: string): string[] {
+function splitWords(text: string): string[] {
   return text.match(/\S+/g) ?? [];
 }

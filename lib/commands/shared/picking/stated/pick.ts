@@ -1,13 +1,24 @@
 /** Weighs a repository's own commands against the names of its files. */
-import { partsNamedIn, type PathClues } from "../path_clues.ts";
-import { type Picked, preferring, type Stated } from "../pick_program.ts";
+import { isSameList } from "../../../../util/is_same_list.ts";
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../../util/non_empty.ts";
+import { narrowDown, onlyItem } from "../narrow_down.ts";
+import {
+  challengeNumber,
+  partsNamedIn,
+  type PathClues,
+} from "../path_clues.ts";
+import type { Picked, Stated } from "../pick_program.ts";
 
 /** A `maelstrom test` command whose program is in the repository. */
 export interface Statement {
   program: string;
   clues: PathClues;
   /** The challenges that it may mean. They all have the same workload. */
-  ids: string[];
+  ids: NonEmpty<string>;
   /** Whether it is in a README, where it may be copied from the challenge's page. */
   isProse: boolean;
   /** Whether only running the file would tell its arguments or variables. */
@@ -18,99 +29,124 @@ export interface Statement {
 /**
  * Returns the pick for a challenge. That is `byName` if the commands add nothing.
  *
- * @param isExact Whether the program of `byName` is named after this very part.
+ * @param options.isExact Whether the program of `byName` is named after this very part.
  */
 export function pickStated(
   id: string,
   all: readonly Statement[],
   byName: Picked,
-  isExact: boolean,
+  { isExact }: { isExact: boolean },
 ): Picked {
+  const number = challengeNumber(id);
   const named = byName.isForAll ? [] : byName.candidates;
   const agrees = ({ program }: Statement) =>
     named.length === 0 || named.includes(program);
-  const mayOverrule = ({ isProse, clues: { numbers, ids } }: Statement) =>
-    !isProse &&
-    (isExact
-      ? ids.includes(id)
-      : numbers.length === 0 || numbers.includes(id[0]!));
-  const related = all.filter(({ ids }) => ids[0]![0] === id[0]);
-  const own = related.filter((one) =>
-    idsOf(one, related).includes(id) &&
-    (agrees(one) || mayOverrule(one))
+  const related = all.filter(({ ids }) => challengeNumber(ids[0]) === number);
+  const own = related.filter((statement) =>
+    refineIds(statement, related).includes(id) &&
+    (agrees(statement) || mayOverruleName(statement, id, isExact))
   );
-  const best = [
+  const usable = own.length > 0
+    ? own
+    : borrowFromOtherPart(id, related.filter(agrees), byName);
+  const best = narrowDown(usable, [
     agrees,
-    (one: Statement) => !one.isProse,
-    (one: Statement) => one.ids.length === 1,
-  ].reduce(
-    preferring,
-    own.length > 0 ? own : borrowed(id, related.filter(agrees), byName),
-  );
+    ({ isProse }) => !isProse,
+    ({ ids }) => ids.length === 1,
+  ]);
+  if (!isNonEmpty(best)) return pickUnstated(all, byName);
   const candidates = programsOf(best);
-  if (candidates.length === 0) return unstated(all, byName);
   if (candidates.length > 1) {
     return named.length > 0 ? byName : { program: undefined, candidates };
   }
-  const chosen = best.find(isBare) ?? best[0]!;
-  const { program, stated, isProse, clues } = chosen;
-  // A file may list every challenge for one program, whether solved or not.
-  const isShared = all.some((one) =>
-    one.program === program && !related.includes(one)
+  const chosen = best.find(isBare) ?? best[0];
+  const { program, stated } = chosen;
+  const isShared = all.some((statement) =>
+    statement.program === program && !related.includes(statement)
   );
-  const hasOtherUse = isProse
-    ? isShared || byName.isForAll || clues.numbers.length > 0
-    : isShared && byName.isForAll === true;
-  const isForAll = isBare(chosen) && hasOtherUse &&
-    !clues.numbers.includes(id[0]!);
+  const isForAll = isBare(chosen) && !chosen.clues.numbers.includes(number) &&
+    hasOtherUse(chosen, byName, isShared);
   return { program, candidates, stated, isForAll };
 }
 
+/** A script or a recipe may name another program than the file names suggest, unless that has a less fitting name. */
+function mayOverruleName(
+  { isProse, clues: { numbers, ids } }: Statement,
+  id: string,
+  isExact: boolean,
+): boolean {
+  if (isProse) return false;
+  if (isExact) return ids.includes(id);
+  return numbers.length === 0 || numbers.includes(challengeNumber(id));
+}
+
+/**
+ * A file may list every challenge for one program, whether solved or not. That is
+ * likelier in a README, whose commands may be copied from the challenges' pages.
+ *
+ * @param isShared Whether commands for other workloads start the same program.
+ */
+function hasOtherUse(
+  { isProse, clues }: Statement,
+  { isForAll = false }: Picked,
+  isShared: boolean,
+): boolean {
+  if (isProse) return isShared || isForAll || clues.numbers.length > 0;
+  return isShared && isForAll;
+}
+
 /** Tells 3d from 3e, and 5b from 5c, by the order of two different commands in one file. */
-function idsOf(one: Statement, related: readonly Statement[]): string[] {
-  if (one.ids.length !== 2) return one.ids;
-  const keyOf = ({ program, stated }: Statement) =>
-    JSON.stringify([program, stated.args, stated.env]);
-  const twins = related.filter(({ ids, stated }) =>
-    ids.join() === one.ids.join() &&
-    stated.origin.file === one.stated.origin.file
+function refineIds(
+  statement: Statement,
+  related: readonly Statement[],
+): string[] {
+  const { ids, stated: { origin } } = statement;
+  if (ids.length !== 2) return ids;
+  const twins = related.filter((other) =>
+    isSameList(other.ids, ids) && other.stated.origin.file === origin.file
   );
-  const keys = [...new Set(twins.map(keyOf))];
-  return keys.length === 2 ? [one.ids[keys.indexOf(keyOf(one))]!] : one.ids;
+  const commands = [...new Set(twins.map(commandKey))];
+  if (commands.length !== 2) return ids;
+  const position = commands.indexOf(commandKey(statement));
+  return ids.slice(position, position + 1);
+}
+
+function commandKey({ program, stated }: Statement): string {
+  return JSON.stringify([program, stated.args, stated.env]);
 }
 
 /** Returns the commands of the next harder part, or else of the hardest one. */
-function borrowed(
+function borrowFromOtherPart(
   id: string,
   related: readonly Statement[],
   byName: Picked,
 ): Statement[] {
   const usable = related.filter(({ program, clues, stated: { args, env } }) => {
-    const words = [...args, ...Object.values(env ?? {})].join(" ");
-    return partsNamedIn(words, id[0]!).length === 0 &&
-      (program === byName.program ||
-        clues.ids.length === 0 && !clues.hasWorkload);
+    const settings = [...args, ...Object.values(env ?? {})].join(" ");
+    const selectsPart = partsNamedIn(settings, challengeNumber(id)).length > 0;
+    const hasNeutralName = clues.ids.length === 0 && !clues.hasWorkload;
+    return !selectsPart && (program === byName.program || hasNeutralName);
   });
   const parts = usable.flatMap(({ ids }) => ids).sort();
-  const part = parts.find((other) => other > id) ?? parts.at(-1)!;
+  if (!isNonEmpty(parts)) return [];
+  const part = parts.find((other) => other > id) ?? lastItem(parts);
   return usable.filter(({ ids }) => ids.includes(part));
 }
 
 /** Returns the pick for a challenge that has no command. */
-function unstated(
-  all: readonly Statement[],
-  byName: Picked,
-): Picked {
+function pickUnstated(all: readonly Statement[], byName: Picked): Picked {
   const uses = all.filter(({ program }) => program === byName.program);
+  // A program that always gets arguments or variables probably needs some here, too.
   if (byName.isForAll && uses.length > 0 && !uses.some(isBare)) {
     return { program: undefined, candidates: [] };
   }
-  const candidates = programsOf(all);
-  const servesAll = candidates.length === 1 && byName.candidates.length === 0 &&
-    all.some((one) => isBare(one) && one.clues.numbers.length === 0);
-  return servesAll
-    ? { program: candidates[0], candidates, isForAll: true }
-    : byName;
+  const program = onlyItem(programsOf(all));
+  const isGeneral = (statement: Statement) =>
+    isBare(statement) && statement.clues.numbers.length === 0;
+  if (program && byName.candidates.length === 0 && all.some(isGeneral)) {
+    return { program, candidates: [program], isForAll: true };
+  }
+  return byName;
 }
 
 function programsOf(statements: readonly Statement[]): string[] {

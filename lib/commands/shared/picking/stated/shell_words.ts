@@ -2,6 +2,7 @@
 // The specifier is complete, because projects that link to Gyre don't have its import map.
 // deno-lint-ignore no-import-prefix
 import parse from "npm:shell-quote@1.12.1/parse.js";
+import { orElse } from "../../../../util/or_else.ts";
 
 /**
  * Returns the words of each command in a line, without redirections. A
@@ -14,23 +15,28 @@ export function splitLine(
   valueOf: (variable: string) => string,
   unknown: string,
 ): string[][] {
-  const commands: string[][] = [[]];
-  let isRedirected = false;
-  try {
-    const plain = line.replace(/\s\d>/g, " >");
-    for (const token of parse(plain, valueOf, { splitUnquoted: true })) {
-      const words = commands.at(-1)!;
-      if (isRedirected) isRedirected = false;
-      else if (typeof token === "string") words.push(token);
-      else if ("comment" in token) break;
-      else if (token.op === "glob") {
-        words.push(token.pattern.replace(/[*?]/g, unknown));
-      } else if (/[<>]/.test(token.op)) isRedirected = true;
-      else if (/[()]|;;/.test(token.op)) commands.push([token.op], []);
-      else commands.push([]);
+  // The parser would take the 2 of "2>" for a word.
+  const plain = line.replace(/\s\d>/g, " >");
+  const tokens = orElse(
+    () => parse(plain, valueOf, { splitUnquoted: true }),
+    undefined,
+  );
+  if (!tokens) return [];
+  const commands: string[][] = [];
+  let words: string[] = [];
+  let isRedirectionTarget = false;
+  for (const token of tokens) {
+    if (isRedirectionTarget) isRedirectionTarget = false;
+    else if (typeof token === "string") words.push(token);
+    else if ("comment" in token) break;
+    else if (token.op === "glob") {
+      words.push(token.pattern.replace(/[*?]/g, unknown));
+    } else if (/[<>]/.test(token.op)) isRedirectionTarget = true;
+    else {
+      commands.push(words);
+      words = [];
+      if (/[()]|;;/.test(token.op)) commands.push([token.op]);
     }
-  } catch {
-    return [];
   }
-  return commands;
+  return [...commands, words];
 }

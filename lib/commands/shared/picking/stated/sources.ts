@@ -1,15 +1,19 @@
 /** Maps the `--bin` of a command to one of the repository's programs. */
 import { posix } from "node:path";
 import type { Found } from "../../../../tools/languages/programs.ts";
+import { onlyItem } from "../narrow_down.ts";
+import type { BuildCommand } from "./builds.ts";
 import { isReallyInside, nameIn, smallText } from "./files.ts";
-import { folderOf, ROOT, UNKNOWN } from "./lines.ts";
-import { pathFrom, type Step } from "./steps.ts";
+import { folderOf, ROOT } from "./line.ts";
+import { pathFrom } from "./shell.ts";
+import type { Step } from "./steps.ts";
 
 const { basename, dirname, join, parse } = posix;
-const BUILD = /^(go (build|install)|deno compile|bun build|rustc)\b/;
-/** Matches options that change the program, which Gyre's own build would lack. */
-const VARIANT = /-tags\b|-X |--cfg\b/;
+/** Matches the end of a path that Gradle or Maven has built. */
 const JVM_OUTPUT = /\/(build\/(install|libs)\/.*|target\/[^/]*\.jar)$/;
+/** Matches JavaScript that is compiled from TypeScript in src/. */
+const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
+/** Matches the end of a path that stands for its whole crate or package. */
 const MAIN_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
 
 interface Program {
@@ -22,77 +26,52 @@ interface Program {
   binary: string | undefined;
 }
 
-export interface Build {
-  line: number;
-  source: string;
-  output: string | undefined;
-}
-
-/** Returns the source and the output of a command that builds a binary. */
-export function buildOf({ words, cwd, line }: Step): Build | undefined {
-  if (!BUILD.test(words.join(" "))) return;
-  const after = (flag: RegExp) =>
-    words.find((_, i) => flag.test(words[i - 1] ?? ""));
-  const folder = pathFrom(cwd, words[0] === "go" && after(/^-C$/) || ".");
-  const output = after(/^(-o|--output|--outfile)$/);
-  const source =
-    words.findLast((word, i) =>
-      i > 0 && !/^(-|(build|install)$)/.test(word) &&
-      !/^(-[oC]|--out\w+)$/.test(words[i - 1]!)
-    ) ?? ".";
-  const isVariant = VARIANT.test(words.join(" "));
-  return {
-    line,
-    source: pathFrom(folder, isVariant ? UNKNOWN : source),
-    output: output && pathFrom(folder, output),
-  };
-}
-
+/** The programs of a repository, under the names that its commands may use. */
 export class Sources {
   readonly #folder: string;
   readonly #programs: Program[];
 
   constructor(folder: string, found: readonly Found[]) {
     this.#folder = folder;
-    this.#programs = found.filter(({ kind, path }) =>
-      kind !== "foreign" && kind !== "other" && isReallyInside(folder, path)
-    ).map(({ path }) => {
-      const place = join(ROOT, nameIn(folder, path));
-      const home = place.replace(MAIN_FILE, "");
-      return { path, place, home, binary: this.#binaryOf(home) };
-    });
+    this.#programs = found
+      .filter(({ kind }) => kind !== "foreign" && kind !== "other")
+      .filter(({ path }) => isReallyInside(folder, path))
+      .map(({ path }) => {
+        const place = join(ROOT, nameIn(folder, path));
+        const home = place.replace(MAIN_FILE, "");
+        return { path, place, home, binary: this.#binaryName(home) };
+      });
   }
 
-  /** Returns the path of the program that a word of a command names, if that is clear. */
-  find(bin: string, step: Step, builds: readonly Build[]): string | undefined {
+  /**
+   * Returns the path of the program that a word of a command names, if that is clear.
+   *
+   * @param builds The builds in the command's file.
+   */
+  find(
+    bin: string,
+    step: Step,
+    builds: readonly BuildCommand[],
+  ): string | undefined {
     const path = pathFrom(step.cwd, bin);
-    const own = builds.filter(({ output }) => output === path);
-    const isEarlier = ({ line }: Build) => line <= step.line;
-    const build = own.findLast(isEarlier) ?? own[0];
-    if (build) {
-      // A script in a subfolder may expect to run at the top.
-      const atTop = build.source.replace(folderOf(step.file), ROOT);
-      return this.#at(build.source) ??
-        (atTop === ROOT ? undefined : this.#at(atTop));
-    }
+    const isEarlier = ({ line }: BuildCommand) => line <= step.line;
+    const ownBuilds = builds.filter(({ output }) => output === path);
+    const build = ownBuilds.findLast(isEarlier) ?? ownBuilds[0];
+    if (build) return this.#sourceOfBuild(build, step);
+
     const direct = this.#at(path.replace(JVM_OUTPUT, "")) ??
-      this.#at(path.replace(/\/(dist|build)\/(.*)\.js$/, "/src/$2.ts"));
-    if (direct || /\/demo\//.test(path) || this.textAt(path)) return direct;
-    // The path may start in another folder, or on the author's machine.
-    const named = this.#programs.filter(({ place, binary }) =>
-      binary === basename(path) ||
-      place !== ROOT && path.endsWith(place.slice(ROOT.length))
-    );
-    const near = [
+      this.#at(path.replace(TYPESCRIPT_OUTPUT, "/src/$2.ts"));
+    if (direct) return direct;
+    // One of Maelstrom's demos, or a script that exists, is none of the programs.
+    if (path.includes("/demo/") || this.textAt(path)) return undefined;
+
+    return this.#findByName(path, [
       dirname(path).replace(/\/target\/.*/, ""),
       builds.findLast(isEarlier)?.source,
       step.cwd,
       folderOf(step.file),
       ROOT,
-    ];
-    return near.map((folder) =>
-      only(named.filter(({ place }) => `${place}/`.startsWith(`${folder}/`)))
-    ).find(Boolean);
+    ]);
   }
 
   /** Returns the text of a file below `ROOT`, or "" for anything else. */
@@ -102,26 +81,63 @@ export class Sources {
     return text.includes("\0") ? "" : text;
   }
 
+  #sourceOfBuild({ source }: BuildCommand, { file }: Step): string | undefined {
+    // A script in a subfolder may expect to run at the top.
+    const atTop = source.replace(folderOf(file), ROOT);
+    return this.#at(source) ?? (atTop === ROOT ? undefined : this.#at(atTop));
+  }
+
+  /**
+   * Looks for a path that starts in another folder, or on the author's machine.
+   *
+   * @param folders The first of them that has exactly one program of that name decides.
+   */
+  #findByName(
+    path: string,
+    folders: readonly (string | undefined)[],
+  ): string | undefined {
+    const named = this.#programs.filter(({ place, binary }) => {
+      const isEndOfPath = place !== ROOT &&
+        path.endsWith(place.slice(ROOT.length));
+      return isEndOfPath || binary === basename(path);
+    });
+    for (const folder of folders) {
+      const inside = named.filter(({ place }) =>
+        `${place}/`.startsWith(`${folder}/`)
+      );
+      const program = onlyItem(inside);
+      if (program) return program.path;
+    }
+    return undefined;
+  }
+
+  /** Returns the program at a path, or the one in its package or crate. */
   #at(path: string): string | undefined {
-    const wanted = path.replace(MAIN_FILE, "");
-    return only(this.#programs.filter(({ place }) => place === path)) ??
-      only(this.#programs.filter(({ home }) => home === wanted));
+    const home = path.replace(MAIN_FILE, "");
+    const exact = this.#programs.filter((program) => program.place === path);
+    const nearby = this.#programs.filter((program) => program.home === home);
+    return (onlyItem(exact) ?? onlyItem(nearby))?.path;
   }
 
-  #binaryOf(home: string): string | undefined {
-    const crate = home.replace(/\/src\/.*/, "");
-    const tables = this.textAt(`${crate}/Cargo.toml`).split(/^\[/m);
-    const file = home.slice(crate.length + 1) || "src/main.rs";
-    const table =
-      tables.find((one) => one.startsWith("[bin]") && one.includes(file)) ??
-        tables.find((one) => one.startsWith("package]") && home === crate);
-    const name = /^name *= *"(.*)"/m.exec(table ?? "")?.[1] ??
+  #binaryName(home: string): string | undefined {
+    const declared = this.#nameInCargoToml(home) ??
       /^module (\S+)/m.exec(this.textAt(`${home}/go.mod`))?.[1];
-    if (name) return basename(name);
-    return /^(\.rs)?$/.test(parse(home).ext) ? parse(home).name : undefined;
+    if (declared) return basename(declared);
+    const { name, ext } = parse(home);
+    return ext === "" || ext === ".rs" ? name : undefined;
   }
-}
 
-function only(programs: readonly Program[]): string | undefined {
-  return programs.length === 1 ? programs[0]!.path : undefined;
+  /** Returns the name in the `[[bin]]` of a file, or that of the crate's package. */
+  #nameInCargoToml(home: string): string | undefined {
+    const crate = home.replace(/\/src\/.*/, "");
+    const file = home.slice(crate.length + 1) || "src/main.rs";
+    // Each table loses its first bracket.
+    const tables = this.textAt(`${crate}/Cargo.toml`).split(/^\[/m);
+    const binTable = tables.find((table) =>
+      table.startsWith("[bin]") && table.includes(file)
+    );
+    const packageTable = tables.find((table) => table.startsWith("package]"));
+    const table = binTable ?? (home === crate ? packageTable : undefined);
+    return /^name *= *"(.*)"/m.exec(table ?? "")?.[1];
+  }
 }

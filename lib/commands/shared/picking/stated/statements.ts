@@ -2,13 +2,16 @@
 import { join, resolve } from "node:path";
 import type { Found } from "../../../../tools/languages/programs.ts";
 import { moduleUrl } from "../../../../util/installation.ts";
-import { pathCluesOf } from "../path_clues.ts";
-import { commandFilesIn } from "./files.ts";
-import { ROOT, UNKNOWN } from "./lines.ts";
+import { onlyItem } from "../narrow_down.ts";
+import { readPathClues } from "../path_clues.ts";
+import { type BuildCommand, readBuild } from "./builds.ts";
+import { type CommandFile, commandFilesIn } from "./files.ts";
+import { ROOT, UNKNOWN } from "./line.ts";
 import type { Statement } from "./pick.ts";
-import { buildOf, Sources } from "./sources.ts";
-import { pathFrom, type Step, stepReader } from "./steps.ts";
-import { testCommandOf } from "./test_command.ts";
+import { pathFrom } from "./shell.ts";
+import { Sources } from "./sources.ts";
+import { type Step, stepReader } from "./steps.ts";
+import { type MaelstromTest, readMaelstromTest } from "./test_command.ts";
 
 /** Matches variables that load other code, configure a tool, or only turn on logs. */
 const IGNORED_VARIABLE = RegExp(
@@ -24,8 +27,20 @@ const IGNORED_VARIABLE = RegExp(
 /** Matches the words in front of the program in a wrapper script. */
 const LAUNCHER =
   /^(python[\d.]*|node|deno|bun|npx|tsx|ts-node|ruby|java|go|run|-.*)$/;
+const SHELL_SCRIPT = /^#!.*\b(ba|z)?sh\b/;
+/** Matches `$@` and `$*`. */
+const PASSES_ARGUMENTS = /\$\{?[@*]/;
 const MAX_COMMANDS = 500;
 
+type StepReader = (file: CommandFile) => Step[];
+
+/** A `maelstrom test` command, with its place and the builds in the same file. */
+interface FoundTest extends MaelstromTest {
+  step: Step;
+  builds: readonly BuildCommand[];
+}
+
+/** @param found The programs in the repository `folder`. */
 export async function statementsIn(
   folder: string,
   found: readonly Found[],
@@ -33,70 +48,88 @@ export async function statementsIn(
 ): Promise<Statement[]> {
   const files = found.length > 0 ? commandFilesIn(folder) : [];
   if (files.length === 0) return [];
-  let library: typeof import("./shell_words.ts");
-  try {
-    // Not a literal: Deno would download the package for every repository.
-    library = await import(
-      moduleUrl("commands/shared/picking/stated/shell_words")
-    );
-  } catch {
+  const readSteps = await loadStepReader();
+  if (!readSteps) {
     warn(
       "the package shell-quote didn't load, so Gyre ignores the repository's own commands. Check your network",
     );
     return [];
   }
-  const stepsOf = stepReader(library.splitLine);
   const sources = new Sources(folder, found);
-  const real = (text: string) => text.replaceAll(ROOT, () => resolve(folder));
-  const commands = files.map(stepsOf).flatMap((steps) => {
-    const builds = steps.flatMap((step) => buildOf(step) ?? []);
-    return steps.flatMap((step) => {
-      const test = testCommandOf(step);
-      return test ? { ...test, step, builds } : [];
-    });
-  }).slice(0, MAX_COMMANDS);
-  return commands.flatMap(({ bin, args, ids, step, builds }) => {
-    const path = pathFrom(step.cwd, bin);
-    const start = unwrapped(path, args, sources.textAt(path), stepsOf) ??
-      { ...step, words: [bin, ...args] };
-    const [name = UNKNOWN, ...rest] = start.words;
-    const program = sources.find(
-      name,
-      start,
-      start.file === step.file ? builds : [],
-    );
-    const env = Object.entries({ ...step.env, ...start.env })
-      .filter(([name]) => !IGNORED_VARIABLE.test(name));
-    const values = [rest, env].join();
-    if (!program || values.includes("\0")) return [];
-    return {
-      program,
-      ids,
-      isSkipped: values.includes(UNKNOWN),
-      clues: pathCluesOf(program, folder),
-      isProse: step.file.format === "prose",
-      stated: {
-        args: rest.map(real),
-        env: Object.fromEntries(env.map((pair) => pair.map(real))),
-        origin: { file: join(folder, step.file.name), line: step.line },
-      },
-    };
+  const tests = files.flatMap((file) => findTests(readSteps(file)));
+  return tests.slice(0, MAX_COMMANDS).flatMap((test) => {
+    const start = findStart(test, sources, readSteps);
+    return createStatement(test, start, sources, folder) ?? [];
   });
 }
 
-/** Returns the command of a shell script that only starts a program, without its interpreter. */
-function unwrapped(
-  path: string,
-  args: readonly string[],
-  text: string,
-  stepsOf: ReturnType<typeof stepReader>,
-): Step | undefined {
-  if (!/^#!.*\b(ba|z)?sh\b/.test(text)) return;
+async function loadStepReader(): Promise<StepReader | undefined> {
+  try {
+    // Not a literal: Deno would download the package for every repository.
+    const { splitLine }: typeof import("./shell_words.ts") = await import(
+      moduleUrl("commands/shared/picking/stated/shell_words")
+    );
+    return stepReader(splitLine);
+  } catch {
+    return undefined;
+  }
+}
+
+function findTests(steps: readonly Step[]): FoundTest[] {
+  const builds = steps.flatMap((step) => readBuild(step) ?? []);
+  return steps.flatMap((step) => {
+    const test = readMaelstromTest(step);
+    return test ? { ...test, step, builds } : [];
+  });
+}
+
+/** Returns the command that starts a test's node. It is inside `--bin` if that is a wrapper script. */
+function findStart(
+  { bin, args, step }: FoundTest,
+  sources: Sources,
+  readSteps: StepReader,
+): Step {
+  const direct = { ...step, words: [bin, ...args] };
+  const path = pathFrom(step.cwd, bin);
+  const text = sources.textAt(path);
+  if (!SHELL_SCRIPT.test(text)) return direct;
+
   const name = path.slice(ROOT.length + 1);
-  const [step, second] = stepsOf({ name, format: "shell", text })
-    .filter(({ words }) => !/^(set|exit)$/.test(words[0]!));
-  if (!step || second) return;
-  const start = step.words.findIndex((word) => !LAUNCHER.test(word));
-  const passed = /\$\{?[@*]/.test(text) ? args : [];
-  return { ...step, words: [...step.words.slice(start), ...passed] };
+  const commands = readSteps({ name, format: "shell", text })
+    .filter(({ words: [program] }) => program !== "set" && program !== "exit");
+  const wrapped = onlyItem(commands);
+  if (!wrapped) return direct;
+  const first = wrapped.words.findIndex((word) => !LAUNCHER.test(word));
+  const passed = PASSES_ARGUMENTS.test(text) ? args : [];
+  return { ...wrapped, words: [...wrapped.words.slice(first), ...passed] };
+}
+
+function createStatement(
+  { ids, step, builds }: FoundTest,
+  start: Step,
+  sources: Sources,
+  folder: string,
+): Statement | undefined {
+  const [bin = UNKNOWN, ...args] = start.words;
+  const isWrapped = start.file !== step.file;
+  const program = sources.find(bin, start, isWrapped ? [] : builds);
+  const env = Object.entries({ ...step.env, ...start.env })
+    .filter(([name]) => !IGNORED_VARIABLE.test(name));
+  const settings = [...args, ...env.flat()].join();
+  // No process can get a null character.
+  if (!program || settings.includes("\0")) return undefined;
+  const withRealRoot = (text: string) =>
+    text.replaceAll(ROOT, () => resolve(folder));
+  return {
+    program,
+    ids,
+    isSkipped: settings.includes(UNKNOWN),
+    clues: readPathClues(program, folder),
+    isProse: step.file.format === "prose",
+    stated: {
+      args: args.map(withRealRoot),
+      env: Object.fromEntries(env.map((pair) => pair.map(withRealRoot))),
+      origin: { file: join(folder, step.file.name), line: step.line },
+    },
+  };
 }

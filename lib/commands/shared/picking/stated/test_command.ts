@@ -5,61 +5,97 @@ import {
   workloadOf,
 } from "../../../../testing/maelstrom/challenges.ts";
 import { toOptionsConfig } from "../../../../util/command_line.ts";
+import { isNonEmpty, type NonEmpty } from "../../../../util/non_empty.ts";
+import { endOfOptions } from "../../challenges/arguments.ts";
 import { TEST } from "../../test_options/flags.ts";
-import { partsNamedIn } from "../path_clues.ts";
-import { UNKNOWN } from "./lines.ts";
+import { challengeNumber, partsNamedIn } from "../path_clues.ts";
+import { UNKNOWN } from "./line.ts";
 import type { Step } from "./steps.ts";
 
+/** Matches the end of the words that start Maelstrom. An unknown value may stand for it. */
 const MAELSTROM = RegExp(`(maelstrom[\\w.-]*|lein run|${UNKNOWN})$`, "i");
 const OPTIONS = toOptionsConfig(TEST.flags);
+/** Matches one plain word, or nothing. */
+const AT_MOST_ONE_WORD = /^([a-z][\w-]*)?$/i;
+/** The number of nodes if a command names none. */
+const DEFAULT_NODES = 5;
+/** Only the efficient broadcasts have this many nodes. */
+const MANY_NODES = 20;
 
-export interface TestCommand {
+export interface MaelstromTest {
   bin: string;
   args: string[];
   /** The challenges that it may mean. They all have the same workload. */
-  ids: string[];
+  ids: NonEmpty<string>;
 }
 
-export function testCommandOf(step: Step): TestCommand | undefined {
-  const { words, label, file } = step;
-  const start = words.indexOf("test");
-  if (start < 1 || /^(echo|printf)$/.test(words[0]!)) return;
-  if (!MAELSTROM.test(words.slice(0, start).join(" "))) return;
-  const end = [...words, "--"].indexOf("--", start);
+/** Returns `undefined` if a command is not `maelstrom test` with the workload of a challenge. */
+export function readMaelstromTest(
+  { words, label, file }: Step,
+): MaelstromTest | undefined {
+  const testArgs = findTestArguments(words);
+  if (!testArgs) return undefined;
+  const end = endOfOptions(testArgs);
   const { values, positionals } = parseArgs({
-    args: words.slice(start + 1, end),
+    args: testArgs.slice(0, end),
     options: OPTIONS,
     strict: false,
   });
   // Maelstrom also passes on words without "--". Several of them are usually
   // prose or a mistyped option.
-  if (!/^([a-z][\w-]*)?$/i.test(positionals.join(" "))) return;
+  if (!AT_MOST_ONE_WORD.test(positionals.join(" "))) return undefined;
   const { bin, workload } = values;
-  const all = [...CHALLENGES.keys()].filter((id) =>
+  const parts = [...CHALLENGES.keys()].filter((id) =>
     workloadOf(id) === workload
   );
-  if (typeof bin !== "string" || all.length === 0) return;
-  const args = [...positionals, ...words.slice(end + 1)];
-  const parts = partsFor(values);
-  let ids = all.filter((id) => all.length === 1 || parts.includes(id));
-  for (const name of [label, file.name, args.join(" "), bin]) {
-    const named = partsNamedIn(name, all[0]![0]!);
-    // A target called "3e" means 3e, whatever its options.
-    if (name === label && named.some((id) => name.includes(id))) ids = named;
-    const both = ids.filter((id) => named.includes(id));
-    if (both.length > 0) return { bin, args, ids: both };
-  }
+  if (typeof bin !== "string" || !isNonEmpty(parts)) return undefined;
+
+  const args = [...positionals, ...testArgs.slice(end + 1)];
+  const fitting = partsForOptions(values);
+  const possible = parts.filter((id) =>
+    parts.length === 1 || fitting.includes(id)
+  );
+  if (!isNonEmpty(possible)) return undefined;
+  const ids = narrowByNames(possible, label, [file.name, args.join(" "), bin]);
   return { bin, args, ids };
 }
 
+/** Returns the words after `maelstrom test`. */
+function findTestArguments(words: readonly string[]): string[] | undefined {
+  const index = words.indexOf("test");
+  const isOnlyPrinted = words[0] === "echo" || words[0] === "printf";
+  if (index === -1 || isOnlyPrinted) return undefined;
+  const startsMaelstrom = MAELSTROM.test(words.slice(0, index).join(" "));
+  return startsMaelstrom ? words.slice(index + 1) : undefined;
+}
+
 /** Returns the parts of challenges 3, 5 and 6 that fit some options. */
-function partsFor(values: Record<string, unknown>): string[] {
+function partsForOptions(values: Record<string, unknown>): string[] {
   const listed = values["nodes"]?.toString().split(",").length;
-  const nodes = Number(values["node-count"] ?? listed ?? 5);
+  const nodes = Number(values["node-count"] ?? listed ?? DEFAULT_NODES);
   if (nodes === 1) return ["3a", "5a", "6a"];
-  return [
-    ...nodes >= 20 ? ["3d", "3e"] : [values["nemesis"] ? "3c" : "3b"],
-    ...["5b", "5c"],
-    values["consistency-models"] === "read-uncommitted" ? "6b" : "6c",
-  ];
+  const smallBroadcast = values["nemesis"] ? "3c" : "3b";
+  const broadcasts = nodes >= MANY_NODES ? ["3d", "3e"] : [smallBroadcast];
+  const isUncommitted = values["consistency-models"] === "read-uncommitted";
+  return [...broadcasts, "5b", "5c", isUncommitted ? "6b" : "6c"];
+}
+
+/** Narrows the parts down by the first name that mentions some of them. The label comes first. */
+function narrowByNames(
+  possible: NonEmpty<string>,
+  label: string,
+  otherNames: readonly string[],
+): NonEmpty<string> {
+  const number = challengeNumber(possible[0]);
+  // A target called "3e" means 3e, whatever its options.
+  const inLabel = partsNamedIn(label, number);
+  if (isNonEmpty(inLabel) && inLabel.some((id) => label.includes(id))) {
+    return inLabel;
+  }
+  for (const name of [label, ...otherNames]) {
+    const named = partsNamedIn(name, number);
+    const both = possible.filter((id) => named.includes(id));
+    if (isNonEmpty(both)) return both;
+  }
+  return possible;
 }

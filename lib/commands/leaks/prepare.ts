@@ -1,0 +1,87 @@
+/** Checks a request of `gyre leaks`, and builds its program with a probe. */
+import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
+import { lackOfNative } from "../../tools/process/native/open.ts";
+import { isWebAssembly } from "../../tools/process/program_file.ts";
+import {
+  type Invocation,
+  invocationOf,
+} from "../../tools/report/pages/first_screen.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import { givenValues, UsageError } from "../../util/command_line.ts";
+import { describeRealTime } from "../shared/build.ts";
+import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
+import { randomSeed, testCommandOf } from "../shared/test_options/options.ts";
+import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
+
+/**
+ * The time between progress lines of a real-time run, when stderr is not a
+ * terminal.
+ */
+const LOG_MS = 20_000;
+
+/** An experiment whose program is built. */
+export interface Experiment {
+  test: TestOptions & { date: string };
+  /** The path of the program's source, as the user has typed it. */
+  source: string | undefined;
+  /** Whether the user has chosen the number of nodes. */
+  hasFixedSize: boolean;
+  maxMs: number;
+  tableLimit: number;
+  strict: boolean;
+  challenge: ChosenChallenge | undefined;
+  args: readonly string[];
+  invocation: Invocation;
+}
+
+/** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
+export async function prepareExperiment(
+  request: Request<typeof LEAKS.flags>,
+  { warn, build, gyre }: Workshop,
+): Promise<Task<Experiment>> {
+  const { parsed, args } = request;
+  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values);
+  const flags = { ...givenValues(parsed), "virtual-time": true };
+  const { source, challenge, hasDefaultWorkload, options, warnings } =
+    testCommandOf(flags, request);
+  for (const line of warnings) warn(line);
+  if (hasDefaultWorkload) {
+    throw new UsageError(
+      "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
+    );
+  }
+  if (!CHECKABLE.includes(options.workload)) {
+    throw new UsageError(
+      `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
+    );
+  }
+  const wantsRealTime = parsed.values["real-time"];
+  const purpose = wantsRealTime ? "real-time" : "virtual-time";
+  const bin = source
+    ? await build(source, purpose, { isProbed: true })
+    : options.bin;
+  const lack = wantsRealTime || isWebAssembly(bin)
+    ? undefined
+    : await lackOfNative();
+  if (lack) warn(describeRealTime(lack));
+  const pace = wantsRealTime || lack ? undefined : options.pace;
+  const seconds = parsed.values["max-seconds"] ??
+    MAX_SECONDS[pace ? "virtual" : "real"];
+  return {
+    options: {
+      test: { ...options, bin, pace, seed: options.seed ?? randomSeed() },
+      source: source?.typed,
+      hasFixedSize: parsed.given.includes("node-count"),
+      maxMs: seconds * 1000,
+      tableLimit: parsed.values["table-limit"],
+      strict: parsed.values.strict,
+      challenge,
+      args,
+      invocation,
+    },
+    test: { ...options, bin },
+    needs: pace ? "core" : "machine",
+    errorGrade: "unknown",
+    logMs: pace ? undefined : LOG_MS,
+  };
+}

@@ -1,0 +1,153 @@
+/** Runs one experiment of `gyre leaks`, and stores it. */
+import { createWorkload } from "../../testing/maelstrom/workloads.ts";
+import {
+  checkEnding,
+  type Ending,
+} from "../../tools/diagnosis/analysis/ending.ts";
+import { nodeErrorOf } from "../../tools/diagnosis/analysis/node_error.ts";
+import { statementLines } from "../../tools/diagnosis/words/note.ts";
+import { sourceAt } from "../../tools/languages/source.ts";
+import { findLeaks } from "../../tools/leaks/find_leaks.ts";
+import { saveLeaks } from "../../tools/leaks/report.ts";
+import type { LeakOptions } from "../../tools/leaks/sample.ts";
+import type { LeakResult, NoVerdict } from "../../tools/leaks/verdict.ts";
+import { progressText, verdictLines } from "../../tools/leaks/words.ts";
+import { openMachine } from "../../tools/process/open_machine.ts";
+import {
+  createStore,
+  LEAK_GRADES,
+  type StoredLeaks,
+} from "../../tools/report/store/store.ts";
+import {
+  type CheckResult,
+  withStore,
+} from "../../tools/report/terminal/command_result.ts";
+import { deferred } from "../../util/deferred.ts";
+import { onAbort } from "../../util/on_abort.ts";
+import { quoted } from "../../util/shell.ts";
+import { describeRepeat, withSeed } from "../shared/challenges/arguments.ts";
+import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import type { Experiment } from "./prepare.ts";
+
+/** The contents of `results.json`, which `--json` prints, too. */
+interface StoredExperiment extends StoredLeaks {
+  workload: string;
+  date: string;
+  /** The last measurement. */
+  last: object | undefined;
+}
+
+/** If it runs out of time, the result offers a retry, because other rows may have slowed it. */
+export async function runExperiment(
+  experiment: Experiment,
+  context: RunContext,
+): Promise<TaskResult<Experiment>> {
+  const { test, args, invocation } = experiment;
+  const { workload, seed } = test;
+  const date = test.pace && test.date;
+  // `prepareExperiment` accepts only workloads that have a load for leaks.
+  const load = createWorkload(workload, test) as LeakOptions["load"];
+  const options = { ...test, load };
+  const result = await measure(experiment, load, context);
+  const { verdict, errors } = result;
+
+  const store = createStore(workload);
+  const shown = context.isRow ? store.directory : store.shown();
+  const ending = judge(verdict, experiment);
+  const lines = verdictLines(result, options, shown);
+  const stored = toStored(experiment, result, ending, statementLines(lines));
+  // A leak that was found before the interruption is still reported.
+  const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
+  const check: CheckResult = {
+    kind: "check",
+    ending: isInterrupted ? checkEnding("interrupted", test) : ending,
+    stored: undefined,
+    nodeError: stored.passed ? undefined : errors && nodeErrorOf(errors),
+    summary: stored.text[0] ?? "",
+    lines,
+    json: stored,
+    repeat: describeRepeat(seed, date),
+  };
+  const outcome = await withStore(check, async () => {
+    const repeat = `${invocation.gyre} leaks ${withSeed(args, { seed, date })}`;
+    const path = store.directory;
+    await saveLeaks(path, {
+      stored,
+      result,
+      options,
+      invocation,
+      shown,
+      repeat,
+    });
+    return { directory: shown, path, files: undefined, nextSteps: undefined };
+  });
+  const isOutOfTime = "reason" in verdict && verdict.reason === "out-of-time";
+  return isOutOfTime ? { ...outcome, retry: experiment } : outcome;
+}
+
+/** A leak that needs a faulty service fails only with `--strict`, because Maelstrom's services always answer. */
+function judge(
+  verdict: LeakResult["verdict"],
+  { test, strict }: Experiment,
+): Ending {
+  if ("needsSilentService" in verdict && !strict) {
+    return checkEnding("valid", test, [{ kind: "service-leak" }]);
+  }
+  return checkEnding(LEAK_GRADES[verdict.verdict], test);
+}
+
+function toStored(
+  { test, challenge, args, invocation }: Experiment,
+  { verdict, samples, byLine }: LeakResult,
+  ending: Ending,
+  text: string[],
+): StoredExperiment {
+  const last = samples.at(-1);
+  return {
+    kind: "leaks",
+    program: invocation.program,
+    ...verdict,
+    ...byLine,
+    passed: ending.grade === "valid",
+    reservations: ending.reservations,
+    workload: test.workload,
+    challenge,
+    seed: test.seed,
+    date: test.date,
+    command: ["gyre", "leaks", ...args].map(quoted).join(" "),
+    text,
+    // Its tables of live memory would be far longer than the rest.
+    last: last && { ...last, live: undefined, control: undefined },
+  };
+}
+
+/** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
+async function measure(
+  { test, source, hasFixedSize, maxMs, tableLimit }: Experiment,
+  load: LeakOptions["load"],
+  { signal, progress, core }: RunContext,
+): Promise<LeakResult> {
+  const startMs = performance.now();
+  const options: LeakOptions = {
+    ...test,
+    core,
+    tableLimit,
+    spent: () => (performance.now() - startMs) / maxMs,
+    openMachine,
+    onSample: (sample) => progress(progressText(sample)),
+    source: source === undefined ? undefined : sourceAt(source),
+    load,
+  };
+  const abandoned = deferred<NoVerdict>();
+  const abandon = (reason: "out-of-time" | "interrupted") => () =>
+    abandoned.resolve({ verdict: "unknown", reason });
+  const timer = setTimeout(abandon("out-of-time"), maxMs);
+  const stopListening = onAbort(signal, abandon("interrupted"));
+  progress("Starting the nodes");
+  try {
+    return await findLeaks(options, hasFixedSize, abandoned);
+  } finally {
+    clearTimeout(timer);
+    stopListening();
+  }
+}

@@ -1,0 +1,105 @@
+/** One replay on the user's terminal: its prompts, its last wait, and Ctrl-C. */
+import process from "node:process";
+import { createInterface, type Interface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeScript } from "../../tools/debugging/node_script.ts";
+import { needsWatch, WATCH_MS } from "../../tools/debugging/recurrence.ts";
+import { Replay } from "../../tools/debugging/replay.ts";
+import { ReplayView } from "../../tools/debugging/replay_view.ts";
+import type { NodeCommand } from "../../tools/languages/runtime.ts";
+import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
+import { onInterrupt } from "../../tools/system/interrupt.ts";
+import { quoted } from "../../util/shell.ts";
+import { EXIT_INTERRUPTED } from "../shared/commands.ts";
+import type { ReplayArguments } from "./flags.ts";
+
+/**
+ * How long to wait after the last input, in ms: briefly in case the node
+ * crashes, and longer if a client's request is still unanswered.
+ */
+const CRASH_MS = 100;
+const REPLY_MS = 1000;
+
+export class Session {
+  readonly #node: string;
+  readonly #script: NodeScript;
+  readonly #program: NodeCommand;
+  readonly #view: ReplayView;
+  readonly #replay: Replay;
+  /** With `--wait`: the user's keyboard, and the lines from it. */
+  readonly #keyboard: Interface | undefined;
+  readonly #typedLines: AsyncIterator<string> | undefined;
+  /** Whether the node kept running while Gyre watched it for a late failure. */
+  #wasWatched = false;
+
+  constructor(
+    node: string,
+    script: NodeScript,
+    program: NodeCommand,
+    { all, wait, timeout }: ReplayArguments["values"],
+  ) {
+    this.#node = node;
+    this.#script = script;
+    this.#program = program;
+    const print = (line: string) => void process.stdout.write(`${line}\n`);
+    const paint = paintFor(process.stdout, process.env);
+    this.#view = new ReplayView(script, print, all, paint);
+    this.#keyboard = wait ? createInterface(process.stdin) : undefined;
+    this.#typedLines = this.#keyboard?.[Symbol.asyncIterator]();
+    // A debugger may stop the node for any time.
+    const seconds = timeout ?? (wait ? Infinity : undefined);
+    this.#replay = new Replay(script, program, this.#view, {
+      timeoutMs: seconds === undefined ? undefined : seconds * 1000,
+      started: (pid) => this.#started(pid),
+      finished: () => this.#finished(),
+    });
+  }
+
+  /** Returns the command's exit code. */
+  async run(): Promise<number> {
+    const cancel = () => this.#replay.cancel();
+    const stopListening = onInterrupt(cancel);
+    // Also stop if a reader such as head closes the pipe.
+    process.stdout.on("error", cancel);
+    try {
+      const end = await this.#replay.run();
+      const isSame = this.#view.conclude(end, this.#wasWatched);
+      if (end.isCancelled) return EXIT_INTERRUPTED;
+      return isSame ? 0 : 1;
+    } finally {
+      stopListening();
+      this.#keyboard?.close();
+    }
+  }
+
+  async #started(pid: number | undefined): Promise<void> {
+    const { bin, args } = this.#program;
+    const command = [bin, ...args].map(quoted).join(" ");
+    this.#view.note(`Started ${this.#node}: ${command}`);
+    if (!this.#keyboard) return;
+    await this.#prompt(
+      `Its process id is ${pid}. Attach a debugger, then press Enter.`,
+    );
+  }
+
+  /** Gives the node time to react to its last input. */
+  async #finished(): Promise<void> {
+    const fact = `${this.#node} has got all its input.`;
+    if (this.#keyboard) {
+      return await this.#prompt(`${fact} Press Enter to end it.`);
+    }
+    if (!needsWatch(this.#script)) {
+      return await sleep(this.#view.unanswered.size > 0 ? REPLY_MS : CRASH_MS);
+    }
+    await sleep(CRASH_MS);
+    if (this.#replay.isOver || this.#view.hasMisprinted) return;
+    this.#view.note(`${fact} Watching it for ${WATCH_MS / 1000} s …`);
+    await sleep(WATCH_MS);
+    this.#wasWatched = !this.#replay.isOver;
+  }
+
+  async #prompt(text: string): Promise<void> {
+    this.#view.note(text);
+    await this.#typedLines?.next();
+  }
+}

@@ -1,0 +1,97 @@
+/** Lays out the opening of a verdict and the rest below it, within the rows that a watch allows. */
+import { shadeOf } from "../../../tools/diagnosis/analysis/ending.ts";
+import { withWarning } from "../../../tools/diagnosis/words/ending_words.ts";
+import {
+  isUnchecked,
+  type Statement,
+  statementLines,
+} from "../../../tools/diagnosis/words/note.ts";
+import { firstLines } from "../../../tools/report/story/fit.ts";
+import { storyLines, storyWithin } from "../../../tools/report/story/story.ts";
+import {
+  rowsOf,
+  sentenceRows,
+  type Style,
+} from "../../../tools/report/story/style.ts";
+import {
+  type CommandResult,
+  runOf,
+  searchOf,
+} from "../../../tools/report/terminal/command_result.ts";
+import { placeLines } from "../../../tools/report/terminal/details.ts";
+import type { Output } from "./command.ts";
+
+/** A test is stored only after its opening is printed, which must leave room for this place. */
+const EXPECTED_PLACE = { directory: "store/latest", files: undefined };
+
+/** Returns the verdict and its evidence, which precede the story. */
+export function openingRows(
+  result: CommandResult,
+  { label, rows }: Pick<Output, "label" | "rows">,
+  style: Style,
+): readonly string[] {
+  const { ending, lines: [headline, ...statements] } = result;
+  if (headline === undefined) return [];
+  const wrap = (line: string) =>
+    rows === undefined ? [line] : sentenceRows(line, style);
+  const layOut = (part: readonly Statement[]) =>
+    statementLines(part).flatMap(wrap);
+
+  const verdict = withWarning(statementLines([headline]).join(), ending);
+  const verdictRows = wrap(label ? `${label}: ${verdict}` : verdict)
+    .map((row) => style.paint(row, shadeOf(ending)));
+  const start = [...searchOf(result)?.preface ?? [], ...verdictRows];
+  const whole = [...start, ...layOut(statements)];
+  if (rows === undefined) return whole;
+  const room = rows - rowsOf(shortDetails(result, style), style);
+  if (rowsOf(whole, style) <= room) return whole;
+
+  // However many hints a pass has, it says what it did not check.
+  const unchecked = layOut(statements.filter(isUnchecked));
+  const others = layOut(statements.filter((line) => !isUnchecked(line)));
+  const kept = firstLines(
+    [...start, ...others],
+    room - unchecked.length,
+    style,
+  );
+  return [...kept, ...unchecked];
+}
+
+/** Returns the whole story, if the result has one, and then the lines `below`. */
+export function wholeRest(
+  result: CommandResult,
+  below: readonly string[],
+  style: Style,
+): readonly string[] {
+  const run = runOf(result);
+  if (run?.kind !== "run") return below;
+  return [...storyLines(run.json, { ...style, below }), ...below];
+}
+
+/** Returns as much of the story as fits into some rows, together with the run's place. */
+export function restWithin(
+  result: CommandResult,
+  rows: number,
+  style: Style,
+): readonly string[] {
+  const details = shortDetails(result, style);
+  const run = runOf(result);
+  if (run?.kind !== "run") return details;
+  const room = rows - rowsOf(details, style);
+  return [...storyWithin(run.json, room, style), ...details];
+}
+
+/**
+ * Returns the place of a run, and the way to repeat it. A test's command is left
+ * out if it would take further rows. A search's command stays, because the watch
+ * never prints it otherwise.
+ */
+function shortDetails(result: CommandResult, style: Style): string[] {
+  const expected = result.kind === "run" ? EXPECTED_PLACE : undefined;
+  const { stored = expected, repeat } = runOf(result) ?? {};
+  const lines = placeLines(stored, repeat);
+  const hasWrappedLine = rowsOf(lines, style) > lines.length;
+  if (!hasWrappedLine || !stored) return lines;
+  const command = searchOf(result) ? placeLines(undefined, repeat) : [];
+  return [...placeLines(stored, undefined), ...command];
+}

@@ -1,0 +1,92 @@
+/** Finds the program that a folder stands for, whatever the names of its files are. */
+import { programsIn } from "../../../tools/languages/programs.ts";
+import { isFile } from "../../../tools/languages/shared/folders.ts";
+import { sourceAt } from "../../../tools/languages/source.ts";
+import { narrowDown, onlyItem } from "./narrow_down.ts";
+import {
+  fits,
+  type NamedFile,
+  type Picked,
+  pickProgram,
+  winsTies,
+  withNames,
+} from "./pick_program.ts";
+
+/** Picks the program for a challenge that the user has named. That may be a folder's main program, whatever its name. */
+export function pickNamed(id: string, files: readonly NamedFile[]): Picked {
+  const picked = pickProgram(id, files);
+  const main = findMainProgram(files);
+  if (picked.program || !main) return picked;
+  // If the main program isn't named after a challenge, it may import the files
+  // that are, so those don't compete with it.
+  const hasRival = main.numbers.length > 0 &&
+    files.some((other) => other !== main && fits(other, id));
+  if (hasRival) return picked;
+  return { program: main.path, candidates: [main.path], isForAll: true };
+}
+
+/**
+ * Returns a folder's only program, or the one that its manifest names. Returns
+ * `undefined` if another program there is named after a challenge.
+ */
+export function findMainProgram(
+  files: readonly NamedFile[],
+): NamedFile | undefined {
+  const programs = files.filter(isProgram);
+  const main = onlyItem(
+    narrowDown(programs, [({ isDeclared }) => isDeclared === true, winsTies]),
+  );
+  const hasRival = programs.some((file) =>
+    file !== main && file.numbers.length > 0 && !file.isTool
+  );
+  return hasRival || main?.isTool ? undefined : main;
+}
+
+/** Returns the program that the folder itself is, as a Go package or a crate can be. */
+export function findTopProgram(
+  files: readonly NamedFile[],
+): NamedFile | undefined {
+  const top = onlyItem(files.filter((file) => isProgram(file) && file.isAtTop));
+  return top?.isTool ? undefined : top;
+}
+
+export function isProgram({ kind }: NamedFile): boolean {
+  return kind === "program";
+}
+
+export function isRunnable({ kind }: NamedFile): boolean {
+  return kind === "program" || kind === "script";
+}
+
+/** Lists a folder's programs, and its other files that are named after a challenge. */
+export function namedFilesIn(folder: string): NamedFile[] {
+  return withNames(programsIn(folder), folder);
+}
+
+/** Whether a path names a folder that is a program itself. */
+export function isProgramFolder(bin: string): boolean {
+  return findTopProgram(namedFilesIn(bin)) !== undefined;
+}
+
+/**
+ * Returns the path of the only program of a module, which its compiler would pick.
+ * Unlike the module's own path, that stays right when the module gets a second one.
+ */
+export function exactProgram(bin: string): string {
+  const compiler = sourceAt(bin)?.compiler;
+  if (!compiler) return bin;
+  const files = namedFilesIn(bin);
+  if (findTopProgram(files)) return bin;
+  const compiled = files.filter((file) =>
+    isProgram(file) && sourceAt(file.path)?.compiler === compiler
+  );
+  return onlyItem(compiled)?.path ?? bin;
+}
+
+/** Returns the script for a challenge in a folder that no build tool can turn into a program. */
+export function scriptIn(folder: string, id: string): string | undefined {
+  if (sourceAt(folder)) return undefined;
+  const files = namedFilesIn(folder);
+  const isBuilt = files.some(({ path, alias }) => alias || !isFile(path));
+  return isBuilt ? undefined : pickNamed(id, files).program;
+}

@@ -1,0 +1,138 @@
+/** Picks programs by the names of their files, and corrects that with the repository's own commands. */
+import type { Found } from "../../../tools/languages/programs.ts";
+import { sourceAt } from "../../../tools/languages/source.ts";
+import { findMainProgram, findTopProgram, pickNamed } from "./main_program.ts";
+import { challengeNumber } from "./path_clues.ts";
+import {
+  type NamedFile,
+  namesPart,
+  type Picked,
+  pickProgram,
+} from "./pick_program.ts";
+import { pickStated, type Statement } from "./stated/pick.ts";
+import { statementsIn } from "./stated/statements.ts";
+
+/** The folder of `--bin`, and its files. */
+export interface Folder {
+  bin: string;
+  found: readonly Found[];
+  files: readonly NamedFile[];
+}
+
+/**
+ * Returns the pick for each challenge, in their order.
+ *
+ * @param named The challenges as the user has typed them, possibly with "all".
+ */
+export async function pickAll(
+  ids: readonly string[],
+  named: readonly string[],
+  folder: Folder,
+  warn: (text: string) => void,
+): Promise<Map<string, Picked>> {
+  const { bin, files } = folder;
+  const byName = ids.map((id) => pickProgram(id, files));
+  const usesBin = byName.every(({ candidates }) => candidates.length === 0) &&
+    mayBeOneProgram(folder, named);
+  const commands = await readCommands(folder, usesBin, warn);
+  const statements = commands.filter(({ isSkipped }) => !isSkipped);
+  const isBinForAll = usesBin && (files.length > 0 || statements.length === 0);
+  const hasMainForAll = isMainForAll(files, byName);
+
+  function pickWithoutCommands(id: string): Picked {
+    if (isBinForAll) return { program: bin, candidates: [bin], isForAll: true };
+    const mayUseMain = named.includes(id) || hasMainForAll;
+    return mayUseMain ? pickNamed(id, files) : pickProgram(id, files);
+  }
+
+  const picks = new Map<string, Picked>();
+  let firstSkipped: Statement | undefined;
+  for (const id of ids) {
+    const guess = pickWithoutCommands(id);
+    const isExact = files
+      .some((file) => file.path === guess.program && namesPart(file, id));
+    let picked = pickStated(id, statements, guess, { isExact });
+    const skipped = commands
+      .find((command) => command.isSkipped && command.ids.includes(id));
+    // A skipped command still shows that the challenge has a solution.
+    if (skipped && picked.candidates.length === 0) {
+      picked = { program: undefined, candidates: guess.candidates };
+    }
+    if (!picked.stated) firstSkipped ??= skipped;
+    picks.set(id, picked);
+  }
+  if (firstSkipped) warn(describeSkipped(firstSkipped));
+  if (!usesBin && named.includes("all")) {
+    guessTopProgram(picks, named, files, statements);
+  }
+  return picks;
+}
+
+/** Whether `--bin` is a program, or a folder whose compiler can choose one. */
+function mayBeOneProgram(
+  { bin, files }: Folder,
+  named: readonly string[],
+): boolean {
+  if (files.length === 0 || findTopProgram(files)) return true;
+  return sourceAt(bin) !== undefined && !named.includes("all");
+}
+
+/** If `--bin` is used as it is, the commands for the program at its top get that name, too. */
+async function readCommands(
+  { bin, found, files }: Folder,
+  usesBin: boolean,
+  warn: (text: string) => void,
+): Promise<Statement[]> {
+  const top = usesBin ? findTopProgram(files) : undefined;
+  const commands = await statementsIn(bin, found, warn);
+  return commands.map((command) =>
+    command.program === top?.path ? { ...command, program: bin } : command
+  );
+}
+
+/**
+ * Whether the main program is the only solution. It must not be named after a
+ * challenge: a first solution such as echo.py often answers any request, so Gyre
+ * can't ask it which challenges it solves.
+ */
+function isMainForAll(
+  files: readonly NamedFile[],
+  byName: readonly Picked[],
+): boolean {
+  const main = findMainProgram(files);
+  if (!main || main.ignoresInput || main.numbers.length > 0) return false;
+  return byName
+    .every(({ program }) => program === undefined || program === main.path);
+}
+
+function describeSkipped({ stated: { origin } }: Statement): string {
+  return `skipping the command in ${origin.file}:${origin.line}, because only running it would tell its arguments and variables. If your program needs some, add --env NAME=VALUE or -- ARGUMENTS`;
+}
+
+/**
+ * Learners often solve the first challenges in the folder's own program, and add
+ * other programs later. So that one gets the challenges that have no candidate in
+ * any of their parts.
+ */
+function guessTopProgram(
+  picks: Map<string, Picked>,
+  named: readonly string[],
+  files: readonly NamedFile[],
+  statements: readonly Statement[],
+): void {
+  const top = findTopProgram(files);
+  if (!top || top.numbers.length > 0) return;
+  if (statements.some(({ program }) => program === top.path)) return;
+  const solved = [...picks]
+    .filter(([, { candidates }]) => candidates.length > 0)
+    .map(([id]) => challengeNumber(id));
+  for (const id of picks.keys()) {
+    if (solved.includes(challengeNumber(id)) || named.includes(id)) continue;
+    picks.set(id, {
+      program: top.path,
+      candidates: [],
+      isForAll: true,
+      isGuess: true,
+    });
+  }
+}

@@ -1,0 +1,106 @@
+/** Reads the recipes of Make, just, Task or npm, and fills in the file's own variables. */
+import type { CommandFile } from "./files.ts";
+import { folderOf, limited, type Line, UNKNOWN } from "./line.ts";
+import { type Doubts, doubtsIn } from "./make.ts";
+
+/** Matches `export NAME := value`, and captures "export", the name, the operator's prefix and the value. */
+const DEFINITION = /^(export +)?([\w-]+) *([:?+!]*)= *(.*)/;
+/** Matches `target: prerequisites` in Make and just. */
+const TARGET = /^@?([\w./%-]+)[^:]*:(.*)/;
+/** Matches the name of a task in a Taskfile. */
+const TASK = /^ {2}([\w:-]+):$/;
+const TASK_SETTING = /^\s+(dir|env):/;
+/** Matches `"name": "command"` in package.json. */
+const NPM_SCRIPT = /^\s*"([^"]+)": *"(.*)",?$/;
+/** Matches the indentation and the marks in front of a recipe's command. */
+const COMMAND_PREFIX = /^[\s@+-]+(cmd: )?/;
+/** Matches `$$`, Make's `$(NAME)`, its `$<` and `$@`, and the `{{name}}` of just and Task. */
+const REFERENCE = /\$\$|\$[({]([\w-]+)[)}]|\$([<@])|\{\{([^{}]*)\}\}/g;
+
+/** Returns the commands of the recipes, each with the file's exports in front. */
+export function* readRecipes(
+  lines: readonly Line[],
+  file: CommandFile,
+): Generator<Line> {
+  const doubts = doubtsIn(/makefile$/i.test(file.name) ? lines : []);
+  const variables = new Variables(file, doubts);
+  let label = "";
+  // A recipe that starts with `#!` runs in one shell. Otherwise, each line has its own.
+  let isScript = false;
+  for (const { text, number } of lines) {
+    if (variables.define(text)) continue;
+    const [, target, prerequisites = ""] = TARGET.exec(text) ??
+      TASK.exec(text) ?? [];
+    if (target !== undefined) {
+      variables.enterTarget(target, prerequisites);
+      label = target;
+      isScript = false;
+      continue;
+    }
+    // Following those settings would need a parser for YAML.
+    if (TASK_SETTING.test(text)) return;
+
+    const [, scriptName, json] = NPM_SCRIPT.exec(text) ?? [];
+    const code = json?.replaceAll('\\"', '"') ??
+      text.replace(COMMAND_PREFIX, "");
+    // An unknown variable makes Gyre skip the command.
+    const doubt = doubts.lines.has(number) ? `export MAKE=${UNKNOWN};` : "";
+    yield {
+      text: doubt + variables.exports + variables.expand(code),
+      number,
+      label: scriptName ?? label,
+      isFresh: !isScript,
+    };
+    isScript ||= code.startsWith("#!");
+  }
+}
+
+/** The variables of a file with recipes, as far as it has been read. */
+class Variables {
+  /** The shell commands that export them. A later one overrides an earlier one. */
+  exports = "";
+  readonly #values: Map<string, string>;
+
+  constructor(file: CommandFile, doubts: Doubts) {
+    this.#values = new Map([
+      ["CURDIR", folderOf(file)],
+      ["justfile_directory()", folderOf(file)],
+      [".CLI_ARGS", ""],
+    ]);
+    for (const name of doubts.variables) this.#values.set(name, UNKNOWN);
+    for (const name of doubts.exported) {
+      this.exports += `export ${name}=${UNKNOWN};`;
+    }
+  }
+
+  /** Applies a line if it defines a variable, and returns whether it does. */
+  define(line: string): boolean {
+    const [, isExported, name, operator, text = ""] = DEFINITION.exec(line) ??
+      [];
+    if (name === undefined) return false;
+    const withoutComment = text.replace(/ #.*/, "").trim();
+    const unquoted = withoutComment.replace(/^(["'])([^"']*)\1$/, "$2");
+    // A second definition usually depends on a condition, and `!=` runs a command.
+    const isKnown = !this.#values.has(name) && operator !== "!";
+    const value = isKnown ? this.expand(unquoted) : UNKNOWN;
+    this.#values.set(name, value);
+    if (isExported) this.exports += `export ${name}="${value}";`;
+    return true;
+  }
+
+  /** Sets Make's `$@` and `$<`. */
+  enterTarget(target: string, prerequisites: string): void {
+    this.#values.set("@", target);
+    const [first = ""] = this.expand(prerequisites).trim().split(" ");
+    this.#values.set("<", first);
+  }
+
+  expand(text: string): string {
+    return limited(text.replace(REFERENCE, (match, make, automatic, just) => {
+      if (match === "$$") return "$";
+      // Make takes a variable that the file doesn't define from the environment.
+      const fallback = make ? `\${${make}}` : UNKNOWN;
+      return this.#values.get(make ?? automatic ?? just.trim()) ?? fallback;
+    }));
+  }
+}

@@ -1,0 +1,171 @@
+/** A model of a shell's variables and working directory. */
+import { posix } from "node:path";
+import { isNonEmpty, lastItem } from "../../../../util/non_empty.ts";
+import type { CommandFile } from "./files.ts";
+import { folderOf, limited, UNKNOWN } from "./line.ts";
+
+/** Captures the name, the + of `+=`, and the value. */
+const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=(.*)/s;
+/** Matches the words that may precede a command's program. */
+const PREFIX = /^(then|else|do|if|\{|export|local|readonly|env|exec|time)$/;
+/** Matches the inside of `${NAME:-default}`, and captures both parts. */
+const WITH_DEFAULT = /^(\w+):?[-=]"?([^$"]*)"?$/;
+const BLOCK_START = /^(if|case|do|[({])$/;
+const BLOCK_END = /^(fi|esac|done|\})$/;
+const NEXT_BRANCH = /^(;;|else|elif)$/;
+const MAX_VARIABLES = 100;
+
+/** A command that starts a program, with its variables filled in. */
+export interface ProgramStart {
+  words: string[];
+  env: Record<string, string>;
+  cwd: string;
+}
+
+type Assignment = [name: string, value: string];
+
+/** An open block or subshell. */
+interface Block {
+  opener: string;
+  /** The variables at its start. */
+  values: ReadonlyMap<string, string>;
+  changed: Set<string>;
+}
+
+/** Resolves a path. One that starts with `~` or an unknown value is outside the repository. */
+export function pathFrom(cwd: string, path: string): string {
+  const isOutside = path.startsWith("~") || path.startsWith(UNKNOWN);
+  return posix.resolve(isOutside ? "/" : cwd, limited(path));
+}
+
+/** Follows commands without running them. A value that it can't know is {@linkcode UNKNOWN}. */
+export class Shell {
+  #values: Map<string, string>;
+  readonly #exported = new Set<string>();
+  readonly #blocks: Block[] = [];
+
+  constructor(file: CommandFile) {
+    const known = { PWD: folderOf(file), GOPATH: "~/go", GOBIN: "~/go/bin" };
+    this.#values = new Map(Object.entries(known));
+  }
+
+  /** @param reference The text between `${` and `}`. */
+  valueOf(reference: string): string {
+    const [, name = reference, fallback = UNKNOWN] =
+      WITH_DEFAULT.exec(reference) ?? [];
+    return this.#values.get(name) ?? fallback;
+  }
+
+  /**
+   * Applies a command's effect. Returns the command if it starts a program.
+   *
+   * @param options.isGuarded Whether it follows a test, as in `[ -n "$1" ] && BIN=x`.
+   */
+  follow(
+    command: readonly string[],
+    { isGuarded }: { isGuarded: boolean },
+  ): ProgramStart | undefined {
+    const [firstWord = ""] = command;
+    if (this.#endBlock(firstWord)) return undefined;
+    this.#startBranch(firstWord);
+
+    const { prefix, words } = splitAtProgram(command);
+    const assignments = prefix.flatMap(readAssignment);
+    const isExport = prefix.includes("export");
+    const effects = isExport
+      ? words.map((name) => this.#currentValue(name))
+      : this.#effectsOfBuiltIn(words);
+    if (!effects) {
+      const exported = [...this.#exported].map((name) =>
+        this.#currentValue(name)
+      );
+      const env = Object.fromEntries([...exported, ...assignments]);
+      return { words, cwd: this.valueOf("PWD"), env };
+    }
+    // After `then`, the block around the command deals with the condition.
+    const isCertain = !isGuarded || firstWord === "then";
+    for (const [name, value] of [...assignments, ...effects]) {
+      const isFull = this.#values.size > MAX_VARIABLES;
+      if (isFull && !this.#values.has(name)) continue;
+      this.#set(name, isCertain ? limited(value) : UNKNOWN);
+      if (isExport) this.#exported.add(name);
+    }
+    return undefined;
+  }
+
+  #currentValue(name: string): Assignment {
+    return [name, this.valueOf(name)];
+  }
+
+  /** Returns the variables that a command of the shell itself sets, or `undefined` for any other program. */
+  #effectsOfBuiltIn(words: readonly string[]): Assignment[] | undefined {
+    if (!isNonEmpty(words)) return [];
+    const [program, operand = UNKNOWN] = words;
+    const cwd = this.valueOf("PWD");
+    if ((program === "cd" || program === "pushd") && operand !== "-") {
+      return [["OLDPWD", cwd], ["PWD", pathFrom(cwd, lastItem(words))]];
+    }
+    if (program === "cd" || program === "popd") {
+      return [["PWD", pathFrom(cwd, this.valueOf("OLDPWD"))]];
+    }
+    if (["for", "read", "unset"].includes(program)) return [[operand, UNKNOWN]];
+    return program === "" ? [] : undefined;
+  }
+
+  #set(name: string, value: string): void {
+    this.#values.set(name, value);
+    this.#blocks.at(-1)?.changed.add(name);
+  }
+
+  /** Follows a word that opens a block, or the next branch of one. */
+  #startBranch(word: string): void {
+    const block = this.#blocks.at(-1);
+    if (BLOCK_START.test(word)) {
+      const values = new Map(this.#values);
+      this.#blocks.push({ opener: word, values, changed: new Set() });
+    } else if (block && NEXT_BRANCH.test(word)) this.#undo(block);
+  }
+
+  /** Follows a word that ends a block or a subshell, and returns whether it does. */
+  #endBlock(word: string): boolean {
+    const block = this.#blocks.at(-1);
+    if (word === ")" && block?.opener === "(") {
+      this.#blocks.pop();
+      this.#undo(block);
+      return true;
+    }
+    if (!BLOCK_END.test(word)) return false;
+    if (block) {
+      this.#blocks.pop();
+      this.#values = new Map(block.values);
+      // Only running the file would tell which branch sets a variable.
+      for (const name of block.changed) this.#set(name, UNKNOWN);
+    }
+    return true;
+  }
+
+  /** Returns to the variables at the start of a block. */
+  #undo({ values }: Block): void {
+    this.#values = new Map(values);
+    for (const name of this.#exported) {
+      if (!values.has(name)) this.#exported.delete(name);
+    }
+  }
+}
+
+/** Separates the keywords and assignments at the start of a command from its program and arguments. */
+function splitAtProgram(
+  command: readonly string[],
+): { prefix: string[]; words: string[] } {
+  const found = command.findIndex((word) =>
+    !PREFIX.test(word) && !ASSIGNMENT.test(word)
+  );
+  const start = found === -1 ? command.length : found;
+  return { prefix: command.slice(0, start), words: command.slice(start) };
+}
+
+function readAssignment(word: string): Assignment[] {
+  const [, name, appends, value = ""] = ASSIGNMENT.exec(word) ?? [];
+  if (name === undefined) return [];
+  return [[name, appends ? UNKNOWN : value]];
+}

@@ -1,0 +1,76 @@
+/** Words for the choice of a program. */
+import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import { ProgramError } from "../../../tools/languages/shared/toolchain.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
+import { quoted } from "../../../util/shell.ts";
+import type { Start } from "../challenges/arguments.ts";
+import { isProgram, isRunnable } from "./main_program.ts";
+import { fits, type NamedFile, type Stated } from "./pick_program.ts";
+
+/** A program, and the place from which Gyre has its settings. */
+export interface ChosenProgram {
+  program: string | undefined;
+  stated?: Stated | undefined;
+  /** Its arguments and variables in `gyre.json`. */
+  saved?: Start | undefined;
+  /** The flags that it gets from that file. */
+  options?: readonly string[];
+}
+
+/** Describes a program with its variables, arguments and saved options, and the place of the command that states it. */
+export function describeProgram(
+  { program = "", stated, saved, options = [] }: ChosenProgram,
+): string {
+  const { args = [], env = {} } = stated ?? saved ?? {};
+  const variables = Object.entries(env)
+    .map(([name, value = ""]) => `${name}=${quoted(value)}`);
+  const words = [...variables, program, ...args.map(quoted)];
+  if (stated) words.push(`(${stated.origin.file}:${stated.origin.line})`);
+  if (options.length > 0) words.push(`(${options.map(quoted).join(" ")})`);
+  return plainText(words.join(" "));
+}
+
+/** Tells the user how to run one of the candidates. */
+export function adviceOn(candidates: readonly string[]): string {
+  if (candidates.length === 0) return "name the program itself";
+  const paths = candidates.map(quoted).join(", ");
+  return candidates.length > 1
+    ? `name one of ${paths}`
+    : `name ${paths} if you mean it`;
+}
+
+export function unclearProgramError(
+  id: string,
+  candidates: Readonly<NonEmpty<string>>,
+): ProgramError {
+  const advice = adviceOn(candidates);
+  const example = `gyre test ${id} --bin ${quoted(candidates[0])} --save`;
+  return new ProgramError(
+    `the program for challenge ${id} is unclear: ${advice}. To record your choice:\n  ${example}`,
+  );
+}
+
+/** @param command The command as the user types it. With it, the error gives an example. */
+export function noProgramError(
+  bin: string,
+  ids: readonly string[],
+  files: readonly NamedFile[],
+  command?: string,
+): ProgramError {
+  const which = ids.length === 1 ? `challenge ${ids[0]}` : "these challenges";
+  const candidates = files
+    .filter((file) => isRunnable(file) || ids.some((id) => fits(file, id)))
+    .map(({ path }) => path);
+  const advice = adviceOn(candidates);
+  const problem = `no program in ${bin} is named after ${which}: ${advice}`;
+  const likely = files.find(isLikelyNode);
+  if (!command || !likely) return new ProgramError(problem);
+  const save = command === "gyre test" ? " --save" : "";
+  const example = `${command} ${ids[0]} --bin ${quoted(likely.path)}${save}`;
+  return new ProgramError(`${problem}. For example:\n  ${example}`);
+}
+
+function isLikelyNode(file: NamedFile): boolean {
+  return isProgram(file) && !file.isTool && !file.ignoresInput &&
+    file.numbers.length === 0;
+}

@@ -1,0 +1,122 @@
+/** The commands that record a row's program in `gyre.json`, for the user to copy. */
+import { relative } from "node:path";
+import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import type { Flags } from "../../../util/command_line.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import { quoted } from "../../../util/shell.ts";
+import {
+  envFlags,
+  leadingChallenges,
+  programArguments,
+} from "../challenges/arguments.ts";
+import { commonValues } from "../challenges/common_values.ts";
+import type { Selection, Table } from "../challenges/selection.ts";
+import { fits, type NamedFile } from "../picking/pick_program.ts";
+import { FILE_NAME } from "../saved/location.ts";
+import type { Row } from "./row.ts";
+
+/** The largest number of commands for one row. */
+const MAX_CANDIDATES = 4;
+
+/** Returns the command that saves a program for one challenge, or for "all". */
+export type SaveCommand = (
+  challenge: string,
+  bin: string,
+  args?: readonly string[],
+) => string;
+
+/** The commands keep the user's variables and arguments, because the programs may need them. */
+export function createSaveCommand<T extends Flags>(
+  { parsed, args }: Pick<Selection<T>, "parsed" | "args">,
+  gyre: string,
+): SaveCommand {
+  const { env = [] } = commonValues(parsed);
+  const { length } = leadingChallenges(parsed, args);
+  const ownArgs = [...parsed.positionals.slice(length), ...parsed.rest];
+  return (challenge, bin, programArgs = ownArgs) => {
+    const words = ["test", challenge];
+    const isDefaultBin = challenge === "all" && bin === ".";
+    if (!isDefaultBin) words.push("--bin", bin);
+    words.push(...envFlags(Object.fromEntries(env)), "--save");
+    words.push(...programArguments(programArgs));
+    return plainText([gyre, ...words.map(quoted)].join(" "));
+  };
+}
+
+/** Names the programs and the challenges that a `gyre.json` lacks. */
+export function unsavedLines(
+  { unlisted, unsaved }: Pick<Table, "unlisted" | "unsaved">,
+  rows: readonly Row[],
+  file: string,
+  saveCommand: SaveCommand,
+): string[] {
+  const isUsed = (path: string) =>
+    rows.some(({ program }) => program && relative(program, path) === "");
+  const programs = unsaved.filter(({ path }) => !isUsed(path))
+    .map((program) => ({
+      ...program,
+      path: relative(".", program.path) || ".",
+    }));
+  const lines: string[] = [];
+  if (programs.length > 0) {
+    const paths = programs.map(({ path }) => path).join(", ");
+    lines.push(`Programs that ${file} doesn't name: ${paths}`);
+  }
+  if (isNonEmpty(unlisted)) {
+    const example = exampleCommand(unlisted, programs, saveCommand);
+    lines.push(
+      `Not in ${file}: ${unlisted.join(", ")}. To add one: ${example}`,
+    );
+  }
+  return lines;
+}
+
+/** Prefers a challenge that one of the programs is named after. */
+function exampleCommand(
+  ids: Readonly<NonEmpty<string>>,
+  programs: readonly NamedFile[],
+  saveCommand: SaveCommand,
+): string {
+  for (const id of ids) {
+    const program = programs.find((file) => fits(file, id));
+    if (program) return saveCommand(id, program.path);
+  }
+  return saveCommand(ids[0], "PROGRAM");
+}
+
+/**
+ * Returns the commands that decide the undecided rows, or correct any other.
+ *
+ * @param saveAll The command that saves the rows that ran, if it must come first.
+ */
+export function choiceLines(
+  rows: readonly Row[],
+  saveCommand: SaveCommand,
+  saveAll: string | undefined,
+): string[] {
+  const commands = rows.flatMap((row) => commandsToDecide(row, saveCommand))
+    .map((command) => `  ${command}`);
+  if (saveAll === undefined) {
+    const heading = `To decide a row, record its program in ${FILE_NAME}:`;
+    return commands.length > 0 ? [heading, ...commands] : [];
+  }
+  const saveAny = saveCommand("CHALLENGE", "PROGRAM");
+  if (commands.length === 0) {
+    return [`To correct a row: ${saveAll}, and then ${saveAny}`];
+  }
+  return [
+    `First record the rows that ran in ${FILE_NAME}:`,
+    `  ${saveAll}`,
+    "Then choose one program for each row that is undecided or wrong:",
+    ...commands,
+    `  ${saveAny}`,
+  ];
+}
+
+function commandsToDecide(row: Row, saveCommand: SaveCommand): string[] {
+  const { id, program = "PROGRAM", candidates = [], lacks, verdict } = row;
+  if (lacks === "program") return [saveCommand(id, "PROGRAM")];
+  if (lacks === "arguments") return [saveCommand(id, program, ["ARGUMENTS"])];
+  if (verdict === "no-reply") return [saveCommand(id, program)];
+  return candidates.slice(0, MAX_CANDIDATES).map((bin) => saveCommand(id, bin));
+}

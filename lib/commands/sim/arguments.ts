@@ -1,0 +1,48 @@
+/** Reads and rewrites the arguments of `gyre sim`, for both engines. */
+import { isFile } from "../../tools/languages/shared/folders.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
+import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
+import { isChallengeWord } from "../shared/challenges/arguments.ts";
+import { locateSaved } from "../shared/saved/location.ts";
+import {
+  DEFAULT_SECONDS,
+  DEFAULT_SEEDS,
+  type Parsed,
+  SIM,
+  type Trait,
+} from "./flags.ts";
+
+/** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
+export function needsBin({ given, positionals }: Parsed): boolean {
+  if (given.includes("node")) return false;
+  if (positionals.some(isChallengeWord)) return true;
+  return !given.includes("workload") &&
+    flagsWithTrait(SIM.flags, "not-with-bin", given).length === 0 &&
+    isFile(locateSaved(".").path);
+}
+
+/** Returns the seeds that the flags ask for. */
+export function seedsOf(
+  { values: { seed, seeds, minutes } }: Parsed,
+): Pick<SearchPlan, "firstSeed" | "seeds" | "maxMs"> {
+  if (minutes !== undefined && seeds !== undefined) {
+    throw new UsageError("use --minutes or --seeds, not both");
+  }
+  const firstSeed = seed ?? 1;
+  if (minutes !== undefined) {
+    return { firstSeed, seeds: Infinity, maxMs: minutes * 60_000 };
+  }
+  if (seed === undefined && seeds === undefined) {
+    return { firstSeed, seeds: DEFAULT_SEEDS, maxMs: DEFAULT_SECONDS * 1000 };
+  }
+  return { firstSeed, seeds: seeds ?? 1, maxMs: Infinity };
+}
+
+/**
+ * Throws the usage error "--FLAG PROBLEM" if the user gave a flag that has
+ * `trait`.
+ */
+export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
+  const [name] = flagsWithTrait<Trait>(SIM.flags, trait, given);
+  if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
+}

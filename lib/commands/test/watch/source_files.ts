@@ -1,0 +1,89 @@
+/** Decides which files a watch counts as the source of a program. */
+import { readdirSync, realpathSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { FOREIGN } from "../../../tools/languages/build_tools.ts";
+import { all } from "../../../tools/languages/runtimes.ts";
+import {
+  ancestorsOf,
+  hasAny,
+  isFile,
+  isInside,
+} from "../../../tools/languages/shared/folders.ts";
+import { orElse } from "../../../util/or_else.ts";
+import { FILE_NAME } from "../../shared/saved/location.ts";
+
+const MAX_DEPTH = 10;
+
+/** Folders with output or other people's code, and those of Gyre's runs. */
+const SKIPPED =
+  /^(\..*|node_modules|vendor|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|gyre-run-.*|\d{8}T[\d.]+Z)$/;
+/** Unlike most lock files, `go.sum` is not written by a build, and can mend one. */
+const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
+/** Gyre starts these like scripts, but they are the output of a build. */
+const BUILT = /\.(jar|dll)$/;
+
+const MANIFESTS = [...all("compiler"), ...all("projects")]
+  .flatMap(({ manifests }) => manifests);
+const LANGUAGES = [
+  ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
+  FOREIGN,
+  OTHER_SOURCE,
+];
+
+/** Returns those of an interpreter's arguments that are programs. Another file may be one that the node writes. */
+export function programsAmong(args: readonly string[]): string[] {
+  return args.filter((arg) =>
+    LANGUAGES.some((files) => files.test(arg)) && isFile(arg)
+  );
+}
+
+/** Lists the source files below some folders, and behind their links to other folders. */
+export function listSources(folders: Iterable<string>): string[] {
+  const seen = new Set<string>();
+  return [...folders].flatMap((folder) => sourcesIn(folder, MAX_DEPTH, seen));
+}
+
+/** @param seen The real paths of the linked folders so far. This adds to it. */
+function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
+  const entries = orElse(
+    () => readdirSync(folder, { withFileTypes: true }),
+    [],
+  );
+  return entries.flatMap((entry) => {
+    const path = join(folder, entry.name);
+    const isLink = entry.isSymbolicLink() && !isFile(path);
+    if (!isLink && !entry.isDirectory()) return isSource(path) ? path : [];
+    if (depth === 0 || SKIPPED.test(entry.name)) return [];
+    if (!isLink) return sourcesIn(path, depth - 1, seen);
+    const target = orElse(() => realpathSync(path), folder);
+    const isKnown = seen.has(target) || isInside(target, folder);
+    if (isKnown || SKIPPED.test(basename(target))) return [];
+    seen.add(target);
+    return sourcesIn(target, depth - 1, seen);
+  });
+}
+
+function isSource(path: string): boolean {
+  const name = basename(path);
+  if (name.startsWith(".") || BUILT.test(name)) return false;
+  return name === FILE_NAME || MANIFESTS.includes(name) ||
+    LANGUAGES.some((files) => files.test(name));
+}
+
+/**
+ * Returns the folder from which a program may import: its repository, its module
+ * or workspace, or else the working directory. An installed program has none.
+ */
+export function projectOf(program: string): string | undefined {
+  const isOwn = isInside(".", program);
+  if (!isOwn && isFile(program) && !isSource(program)) return undefined;
+  const folders = ancestorsOf(isFile(program) ? dirname(program) : program);
+  // Some people keep their whole home in Git.
+  const belowHome = folders.filter((folder) => !isInside(folder, homedir()));
+  const repository = belowHome.find((folder) => hasAny(folder, [".git"]));
+  const outermostModule = belowHome.findLast((folder) =>
+    hasAny(folder, MANIFESTS)
+  );
+  return repository ?? outermostModule ?? (isOwn ? resolve(".") : folders[0]);
+}
