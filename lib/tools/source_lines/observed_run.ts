@@ -101,7 +101,7 @@ export async function observedRun(
 }
 
 /** The observers of one run, and the processes that were started with them. */
-class Observation {
+export class Observation {
   /** The command that starts a node. An observer may have wrapped the user's. */
   readonly command: Pick<TestOptions, "bin" | "args">;
   /** Holds the observers' files, and a numbered folder for the reports of each process. */

@@ -1,0 +1,118 @@
+/** The kinds of code that the text of a program shows. */
+import { assertEquals } from "@std/assert";
+import {
+  type Part,
+  ProgramText,
+} from "../../../lib/tools/source_lines/program_text.ts";
+import { outlined } from "../source/sources.ts";
+
+function textOf(files: Record<string, string>): ProgramText {
+  return new ProgramText(
+    Object.keys(files),
+    ["read", "add"],
+    (file) => outlined(file, files[file] ?? ""),
+  );
+}
+
+const spans = (parts: readonly (Part | undefined)[]) =>
+  parts.map((part) => part && `${part.file}:${part.from}-${part.to}`);
+
+Deno.test("text: background code sleeps, or is started as a thread", () => {
+  const text = textOf({
+    "a.go": `func main() {
+\tgo gossip()
+\tgo func() {
+\t\tn.Send(a)
+\t}()
+\tidle()
+}
+func gossip() {
+}
+func retry() {
+\ttime.Sleep(1)
+}
+func idle() {
+\tscan(os.Stdin)
+}`,
+  });
+  assertEquals(spans(text.background()), [
+    "a.go:8-9",
+    "a.go:3-5",
+    "a.go:10-12",
+  ]);
+  assertEquals(spans(text.senders()), ["a.go:3-5"]);
+  assertEquals(spans(text.loops()), ["a.go:13-15"]);
+});
+
+Deno.test("text: a plain function has a name, at most two statements, and no decision", () => {
+  const isPlain = (source: string) => {
+    const text = textOf({ "a.py": source });
+    return text.isPlain(text.functionAt({ file: "a.py", line: 1 })!);
+  };
+  assertEquals(isPlain("def f():\n  a(\n    b,\n  c)\n  d()"), true);
+  assertEquals(isPlain("def f():\n  a()\n  b()\n  c()"), false);
+  assertEquals(isPlain("def f():\n  return a if b else c"), false);
+  assertEquals(isPlain("a()"), false);
+});
+
+Deno.test("text: a line belongs to its outermost branch, which is cut out of its function", () => {
+  const text = textOf({
+    "a.py": `def handle():
+  if kind == "add":
+    if other == "read":
+      a()
+  elif kind == "unused":
+    b()
+  if size == 3:
+    c()`,
+    "empty.py": "",
+  });
+  const partAt = (line: number, file = "a.py") => text.partAt({ file, line });
+  assertEquals(
+    spans([partAt(4), partAt(6), partAt(8), partAt(1, "empty.py")]),
+    ["a.py:2-4", "a.py:5-6", "a.py:1-8", undefined],
+  );
+  assertEquals(spans(text.withoutBranches(partAt(1)!)), [
+    "a.py:1-2",
+    "a.py:5-5",
+    "a.py:7-8",
+  ]);
+  assertEquals(spans(text.withoutBranches(partAt(2)!)), ["a.py:2-4"]);
+});
+
+Deno.test("text: the nearest handler wins, and three namesakes say nothing", () => {
+  const handler = "def on_read():\n  a()";
+  const text = textOf({
+    "x/a.py": handler,
+    "x/b.py": handler,
+    "y/c.py": handler,
+  });
+  const files = (near: string) =>
+    text.handlersOf("read", near).map(({ file }) => file);
+  assertEquals(["x/b.py", "x/d.py", "z/e.py"].map(files), [["x/b.py"], [
+    "x/a.py",
+    "x/b.py",
+  ], []]);
+});
+
+Deno.test("text: a lambda in a table is a handler, and a bare name is one only with a decorator or without a branch", () => {
+  const handlers = (source: string) =>
+    spans(textOf({ "a.py": source }).handlersOf("read", "a.py"));
+  assertEquals(handlers('table = {\n  "read": lambda: 1,\n}'), ["a.py:1-3"]);
+  const branch = '\nif kind == "read":\n  a()';
+  assertEquals(handlers(`@handler\ndef read():\n  a()${branch}`), ["a.py:2-3"]);
+  assertEquals(handlers(`def read():\n  a()${branch}`), ["a.py:3-4"]);
+  assertEquals(handlers("def read():\n  a()"), ["a.py:1-2"]);
+});
+
+Deno.test("text: after a dot, a name is a method or belongs to another file", () => {
+  const text = textOf({
+    "a.py":
+      "def f():\n  x.own()\n  x.other()\n  method()\ndef own():\n  a\ndef method(self):\n  a",
+    "b.py": "def other():\n  a",
+  });
+  assertEquals(
+    spans(text.calleesOf(text.functionAt({ file: "a.py", line: 1 })!)),
+    ["b.py:1-2"],
+  );
+});
