@@ -8,9 +8,18 @@ export const FOREIGN =
   /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ex|erl|gleam|hs|ml|zig|nim|swift|dart|cr|roc|odin|scm|lisp)$/;
 const C = /\.(c|cc|cpp|h|hpp)$/;
 
-/** The first row that fits counts. A manifest without the `text` builds no program. */
+/** A kind of project. "MANIFEST" in its command stands for the name of the manifest. */
+type ToolRow = [
+  sources: RegExp,
+  manifest: RegExp,
+  command: string,
+  /** A manifest whose text doesn't match builds no program. */
+  requiredText?: RegExp,
+];
+
+/** Earlier rows take precedence. */
 // deno-fmt-ignore
-const TOOLS: readonly [sources: RegExp, manifest: RegExp, command: string, text?: RegExp][] = [
+const TOOLS: readonly ToolRow[] = [
   [/\.[cf]s$/, /\.slnx?$/, "dotnet build MANIFEST"],
   [/\.[cf]s$/, /\.[cf]sproj$/, "dotnet build MANIFEST"],
   [/\.hs$/, /^stack\.yaml$/, "stack build"],
@@ -28,7 +37,7 @@ const TOOLS: readonly [sources: RegExp, manifest: RegExp, command: string, text?
   [C, /^meson\.build$/, "meson setup build && meson compile -C build"],
   [C, /^(GNUm|M|m)akefile$/, "make", /\b(g?cc|cxx|clang|c(xx)?flags)\b|\+\+|\.(c|cpp|o)\b/i],
 ];
-/** These manifests are also in the subfolders of a project. */
+/** A project has these manifests in its subfolders, too, so the outermost one counts. */
 const NESTED = /CMakeLists\.txt$|meson\.build$/;
 /** The compilers for a file without a project. */
 const COMPILERS: Readonly<Record<string, string>> = {
@@ -47,33 +56,44 @@ export interface BuildTool {
 
 /** Returns the tools whose projects contain a folder. */
 export function toolsFor(folder: string): BuildTool[] {
-  const folders = ancestorsOf(folder);
-  const top = folders.findIndex((one) => hasAny(one, [".git"]));
-  const paths = folders.slice(0, top + 1 || undefined).flatMap((one) =>
-    pathsIn(one)
+  const paths = ancestorsInRepository(folder).flatMap((ancestor) =>
+    pathsIn(ancestor)
   );
-  return TOOLS.flatMap(([sources, manifest, template, text]) => {
-    const found = paths.filter((path) =>
-      manifest.test(basename(path)) && (!text || text.test(textOf(path)))
+  return TOOLS.flatMap(([sources, manifestName, template, requiredText]) => {
+    const manifests = paths.filter((path) =>
+      manifestName.test(basename(path)) &&
+      (!requiredText || requiredText.test(textOf(path)))
     );
-    const path = found.findLast((one) => NESTED.test(one)) ?? found[0];
-    if (path === undefined) return [];
-    const command = template.replace("MANIFEST", () => quoted(basename(path)));
-    return { root: dirname(path), command, sources };
+    const manifest = manifests.findLast((path) => NESTED.test(path)) ??
+      manifests[0];
+    if (manifest === undefined) return [];
+    const command = template.replace(
+      "MANIFEST",
+      () => quoted(basename(manifest)),
+    );
+    return { root: dirname(manifest), command, sources };
   });
+}
+
+/** Returns a folder and those that contain it, up to the root of its Git repository if it has one. */
+function ancestorsInRepository(folder: string): string[] {
+  const ancestors = ancestorsOf(folder);
+  const top = ancestors.findIndex((ancestor) => hasAny(ancestor, [".git"]));
+  return top === -1 ? ancestors : ancestors.slice(0, top + 1);
 }
 
 /** Returns the command that builds a file without a project, in the file's folder. */
 export function compilerCommand(source: string): string | undefined {
   const { name, ext } = parse(source);
   if (!COMPILERS[ext] || !hasMain(source)) return undefined;
-  const shared = pathsIn(dirname(source)).filter((one) =>
-    one.endsWith(ext) && !hasMain(one)
+  const shared = pathsIn(dirname(source)).filter((path) =>
+    path.endsWith(ext) && !hasMain(path)
   );
-  const files = [name, source, ...shared].map((one) => quoted(basename(one)));
+  const files = [name, source, ...shared].map((path) => quoted(basename(path)));
   return `${COMPILERS[ext]} -o ${files.join(" ")}`;
 }
 
+/** Whether a program starts in a source file. In .NET, the name of the file tells. */
 export function hasMain(source: string): boolean {
   return /Program\.[cf]s$/.test(source) ||
     /^main\b|\b(int|void|auto|fn) main\s*\(/m.test(textOf(source));

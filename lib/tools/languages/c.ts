@@ -1,25 +1,26 @@
 /** C and C++. Any other native program is treated like them. */
-import type { Frame, Runtime } from "./runtime.ts";
+import type { BlindSpot, Coverage, Frame, Runtime } from "./runtime.ts";
 import { atLocks } from "./shared/blind_spots.ts";
 import { mutexSites } from "./shared/machine_code.ts";
 import { LIBRARY, nativeFrame } from "./shared/native_frames.ts";
 
+/**
+ * A frame of ThreadSanitizer, such as "    #0 add(int) /src/node.cc:12:3 (node+0x4a1)".
+ * Without debug information, "<null>" takes the place of the file and the line.
+ */
 const FRAME =
   /^\s+#\d+ (.+?) (?:(\/.+?|\S+?):(\d+)(?::\d+)?|\S+) \((.+?)\+0x\w+\)/;
+
+const DATA_RACES: BlindSpot = {
+  kind: "data-races",
+  bugs: "data races",
+  step: "build with -g -fsanitize=thread",
+};
 
 export const c: Runtime = {
   name: "C and C++",
   recognizes: ({ has }) => has("\x7fELF"),
-  blindSpots: (search) => [
-    ...search.hasThreads && !search.detectsRaces
-      ? [{
-        kind: "data-races" as const,
-        bugs: "data races",
-        step: "build with -g -fsanitize=thread",
-      }]
-      : [],
-    ...atLocks(search),
-  ],
+  blindSpots,
   races: {
     heading: "WARNING: ThreadSanitizer: data race",
     framesOf,
@@ -28,11 +29,16 @@ export const c: Runtime = {
   lockSites: (elf) => mutexSites(elf),
 };
 
+function blindSpots(search: Coverage): BlindSpot[] {
+  const mayHideRaces = search.hasThreads && !search.detectsRaces;
+  return mayHideRaces ? [DATA_RACES, ...atLocks(search)] : atLocks(search);
+}
+
 function framesOf(lines: readonly string[]): Frame[] {
   return lines.flatMap((text) => {
     const [, signature, file, line, module] = FRAME.exec(text) ?? [];
-    if (signature === undefined) return [];
+    if (signature === undefined || module === undefined) return [];
     const frame = nativeFrame(signature, file, line);
-    return { ...frame, isOwn: frame.isOwn && !LIBRARY.test(module!) };
+    return { ...frame, isOwn: frame.isOwn && !LIBRARY.test(module) };
   });
 }

@@ -1,5 +1,5 @@
 /** C#, and the other languages of .NET. */
-import type { Runtime } from "./runtime.ts";
+import type { Crash, Runtime, Variables, VirtualRun } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { findExceptions } from "./shared/stacks.ts";
 
@@ -15,18 +15,22 @@ export const dotnet: Runtime = {
     interpreter: ["dotnet"],
     forMaelstrom: "the program of the same name beside it",
   },
-  variables: (env, virtual) => ({
-    // It would wait for a debugger, on a named pipe.
-    ...virtual && { DOTNET_EnableDiagnostics: "0" },
-    ...virtual?.collectsEarly && { DOTNET_GCgen0size: "400000" },
-    ...env,
-  }),
-  errors: {
-    find: (log) =>
-      findExceptions(log, (_, below) =>
-        below.flatMap((text) => {
-          const [, file, line] = PLACE.exec(text) ?? [];
-          return file ? { text: `${file}:${line}`, isOwn: true } : [];
-        })),
-  },
+  variables,
+  errors: { find: (log) => findExceptions(log, (_, below) => placesIn(below)) },
 };
+
+function variables(env: Variables, virtual?: VirtualRun): Variables {
+  if (virtual === undefined) return env;
+  // With diagnostics, the runtime would wait for a debugger on a named pipe.
+  const defaults: Record<string, string> = { DOTNET_EnableDiagnostics: "0" };
+  // The size of the youngest generation is in hexadecimal: 4 MiB.
+  if (virtual.collectsEarly) defaults["DOTNET_GCgen0size"] = "400000";
+  return { ...defaults, ...env };
+}
+
+function placesIn(stack: readonly string[]): Crash["places"] {
+  return stack.flatMap((text) => {
+    const [, file, line] = PLACE.exec(text) ?? [];
+    return file ? { text: `${file}:${line}`, isOwn: true } : [];
+  });
+}

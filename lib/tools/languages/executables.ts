@@ -3,13 +3,20 @@ import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, relative } from "node:path";
 import process from "node:process";
 import { groupBy } from "../../util/group_by.ts";
-import { compilerCommand, FOREIGN, hasMain, toolsFor } from "./build_tools.ts";
+import {
+  type BuildTool,
+  compilerCommand,
+  FOREIGN,
+  hasMain,
+  toolsFor,
+} from "./build_tools.ts";
 import type { StaleBuild } from "./runtime.ts";
 import { programFile, runtimeOf } from "./runtimes.ts";
 import {
   changedMs,
   filesIn,
   isFile,
+  lastChangedMs,
   pathsIn,
   startOf,
   textOf,
@@ -21,32 +28,42 @@ import { ProgramError, shownPath, UnreadyProgram } from "./shared/toolchain.ts";
 const SKIPPED =
   /^(\.(?!stack-work$|build$).*|node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?)$/;
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
-/** The output folders in a path. They say nothing about a program. */
+/** Matches the output folders in a path, such as "build/" or "bin/Debug/net8.0/". They don't identify a program. */
 const OUTPUT =
   /(?<=^|\/)((dist-newstyle|\.stack-work|\.build|bin(?=\/(debug|release)))\/.*|_build\/\w+|zig-out|(cmake-)?build[^/]*|out|dist|target|bin|debug|release)\//gi;
 const LIBRARY = /\.(so[.\d]*|dylib|dll|o|cmxs)$/;
+/** The first bytes of an executable on each system. All others use ELF. */
 const MAGIC: Readonly<Record<string, string>> = {
   darwin: "\xcf\xfa\xed\xfe",
   win32: "MZ",
 };
+const ELF_MAGIC = "\x7fELF";
+/** Erlang and Elixir build archives that start with such a line. */
+const ESCRIPT = /^#!.*\bescript/;
+/** The number of bytes that tell the format of a file. */
+const FORMAT_BYTES = 80;
+const EXECUTE_BITS = 0o111;
 /** Cabal's output is this many folders deep. */
 const MAX_DEPTH = 11;
 
-/** Returns the newest build of each program below a folder. `alias` is its path without the output folders. */
-export function executablesIn(
-  folder: string,
-): { path: string; alias: string }[] {
-  const paths = ownFiles(folder).filter(isExecutable)
+export interface Executable {
+  path: string;
+  /** Its path without the output folders, which names the program for people. */
+  alias: string;
+}
+
+/** Returns the newest build of each program below a folder. */
+export function executablesIn(folder: string): Executable[] {
+  const newestFirst = ownFiles(folder).filter(isExecutable)
     .sort((a, b) => builtMs(b) - builtMs(a));
-  return [...groupBy(paths, (path) => withoutOutput(folder, path))]
-    .map(([alias, [path]]) => ({
-      path: path!,
-      // The folder id-generation tells more than its program idgeneration.
-      alias:
-        relative(folder, dirname(alias)) && isSourceOf(dirname(alias), alias)
-          ? dirname(alias)
-          : alias,
-    }));
+  const builds = groupBy(newestFirst, (path) => withoutOutput(folder, path));
+  return [...builds].map(([program, [path]]) => {
+    // The folder "id-generation" is a better name than its program "idgeneration".
+    const parent = dirname(program);
+    const isNamedAfterParent = relative(folder, parent) !== "" &&
+      isSourceOf(parent, program);
+    return { path, alias: isNamedAfterParent ? parent : program };
+  });
 }
 
 /** Says whether an executable is older than its source. */
@@ -57,32 +74,64 @@ export function staleExecutable(path: string): StaleBuild | undefined {
       ? staleBuild(path, command, root)
       : undefined;
   if (!isExecutable(path)) return check(listedSources(path));
-  for (const { root, command, sources } of toolsFor(dir)) {
-    const newer = ownFiles(root).filter((one) =>
-      sources.test(one) && changedMs(one) > builtMs(path) &&
-      // A build generates source, too. Only bin/ may have the user's.
-      (withoutOutput(root, one) === one || basename(dirname(one)) === "bin")
+  for (const tool of toolsFor(dir)) {
+    const edited = editedSince(path, tool);
+    if (edited.length === 0) continue;
+    return check(
+      keepAffecting(path, edited, tool.root),
+      tool.command,
+      tool.root,
     );
-    if (newer.length === 0) continue;
-    // A build skips the programs that an edit doesn't affect.
-    const built = executablesIn(root).map((one) => one.path);
-    const lastMs = Math.max(...built.map(builtMs));
-    const own = newer.filter((one) =>
-      isSourceOf(one, path) ||
-      changedMs(one) > lastMs && !built.some((other) => isSourceOf(one, other))
-    );
-    return check(own, command, root);
   }
-  const source = pathsIn(dir).find((one) =>
-    FOREIGN.test(one) && parse(one).name === name
+  const source = pathsIn(dir).find((file) =>
+    FOREIGN.test(file) && parse(file).name === name
   );
   return source ? check([source], compilerCommand(source)) : undefined;
 }
 
+/** Returns the source files of a project that are newer than an executable. */
+function editedSince(
+  executable: string,
+  { root, sources }: BuildTool,
+): string[] {
+  const sinceMs = builtMs(executable);
+  // A build generates source in its output folders. Only bin/ may have the user's.
+  const isGenerated = (file: string) =>
+    withoutOutput(root, file) !== file && basename(dirname(file)) !== "bin";
+  return ownFiles(root).filter((file) =>
+    sources.test(file) && changedMs(file) > sinceMs && !isGenerated(file)
+  );
+}
+
+/**
+ * Keeps the edited files that may affect an executable. A build skips the programs
+ * that an edit doesn't affect, so a shared file counts only if no build has followed.
+ */
+function keepAffecting(
+  executable: string,
+  edited: readonly string[],
+  root: string,
+): string[] {
+  const built = executablesIn(root).map(({ path }) => path);
+  const isShared = (file: string) =>
+    !built.some((program) => isSourceOf(file, program));
+  const lastBuildMs = built.map(builtMs).reduce(
+    (a, b) => Math.max(a, b),
+    -Infinity,
+  );
+  return edited.filter((file) =>
+    isSourceOf(file, executable) ||
+    (changedMs(file) > lastBuildMs && isShared(file))
+  );
+}
+
+/** Returns the source files that a compiler has listed in a binary, or beside it. */
 function listedSources(path: string): string[] {
   try {
     const file = programFile(path, () => readFileSync(path));
-    return file.has("\0") && runtimeOf(file)?.sourcesOf?.(path, file) || [];
+    const isBinary = file.has("\0");
+    if (!isBinary) return [];
+    return runtimeOf(file)?.sourcesOf?.(path, file) ?? [];
   } catch {
     return []; // it is a folder, or can't be read
   }
@@ -101,22 +150,18 @@ export function executableFor(path: string): string | undefined {
   const files = isSource ? [path] : ownFiles(path);
   const folder = isSource ? dirname(path) : path;
   const tool = toolsFor(folder).find(({ sources }) =>
-    files.some((one) => sources.test(one))
+    files.some((file) => sources.test(file))
   );
   if (!tool && !isSource) return undefined;
   const root = tool?.root ?? folder;
-  const built = executablesIn(root).map((one) => one.path);
-  const own = built.find((one) => isSourceOf(path, one));
+  const built = executablesIn(root).map((executable) => executable.path);
+  const own = built.find((executable) => isSourceOf(path, executable));
   if (own) return own;
-  const isOnly = tool && built.length === 1 &&
-    ownFiles(root).filter((one) => tool.sources.test(one) && hasMain(one))
-        .length <= 1;
-  if (isOnly) return built[0];
+  if (tool && built.length === 1 && countMains(tool) <= 1) return built[0];
   if (built.length > 0 && !hasMain(path)) {
+    const choices = built.map(shownPath).join(" or ");
     throw new ProgramError(
-      `${shownPath(path)} is not a program: name ${
-        built.map(shownPath).join(" or ")
-      }`,
+      `${shownPath(path)} is not a program: name ${choices}`,
     );
   }
   const command = tool?.command ?? compilerCommand(path);
@@ -125,16 +170,30 @@ export function executableFor(path: string): string | undefined {
 
 /** Whether an executable is named after a source file, or after the folder of a main file. */
 function isSourceOf(source: string, executable: string): boolean {
-  const plain = (path: string) =>
-    basename(
-      path.toLowerCase().replace(/\.(exe|out)$/, "").replace(FOREIGN, "")
-        .replace(/[/\\](main|program)$/, ""),
-    ).replace(/[-_]/g, "");
-  return plain(source) === plain(executable);
+  return programName(source) === programName(executable);
+}
+
+/** Returns "uniqueids" for both "unique-ids/main.c" and "UniqueIds.exe". */
+function programName(path: string): string {
+  const stem = path.toLowerCase().replace(/\.(exe|out)$/, "").replace(
+    FOREIGN,
+    "",
+  );
+  const withoutMain = stem.replace(/[/\\](main|program)$/, "");
+  return basename(withoutMain).replace(/[-_]/g, "");
+}
+
+function countMains({ root, sources }: BuildTool): number {
+  return ownFiles(root).filter((file) => sources.test(file) && hasMain(file))
+    .length;
 }
 
 function ownFiles(folder: string): string[] {
-  return filesIn(folder, MAX_DEPTH, (one) => SKIPPED.test(basename(one)))
+  return filesIn(
+    folder,
+    MAX_DEPTH,
+    (subfolder) => SKIPPED.test(basename(subfolder)),
+  )
     .filter((path) => !TEST.test(relative(folder, path)));
 }
 
@@ -148,20 +207,22 @@ function isExecutable(path: string): boolean {
   try {
     const mayRun = process.platform === "win32"
       ? path.endsWith(".exe")
-      : statSync(path).mode & 0o111;
+      : (statSync(path).mode & EXECUTE_BITS) !== 0;
     if (!mayRun || LIBRARY.test(path) || !isFile(path)) return false;
-    const file = programFile(path, () => readFileSync(path));
-    const start = startOf(path).toString("latin1", 0, 80);
-    return /^#!.*\bescript/.test(start) && parse(path).ext === "" ||
-      start.startsWith(MAGIC[process.platform] ?? "\x7fELF") &&
-        !runtimeOf(file)?.compiler;
+    const start = startOf(path).toString("latin1", 0, FORMAT_BYTES);
+    if (ESCRIPT.test(start)) return parse(path).ext === "";
+    if (!start.startsWith(MAGIC[process.platform] ?? ELF_MAGIC)) return false;
+    const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
+    return runtime?.compiler === undefined;
   } catch {
     return false; // it is a broken link, or can't be read
   }
 }
 
-/** An executable of .NET only loads the libraries beside it. */
+/** Returns the time of a build. An executable of .NET only loads the libraries beside it, so those count, too. */
 function builtMs(path: string): number {
-  const parts = pathsIn(dirname(path)).filter((one) => one.endsWith(".dll"));
-  return Math.max(...[path, ...parts].map(changedMs));
+  const libraries = pathsIn(dirname(path)).filter((file) =>
+    file.endsWith(".dll")
+  );
+  return lastChangedMs([path, ...libraries]);
 }

@@ -1,6 +1,6 @@
 /** Ruby, Perl, Erlang and other interpreters. Their locks aren't the user's. */
 import { extname, posix } from "node:path";
-import type { Runtime } from "./runtime.ts";
+import type { Launch, Runtime, ScriptFile } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { notInPath, shownPath } from "./shared/toolchain.ts";
 
@@ -26,18 +26,11 @@ export const otherInterpreter: Runtime = {
   blindSpots: (search) => betweenThreads(search, "n += 1"),
   scripts: {
     files: OTHER_SCRIPT,
+    // A call such as `Node.new.main`, a guard of the main file, or a loop over stdin.
     main: /^[\w:.()]+\.(main|run)\b|^if .*__FILE__|^(STDIN|\$stdin)\.each/m,
     entry: /^main\./,
     interpreter: ["ruby"],
-    launch({ path, named, isStartable, locate }) {
-      if (isStartable) return undefined;
-      const [own = INTERPRETERS[extname(path).slice(1)]!, ...args] = named;
-      const interpreter = posix.basename(own);
-      const bin = locate(interpreter);
-      if (bin === undefined) throw notInPath(shownPath(path), interpreter);
-      const firstLine = [interpreter, ...args];
-      return { interpreter, bin, args: [...args, path], firstLine };
-    },
+    launch,
   },
   errors: {
     find: (log) =>
@@ -47,3 +40,17 @@ export const otherInterpreter: Runtime = {
     inThread: /^#<Thread:.* terminated with exception/,
   },
 };
+
+/** Starts a script with the interpreter of its first line, or else with that of its extension. */
+function launch(
+  { path, named, isStartable, locate }: ScriptFile,
+): Launch | undefined {
+  if (isStartable) return undefined;
+  const [program = INTERPRETERS[extname(path).slice(1)], ...args] = named;
+  if (program === undefined) return undefined;
+  const interpreter = posix.basename(program);
+  const bin = locate(interpreter);
+  if (bin === undefined) throw notInPath(shownPath(path), interpreter);
+  const firstLine = [interpreter, ...args];
+  return { interpreter, bin, args: [...args, path], firstLine };
+}

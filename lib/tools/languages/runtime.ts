@@ -1,15 +1,16 @@
-/** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
+/** The interface between Gyre and a language. */
 import type { Buffer } from "node:buffer";
 import type { Memory, MemoryReader, Report } from "./shared/observer.ts";
 import type { Place } from "./shared/place.ts";
 import type { Elf, Span } from "./shared/elf.ts";
 
+/** All that Gyre knows of one language. Only `name`, `recognizes` and `blindSpots` are required. */
 export interface Runtime {
   /** The language, as users name it. */
   name: string;
   /** Whether a file is a program in this language, or its interpreter. */
   recognizes(file: ProgramFile): boolean;
-  /** Returns the kinds of bugs that a search could not show in it. */
+  /** Returns the kinds of bugs that a search could not have found in such a program. */
   blindSpots(search: Coverage): BlindSpot[];
   /** Builds programs from source. */
   compiler?: Compiler;
@@ -43,7 +44,7 @@ export interface Runtime {
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** An executable. It is read only if its path doesn't tell enough. */
+/** An executable. Its bytes are read on first use, because its name often suffices. */
 export interface ProgramFile {
   /** The name of the file, without its folder. */
   name: string;
@@ -135,6 +136,7 @@ export interface BuildOrder {
   isProbed: boolean;
 }
 
+/** Builds the programs of a language from their source. */
 export interface Compiler {
   /** Matches the names of source files. */
   files: RegExp;
@@ -155,10 +157,11 @@ export interface Compiler {
   build(order: BuildOrder): Promise<string>;
 }
 
+/** The files that a language's interpreter runs. */
 export interface Scripts {
-  /** Matches their names. */
+  /** Matches the names of scripts. */
   files: RegExp;
-  /** Matches the text of one that starts a node, unlike a library. */
+  /** Matches the text of a script that starts a node, unlike a library. */
   main?: RegExp;
   /** Matches the usual names of a project's first file, which starts a node if it reads stdin. */
   entry?: RegExp;
@@ -233,6 +236,7 @@ export interface StaleBuild {
   source?: string | undefined;
 }
 
+/** The projects whose programs the user builds or installs, such as those of Maven and npm. */
 export interface Projects {
   /** The names of the files that define a project. */
   manifests: readonly string[];
@@ -313,7 +317,7 @@ export interface StackFormat {
   followsFailedCall?: boolean;
   /** Whether it also prints them after a SIGTRAP, starting with the thread that has got it. */
   followsTrap?: boolean;
-  /** Its word for a thread. */
+  /** The language's word for a thread, such as "goroutine". */
   unit: string;
   /** Matches the first line of each thread. */
   heading: RegExp;
@@ -364,7 +368,7 @@ export interface HeldLock {
   copiedAt?: number | undefined;
 }
 
-/** Groups of addresses in the file. Each group deserves the same attention, whatever its size. */
+/** The addresses of locks in a file, in groups. A search tries each group equally often, whatever its size. */
 export type LockSites = readonly (readonly number[])[];
 
 /** Code inside a node that reports its live memory to `gyre leaks`. `shared/probe.ts` has the protocol. */
@@ -385,7 +389,7 @@ export interface Probe {
   /** Returns a function that translates the lines of that report, and returns `undefined` for all others. */
   reader?(): (line: string) => ProbeLine | undefined;
   /** The condition under which a program gets the probe, such as "with the default allocator". */
-  condition?: string;
+  condition?: string | undefined;
   /** A library that keeps the callback of each RPC until its reply comes. */
   leakyLibrary?: LeakyLibrary;
 }
@@ -449,7 +453,7 @@ export interface Site extends Place {
   /** The word for its objects, if they are never data, such as "goroutine" or "task". */
   unit?: string;
   /** The package or crate inside which the memory was allocated. Other code may hold that memory. */
-  dependency?: string;
+  dependency?: string | undefined;
   /** The variable that holds the memory. The line first assigns it, and the objects are its entries. */
   variable?: string;
 }
@@ -463,13 +467,14 @@ export type ProbeLine =
   | { failed: string }
   | { ignored: true };
 
+/** A well-known library that leaks the callback of each RPC whose reply is lost. */
 export interface LeakyLibrary {
   language: "Go" | "Rust";
   /** A text that only programs with that leak contain. */
   mark: string;
   /** Matches {@linkcode Site.calls} only for the library's table and its entries, and captures the function's name. */
   calls: RegExp;
-  /** Gets that name, if it is known. */
+  /** Explains the leak. `call` is the name that `calls` has captured, if any. */
   cause(call?: string): string;
   fix: string;
   /** The fix in full, in Markdown. */

@@ -21,7 +21,7 @@ import type {
 } from "./runtime.ts";
 import { rust } from "./rust/rust.ts";
 
-/** The first that recognizes a file counts. Interpreters come first, as they are written in the other languages. */
+/** The first runtime that recognizes a file wins. Interpreters come first, as they are written in the other languages. */
 export const RUNTIMES: readonly Runtime[] = [
   python,
   jvm,
@@ -34,9 +34,10 @@ export const RUNTIMES: readonly Runtime[] = [
   c,
 ];
 
+/** The size of the pieces in which a program's bytes are searched. */
 const SEARCHED_BYTES = 1 << 16;
 
-/** @param read Returns the file's bytes. It is called at most once. */
+/** Describes an executable. It calls `read` for the file's bytes only when they are needed, and at most once. */
 export function programFile(path: string, read: () => Buffer): ProgramFile {
   let cached: Buffer | undefined;
   const bytes = () => cached ??= read();
@@ -47,7 +48,7 @@ export function programFile(path: string, read: () => Buffer): ProgramFile {
   };
 }
 
-/** Searches strings, piece by piece. Deno's `Buffer.includes` takes several times as long. */
+/** Searches the bytes as a series of strings, because Deno's `Buffer.includes` takes several times as long. */
 function includes(bytes: Buffer, text: string): boolean {
   for (let at = 0; at < bytes.length; at += SEARCHED_BYTES) {
     const end = at + SEARCHED_BYTES + text.length;
@@ -65,20 +66,22 @@ export function detectsRaces(file: ProgramFile): boolean {
   return file.has("__tsan_init") || file.has("ThreadSanitizer: ");
 }
 
-/** Returns one member of each runtime that has it. */
+/** Collects a member, such as "compiler", from all runtimes that have it. */
 export function all<Key extends keyof Runtime>(
   key: Key,
 ): NonNullable<Runtime[Key]>[] {
-  return RUNTIMES.map((runtime) => runtime[key]).filter((one) => one != null);
+  return RUNTIMES.map((runtime) => runtime[key]).filter((member) =>
+    member != null
+  );
 }
 
 /** Returns one kind of advice of all runtimes, for a program whose language is not known. */
 export function allAdvice<Key extends keyof Advice>(
   key: Key,
 ): NonNullable<Advice[Key]>[] {
-  return all("advice").flatMap((advice) => advice[key] ?? []) as NonNullable<
-    Advice[Key]
-  >[];
+  return all("advice").map((advice) => advice[key]).filter((value) =>
+    value != null
+  );
 }
 
 /** Returns the environment of a node. */
@@ -95,7 +98,9 @@ export function compiledLanguages(): string {
 
 /** Shows how to build WebAssembly. */
 export function wasmExample(): string {
-  const [command] = all("compiler").flatMap((one) => one.wasmCommand ?? []);
+  const [command] = all("compiler").flatMap((compiler) =>
+    compiler.wasmCommand ?? []
+  );
   return `as in ${adaptEnvAssignments(`${command} -o node.wasm`)}`;
 }
 
@@ -105,20 +110,22 @@ export function wasmExample(): string {
  * @param source The source that the user has named, if any.
  */
 export function probeAdvice(source: Source | undefined): string {
-  const describe = (matches: (compiler?: Compiler) => boolean) =>
-    joinWithAnd(
-      RUNTIMES.filter(({ probe, compiler }) => probe && matches(compiler))
-        .map(({ name, probe }) =>
-          probe!.condition ? `${name} (${probe!.condition})` : name
-        ),
-    );
-  return source
-    ? `the node needs a probe that can write to its stderr. Gyre builds one into programs in ${
-      describe((compiler) => compiler === source.compiler)
-    }`
-    : `the node needs a probe. ${
-      describe(Boolean)
-    } get one if --bin names their source. ${
-      describe((compiler) => !compiler)
-    } get one unless their variables are ignored or replaced`;
+  if (source) {
+    const language = listProbed((compiler) => compiler === source.compiler);
+    return `the node needs a probe that can write to its stderr. Gyre builds one into programs in ${language}`;
+  }
+  const compiled = listProbed((compiler) => compiler !== undefined);
+  const interpreted = listProbed((compiler) => compiler === undefined);
+  return `the node needs a probe. ${compiled} get one if --bin names their source. ${interpreted} get one unless their variables are ignored or replaced`;
+}
+
+/** Lists the languages that have a probe and whose compiler matches, with the probes' conditions. */
+function listProbed(
+  matches: (compiler: Compiler | undefined) => boolean,
+): string {
+  const languages = RUNTIMES.flatMap(({ name, probe, compiler }) => {
+    if (!probe || !matches(compiler)) return [];
+    return probe.condition ? `${name} (${probe.condition})` : name;
+  });
+  return joinWithAnd(languages);
 }

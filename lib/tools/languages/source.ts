@@ -1,10 +1,10 @@
-/** Recognises source code that was given in place of a program. */
+/** Recognizes source code that was given in place of a program. */
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Compiler, Source } from "./runtime.ts";
 import { all } from "./runtimes.ts";
 
-/** A binary or a script. A shell runs Go after a comment such as `//usr/bin/env go run`. */
+/** Matches the text of a binary or a script. A shell can run a Go file that starts with a comment such as `//usr/bin/env go run`. */
 const RUNNABLE = /^(#!\s*\/|\/\/+usr\/bin\/)|\0/;
 
 /** Returns the source at a path; `undefined` for anything else. */
@@ -20,11 +20,11 @@ export function sourceAt(typed: string): Source | undefined {
     const file = compiler.manifests.includes(name) ? undefined : name;
     return { compiler, typed, folder: dirname(path), file };
   } catch {
-    return undefined; // the check of the program says why
+    return undefined; // the caller reports a path that is missing or unreadable
   }
 }
 
-/** A manifest tells more than a source file. */
+/** Chooses the compiler for the names of some files. A manifest takes precedence over a source file. */
 function compilerOf(names: readonly string[]): Compiler | undefined {
   const compilers = all("compiler");
   return compilers.find(({ manifests }) =>

@@ -1,6 +1,7 @@
 /** Kills process groups when this process ends, even if it crashes or is killed. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import type { Writable } from "node:stream";
 
 /**
  * Reads process groups from stdin, `+ PID` or `- PID` in each line. The end of
@@ -15,9 +16,14 @@ while read -r change group; do
 done
 for one in $groups; do kill -KILL "-$one"; done`;
 
-/** The shell that runs the script, while there is anything to guard. */
-let shell: ChildProcess | undefined;
-let shellEnded: Promise<unknown> | undefined;
+/** A running copy of the script. */
+interface Shell {
+  stdin: Writable;
+  ended: Promise<unknown>;
+}
+
+/** The shell runs only while there is a group to guard. */
+let shell: Shell | undefined;
 const groups = new Set<number>();
 
 /**
@@ -27,15 +33,8 @@ const groups = new Set<number>();
  */
 export function guard(pid: number): void {
   groups.add(pid);
-  if (shell === undefined) {
-    shell = spawn("/bin/sh", ["-c", SCRIPT], {
-      detached: true, // Ctrl-C must not reach it
-      stdio: ["pipe", "ignore", "ignore"],
-    });
-    shellEnded = once(shell, "exit").catch(() => {}); // there is no shell
-    shell.stdin!.on("error", () => {});
-  }
-  shell.stdin!.write(`+ ${pid}\n`);
+  shell ??= startShell();
+  shell.stdin.write(`+ ${pid}\n`);
 }
 
 /**
@@ -47,9 +46,21 @@ export function guard(pid: number): void {
 export async function release(pid: number): Promise<void> {
   groups.delete(pid);
   if (shell === undefined) return;
-  shell.stdin!.write(`- ${pid}\n`);
+  const { stdin, ended } = shell;
+  stdin.write(`- ${pid}\n`);
   if (groups.size > 0) return;
-  shell.stdin!.end();
+  stdin.end();
   shell = undefined;
-  await shellEnded;
+  await ended;
+}
+
+/** Ignores errors, because nodes can run without a guard on a system that has no shell. */
+function startShell(): Shell {
+  const child = spawn("/bin/sh", ["-c", SCRIPT], {
+    detached: true, // Ctrl-C must not reach it
+    stdio: ["pipe", "ignore", "ignore"],
+  });
+  const ended = once(child, "exit").catch(() => {});
+  child.stdin.on("error", () => {});
+  return { stdin: child.stdin, ended };
 }

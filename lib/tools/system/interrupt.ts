@@ -27,7 +27,7 @@ export function outlastInterrupts(): void {
 /**
  * Runs a function whose `signal` aborts when the user interrupts.
  *
- * @param run While it doesn't `listen`, a signal ends the process. That is for work that can't watch `signal`.
+ * @param run It may call `listen(false)` before work that can't watch `signal`. Until `listen(true)`, an interrupt then ends the process.
  */
 export function interruptibly<T>(
   run: (signal: AbortSignal, listen: (isOn: boolean) => void) => Promise<T>,
@@ -36,8 +36,12 @@ export function interruptibly<T>(
   const abort = () => controller.abort();
   let stopListening: (() => void) | undefined = onInterrupt(abort);
   const listen = (isOn: boolean) => {
-    if (!isOn) stopListening?.();
-    stopListening = isOn ? stopListening ?? onInterrupt(abort) : undefined;
+    if (isOn) {
+      stopListening ??= onInterrupt(abort);
+    } else {
+      stopListening?.();
+      stopListening = undefined;
+    }
   };
   const forget = onAbort(everything.signal, abort);
   return run(controller.signal, listen).finally(() => listen(false))

@@ -17,6 +17,7 @@ const LIMITS = { id: 9, bytes: 144, flagsAt: 16 };
 const PROCESS_IDS = { id: 3, countAt: 4, listAt: 8, entryBytes: 8 };
 const KILL_ON_JOB_CLOSE = 0x2000;
 
+/** The number of a job's processes that can be listed. */
 const MAX_LISTED = 256;
 /** The longest path, in UTF-16 code units. */
 const MAX_PATH = 32_768;
@@ -36,12 +37,11 @@ export function guardDescendants(): void {
 /**
  * Puts a process into a new job. Call it right after the start, as the job gets only later children.
  *
- * @returns `undefined` if this runtime can't call Windows, or if Windows refuses.
+ * @returns `undefined` if Windows refuses.
  */
-export function jobOf(pid: number): ProcessTree | undefined {
-  const api = loadKernel32();
-  const job = api && newJob(api, pid);
-  if (!api || !job) return undefined;
+export function jobOf(api: Kernel32, pid: number): ProcessTree | undefined {
+  const job = newJob(api, pid);
+  if (job === undefined) return undefined;
   // A closed handle may already stand for another job.
   let isOpen = true;
   return {
@@ -70,7 +70,9 @@ function newJob(api: Kernel32, pid: number): bigint | undefined {
       TERMINATE | SET_QUOTA,
       (handle) => api.AssignProcessToJobObject(job, handle),
     );
-  return isAssigned ? job : void api.CloseHandle(job);
+  if (isAssigned) return job;
+  api.CloseHandle(job);
+  return undefined;
 }
 
 function programsOf(api: Kernel32, job: bigint): [pid: number, path: string][] {
@@ -85,14 +87,18 @@ function programsOf(api: Kernel32, job: bigint): [pid: number, path: string][] {
 
 function pathOf(api: Kernel32, pid: number): string | undefined {
   const text = Buffer.alloc(2 * MAX_PATH);
-  const length = Uint32Array.of(MAX_PATH);
+  // The call replaces the size of the buffer with the length of the path.
+  const length = Buffer.alloc(4);
+  length.writeUInt32LE(MAX_PATH);
   const isRead = withProcess(
     api,
     pid,
     QUERY_LIMITED_INFORMATION,
     (handle) => api.QueryFullProcessImageNameW(handle, 0, text, length),
   );
-  return isRead ? text.toString("utf16le", 0, 2 * length[0]!) : undefined;
+  return isRead
+    ? text.toString("utf16le", 0, 2 * length.readUInt32LE())
+    : undefined;
 }
 
 /** Makes a call with the handle of a process, and returns whether it has succeeded. */

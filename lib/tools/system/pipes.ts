@@ -18,7 +18,7 @@ export function withPipes(spawn: Spawn): Spawned {
     const child = spawn("pipe");
     return { child, streams: child as Streams };
   }
-  const [stdin, stdout, stderr] = pipes as [Pipe, Pipe, Pipe];
+  const { stdin, stdout, stderr } = pipes;
   const theirs = [stdin.read, stdout.write, stderr.write];
   const streams = {
     stdin: new Socket({ fd: stdin.write, readable: false }),
@@ -43,16 +43,17 @@ interface Pipe {
 }
 
 /** Opens three pipes; `undefined` if the system has no `mkfifo`. */
-function namedPipes(): Pipe[] | undefined {
+function namedPipes(): Record<keyof Streams, Pipe> | undefined {
   const dir = mkdtempSync(join(tmpdir(), "gyre-pipes-"));
   try {
-    const paths = ["0", "1", "2"].map((name) => join(dir, name));
-    execFileSync("mkfifo", paths, { stdio: "ignore" });
-    return paths.map((path) => ({
+    const pathOf = (name: string) => join(dir, name);
+    execFileSync("mkfifo", ["0", "1", "2"].map(pathOf), { stdio: "ignore" });
+    const open = (name: string): Pipe => ({
       // Opening doesn't wait for a writer. The child's end blocks again once it has started.
-      read: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
-      write: openSync(path, constants.O_WRONLY),
-    }));
+      read: openSync(pathOf(name), constants.O_RDONLY | constants.O_NONBLOCK),
+      write: openSync(pathOf(name), constants.O_WRONLY),
+    });
+    return { stdin: open("0"), stdout: open("1"), stderr: open("2") };
   } catch {
     return undefined;
   } finally {

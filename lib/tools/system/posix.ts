@@ -4,6 +4,7 @@ import process from "node:process";
 import { orElse } from "../../util/or_else.ts";
 import { guard, release } from "./guard.ts";
 import type { ProcessTree, System } from "./interface.ts";
+import { pidOf } from "./pid.ts";
 import { withPipes } from "./pipes.ts";
 
 /** Reads all input before it starts the program. The dot keeps the last line break. */
@@ -27,7 +28,7 @@ export const posix: System = {
 };
 
 function treeOf(leader: ChildProcess): ProcessTree {
-  const group = leader.pid!;
+  const group = pidOf(leader);
   guard(group);
   return {
     signal(name) {
@@ -45,11 +46,13 @@ function programsOf(group: number): [pid: number, path: string][] {
         pid=\${stat#/proc/}; pid=\${pid%/stat}; echo ${group} $pid "$(readlink /proc/$pid/exe)"
       done`
     : "ps -A -o pgid= -o pid= -o comm=";
-  return [...shellOutput(list).matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)]
-    .filter(([, its]) => Number(its) === group)
-    .map(([, , pid, path]) => [Number(pid), path!]);
+  const rows = [...shellOutput(list).matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)];
+  return rows.flatMap(([, rowGroup, pid, path]): [number, string][] =>
+    Number(rowGroup) === group && path ? [[Number(pid), path]] : []
+  );
 }
 
+/** Returns the stdout of a shell script, or "" if the system has no shell. */
 export function shellOutput(script: string): string {
   return spawnSync("/bin/sh", ["-c", script], { encoding: "utf8" }).stdout ??
     "";

@@ -4,6 +4,8 @@ import process from "node:process";
 import { withHeldPipes } from "./held_pipes.ts";
 import type { ProcessTree, System, SystemCommand } from "./interface.ts";
 import { guardDescendants, jobOf } from "./job.ts";
+import { loadKernel32 } from "./kernel32.ts";
+import { pidOf } from "./pid.ts";
 
 const BATCH_FILE = /\.(cmd|bat)$/i;
 
@@ -19,7 +21,11 @@ export const windows: System = {
       spawn(file, args, { ...options, ...quoting, stdio, windowsHide: true })
     );
   },
-  treeOf: (child) => jobOf(child.pid!) ?? withTaskkill(child),
+  treeOf(child) {
+    const api = loadKernel32();
+    const job = api && jobOf(api, pidOf(child));
+    return job ?? withTaskkill(child);
+  },
   maxOpenFiles: () => Infinity,
 };
 
@@ -63,7 +69,7 @@ function withTaskkill(child: ChildProcess): ProcessTree {
       });
       child.kill(name);
     },
-    programs: () => [[child.pid!, child.spawnfile]],
+    programs: () => [[pidOf(child), child.spawnfile]],
     release() {},
   };
 }

@@ -2,15 +2,15 @@
 import { type Body, decode } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { UsageError } from "../../util/command_line.ts";
-import type { RpcError } from "../../util/errors.ts";
+import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import { orElse } from "../../util/or_else.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
 import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
 
-/** How long to wait for the reply, in ms. */
+/** The time to wait for the reply, in ms. */
 const TIMEOUT_MS = 5000;
-/** How long to wait for a sign of life before the request is sent, in ms. */
+/** The time to wait for a sign of life before the request is sent, in ms. */
 const PING_MS = 3000;
 
 /**
@@ -45,23 +45,24 @@ export async function ask(
       "the NATS server doesn't let this user ask nodes: log in as another one",
     );
   }
-  // The server reports a missing node only if nobody watches its subjects. After
-  // silence, error 1 is only true if the request has not been sent.
+  // The server reports a missing node only if nobody watches its subjects, so silence
+  // must count, too. That error is definite, so a ping goes first, and not the request.
   let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
   try {
     const alive = signOfLife(connection, subjects, endpoint, dest);
     const early = await Promise.race([promise, alive]);
     if (early !== undefined) return early;
     clearTimeout(timer);
-    const text = `no reply from ${dest} within ${
-      TIMEOUT_MS / 1000
-    } s: its gyre up shows whether it crashed`;
-    timer = setTimeout(() => fail(0, text), TIMEOUT_MS);
+    const seconds = TIMEOUT_MS / 1000;
+    const text =
+      `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
+    timer = setTimeout(() => fail(ErrorCode.timeout, text), TIMEOUT_MS);
     const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
     return await promise;
   } catch (error) {
-    fail((error as RpcError).code, (error as RpcError).message);
+    const { code, message } = error as RpcError;
+    fail(code, message);
     return await promise;
   } finally {
     clearTimeout(timer);
@@ -69,7 +70,7 @@ export async function ask(
   }
 }
 
-/** Resolves if a node answers a ping, or the question that earlier versions know. */
+/** Resolves if a node answers a ping, or the request for its presence that earlier versions of Gyre answer. */
 function signOfLife(
   { client }: Connection,
   subjects: Subjects,
@@ -110,23 +111,14 @@ export function readRequest(
 }
 
 /**
- * Formats a reply as a line.
- *
- * @param reply The reply's body.
+ * Formats the body of a reply as a line, such as `read_ok value=1`.
  */
 export function showReply(
   { type, code, text, msg_id: _id, in_reply_to: _request, ...fields }: Body,
 ): string {
   if (type === "error") return `error ${code}: ${text}`;
-  const all = {
-    ...code === undefined ? {} : { code },
-    ...text === undefined ? {} : { text },
-    ...fields,
-  };
-  return [
-    type,
-    ...Object.entries(all).map(([name, value]) =>
-      `${name}=${JSON.stringify(value)}`
-    ),
-  ].join(" ");
+  const shown = Object.entries({ code, text, ...fields })
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+  return [type, ...shown].join(" ");
 }

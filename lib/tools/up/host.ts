@@ -43,12 +43,21 @@ export interface HostOptions
   onFailure(error: Error): void;
 }
 
+/** The parts of a node that runs here. */
+interface HostedNode {
+  launcher: Launcher;
+  /** It is missing if the directory of the journals is unknown. */
+  spentValues?: SpentValues;
+  /** It is missing without `--recover`. */
+  recovery?: Recovery | undefined;
+}
+
 /** Starts and stops the part of a cluster that runs here. */
 export class Host {
   readonly #options: HostOptions;
   #server: LineProcess | undefined;
   #connection: Connection | undefined;
-  #launchers: readonly Launcher[] = [];
+  readonly #nodes = new Map<string, HostedNode>();
 
   constructor(options: HostOptions) {
     this.#options = options;
@@ -56,74 +65,105 @@ export class Host {
 
   /** Starts everything, and waits for the nodes' replies to `init`. */
   async start(): Promise<void> {
-    const options = this.#options;
-    const { nodeIds, only, isNew, source, workload, journals, log } = options;
-    const subjects = new Subjects(options.cluster);
+    const { cluster, only, isNew, workload, journals } = this.#options;
+    const subjects = new Subjects(cluster);
     const connection = this.#connection = await this.#connect();
     forgetLogin(process.env);
-    const launcherOf = (id: string) => this.#launchers[only.indexOf(id)]!;
-    const records = new Map(
-      journals === undefined ? [] : only.map((id) => {
-        const print = (text: string) => log(id, text);
-        return [
-          id,
-          new SpentValues({ id, source, directory: journals, print }),
-        ];
-      }),
-    );
-    const recoveries = only.map((id) =>
-      source && new Recovery({
-        ...{ id, source, directory: journals!, nodeIds },
-        running: () => admission.running,
-        print: (text) => log(id, text),
-      })
-    );
-    let remaining = only.length;
-    const admission: Admission = new Admission(connection, subjects, {
-      ...options,
-      recoverFrom: source,
-      stateOf(id) {
-        const spent = records.get(id)?.numbers;
-        const state = { ...launcherOf(id).state, spent };
-        const recovery = recoveries[only.indexOf(id)];
-        return state.replica ? state : { ...state, ...recovery?.state };
-      },
-      observe: (own, running) => records.get(own.id)?.observe(own, running),
-      print: (text) => log("nats", text),
-      onEvicted(id, error) {
-        if (--remaining === 0) return options.onFailure(error);
-        log(id, `stops: ${error.message}`);
-        launcherOf(id).stop();
-      },
-    });
-    this.#launchers = only.map((id) =>
-      new Launcher(connection, subjects, {
-        ...options,
+    const admission = this.#createAdmission(connection, subjects);
+    for (const id of only) {
+      this.#nodes.set(
         id,
-        print: (text) => log(id, text),
-        admits: admission.admitOrRefuse.bind(admission, id),
-        onChange: () => admission.update(),
-      })
-    );
+        this.#createNode(id, connection, subjects, admission),
+      );
+    }
     const restarted = await admission.start();
     if (journals && workload) {
       for (const id of only) labelJournal(journals, id, workload, isNew);
     }
-    if (only.includes(nodeIds[0]!)) {
-      const admits = admission.admitOrRefuse.bind(admission, nodeIds[0]!);
-      const services = await serveServices(connection, subjects, admits);
-      if (only.length < nodeIds.length) {
-        options.report(
-          "services",
-          `${services.join(", ")} run here; their data is lost when this ends`,
-        );
-      }
+    await this.#startServices(connection, subjects, admission);
+    await Promise.all(
+      [...this.#nodes].map(async ([id, { recovery, launcher }]) => {
+        await recovery?.prepare();
+        await launcher.start(restarted.has(id));
+      }),
+    );
+    await Promise.all(
+      [...this.#nodes.values()].map(({ launcher }) => launcher.ready),
+    );
+  }
+
+  #createAdmission(connection: Connection, subjects: Subjects): Admission {
+    const { only, source, log, onFailure } = this.#options;
+    let remaining = only.length;
+    return new Admission(connection, subjects, {
+      ...this.#options,
+      recoverFrom: source,
+      stateOf: (id) => {
+        const { launcher, spentValues, recovery } = this.#node(id);
+        const state = { ...launcher.state, spent: spentValues?.numbers };
+        // Once the replica reports, its state replaces that of the journal.
+        return state.replica ? state : { ...state, ...recovery?.state };
+      },
+      observe: (own, running) =>
+        this.#node(own.id).spentValues?.observe(own, running),
+      print: (text) => log("nats", text),
+      onEvicted: (id, error) => {
+        if (--remaining === 0) return onFailure(error);
+        log(id, `stops: ${error.message}`);
+        this.#node(id).launcher.stop();
+      },
+    });
+  }
+
+  #createNode(
+    id: string,
+    connection: Connection,
+    subjects: Subjects,
+    admission: Admission,
+  ): HostedNode {
+    const { nodeIds, source, journals: directory, log } = this.#options;
+    const print = (text: string) => log(id, text);
+    const launcher = new Launcher(connection, subjects, {
+      ...this.#options,
+      id,
+      print,
+      admits: (line, endpoint) => admission.admitOrRefuse(id, line, endpoint),
+      onChange: () => admission.update(),
+    });
+    if (directory === undefined) return { launcher };
+    const spentValues = new SpentValues({ id, source, directory, print });
+    const running = () => admission.running;
+    const recovery = source &&
+      new Recovery({ id, source, directory, nodeIds, running, print });
+    return { launcher, spentValues, recovery };
+  }
+
+  #node(id: string): HostedNode {
+    const node = this.#nodes.get(id);
+    if (node === undefined) throw new Error(`${id} doesn't run here`);
+    return node;
+  }
+
+  /** Maelstrom's services run beside the cluster's first node. */
+  async #startServices(
+    connection: Connection,
+    subjects: Subjects,
+    admission: Admission,
+  ): Promise<void> {
+    const { nodeIds, only, report } = this.#options;
+    const [first] = nodeIds;
+    if (first === undefined || !only.includes(first)) return;
+    const services = await serveServices(
+      connection,
+      subjects,
+      (line, endpoint) => admission.admitOrRefuse(first, line, endpoint),
+    );
+    if (only.length < nodeIds.length) {
+      report(
+        "services",
+        `${services.join(", ")} run here; their data is lost when this ends`,
+      );
     }
-    await Promise.all(only.map(async (id, i) => {
-      await recoveries[i]?.prepare();
-      await launcherOf(id).start(restarted.has(id));
-    }));
-    await Promise.all(this.#launchers.map(({ ready }) => ready));
   }
 
   async #connect(): Promise<Connection> {
@@ -150,7 +190,9 @@ export class Host {
 
   /** Ends the nodes, then the server. */
   async stop(): Promise<void> {
-    await Promise.all(this.#launchers.map((launcher) => launcher.stop()));
+    await Promise.all(
+      [...this.#nodes.values()].map(({ launcher }) => launcher.stop()),
+    );
     await this.#connection?.close();
     await this.#server?.stop();
   }

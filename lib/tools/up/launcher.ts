@@ -15,14 +15,16 @@ import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
 
 /** The most input that is kept for a node that doesn't read it, in MiB. */
 const MAX_UNREAD_MIB = 16;
-/** The first pause before a crashed node is started again, in ms. It doubles with each crash in a row, ... */
+/** The pause before a crashed node is started again, in ms. It doubles with each crash in a row. */
 const MIN_PAUSE_MS = 200;
-/** ... up to this pause. */
+/** The longest such pause, in ms. */
 const MAX_PAUSE_MS = 10_000;
-/** After so many ms without a reply to `init`, a line says so. */
+/** The log reports a node that has not replied to `init` within this time, in ms. */
 const SILENT_MS = 5000;
-/** A node that ran for so many ms has not crashed in a row. */
+/** A crash after this uptime gets the shortest pause again, in ms. */
 const STABLE_MS = 10_000;
+/** The log quotes this many characters of a line that is dropped. */
+const QUOTED_LENGTH = 100;
 /** The shortest time between two lines about dropped messages, in ms. */
 const DROP_LOG_MS = 5000;
 
@@ -81,7 +83,9 @@ export class Launcher {
       connection,
       subjects,
       options.id,
-      (line) => options.admits(line, this.#endpoint) && this.#receive(line),
+      (line) => {
+        if (options.admits(line, this.#endpoint)) this.#receive(line);
+      },
       options.nodeIds,
     );
     this.ready = new Promise((resolve) => this.#onReady = resolve);
@@ -89,14 +93,15 @@ export class Launcher {
 
   /** The state of the node, for its announcements. */
   get state(): NodeState {
-    const uptimeMs = Math.round(performance.now() - this.#startedAt);
-    return {
+    const state = {
       pid: this.#process?.pid ?? process.pid,
       heard: [...this.#endpoint.heardFrom],
       hasClients: this.#endpoint.hasClients,
       dropped: this.#dropped,
-      ...this.#isInitialized && { uptimeMs, ...this.#watch?.state },
     };
+    if (!this.#isInitialized) return state;
+    const uptimeMs = Math.round(performance.now() - this.#startedAt);
+    return { ...state, uptimeMs, ...this.#watch?.state };
   }
 
   /**
@@ -134,7 +139,9 @@ export class Launcher {
     this.#process = await LineProcess.start({
       file,
       args,
-      onLine: (line) => line.trim() === "" || this.#send(line),
+      onLine: (line) => {
+        if (line.trim() !== "") this.#send(line);
+      },
       onLog: print,
       onExit: (exit) => this.#ended(exit),
     });
@@ -195,7 +202,7 @@ export class Launcher {
   /** Sends a line of the node's output. */
   #send(line: string): void {
     const { id, print } = this.#options;
-    const start = line.slice(0, 100);
+    const start = line.slice(0, QUOTED_LENGTH);
     let message: Message;
     try {
       message = decode(line);
@@ -204,7 +211,7 @@ export class Launcher {
     }
     const { src, dest, body } = message;
     if (dest === INIT_SENDER) return this.#initialized(message);
-    if (dest === LAUNCHER) return this.#watch!.handleStatus(body);
+    if (dest === LAUNCHER) return this.#watch?.handleStatus(body);
     if (src !== id) {
       return print(`sent a message as ${src}, which is dropped: ${start}`);
     }

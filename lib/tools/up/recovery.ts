@@ -9,6 +9,7 @@ import {
   toRaftState,
 } from "../../protocols/raft/journal_contents.ts";
 import { clusterNameOf } from "../../protocols/raft/identity.ts";
+import type { RaftState } from "../../protocols/raft/status.ts";
 import type { RaftStorage } from "../../protocols/raft/storage.ts";
 import {
   buildSuccessorJournal,
@@ -18,6 +19,7 @@ import { joinWithAnd } from "../../util/join_with_and.ts";
 import {
   clusterOf,
   examineClusters,
+  type RaftCluster,
   recoverySourceOf,
 } from "../../protocols/nats/election.ts";
 import type {
@@ -33,7 +35,7 @@ import type { SpentValuesOptions } from "./spent_values.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
-/** How long the source waits for further nodes once it has a majority, in ms. Their journals may make a recovery needless. */
+/** The time that the source waits for further nodes once it has a majority, in ms. Their journals may make a recovery needless. */
 const GRACE_MS = 2000;
 
 /** A node that is about to start, and its surroundings. */
@@ -60,56 +62,71 @@ export function describeWait(
 }
 
 /** Examines the old cluster as if the waiting nodes had started with their journals. */
-function oldCluster({ cluster }: RecoverValue, running: readonly Presence[]) {
-  const started = running.map(({ journal: raft, ...one }) =>
-    raft ? { ...one, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : one
+function oldCluster(
+  { cluster }: RecoverValue,
+  running: readonly Presence[],
+): RaftCluster | undefined {
+  const started = running.map(({ journal: raft, ...node }) =>
+    raft ? { ...node, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : node
   );
   return examineClusters(started).find(({ id }) => id === cluster);
 }
 
-/**
- * Decides the next step of a node with `--recover`: one with a journal of the old
- * cluster, or the source without data.
- *
- * @returns "keep": the old cluster can elect a leader. "join": its successor runs.
- * "spent": the value was for an earlier failure.
- * "recover": the source may continue; "soon" if further nodes may still start.
- * "fail": all nodes run, and neither the source's data nor a successor exists.
- */
+/** The next step of a node with `--recover`. */
+type Step =
+  /** The old cluster can elect a leader. */
+  | "keep"
+  /** The old cluster's successor runs. */
+  | "join"
+  /** The value was for an earlier failure. */
+  | "spent"
+  /** The source may continue. */
+  | "recover"
+  /** The source may continue, but further nodes may still start. */
+  | "soon"
+  /** All nodes run, and neither the source's data nor a successor exists. */
+  | "fail"
+  | RecoveryWait;
+
+/** Decides the next step of a node that has a journal of the old cluster, or of the source without data. */
 export function stepOf(
   own: Presence,
   source: RecoverValue,
   running: readonly Presence[],
-): "keep" | "join" | "spent" | "recover" | "soon" | "fail" | RecoveryWait {
-  const { id, nodeIds, journal } = own;
+): Step {
+  const { nodeIds, journal } = own;
   const { cluster, number } = source;
   if (oldCluster(source, running)?.canElect) return "keep";
   if (isSpent(source, [own])) return "spent";
-  if (running.some((one) => recoverySourceOf(one)?.cluster === cluster)) {
+  if (running.some((node) => recoverySourceOf(node)?.cluster === cluster)) {
     return "join";
   }
-  const without = (holds: (one: Presence) => unknown) =>
-    nodeIds.filter((id) => !running.some((one) => one.id === id && holds(one)));
-  const unknown = without((one) => one.id === id || one.replica || one.journal);
-  const strangers = nodeIds.filter((id) =>
-    running.some((one) =>
-      one.id === id && (clusterOf(one) ?? cluster) !== cluster
-    )
-  );
+
+  const runsAs = (id: string, test: (node: Presence) => boolean) =>
+    running.some((node) => node.id === id && test(node));
+  const hasReported = (node: Presence) =>
+    node.id === own.id || Boolean(node.replica || node.journal);
+  const isInOtherCluster = (node: Presence) =>
+    (clusterOf(node) ?? cluster) !== cluster;
+  const unknown = nodeIds.filter((id) => !runsAs(id, hasReported));
+  const strangers = nodeIds.filter((id) => runsAs(id, isInOtherCluster));
   if (!journal) {
     if (strangers.length > 0) return "join";
     const missing = unknown.length;
     return missing > 0 ? { missing, awaited: unknown, strangers } : "fail";
   }
-  const awaited = without((one) =>
-    one.journal
-      ? one.source?.cluster === cluster && one.source.number === number
-      : one.id !== source.id && one.replica?.waiting
-  );
+
+  // A node with a journal consents by having the same value. One without data has nothing to lose.
+  const consents = (node: Presence) =>
+    node.journal
+      ? node.source?.cluster === cluster && node.source.number === number
+      : node.id !== source.id && Boolean(node.replica?.waiting);
+  const awaited = nodeIds.filter((id) => !runsAs(id, consents));
   if (awaited.includes(source.id)) {
     return { missing: 1, awaited: [source.id], strangers };
   }
-  const missing = awaited.length - Math.floor((nodeIds.length - 1) / 2);
+  const minority = Math.floor((nodeIds.length - 1) / 2);
+  const missing = awaited.length - minority;
   if (missing > 0) return { missing, awaited, strangers };
   return unknown.length > 0 ? "soon" : "recover";
 }
@@ -119,7 +136,8 @@ export class Recovery {
   /** The fields of the node's announcements. */
   readonly state: Pick<NodeState, "journal" | "recovery"> = {};
   readonly #options: RecoveryOptions;
-  readonly #stored: NodeState["journal"];
+  /** The state in the node's journal, if it has one. */
+  readonly #stored: RaftState | undefined;
 
   /** @throws {Error} The source's journal can't be read. */
   constructor(options: RecoveryOptions) {
@@ -139,52 +157,86 @@ export class Recovery {
    * @throws {Error} The source has no data, and no recovered cluster exists.
    */
   async prepare(): Promise<void> {
-    const { id, source, directory, running, print } = this.#options;
-    const { state } = this;
-    const isSource = id === source.id;
-    const skip = (why: string) => print(`--recover has no effect, as ${why}`);
-    if (this.#stored && !state.journal) {
-      const advice =
-        findRecoverySource(this.#stored.founders)?.cluster === source.cluster
-          ? ": the recovery is done, so leave it out"
-          : isSource || isSpent(source, running())
-          ? ""
-          : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
-      const cluster = clusterNameOf(this.#stored.cluster);
-      return skip(
-        `the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
-      );
+    const { id, source } = this.#options;
+    const hasOldJournal = this.state.journal !== undefined;
+    if (this.#stored && !hasOldJournal) {
+      return this.#skipOtherCluster(this.#stored);
     }
-    if (!state.journal && !isSource) return;
+    if (hasOldJournal || id === source.id) await this.#awaitDecision();
+  }
+
+  /** Watches the other nodes until it is clear what becomes of this one's journal. */
+  async #awaitDecision(): Promise<void> {
+    const { id, source, directory, running, print } = this.#options;
     const noData = `--recover finds no data of ${id} in ${directory}`;
-    const prefix = state.journal ? "" : `${noData}, and `;
-    for (let graceMs = GRACE_MS, logged = "";;) {
-      const all = running();
-      const own = all.find((one) => one.id === id);
+    const prefix = this.state.journal ? "" : `${noData}, and `;
+    let graceMs = GRACE_MS;
+    let logged = "";
+    while (true) {
+      const nodes = running();
+      const own = nodes.find((node) => node.id === id);
       if (own === undefined) return; // it has been evicted
-      const step = stepOf(own, source, all);
-      state.recovery = typeof step === "object" ? step : undefined;
-      if (typeof step === "object") {
-        const text = prefix + describeWait(step);
-        if (text !== logged) print(logged = text);
-      } else if (step === "fail") {
-        const fix = "choose another node or directory, or leave it out";
-        throw new Error(`${noData}: ${fix}`);
-      } else if (step === "keep") {
-        return skip("the running nodes can elect a leader: leave it out");
-      } else if (step === "spent") {
-        return; // `SpentValues` has logged it
-      } else if (step === "join") {
-        if (!state.journal) {
-          return skip("the cluster has a new id: leave it out");
+      const step = stepOf(own, source, nodes);
+      this.state.recovery = typeof step === "object" ? step : undefined;
+      switch (step) {
+        case "fail":
+          throw new Error(
+            `${noData}: choose another node or directory, or leave it out`,
+          );
+        case "keep":
+          return this.#skip(
+            "the running nodes can elect a leader: leave it out",
+          );
+        case "spent":
+          return; // `SpentValues` has logged it
+        case "join":
+          return this.#join();
+        case "soon":
+        case "recover":
+          graceMs -= POLL_MS;
+          if (id === source.id && (step === "recover" || graceMs < 0)) {
+            return this.#continue(oldCluster(source, [own, ...nodes])?.recover);
+          }
+          break;
+        default: {
+          const text = prefix + describeWait(step);
+          if (text !== logged) print(text);
+          logged = text;
         }
-        state.journal = undefined;
-        return journalsIn(directory)(id).setAside(print);
-      } else if (isSource && (step === "recover" || (graceMs -= POLL_MS) < 0)) {
-        return this.#continue(oldCluster(source, [own, ...all])?.recover);
       }
       await delay(POLL_MS, undefined, { ref: false });
     }
+  }
+
+  #skip(reason: string): void {
+    this.#options.print(`--recover has no effect, as ${reason}`);
+  }
+
+  /** Explains that the journal is not of the cluster that the value names. */
+  #skipOtherCluster({ cluster, founders }: RaftState): void {
+    const { id, source, running } = this.#options;
+    const reason = `the journal is of cluster ${
+      clusterNameOf(cluster)
+    }, not ${source.cluster}`;
+    if (findRecoverySource(founders)?.cluster === source.cluster) {
+      this.#skip(`${reason}: the recovery is done, so leave it out`);
+    } else if (id === source.id || isSpent(source, running())) {
+      this.#skip(reason);
+    } else {
+      this.#skip(
+        `${reason}: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`,
+      );
+    }
+  }
+
+  /** Sets the old journal aside, so that the node joins the successor without data. */
+  #join(): void {
+    const { id, directory, print } = this.#options;
+    if (!this.state.journal) {
+      return this.#skip("the cluster has a new id: leave it out");
+    }
+    this.state.journal = undefined;
+    journalsIn(directory)(id).setAside(print);
   }
 
   /** Makes the journal that of the successor. `newest` is the value of `--recover` with the newest journal. */

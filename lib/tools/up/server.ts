@@ -8,7 +8,7 @@ import { deferred } from "../../util/deferred.ts";
 /** The program of Debian's package. Its directory is not in the PATH of all users. */
 const DEBIAN_SERVER = "/usr/sbin/nats-server";
 
-/** How long a server may take until it accepts connections, in ms. */
+/** The time within which a server must accept connections, in ms. */
 const START_MS = 5000;
 
 /** Returns the path of `nats-server`, if it is installed. */

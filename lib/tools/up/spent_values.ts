@@ -57,7 +57,7 @@ export class SpentValues {
 
   /** Spends the node's value if its cluster serves, and copies the numbers of other nodes. */
   observe(own: Presence, running: readonly Presence[]): void {
-    for (const { spent } of witnessesOf(own, running)) this.#add(spent);
+    for (const { spent } of trustedNodes(own, running)) this.#add(spent);
     const { source, print } = this.#options;
     if (source === undefined || this.#isExplained) return;
     // `gyre status` prints a number only after the one before it is spent.
@@ -93,7 +93,7 @@ export class SpentValues {
  * its value, but an old member still needs that value to join. So a node that may
  * be such a member copies nothing that may come from a successor.
  */
-function witnessesOf(
+function trustedNodes(
   own: Presence,
   running: readonly Presence[],
 ): readonly Presence[] {
@@ -102,7 +102,7 @@ function witnessesOf(
   const isKnown = ({ replica, journal }: Presence) => replica ?? journal;
   const cluster = own.journal ? own.source?.cluster : clusterOf(own);
   const hasSuccessor = cluster !== undefined &&
-    running.some((one) => recoverySourceOf(one)?.cluster === cluster);
+    running.some((node) => recoverySourceOf(node)?.cluster === cluster);
   return isKnown(own) && !hasSuccessor ? running.filter(isKnown) : [];
 }
 

@@ -20,9 +20,9 @@ import {
 import { describeWait } from "./recovery.ts";
 import type { Subjects } from "../../protocols/nats/subjects.ts";
 
-/** How long to wait for silent nodes, in ms. */
+/** The time to wait for silent nodes, in ms. */
 const SILENCE_MS = 1.5 * ANNOUNCE_INTERVAL_MS;
-/** How long to wait for further processes once all nodes have answered, in ms. */
+/** The time to wait for further processes once all nodes have answered, in ms. */
 const RIVALS_MS = 250;
 /** A replica whose last report is older has frozen. In ms. */
 const FROZEN_MS = 2000;
@@ -76,7 +76,9 @@ export async function statusOf(
       if (presence.isStarting) return;
       found.set(`${presence.owner} ${presence.id}`, presence);
       const all = [...found.values()];
-      if (idsOf(all).every((id) => all.some((one) => one.id === id))) resolve();
+      if (idsOf(all).every((id) => all.some((node) => node.id === id))) {
+        resolve();
+      }
     },
   });
   if (!isAllowed) {
@@ -98,23 +100,21 @@ function idsOf(found: readonly Presence[]): string[] {
 }
 
 /** Makes the status of a cluster from the announcements of its nodes. A node that runs twice is listed twice. */
-function summarize(found: readonly Presence[]): ClusterStatus {
+export function summarize(found: readonly Presence[]): ClusterStatus {
   const ids = idsOf(found);
-  const processesOf = (id: string) => found.filter((one) => one.id === id);
+  const processesOf = (id: string) => found.filter((node) => node.id === id);
   const nodes = ids.flatMap((id): NodeStatus[] =>
     processesOf(id).length === 0
       ? [{ id, state: "not running" }]
-      : processesOf(id).map((one) => nodeStatusOf(one, found))
+      : processesOf(id).map((node) => nodeStatusOf(node, found))
   );
   const running = ids.flatMap(processesOf)
-    .filter((one) => stateOf(one) === "running");
+    .filter((node) => stateOf(node) === "running");
   const clusters = examineClusters(running);
-  return {
-    canServe: canServeClients(running),
-    nodes,
-    ...clusters.length > 0 && { clusters },
-    ...found.some(({ recovery }) => recovery) && { isRecovering: true },
-  };
+  const status: ClusterStatus = { canServe: canServeClients(running), nodes };
+  if (clusters.length > 0) status.clusters = clusters;
+  if (found.some(({ recovery }) => recovery)) status.isRecovering = true;
+  return status;
 }
 
 function stateOf({ uptimeMs, replica }: Presence): NodeStatus["state"] {
@@ -147,10 +147,9 @@ function nodeStatusOf(
   if (raft === undefined) return { ...status, role: "waiting", problem };
   const { role, isMember, term, leader, commitIndex } = raft;
   const cluster = clusterOf(presence);
-  const committed = Math.max(
-    ...all.filter((one) => clusterOf(one) === cluster)
-      .map(({ replica }) => replica!.raft!.commitIndex),
-  );
+  const commitIndices = all.filter((node) => clusterOf(node) === cluster)
+    .flatMap(({ replica }) => replica?.raft?.commitIndex ?? []);
+  const committed = Math.max(...commitIndices);
   return {
     ...status,
     cluster,

@@ -35,7 +35,9 @@ async function assertLostValue(project: Project) {
     assertStringIncludes(text.join(), "rustup component add llvm-tools");
   }
   assertEquals(
-    pathsIn(project.folder, true).filter((path) => path.endsWith(".profraw")),
+    pathsIn(project.folder, { recursive: true }).filter((path) =>
+      path.endsWith(".profraw")
+    ),
     [],
   );
   await assertTrueSenders(project, 3);
@@ -68,7 +70,9 @@ for (
       "node/src/lib.rs": SOURCE,
     });
     const libraries = () =>
-      pathsIn(project.cache, true).filter((path) => path.endsWith(".rlib")).map(
+      pathsIn(project.cache, { recursive: true }).filter((path) =>
+        path.endsWith(".rlib")
+      ).map(
         (path) => [path, Deno.statSync(path).mtime],
       );
     await project.gyre(`${LOSSY} --bin app -- buffered`);

@@ -1,15 +1,14 @@
 /** Builds a package or a file of Go. */
-import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
 import {
   BuildFailure,
   InterruptedBuild,
-  onlyProgram,
   runTool,
 } from "../shared/toolchain.ts";
 import { filesWithCounters } from "./counters.ts";
+import { findInputs, type Inputs, MAIN } from "./inputs.ts";
 import { withOverlay } from "./overlay.ts";
 import { adviseOnRaces } from "./race_advice.ts";
 import { filesWithHeldLocks, filesWithSwitches } from "./switches.ts";
@@ -23,9 +22,7 @@ const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
 const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
 const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
-/** The template with which `go list` prints the paths of the files in a package `main`. */
-const MAIN_FILES =
-  '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
+
 const LOCK = /\bR?Lock\(\)/;
 const SETTINGS = [
   "GOHOSTOS",
@@ -38,14 +35,29 @@ const SETTINGS = [
 
 type Settings = Record<typeof SETTINGS[number], string>;
 
+/** The targets that add a race detector, or code at locks. They still work without these extras. */
+const TARGETS_WITH_EXTRAS: readonly Target[] = [
+  "race",
+  "wasm-with-switches",
+  "observed",
+  "wasm-observed",
+];
+
+interface Attempt {
+  inputs: Inputs;
+  /** Whether to add the target's race detector, or its code at locks. */
+  hasExtras: boolean;
+}
+
 /** An order, and what all attempts to build it share. */
 interface Job extends BuildOrder {
   settings: Settings;
-  /** The variables for this system, and those for the program's. */
+  /** The variables that build a tool for this machine. */
   host: Record<string, string>;
+  /** The variables that build the program. */
   env: Record<string, string>;
-  /** The result of {@linkcode inputsOf}. */
-  choices: readonly string[][];
+  /** The result of {@linkcode findInputs}. */
+  choices: readonly Inputs[];
   /** The GOROOT to build with, and the new texts of its files. */
   root: string;
   library: ReadonlyMap<string, string>;
@@ -53,7 +65,7 @@ interface Job extends BuildOrder {
 
 export const compiler: Compiler = {
   files: /\.go$/,
-  main: /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m,
+  main: MAIN,
   manifests: ["go.mod", "go.work"],
   wasmCommand: WASM_COMMAND,
   adviseOnRaces,
@@ -77,6 +89,7 @@ async function build(order: BuildOrder): Promise<string> {
   );
 }
 
+/** Returns the compiler's first error. The lines with "#" only name a package. */
 function reasonOf({ output }: BuildFailure): string | undefined {
   return output.split("\n").find((line) => line[0] !== "#");
 }
@@ -85,15 +98,18 @@ function reasonOf({ output }: BuildFailure): string | undefined {
 async function buildTarget(order: BuildOrder): Promise<string> {
   const { target } = order;
   const job = await prepare(order);
-  const attempt = (hasExtras: boolean) =>
-    withFirstThatBuilds(job.choices, (one) => compile(job, one, hasExtras));
+  const tryChoices = ({ hasExtras }: Pick<Attempt, "hasExtras">) =>
+    withFirstThatBuilds(
+      job.choices,
+      (inputs) => compile(job, { inputs, hasExtras }),
+    );
   try {
-    await attempt(true);
+    await tryChoices({ hasExtras: true });
     return commandText(target);
   } catch (error) {
-    const mayFallBack = /race|switches|observed/.test(target);
+    const mayFallBack = TARGETS_WITH_EXTRAS.includes(target);
     if (!mayFallBack || !(error instanceof BuildFailure)) throw error;
-    await attempt(false);
+    await tryChoices({ hasExtras: false });
     return commandText(target, error);
   }
 }
@@ -106,7 +122,9 @@ function commandText(target: Target, failure?: BuildFailure): string {
     case "debug":
       return `${command} without optimization`;
     case "race":
-      return command + (failure ? `, as -race failed (${reason})` : " -race");
+      return failure
+        ? `${command}, as -race failed (${reason})`
+        : `${command} -race`;
     case "wasm-with-switches":
       return failure
         ? `${command} but without switches at locks (adding them failed: ${reason})`
@@ -124,11 +142,13 @@ async function prepare(order: BuildOrder): Promise<Job> {
   );
   // The user's own variables may be set for another system.
   const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
-  const env = {
-    ...isWasm ? WASM : host,
-    ...await isOutsideWorkspace(source, settings) && { GOWORK: "off" },
-  };
-  const choices = await inputsOf(source, env, isManifest(settings.GOMOD));
+  const env: Record<string, string> = { ...isWasm ? WASM : host };
+  if (await isOutsideWorkspace(source, settings)) env["GOWORK"] = "off";
+  const choices = await findInputs(source, {
+    isModule: isManifest(settings.GOMOD),
+    list: (args, variables) =>
+      runTool(source, ["go", "list", ...args], { ...env, ...variables }),
+  });
   const root = isWasm
     ? replaceableRoot(settings.GOROOT, settings.GOMODCACHE)
     : settings.GOROOT;
@@ -136,52 +156,55 @@ async function prepare(order: BuildOrder): Promise<Job> {
   return { ...order, settings, host, env, choices, root, library };
 }
 
-/** @param hasExtras Whether to add the target's race detector, or its code at locks. */
-async function compile(
-  job: Job,
-  inputs: readonly string[],
-  hasExtras: boolean,
-): Promise<void> {
-  const { source, target, output, isProbed, settings, root } = job;
-  const isList = inputs[0]!.endsWith(".go");
-  const probe = `${isList ? dirname(inputs[0]!) : inputs[0]}/gyre_probe.go`;
-  const files = await changedFiles(job, inputs, hasExtras);
-  if (isProbed) files.set(resolve(source.folder, probe), probeSource(settings));
-  // A change of toolchain would reset GOROOT.
-  const linked = root !== settings.GOROOT &&
-    { GOROOT: root, GOTOOLCHAIN: "local" };
+async function compile(job: Job, attempt: Attempt): Promise<void> {
+  const { source, output, isProbed, settings, root } = job;
+  const files = await changedFiles(job, attempt);
+  const inputs: string[] = [...attempt.inputs];
+  if (isProbed) {
+    const [first] = attempt.inputs;
+    const isFileList = first.endsWith(".go");
+    const probe = `${isFileList ? dirname(first) : first}/gyre_probe.go`;
+    files.set(resolve(source.folder, probe), probeSource(settings));
+    if (isFileList) inputs.push(probe);
+  }
+  const isLinked = root !== settings.GOROOT;
+  const go = isLinked ? join(root, "bin", "go") : "go";
   // A build that is killed leaves its temporary files, so they go where Gyre removes them.
-  const env = { ...job.env, ...linked, GOTMPDIR: dirname(output) };
+  const env = { ...job.env, GOTMPDIR: dirname(output) };
+  // A change of toolchain would reset GOROOT.
+  if (isLinked) Object.assign(env, { GOROOT: root, GOTOOLCHAIN: "local" });
+  const flags = buildFlags(job, attempt);
   await withOverlay(
     new Map([...files, ...job.library]),
     (overlay) =>
-      runTool(source, [
-        linked ? join(root, "bin", "go") : "go",
-        "build",
-        ...target === "race" && hasExtras ? ["-race"] : [],
-        ...target === "debug" ? DEBUG_FLAGS : [],
-        ...overlay,
-        // The probe tells libraries by their paths.
-        ...isProbed ? ["-trimpath=false"] : [],
-        // The state of the repository would change the program, and so its runs.
-        ...["-buildvcs=false", "-o", output, ...inputs],
-        ...isProbed && isList ? [probe] : [],
-      ], env),
+      runTool(source, [go, "build", ...overlay, ...flags, ...inputs], env),
   );
+}
+
+function buildFlags(
+  { target, isProbed, output }: Job,
+  { hasExtras }: Attempt,
+): string[] {
+  const flags: string[] = [];
+  if (target === "race" && hasExtras) flags.push("-race");
+  if (target === "debug") flags.push(...DEBUG_FLAGS);
+  // The probe recognizes libraries by their paths.
+  if (isProbed) flags.push("-trimpath=false");
+  // The state of the repository would change the program, and so its runs.
+  return [...flags, "-buildvcs=false", "-o", output];
 }
 
 /** Returns the new texts of the user's files, with line counters and code at locks. */
 async function changedFiles(
   { source, target, host, env, library }: Job,
-  inputs: readonly string[],
-  hasExtras: boolean,
+  { inputs, hasExtras }: Attempt,
 ): Promise<Map<string, string>> {
   const counted = target.endsWith("observed")
     ? await filesWithCounters(source, inputs, env)
     : new Map<string, string>();
   const addsSwitches = target === "wasm-with-switches";
   const recordsLocks = [...counted.values()].some((text) => LOCK.test(text));
-  if (!hasExtras || !addsSwitches && !recordsLocks) return counted;
+  if (!hasExtras || !(addsSwitches || recordsLocks)) return counted;
   const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
   // With the same library as the build, Go compiles that only once.
   const rewritten = await withOverlay<Map<string, string>>(
@@ -210,7 +233,8 @@ function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
 }
 
 function probeSource(settings: Settings): string {
-  const list = librariesOf(settings).map((one) => JSON.stringify(one)).join();
+  const list = librariesOf(settings).map((folder) => JSON.stringify(folder))
+    .join();
   return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
 }
 
@@ -221,8 +245,8 @@ function isManifest(path: string): boolean {
 
 /** Tries each choice in turn. If none builds, it throws the failure of the first. */
 async function withFirstThatBuilds(
-  choices: readonly string[][],
-  build: (inputs: string[]) => Promise<void>,
+  choices: readonly Inputs[],
+  build: (inputs: Inputs) => Promise<void>,
 ): Promise<void> {
   let failure: unknown;
   for (const inputs of choices) {
@@ -234,51 +258,4 @@ async function withFirstThatBuilds(
     }
   }
   throw failure;
-}
-
-/** Returns the arguments of `go build` that may name the program, the best ones first. */
-async function inputsOf(
-  source: Source,
-  env: Record<string, string>,
-  isModule: boolean,
-): Promise<string[][]> {
-  const { folder, file } = source;
-  const go = async (args: string[], more = {}) =>
-    (await runTool(source, ["go", ...args], { ...env, ...more }))
-      .split("\n").filter((line) => line !== "");
-  const files = await go(
-    ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
-    isModule ? {} : { GO111MODULE: "off" },
-  );
-  const mains = files.filter((name) => hasMain(join(folder, name)));
-  const paths = (names: string[]) => names.map((name) => `./${name}`);
-  if (file !== undefined && !files.includes(file)) return [paths([file])];
-  if (file !== undefined && mains.length > 1 && mains.includes(file)) {
-    // The files without main may be shared, or belong to the other programs.
-    const shared = files.filter((name) => !mains.includes(name));
-    return [paths([file, ...shared]), paths([file])];
-  }
-  if (mains.length > 0) {
-    onlyProgram(source, mains.map((name) => join(folder, name)));
-    return [isModule ? ["."] : paths(files)];
-  }
-  const roots = existsSync(join(folder, "go.work"))
-    ? await go(["list", "-m", "-f", "{{.Dir}}"])
-    : isModule
-    ? ["."]
-    : [];
-  const patterns = file === undefined ? roots.map((root) => `${root}/...`) : [];
-  const below = patterns.length === 0
-    ? []
-    : (await go(["list", "-e", "-f", MAIN_FILES, ...patterns])).filter(hasMain);
-  const programs = below.map((path) =>
-    below.some((other) => other !== path && dirname(other) === dirname(path))
-      ? path
-      : dirname(path)
-  );
-  return [[onlyProgram(source, programs)]];
-}
-
-function hasMain(path: string): boolean {
-  return compiler.main.test(readFileSync(path, "utf8"));
 }

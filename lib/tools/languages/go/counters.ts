@@ -8,12 +8,17 @@ import type { Source } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
 import type { LineCounts, Memory } from "../shared/observer.ts";
 import { runTool } from "../shared/toolchain.ts";
+import { findMarks, readImage } from "./image.ts";
 import { frameOf } from "./stacks.ts";
 
 /** These 16 bytes mark the record of a file in memory. */
 const MARK = Buffer.from("\xffGyre's counters", "latin1");
 /** The offsets in a record. Each field starts with a pointer and a length. */
 const RECORD = { file: 16, counts: 32, ranges: 56 };
+/** The offsets in the range of a counter's block, and the size of that range. */
+const RANGE = { firstLine: 0, lastLine: 4, firstColumn: 8, size: 12 };
+const COUNTER_BYTES = 4;
+const POINTER_BYTES = 8;
 /** The template with which `go list` prints the package, the folder and the name of each file. */
 const FILES =
   '{{if not .Standard}}{{range .GoFiles}}{{$.ImportPath}}{{"\\t"}}{{$.Dir}}{{"\\t"}}{{.}}{{"\\n"}}{{end}}{{end}}';
@@ -57,13 +62,13 @@ export async function filesWithCounters(
       path,
     ]);
     // The tool puts a line before a byte order mark, which Go allows only at the start.
-    files.set(path, text.replace("\uFEFF", "") + recordOf(name, file));
+    files.set(path, text.replace("\uFEFF", "") + declareRecord(name, file));
   }
   return files;
 }
 
 /** Returns the code that describes a file's counters. Without its `init`, the linker would drop it. */
-function recordOf(name: string, file: string): string {
+function declareRecord(name: string, file: string): string {
   return `
 var ${name}Record = struct {
 	mark           [16]byte
@@ -80,47 +85,40 @@ func init() {
 
 /** Returns `undefined` if the program has no counters. */
 export function readCounters(memory: Memory): LineCounts[] | undefined {
-  const image = memory.read(memory.start, memory.end - memory.start);
   const files: LineCounts[] = [];
-  for (let at = -1; (at = image.indexOf(MARK, at + 1)) !== -1;) {
-    const field = (offset: number, itemSize: number) => {
-      const address = memory.start + at + offset;
-      return memory.read(
-        memory.word(address),
-        memory.word(address + 8) * itemSize,
-      );
-    };
-    const counts = field(RECORD.counts, 4);
-    if (counts.length === 0) continue;
-    files.push(
-      linesOf(
-        field(RECORD.file, 1).toString(),
-        counts,
-        field(RECORD.ranges, 4),
-      ),
-    );
+  for (const offset of findMarks(readImage(memory), MARK)) {
+    const record = memory.start + offset;
+    const counts = readSlice(memory, record + RECORD.counts, COUNTER_BYTES);
+    if (counts.length === 0) continue; // the file's `init` has not run
+    const file = readSlice(memory, record + RECORD.file, 1).toString();
+    const ranges = readSlice(memory, record + RECORD.ranges, COUNTER_BYTES);
+    files.push(countLines(file, counts, ranges));
   }
   return files.length > 0 ? files : undefined;
 }
 
-/** @param ranges For each counter: the first and last line in 4 bytes each, and their columns in 2 bytes each. */
-function linesOf(file: string, counts: Buffer, ranges: Buffer): LineCounts {
+/** Reads the contents of a slice or a string of Go, which starts with a pointer and a length. */
+function readSlice(memory: Memory, address: number, itemBytes: number): Buffer {
+  const length = memory.word(address + POINTER_BYTES);
+  return memory.read(memory.word(address), length * itemBytes);
+}
+
+/** Sorts the lines of a file by whether their blocks ran. Each counter has one range. */
+function countLines(file: string, counts: Buffer, ranges: Buffer): LineCounts {
   const texts = textOf(file).split("\n");
   const ran: number[] = [];
   const missed: number[] = [];
-  for (let at = 0; at < counts.length; at += 4) {
-    const range = ranges.subarray(3 * at);
-    const [first, last] = [range.readUint32LE(0), range.readUint32LE(4)];
-    const hasRun = counts.readUint32LE(at) > 0;
-    const startsLine =
-      range.readUint16LE(8) - 1 <= (texts[first - 1] ?? "").search(/\S/);
-    for (
-      let line = hasRun || startsLine ? first : first + 1;
-      line <= last;
-      line++
-    ) {
-      (hasRun ? ran : missed).push(line);
-    }
+  for (let i = 0; i < counts.length / COUNTER_BYTES; i++) {
+    const range = ranges.subarray(i * RANGE.size);
+    const first = range.readUint32LE(RANGE.firstLine);
+    const last = range.readUint32LE(RANGE.lastLine);
+    const hasRun = counts.readUint32LE(i * COUNTER_BYTES) > 0;
+    const indentation = (texts[first - 1] ?? "").search(/\S/);
+    const startsLine = range.readUint16LE(RANGE.firstColumn) - 1 <= indentation;
+    // The code before a missed block, such as its condition, may have run.
+    const start = hasRun || startsLine ? first : first + 1;
+    const lines = hasRun ? ran : missed;
+    for (let line = start; line <= last; line++) lines.push(line);
   }
   return { file, ran, missed };
 }

@@ -1,5 +1,5 @@
 /** Go. */
-import type { Runtime } from "../runtime.ts";
+import type { BlindSpot, Coverage, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { compiler } from "./build.ts";
 import { leakyLibrary } from "./leaky_library.ts";
@@ -12,16 +12,7 @@ import { canPollInput } from "./stdin.ts";
 export const go: Runtime = {
   name: "Go",
   recognizes: ({ has }) => has("\xff Go buildinf:") || has("go:buildid"),
-  blindSpots: (search) => [
-    ...search.detectsRaces ? [] : [{
-      kind: "data-races" as const,
-      bugs: "data races",
-      step: search.machine !== "wasm"
-        ? "build with go build -race"
-        : "build with go build -race, and add --real-time",
-    }],
-    ...atLocks(search),
-  ],
+  blindSpots,
   compiler,
   sourcesOf,
   variables: (env, virtual) =>
@@ -56,3 +47,11 @@ export const go: Runtime = {
       `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply.`,
   },
 };
+
+function blindSpots(search: Coverage): BlindSpot[] {
+  if (search.detectsRaces) return atLocks(search);
+  const step = search.machine === "wasm"
+    ? "build with go build -race, and add --real-time"
+    : "build with go build -race";
+  return [{ kind: "data-races", bugs: "data races", step }, ...atLocks(search)];
+}

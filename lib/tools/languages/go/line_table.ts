@@ -3,9 +3,11 @@
  * of every Go program, also if it is stripped or WebAssembly.
  */
 import { Buffer } from "node:buffer";
-import type { Memory } from "../shared/observer.ts";
-import { frameOf, type GoFrame } from "./stacks.ts";
 import { dirname } from "node:path";
+import { longAt } from "../shared/elf.ts";
+import type { Memory } from "../shared/observer.ts";
+import { findMarks, readImage } from "./image.ts";
+import { frameOf, type GoFrame } from "./stacks.ts";
 
 /** The start of the tables' header, for 64-bit pointers and instructions of any length. */
 const MAGIC = Buffer.from("f1ffffff00000108", "hex");
@@ -14,8 +16,10 @@ const HEADER_NAMES = 32;
 /** The positions of words in `runtime.moduledata`. Those after `text` differ between versions. */
 const MODULE = {
   names: 1,
+  namesLength: 2,
   units: 4,
   files: 7,
+  filesLength: 8,
   values: 10,
   functions: 13,
   count: 17,
@@ -39,14 +43,18 @@ const CALL = { size: 16, name: 4, parent: 8 };
 /** The positions of the inlined calls among a function's tables, and among its data. */
 const INLINED = { table: 2, data: 3 };
 const NO_DATA = 0xffffffff;
-/** The number of functions on which the address of their data is tried. */
+/** The number of functions on which a guess at the address of their data is tested. */
 const SAMPLES = 100;
+/** The guess is right if more than this share of them have an inlined call with a name. */
+const MIN_NAMED_SHARE = 0.8;
+/** In WebAssembly, each function has this many addresses. */
+const WASM_FUNCTION_SIZE = 1 << 16;
 
 /** Returns the tables of a program; `undefined` if their format is unknown. */
 export function lineTableOf(memory: Memory): LineTable | undefined {
-  const { start, end } = memory;
-  const image = memory.read(start, end - start);
-  for (let at = -1; (at = image.indexOf(MAGIC, at + 1)) !== -1;) {
+  const { start } = memory;
+  const image = readImage(memory);
+  for (const at of findMarks(image, MAGIC)) {
     // The module starts with pointers to the header and to the names.
     const header = BigInt(start + at);
     const names = header + image.readBigUint64LE(at + HEADER_NAMES);
@@ -62,24 +70,24 @@ export function lineTableOf(memory: Memory): LineTable | undefined {
 export class LineTable {
   readonly #image: Buffer;
   readonly #start: number;
-  readonly #module: number[];
+  /** The offset of `runtime.moduledata`. */
+  readonly #module: number;
   /** The number of functions. One more entry has the end of the last. */
   readonly #count: number;
   /** The unit of a function's offset. In recent versions, WebAssembly counts functions instead of addresses. */
   readonly #scale: number;
+  /** The offset of the functions' data, which has their inlined calls. */
   readonly #data: number;
 
   /** @throws {RangeError} The format is unknown after all. */
   constructor(image: Buffer, start: number, module: number) {
     this.#image = image;
     this.#start = start;
-    const words = this.#module = Array.from(
-      { length: MODULE.end },
-      (_, i) => Number(image.readBigUint64LE(module + 8 * i)),
-    );
-    this.#count = words[MODULE.count]! - 1;
-    const size = words[MODULE.lastPc]! - words[MODULE.text]!;
-    this.#scale = size > 2 * this.#int(this.#entry(this.#count)) ? 1 << 16 : 1;
+    this.#module = module;
+    this.#count = this.#word(MODULE.count) - 1;
+    const codeSize = this.#word(MODULE.lastPc) - this.#word(MODULE.text);
+    const lastOffset = this.#int(this.#entry(this.#count));
+    this.#scale = codeSize > 2 * lastOffset ? WASM_FUNCTION_SIZE : 1;
     this.#data = this.#findData();
   }
 
@@ -95,28 +103,26 @@ export class LineTable {
     const found = this.#functionAt(address);
     if (found === undefined) return [];
     const { record } = found;
+    let { offset } = found;
     const calls = this.#inlinedCalls(record);
+    const indices = record + FUNCTION.tables + 4 * INLINED.table;
     const frames: GoFrame[] = [];
-    for (let { offset } = found;;) {
-      const index = calls === undefined
-        ? -1
-        : this.#value(record + FUNCTION.tables + 4 * INLINED.table, offset);
-      if (index < 0) {
-        return [...frames, this.#frame(record, offset, record + FUNCTION.name)];
-      }
-      const call = this.#data + calls! + index * CALL.size;
+    // Each inlined call leads to an instruction of its caller.
+    while (calls !== undefined) {
+      const index = this.#value(indices, offset);
+      if (index < 0) break;
+      const call = this.#data + calls + index * CALL.size;
       frames.push(this.#frame(record, offset, call + CALL.name));
       offset = this.#int(call + CALL.parent);
     }
+    return [...frames, this.#frame(record, offset, record + FUNCTION.name)];
   }
 
   /** Returns the files of the user's packages. One whose functions are all inlined is only in the table of files. */
   ownFiles(): string[] {
-    const frames = Array.from(
-      { length: this.#count },
-      (_, i) => this.#record(i),
+    const frames = this.#records().filter((record) =>
+      this.#int(record + FUNCTION.files) !== 0
     )
-      .filter((record) => this.#int(record + FUNCTION.files) !== 0)
       .map((record) => this.#frame(record, 0, record + FUNCTION.name));
     const foreign = new Set(
       frames.flatMap(({ isOwn, file }) => isOwn ? [] : file),
@@ -125,11 +131,8 @@ export class LineTable {
       frames.flatMap(({ file = "" }) => foreign.has(file) ? [] : dirname(file)),
     );
     const start = this.#table(MODULE.files);
-    return this.#image.toString(
-      "utf8",
-      start,
-      start + this.#module[MODULE.files + 1]!,
-    ).split("\0")
+    const end = start + this.#word(MODULE.filesLength);
+    return this.#image.toString("utf8", start, end).split("\0")
       .filter((file) => folders.has(dirname(file)) && !foreign.has(file));
   }
 
@@ -145,10 +148,10 @@ export class LineTable {
 
   #functionAt(address: number): { record: number; offset: number } | undefined {
     const offsetIn = (index: number) =>
-      address - this.#module[MODULE.text]! -
+      address - this.#word(MODULE.text) -
       this.#int(this.#entry(index)) * this.#scale;
     let [low, high] = [0, this.#count];
-    if (offsetIn(low) < 0 || address >= this.#module[MODULE.lastPc]!) {
+    if (offsetIn(low) < 0 || address >= this.#word(MODULE.lastPc)) {
       return undefined;
     }
     while (high - low > 1) {
@@ -161,34 +164,31 @@ export class LineTable {
 
   /** Finds the module's pointer to the functions' data: the one with which inlined calls have names. */
   #findData(): number {
-    const samples = Array.from(
-      { length: this.#count },
-      (_, i) => this.#inlinedCalls(this.#record(i)) ?? [],
-    ).flat().slice(0, SAMPLES);
-    const hasName = (call: number) => {
-      if (call < 0 || call + CALL.size > this.#image.length) return false;
-      const name = this.#int(call + CALL.name);
-      return name > 0 && name < this.#module[MODULE.names + 1]! &&
-        this.#image[this.#table(MODULE.names) + name - 1] === 0;
-    };
+    const samples = this.#records().flatMap((record) =>
+      this.#inlinedCalls(record) ?? []
+    ).slice(0, SAMPLES);
+    for (let position = MODULE.text; position < MODULE.end; position++) {
+      const data = this.#table(position);
+      const named = samples.filter((calls) => this.#hasName(data + calls));
+      if (named.length > MIN_NAMED_SHARE * SAMPLES) return data;
+    }
+    throw new RangeError("no inlined calls");
+  }
+
+  /** Whether the bytes at an offset could be an inlined call, because they point to the start of a name. */
+  #hasName(call: number): boolean {
+    if (call < 0 || call + CALL.size > this.#image.length) return false;
+    const name = this.#int(call + CALL.name);
     // The first name has the offset 0, which can't be told from empty memory.
-    const data = this.#module.slice(MODULE.text).map((word) =>
-      word - this.#start
-    )
-      .find((base) =>
-        samples.filter((calls) => hasName(base + calls)).length > 0.8 * SAMPLES
-      );
-    if (data === undefined) throw new RangeError("no inlined calls");
-    return data;
+    return name > 0 && name < this.#word(MODULE.namesLength) &&
+      this.#image[this.#table(MODULE.names) + name - 1] === 0;
   }
 
   /** Returns the offset of a function's inlined calls in the data, if it has any. */
   #inlinedCalls(record: number): number | undefined {
     const tables = this.#int(record + FUNCTION.tableCount);
-    if (
-      tables <= INLINED.table ||
-      this.#image[record + FUNCTION.dataCount]! <= INLINED.data
-    ) return undefined;
+    const dataCount = this.#image.readUint8(record + FUNCTION.dataCount);
+    if (tables <= INLINED.table || dataCount <= INLINED.data) return undefined;
     const offset = this.#int(
       record + FUNCTION.tables + 4 * (tables + INLINED.data),
     );
@@ -207,7 +207,7 @@ export class LineTable {
     for (let end = 0; end <= offset; end += varint()) {
       const change = varint();
       if (change === 0 && end > 0) return -1;
-      value += change >>> 1 ^ -(change & 1);
+      value += (change >>> 1) ^ -(change & 1); // the lowest bit is the sign
     }
     return value;
   }
@@ -226,8 +226,17 @@ export class LineTable {
     return this.#image.toString("utf8", at, this.#image.indexOf(0, at));
   }
 
+  #records(): number[] {
+    return Array.from({ length: this.#count }, (_, i) => this.#record(i));
+  }
+
+  /** Returns the offset to which a word of the module points. */
   #table(position: number): number {
-    return this.#module[position]! - this.#start;
+    return this.#word(position) - this.#start;
+  }
+
+  #word(position: number): number {
+    return longAt(this.#image, this.#module + 8 * position);
   }
 
   #int(at: number): number {

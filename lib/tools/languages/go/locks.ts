@@ -1,6 +1,6 @@
 /** Finds the user's locks in a Go program. */
 import type { LockSites } from "../runtime.ts";
-import type { Elf, Span } from "../shared/elf.ts";
+import type { Elf, Section, Span } from "../shared/elf.ts";
 import {
   hexAt,
   LOCK_PREFIX,
@@ -18,7 +18,10 @@ const OWN_MODULE =
 /** `lock xadd`, with which Go takes a read lock. With a -1 just before, it releases a lock. */
 const ADD = /^f0(4.)?0fc1/;
 const MINUS_ONE = "ffffffff";
-const CALL = 0xe8;
+/** The -1 is within this many bytes before the instruction. */
+const OPERAND_DISTANCE = 12;
+const CALL_OPCODE = 0xe8;
+/** The functions that synchronize goroutines: those of mutexes, `sync.Map`, atomics and channels. */
 const LOCK =
   /^(internal\/)?sync(\.\(\*(RW)?Mutex\)\.R?Lock$|\.\(\*(HashTrie)?Map\b|\/atomic\.)|^runtime\.(chansend1|chanrecv[12]|selectgo)$/;
 
@@ -28,22 +31,20 @@ export function lockSites(elf: Elf): LockSites {
   if (!code) return [];
   const functions = functionsOf(elf);
   const locks = startsOf(functions, LOCK);
-  const { bytes, start } = code;
-  return [
-    functions.filter(ownCode(elf)).flatMap((own) => [
-      ...scan(code, own, LOCK_PREFIX, (at) => {
-        const hex = hexAt(bytes, at);
-        return TAKE_MUTEX.test(hex) ||
-          ADD.test(hex) && !hexAt(bytes, at - 12, 12).includes(MINUS_ONE);
-      }),
-      ...scan(
-        code,
-        own,
-        CALL,
-        (at) => locks.includes(start + targetOf(bytes, at + 1)),
-      ),
-    ]),
-  ];
+  const callsLock = (at: number) =>
+    locks.includes(code.start + targetOf(code.bytes, at + 1));
+  const sites = functions.filter(ownCode(elf)).flatMap((own) => [
+    ...scan(code, own, LOCK_PREFIX, (at) => isInlinedLock(code, at)),
+    ...scan(code, own, CALL_OPCODE, callsLock),
+  ]);
+  return [sites];
+}
+
+function isInlinedLock({ bytes }: Section, at: number): boolean {
+  const instruction = hexAt(bytes, at);
+  if (TAKE_MUTEX.test(instruction)) return true;
+  const before = hexAt(bytes, at - OPERAND_DISTANCE, OPERAND_DISTANCE);
+  return ADD.test(instruction) && !before.includes(MINUS_ONE);
 }
 
 export function ownFunctions(elf: Elf): Span[] {
@@ -51,13 +52,16 @@ export function ownFunctions(elf: Elf): Span[] {
 }
 
 /** Returns a test of whether a function belongs to the user's own packages. */
-function ownCode(elf: Elf): (one: Span) => boolean {
+function ownCode(elf: Elf): (span: Span) => boolean {
   const info = buildInfoOf(elf);
-  const modules = [...info.matchAll(OWN_MODULE)].map(([, a, b]) => a ?? b!);
-  // Symbols escape the dots in the last part of a package's path.
-  const prefixes = ["main", ...modules].flatMap((
-    one,
-  ) => [`${one.replace(/\.(?=[^/]*$)/g, "%2e")}.`, `${one}/`]);
+  const modules = [...info.matchAll(OWN_MODULE)].flatMap((
+    [, main, dependency],
+  ) => main ?? dependency ?? []);
+  const prefixes = ["main", ...modules].flatMap((path) => {
+    // Symbols escape the dots in the last part of a package's path.
+    const escaped = path.replace(/\.(?=[^/]*$)/g, "%2e");
+    return [`${escaped}.`, `${path}/`];
+  });
   return ({ name }) =>
     !MAELSTROM.test(name) && prefixes.some((prefix) => name.startsWith(prefix));
 }

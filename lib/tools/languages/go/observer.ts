@@ -1,5 +1,6 @@
 /** Observes Go from outside, so that a repeat runs the same program in the same way. */
-import type { Memory, MemoryReader } from "../shared/observer.ts";
+import { memoized } from "../../../util/memoized.ts";
+import type { Memory, MemoryReader, Writer } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
 import { readCounters } from "./counters.ts";
 import { lineTableOf } from "./line_table.ts";
@@ -8,6 +9,10 @@ import { readUnreleased } from "./unreleased.ts";
 const MAX_DEPTH = 100;
 /** In WebAssembly, the arguments of a write lie at most this far below its result, in bytes. */
 const MAX_FRAME = 256;
+
+const WORD_BYTES = 8;
+/** The offsets of two arguments of `fd_write` on Go's stack. */
+const ARGUMENTS = { buffers: 8, result: 24 };
 
 export const observer: Observer = {
   reader,
@@ -18,37 +23,44 @@ export const observer: Observer = {
 function reader(memory: Memory): MemoryReader | undefined {
   const table = lineTableOf(memory);
   if (table === undefined) return undefined;
-  const sizes = new Map<number, number>();
+  const frameSizeAt = memoized((address: number) => {
+    const isOutermost = table.framesAt(address)[0]?.symbol === "runtime.goexit";
+    return isOutermost ? undefined : table.frameSizeAt(address);
+  });
   return {
-    unwind(writer) {
-      let { instruction, stack } = "args" in writer
-        ? callerOfWrite(memory, writer.args)
-        : writer;
-      const addresses: number[] = [];
-      while (addresses.length < MAX_DEPTH) {
-        // A return address may belong to the next line, but the byte before it is part of the call.
-        const address = instruction - 1;
-        if (!sizes.has(address)) {
-          const isLast =
-            table.framesAt(address)[0]?.symbol === "runtime.goexit";
-          sizes.set(address, isLast ? -1 : table.frameSizeAt(address) ?? -1);
-        }
-        const size = sizes.get(address)!;
-        if (size < 0) break;
-        addresses.push(address);
-        instruction = memory.word(stack + size);
-        stack += size + 8;
-      }
-      return addresses;
-    },
+    unwind: (writer) => unwind(memory, writer, frameSizeAt),
     placesAt: (address) =>
-      table.framesAt(address).filter(({ isOwn }) => isOwn).map((
-        { file, line, name },
-      ) => ({ file, line, name })),
+      table.framesAt(address)
+        .filter(({ isOwn }) => isOwn)
+        .map(({ file, line, name }) => ({ file, line, name })),
     files: () => table.ownFiles(),
     counts: () => readCounters(memory),
     unreleased: () => readUnreleased(memory),
   };
+}
+
+/** Follows the return addresses on a stack, until the size of a frame is unknown. */
+function unwind(
+  memory: Memory,
+  writer: Writer,
+  frameSizeAt: (address: number) => number | undefined,
+): number[] {
+  const innermost = "args" in writer
+    ? callerOfWrite(memory, writer.args)
+    : writer;
+  if (innermost === undefined) return [];
+  let { instruction, stack } = innermost;
+  const addresses: number[] = [];
+  while (addresses.length < MAX_DEPTH) {
+    // A return address may belong to the next line, but the byte before it is part of the call.
+    const address = instruction - 1;
+    const size = frameSizeAt(address);
+    if (size === undefined || size < 0) break;
+    addresses.push(address);
+    instruction = memory.word(stack + size);
+    stack += size + WORD_BYTES;
+  }
+  return addresses;
 }
 
 /**
@@ -58,14 +70,15 @@ function reader(memory: Memory): MemoryReader | undefined {
 function callerOfWrite(
   memory: Memory,
   [, buffers, , result]: readonly number[],
-): { instruction: number; stack: number } {
-  const top = result! - result! % 8;
-  for (let stack = top; stack > top - MAX_FRAME; stack -= 8) {
-    if (
-      memory.word(stack + 8) === buffers && memory.word(stack + 24) === result
-    ) {
-      return { instruction: memory.word(stack - 8), stack };
+): { instruction: number; stack: number } | undefined {
+  if (result === undefined) return undefined;
+  const top = result - result % WORD_BYTES;
+  for (let stack = top; stack > top - MAX_FRAME; stack -= WORD_BYTES) {
+    const hasArguments = memory.word(stack + ARGUMENTS.buffers) === buffers &&
+      memory.word(stack + ARGUMENTS.result) === result;
+    if (hasArguments) {
+      return { instruction: memory.word(stack - WORD_BYTES), stack };
     }
   }
-  return { instruction: 0, stack: 0 };
+  return undefined;
 }

@@ -22,7 +22,7 @@ export function raceAdvice(
   { CGO_ENABLED, GOHOSTOS }: Omit<Settings, "CC">,
   hasCompiler: boolean,
 ): string {
-  if (GOHOSTOS === "darwin" || CGO_ENABLED === "1" && hasCompiler) {
+  if (GOHOSTOS === "darwin" || (CGO_ENABLED === "1" && hasCompiler)) {
     return "the race detector doesn't build on this machine";
   }
   // Go turns cgo off by itself if it finds no compiler, so the user may not have set the variable.

@@ -3,43 +3,67 @@ import { dirname, isAbsolute, join } from "node:path";
 import type { ProgramFile } from "../runtime.ts";
 import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
 
+/** Every program has this file, so its path shows where the standard library is. */
 const IN_RUNTIME = "runtime/proc.go";
+/** Captures the main module in a program's build information. */
+const MAIN_MODULE = /path\t.*\nmod\t(\S+)/;
+/** The folder of a downloaded module has its version. */
+const DOWNLOADED = /@v\d/;
 
+/** Returns the user's source files of the program at a path. */
 export function sourcesOf(path: string, file: ProgramFile): string[] {
   const bytes = file.bytes();
   const text = bytes.toString("latin1");
-  const names = [...text.matchAll(/\.go\0/g)].map(({ index }) =>
-    bytes.toString(
-      "utf8",
-      text.lastIndexOf("\0", index) + 1,
-      index + ".go".length,
-    )
+  const names = [...text.matchAll(/\.go\0/g)].map(({ index }) => {
+    const start = text.lastIndexOf("\0", index) + 1;
+    return bytes.toString("utf8", start, index + ".go".length);
+  });
+  const [, module] = MAIN_MODULE.exec(text) ?? [];
+  const root = module === undefined ? undefined : findModule(module, path);
+  const listed = locate(keepOwn(names, module), root);
+  // A file with only types and constants has no code, so it isn't listed.
+  const folders = new Set(listed.map((source) => dirname(source)));
+  const declarations = [...folders].flatMap((folder) => pathsIn(folder)).filter(
+    hasOnlyDeclarations,
   );
-  const [, module] = /path\t.*\nmod\t(\S+)/.exec(text) ?? [];
-  // With -trimpath, the standard library has no folder.
+  return [...listed, ...declarations];
+}
+
+/** Leaves out the files of the standard library and of downloaded modules. */
+function keepOwn(
+  names: readonly string[],
+  module: string | undefined,
+): string[] {
+  // With -trimpath, the standard library has no folder, and the user's files start with their module.
   const standard = names.find((name) => name.endsWith(IN_RUNTIME))
     ?.slice(0, -IN_RUNTIME.length);
-  const own = names.filter((name) =>
-    !/@v\d/.test(name) &&
+  return names.filter((name) =>
+    !DOWNLOADED.test(name) &&
     (standard ? !name.startsWith(standard) : name.startsWith(`${module}/`))
   );
-  const root = module &&
-    [dirname(path), "."].flatMap(ancestorsOf).find((folder) =>
-      /^module (\S+)/m.exec(textOf(join(folder, "go.mod")))?.[1] === module
-    );
-  const isMoved = root &&
-    !own.some((name) => isAbsolute(name) && ancestorsOf(name).includes(root));
-  const listed = own.flatMap((name) =>
-    [...isMoved ? movedTo(root, name) : [], name].find(isFile) ?? []
+}
+
+/** Looks for the folder of a module above a program, and then above the working directory. */
+function findModule(module: string, program: string): string | undefined {
+  return [dirname(program), "."].flatMap(ancestorsOf).find((folder) =>
+    /^module (\S+)/m.exec(textOf(join(folder, "go.mod")))?.[1] === module
   );
-  // A file with only types and constants has no code, so it isn't listed.
-  const declarations = [...new Set(listed.map((one) => dirname(one)))]
-    .flatMap((folder) => pathsIn(folder))
-    .filter((one) =>
-      /(?<!_test)\.go$/.test(one) &&
-      !/^(func |\/\/go:build )/m.test(textOf(one))
-    );
-  return [...listed, ...declarations];
+}
+
+/** Returns the files that exist. Their module, which is now in `root`, may have been built elsewhere. */
+function locate(names: readonly string[], root: string | undefined): string[] {
+  const isInPlace = root === undefined ||
+    names.some((name) => isAbsolute(name) && ancestorsOf(name).includes(root));
+  if (isInPlace) return names.filter(isFile);
+  return names.flatMap((name) =>
+    [...movedTo(root, name), name].find(isFile) ?? []
+  );
+}
+
+/** A file with a build constraint doesn't count, because it may not be part of the program. */
+function hasOnlyDeclarations(path: string): boolean {
+  return /(?<!_test)\.go$/.test(path) &&
+    !/^(func |\/\/go:build )/m.test(textOf(path));
 }
 
 /** Returns the paths that a file may have if its module was built in another folder, the longest first. */

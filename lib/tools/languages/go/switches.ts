@@ -40,32 +40,40 @@ async function rewrite(
   inputs: readonly string[],
   env: Record<"host" | "target", Record<string, string>>,
 ): Promise<Map<string, string>> {
-  // Only the user's version of Go can read its own compiled packages.
-  const folder = workFolder(
-    "go",
-    await runTool(source, ["go", "version"]) + REWRITER.join(),
-  );
-  const tool = join(folder, "rewriter.exe");
-  if (!existsSync(tool)) {
-    const draft = `${tool}.${process.pid}`;
-    const files = new Map(
-      REWRITER.map((text, i) => [join(folder, `${i}.go`), text]),
-    );
-    await withOverlay(
-      files,
-      (flags) =>
-        runTool(
-          source,
-          ["go", "build", ...flags, "-o", draft, ...files.keys()],
-          env.host,
-        ),
-    );
-    renameSync(draft, tool);
-  }
+  const tool = await buildRewriter(source, env.host);
+  // The code that is added to a package starts after the header of its file.
+  const code = CODE[mode].slice(CODE[mode].indexOf("\n//line "));
   const json = await runTool(source, [tool, mode, ...inputs], {
     ...env.target,
-    GYRE_CODE: CODE[mode].slice(CODE[mode].indexOf("\n//line ")),
+    GYRE_CODE: code,
     GYRE_LIBRARY: MAELSTROM.source,
   });
   return new Map(Object.entries(JSON.parse(json)));
+}
+
+/** Returns the path of the rewriter. It is built once for each version of Go, as it must read that version's compiled packages. */
+async function buildRewriter(
+  source: Source,
+  env: Record<string, string>,
+): Promise<string> {
+  const version = await runTool(source, ["go", "version"]);
+  const folder = workFolder("go", version + REWRITER.join());
+  const tool = join(folder, "rewriter.exe");
+  if (existsSync(tool)) return tool;
+  // Another command must not start a tool that is only partly written.
+  const draft = `${tool}.${process.pid}`;
+  const files = new Map(
+    REWRITER.map((text, i) => [join(folder, `${i}.go`), text]),
+  );
+  await withOverlay(
+    files,
+    (flags) =>
+      runTool(
+        source,
+        ["go", "build", ...flags, "-o", draft, ...files.keys()],
+        env,
+      ),
+  );
+  renameSync(draft, tool);
+  return tool;
 }

@@ -1,9 +1,15 @@
 /** Reads the tables that even a stripped Go program keeps. */
 import { type Elf, longAt, type Span, textAt } from "../shared/elf.ts";
 
-/** The first bytes of the function table since Go 1.18, and the offsets in its header. */
+/** The first bytes of the function table since Go 1.18. */
 const MAGIC = /^f[01]ffffff/;
+/** The offsets of the fields in the table's header. */
 const HEADER = { count: 8, code: 24, names: 32, functions: 64 };
+
+/** An entry of the table has the offset of a function's code, and that of its record. */
+const ENTRY = { code: 0, record: 4, size: 8 };
+/** The offset of the name's field in a record. */
+const RECORD_NAME = 4;
 
 /** Returns the functions of a program; none if its table has an unknown format. */
 export function functionsOf(elf: Elf): Span[] {
@@ -13,16 +19,21 @@ export function functionsOf(elf: Elf): Span[] {
   if (symbols.length > 0 || !MAGIC.test(table.toString("hex", 0, 4))) {
     return symbols;
   }
-  const code = longAt(table, HEADER.code) || elf.section(".text")!.start;
+  // The header of recent versions lacks the address of the code.
+  const code = longAt(table, HEADER.code) || elf.section(".text")?.start;
+  if (code === undefined) return [];
   const names = longAt(table, HEADER.names);
   const entries = table.subarray(longAt(table, HEADER.functions));
-  const word = (at: number) => entries.readUint32LE(at);
-  // An entry has the function's offset, and that of a record with its name.
-  return Array.from({ length: longAt(table, HEADER.count) }, (_, i) => ({
-    name: textAt(table, names + word(word(8 * i + 4) + 4)),
-    start: code + word(8 * i),
-    end: code + word(8 * i + 8),
-  }));
+  const field = (index: number, offset: number) =>
+    entries.readUint32LE(index * ENTRY.size + offset);
+  return Array.from({ length: longAt(table, HEADER.count) }, (_, i) => {
+    const name = entries.readUint32LE(field(i, ENTRY.record) + RECORD_NAME);
+    return {
+      name: textAt(table, names + name),
+      start: code + field(i, ENTRY.code),
+      end: code + field(i + 1, ENTRY.code),
+    };
+  });
 }
 
 /** Returns the text that lists the version of Go, the modules and the flags of the build. */

@@ -4,13 +4,23 @@
  * panic.
  */
 import { Buffer } from "node:buffer";
+import { longAt } from "../shared/elf.ts";
 import type { Memory } from "../shared/observer.ts";
 import type { Place } from "../shared/place.ts";
+import { findMarks, readImage } from "./image.ts";
 
 /** These 16 bytes precede the pointer to a package's first record. */
 const MARK = Buffer.from("\xffGyre's holdings", "latin1");
 /** The offsets of the fields in a record. */
-const RECORD = { isLeft: 8, mutex: 24, place: 32, isRW: 56, size: 64 };
+const RECORD = {
+  next: 0,
+  isLeft: 8,
+  mutex: 24,
+  place: 32,
+  placeLength: 40,
+  isRW: 56,
+  size: 64,
+};
 /** Read locks may be left at every request. The newest records come first. */
 const MAX_RECORDS = 10_000;
 /** The state of a `sync.Mutex` counts its waiters above this bit. An `RWMutex` starts with one for its writers. */
@@ -20,28 +30,31 @@ const READERS = { offset: 16, writer: 2 ** 30 };
 
 /** Returns the places that left a mutex held for which a goroutine waits. */
 export function readUnreleased(memory: Memory): Place[] {
-  const image = memory.read(memory.start, memory.end - memory.start);
   const places = new Set<string>();
-  for (let at = -1; (at = image.indexOf(MARK, at + 1)) !== -1;) {
-    let address = memory.word(memory.start + at + MARK.length);
+  for (const offset of findMarks(readImage(memory), MARK)) {
+    let address = memory.word(memory.start + offset + MARK.length);
     for (let i = 0; address !== 0 && i < MAX_RECORDS; i++) {
       const record = memory.read(address, RECORD.size);
-      const word = (offset: number) => Number(record.readBigUint64LE(offset));
-      const mutex = memory.read(word(RECORD.mutex), READERS.offset + 4);
-      if (record[RECORD.isLeft] && hasWaiters(mutex, !!record[RECORD.isRW])) {
-        places.add(
-          memory.read(word(RECORD.place), word(RECORD.place + 8)).toString(),
+      if (record[RECORD.isLeft] && hasWaiters(memory, record)) {
+        const json = memory.read(
+          longAt(record, RECORD.place),
+          longAt(record, RECORD.placeLength),
         );
+        places.add(json.toString());
       }
-      address = word(0);
+      address = longAt(record, RECORD.next);
     }
   }
   return [...places].map((json) => JSON.parse(json));
 }
 
-function hasWaiters(mutex: Buffer, isRW: boolean): boolean {
-  if (mutex.readInt32LE(0) >> WAITER_SHIFT > 0) return true;
+/** Whether a goroutine waits for the mutex of a record. */
+function hasWaiters(memory: Memory, record: Buffer): boolean {
+  const mutex = memory.read(longAt(record, RECORD.mutex), READERS.offset + 4);
+  const waiters = mutex.readInt32LE(0) >> WAITER_SHIFT;
+  if (waiters > 0) return true;
+  if (!record[RECORD.isRW]) return false;
   // With a writer and a reader, one of them waits.
-  const readers = isRW ? mutex.readInt32LE(READERS.offset) : 0;
+  const readers = mutex.readInt32LE(READERS.offset);
   return readers < 0 && readers > -READERS.writer;
 }

@@ -1,7 +1,7 @@
 /** Finds the TypeScript from which a file of JavaScript was compiled. */
 import { dirname, join, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
-import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
+import { ancestorsOf, isFile, nearestWith, textOf } from "../shared/folders.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
 import { needsOf } from "./needs.ts";
 import { manifestAt, projectOf } from "./project.ts";
@@ -19,20 +19,11 @@ export function staleBuildOf(
 ): StaleBuild | undefined {
   if (!/\.[cm]?[jt]s$/.test(script)) return undefined;
   const files = modulesOf(script, runner);
-  const stale = files.filter((file) => file.endsWith("js")).find((file) => {
-    const source = sourceOf(file);
-    // A bundle also contains the imports of its source.
-    const imported = source && files.length === 1
-      ? needsOf(source).files.filter((one) =>
-        !isFile(join(file, relative(source, one)).replace(/ts$/, "js"))
-      )
-      : [];
-    const sources = [source ?? [], imported, mappedFiles(file)].flat();
-    return isOlder(
-      file,
-      sources.filter((one) => !files.includes(one)),
-    );
-  });
+  const isStale = (file: string) => {
+    const sources = sourcesOf(file, { mayBeBundle: files.length === 1 });
+    return isOlder(file, sources.filter((source) => !files.includes(source)));
+  };
+  const stale = files.filter((file) => file.endsWith("js")).find(isStale);
   if (stale === undefined) return undefined;
   const { scripts, manager, folder, hasPackageJson } = projectOf(script);
   const run = hasPackageJson ? `${manager} run` : "deno task";
@@ -43,6 +34,22 @@ export function staleBuildOf(
   };
 }
 
+/** Returns the files from which a file of JavaScript was compiled. */
+function sourcesOf(
+  file: string,
+  { mayBeBundle }: { mayBeBundle: boolean },
+): string[] {
+  const source = sourceOf(file);
+  if (source === undefined) return mappedFiles(file);
+  // A bundle also contains those imports of its source that have no output of their own.
+  const hasOwnOutput = (module: string) =>
+    isFile(join(file, relative(source, module)).replace(/ts$/, "js"));
+  const bundled = mayBeBundle
+    ? needsOf(source).files.filter((module) => !hasOwnOutput(module))
+    : [];
+  return [source, ...bundled, ...mappedFiles(file)];
+}
+
 /** Returns a script and its own modules, as its runner finds them. */
 function modulesOf(script: string, runner: readonly string[]): string[] {
   const files = new Set([script]);
@@ -50,7 +57,7 @@ function modulesOf(script: string, runner: readonly string[]): string[] {
   for (const file of files) {
     const text = textOf(file).replace(TYPE_IMPORT, "");
     for (const [, name] of text.matchAll(IMPORT)) {
-      const found = resolveImport(name!, file, runner);
+      const found = name && resolveImport(name, file, runner);
       if (found) files.add(found);
     }
   }
@@ -66,7 +73,7 @@ function resolveImport(
   const path = resolve(dirname(importer), name);
   const compiled = [path, `${path}.js`, join(path, "index.js")];
   if (!importer.endsWith("ts")) return compiled.find(isFile);
-  const sources = compiled.map((one) => one.replace(/js$/, "ts"));
+  const sources = compiled.map((candidate) => candidate.replace(/js$/, "ts"));
   const command = runner.join(" ");
   if (/\btsx\b|--prefer-ts-exts/.test(command)) {
     return [...sources, ...compiled].find(isFile);
@@ -77,29 +84,34 @@ function resolveImport(
   return [path, ...sources, ...compiled].find(isFile);
 }
 
+/** Returns the TypeScript file that corresponds to a file of JavaScript, if there is one. */
 function sourceOf(file: string): string | undefined {
   if (!file.endsWith("js")) return undefined;
-  const folder =
-    ancestorsOf(dirname(file)).find((one) => hasAny(one, ["tsconfig.json"])) ??
-      projectOf(file).folder;
-  const { outDir, rootDir, noEmit } = Object(
-    manifestAt(join(folder, "tsconfig.json"))["compilerOptions"],
-  );
+  return inSourceFolders(file)
+    .flatMap((
+      path,
+    ) => [path.replace(/js$/, "ts"), path.replace(/[cm]js$/, "ts")])
+    .find((path) => path.endsWith("ts") && isFile(path));
+}
+
+/** Returns the paths that a compiled file would have in the folders that may hold its source. */
+function inSourceFolders(file: string): string[] {
+  const project = nearestWith(dirname(file), ["tsconfig.json"]) ??
+    projectOf(file).folder;
+  const { compilerOptions } = manifestAt(join(project, "tsconfig.json"));
+  const { outDir, rootDir, noEmit } = Object(compilerOptions);
   const inProject = (...names: unknown[]) =>
     names.flatMap((name) =>
-      typeof name === "string" ? resolve(folder, name) : []
+      typeof name === "string" ? resolve(project, name) : []
     );
-  const output = inProject(outDir, ...OUTPUT_FOLDERS)
-    .find((one) => ancestorsOf(file).includes(one));
-  const places = output
-    ? inProject(rootDir, "src", ".").map((one) =>
-      join(one, relative(output, file))
-    )
-    : outDir || noEmit
-    ? []
-    : [file];
-  return places.flatMap((
-    one,
-  ) => [one.replace(/js$/, "ts"), one.replace(/[cm]js$/, "ts")])
-    .find((one) => one.endsWith("ts") && isFile(one));
+  const output = inProject(outDir, ...OUTPUT_FOLDERS).find((folder) =>
+    ancestorsOf(file).includes(folder)
+  );
+  if (output === undefined) {
+    const compilesInPlace = !outDir && !noEmit;
+    return compilesInPlace ? [file] : [];
+  }
+  return inProject(rootDir, "src", ".").map((folder) =>
+    join(folder, relative(output, file))
+  );
 }

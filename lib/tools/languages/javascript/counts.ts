@@ -6,7 +6,15 @@ import type { Origin } from "./source_map.ts";
 
 /** V8 counts these lines as a part of the branch that they open. */
 const OPENER = /^[\s}]*(else|case|default|catch|finally)\b/;
-const [UNKNOWN, MISSED, RAN] = [0, 1, 2];
+/** The end of a function's signature. */
+const BODY_START = /\)\s*\{|=>|$/;
+/** A line of code, with any of JavaScript's line breaks. */
+const LINE = /.*(\r\n|[^]|$)/g;
+
+// The states of a character of the code.
+const UNKNOWN = 0;
+const MISSED = 1;
+const RAN = 2;
 
 export interface CountedScript {
   code: string;
@@ -17,42 +25,59 @@ export interface CountedScript {
   }[];
 }
 
+/** A word of the user's code. */
+interface Word {
+  file: string;
+  line: number;
+  state: number | undefined;
+}
+
 /** A line is missed only if no part of it ran. */
 export function countsOf(scripts: readonly CountedScript[]): LineCounts[] {
-  return [...groupBy(scripts.flatMap(wordsOf), ({ file }) => file)].map(
-    ([file, words]) => {
-      const source = textOf(file).split("\n");
-      const linesIn = (state: number) =>
-        new Set(
-          words.filter((word) => word.state === state).map(({ line }) => line),
-        );
-      const [ran, unknown] = [linesIn(RAN), linesIn(UNKNOWN)];
-      const missed = [...linesIn(MISSED)].filter((line) =>
-        !ran.has(line) && !unknown.has(line) &&
-        !OPENER.test(source[line - 1] ?? "")
-      );
-      return { file, ran: [...ran], missed };
-    },
+  const wordsByFile = groupBy(scripts.flatMap(listWords), ({ file }) => file);
+  return [...wordsByFile].map(([file, words]) => countLines(file, words));
+}
+
+function countLines(file: string, words: readonly Word[]): LineCounts {
+  const source = textOf(file).split("\n");
+  const linesIn = (state: number) =>
+    new Set(
+      words.filter((word) => word.state === state).map(({ line }) => line),
+    );
+  const ran = linesIn(RAN);
+  const unknown = linesIn(UNKNOWN);
+  const missed = [...linesIn(MISSED)].filter((line) =>
+    !ran.has(line) && !unknown.has(line) && !OPENER.test(source[line - 1] ?? "")
+  );
+  return { file, ran: [...ran], missed };
+}
+
+function listWords(script: CountedScript): Word[] {
+  const { code, origins } = script;
+  const states = characterStates(script);
+  return [...code.matchAll(LINE)].flatMap(({ index: lineStart }, row) =>
+    (origins[row] ?? []).flatMap(([column, file, line]) => {
+      const at = lineStart + column;
+      if (!file || line === undefined || !/\w/.test(code.charAt(at))) return [];
+      return { file, line, state: states[at] };
+    })
   );
 }
 
-/** Returns the line and the state of each word of the user's code. */
-function wordsOf({ code, origins, functions = [] }: CountedScript) {
-  const states = new Uint8Array(code.length);
+function characterStates({ code, functions = [] }: CountedScript): Uint8Array {
+  const states = new Uint8Array(code.length).fill(UNKNOWN);
   for (const { ranges } of functions) {
     for (const { startOffset, endOffset, count } of ranges) {
       states.fill(count > 0 ? RAN : MISSED, startOffset, endOffset);
     }
-    const { startOffset, endOffset, count } = ranges[0]!;
-    if (count > 0) continue;
-    const signature = code.slice(startOffset, endOffset).search(/\)\s*\{|=>|$/);
-    states.fill(UNKNOWN, startOffset, startOffset + signature);
+    const [whole] = ranges;
+    if (whole?.count !== 0) continue;
+    // The definition of a function may have run, although nobody has called it.
+    const { startOffset, endOffset } = whole;
+    const signatureLength = code.slice(startOffset, endOffset).search(
+      BODY_START,
+    );
+    states.fill(UNKNOWN, startOffset, startOffset + signatureLength);
   }
-  return [...code.matchAll(/.*(\r\n|[^]|$)/g)].flatMap(({ index }, i) =>
-    (origins[i] ?? []).flatMap(([column, file, line]) =>
-      file && /\w/.test(code.charAt(index + column))
-        ? { file, line: line!, state: states[index + column] }
-        : []
-    )
-  );
+  return states;
 }

@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import type { Crash, Runtime, Variables } from "../runtime.ts";
+import type { Crash, Runtime, Variables, VirtualRun } from "../runtime.ts";
 import { isOwnFile, pathOf } from "../shared/own_files.ts";
 import { findExceptions, isException } from "../shared/stacks.ts";
 import { staleBuildOf } from "./compiled.ts";
@@ -14,11 +14,13 @@ import { projects } from "./project.ts";
 
 /** The place that Node.js prints above an error. */
 const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
+/** A frame of a stack, such as "    at send (/src/node.js:3:7)". */
 const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
 /** Matches an unhandled rejection in the log of Gyre's library, or another error that has a line of the user's code. */
 const LIBRARY_ERROR =
   /^[^:]* error: (a promise that nobody handles failed: .*|(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\))$/;
+/** The place that Gyre's library adds to such a line, such as " (/src/node.js:3:7)". */
 const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
@@ -39,21 +41,25 @@ export const javascript: Runtime = {
     launch,
   },
   projects: { ...projects, staleBuildOf },
-  variables: (env, virtual) =>
-    virtual === undefined ? env : {
-      DENO_NO_UPDATE_CHECK: "1",
-      // The first run would differ from those that find its cache.
-      TSX_DISABLE_CACHE: "1",
-      ...env,
-      DENO_DIR: newDenoCache(join(virtual.directory, "deno"), env),
-      ...virtual.collectsEarly && {
-        NODE_OPTIONS: `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`,
-      },
-    },
+  variables,
   errors: { find: errorsIn, inThread: LIBRARY_ERROR },
   probe,
   observer,
 };
+
+function variables(env: Variables, virtual?: VirtualRun): Variables {
+  if (virtual === undefined) return env;
+  const repeatable = {
+    DENO_NO_UPDATE_CHECK: "1",
+    // The first run would differ from those that find its cache.
+    TSX_DISABLE_CACHE: "1",
+    ...env,
+    DENO_DIR: newDenoCache(join(virtual.directory, "deno"), env),
+  };
+  if (!virtual.collectsEarly) return repeatable;
+  const NODE_OPTIONS = `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`;
+  return { ...repeatable, NODE_OPTIONS };
+}
 
 function errorsIn(log: readonly string[]): Crash[] {
   const logged = log.flatMap((line, at) => {
@@ -68,23 +74,33 @@ function errorsIn(log: readonly string[]): Crash[] {
       ...placesIn(above, PLACE_ABOVE),
       ...placesIn(below, PLACE_BELOW),
     ],
-    // Deno and Bun start with "error:". A line of the source has a caret below it.
-    (line, at) =>
-      // Node.js prints this after a thrown value that is no Error.
-      log[at + 1]?.startsWith("(Use `node --trace-uncaught") ||
-      (isException(line) || line.startsWith("error: ")) &&
-        !/^\s*\^+$/.test(log[at + 1] ?? ""),
+    (line, at) => startsException(line, log[at + 1] ?? ""),
   );
   return [...logged, ...thrown];
 }
 
+function startsException(line: string, next: string): boolean {
+  // Node.js prints this after a thrown value that is no Error.
+  if (next.startsWith("(Use `node --trace-uncaught")) return true;
+  // A quoted line of the source has carets below it.
+  if (/^\s*\^+$/.test(next)) return false;
+  // Deno and Bun start with "error:".
+  return isException(line) || line.startsWith("error: ");
+}
+
+/** Returns the places, such as "/src/node.js:3:7", that a pattern captures in the lines. */
 function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
-  return lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])
-    .map((text) => {
-      const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text)!;
-      const isOwn = isOwnFile(file!);
-      return { file: pathOf(file!), line: Number(line), text, isOwn };
-    });
+  const texts = lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
+  return texts.flatMap((text) => {
+    const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text) ?? [];
+    if (file === undefined) return [];
+    return {
+      file: pathOf(file),
+      line: Number(line),
+      text,
+      isOwn: isOwnFile(file),
+    };
+  });
 }
 
 /** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */

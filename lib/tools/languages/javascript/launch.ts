@@ -1,15 +1,6 @@
 /** Starts JavaScript and TypeScript as their project does: with Deno, Bun, Node.js, tsx or ts-node. */
-import {
-  spawnSync,
-  type SpawnSyncOptions,
-  type SpawnSyncReturns,
-} from "node:child_process";
-import { isBuiltin } from "node:module";
-import { tmpdir } from "node:os";
-import { dirname, isAbsolute, posix } from "node:path";
-import process from "node:process";
+import { isAbsolute, posix } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { system } from "../../system/system.ts";
 import { IS_SOURCE, LIB_URL } from "../../../util/installation.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { hasAny, isFile } from "../shared/folders.ts";
@@ -21,7 +12,7 @@ import {
   UnbuiltProgram,
   UnreadyProgram,
 } from "../shared/toolchain.ts";
-import { type Needs, needsOf } from "./needs.ts";
+import { needsOf } from "./needs.ts";
 import { isNodeModule, servingNode, stdioOf } from "./node_module.ts";
 import { installed, type Project, projectOf } from "./project.ts";
 import { RUNNERS, settingsOf } from "./runners.ts";
@@ -31,84 +22,100 @@ import {
   type StartCommand,
   wordsOfFlag,
 } from "./start_script.ts";
+import { cacheImports, checkPackages, run, type Script } from "./trials.ts";
 
 /** As in Node.js, a script gets all permissions, and its imports need no extensions. */
 const DENO_ARGUMENTS = ["run", "-A", "--unstable-sloppy-imports"];
+/** A flag such as "--experimental-strip-types". */
+const TYPES_FLAG = /-types$/;
+/** A flag of Deno for permissions, such as "-A" or "--allow-net". */
 const PERMISSION = /^(-q?[ARWNESIP]|--(allow-|deny-|permission-set))/;
-/** The flags of `deno run` that tell where its imports come from. */
-const FOR_IMPORTS =
-  /^(-[cI]|--((no-)?(config|lock|remote|npm)|import-map|cert|cached-only|frozen|vendor|node-modules-dir|conditions|env-file|(allow|deny)-import|unstable-[\w-]+))(=|$)/;
+
 /** The flags with which Node.js loads a module first. The group is set for an ES module. */
 const PRELOAD = /^(?:-r|--require|(--import|--(?:experimental-)?loader))$/;
 /** A flag and its module that may teach Node.js TypeScript. */
 const LOADER = /tsx|ts-node|loader|register|import/;
 const RUNNER_NAME = /(?<![.\w])(tsx|ts-node)\b/;
-/** A script that still runs after this time has loaded, in ms. */
-const LOAD_MS = 5000;
 
-/** The errors of trial starts, by their commands. A table asks once for each row. */
-const loadErrors = new Map<string, string>();
-
-interface Script extends ScriptFile {
-  isTypeScript: boolean;
-  project: Project;
-  needs: Needs;
-  start: StartCommand | undefined;
-}
-
+/** Chooses the command for a script. Returns `undefined` if the system can start the script itself. */
 export function launch(file: ScriptFile): Launch | undefined {
-  const { path, named: [program = "", ...args], isStartable } = file;
+  const { path, isStartable } = file;
   const project = projectOf(path);
-  const start = startOf(file, project);
   const script: Script = {
     ...file,
     isTypeScript: path.endsWith("ts"),
     project,
     needs: needsOf(path),
-    start,
+    start: findStartCommand(file, project),
   };
-  const name = posix.basename(program);
-  const isModule = !isStartable && isNodeModule(path);
-  if (isModule || !followsFirstLine(script, name, args)) {
-    const launched = isModule ? asNodeModule(script) : asProject(script);
-    return {
-      ...launched,
-      ...hasOptions(start) && { firstLine: undefined },
-      env: { ...launched.env, ...start?.env },
-      defaultArgs: start?.args,
-    };
+  if (!isStartable && isNodeModule(path)) {
+    return withStartOptions(script, asNodeModule(script));
   }
+  if (!followsFirstLine(script)) {
+    return withStartOptions(script, asProject(script));
+  }
+  const launched = asFirstLine(script);
+  return isStartable ? undefined : launched;
+}
+
+/** Adds the variables and the arguments of the project's start command. */
+function withStartOptions({ start }: Script, launched: Launch): Launch {
+  return {
+    ...launched,
+    // A line with #! can't express such options.
+    firstLine: hasOptions(start) ? undefined : launched.firstLine,
+    env: { ...launched.env, ...start?.env },
+    defaultArgs: start?.args,
+  };
+}
+
+/** Starts a script as its line with `#!` says, and checks its imports. */
+function asFirstLine(script: Script): Launch {
+  const { named: [program = "", ...args], isStartable } = script;
+  const name = posix.basename(program);
   // A bare "deno" would give a script that nobody has made executable no permissions.
   const isBareDeno = name === "deno" && args.length === 0 && !isStartable;
-  const own = program.startsWith("/") && isFile(program) ? program : undefined;
+  const bin = program.startsWith("/") && isFile(program) ? program : undefined;
   const launched = withInterpreter(
     script,
     name,
     isBareDeno ? DENO_ARGUMENTS : args,
-    own,
+    bin,
   );
   if (name === "deno") cacheImports(script, launched);
   else if (name !== "bun") checkPackages(script, launched); // Bun installs them by itself
-  return isStartable ? undefined : launched;
+  return launched;
 }
 
 /** Returns the project's command for a script. The start script also lends its flags to other files in its language. */
-function startOf(
+function findStartCommand(
   { path, named }: ScriptFile,
-  { scripts: { start = "", dev = "", ...others }, folder }: Project,
+  project: Project,
 ): StartCommand | undefined {
-  const parse = (text: string) => parseCommand(text, folder);
+  const { start = "", dev = "", ...others } = project.scripts;
+  const parse = (text: string) => parseCommand(text, project.folder);
   const main = parse(start);
   if (main?.file === path) return main;
-  const own = [dev, ...Object.values(others)].map(parse).filter((one) =>
-    one?.file === path &&
-    !one.flags.some(([name]) => /^--(test|check)/.test(name))
-  );
-  // Several scripts may choose different modes of one program.
-  if (own[0]) return { ...own[0], args: [], ...own[1] && { env: {} } };
-  if (RUNNER_NAME.test(named.join(" "))) return parse(named.join(" "));
-  const fits = (main?.file ?? "").endsWith("ts") === path.endsWith("ts");
-  return main && { ...main, args: [], ...!fits && { runner: "", flags: [] } };
+
+  const [first, second] = [dev, ...Object.values(others)]
+    .flatMap((text) => parse(text) ?? [])
+    .filter((command) => command.file === path && !isCheck(command));
+  // Several commands may choose different modes of one program with their variables.
+  if (first) return { ...first, args: [], env: second ? {} : first.env };
+
+  const firstLine = named.join(" ");
+  if (RUNNER_NAME.test(firstLine)) return parse(firstLine);
+  if (main === undefined) return undefined;
+  const isSameLanguage =
+    (main.file ?? "").endsWith("ts") === path.endsWith("ts");
+  return isSameLanguage
+    ? { ...main, args: [] }
+    : { ...main, args: [], runner: "", flags: [] };
+}
+
+/** Whether a command only tests or checks its file. */
+function isCheck({ flags }: StartCommand): boolean {
+  return flags.some(([name]) => /^--(test|check)/.test(name));
 }
 
 function hasOptions(start: StartCommand | undefined): boolean {
@@ -118,16 +125,14 @@ function hasOptions(start: StartCommand | undefined): boolean {
 }
 
 /** Whether the line with `#!` names a way to run the file as it is. */
-function followsFirstLine(
-  script: Script,
-  name: string,
-  args: readonly string[],
-): boolean {
+function followsFirstLine(script: Script): boolean {
   const { isTypeScript, isStartable, locate, start } = script;
+  const [program = "", ...args] = script.named;
+  const name = posix.basename(program);
   // A node starts outside its project, where it would not find the project's runner.
   if (name === "" || RUNNER_NAME.test([name, ...args].join(" "))) return false;
   if (name === "node" && args.length === 0) {
-    if (hasOptions(start) || RUNNERS[start?.runner ?? ""]) return false;
+    if (hasOptions(start) || (start && RUNNERS[start.runner])) return false;
     // The line is often meant for the compiler's output.
     if (isTypeScript) return isStartable && stripsTypes(script, []);
   }
@@ -135,12 +140,16 @@ function followsFirstLine(
     locate(name) !== undefined;
 }
 
+/** Whether the installed Node.js runs TypeScript by itself, given some flags. */
 function stripsTypes({ locate }: Script, flags: readonly Flag[]): boolean {
-  const own = flags.map(([name]) => name).filter((one) => /-types$/.test(one));
-  const asks = [...own, "-p", "process.features.typescript"];
-  return /strip|transform/.test(run(locate("node") ?? "node", asks).stdout);
+  const typeFlags = flags.map(([name]) => name).filter((name) =>
+    TYPES_FLAG.test(name)
+  );
+  const args = [...typeFlags, "-p", "process.features.typescript"];
+  return /strip|transform/.test(run(locate("node") ?? "node", args).stdout);
 }
 
+/** Starts a script with the runner of its project, or else with a substitute. */
 function asProject(script: Script): Launch {
   const { needs, locate, start } = script;
   const wanted = runnerOf(script);
@@ -151,23 +160,26 @@ function asProject(script: Script): Launch {
     checkPackages(script, launched);
     return launched;
   }
-  return wanted && withRunner(script, wanted, flags) ||
-    withSubstitute(script, wanted, flags);
+  const launched = wanted === ""
+    ? undefined
+    : withRunner(script, wanted, flags);
+  return launched ?? withSubstitute(script, wanted, flags);
 }
 
 /** Prefers the project's copy of Gyre, because the node must share its classes with the module. */
 function asNodeModule(script: Script): Launch {
   const { path, project } = script;
   const stdio = stdioOf(project);
-  if (stdio !== undefined) return servingNode(asProject(script), stdio);
+  if (stdio !== undefined) return servingNode(path, asProject(script), stdio);
   if (IS_SOURCE) {
     const config = fileURLToPath(new URL("../deno.json", LIB_URL));
-    return servingNode(withDeno(script, [["--config", config]]));
+    return servingNode(path, withDeno(script, [["--config", config]]));
   }
+  const problem = `${
+    shownPath(path)
+  } only exports a node, and its project lacks @gyre/node`;
   throw new ProgramError(
-    `${
-      shownPath(path)
-    } only exports a node, and its project lacks @gyre/node: install the project's packages, create a project with gyre new, or use gyre sim --node`,
+    `${problem}: install the project's packages, create a project with gyre new, or use gyre sim --node`,
   );
 }
 
@@ -177,54 +189,72 @@ function withSubstitute(
   wanted: string,
   flags: readonly Flag[],
 ): Launch {
-  const { project, needs, isTypeScript, locate } = script;
-  const missing = wanted === "bun"
-    ? wanted
-    : Object.keys(RUNNERS).find((name) =>
-      project.packages.includes(name) &&
-      !installed(project, `${name}/package.json`)
-    );
-  const command = missing === "bun"
-    ? "npm install --global bun"
-    : `${project.manager} ${missing ? "install" : "add -D tsx"}`;
-  // Only Node.js can load the modules of the start script.
-  const canUseDeno = isTypeScript && !needs.commonJs && locate("deno") &&
-    !flags.some(([name, value = ""]) =>
-      PRELOAD.test(name) && !RUNNER_NAME.test(value)
-    );
-  const withNode = () => {
-    const kept = wanted === "node"
-      ? flags.filter(([name]) => !/-types$/.test(name))
-      : [];
-    const launched = isTypeScript
-      ? withRunner(script, "tsx", kept) ?? withRunner(script, "ts-node", [])
-      : withRunner(script, "node", kept);
+  const { path, project } = script;
+  const missing = wanted === "bun" ? wanted : findUninstalledRunner(project);
+  const command = installCommand(project, missing);
+  const withNodeOrFail = (): Launch => {
+    const launched = withAnyRunner(script, wanted === "node" ? flags : []);
     if (launched) return launched;
     checkPackages(script);
-    throw new UnreadyProgram(
-      script.path,
-      missing ?? "tsx",
-      command,
-      project.folder,
-    );
+    throw new UnreadyProgram(path, missing ?? "tsx", command, project.folder);
   };
-  const isForNode = wanted ||
+  const isForNode = wanted !== "" ||
     hasAny(project.folder, ["package.json", "tsconfig.json"]);
   let launched: Launch;
   try {
-    launched = canUseDeno && !RUNNERS["tsx"]!(project, [])
+    launched = prefersDeno(script, flags)
       ? withDeno(script, [])
-      : withNode();
+      : withNodeOrFail();
   } catch (error) {
     // Only the runners know some imports, such as the `paths` of tsconfig.json.
     if (!(error instanceof UnbuiltProgram && isForNode)) throw error;
-    launched = withNode();
+    launched = withNodeOrFail();
   }
   const used = launched.interpreter;
+  const needsCaveat = isForNode && (missing !== undefined || used !== "tsx");
+  if (!needsCaveat) return launched;
   const step = stepOf(command, project.folder);
-  return isForNode && (missing || used !== "tsx")
-    ? { ...launched, substitute: { used, wanted: missing ?? "tsx", step } }
-    : launched;
+  return { ...launched, substitute: { used, wanted: missing ?? "tsx", step } };
+}
+
+/** Returns a runner that a project depends on, but hasn't installed. */
+function findUninstalledRunner(project: Project): string | undefined {
+  return Object.keys(RUNNERS).find((name) =>
+    project.packages.includes(name) &&
+    !installed(project, `${name}/package.json`)
+  );
+}
+
+/** Returns the command that installs the missing runner, or else tsx. */
+function installCommand(
+  { manager }: Project,
+  missing: string | undefined,
+): string {
+  if (missing === "bun") return "npm install --global bun";
+  return missing ? `${manager} install` : `${manager} add -D tsx`;
+}
+
+/** Whether Deno is the best substitute. A project's own tsx is better. */
+function prefersDeno(
+  { project, needs, isTypeScript, locate }: Script,
+  flags: readonly Flag[],
+): boolean {
+  if (!isTypeScript || needs.commonJs || !locate("deno")) return false;
+  // Only Node.js can load the modules of the start script.
+  const preloads = flags.some(([name, value = ""]) =>
+    PRELOAD.test(name) && !RUNNER_NAME.test(value)
+  );
+  return !preloads && !RUNNERS["tsx"]?.(project, []);
+}
+
+/** Starts JavaScript with Node.js, and TypeScript with tsx or else with ts-node. */
+function withAnyRunner(
+  script: Script,
+  nodeFlags: readonly Flag[],
+): Launch | undefined {
+  const flags = nodeFlags.filter(([name]) => !TYPES_FLAG.test(name));
+  if (!script.isTypeScript) return withRunner(script, "node", flags);
+  return withRunner(script, "tsx", flags) ?? withRunner(script, "ts-node", []);
 }
 
 /** Returns the runner that a project is written for, or "" if it names none. */
@@ -234,7 +264,7 @@ function runnerOf(script: Script): string {
   if (needs.bun) return "bun";
   if (start?.runner) return start.runner;
   const isOfDeno = isTypeScript ||
-    !project.hasPackageJson && !needs.commonJs && locate("deno");
+    (!project.hasPackageJson && !needs.commonJs && locate("deno"));
   if (project.hasDenoJson && isOfDeno) return "deno";
   if (project.manager === "bun") return "bun";
   if (!isTypeScript) return "node";
@@ -259,29 +289,35 @@ function withDeno(script: Script, flags: readonly Flag[]): Launch {
 /** Starts Node.js, tsx or ts-node. Returns `undefined` if the installed ones can't run the script. */
 function withRunner(
   script: Script,
-  name: string,
+  runner: string,
   given: readonly Flag[],
 ): Launch | undefined {
   const { project, locate, isTypeScript } = script;
-  const flags = given.flatMap((flag) => resolved(script, flag));
+  const flags = given.map((flag) => resolvePreload(script, flag)).filter((
+    flag,
+  ) => flag !== undefined);
   if (flags.length < given.length) return undefined;
-  const lacksLoader = name === "node" && isTypeScript &&
-    !given.some(([name, value = ""]) =>
-      PRELOAD.test(name) && LOADER.test(name + value)
-    );
-  if (lacksLoader && !stripsTypes(script, flags)) return undefined;
+  const hasLoader = given.some(([name, value = ""]) =>
+    PRELOAD.test(name) && LOADER.test(name + value)
+  );
+  if (
+    runner === "node" && isTypeScript && !hasLoader &&
+    !stripsTypes(script, flags)
+  ) return undefined;
+
   const words = flags.flatMap(wordsOfFlag);
-  const args = name === "node"
+  const nodeArgs = runner === "node"
     ? words
-    : RUNNERS[name]?.(project, flags, locate(name));
-  if (!args && !locate(name)) return undefined;
-  const launched = {
-    ...withInterpreter(script, args ? "node" : name, args ?? words),
-    ...(isTypeScript || flags.length > 0) &&
-      { env: settingsOf(project, flags) },
-    interpreter: name,
-    firstLine: [name],
-  };
+    : RUNNERS[runner]?.(project, flags, locate(runner));
+  if (!nodeArgs && !locate(runner)) return undefined;
+  const command = nodeArgs
+    ? withInterpreter(script, "node", nodeArgs)
+    : withInterpreter(script, runner, words);
+  const named = { ...command, interpreter: runner, firstLine: [runner] };
+  const needsSettings = isTypeScript || flags.length > 0;
+  const launched = needsSettings
+    ? { ...named, env: settingsOf(project, flags) }
+    : named;
   checkPackages(script, launched);
   return launched;
 }
@@ -289,25 +325,28 @@ function withRunner(
 /**
  * Gives the module in a flag its full path, because a node starts outside its project.
  *
- * @returns No flag if the module is a runner that isn't installed.
+ * @returns `undefined` if the module is a runner that isn't installed.
  */
-function resolved({ path, project, locate }: Script, flag: Flag): Flag[] {
+function resolvePreload(
+  { path, project, locate }: Script,
+  flag: Flag,
+): Flag | undefined {
   const [name, value = ""] = flag;
   const [isPreload, isImport] = PRELOAD.exec(name) ?? [];
-  if (!isPreload) return [flag];
+  if (!isPreload) return flag;
   if (isAbsolute(value)) {
-    return [[name, isImport ? pathToFileURL(value).href : value]];
+    return [name, isImport ? pathToFileURL(value).href : value];
   }
+  const type = isImport ? "module" : "commonjs";
+  const resolver = isImport ? "import.meta" : "require";
   const { status, stdout } = run(locate("node") ?? "node", [
-    `--input-type=${isImport ? "module" : "commonjs"}`,
-    `--eval=console.log(${
-      isImport ? "import.meta" : "require"
-    }.resolve(process.argv[1]))`,
+    `--input-type=${type}`,
+    `--eval=console.log(${resolver}.resolve(process.argv[1]))`,
     value,
   ], { cwd: project.folder });
-  if (status === 0) return [[name, stdout.trim()]];
-  if (RUNNER_NAME.test(value)) return [];
-  if (!project.packages.some((one) => value.startsWith(one))) return [flag];
+  if (status === 0) return [name, stdout.trim()];
+  if (RUNNER_NAME.test(value)) return undefined;
+  if (!project.packages.some((name) => value.startsWith(name))) return flag;
   throw new UnreadyProgram(
     path,
     `the package ${value}`,
@@ -333,87 +372,4 @@ function withInterpreter(
   throw name === "node"
     ? notInPath(shownPath(path), name)
     : new UnreadyProgram(path, name, `npm install --global ${name}`);
-}
-
-/**
- * @param launched The command that must confirm the lack, if there is one.
- * @throws {UnreadyProgram} The script imports a package of its `package.json` that is not installed.
- */
-function checkPackages(script: Script, launched?: Launch): void {
-  const { path, project, needs } = script;
-  const missing = needs.packages.find((name) =>
-    project.packages.includes(name) && !isBuiltin(name) &&
-    !installed(project, `${name}/package.json`) &&
-    (!launched || failsWith(name, script, launched))
-  );
-  if (missing === undefined) return;
-  const manager = project.hasDenoJson ? "deno" : project.manager;
-  throw new UnreadyProgram(
-    path,
-    `the package ${missing}`,
-    `${manager} install`,
-    project.folder,
-  );
-}
-
-/** Lets Deno download the imports. Virtual time has no network, and in real time `init` could time out. */
-function cacheImports(script: Script, launched: Launch): void {
-  const { path } = script;
-  const args = launched.args.slice(0, -1);
-  const flags = args.flatMap((arg, i) => {
-    if (/^(-[a-zA-Z]*A[a-zA-Z]*|--allow-all)$/.test(arg)) {
-      return "--allow-import";
-    }
-    const flag = /^(-|run$)/.test(arg) ? arg : args[i - 1] ?? "";
-    return FOR_IMPORTS.test(flag) ? arg : [];
-  });
-  const { status, stderr } = run(
-    launched.bin,
-    ["cache", ...flags, path],
-    { cwd: dirname(path) },
-  );
-  // The node may not need what is missing, such as a module with types.
-  const [error] = status && /^error: .*/m.exec(stderr) || [];
-  if (!error || !failsWith(error, script, launched)) return;
-  checkPackages(script, launched);
-  throw new UnbuiltProgram(
-    `Deno can't load ${shownPath(path)} and its imports`,
-    stderr.replace(/^Download .*\n/gm, "").trimEnd(),
-  );
-}
-
-/** Starts a script without input. Returns whether it fails with an error that contains a text. */
-function failsWith(text: string, script: Script, launched: Launch): boolean {
-  const env = { ...launched.env, ...script.start?.env, ...script.env };
-  const key = JSON.stringify([launched, env]);
-  if (!loadErrors.has(key)) {
-    const { status, stderr } = run(launched.bin, launched.args, {
-      cwd: tmpdir(),
-      env,
-      timeout: LOAD_MS,
-      killSignal: "SIGKILL",
-    });
-    loadErrors.set(key, status ? stderr : "");
-  }
-  return loadErrors.get(key)!.includes(text);
-}
-
-function run(
-  bin: string,
-  words: readonly string[],
-  options: SpawnSyncOptions = {},
-): SpawnSyncReturns<string> {
-  const { file, args, ...quoting } = system.commandOf(bin, words);
-  const env = {
-    ...process.env,
-    ...options.env,
-    NO_COLOR: "1",
-    RUST_BACKTRACE: "0",
-  };
-  return spawnSync(file, args, {
-    ...quoting,
-    ...options,
-    env,
-    encoding: "utf8",
-  });
 }

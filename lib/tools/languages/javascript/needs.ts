@@ -6,6 +6,9 @@ const COMMENT = /^\s*\/\*[^]*?\*\/|(^|\s)\/\/.*/gm;
 /** An import or a `require` at the top level. An indented one may be optional. */
 const IMPORT =
   /(?:^|(?<=["']; ?))(?:(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*|import\s*|(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\()["']([^"'\n]+)["']/gm;
+/** The package in a specifier, such as "@scope/name" in "@scope/name/sub.js". */
+const PACKAGE = /^(@[^/]*\/)?[^/]*/;
+/** Matches the globals that only CommonJS has. */
 const COMMON_JS =
   /(?<![\w.])(require\(["']|require\.main\b|module\.exports\b|__(dir|file)name\b)/;
 const ENDINGS = ["", ".ts", ".js", "/index.ts", "/index.js"];
@@ -21,30 +24,17 @@ export interface Needs {
 }
 
 export function needsOf(script: string): Needs {
-  const files = new Set([script]);
-  const texts: string[] = [];
-  const names = new Set<string>();
-  // The loop also visits the files that it adds.
-  for (const file of files) {
-    const text = textOf(file).replace(COMMENT, "");
-    texts.push(text);
-    for (const [, name = ""] of text.matchAll(IMPORT)) {
-      const own = name.startsWith(".") &&
-        moduleAt(resolve(dirname(file), name));
-      if (own) files.add(own);
-      else names.add(name);
-    }
-  }
+  const { files, texts, specifiers } = readModules(script);
   const imports = (pattern: RegExp) =>
-    [...names].some((name) => pattern.test(name));
+    specifiers.some((name) => pattern.test(name));
   // Portable code checks for a runtime before it uses it, and an ES module may define `require` itself.
   const uses = (use: RegExp, unless: RegExp) =>
     texts.some((text) => use.test(text)) &&
     !texts.some((text) => unless.test(text));
   return {
-    files: [...files],
+    files,
     packages: [
-      ...new Set([...names].map((name) => /^(@[^/]*\/)?[^/]*/.exec(name)![0])),
+      ...new Set(specifiers.flatMap((name) => name.match(PACKAGE)?.[0] ?? [])),
     ],
     deno: imports(/^(jsr|npm|https?):/) ||
       uses(/\bDeno\.\w/, /(typeof |globalThis\.|["'])Deno\b/),
@@ -54,6 +44,28 @@ export function needsOf(script: string): Needs {
   };
 }
 
+/** Reads a script and its own modules, without comments. `specifiers` has all other imports. */
+function readModules(
+  script: string,
+): { files: string[]; texts: string[]; specifiers: string[] } {
+  const files = new Set([script]);
+  const texts: string[] = [];
+  const specifiers: string[] = [];
+  // The loop also visits the files that it adds.
+  for (const file of files) {
+    const text = textOf(file).replace(COMMENT, "");
+    texts.push(text);
+    for (const [, name = ""] of text.matchAll(IMPORT)) {
+      const own = name.startsWith(".") &&
+        moduleAt(resolve(dirname(file), name));
+      if (own) files.add(own);
+      else specifiers.push(name);
+    }
+  }
+  return { files: [...files], texts, specifiers };
+}
+
+/** Returns the file that an import of a path means. The path may lack its extension, or name the compiler's output. */
 export function moduleAt(path: string): string | undefined {
   return [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, "ts")]
     .find(isFile);

@@ -19,6 +19,7 @@ const NAMED_EXPORT = /^export (.*|\{[^}]*)\bsetUp\b/m;
 const DEFAULT_EXPORT = /^export default [\w ]*\(\s*(node|\w+: Node)\b/m;
 const STDIO = `${GYRE_PACKAGE}/stdio`;
 
+/** Whether a script exports a function that sets up a node, and doesn't start that node. */
 export function isNodeModule(path: string): boolean {
   const text = textOf(path);
   return (NAMED_EXPORT.test(text) || DEFAULT_EXPORT.test(text)) &&
@@ -47,8 +48,12 @@ function providesGyre(manifest: string): boolean {
  * Adds a preload that runs the module's node. The module stays the entry point,
  * because Deno looks for the project's settings from there.
  */
-export function servingNode(launched: Launch, stdio: string = STDIO): Launch {
-  const url = pathToFileURL(launched.args.at(-1)!).href;
+export function servingNode(
+  path: string,
+  launched: Launch,
+  stdio: string = STDIO,
+): Launch {
+  const url = pathToFileURL(path).href;
   // Deno loads the observer and the probe only after this preload has ended.
   const code = `const serve = async () => {
 const { run } = await import(${JSON.stringify(stdio)});

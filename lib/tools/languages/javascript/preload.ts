@@ -27,7 +27,7 @@ export function wrapped(
     return { bin, args: withPermissions(args, preload.access) };
   }
   // The user's own program may be called "node", so its wrapper stays off the PATH.
-  const wrapper = wrapperOf(bin, preload, "bin");
+  const wrapper = writeWrapper(bin, preload, "bin");
   return wrapper === undefined ? undefined : { bin: wrapper, args };
 }
 
@@ -35,20 +35,21 @@ export function wrapped(
 export function loaderOf(preload: Preload): (env: Variables) => Variables {
   const paths = (process.env["PATH"] ?? "").split(delimiter);
   const wrappers = ["deno", "node"].flatMap((name) => {
-    const path = paths.map((one) => join(one, name)).find(isFile);
-    const wrapper = path && wrapperOf(path, preload, name);
+    const path = paths.map((folder) => join(folder, name)).find(isFile);
+    const wrapper = path && writeWrapper(path, preload, name);
     return wrapper ? dirname(wrapper) : [];
   });
-  return (env) => ({
-    ...env,
-    ...wrappers.length > 0 &&
-      { PATH: [...wrappers, env["PATH"]].join(delimiter) },
-    NODE_OPTIONS: `${optionFor(preload)} ${env["NODE_OPTIONS"] ?? ""}`.trim(),
-  });
+  return (env) => {
+    const NODE_OPTIONS = `${optionFor(preload)} ${env["NODE_OPTIONS"] ?? ""}`
+      .trim();
+    if (wrappers.length === 0) return { ...env, NODE_OPTIONS };
+    const PATH = [...wrappers, env["PATH"]].join(delimiter);
+    return { ...env, PATH, NODE_OPTIONS };
+  };
 }
 
 /** Writes a wrapper for Deno or Node.js into a new subfolder, and returns its path. Other programs get none. */
-function wrapperOf(
+function writeWrapper(
   program: string,
   preload: Preload,
   subfolder: string,

@@ -14,7 +14,7 @@ const DEPENDENCIES = [
   /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d+\.\d+\.\d/, // in Deno's cache
   /^https:\/\/jsr\.io\/(@[^/]+\/[^/]+)/,
   /^https?:\/\/([^?]*?[^/](?=@)|[^/]+)/,
-  /.*\/([^/]+)\//,
+  /.*\/([^/]+)\//, // the module's folder
 ];
 
 /** A function, and its first line. That is 0 if it is unknown. */
@@ -24,7 +24,11 @@ export function heapLineOf(text: string): ProbeLine | undefined {
   const [, bytes, calls] = STACK_LINE.exec(text) ?? [];
   if (calls === undefined) return undefined;
   try {
-    return { site: siteOf(JSON.parse(calls)), objects: 0, bytes: +bytes! };
+    return {
+      site: siteOf(JSON.parse(calls)),
+      objects: 0,
+      bytes: Number(bytes),
+    };
   } catch {
     return { ignored: true }; // the node has written into the line
   }
@@ -36,21 +40,27 @@ export function heapLineOf(text: string): ProbeLine | undefined {
  * @param calls The outermost comes first.
  */
 function siteOf(calls: readonly Call[]): Site {
-  const at = calls.findLastIndex(([url]) => isOwnFile(url));
-  const [url, line, name] = calls.at(at)!;
-  const called = at === -1 ? undefined : calls[at + 1];
+  const ownAt = calls.findLastIndex(([url]) => isOwnFile(url));
+  // Without a function of the user's, the innermost one of a dependency stands in.
+  const call = ownAt === -1 ? calls.at(-1) : calls[ownAt];
+  if (call === undefined) throw new RangeError("the stack is empty");
+  const [url, line, name] = call;
+  const site: Site = { file: pathOf(url) };
+  if (line > 0) site.line = line;
+  site.name = name || ANONYMOUS;
+  if (ownAt === -1) return { ...site, dependency: dependencyAt(url) };
+  const called = calls[ownAt + 1];
+  if (called === undefined) return site;
+  const [calledUrl, , calledName] = called;
   return {
-    file: pathOf(url),
-    ...line > 0 && { line },
-    name: name || ANONYMOUS,
-    ...called && { calls: called[2] || ANONYMOUS },
-    ...(called || at === -1) &&
-      { dependency: dependencyAt(called?.[0] ?? url) },
+    ...site,
+    calls: calledName || ANONYMOUS,
+    dependency: dependencyAt(calledUrl),
   };
 }
 
-function dependencyAt(url: string): string {
-  return isGyreFile(url) ? GYRE_PACKAGE : DEPENDENCIES
-    .map((pattern) => pattern.exec(url.replaceAll("\\", "/"))?.[1])
-    .find(Boolean)!;
+function dependencyAt(url: string): string | undefined {
+  if (isGyreFile(url)) return GYRE_PACKAGE;
+  const path = url.replaceAll("\\", "/");
+  return DEPENDENCIES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
 }

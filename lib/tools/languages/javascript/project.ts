@@ -1,9 +1,16 @@
 /** Reads the manifests of projects for Deno, Bun and Node.js. */
-import { dirname, join, relative } from "node:path";
-import type { Projects } from "../runtime.ts";
-import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
-import { parseCommand } from "./start_script.ts";
+import { dirname, join, relative, resolve } from "node:path";
+import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
+import type { Projects } from "../runtime.ts";
+import {
+  ancestorsOf,
+  hasAny,
+  isFile,
+  nearestWith,
+  textOf,
+} from "../shared/folders.ts";
+import { parseCommand } from "./start_script.ts";
 
 export const DENO_MANIFESTS: readonly string[] = ["deno.json", "deno.jsonc"];
 const MANIFESTS = [...DENO_MANIFESTS, "package.json"];
@@ -16,6 +23,7 @@ const MANAGERS = {
 /** A string, which the group keeps, or a comment or a trailing comma of JSONC. */
 const JSONC =
   /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\/|,(?=(?:\s|\/\/.*\n)*[\]}])/g;
+/** The name of a script in a path or a command. */
 const SCRIPT = /[\w./-]+\.[cm]?[jt]s\b/g;
 /** A compiler's output. The group is its path in the source folder, without the extension. */
 const OUTPUT = /^(?:\.\/)?(?:(?:dist|build|out)\/)?(.*)\.js$/;
@@ -35,66 +43,83 @@ export interface Project {
   scripts: Readonly<Record<string, string>>;
 }
 
-export const projects: Projects = {
-  manifests: MANIFESTS,
-  programsOf(folder) {
-    const { start, dev } = scriptsIn(folder);
-    const fileOf = (command = "") => {
-      const file = parseCommand(command, folder)?.file;
-      return file ? relative(folder, file).replaceAll("\\", "/") : command;
-    };
-    const fields = MANIFESTS.filter((name) => hasAny(folder, [name])).flatMap(
-      (name) => {
-        const { bin, main, module, exports } = manifestAt(join(folder, name));
-        const mains = main ? [main, `${main}.js`, `${main}/index.js`] : [];
-        return [fileOf(start), bin, ...mains, module, fileOf(dev), exports];
-      },
-    );
-    // The first field that names an existing file counts.
-    return fields.map((field) =>
-      (JSON.stringify(field)?.match(SCRIPT) ?? []).flatMap((name) =>
-        sourceOf(folder, name) ?? []
-      )
-    ).find(({ length }) => length > 0) ?? [];
-  },
-};
+export const projects: Projects = { manifests: MANIFESTS, programsOf };
+
+/** Returns the scripts of the first field that names an existing one. */
+function programsOf(folder: string): string[] {
+  for (const field of entryFields(folder)) {
+    const names = stringsIn(field).flatMap((text) => text.match(SCRIPT) ?? []);
+    const scripts = names.flatMap((name) => sourceOf(folder, name) ?? []);
+    if (scripts.length > 0) return scripts;
+  }
+  return [];
+}
+
+/** Returns the fields of a project's manifests that may name its programs, the most reliable first. */
+function entryFields(folder: string): unknown[] {
+  const { start, dev } = scriptsIn(folder);
+  // If a command is too complex to parse, any script in its text counts.
+  const fileOf = (command = "") => {
+    const file = parseCommand(command, folder)?.file;
+    return file ? relative(folder, file).replaceAll("\\", "/") : command;
+  };
+  return MANIFESTS.filter((name) => hasAny(folder, [name])).flatMap((name) => {
+    const { bin, main, module, exports } = manifestAt(join(folder, name));
+    const mains = main ? [main, `${main}.js`, `${main}/index.js`] : [];
+    return [fileOf(start), bin, ...mains, module, fileOf(dev), exports];
+  });
+}
+
+/** Returns all strings in a JSON value. Keys count, too, as `exports` may name a script in one. */
+function stringsIn(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  if (Array.isArray(value)) return value.flatMap(stringsIn);
+  return isObject(value) ? Object.entries(value).flatMap(stringsIn) : [];
+}
 
 /** A manifest may name the compiler's output, which can be missing or out of date. */
 function sourceOf(folder: string, name: string): string | undefined {
   const [, stem] = OUTPUT.exec(name) ?? [];
-  return [...stem ? [`${stem}.ts`, `src/${stem}.ts`] : [], name]
-    .map((one) => join(folder, one)).find(isFile);
+  const sources = stem ? [`${stem}.ts`, `src/${stem}.ts`] : [];
+  return [...sources, name].map((path) => join(folder, path)).find(isFile);
 }
 
 export function projectOf(script: string): Project {
-  const folders = ancestorsOf(dirname(script));
-  const folder = folders.find((one) => hasAny(one, MANIFESTS)) ?? folders[0]!;
-  const [own = {}, ...outer] = ancestorsOf(folder).map((one) =>
-    manifestAt(join(one, "package.json"))
+  const scriptFolder = resolve(dirname(script));
+  const folder = nearestWith(scriptFolder, MANIFESTS) ?? scriptFolder;
+  const [own = {}, ...outer] = ancestorsOf(folder).map((ancestor) =>
+    manifestAt(join(ancestor, "package.json"))
   );
-  const packages = [own, ...outer.filter((one) => one["workspaces"])]
-    .flatMap(({ dependencies, devDependencies }) =>
-      Object.keys({ ...Object(dependencies), ...Object(devDependencies) })
-    );
+  const workspaces = outer.filter((manifest) => manifest["workspaces"]);
+  const packages = [own, ...workspaces].flatMap((
+    { dependencies, devDependencies },
+  ) => Object.keys({ ...Object(dependencies), ...Object(devDependencies) }));
   const scripts = scriptsIn(folder);
-  const namesBun = /\bbun\b/.test(JSON.stringify([packages, scripts]));
-  // A workspace has its lock file at the top.
-  const [locked] = folders.flatMap((one) =>
-    Object.entries(MANAGERS).flatMap(([name, files]) =>
-      hasAny(one, files) ? name : []
-    )
+  const namesBun = stringsIn([packages, scripts]).some((text) =>
+    /\bbun\b/.test(text)
   );
   return {
     folder,
     hasDenoJson: hasAny(folder, DENO_MANIFESTS),
     hasPackageJson: hasAny(folder, ["package.json"]),
-    manager: locked ?? (namesBun ? "bun" : "npm"),
+    manager: findManager(scriptFolder) ?? (namesBun ? "bun" : "npm"),
     packages,
     isModule: own["type"] === "module",
     scripts,
   };
 }
 
+/** Returns the package manager of the nearest lock file. A workspace has that at its top. */
+function findManager(folder: string): string | undefined {
+  for (const ancestor of ancestorsOf(folder)) {
+    for (const [manager, files] of Object.entries(MANAGERS)) {
+      if (hasAny(ancestor, files)) return manager;
+    }
+  }
+  return undefined;
+}
+
+/** Returns the commands of a project by their names. Deno's tasks win over the scripts of `package.json`. */
 function scriptsIn(folder: string): Record<string, string> {
   return Object.fromEntries(
     MANIFESTS.toReversed().flatMap((name) => {
@@ -110,11 +135,14 @@ export function installed(
   { folder }: Project,
   path: string,
 ): string | undefined {
-  return ancestorsOf(folder).map((one) => join(one, "node_modules", path)).find(
+  return ancestorsOf(folder).map((ancestor) =>
+    join(ancestor, "node_modules", path)
+  ).find(
     isFile,
   );
 }
 
+/** Reads a file of JSON with comments. A missing or damaged one has no fields. */
 export function manifestAt(path: string): Record<string, unknown> {
   const json = textOf(path).replace(JSONC, "$1");
   return orElse(() => Object(JSON.parse(json)), {}); // the interpreter reports a damaged manifest

@@ -1,11 +1,12 @@
 /** Translates the observer's report from positions in the running code to the user's lines. */
+import { memoized } from "../../../util/memoized.ts";
 import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
 import { asHandler, type Report, type Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";
-import { originsOf, type Script } from "./source_map.ts";
-import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { type Origin, originsOf, type Script } from "./source_map.ts";
 
+/** Matches the first line of a function, an arrow function or a method, such as "async read(key) {". */
 export const FUNCTION_START =
   /\bfunction\b|=>( [{(])?( *\/\/.*)?$|^(?!(if|else|for|while|switch|catch|return|await)\b)(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
 /** Matches code that starts a thread or a process. Those have their own counters. */
@@ -32,68 +33,87 @@ export interface RawReport extends Pick<Report, "runtime" | "writes"> {
   running?: number;
 }
 
+/** A script with the origins of its code. */
+type MappedScript = Script & { origins: Origin[][] };
+
 export function translate(raw: RawReport): Report {
-  const scripts = raw.scripts.map((one) => ({
-    ...one,
-    origins: originsOf(one),
-  }))
+  const scripts = raw.scripts
+    .map((script) => ({ ...script, origins: originsOf(script) }))
     .filter(({ origins }) => origins.flat().some(([, file]) => file));
   const counts = countsOf(scripts);
-  const placesOf = ([path, row, column]: Call): Place[] => {
-    if (raw.isMapped) {
-      return counts.some(({ file }) => file === path)
-        ? [{ file: path, line: row }]
-        : [];
-    }
-    const [script, ...others] = scripts.filter(({ file }) => file === path);
-    if (others.some(({ code }) => code !== script!.code)) return [];
-    const [, file, line] =
-      script?.origins[row - 1]?.findLast(([from]) => from < column) ?? [];
-    return file ? [{ file, line }] : [];
+  const files = counts.map(({ file }) => file);
+  const placeOf = (call: Call): Place | undefined => {
+    if (!raw.isMapped) return originOf(call, scripts);
+    const [file, line] = call;
+    return files.includes(file) ? { file, line } : undefined;
   };
-  // A library may send while the user's code only awaits the library's main loop.
-  const stacks = raw.stacks.map((calls) =>
-    calls.some((call) => !call[3] && placesOf(call).length > 0)
-      ? calls.flatMap(placesOf)
-      : []
-  );
+  const stacks = raw.stacks.map((calls) => {
+    // A library may send while the user's code only awaits the library's main loop.
+    const isUserActive = calls.some((call) => !isAsync(call) && placeOf(call));
+    return isUserActive ? calls.flatMap((call) => placeOf(call) ?? []) : [];
+  });
+  const stackAt = (index: number) => stacks[index] ?? [];
   const linesUpTo = sourceReader();
+  const isAtAwait = ([innermost]: Stack) =>
+    innermost && AWAIT.test(linesUpTo(innermost)[0] ?? "");
   const waitsAmong = (indices: number[] = []) =>
-    indices.map((index) => stacks[index]!).filter(([first]) =>
-      first && AWAIT.test(linesUpTo(first)[0]!)
-    );
+    indices.map(stackAt).filter(isAtAwait);
   const isComplete = raw.isFinal &&
     !scripts.some(({ code }) => STARTS_WORKER.test(code));
   return {
     runtime: raw.runtime,
     writes: raw.writes,
     stacks,
-    files: counts.map(({ file }) => file),
+    files,
     counts: isComplete ? counts : undefined,
-    waiting: blocked(waitsAmong(raw.waiting), linesUpTo),
+    waiting: keepBlocked(waitsAmong(raw.waiting), linesUpTo),
     parked: waitsAmong(raw.parked),
     handlers: (raw.handlers ?? []).map((
       [type, index],
-    ) => [type, asHandler(stacks[index]!)]),
-    running: stacks[raw.running ?? -1],
+    ) => [type, asHandler(stackAt(index))]),
+    running: raw.running === undefined ? undefined : stacks[raw.running],
   };
 }
 
-/** Returns the innermost `await` of each stack. It leaves out the waits that a healthy node has, too. */
-function blocked(waits: readonly Stack[], linesUpTo: SourceReader): Stack[] {
+function isAsync([, , , isAsync]: Call): boolean {
+  return isAsync;
+}
+
+/** Maps a position in the running code to the user's line. */
+function originOf(
+  [path, row, column]: Call,
+  scripts: readonly MappedScript[],
+): Place | undefined {
+  const [script, ...others] = scripts.filter(({ file }) => file === path);
+  if (script === undefined) return undefined;
+  // If a file was loaded with different code, a position may belong to either version.
+  if (others.some(({ code }) => code !== script.code)) return undefined;
+  const [, file, line] =
+    script.origins[row - 1]?.findLast(([from]) => from < column) ?? [];
+  return file ? { file, line } : undefined;
+}
+
+/** Leaves out the waits that a healthy node has, too, and those that only wait for another of the stacks. */
+function keepBlocked(
+  waits: readonly Stack[],
+  linesUpTo: SourceReader,
+): Stack[] {
   const callers = waits.flatMap((stack) => stack.slice(1));
+  const isCaller = ([innermost]: Stack) =>
+    callers.some(({ file, line }) =>
+      file === innermost?.file && line === innermost?.line
+    );
   return waits.filter((stack) =>
-    !stack.map(linesUpTo).some(isIdle) &&
-    !callers.some(({ file, line }) =>
-      file === stack[0]!.file && line === stack[0]!.line
-    )
+    !stack.map(linesUpTo).some(isIdle) && !isCaller(stack)
   );
 }
 
 /** Whether the first line sleeps, or awaits something in a loop that may be meant to last. */
 function isIdle(lines: readonly string[]): boolean {
-  if (!AWAIT.test(lines[0]!)) return false;
-  if (IDLE_LINE.test(lines[0]!)) return true;
+  const [first = ""] = lines;
+  if (!AWAIT.test(first)) return false;
+  if (IDLE_LINE.test(first)) return true;
+  // Visit the lines that open the blocks around the first one, up to its function.
   let depth = Infinity;
   for (const text of lines) {
     const indentation = text.search(/\S/);
@@ -110,9 +130,9 @@ type SourceReader = (place: Place) => string[];
 
 /** Reads each file only once, however many calls wait in it. */
 function sourceReader(): SourceReader {
-  const files = new Map<string, string[]>();
-  return ({ file, line }) => {
-    const read = () => textOf(file!).replace(/\/\/.*/g, "").split("\n");
-    return getOrInsert(files, file!, read).slice(0, line).reverse();
-  };
+  const readLines = memoized((file: string) =>
+    textOf(file).replace(/\/\/.*/g, "").split("\n")
+  );
+  return ({ file, line }) =>
+    file === undefined ? [] : readLines(file).slice(0, line).reverse();
 }

@@ -51,10 +51,13 @@ export function settingsOf(
   flags: readonly Flag[],
 ): Record<string, string> {
   const config = flags.find(([name]) => TSCONFIG_FLAG.test(name))?.[1] ??
-    ancestorsOf(folder).map((one) => join(one, "tsconfig.json")).find(isFile);
-  return {
-    ...config && { TSX_TSCONFIG_PATH: config, TS_NODE_PROJECT: config },
+    ancestorsOf(folder).map((ancestor) => join(ancestor, "tsconfig.json")).find(
+      isFile,
+    );
+  const settings = {
     TS_NODE_TRANSPILE_ONLY: "true",
     DOTENV_CONFIG_PATH: join(folder, ".env"),
   };
+  if (!config) return settings;
+  return { TSX_TSCONFIG_PATH: config, TS_NODE_PROJECT: config, ...settings };
 }

@@ -2,17 +2,32 @@
 import { Buffer } from "node:buffer";
 import { statSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { orElse } from "../../../util/or_else.ts";
 import { isFile, textOf } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
-import { orElse } from "../../../util/or_else.ts";
 
 const BASE_64 =
   "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/** Each digit of Base64 VLQ has five bits of its number, and one that says whether more digits follow. */
+const VLQ_BASE = 32;
+/** A number in Base64 VLQ. The digits up to "f" end it. */
+const VLQ_NUMBER = /.*?[A-Za-f]/g;
 /** Copying a project gives its files different times, up to this many ms. */
 const COPY_MS = 1000;
 
 /** A column of the running code, from 0, and its line in the source, from 1. Generated code has no file. */
-export type Origin = readonly [column: number, file?: string, line?: number];
+export type Origin = readonly [
+  column: number,
+  file?: string | undefined,
+  line?: number,
+];
+
+/** The fields of a source map that matter here. */
+interface SourceMap {
+  sources: string[];
+  sourceRoot?: string;
+  mappings: string;
+}
 
 export interface Script {
   file: string;
@@ -29,13 +44,15 @@ export function originsOf(script: Script): Origin[][] {
     const lines = script.origins ??
       (script.mapUrl ? fromMap(script) : unmoved(script));
     const latestMs = statSync(script.file).mtimeMs + COPY_MS;
-    const files = [...new Set(lines.flat().map(([, file]) => file))]
-      .filter((file) =>
-        file && isOwn(file) && statSync(file).mtimeMs <= latestMs
-      );
-    return lines.map((origins) =>
-      origins.map((one) => files.includes(one[1]) ? one : [one[0]])
-    );
+    const isCurrent = (file: string) =>
+      isOwn(file) && statSync(file).mtimeMs <= latestMs;
+    const named = new Set(lines.flat().flatMap(([, file]) => file ?? []));
+    const current = new Set([...named].filter(isCurrent));
+    const keepIfCurrent = (origin: Origin): Origin => {
+      const [column, file] = origin;
+      return file !== undefined && current.has(file) ? origin : [column];
+    };
+    return lines.map((origins) => origins.map(keepIfCurrent));
   } catch {
     return []; // the source map is missing or damaged
   }
@@ -72,39 +89,42 @@ function readMap(
 ): { files: string[]; mappings: string } {
   const isInline = mapUrl.startsWith("data:");
   const base = new URL(isInline ? "" : mapUrl, pathToFileURL(file));
-  const map: { sources: string[]; sourceRoot?: string; mappings: string } = JSON
-    .parse(
-      isInline
-        ? Buffer.from(mapUrl.split(",")[1]!, "base64").toString()
-        : textOf(fileURLToPath(base)),
-    );
-  const files = map.sources.map((name) =>
-    fileURLToPath(
-      new URL(map.sourceRoot ? `${map.sourceRoot}/${name}` : name, base),
-    )
+  const [, base64 = ""] = mapUrl.split(",");
+  const json = isInline
+    ? Buffer.from(base64, "base64").toString()
+    : textOf(fileURLToPath(base));
+  const { sources, sourceRoot, mappings }: SourceMap = JSON.parse(json);
+  const prefix = sourceRoot ? `${sourceRoot}/` : "";
+  const files = sources.map((name) =>
+    fileURLToPath(new URL(prefix + name, base))
   );
-  return { files, mappings: map.mappings };
+  return { files, mappings };
 }
 
 function fromMap({ file, mapUrl }: Script): Origin[][] {
   const { files, mappings } = readMap(file, mapUrl);
-  let [source, line] = [0, 1];
+  // The numbers of a segment are differences. Only the column starts again in each line.
+  let source = 0;
+  let line = 1;
   return mappings.split(";").map((segments) => {
     let column = 0;
-    return segments.split(",").filter(Boolean).map(numbersIn).map((steps) => {
-      column += steps[0]!;
-      return steps.length === 1
-        ? [column]
-        : [column, files[source += steps[1]!]!, line += steps[2]!];
+    return segments.split(",").filter(Boolean).map((segment): Origin => {
+      const [columnStep, sourceStep, lineStep] = decodeVlq(segment);
+      if (columnStep === undefined) throw new SyntaxError("an empty segment");
+      column += columnStep;
+      if (sourceStep === undefined || lineStep === undefined) return [column];
+      source += sourceStep;
+      line += lineStep;
+      return [column, files[source], line];
     });
   });
 }
 
-/** Decodes Base64 VLQ. The digits up to "f" end a number, and the lowest bit is its sign. */
-function numbersIn(segment: string): number[] {
-  return segment.match(/.*?[A-Za-f]/g)!.map((digits) => {
+/** Decodes Base64 VLQ. The lowest digit of a number comes first, and its lowest bit is the sign. */
+function decodeVlq(segment: string): number[] {
+  return (segment.match(VLQ_NUMBER) ?? []).map((digits) => {
     const bits = [...digits].reduceRight(
-      (sum, digit) => 32 * sum + BASE_64.indexOf(digit) % 32,
+      (sum, digit) => VLQ_BASE * sum + BASE_64.indexOf(digit) % VLQ_BASE,
       0,
     );
     return bits % 2 ? -(bits >> 1) : bits >> 1;

@@ -8,8 +8,14 @@ const NEEDS_SHELL = /[$`|;&<>\\]/;
 const RUNNER = /^(node|deno|bun|tsx|ts-node)(-esm|-script|-transpile-only)?$/;
 /** The words that may come before a runner, except for variables. */
 const LAUNCHER = /^(npx|pnpm|yarn|exec|env|cross-env|-.*)$/;
+const VARIABLE = /^\w+=/;
+/** A flag, or a subcommand as in `deno run` and `tsx watch`. */
+const FLAG = /^(-|run$|watch$)/;
+/** The flags whose value may be the next word. */
 const TAKES_VALUE =
   /^(-[rcCPO]|--(require|import|(experimental-)?loader|preload|(ts)?config|project|import-map|conditions|env-file|watch-path))$/;
+/** In Deno, the value of these flags is optional, and needs a "=". */
+const OPTIONAL_IN_DENO = /^(-[rP]|--env-file)$/;
 /** A node must neither restart nor wait for a debugger. */
 const DROPPED = /^(run$|watch$|--(watch|hot|inspect|clear-screen))/;
 
@@ -29,36 +35,78 @@ export function parseCommand(
   text: string,
   folder: string,
 ): StartCommand | undefined {
-  const last = text.split("&&").at(-1)!;
-  if (NEEDS_SHELL.test(last)) return undefined;
-  const words = wordsOf(last);
-  // Nodes run in another folder.
-  const absolute = (word: string) =>
-    word.includes(".") && isFile(resolve(folder, word))
-      ? resolve(folder, word)
-      : word;
-  const variables: Record<string, string> = {};
-  while (/^\w+=/.test(words[0] ?? "") || LAUNCHER.test(words[0] ?? "")) {
-    const [name, value] = split(words.shift()!);
-    if (value !== undefined) variables[name] = absolute(value);
-  }
+  const lastStep = text.split("&&").at(-1) ?? text;
+  if (NEEDS_SHELL.test(lastStep)) return undefined;
+  const words = splitWords(lastStep);
+  const { NODE_OPTIONS = "", ...env } = takeVariables(words, folder);
   const [, runner] = RUNNER.exec(posix.basename(words.shift() ?? "")) ?? [];
   if (runner === undefined) return undefined;
-  const { NODE_OPTIONS = "", ...env } = variables;
-  if (/^(node|tsx)$/.test(runner)) words.unshift(...wordsOf(NODE_OPTIONS));
-  const flags: Flag[] = [];
-  while (/^(-|run$|watch$)/.test(words[0] ?? "")) {
-    const word = words.shift()!;
-    const takesValue = TAKES_VALUE.test(word) &&
-      !(runner === "deno" && /^(-[rP]|--env-file)$/.test(word));
-    const [name, value] = takesValue ? [word, words.shift()] : split(word);
-    if (!DROPPED.test(name)) flags.push([name, value && absolute(value)]);
+  if (runner === "node" || runner === "tsx") {
+    words.unshift(...splitWords(NODE_OPTIONS));
   }
+  const flags = takeFlags(words, runner, folder);
   const [script = ".", ...args] = words;
   const file = moduleAt(resolve(folder, script));
-  return { runner, flags, env, file, args: args.map(absolute) };
+  return {
+    runner,
+    flags,
+    env,
+    file,
+    args: args.map((arg) => resolveIfFile(arg, folder)),
+  };
 }
 
+/** Removes the words before the runner, and returns the variables among them. */
+function takeVariables(
+  words: string[],
+  folder: string,
+): Record<string, string> {
+  const variables: Record<string, string> = {};
+  for (const word of takeWhile(words, [VARIABLE, LAUNCHER])) {
+    const [name, value] = splitAtEquals(word);
+    if (value !== undefined) variables[name] = resolveIfFile(value, folder);
+  }
+  return variables;
+}
+
+/** Removes the words before the script, and returns the flags that a node keeps. */
+function takeFlags(words: string[], runner: string, folder: string): Flag[] {
+  const flags: Flag[] = [];
+  for (const word of takeWhile(words, [FLAG])) {
+    const takesValue = TAKES_VALUE.test(word) &&
+      !(runner === "deno" && OPTIONAL_IN_DENO.test(word));
+    const [name, value] = takesValue
+      ? [word, words.shift()]
+      : splitAtEquals(word);
+    if (!DROPPED.test(name)) {
+      flags.push([name, value && resolveIfFile(value, folder)]);
+    }
+  }
+  return flags;
+}
+
+/** Removes and yields the first word, for as long as it matches one of the patterns. */
+function* takeWhile(
+  words: string[],
+  patterns: readonly RegExp[],
+): Generator<string> {
+  while (true) {
+    const [word] = words;
+    if (word === undefined || !patterns.some((pattern) => pattern.test(word))) {
+      return;
+    }
+    words.shift();
+    yield word;
+  }
+}
+
+/** Makes the path of a file absolute, because nodes run in another folder. */
+function resolveIfFile(word: string, folder: string): string {
+  const path = resolve(folder, word);
+  return word.includes(".") && isFile(path) ? path : word;
+}
+
+/** Returns the arguments that pass a flag to a runner. */
 export function wordsOfFlag([name, value]: Flag): string[] {
   if (value === undefined) return [name];
   return TAKES_VALUE.test(name) && name !== "--env-file"
@@ -66,13 +114,14 @@ export function wordsOfFlag([name, value]: Flag): string[] {
     : [`${name}=${value}`];
 }
 
-function wordsOf(text: string): string[] {
+/** Splits a command into words, and removes their quotes. */
+function splitWords(text: string): string[] {
   return (text.match(WORD) ?? []).map((word) =>
     word.replace(/(["'])(.*?)\1/g, "$2")
   );
 }
 
-function split(word: string): Flag {
-  const [name, value] = word.split(/=(.*)/);
-  return [name!, value];
+function splitAtEquals(word: string): Flag {
+  const at = word.indexOf("=");
+  return at === -1 ? [word] : [word.slice(0, at), word.slice(at + 1)];
 }

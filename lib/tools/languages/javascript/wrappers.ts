@@ -8,6 +8,9 @@ export interface Access {
   env?: string;
 }
 
+/** Deno's permissions, with the letters of their short flags. */
+const PERMISSIONS = [["read", "R"], ["write", "W"], ["env", "E"]] as const;
+
 /**
  * Returns a script that starts Deno with further permissions: `--allow-sys`, and those
  * for `access`. Deno joins the lists of repeated `--allow-read` flags, so a further
@@ -15,13 +18,8 @@ export interface Access {
  * `--allow-sys`. In doubt, the script adds less: then the node runs without a probe.
  */
 export function denoWrapper(deno: string, access: Access): string {
-  // A comma would split the path into a list.
   const flag = (name: keyof Access) =>
-    quotedForSh(
-      access[name]?.includes(",") === false
-        ? `--allow-${name}=${access[name]}`
-        : "",
-    );
+    quotedForSh(permissionFlag(name, access) ?? "");
   return `#!/bin/sh
 sys=--allow-sys read=${flag("read")} write=${flag("write")} env=${flag("env")}
 # The new flags go before the argument with this number.
@@ -97,10 +95,22 @@ export function withPermissions(
   if (command !== "run" || has(/^(--allow-all|--permission-set|-\w*[AP])/)) {
     return args;
   }
-  const added = Object.entries(access).filter(([name, value]) =>
-    !has(RegExp(`^(--allow-${name}|-\\w*${name[0]!.toUpperCase()}\\w*)$`)) &&
-    !value.includes(",")
-  ).map(([name, value]) => `--allow-${name}=${value}`);
+  const added = PERMISSIONS
+    .filter(([name, letter]) =>
+      !has(RegExp(`^(--allow-${name}|-\\w*${letter}\\w*)$`))
+    )
+    .flatMap(([name]) => permissionFlag(name, access) ?? []);
   const sys = has(/^(--allow-sys|-\w*S)/) ? [] : ["--allow-sys"];
   return [command, ...sys, ...added, ...rest];
+}
+
+/** Returns the flag that grants one kind of access. A path with a comma gets none, as Deno would split it into a list. */
+function permissionFlag(
+  name: keyof Access,
+  access: Access,
+): string | undefined {
+  const value = access[name];
+  return value === undefined || value.includes(",")
+    ? undefined
+    : `--allow-${name}=${value}`;
 }

@@ -8,7 +8,11 @@ const ENTRY = { method: 10, size: 20, nameLength: 28, header: 42, name: 46 };
 const HEADER = { extraLength: 28, name: 30 };
 // deno-lint-ignore no-control-regex
 const DIRECTORY_ENTRY = /PK\x01\x02/g;
+/** The method of an entry that is not compressed. */
 const STORED = 0;
+/** The offsets in a class file of the number of constants, and of the first one. */
+const CONSTANTS = { count: 8, first: 10 };
+/** The tags of some kinds of constants. */
 const TAG = { text: 1, long: 5, double: 6, class: 7 };
 /** The size of each kind of constant in a class file, by its tag. */
 const SIZES = [0, 3, 0, 5, 5, 9, 9, 3, 3, 5, 5, 5, 5, 0, 0, 4, 3, 5, 5, 3, 3];
@@ -21,34 +25,49 @@ export interface Jar {
   isComplete: boolean;
 }
 
+/** A function that reads each file of a ZIP archive, by its name. */
+type ZipFiles = ReadonlyMap<string, () => Buffer>;
+
 /** Returns `undefined` if a jar has no main class. */
 export function readJar(path: string): Jar | undefined {
   try {
-    const files = filesOf(readFileSync(path));
-    const manifest = files.get("META-INF/MANIFEST.MF")!().toString()
-      .replace(/\r?\n /g, "");
-    const mainClass = /^Main-Class: (\S+)/im.exec(manifest)![1]!;
-    // Libraries have optional dependencies, so only the user's classes are followed.
-    const groupOf = (name: string) =>
-      name.split(/[./]/).slice(0, -1).slice(0, 2).join();
-    const needed = new Set([mainClass.replaceAll(".", "/")]);
-    for (const name of needed) {
-      const read = files.get(`${name}.class`);
-      if (!read || groupOf(name) !== groupOf(mainClass)) continue;
-      classesIn(read()).forEach((one) => needed.add(one));
-    }
-    const isComplete = /^(Class-Path|Start-Class): /im.test(manifest) ||
-      [...needed].every((one) =>
-        BUILT_IN.test(one) || files.has(`${one}.class`)
-      );
-    return { mainClass, isComplete };
+    const files = readZip(readFileSync(path));
+    // A long line continues in the next one, after a space.
+    const manifest = files.get("META-INF/MANIFEST.MF")?.().toString().replace(
+      /\r?\n /g,
+      "",
+    );
+    if (manifest === undefined) return undefined;
+    const [, mainClass] = /^Main-Class: (\S+)/im.exec(manifest) ?? [];
+    if (mainClass === undefined) return undefined;
+    const hasAllClasses = neededClasses(mainClass, files)
+      .every((name) => BUILT_IN.test(name) || files.has(`${name}.class`));
+    const namesOtherJars = /^(Class-Path|Start-Class): /im.test(manifest);
+    return { mainClass, isComplete: hasAllClasses || namesOtherJars };
   } catch {
-    return undefined; // it is damaged, or a library
+    return undefined; // it is damaged
   }
 }
 
-/** Returns a function that reads each file of a ZIP archive. */
-function filesOf(bytes: Buffer): Map<string, () => Buffer> {
+/** Returns the classes that the user's code refers to. Libraries have optional dependencies, so their classes aren't followed. */
+function neededClasses(mainClass: string, files: ZipFiles): string[] {
+  const needed = new Set([mainClass.replaceAll(".", "/")]);
+  // The loop also visits the names that it adds.
+  for (const name of needed) {
+    const read = files.get(`${name}.class`);
+    if (!read || organizationOf(name) !== organizationOf(mainClass)) continue;
+    for (const referenced of classesIn(read())) needed.add(referenced);
+  }
+  return [...needed];
+}
+
+/** Returns the first two parts of a class's package, such as "com.example". */
+function organizationOf(className: string): string {
+  const packageParts = className.split(/[./]/).slice(0, -1);
+  return packageParts.slice(0, 2).join(".");
+}
+
+function readZip(bytes: Buffer): ZipFiles {
   const files = new Map<string, () => Buffer>();
   // The directory is at the end, so its entries replace those of nested archives.
   for (const { index } of bytes.toString("latin1").matchAll(DIRECTORY_ENTRY)) {
@@ -69,14 +88,23 @@ function filesOf(bytes: Buffer): Map<string, () => Buffer> {
 
 /** Returns the classes in the constant pool of a class file. */
 function classesIn(bytes: Buffer): string[] {
-  const texts: string[] = [];
-  const classes: number[] = [];
-  for (let i = 1, at = 10; i < bytes.readUint16BE(8); i++) {
-    const [tag, value] = [bytes[at]!, bytes.readUint16BE(at + 1)];
-    at += SIZES[tag]!;
-    if (tag === TAG.text) texts[i] = bytes.toString("utf8", at, at += value);
-    if (tag === TAG.class) classes.push(value);
-    if (tag === TAG.long || tag === TAG.double) i++; // they take two slots
+  const texts = new Map<number, string>();
+  const nameIndices: number[] = [];
+  let at = CONSTANTS.first;
+  for (let index = 1; index < bytes.readUint16BE(CONSTANTS.count); index++) {
+    const tag = bytes.readUint8(at);
+    const value = bytes.readUint16BE(at + 1);
+    const size = SIZES[tag];
+    if (size === undefined) throw new RangeError(`unknown constant ${tag}`);
+    at += size;
+    if (tag === TAG.text) {
+      texts.set(index, bytes.toString("utf8", at, at + value));
+      at += value;
+    } else if (tag === TAG.class) {
+      nameIndices.push(value);
+    } else if (tag === TAG.long || tag === TAG.double) {
+      index++; // they take two slots
+    }
   }
-  return classes.map((i) => texts[i]!);
+  return nameIndices.flatMap((index) => texts.get(index) ?? []);
 }

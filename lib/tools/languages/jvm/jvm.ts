@@ -1,12 +1,20 @@
 /** Java, and the other languages of its virtual machine. */
-import { isWindows } from "../../system/system.ts";
-import type { Frame, ProbeLine, Runtime, Wait } from "../runtime.ts";
+
+import type {
+  Crash,
+  Frame,
+  Runtime,
+  Variables,
+  VirtualRun,
+  Wait,
+} from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
-import { AGENT_HEADING, agentFor } from "./agent.ts";
+import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
+/** Captures the method, the file and the line in a frame such as "\tat java.base/java.lang.Thread.run(Thread.java:840)". */
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
@@ -14,29 +22,11 @@ const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
 const WRONG_VERSION = /^\tjava\.lang\.UnsupportedClassVersionError: /;
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
-/** With these, SIGQUIT also collects garbage and counts the objects of each class. After `-Xrs`, it would end the node. */
-const HISTOGRAM =
-  "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
-const CLASS = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
-/** The lines before and after such a report. */
-const REPORT_START = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
-const REPORT_END = /^Total +\d+ +\d+$/;
-/** The garbage collector fills gaps with these. */
-const FILLER = /Filler|^\[I$/;
-/** The types of an array's elements, by their letter in the name of its class. */
-const PRIMITIVES: Readonly<Record<string, string>> = {
-  B: "byte",
-  C: "char",
-  D: "double",
-  F: "float",
-  I: "int",
-  J: "long",
-  S: "short",
-  Z: "boolean",
-};
+/** Without these, the JVM would read the machine's load, and name a file after its process id. */
+const REPEATABLE = "-XX:-UsePerfData -XX:-UseContainerSupport";
 
 export const jvm: Runtime = {
-  name: "Java",
+  name: JAVA,
   recognizes: ({ name }) => name === "java",
   blindSpots: (search) => betweenThreads(search, "n++"),
   scripts: {
@@ -45,28 +35,9 @@ export const jvm: Runtime = {
     forMaelstrom: "a script that runs java -jar",
   },
   projects,
-  variables(env, virtual) {
-    if (virtual === undefined) return env;
-    // It would read the machine's load, and name a file after its process id.
-    const { JAVA_TOOL_OPTIONS = "-XX:-UsePerfData -XX:-UseContainerSupport" } =
-      env;
-    const heap = virtual.collectsEarly ? "-Xms16m -Xmn4m " : "";
-    // The JVM ignores TMPDIR.
-    const folder = env["TMPDIR"] ? `"-Djava.io.tmpdir=${env["TMPDIR"]}" ` : "";
-    return { ...env, JAVA_TOOL_OPTIONS: heap + folder + JAVA_TOOL_OPTIONS };
-  },
+  variables,
   errors: {
-    // A message may have several lines, and other threads may log before the stack.
-    find: (log) => [
-      ...findExceptions(
-        log,
-        (_, below) =>
-          placesOf(framesOf(below.filter((line) => FRAME.test(line)))),
-      ),
-      ...log.flatMap((line, at) =>
-        WRONG_VERSION.test(line) ? { at, text: line.trim(), places: [] } : []
-      ),
-    ],
+    find: errorsIn,
     stackLine: /^Caused by: /,
     inThread: /^Exception in thread "/,
   },
@@ -83,58 +54,28 @@ export const jvm: Runtime = {
     framesOf,
     waitOf,
   },
-  probe: {
-    install(folder, { bin, source }) {
-      const agent = isWindows && !source && agentFor(folder, bin);
-      const options = agent ? `${HISTOGRAM} "-javaagent:${agent}"` : HISTOGRAM;
-      return (env) => ({
-        ...env,
-        // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
-        _JAVA_OPTIONS: `${env["_JAVA_OPTIONS"] ?? ""} ${options}`.trim(),
-      });
-    },
-    signal: "SIGQUIT",
-    reader: histogramReader,
-    ...isWindows && { condition: "with a JDK, whose javac is in the PATH" },
-  },
+  probe,
 };
 
-function histogramReader(): (line: string) => ProbeLine | undefined {
-  let isInReport = false;
-  return (line) => {
-    isInReport ||= line.startsWith("Full thread dump ") ||
-      line.endsWith(AGENT_HEADING);
-    if (!isInReport) {
-      return REPORT_START.test(line) ? { ignored: true } : undefined;
-    }
-    const [, objects, bytes, name] = CLASS.exec(line) ?? [];
-    if (name && !FILLER.test(name)) {
-      const site = { name: asInSource(name) };
-      return { site, objects: Number(objects), bytes: Number(bytes) };
-    }
-    isInReport = !REPORT_END.test(line);
-    return isInReport ? { ignored: true } : { end: jvm.name };
-  };
+function variables(env: Variables, virtual?: VirtualRun): Variables {
+  if (virtual === undefined) return env;
+  const { JAVA_TOOL_OPTIONS = REPEATABLE, TMPDIR } = env;
+  const heap = virtual.collectsEarly ? "-Xms16m -Xmn4m " : "";
+  // The JVM ignores TMPDIR.
+  const folder = TMPDIR ? `"-Djava.io.tmpdir=${TMPDIR}" ` : "";
+  return { ...env, JAVA_TOOL_OPTIONS: heap + folder + JAVA_TOOL_OPTIONS };
 }
 
-/** Turns the JVM's name of a class, such as "[Ljava.util.HashMap$Node;", into "HashMap.Node[]". */
-function asInSource(name: string): string {
-  if (name.startsWith("[")) {
-    const element = name.slice(1);
-    return `${
-      PRIMITIVES[element] ?? asInSource(element.replace(/^L|;$/g, ""))
-    }[]`;
-  }
-  const [, outer, inner] = /^(.+?)(\$\$Lambda.*|(?:\$\d+)+)$/.exec(name) ?? [];
-  if (outer && inner) {
-    const kind = inner.startsWith("$$") ? "lambda" : "anonymous class";
-    return `${kind} in ${asInSource(outer)}`;
-  }
-  // A hidden class ends with its address, and a local class starts with a number.
-  return name.replace(/\/.*/, "").replace(/.*\./, "").replace(
-    /(?<=\w)\$\d*(?=[a-z_])/gi,
-    ".",
+function errorsIn(log: readonly string[]): Crash[] {
+  // A message may have several lines, and other threads may log before the stack.
+  const thrown = findExceptions(
+    log,
+    (_, below) => placesOf(framesOf(below.filter((line) => FRAME.test(line)))),
   );
+  const refused = log.flatMap((line, at) =>
+    WRONG_VERSION.test(line) ? { at, text: line.trim(), places: [] } : []
+  );
+  return [...thrown, ...refused];
 }
 
 function framesOf(lines: readonly string[]): Frame[] {
@@ -150,9 +91,10 @@ function framesOf(lines: readonly string[]): Frame[] {
 
 function waitOf(lines: readonly string[]): Wait | undefined {
   const [frame, called] = borderOf(framesOf(lines));
-  const [, state] = STATE.exec(lines[0]!)!;
-  const call = state === "BLOCKED"
-    ? "synchronized"
-    : state === "WAITING" && LOCK.exec(called?.name ?? "")?.[1];
-  return frame && call ? { frame, call, isLock: true } : undefined;
+  if (frame === undefined) return undefined;
+  const [, state] = STATE.exec(lines[0] ?? "") ?? [];
+  if (state === "BLOCKED") return { frame, call: "synchronized", isLock: true };
+  if (state !== "WAITING" || called === undefined) return undefined;
+  const [, call] = LOCK.exec(called.name) ?? [];
+  return call === undefined ? undefined : { frame, call, isLock: true };
 }

@@ -1,13 +1,14 @@
 /** Finds the jars and start scripts that Maven and Gradle have built. */
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { isWindows } from "../../system/system.ts";
-import type { Projects } from "../runtime.ts";
+import type { NodeCommand, Projects, StaleBuild } from "../runtime.ts";
 import {
   ancestorsOf,
-  changedMs,
   hasAny,
   isFile,
+  lastChangedMs,
+  nearestWith,
   pathsIn,
   textOf,
 } from "../shared/folders.ts";
@@ -28,9 +29,21 @@ const VARIANT =
   /^original-|(-\d+\..*|-all|-fat|-shaded|-standalone|-jar-with-dependencies)?\.(jar|bat)$/g;
 /** Gradle writes a start script even for a project without a main class. */
 const NO_MAIN_CLASS = /CLASSPATH%?"[\s\\]*("\$@"|%\*)/;
+/** Captures the main class in a start script. */
 const MAIN_CLASS = /CLASSPATH%?"[\s\\]+([\w.]+)/;
 /** The path of a build in its module. */
 const BUILT = /^((target|build.libs).)?[^/\\]+\.jar$|^build.install\b/;
+
+/** The name of a module that a manifest mentions, as in `project(":core")` or `<artifactId>core`. */
+const MODULE_NAME = /(?<=["']:|<artifactId>)[\w.-]+/g;
+
+/** The way in which a module is built. */
+interface BuildSettings {
+  /** The folder of the whole project, in which the command runs. */
+  root: string;
+  command: string;
+  usesPreview: boolean;
+}
 
 /** A jar or a start script. */
 interface Build extends Jar {
@@ -40,67 +53,72 @@ interface Build extends Jar {
 export const projects: Projects = {
   manifests: MANIFESTS,
   parts: /\.(java|kts?|scala|groovy|jar)$|^(build[/\\]|gradlew|mvnw)/,
-  programsOf(folder) {
-    const built = builtIn(folder);
-    if (built.length > 1) return built.map(({ file }) => file);
-    const isProgram = built.length === 1 ||
-      sourcesIn(folder).some((one) => MAIN.test(textOf(one)));
-    return isProgram ? [folder] : [];
-  },
-  commandOf(folder) {
-    const { file, isComplete } = builtIn(folder)[0] ?? {};
-    const { root, command, usesPreview } = buildOf(folder);
-    if (file === undefined || !isComplete && command.endsWith("installDist")) {
-      const [jar] = jarsIn(folder);
-      // Gradle's task "build" leaves a jar without a main class, but "installDist" is still to come.
-      if (jar === undefined || !/ (package|jar)$/.test(command)) {
-        throw new UnreadyProgram(folder, "a build", command, root);
-      }
-      throw new ProgramError(
-        `${
-          shownPath(jar)
-        } has no Main-Class. Set one in the project and run ${command}, or name a script that runs java -cp`,
-      );
-    }
-    if (!file.endsWith(".jar")) {
-      return { bin: resolve(file), args: [], file };
-    }
-    // Maven and Gradle have built it with this version of Java.
-    const own = join(
-      process.env["JAVA_HOME"] ?? "",
-      "bin",
-      isWindows ? "java.exe" : "java",
-    );
-    const args = [
-      ...usesPreview ? ["--enable-preview"] : [],
-      "-jar",
-      resolve(file),
-    ];
-    return {
-      bin: process.env["JAVA_HOME"] && isFile(own) ? own : "java",
-      args,
-      file,
-    };
-  },
-  staleBuildOf(file) {
-    const folder = ancestorsOf(dirname(file)).find((one) =>
-      hasAny(one, MANIFESTS)
-    );
-    if (!folder || !BUILT.test(relative(folder, file))) return undefined;
-    const { root, command } = buildOf(folder);
-    const manifest = MANIFESTS.map((one) => textOf(join(folder, one))).join();
-    const names = manifest.match(/(?<=["']:|<artifactId>)[\w.-]+/g) ?? [];
-    const modules = [folder, ...names.map((name) => join(root, name))];
-    return isOlder(file, modules.flatMap(sourcesIn), builtMs(file))
-      ? staleBuild(file, command, root)
-      : undefined;
-  },
+  programsOf,
+  commandOf,
+  staleBuildOf,
 };
+
+function programsOf(folder: string): string[] {
+  const built = builtIn(folder);
+  if (built.length > 1) return built.map(({ file }) => file);
+  const isProgram = built.length === 1 ||
+    sourcesIn(folder).some((source) => MAIN.test(textOf(source)));
+  return isProgram ? [folder] : [];
+}
+
+function commandOf(folder: string): NodeCommand & { file: string } {
+  const [build] = builtIn(folder);
+  const settings = buildSettingsOf(folder);
+  // A jar without its dependencies will do, unless Gradle can make a start script.
+  if (
+    !build || (!build.isComplete && settings.command.endsWith("installDist"))
+  ) {
+    throw explainMissingBuild(folder, settings);
+  }
+  const { file } = build;
+  if (!file.endsWith(".jar")) return { bin: resolve(file), args: [], file };
+  const flags = settings.usesPreview ? ["--enable-preview"] : [];
+  return { bin: findJava(), args: [...flags, "-jar", resolve(file)], file };
+}
+
+function explainMissingBuild(
+  folder: string,
+  { root, command }: BuildSettings,
+): ProgramError {
+  const [jar] = jarsIn(folder);
+  // Gradle's task "build" leaves a jar without a main class, but "installDist" is still to come.
+  if (jar === undefined || !/ (package|jar)$/.test(command)) {
+    return new UnreadyProgram(folder, "a build", command, root);
+  }
+  const problem = `${shownPath(jar)} has no Main-Class`;
+  return new ProgramError(
+    `${problem}. Set one in the project and run ${command}, or name a script that runs java -cp`,
+  );
+}
+
+/** Prefers the Java in `JAVA_HOME`, because Maven and Gradle build with that version. */
+function findJava(): string {
+  const home = process.env["JAVA_HOME"];
+  if (!home) return "java";
+  const java = join(home, "bin", isWindows ? "java.exe" : "java");
+  return isFile(java) ? java : "java";
+}
+
+function staleBuildOf(file: string): StaleBuild | undefined {
+  const folder = nearestWith(dirname(file), MANIFESTS);
+  if (!folder || !BUILT.test(relative(folder, file))) return undefined;
+  const { root, command } = buildSettingsOf(folder);
+  const names = readManifests(folder).match(MODULE_NAME) ?? [];
+  const modules = [folder, ...names.map((name) => join(root, name))];
+  return isOlder(file, modules.flatMap(sourcesIn), builtMs(file))
+    ? staleBuild(file, command, root)
+    : undefined;
+}
 
 /** Returns the newest build of each program. One that lacks its dependencies is the last choice. */
 function builtIn(folder: string): Build[] {
   const scripts = pathsIn(join(folder, "build", "install"))
-    .flatMap((one) => pathsIn(join(one, "bin")))
+    .flatMap((application) => pathsIn(join(application, "bin")))
     .filter((path) =>
       path.endsWith(".bat") === isWindows && !NO_MAIN_CLASS.test(textOf(path))
     ).map((file): Build => {
@@ -117,56 +135,57 @@ function builtIn(folder: string): Build[] {
   );
   const nameOf = ({ file }: Build) => basename(file).replace(VARIANT, "");
   // Two scripts may start one class with different options.
-  const isSame = (a: Build, b: Build) =>
-    nameOf(a) === nameOf(b) ||
-    a.mainClass === b.mainClass && (jars.includes(a) || jars.includes(b));
-  return builds.filter((one) =>
-    builds.find((other) => isSame(one, other)) === one
+  const isSame = (a: Build, b: Build) => {
+    const areScripts = scripts.includes(a) && scripts.includes(b);
+    return nameOf(a) === nameOf(b) ||
+      (a.mainClass === b.mainClass && !areScripts);
+  };
+  return builds.filter((build) =>
+    builds.find((other) => isSame(build, other)) === build
   );
 }
 
 /** A start script is as new as the jars that it starts. */
 function builtMs(file: string): number {
   const jars = file.endsWith(".jar") ? [] : pathsIn(join(file, "../../lib"));
-  return Math.max(...(jars.length > 0 ? jars : [file]).map(changedMs));
+  return lastChangedMs(jars.length > 0 ? jars : [file]);
 }
 
 function jarsIn(folder: string): string[] {
-  return ["target", "build/libs", "."].flatMap((one) =>
-    pathsIn(join(folder, one))
-  )
+  return ["target", "build/libs", "."]
+    .flatMap((output) => pathsIn(join(folder, output)))
     .filter((path) =>
       path.endsWith(".jar") && basename(path) !== "maelstrom.jar"
     );
 }
 
 function sourcesIn(folder: string): string[] {
-  return pathsIn(join(folder, "src", "main"), true).filter((path) =>
-    SOURCE.test(path) && isFile(path)
-  );
+  return pathsIn(join(folder, "src", "main"), { recursive: true }).filter((
+    path,
+  ) => SOURCE.test(path) && isFile(path));
 }
 
-/** Returns the command that builds a module, and the folder of the whole project, in which it runs. */
-function buildOf(
-  folder: string,
-): { root: string; command: string; usesPreview: boolean } {
+function buildSettingsOf(folder: string): BuildSettings {
   const isMaven = hasAny(folder, ["pom.xml"]);
-  const folders = ancestorsOf(folder);
-  const root =
-    folders.find((one) =>
-      isMaven
-        ? textOf(join(one, "pom.xml")).includes("<modules>")
-        : hasAny(one, SETTINGS)
-    ) ?? folder;
-  const text = [folder, root].flatMap((one) =>
-    MANIFESTS.map((name) => textOf(join(one, name)))
-  ).join();
-  const name = isMaven ? "mvn" : "gradle";
-  const tool = hasAny(root, [`${name}w`])
-    ? `${isWindows ? ".\\" : "./"}${name}w`
-    : name;
-  const command = `${tool} ${isMaven ? "package" : gradleTask(text)}`;
+  const isRoot = (ancestor: string) =>
+    isMaven
+      ? textOf(join(ancestor, "pom.xml")).includes("<modules>")
+      : hasAny(ancestor, SETTINGS);
+  const root = ancestorsOf(folder).find(isRoot) ?? folder;
+  const text = [folder, root].map(readManifests).join();
+  const command = isMaven
+    ? `${preferWrapper("mvn", root)} package`
+    : `${preferWrapper("gradle", root)} ${gradleTask(text)}`;
   return { root, command, usesPreview: text.includes("--enable-preview") };
+}
+
+/** Returns the project's wrapper for a tool, such as "./gradlew", if it has one. */
+function preferWrapper(tool: string, root: string): string {
+  return hasAny(root, [`${tool}w`]) ? `.${sep}${tool}w` : tool;
+}
+
+function readManifests(folder: string): string {
+  return MANIFESTS.map((name) => textOf(join(folder, name))).join();
 }
 
 /** Returns the task that builds a program with its dependencies. */

@@ -37,7 +37,7 @@ interface Bytecode {
   sourceFolder: string;
 }
 
-/** @param program A script in Python, or a wrapper that may start one. */
+/** Removes the stale bytecode near a program, which is a script in Python or a wrapper that may start one. */
 export function removeStaleCaches(program: string, env: Variables): void {
   if (!isFile(program) || !PYTHON_OR_WRAPPER.test(basename(program))) return;
   const imported = env["PYTHONPATH"]?.split(delimiter) ?? [];
@@ -74,10 +74,11 @@ function bytecodeUnder(prefix: string, root: string): Bytecode[] {
 
 /** A root may be as large as the user's home. So below its subfolders, the search follows only Python's files. */
 function bytecodeIn(root: string): Bytecode[] {
+  const hasPython = (folder: string) =>
+    pathsIn(folder).some((path) => /\.pyc?$/.test(path));
   const skips = (folder: string) =>
     SKIPPED.test(basename(folder)) ||
-    dirname(folder) !== root &&
-      !pathsIn(folder).some((path) => /\.pyc?$/.test(path));
+    (dirname(folder) !== root && !hasPython(folder));
   return filesIn(root, MAX_DEPTH, skips)
     .filter((file) =>
       file.endsWith(".pyc") && basename(dirname(file)) === CACHE

@@ -8,9 +8,11 @@ import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
 
 /** Captures the package of an import. A relative import has none. */
 const IMPORT = /^(?:from|import) (\w*)/gm;
-/** Exits with 3 if the interpreter lacks one of the modules in its arguments. */
+
+const MODULE_MISSING = 3;
+/** Exits with {@linkcode MODULE_MISSING} if the interpreter lacks one of the modules in its arguments. */
 const FIND =
-  "import sys, importlib.util as u; sys.exit(0 if all(map(u.find_spec, sys.argv[1:])) else 3)";
+  `import sys, importlib.util as u; sys.exit(0 if all(map(u.find_spec, sys.argv[1:])) else ${MODULE_MISSING})`;
 
 /** Returns `undefined` if the script finds its imports by itself, or if they aren't in the working directory. */
 export function importRootOf(
@@ -20,11 +22,13 @@ export function importRootOf(
 ): ImportRoot | undefined {
   const text = textOf(path);
   if (text.includes("sys.path")) return undefined;
-  const [own, ...outer] = ancestorsOf(dirname(path)) as [string, ...string[]];
-  const names = [...text.matchAll(IMPORT)].map(([, name]) => name!);
-  if (names.includes("")) {
-    const root = outer.find((folder) => !isFile(join(folder, "__init__.py"))) ??
-      own;
+  const [own, ...outer] = ancestorsOf(dirname(path));
+  const names = [...text.matchAll(IMPORT)].flatMap(([, name]) => name ?? []);
+  const hasRelativeImport = names.includes("");
+  if (hasRelativeImport) {
+    // The script must run as a module of its outermost package.
+    const isPackage = (folder: string) => isFile(join(folder, "__init__.py"));
+    const root = outer.find((folder) => !isPackage(folder)) ?? own;
     const module = relative(root, path).replace(/\.py$/, "").replaceAll(
       sep,
       ".",
@@ -42,7 +46,9 @@ export function importRootOf(
     cwd: tmpdir(),
     env,
   });
-  return status === 3 ? { env: variablesFor(root, env) } : undefined;
+  return status === MODULE_MISSING
+    ? { env: variablesFor(root, env) }
+    : undefined;
 }
 
 function hasModule(folder: string, name: string): boolean {
@@ -50,10 +56,6 @@ function hasModule(folder: string, name: string): boolean {
     pathsIn(join(folder, name)).some((path) => path.endsWith(".py"));
 }
 
-function variablesFor(root: string, env: Variables): Variables {
-  return {
-    PYTHONPATH: [env["PYTHONPATH"], root].filter(Boolean).join(
-      delimiter,
-    ),
-  };
+function variablesFor(root: string, { PYTHONPATH }: Variables): Variables {
+  return { PYTHONPATH: PYTHONPATH ? PYTHONPATH + delimiter + root : root };
 }

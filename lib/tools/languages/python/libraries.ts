@@ -1,6 +1,7 @@
 /** Tells the files of Python's libraries from the user's. */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
+import { ancestorsOf } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
 import { MODULES } from "./probe.ts";
 
@@ -21,7 +22,7 @@ export function isLibrary(file: string): boolean {
 }
 
 function isStandard(folder: string): boolean {
-  const isRoot = ["os.py", "encodings"]
-    .every((name) => existsSync(join(folder, name)));
-  return isRoot || dirname(folder) !== folder && isStandard(dirname(folder));
+  return ancestorsOf(folder).some((ancestor) =>
+    ["os.py", "encodings"].every((name) => existsSync(join(ancestor, name)))
+  );
 }

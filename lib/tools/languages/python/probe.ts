@@ -10,7 +10,9 @@ import type { Probe, Variables } from "../runtime.ts";
 /** The name of the folder with Gyre's modules. */
 export const MODULES = "gyre-python";
 
-export const probe: Probe = { install: (folder) => installModules(folder) };
+export const probe: Required<Pick<Probe, "install">> = {
+  install: (folder) => installModules(folder),
+};
 
 /**
  * Writes Gyre's modules into a folder.

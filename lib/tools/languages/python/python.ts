@@ -6,6 +6,8 @@ import type {
   Crash,
   Frame,
   Runtime,
+  Variables,
+  VirtualRun,
   Wait,
 } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
@@ -23,7 +25,9 @@ const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
 const EXCEPTION = /^[\w.<>]+(:|$)/;
 /** The margin of the tracebacks in a group of exceptions. */
 const MARGIN = /^ +\| /;
+/** This follows an exception that another one has replaced. */
 const CHAINED = /^(During handling of the above|The above exception was)/;
+/** A line that may take a lock, such as "with self.lock:". */
 const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
 /** A line that sleeps, or waits for input or work. Such built-in calls have no frames. */
 const IDLE =
@@ -46,15 +50,7 @@ export const python: Runtime = {
     printsPath:
       "import os, sys; os.write(1, b'\\n' + os.fsencode(sys.executable))",
   },
-  variables: (env, virtual) => ({
-    // A stuck node prints its stacks on SIGABRT.
-    PYTHONFAULTHANDLER: "1",
-    // On Windows, the paths in a traceback would be in a local code page.
-    ...process.platform === "win32" && { PYTHONIOENCODING: "utf-8" },
-    // The first run would differ from those that find its cache.
-    ...virtual && { PYTHONDONTWRITEBYTECODE: "1" },
-    ...env,
-  }),
+  variables,
   errors: {
     find: errorsIn,
     endsThread: /^Exception (in|ignored in) thread /,
@@ -74,7 +70,7 @@ export const python: Runtime = {
   probe,
   observer: {
     // The same files start the observer if its variable is set.
-    install: probe.install!,
+    install: probe.install,
     signal: "SIGQUIT",
     isPortable: true,
     functionStart: /^(async )?def /,
@@ -86,6 +82,16 @@ export const python: Runtime = {
         : undefined,
   },
 };
+
+function variables(env: Variables, virtual?: VirtualRun): Variables {
+  // A stuck node prints its stacks on SIGABRT.
+  const defaults: Record<string, string> = { PYTHONFAULTHANDLER: "1" };
+  // On Windows, the paths in a traceback would be in a local code page.
+  if (process.platform === "win32") defaults["PYTHONIOENCODING"] = "utf-8";
+  // The first run would differ from those that find its cache.
+  if (virtual) defaults["PYTHONDONTWRITEBYTECODE"] = "1";
+  return { ...defaults, ...env };
+}
 
 function blindSpots(search: Coverage): BlindSpot[] {
   const { hasThreads, pauses } = search;
@@ -123,17 +129,18 @@ function framesOf(lines: readonly string[]): Frame[] {
 /** Locks have no frames, so only the source shows that a line takes one. */
 function waitOf(lines: readonly string[]): Wait | undefined {
   const [frame, called] = borderOf(framesOf(lines));
+  if (frame === undefined) return undefined;
   // Only a semaphore has such a frame, and idle workers wait for those.
   if (called?.name === "acquire") return undefined;
-  const [call] = frame && LOCK.exec(sourceOf(frame)) || [];
-  return frame && call
-    ? { frame, call: call.replace(/:$/, ""), isLock: true }
-    : undefined;
+  const [call] = LOCK.exec(sourceOf(frame)) ?? [];
+  if (call === undefined) return undefined;
+  return { frame, call: call.replace(/:$/, ""), isLock: true };
 }
 
 function isRunning(lines: readonly string[]): boolean {
   const [innermost] = framesOf(lines);
-  return !!innermost && !waitOf(lines) && !IDLE.test(sourceOf(innermost));
+  return innermost !== undefined && !waitOf(lines) &&
+    !IDLE.test(sourceOf(innermost));
 }
 
 /** Returns "" if there is no such file, as for python -c. */

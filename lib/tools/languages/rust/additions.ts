@@ -53,18 +53,7 @@ export async function observerAddition(source: Source): Promise<Addition> {
     path.includes("libprofiler_builtins")
   );
   const options = await runTool(source, ["rustc", "-Chelp"]);
-  const script = [
-    '#!/bin/sh\nrustc="$1"\nshift\nexec "$rustc"',
-    // Level 0 would turn on assertions and overflow checks. The project's own settings follow, and win.
-    '-Cdebug-assertions=off "$@"',
-    // The optimizer merges calls and removes frames, which would give false lines.
-    "-Copt-level=0 -Cdebuginfo=1 -Cstrip=none -Csplit-debuginfo=off -Cforce-unwind-tables=yes",
-    // The code of a macro gets the line that uses it. Older compilers always do that.
-    options.includes("collapse-macro-debuginfo")
-      ? "-Ccollapse-macro-debuginfo=yes"
-      : "",
-    canCount ? "-Cinstrument-coverage" : "",
-  ].join(" ");
+  const script = wrapperScript(options, { canCount });
   const built = await buildOnce(source, OBSERVER + script, (compile, draft) => {
     writeFileSync(join(draft, WRAPPER), script, { mode: 0o755 });
     const features = canCount ? ['--cfg=feature="counts"'] : [];
@@ -85,6 +74,26 @@ export async function observerAddition(source: Source): Promise<Addition> {
   };
 }
 
+/** Returns the text of {@linkcode Addition.wrapper}, given the output of `rustc -Chelp`. */
+function wrapperScript(
+  options: string,
+  { canCount }: { canCount: boolean },
+): string {
+  return [
+    '#!/bin/sh\nrustc="$1"\nshift\nexec "$rustc"',
+    // Level 0 would turn on assertions and overflow checks. The project's own settings follow, and win.
+    '-Cdebug-assertions=off "$@"',
+    // The optimizer merges calls and removes frames, which would give false lines.
+    "-Copt-level=0 -Cdebuginfo=1 -Cstrip=none -Csplit-debuginfo=off -Cforce-unwind-tables=yes",
+    // The code of a macro gets the line that uses it. Older compilers always do that.
+    options.includes("collapse-macro-debuginfo")
+      ? "-Ccollapse-macro-debuginfo=yes"
+      : "",
+    canCount ? "-Cinstrument-coverage" : "",
+  ].join(" ");
+}
+
+/** Compiles the text of a crate into a file of the draft folder. */
 type Compile = (
   name: string,
   text: string,

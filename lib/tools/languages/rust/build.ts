@@ -1,12 +1,19 @@
 /** Builds a program of a Cargo project, or a single file of Rust. */
 import { copyFileSync, cpSync } from "node:fs";
-import { basename, dirname, join, sep } from "node:path";
+import { basename, dirname, join } from "node:path";
 import process from "node:process";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { workFolder } from "../shared/cache.ts";
-import { ancestorsOf, hasAny } from "../shared/folders.ts";
-import type { BuildOrder, Compiler, Source } from "../runtime.ts";
-import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
+import { nearestWith } from "../shared/folders.ts";
+import type { BuildOrder, Compiler } from "../runtime.ts";
+import { BuildFailure, runTool } from "../shared/toolchain.ts";
 import { type Addition, observerAddition, probeAddition } from "./additions.ts";
+import {
+  type Artifact,
+  chooseProgram,
+  type Metadata,
+  readArtifact,
+} from "./cargo.ts";
 
 /** The probe needs the lines of the code. */
 const WITH_LINES = {
@@ -15,42 +22,6 @@ const WITH_LINES = {
 };
 /** With this flag, Gyre can read the callers of a lock. */
 const FRAME_POINTERS = "-Cforce-frame-pointers=yes";
-const KINDS = ["bin", "example"];
-
-/** The fields of `cargo metadata` that matter here. */
-interface Metadata {
-  workspace_root: string;
-  packages: {
-    name: string;
-    manifest_path: string;
-    default_run: string | null;
-    targets: {
-      kind: string[];
-      crate_types: string[];
-      name: string;
-      src_path: string;
-      "required-features"?: string[];
-    }[];
-  }[];
-}
-
-/** Cargo's message about a program that it has built. */
-interface Artifact {
-  executable: string;
-  filenames: string[];
-}
-
-interface Program {
-  kind: string;
-  name: string;
-  packageName: string;
-  /** The file with its function `main`. */
-  file: string;
-  manifest: string;
-  isDefault: boolean;
-  /** The features without which Cargo refuses to build it. */
-  features: string[];
-}
 
 export const compiler: Compiler = {
   files: /\.rs$/,
@@ -63,7 +34,9 @@ export const compiler: Compiler = {
 /** A program that can't be built with the probe, such as one with its own allocator, is built without. */
 async function build(order: BuildOrder): Promise<string> {
   const { source, target, isProbed } = order;
-  const compile = isInProject(source.folder) ? buildProject : buildFile;
+  const isInProject =
+    nearestWith(source.folder, compiler.manifests) !== undefined;
+  const compile = isInProject ? buildProject : buildFile;
   if (target === "observed") {
     return await compile(order, await observerAddition(source));
   }
@@ -73,8 +46,7 @@ async function build(order: BuildOrder): Promise<string> {
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
     const command = await compile(order, { flags: [] });
-    const [, reason = error.output] = /^error.*?: (.*)/m.exec(error.output) ??
-      [];
+    const reason = /^error.*?: (.*)/m.exec(error.output)?.[1] ?? error.output;
     return `${command} but without a probe (adding it failed: ${reason})`;
   }
 }
@@ -85,13 +57,15 @@ async function buildFile(
   addition?: Addition,
 ): Promise<string> {
   const level = target === "debug" ? "-g" : "-O";
+  // The wrapper chooses its own level.
+  const command: NonEmpty<string> = addition?.wrapper
+    ? [addition.wrapper, "rustc"]
+    : ["rustc", level];
+  if (target === "debug") command.push(FRAME_POINTERS);
+  command.push("--edition=2021");
+  if (addition) command.push("-Cdebuginfo=1", ...addition.flags);
   await runTool(source, [
-    ...addition?.wrapper
-      ? [addition.wrapper, "rustc"] as const
-      : ["rustc", level] as const,
-    ...target === "debug" ? [FRAME_POINTERS] : [],
-    "--edition=2021",
-    ...addition ? ["-Cdebuginfo=1", ...addition.flags] : [],
+    ...command,
     "-o",
     output,
     `./${source.file ?? "main.rs"}`,
@@ -111,17 +85,20 @@ async function buildProject(
       "--format-version=1",
     ]),
   );
-  const programs = namedBy(source, programsOf(metadata));
-  onlyProgram(source, programs.map(({ file }) => file));
-  const [{ kind, name, packageName, manifest, features }] = programs as [
-    Program,
-  ];
-  const options = [
-    ...target === "debug" ? [] : ["--release"],
-    ...features.length > 0 ? ["--features", features.join()] : [],
-  ];
-  const { folder, env } = cargoSettings(metadata.workspace_root, addition);
-  const messages = await runTool(source, [
+  const { kind, name, packageName, manifest, features } = chooseProgram(
+    source,
+    metadata,
+  );
+  const options = target === "debug" ? [] : ["--release"];
+  if (features.length > 0) options.push("--features", features.join());
+  const root = metadata.workspace_root;
+  const { folder, env } = cargoSettings(root, addition);
+  if (target === "debug") {
+    // Unlike RUSTFLAGS, this adds to the project's flags, be they a list or a string.
+    const userFlags = process.env["CARGO_BUILD_RUSTFLAGS"] ?? "";
+    env["CARGO_BUILD_RUSTFLAGS"] = `${userFlags} ${FRAME_POINTERS}`;
+  }
+  const command: NonEmpty<string> = [
     "cargo",
     addition ? "rustc" : "build",
     ...options,
@@ -131,31 +108,24 @@ async function buildProject(
     `--manifest-path=${manifest}`,
     `--target-dir=${folder}`,
     "--message-format=json-render-diagnostics",
-    ...addition ? ["--", ...addition.flags] : [],
-  ], {
-    ...env,
-    // Unlike RUSTFLAGS, this adds to the project's flags, be they a list or a string.
-    ...target === "debug" && {
-      CARGO_BUILD_RUSTFLAGS: `${
-        process.env["CARGO_BUILD_RUSTFLAGS"] ?? ""
-      } ${FRAME_POINTERS}`,
-    },
-  }, metadata.workspace_root);
-  // Macros may print to stdout, too.
-  const { executable, filenames }: Artifact = JSON.parse(
-    messages.match(/\{"reason":"compiler-artifact".*"executable":".*/g)!.at(
-      -1,
-    )!,
-  );
+  ];
+  if (addition) command.push("--", ...addition.flags);
+  copyProgram(readArtifact(await runTool(source, command, env, root)), output);
+  return ["cargo build", ...options, `--${kind}`, name].join(" ");
+}
+
+function copyProgram(
+  { executable, filenames }: Artifact,
+  output: string,
+): void {
   copyFileSync(executable, output);
   // A backtrace looks for a .pdb or a .dSYM beside the program, under its original name.
-  for (const path of filenames.filter((one) => one !== executable)) {
+  for (const path of filenames.filter((file) => file !== executable)) {
     cpSync(path, join(dirname(output), basename(path)), {
       recursive: true,
       dereference: true,
     });
   }
-  return ["cargo build", ...options, `--${kind}`, name].join(" ");
 }
 
 /** Returns the target folder and the variables for a workspace's build. */
@@ -165,7 +135,10 @@ function cargoSettings(
 ): { folder: string; env: Record<string, string> } {
   if (!addition) return { folder: workFolder("cargo", root), env: {} };
   if (!addition.wrapper) {
-    return { folder: workFolder("cargo", `${root} probed`), env: WITH_LINES };
+    return {
+      folder: workFolder("cargo", `${root} probed`),
+      env: { ...WITH_LINES },
+    };
   }
   const env = {
     RUSTC_WORKSPACE_WRAPPER: addition.wrapper,
@@ -175,36 +148,4 @@ function cargoSettings(
     LLVM_PROFILE_FILE: "/dev/null",
   };
   return { folder: workFolder("cargo", `${root} observed`), env };
-}
-
-function isInProject(folder: string): boolean {
-  return ancestorsOf(folder).some((one) => hasAny(one, compiler.manifests));
-}
-
-function programsOf({ packages }: Metadata): Program[] {
-  return packages.flatMap(({ name, manifest_path, default_run, targets }) =>
-    targets.filter(({ crate_types: [type], kind: [kind] }) =>
-      type === "bin" && KINDS.includes(kind!)
-    ).map((target) => ({
-      kind: target.kind[0]!,
-      packageName: name,
-      name: target.name,
-      file: target.src_path,
-      manifest: manifest_path,
-      features: target["required-features"] ?? [],
-      isDefault: target.kind[0] === "bin" && target.name === default_run,
-    }))
-  );
-}
-
-/** Returns the programs that a source may mean. As for `cargo run`, a folder's own package comes first, and examples come last. */
-function namedBy({ folder, file }: Source, all: Program[]): Program[] {
-  if (file !== undefined) {
-    return all.filter((one) => one.file === join(folder, file));
-  }
-  const own = all.filter(({ manifest }) => dirname(manifest) === folder);
-  const below = all.filter(({ file }) => file.startsWith(folder + sep));
-  const bins = (some: Program[]) => some.filter(({ kind }) => kind === "bin");
-  return [own.filter(({ isDefault }) => isDefault), bins(own), bins(below)]
-    .find(({ length }) => length > 0) ?? below;
 }

@@ -7,6 +7,7 @@
 import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join, normalize } from "node:path";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { ProbedProgram, Source } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
@@ -23,6 +24,11 @@ const OPENER = /=> (\{\}?|\(\)),?$|^[})]|^(&?(mut )?\w+(: .*)?,|where)$/;
 /** The call of a macro may get the count of any branch inside it. These macros have none. */
 const MACRO = /\b(?!(json|vec|format|line|println|writeln|todo)!)\w+!\s*[([{]/;
 
+const SIGNATURE = /\bfn \w/;
+/** Scrambled counters stay below this, so that their sums don't look negative. */
+const MAX_SCRAMBLED = 2 ** 40;
+
+/** A range of code with one count. The file 0 is the function's own; the others have its macros. */
 type Region = [
   line: number,
   column: number,
@@ -33,10 +39,13 @@ type Region = [
 ];
 
 /** A function in the output of `llvm-cov export`. */
-interface Counted {
-  filenames: string[];
+export interface CountedFunction {
+  filenames: NonEmpty<string>;
   regions: Region[];
 }
+
+/** Runs a tool of LLVM, and returns its stdout. */
+type Llvm = (tool: string, ...args: string[]) => Promise<string>;
 
 /**
  * Returns `undefined` if no installed tools can read the profile.
@@ -50,19 +59,24 @@ export async function countsOf(
   path: string,
   unfinished: readonly Place[],
 ): Promise<LineCounts[] | undefined> {
-  for (const [prefix, suffix] of await toolNames(source!)) {
-    const run = (tool: string, ...args: string[]) =>
-      runTool(source!, [prefix + tool + suffix, ...args]);
-    const read = async (contents: Uint8Array | string): Promise<Counted[]> => {
+  if (source === undefined) return undefined; // only Gyre's own builds have counters
+  for (const llvm of await findLlvms(source)) {
+    const read = async (
+      contents: Uint8Array | string,
+    ): Promise<CountedFunction[]> => {
       writeFileSync(path, contents);
-      await run("llvm-profdata", "merge", path, "-o", `${path}.data`);
-      return JSON.parse(
-        await run("llvm-cov", "export", bin, `--instr-profile=${path}.data`),
-      ).data[0].functions;
+      await llvm("llvm-profdata", "merge", path, "-o", `${path}.data`);
+      const json = await llvm(
+        "llvm-cov",
+        "export",
+        bin,
+        `--instr-profile=${path}.data`,
+      );
+      return JSON.parse(json).data[0].functions;
     };
     try {
       const functions = await read(profile);
-      const text = await run(
+      const text = await llvm(
         "llvm-profdata",
         "merge",
         "--text",
@@ -70,86 +84,118 @@ export async function countsOf(
         "-o",
         "-",
       );
-      const scrambled = await read(scramble(text));
-      return byFile(
-        functions.flatMap((one, i) => linesOf(one, scrambled[i]!, unfinished)),
-      );
+      return countLines(functions, await read(scramble(text)), unfinished);
     } catch (error) {
-      if (!(error instanceof BuildFailure || error instanceof ProgramError)) {
-        throw error;
-      }
+      const isToolUnfit = error instanceof BuildFailure ||
+        error instanceof ProgramError;
+      if (!isToolUnfit) throw error;
     }
   }
   return undefined;
 }
 
-/** Returns the texts around a tool's name: for the toolchain's llvm-tools, for Debian's packages, and for any others. */
-async function toolNames(
-  source: Source,
-): Promise<[prefix: string, suffix: string][]> {
+/** Returns the installations of LLVM to try: the toolchain's llvm-tools, Debian's packages, and any other in the PATH. */
+async function findLlvms(source: Source): Promise<Llvm[]> {
   const libraries = await runTool(source, ["rustc", "--print=target-libdir"]);
-  const [, version] =
-    /LLVM version: (\d+)/.exec(await runTool(source, ["rustc", "-vV"])) ?? [];
-  return [[join(libraries.trim(), "../bin/"), ""], ["", `-${version}`], [
-    "",
-    "",
-  ]];
+  const versions = await runTool(source, ["rustc", "-vV"]);
+  const [, version] = /LLVM version: (\d+)/.exec(versions) ?? [];
+  const namings = [
+    (tool: string) => join(libraries.trim(), "../bin", tool),
+    (tool: string) => `${tool}-${version}`,
+    (tool: string) => tool,
+  ];
+  return namings.map((nameOf) => (tool, ...args) =>
+    runTool(source, [nameOf(tool), ...args])
+  );
 }
 
 /** Gives each counter above 0 a random value. A count then stays 0 only if no subtraction has made it so. */
-function scramble(profile: string): string {
+export function scramble(profile: string): string {
   return profile.replace(
     /(?<=# Counter Values:\n)[\d\n]+/g,
     (values) =>
-      values.replace(/[1-9]\d*/g, () => String(randomInt(1, 2 ** 40))),
+      values.replace(/[1-9]\d*/g, () => String(randomInt(1, MAX_SCRAMBLED))),
   );
 }
 
-/** Returns the lines of a function. One that may have run counts as run. */
-function linesOf(
-  { filenames, regions }: Counted,
-  scrambled: Counted,
+/**
+ * Returns the counts of the user's files. A line that may have run counts as run.
+ *
+ * @param scrambled The same functions, from the profile that {@linkcode scramble} has changed.
+ * @param unfinished The calls of all threads.
+ */
+export function countLines(
+  functions: readonly CountedFunction[],
+  scrambled: readonly CountedFunction[],
+  unfinished: readonly Place[],
+): LineCounts[] {
+  const own = functions
+    .map((counted, i) => countFunction(counted, scrambled[i], unfinished))
+    .filter(({ file }) => !LIBRARY.test(file) && !FOREIGN.test(file));
+  return [...groupBy(own, ({ file }) => file)].map(([file, counts]) =>
+    mergeCounts(file, counts)
+  );
+}
+
+function countFunction(
+  { filenames, regions }: CountedFunction,
+  scrambled: CountedFunction | undefined,
   unfinished: readonly Place[],
 ): LineCounts {
-  const file = normalize(filenames[0]!);
-  const all = regions.flatMap(spanOf);
-  const [first, last] = [Math.min(...all), Math.max(...all)];
-  const calls = unfinished.filter((one) =>
-    first <= one.line! && one.line! <= last && normalize(one.file!) === file
+  const file = normalize(filenames[0]);
+  const lines = regions.flatMap(linesIn);
+  const isInFunction = (line: number) =>
+    lines.some((own) => own <= line) && lines.some((own) => own >= line);
+  const callLines = unfinished
+    .filter((call) => call.file !== undefined && normalize(call.file) === file)
+    .flatMap(({ line }) => line ?? [])
+    .filter(isInFunction);
+  const isMissed = (region: Region, i: number) => {
+    if (callLines.length === 0) return countOf(region) === 0;
+    const scrambledRegion = scrambled?.regions[i];
+    if (scrambledRegion && countOf(scrambledRegion) === 0) return true;
+    // With a single unfinished call, a count of -1 can only stand for 0.
+    return callLines.length === 1 && countOf(region) > NEGATIVE;
+  };
+  const ran = regions.filter((region, i) => !isMissed(region, i)).flatMap(
+    linesIn,
   );
-  const isMissed = ([, , , , count]: Region, i: number) =>
-    calls.length === 0 ? count === 0 : scrambled.regions[i]![4] === 0 ||
-      calls.length === 1 && count > NEGATIVE;
-  const ran = regions.filter((one, i) => !isMissed(one, i)).flatMap(spanOf);
-  // A region of one character is a `?` or a brace.
-  const missed = regions.filter(isMissed).filter((
-    [line, column, lastLine, lastColumn],
-  ) => lastLine > line || lastColumn > column + 1)
-    .flatMap(spanOf).filter((line) => !ran.includes(line));
+  const missed = regions.filter(isMissed).filter(hasStatement).flatMap(linesIn)
+    .filter((line) => !ran.includes(line));
   // The only counter of a block may come after the call in which a thread stands.
-  return calls.some(({ line }) => missed.includes(line!))
-    ? { file, ran: all, missed: [] }
-    : { file, ran, missed };
+  if (callLines.some((line) => missed.includes(line))) {
+    return { file, ran: lines, missed: [] };
+  }
+  return { file, ran, missed };
 }
 
-function spanOf([line, , lastLine, , , file]: Region): number[] {
+function countOf([, , , , count]: Region): number {
+  return count;
+}
+
+/** A region of one character is only a `?` or a brace. */
+function hasStatement([line, column, lastLine, lastColumn]: Region): boolean {
+  return lastLine > line || lastColumn > column + 1;
+}
+
+function linesIn([line, , lastLine, , , file]: Region): number[] {
   return file === 0
     ? Array.from({ length: lastLine - line + 1 }, (_, i) => line + i)
     : [];
 }
 
-function byFile(functions: readonly LineCounts[]): LineCounts[] {
-  const own = functions.filter(({ file }) =>
-    !LIBRARY.test(file) && !FOREIGN.test(file)
-  );
-  return [...groupBy(own, ({ file }) => file)].map(([file, group]) => {
-    const lines = textOf(file).split("\n");
-    const ran = new Set(group.flatMap((one) => one.ran));
-    const missed = group.flatMap((one) => one.missed).filter((line) => {
-      const text = lines[line - 1]?.trim() ?? "";
-      return !ran.has(line) && !OPENER.test(text) && !MACRO.test(text) &&
-        !/\bfn \w/.test(text);
-    });
-    return { file, ran: [...ran], missed };
-  });
+/** Merges the counts of a file's functions. It leaves out the missed lines whose counts are unreliable. */
+function mergeCounts(
+  file: string,
+  functions: readonly LineCounts[],
+): LineCounts {
+  const source = textOf(file).split("\n");
+  const ran = new Set(functions.flatMap((counts) => counts.ran));
+  const isReliable = (line: number) => {
+    const text = source[line - 1]?.trim() ?? "";
+    return ![OPENER, MACRO, SIGNATURE].some((pattern) => pattern.test(text));
+  };
+  const missed = functions.flatMap((counts) => counts.missed)
+    .filter((line) => !ran.has(line) && isReliable(line));
+  return { file, ran: [...ran], missed };
 }

@@ -7,10 +7,11 @@ export const leakyLibrary: LeakyLibrary = {
   // The crate's panics name this file, and the linker keeps them only if the program makes calls.
   mark: "maelstrom-node-0.1.6/src/rpc.rs",
   calls: /^maelstrom::(?:.*::)?(\w+)$/,
-  cause: (call) =>
-    `the crate maelstrom-node removes a call from its table only when the reply comes${
-      call === "call_async" ? ", even one of call_async" : ""
-    }`,
+  cause(call) {
+    const cause =
+      "the crate maelstrom-node removes a call from its table only when the reply comes";
+    return call === "call_async" ? `${cause}, even one of call_async` : cause;
+  },
   fix:
     "replace its calls with a helper that has its own table. A context's timeout doesn't remove the call",
   details: [

@@ -6,7 +6,13 @@ import type { Frame, Observer, ProbedProgram } from "../runtime.ts";
 import { framesAt } from "../shared/native_frames.ts";
 import type { Report, Stack } from "../shared/observer.ts";
 import { countsOf } from "./counts.ts";
-import { FUNCTION_START, runningOf, senderOf, waitingOf } from "./stacks.ts";
+import {
+  FUNCTION_START,
+  runningOf,
+  senderOf,
+  type Thread,
+  waitingOf,
+} from "./stacks.ts";
 
 /** The kinds of records, which are numbered from 1. */
 const KINDS = [
@@ -17,12 +23,16 @@ const KINDS = [
   "profile",
   "copy",
 ] as const;
-const HEADER_SIZE = 12;
+/** The offsets in a record. Its addresses are followed by its data. */
+const RECORD = { kind: 0, addressCount: 4, dataBytes: 8, addresses: 12 };
+const ADDRESS_BYTES = 4;
 const NEEDS_LLVM = "that needs llvm-tools (rustup component add llvm-tools)";
+/** Matches the function in which Tokio copies output for the thread that writes it. */
 const TOKIO_WRITE =
   /tokio::io::(stdout::Stdout|blocking::Blocking)\b.*poll_write/;
 
-interface Entry {
+/** A record in the observer's log. */
+export interface Entry {
   kind: typeof KINDS[number];
   addresses: number[];
   data: Buffer;
@@ -43,28 +53,11 @@ async function translate(
   path: string,
   program: ProbedProgram,
 ): Promise<Report> {
-  const entries = entriesIn(readFileSync(`${path}.log`));
-  const known = getOrInsert(knownFrames, program, () => new Map());
-  const unknown = entries.flatMap(({ addresses }) =>
-    addresses.filter((one) => !known.has(one))
-  );
-  if (unknown.length > 0) {
-    for (const found of await framesAt(program.bin, unknown)) {
-      known.set(...found);
-    }
-  }
-  if (known.size === 0) {
-    throw new Error("addr2line is missing or has failed: install binutils");
-  }
+  const entries = parseLog(readFileSync(`${path}.log`));
+  const frames = await lookUpFrames(program, entries);
   const framesOf = ({ addresses }: Entry) =>
-    addresses.flatMap((one) => known.get(one) ?? []);
-  const threads = entries.filter(({ kind }) =>
-    kind === "thread" || kind.startsWith("blocked")
-  ).map((entry) => ({
-    frames: framesOf(entry),
-    isBlocked: entry.kind !== "thread",
-    readsInput: entry.kind === "blocked-reader",
-  }));
+    addresses.flatMap((address) => frames.get(address) ?? []);
+  const threads = threadsIn(entries, framesOf);
   const running = runningOf(threads);
   // A thread that computes may stand between two lines, which would hide its unfinished call.
   const profile = running
@@ -88,22 +81,59 @@ async function translate(
   };
 }
 
-function entriesIn(log: Buffer): Entry[] {
+/** Returns the frames at all addresses of the entries, and at those of earlier calls. */
+async function lookUpFrames(
+  program: ProbedProgram,
+  entries: readonly Entry[],
+): Promise<ReadonlyMap<number, Frame[]>> {
+  const known = getOrInsert(knownFrames, program, () => new Map());
+  const unknown = entries.flatMap(({ addresses }) => addresses).filter((
+    address,
+  ) => !known.has(address));
+  if (unknown.length > 0) {
+    for (const [address, frames] of await framesAt(program.bin, unknown)) {
+      known.set(address, frames);
+    }
+  }
+  if (known.size === 0) {
+    throw new Error("addr2line is missing or has failed: install binutils");
+  }
+  return known;
+}
+
+export function parseLog(log: Buffer): Entry[] {
   const entries: Entry[] = [];
-  for (let at = 0; at < log.length;) {
-    const word = (i: number) => log.readUint32LE(at + 4 * i);
-    const kind = KINDS[word(0) - 1];
+  let rest = log;
+  while (rest.length > 0) {
+    const kind = KINDS[rest.readUint32LE(RECORD.kind) - 1];
     if (kind === undefined) break; // the signal came while a thread added it
-    const addresses = Array.from({ length: word(1) }, (_, i) => word(3 + i));
-    const start = at + HEADER_SIZE + 4 * addresses.length;
-    at = start + word(2);
-    entries.push({ kind, addresses, data: log.subarray(start, at) });
+    const addresses = Array.from(
+      { length: rest.readUint32LE(RECORD.addressCount) },
+      (_, i) => rest.readUint32LE(RECORD.addresses + i * ADDRESS_BYTES),
+    );
+    const start = RECORD.addresses + addresses.length * ADDRESS_BYTES;
+    const end = start + rest.readUint32LE(RECORD.dataBytes);
+    entries.push({ kind, addresses, data: rest.subarray(start, end) });
+    rest = rest.subarray(end);
   }
   return entries;
 }
 
-/** Rust buffers a short line until its end. Long lines get the stack of their end, too. */
-function writesIn(
+export function threadsIn(
+  entries: readonly Entry[],
+  framesOf: (entry: Entry) => Frame[],
+): Thread[] {
+  return entries
+    .filter(({ kind }) => kind === "thread" || kind.startsWith("blocked"))
+    .map((entry) => ({
+      frames: framesOf(entry),
+      isBlocked: entry.kind !== "thread",
+      readsInput: entry.kind === "blocked-reader",
+    }));
+}
+
+/** Joins the writes to whole lines. Rust buffers a short line until its end, so a long line gets the stack of its end, too. */
+export function writesIn(
   entries: readonly Entry[],
   framesOf: (entry: Entry) => Frame[],
 ): Pick<Report, "stacks" | "writes"> {
@@ -111,25 +141,32 @@ function writesIn(
   const writes: [number, string][] = [];
   const indices = new Map<string, number>();
   const parts: Buffer[] = [];
-  const written = entries.filter(({ kind }) => kind === "write");
-  const copied = entries.filter((entry) =>
-    entry.kind === "copy" &&
-    framesOf(entry).some(({ name }) => TOKIO_WRITE.test(name))
-  ).map((entry) => ({
-    ...entry,
-    data: Buffer.from(`${entry.data.toString().trimEnd()}\n`),
-  }));
-  // Tokio's stderr uses the same function. Only the last copy for stdout may be unwritten.
-  const areMessages = copied.length <=
-    written.filter(({ data }) => data.includes("\n")).length + 1;
-  // The first write of a text gives its stack, so copies come before the writes of Tokio's thread.
-  for (const entry of areMessages ? [...copied, ...written] : written) {
+  for (const entry of outputIn(entries, framesOf)) {
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
-    const key = entry.addresses.join();
     const addStack = () => stacks.push(senderOf(framesOf(entry))) - 1;
-    const index = getOrInsert(indices, key, addStack);
+    const index = getOrInsert(indices, entry.addresses.join(), addStack);
     writes.push([index, Buffer.concat(parts.splice(0)).toString()]);
   }
   return { stacks, writes };
+}
+
+/** Returns the entries with output. Tokio writes in a thread of its own, so only its copies have the sender's stack. */
+function outputIn(
+  entries: readonly Entry[],
+  framesOf: (entry: Entry) => Frame[],
+): Entry[] {
+  const written = entries.filter(({ kind }) => kind === "write");
+  const isTokioCopy = (entry: Entry) =>
+    entry.kind === "copy" &&
+    framesOf(entry).some(({ name }) => TOKIO_WRITE.test(name));
+  const copied = entries.filter(isTokioCopy).map((entry) => {
+    const line = entry.data.toString().trimEnd();
+    return { ...entry, data: Buffer.from(`${line}\n`) };
+  });
+  // Tokio's stderr uses the same function. Only the last copy for stdout may be unwritten.
+  const writtenLines = written.filter(({ data }) => data.includes("\n")).length;
+  if (copied.length > writtenLines + 1) return written;
+  // The first write of a text gives its stack, so the copies come first.
+  return [...copied, ...written];
 }

@@ -1,5 +1,5 @@
 /** Rust. */
-import type { Runtime } from "../runtime.ts";
+import type { BlindSpot, Crash, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
 import { mutexSites } from "../shared/machine_code.ts";
@@ -22,46 +22,25 @@ const PANIC_PLACE = /panicked at (.+\.rs):(\d+):\d+:$/;
 /** The id differs in each run, so equal errors would look different. */
 const THREAD_ID = / \(\d+\)(?= panicked at)/;
 
+const ATOMIC_RACES: BlindSpot = {
+  bugs: "races between atomic operations",
+  step: "look for a load followed by a store, in place of fetch_add",
+};
+
 export const rust: Runtime = {
   name: "Rust",
   recognizes: ({ has }) => has("/rustc/") || has("RUST_BACKTRACE"),
   // Safe Rust has no data races.
-  blindSpots: (search) => [
-    ...atLocks(search),
-    ...search.hasThreads
-      ? [{
-        bugs: "races between atomic operations",
-        step: "look for a load followed by a store, in place of fetch_add",
-      }]
-      : [],
-  ],
+  blindSpots: (search) =>
+    search.hasThreads ? [...atLocks(search), ATOMIC_RACES] : [],
   compiler,
-  sourcesOf(path) {
-    const stem = path.replace(/\.(exe|wasm)$/, "");
-    // Cargo writes a rule for Make beside each program.
-    const words = textOf(`${stem}.d`).match(/(\\ |\S)+/g) ?? [];
-    return [
-      `${stem}.rs`,
-      ...words.slice(1).map((one) => one.replaceAll("\\ ", " ")),
-    ];
-  },
+  sourcesOf,
   errors: {
-    // Later panics mostly follow from the first, through a poisoned lock or a join.
-    find(log) {
-      const at = log.findIndex((line) => PANIC.test(line));
-      if (at === -1) return [];
-      // The first line has the place, and the next one the message.
-      const lines = log.slice(at, at + (log[at]!.endsWith(":") ? 2 : 1));
-      const text = lines.join(" ").trim().replace(THREAD_ID, "");
-      const [, file, line] = PANIC_PLACE.exec(log[at]!) ?? [];
-      const isOwn = !LIBRARY.test(file!) && !FOREIGN.test(`/${file}`);
-      const places = file ? [{ file, line: Number(line), isOwn }] : [];
-      return [{ at, text, places }];
-    },
+    find: findPanic,
     stackLine: /^(\d+: |stack backtrace:|note: )/,
     inThread: PANIC,
   },
-  lockSites: (elf) => mutexSites(elf, LOCK, hasOwnLocks),
+  lockSites: (elf) => mutexSites(elf, { lock: LOCK, isLibrary: hasOwnLocks }),
   probe: {
     leakyLibrary,
     condition:
@@ -70,6 +49,27 @@ export const rust: Runtime = {
   observer,
   advice: { launcher: "cargo run" },
 };
+
+/** Cargo writes a rule for Make beside each program. A program of `rustc` is named after its file. */
+function sourcesOf(path: string): string[] {
+  const stem = path.replace(/\.(exe|wasm)$/, "");
+  const [_target, ...words] = textOf(`${stem}.d`).match(/(\\ |\S)+/g) ?? [];
+  return [`${stem}.rs`, ...words.map((word) => word.replaceAll("\\ ", " "))];
+}
+
+/** Finds the first panic. Later ones mostly follow from it, through a poisoned lock or a join. */
+function findPanic(log: readonly string[]): Crash[] {
+  const at = log.findIndex((line) => PANIC.test(line));
+  const heading = log[at];
+  if (heading === undefined) return [];
+  // Since Rust 1.73, the heading ends with the place, and the message has its own line.
+  const lines = log.slice(at, at + (heading.endsWith(":") ? 2 : 1));
+  const text = lines.join(" ").trim().replace(THREAD_ID, "");
+  const [, file, line] = PANIC_PLACE.exec(heading) ?? [];
+  if (file === undefined) return [{ at, text, places: [] }];
+  const isOwn = !LIBRARY.test(file) && !FOREIGN.test(`/${file}`);
+  return [{ at, text, places: [{ file, line: Number(line), isOwn }] }];
+}
 
 /** Whether a function belongs to a library, and contains none of the user's code. */
 export function hasOwnLocks(symbol: string): boolean {

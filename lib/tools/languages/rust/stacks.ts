@@ -20,6 +20,9 @@ const IDLE = /sleep|futex_wait|\bpark|Stdin|::join\b/;
 const LOOP = /^('\w+: )?(loop|while|for)\b|\bloop \{/;
 const NEW_CHANNEL = /(channel|bounded|rpc|call|request|send)\w*(::<.*>)?\(/;
 
+/** The number of lines that a chain of calls such as `.lock().unwrap().recv()` may take. */
+const STATEMENT_LINES = 3;
+
 export interface Thread {
   /** The innermost comes first. */
   frames: readonly Frame[];
@@ -29,7 +32,14 @@ export interface Thread {
   readsInput: boolean;
 }
 
-/** Returns no calls if the user's `BufWriter` has overflowed, because it then writes earlier messages. */
+/** A call in the user's source. */
+interface OwnCall {
+  file: string;
+  line: number | undefined;
+  name: string;
+}
+
+/** Returns the user's calls at a write. There are none if the user's `BufWriter` has overflowed, because it then writes earlier messages. */
 export function senderOf(frames: readonly Frame[]): Stack {
   const overflow = frames.findLastIndex(({ name }) =>
     /\bwrite(_all)?_cold\b/.test(name)
@@ -40,19 +50,21 @@ export function senderOf(frames: readonly Frame[]): Stack {
   return overflow > stdout ? [] : ownCalls(frames);
 }
 
+/** Returns the user's calls in each thread that is stuck. */
 export function waitingOf(threads: readonly Thread[]): Stack[] {
   return threads.filter(isStuck).map(({ frames }) => ownCalls(frames));
 }
 
-/** Returns `undefined` if threads compute in several functions, because any of them may be the one that loops. */
+/** Returns the stack that computes. With several functions, any of them may be the one that loops, so there is no answer. */
 export function runningOf(threads: readonly Thread[]): Stack | undefined {
-  const stacks = threads.filter(({ frames, isBlocked }) =>
-    !isBlocked && !IDLE.test(libraryCalls(frames))
-  )
-    .map(({ frames }) => ownCalls(frames)).filter(({ length }) => length > 0);
-  return new Set(stacks.map(([inner]) => inner!.name)).size === 1
-    ? stacks[0]
-    : undefined;
+  const stacks = threads
+    .filter(({ frames, isBlocked }) =>
+      !isBlocked && !IDLE.test(libraryCalls(frames))
+    )
+    .map(({ frames }) => ownCalls(frames))
+    .filter((calls) => calls.length > 0);
+  const functions = new Set(stacks.map(([innermost]) => innermost?.name));
+  return functions.size === 1 ? stacks[0] : undefined;
 }
 
 function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
@@ -60,17 +72,20 @@ function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
   const calls = libraryCalls(frames);
   if (!isBlocked || !place) return false;
   if (readsInput || SEND.test(calls)) return true;
-  const lines = textOf(place.file!).split("\n").map((text) =>
+  const lines = textOf(place.file).split("\n").map((text) =>
     text.replace(/\/\/.*/, "").trim()
   );
   if (RECEIVE.test(calls)) {
     // The function `main` may wait for the program's end.
-    const isMain = !caller && place.name!.endsWith("::main");
+    const isMain = !caller && place.name.endsWith("::main");
     return !isMain && awaitsReply(lines.slice(0, place.line));
   }
+  if (!LOCK.test(calls) || /condvar|stdin/i.test(calls)) return false;
+  if (place.line === undefined) return true;
   // The idle workers of a pool wait for the lock around their channel.
-  return LOCK.test(calls) && !/condvar|stdin/i.test(calls) &&
-    !/\.recv|stdin/.test(lines.slice(place.line! - 1, place.line! + 2).join());
+  const statement = lines.slice(place.line - 1).slice(0, STATEMENT_LINES)
+    .join();
+  return !/\.recv|stdin/.test(statement);
 }
 
 /** Whether the last line receives from a channel that was made for one use. A channel for work is older than its loop. */
@@ -79,26 +94,26 @@ function awaitsReply(lines: readonly string[]): boolean {
     LOOP.test(text) || FUNCTION_START.test(text)
   );
   const statements = lines.slice(start + 1).join("").split(";");
-  const [before = "", name] = /.*?(\w*)\.recv\(/.exec(
-    statements.findLast((text) => text.includes(".recv(")) ?? "",
-  ) ?? [];
-  const origin = name
-    ? statements.findLast((text) =>
-      RegExp(`\\blet [^=]*\\b${name}\\b`).test(text)
-    )
-    : before;
-  return NEW_CHANNEL.test(origin ?? "");
+  const receive = statements.findLast((text) => text.includes(".recv("));
+  const [untilCall = "", receiver] = /.*?(\w*)\.recv\(/.exec(receive ?? "") ??
+    [];
+  // Without a variable, the channel comes from a call, as in `rpc(body).recv()`.
+  if (!receiver) return NEW_CHANNEL.test(untilCall);
+  const declares = RegExp(`\\blet [^=]*\\b${receiver}\\b`);
+  const declaration = statements.findLast((text) => declares.test(text));
+  return declaration !== undefined && NEW_CHANNEL.test(declaration);
 }
 
-function isOwn({ isOwn, file = "" }: Frame): boolean {
+function isOwn(frame: Frame): frame is Frame & { file: string } {
+  const { isOwn, file = "" } = frame;
   return isOwn && file.endsWith(".rs") && !FOREIGN.test(file);
 }
 
-function ownCalls(frames: readonly Frame[]): Stack {
+function ownCalls(frames: readonly Frame[]): OwnCall[] {
   const end = frames.findIndex(({ file = "" }) => EXECUTOR.test(file));
   return frames.slice(0, end === -1 ? undefined : end).filter(isOwn)
     .map(({ file, line, name }) => ({
-      file: file!.replaceAll("/./", "/"),
+      file: file.replaceAll("/./", "/"),
       line,
       name,
     }));
@@ -106,7 +121,6 @@ function ownCalls(frames: readonly Frame[]): Stack {
 
 /** Returns the calls inside the user's innermost one, each on a line. */
 function libraryCalls(frames: readonly Frame[]): string {
-  return frames.slice(0, frames.findIndex(isOwn)).map(({ name }) => name).join(
-    "\n",
-  );
+  const calls = frames.slice(0, frames.findIndex(isOwn));
+  return calls.map(({ name }) => name).join("\n");
 }

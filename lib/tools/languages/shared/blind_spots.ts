@@ -8,14 +8,17 @@ const LOCK_STEPS = {
   "not-reached": "no thread has stopped at one: try more seeds",
 };
 
-/** For a language whose locks the tracer finds. They count as checked only if a thread has stopped at one. */
+/**
+ * Returns the blind spots of a language whose locks the tracer finds. The locks
+ * count as checked only if a thread has stopped at one.
+ */
 export function atLocks({ machine, hasThreads, locks }: Coverage): BlindSpot[] {
   if (machine !== "traced" || !hasThreads || locks === "stopped") return [];
   return [{ bugs: "thread switches at locks", step: LOCK_STEPS[locks] }];
 }
 
 /**
- * For a language whose threads switch only at system calls.
+ * Returns the blind spots of a language whose threads switch only at system calls.
  *
  * @param example A statement that needs a lock.
  */
@@ -24,11 +27,13 @@ export function betweenThreads(
   example: string,
 ): BlindSpot[] {
   if (!hasThreads) return [];
+  const reason = machine === "real"
+    ? ""
+    : "Gyre switches them only at system calls: ";
   return [{
     kind: "thread-races",
     bugs: "races between threads",
-    step: `${
-      machine === "real" ? "" : "Gyre switches them only at system calls: "
-    }look for ${example} without a lock, and for a lock that is released between a check and an update`,
+    step:
+      `${reason}look for ${example} without a lock, and for a lock that is released between a check and an update`,
   }];
 }

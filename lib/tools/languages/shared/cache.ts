@@ -2,7 +2,6 @@
  * The folder of the programs that Gyre builds. A program's path is part of its runs, so it
  * depends only on the program's contents. A file named after a process id marks it as in use.
  */
-import { orElse } from "../../../util/or_else.ts";
 import { createHash } from "node:crypto";
 import {
   existsSync,
@@ -18,6 +17,7 @@ import {
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
+import { orElse } from "../../../util/or_else.ts";
 
 /** A compiler's intermediate files are removed after this long without a build, in ms. */
 const MAX_UNUSED_MS = 14 * 24 * 3600_000;

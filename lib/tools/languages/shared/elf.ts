@@ -10,21 +10,35 @@ export interface Span {
 
 export interface Section extends Span {
   bytes: Buffer;
-  /** The index of the section that it refers to. */
+  /** The index of a related section. A table of symbols links to their names. */
   link: number;
 }
 
-/** The sizes of a section's header, a symbol and a relocation. */
-const [HEADER_SIZE, SYMBOL_SIZE, RELOCATION_SIZE] = [64, 24, 24];
-const FUNCTION = 2;
+// The offsets of the fields in `Elf64_Ehdr`, `Elf64_Shdr`, `Elf64_Sym` and `Elf64_Rela`: see elf(5).
+const FILE = { entry: 24, sections: 40, sectionCount: 60, namesIndex: 62 };
+const SECTION = { name: 0, address: 16, offset: 24, size: 32, link: 40 };
+const SYMBOL = { name: 0, info: 4, address: 8, size: 16 };
+const RELOCATION = { address: 0, symbol: 12 };
 
-export const longAt = (bytes: Buffer, at: number): number =>
-  Number(bytes.readBigUInt64LE(at));
+const SECTION_BYTES = 64;
+const SYMBOL_BYTES = 24;
+const RELOCATION_BYTES = 24;
+const POINTER_BYTES = 8;
+/** These bits of a symbol's `info` have its type. */
+const TYPE_MASK = 0xf;
+const FUNCTION_TYPE = 2;
 
-export const textAt = (bytes: Buffer, at: number): string =>
-  bytes.toString("latin1", at, bytes.indexOf(0, at));
+/** Reads an unsigned 64-bit number. */
+export function longAt(bytes: Buffer, at: number): number {
+  return Number(bytes.readBigUInt64LE(at));
+}
 
-/** Addresses are those in the file. A program may be loaded further up. */
+/** Reads a string that ends with a null byte. */
+export function textAt(bytes: Buffer, at: number): string {
+  return bytes.toString("latin1", at, bytes.indexOf(0, at));
+}
+
+/** An executable. Its addresses are those in the file; the system may load it at an offset. */
 export class Elf {
   /** The address of its first instruction. */
   readonly entry: number;
@@ -32,65 +46,83 @@ export class Elf {
 
   /** @throws {RangeError} The file is damaged. */
   constructor(file: Buffer) {
-    const headerOf = (i: number) =>
-      file.subarray(longAt(file, 40) + i * HEADER_SIZE);
-    const length = file.readUint16LE(60);
-    const namesAt = length && longAt(headerOf(file.readUint16LE(62)), 24);
-    this.entry = longAt(file, 24);
-    this.sections = Array.from({ length }, (_, i) => {
-      const header = headerOf(i);
-      const [start, offset] = [longAt(header, 16), longAt(header, 24)];
-      const size = longAt(header, 32);
-      return {
-        name: textAt(file, namesAt + header.readUint32LE(0)),
-        start,
-        end: start + size,
-        bytes: file.subarray(offset, offset + size),
-        link: header.readUint32LE(40),
-      };
-    });
+    this.entry = longAt(file, FILE.entry);
+    this.sections = readSections(file);
   }
 
   /** Returns the first section whose name ends with `name`. */
   section(name: string): Section | undefined {
-    return this.sections.find((one) => one.name.endsWith(name));
+    return this.sections.find((section) => section.name.endsWith(name));
   }
 
-  /** Returns its functions. A stripped file has none. */
+  /** Returns the functions that the file defines. A stripped file has none. */
   functions(): Span[] {
     const table = this.section(".symtab");
-    return entriesOf(table, SYMBOL_SIZE)
-      .filter((symbol) => (symbol[4]! & 15) === FUNCTION)
+    if (table === undefined) return [];
+    return splitTable(table, SYMBOL_BYTES)
+      .filter((symbol) =>
+        (symbol.readUInt8(SYMBOL.info) & TYPE_MASK) === FUNCTION_TYPE
+      )
       .map((symbol) => {
-        const start = longAt(symbol, 8);
-        const name = this.#nameOf(table!, symbol);
-        return { name, start, end: start + longAt(symbol, 16) };
+        const start = longAt(symbol, SYMBOL.address);
+        const end = start + longAt(symbol, SYMBOL.size);
+        return { name: this.#nameOf(table, symbol), start, end };
       })
       .filter(({ start }) => start !== 0);
   }
 
-  /** Returns the places that get the addresses of functions in shared libraries. */
+  /** Returns the slots into which the loader writes the addresses of functions in shared libraries. */
   imports(): Span[] {
     const table = this.section(".dynsym");
-    const symbols = entriesOf(table, SYMBOL_SIZE);
-    return [".rela.plt", ".rela.dyn"]
-      .flatMap((name) => entriesOf(this.section(name), RELOCATION_SIZE))
-      .filter((relocation) => relocation.readUint32LE(12) !== 0)
-      .map((relocation) => {
-        const start = longAt(relocation, 0);
-        const symbol = symbols[relocation.readUint32LE(12)]!;
-        return { name: this.#nameOf(table!, symbol), start, end: start + 8 };
-      });
+    if (table === undefined) return [];
+    const symbols = splitTable(table, SYMBOL_BYTES);
+    const relocations = [".rela.plt", ".rela.dyn"]
+      .flatMap((name) => this.section(name) ?? [])
+      .flatMap((section) => splitTable(section, RELOCATION_BYTES));
+    return relocations.flatMap((relocation) => {
+      const index = relocation.readUint32LE(RELOCATION.symbol);
+      if (index === 0) return []; // the relocation has no symbol
+      const name = this.#nameOf(table, symbols[index] ?? failAsDamaged());
+      const start = longAt(relocation, RELOCATION.address);
+      return { name, start, end: start + POINTER_BYTES };
+    });
   }
 
-  #nameOf({ link }: Section, symbol: Buffer): string {
-    return textAt(this.sections[link]!.bytes, symbol.readUint32LE(0));
+  #nameOf(table: Section, symbol: Buffer): string {
+    const names = this.sections[table.link] ?? failAsDamaged();
+    return textAt(names.bytes, symbol.readUint32LE(SYMBOL.name));
   }
 }
 
-function entriesOf(section: Section | undefined, size: number): Buffer[] {
+function readSections(file: Buffer): Section[] {
+  const count = file.readUint16LE(FILE.sectionCount);
+  if (count === 0) return [];
+  const headerAt = (index: number) =>
+    file.subarray(longAt(file, FILE.sections) + index * SECTION_BYTES);
+  const namesHeader = headerAt(file.readUint16LE(FILE.namesIndex));
+  const namesOffset = longAt(namesHeader, SECTION.offset);
+  return Array.from({ length: count }, (_, index) => {
+    const header = headerAt(index);
+    const start = longAt(header, SECTION.address);
+    const offset = longAt(header, SECTION.offset);
+    const size = longAt(header, SECTION.size);
+    return {
+      name: textAt(file, namesOffset + header.readUint32LE(SECTION.name)),
+      start,
+      end: start + size,
+      bytes: file.subarray(offset, offset + size),
+      link: header.readUint32LE(SECTION.link),
+    };
+  });
+}
+
+function splitTable({ bytes }: Section, entryBytes: number): Buffer[] {
   return Array.from(
-    { length: (section?.bytes.length ?? 0) / size },
-    (_, i) => section!.bytes.subarray(i * size, (i + 1) * size),
+    { length: bytes.length / entryBytes },
+    (_, i) => bytes.subarray(i * entryBytes, (i + 1) * entryBytes),
   );
+}
+
+function failAsDamaged(): never {
+  throw new RangeError("the executable refers to an entry that it lacks");
 }

@@ -1,4 +1,5 @@
-/** Looks around in the user's project. Missing and unreadable files count as empty. */
+/** Reads the files and folders of the user's project. Missing and unreadable files count as empty. */
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { Buffer } from "node:buffer";
 import {
@@ -12,11 +13,11 @@ import {
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 
-/** The longest first line of a script that is read. */
+/** Gyre reads at most this many bytes of a script's first line. */
 const MAX_FIRST_LINE = 256;
 
 /** Returns a folder and those that contain it, the nearest first. */
-export function ancestorsOf(folder: string): string[] {
+export function ancestorsOf(folder: string): NonEmpty<string> {
   const path = resolve(folder);
   return dirname(path) === path
     ? [path]
@@ -25,13 +26,21 @@ export function ancestorsOf(folder: string): string[] {
 
 /** Whether a path is a folder itself, or is below it. */
 export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path);
+  const relativePath = relative(folder, path);
   // On Windows, there is no relative path to another drive.
-  return way.split(sep)[0] !== ".." && !isAbsolute(way);
+  return relativePath.split(sep)[0] !== ".." && !isAbsolute(relativePath);
 }
 
 export function hasAny(folder: string, names: readonly string[]): boolean {
   return names.some((name) => existsSync(join(folder, name)));
+}
+
+/** Returns the nearest folder that has one of the files, starting with `folder` itself. */
+export function nearestWith(
+  folder: string,
+  names: readonly string[],
+): string | undefined {
+  return ancestorsOf(folder).find((ancestor) => hasAny(ancestor, names));
 }
 
 /** Returns the text of a file, without a byte order mark. */
@@ -54,7 +63,11 @@ export function isFile(path: string): boolean {
   return orElse(() => statSync(path).isFile(), false);
 }
 
-export function pathsIn(folder: string, recursive = false): string[] {
+/** Returns the sorted paths of a folder's files and subfolders. */
+export function pathsIn(
+  folder: string,
+  { recursive = false }: { recursive?: boolean } = {},
+): string[] {
   return orElse(() => readdirSync(folder, { recursive, encoding: "utf8" }), [])
     .sort().map((name) => join(folder, name));
 }
@@ -73,6 +86,12 @@ export function filesIn(
     });
 }
 
+/** Returns the time of a file's last change, or 0 if the file is missing. */
 export function changedMs(path: string): number {
   return orElse(() => statSync(path).mtimeMs, 0);
+}
+
+/** Returns the time of the last change to any of the files, or 0 if there are none. */
+export function lastChangedMs(paths: readonly string[]): number {
+  return paths.reduce((latest, path) => Math.max(latest, changedMs(path)), 0);
 }

@@ -12,52 +12,50 @@ export const LOCK_PREFIX = 0xf0;
 /** A jump or a call through the address of a function in a shared library. */
 const INDIRECT = /^ff[12]5/;
 const INDIRECT_PREFIX = 0xff;
+const INDIRECT_OPCODE_BYTES = 2;
 const PTHREAD_LOCK = /^_*pthread_(mutex_lock|rwlock_(rd|wr)lock)$/;
 
-/**
- * Returns the functions that take a lock, and the places where one is inlined.
- *
- * @param lock Matches the symbols of such functions, besides those of the C library.
- * @param isLibrary Whether the inlined locks of a symbol aren't the user's.
- */
-export function mutexSites(
-  elf: Elf,
-  lock?: RegExp,
-  isLibrary: (symbol: string) => boolean = () => false,
-): LockSites {
+/** The locks of a language, besides those of the C library. */
+export interface LanguageLocks {
+  /** Matches the symbols of the functions that take a lock. */
+  lock: RegExp;
+  /** Whether the locks that are inlined in a function belong to a library. */
+  isLibrary(symbol: string): boolean;
+}
+
+/** Returns the functions that take a lock, and the places where one is inlined. */
+export function mutexSites(elf: Elf, language?: LanguageLocks): LockSites {
   const code = elf.section(".text");
   if (code === undefined) return [];
   const functions = elf.functions();
-  const slots = startsOf(elf.imports(), PTHREAD_LOCK);
-  const imported = elf.sections
-    .filter(({ name }) => slots.length > 0 && /^\.(plt|text)/.test(name))
-    .flatMap((one) =>
-      scan(
-        one,
-        one,
-        INDIRECT_PREFIX,
-        (at) =>
-          slots.includes(one.start + targetOf(one.bytes, at + 2)) &&
-          INDIRECT.test(hexAt(one.bytes, at)),
-      )
-    );
-  const libraries = functions.filter(({ name }) => isLibrary(name));
-  const inlined = scan(
-    code,
-    code,
-    LOCK_PREFIX,
-    (at) => TAKE_MUTEX.test(hexAt(code.bytes, at)),
-  ).filter((at) =>
-    !libraries.some(({ start, end }) => start <= at && at < end)
-  );
-  const called = [PTHREAD_LOCK, lock].flatMap((one) =>
-    one ? startsOf(functions, one) : []
-  );
-  return [[...imported, ...called], inlined];
+  const names = language ? [PTHREAD_LOCK, language.lock] : [PTHREAD_LOCK];
+  const called = names.flatMap((name) => startsOf(functions, name));
+  const libraries = functions.filter(({ name }) => language?.isLibrary(name));
+  const isInLibrary = (address: number) =>
+    libraries.some(({ start, end }) => start <= address && address < end);
+  const takesMutex = (at: number) => TAKE_MUTEX.test(hexAt(code.bytes, at));
+  const inlined = scan(code, code, LOCK_PREFIX, takesMutex)
+    .filter((address) => !isInLibrary(address));
+  return [[...findImportedLocks(elf), ...called], inlined];
 }
 
+/** Finds the jumps and calls to the locks of a shared C library. */
+function findImportedLocks(elf: Elf): number[] {
+  const slots = startsOf(elf.imports(), PTHREAD_LOCK);
+  if (slots.length === 0) return [];
+  const code = elf.sections.filter(({ name }) => /^\.(plt|text)/.test(name));
+  return code.flatMap((section) => {
+    const { start, bytes } = section;
+    const usesSlot = (at: number) =>
+      slots.includes(start + targetOf(bytes, at + INDIRECT_OPCODE_BYTES)) &&
+      INDIRECT.test(hexAt(bytes, at));
+    return scan(section, section, INDIRECT_PREFIX, usesSlot);
+  });
+}
+
+/** Returns the distinct start addresses of the spans whose names match. */
 export function startsOf(spans: readonly Span[], name: RegExp): number[] {
-  const matching = spans.filter((one) => name.test(one.name));
+  const matching = spans.filter((span) => name.test(span.name));
   return [...new Set(matching.map(({ start }) => start))];
 }
 
@@ -83,7 +81,7 @@ export function hexAt(bytes: Buffer, at: number, length = 4): string {
   return bytes.toString("hex", at, at + length);
 }
 
-/** Returns the offset that the last four bytes of an instruction point to. */
+/** Resolves the relative address in the last four bytes of an instruction to an offset in `bytes`. It is NaN if they are cut off. */
 export function targetOf(bytes: Buffer, at: number): number {
   return at + 4 > bytes.length ? NaN : at + 4 + bytes.readInt32LE(at);
 }

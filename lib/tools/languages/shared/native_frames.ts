@@ -9,6 +9,14 @@ export const LIBRARY =
 /** Matches the functions of those libraries, for frames without a path. */
 const STANDARD =
   /^(<?(std|core|alloc|tokio|lock_api|parking_lot\w*)::|__|pthread_|<null>|\?\?)/;
+/** A place in the output of `addr2line`. An unknown one is "??:0" or "??:?". */
+const PLACE = /^(.+):([1-9]\d*)/;
+const ADDR2LINE_FLAGS = [
+  "--addresses",
+  "--functions",
+  "--inlines",
+  "--demangle",
+];
 const MAX_OUTPUT_BYTES = 1 << 26;
 
 export function nativeFrame(
@@ -30,41 +38,37 @@ export async function framesAt(
   program: string,
   addresses: readonly number[],
 ): Promise<Map<number, Frame[]>> {
-  const hex = [...new Set(addresses)].map((one) => one.toString(16));
+  const hex = [...new Set(addresses)].map((address) => address.toString(16));
   const { stdout } = await promisify(execFile)(
     "addr2line",
-    [
-      "--addresses",
-      "--functions",
-      "--inlines",
-      "--demangle",
-      "-e",
-      program,
-      ...hex,
-    ],
+    [...ADDR2LINE_FLAGS, "-e", program, ...hex],
     { maxBuffer: MAX_OUTPUT_BYTES },
   ).catch(() => ({ stdout: "" }));
-  // Each address is followed by two lines for each frame: its function and its place.
-  return new Map(
-    stdout.split(/^0x/m).slice(1).map((part) => {
-      const [address, ...lines] = part.trimEnd().split("\n");
-      const frames = lines.flatMap((signature, i) => {
-        if (i % 2 === 1) return [];
-        const [, file, line] = /^(.+):([1-9]\d*)/.exec(lines[i + 1]!) ?? [];
-        return nativeFrame(signature, file, line);
-      });
-      return [parseInt(address!, 16), frames];
-    }),
-  );
+  return parseAddr2line(stdout);
 }
 
-/** Removes the types of the result, of templates and of parameters from a function of C++. */
+/** Parses the output of `addr2line`. Each address is followed by two lines for each frame: its function and its place. */
+export function parseAddr2line(output: string): Map<number, Frame[]> {
+  const framesByAddress = new Map<number, Frame[]>();
+  for (const block of output.split(/^0x/m).slice(1)) {
+    const [address = "", ...lines] = block.trimEnd().split("\n");
+    const signatures = lines.filter((_, i) => i % 2 === 0);
+    const frames = signatures.map((signature, i) => {
+      const [, file, line] = PLACE.exec(lines[2 * i + 1] ?? "") ?? [];
+      return nativeFrame(signature, file, line);
+    });
+    framesByAddress.set(parseInt(address, 16), frames);
+  }
+  return framesByAddress;
+}
+
+/** Removes the types from a signature of C++, so that "int Node::get<int>(int) const" becomes "Node::get". */
 function withoutTypes(signature: string): string {
-  const shorter = signature.replace(
-    /\b(?<!operator)(<[^<>]*>|\([^()]*\))/g,
-    "",
-  );
+  const innermostBrackets = /\b(?<!operator)(<[^<>]*>|\([^()]*\))/g;
+  const shorter = signature.replace(innermostBrackets, "");
   if (shorter !== signature) return withoutTypes(shorter);
-  return signature.replace(/(?<=\(\))\(.*| const$/, "")
-    .replace(/^[\w:*& ]*(?<!operator) /, "");
+  // The parameters of `operator()` follow its own parentheses.
+  const suffix = /(?<=\(\))\(.*| const$/;
+  const resultType = /^[\w:*& ]*(?<!operator) /;
+  return signature.replace(suffix, "").replace(resultType, "");
 }

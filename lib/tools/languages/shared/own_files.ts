@@ -1,7 +1,8 @@
 /** The one rule that tells the user's source files from installed packages, and from any copy of Gyre. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { getOrInsert } from "../../../util/get_or_insert.ts";
+
+import { memoized } from "../../../util/memoized.ts";
 import { LIB_URL } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
@@ -14,9 +15,9 @@ const INSTALLED =
 const IN_GYRE = /\/(dist\/npm|lib)\//;
 
 /** Whether each folder is a checkout or a package of Gyre. */
-const roots = new Map<string, boolean>();
+const isGyreRoot = memoized(hasGyreManifest);
 
-/** @param file A path or a URL, as a stack has it. */
+/** Whether a path or a URL from a stack belongs to the user's own code. */
 export function isOwnFile(file: string): boolean {
   return !INSTALLED.test(file.replaceAll("\\", "/")) && !isGyreFile(file);
 }
@@ -25,13 +26,14 @@ export function isOwnFile(file: string): boolean {
 export function isGyreFile(file: string): boolean {
   const path = pathOf(file);
   if (!IN_GYRE.test(path.replaceAll("\\", "/"))) return false;
-  return path.startsWith(pathOf(LIB_URL)) ||
-    ancestorsOf(path).some((folder) =>
-      ["lib/", "dist/npm/"].some((part) =>
-        path.startsWith(join(folder, part))
-      ) &&
-      getOrInsert(roots, folder, () => hasGyreManifest(folder))
+  if (path.startsWith(pathOf(LIB_URL))) return true;
+  const hasFileInLibrary = (folder: string) =>
+    ["lib/", "dist/npm/"].some((library) =>
+      path.startsWith(join(folder, library))
     );
+  return ancestorsOf(path).some((folder) =>
+    hasFileInLibrary(folder) && isGyreRoot(folder)
+  );
 }
 
 /** Turns a file's URL into its path, and leaves all else as it is. */
@@ -40,6 +42,7 @@ export function pathOf(file: string): string {
   return orElse(() => fileURLToPath(file), file); // a log may have any text
 }
 
+/** Whether a folder is a checkout or a package of Gyre. */
 export function hasGyreManifest(folder: string): boolean {
   return ["deno.json", "package.json"].some((name) =>
     textOf(join(folder, name)).includes(`"name": "${GYRE_PACKAGE}"`)

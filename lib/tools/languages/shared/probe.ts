@@ -10,11 +10,11 @@
  * A site is the innermost line of the user's code, or else that of a library. Memory
  * that has neither belongs to the runtime, and is left out.
  */
-import type { ProbeLine } from "../runtime.ts";
+import type { ProbeLine, Site } from "../runtime.ts";
 
 export const PROBE_MARK = "gyre-probe\t";
 export const PROBE_VARIABLE = "GYRE_PROBE";
-/** The name of that file, in the folder of the probes. */
+/** The name of the file whose growth asks for a report. It is in the folder of the probes. */
 export const PROBE_FILE = "requests";
 export const PROBE_POLL_MS = 500;
 
@@ -27,14 +27,14 @@ export function probeLineOf(text: string): ProbeLine | undefined {
   if (objects === "end") return { end: bytes };
   if (objects === "failed") return { failed: bytes };
   const [file, line, name, calls, unit, dependency, variable] = fields;
-  const site = {
-    ...file && { file },
-    ...line && { line: Number(line) },
-    ...name && { name },
-    ...calls && { calls },
-    ...unit && { unit },
-    ...dependency && { dependency },
-    ...variable && { variable },
-  };
+  // An empty field is unknown.
+  const site: Site = {};
+  if (file) site.file = file;
+  if (line) site.line = Number(line);
+  if (name) site.name = name;
+  if (calls) site.calls = calls;
+  if (unit) site.unit = unit;
+  if (dependency) site.dependency = dependency;
+  if (variable) site.variable = variable;
   return { site, objects: Number(objects), bytes: Number(bytes) };
 }

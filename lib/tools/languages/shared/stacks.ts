@@ -13,6 +13,7 @@ export function borderOf<T extends Frame>(
   return [frames[at], frames[at - 1]];
 }
 
+/** Returns the frames that have a line, as the places of a crash. */
 export function placesOf(frames: readonly Frame[]): Crash["places"] {
   return frames.filter(({ line }) => line !== undefined)
     .map((frame) => ({ ...frame, text: `${frame.file}:${frame.line}` }));
@@ -28,24 +29,27 @@ export function findExceptions(
   placesAround: (above: string[], below: string[]) => Crash["places"],
   isHeading: (line: string, at: number) => boolean = isException,
 ): Crash[] {
-  const starts = log.flatMap((line, at) => isHeading(line, at) ? at : []);
-  return starts.map((at, i) => {
-    const below = log.slice(at + 1, starts[i + 1]);
-    const places = placesAround(
-      log.slice(starts[i - 1] ?? 0, at).reverse(),
-      below,
+  const headings = log.flatMap((line, at) =>
+    isHeading(line, at) ? { at, text: line.trim() } : []
+  );
+  const crashes = headings.map(({ at, text }, i): Crash => {
+    const above = log.slice(headings[i - 1]?.at, at).reverse();
+    const below = log.slice(at + 1, headings[i + 1]?.at);
+    const places = placesAround(above, below);
+    // A wrapper such as ExecutionException says less than its root cause.
+    const causeAt = below.findLastIndex((line) =>
+      line.startsWith("Caused by: ")
     );
-    // A wrapper such as ExecutionException says less than its first cause.
-    const root = below.findLastIndex((line) => line.startsWith("Caused by: "));
-    if (root === -1) return { at, text: log[at]!.trim(), places };
-    const ofRoot = placesAround([], below.slice(root + 1));
+    if (causeAt === -1) return { at, text, places };
+    const causePlaces = placesAround([], below.slice(causeAt + 1));
     return {
       at,
-      text: `${log[at]!.trim()}. ${below[root]}`,
-      places: [...ofRoot, ...places],
-      depth: ofRoot.length,
+      text: `${text}. ${below[causeAt]}`,
+      places: [...causePlaces, ...places],
+      depth: causePlaces.length,
     };
-  }).filter(({ places }) => places.length > 0);
+  });
+  return crashes.filter(({ places }) => places.length > 0);
 }
 
 /** Whether a line may be the first one of an exception, in most languages. */

@@ -2,22 +2,25 @@
 import { spawnSync } from "node:child_process";
 import { dirname, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
-import { ancestorsOf, changedMs, hasAny } from "./folders.ts";
+import { changedMs, nearestWith } from "./folders.ts";
 import { stepOf } from "./toolchain.ts";
 
 /** Files whose times are this close, in ms, were copied together. */
 const COPY_MS = 50;
 
+/** Whether any of the sources has changed since the build. */
 export function isOlder(
   build: string,
   sources: readonly string[],
   builtMs: number = changedMs(build),
 ): boolean {
-  const newer = sources.filter((one) => changedMs(one) > builtMs + COPY_MS);
+  const newer = sources.filter((source) =>
+    changedMs(source) > builtMs + COPY_MS
+  );
   return newer.length > 0 && !areAsCommitted(build, newer);
 }
 
-/** @param folder The folder in which the command must run. */
+/** Describes a stale build. `command` builds it again, if it runs in `folder`. */
 export function staleBuild(
   path: string,
   command?: string,
@@ -29,7 +32,7 @@ export function staleBuild(
 
 /** Whether no file has changed since the build was committed. Their times then show only the order of a checkout. */
 function areAsCommitted(build: string, sources: readonly string[]): boolean {
-  const cwd = ancestorsOf(dirname(build)).find((one) => hasAny(one, [".git"]));
+  const cwd = nearestWith(dirname(build), [".git"]);
   if (cwd === undefined) return false;
   const git = (...args: string[]) => {
     const { status, stdout } = spawnSync("git", args, {
@@ -38,8 +41,10 @@ function areAsCommitted(build: string, sources: readonly string[]): boolean {
     });
     return status === 0 ? stdout.trim() : undefined;
   };
-  const files = [build, ...sources].map((one) => resolve(one));
-  const commit = git("ls-files", "--error-unmatch", "--", ...files) &&
-    git("rev-list", "-1", "HEAD", "--", files[0]!);
-  return !!commit && git("diff", "--quiet", commit, "--", ...files) === "";
+  const files = [build, ...sources].map((file) => resolve(file));
+  const areTracked = git("ls-files", "--error-unmatch", "--", ...files);
+  if (!areTracked) return false;
+  const commit = git("rev-list", "-1", "HEAD", "--", resolve(build));
+  if (!commit) return false;
+  return git("diff", "--quiet", commit, "--", ...files) === "";
 }

@@ -1,4 +1,4 @@
-/** Runs the user's compilers. */
+/** Runs the user's compilers, and defines the errors of programs that can't be built or started. */
 import { once } from "node:events";
 import { relative, resolve } from "node:path";
 import process from "node:process";
@@ -56,10 +56,11 @@ export class UnreadyProgram extends ProgramError {
 
 /** Tells the user to run a command in a folder. */
 export function stepOf(command: string | undefined, folder = "."): string {
+  if (command === undefined) {
+    return "Build an executable program or script, and name that with --bin";
+  }
   const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
-  return command === undefined
-    ? "Build an executable program or script, and name that with --bin"
-    : `Run this${place}:\n  ${command}`;
+  return `Run this${place}:\n  ${command}`;
 }
 
 /** Returns a path as the user would type it. */
@@ -134,20 +135,23 @@ function withLocalPaths(errors: string, root: string): string {
 /**
  * Returns the only one of a source's programs.
  *
- * @param paths The path with which `--bin` would name each program.
+ * @param pathOf Returns the path with which `--bin` would name a program.
  * @throws {NotOneProgram} There are none, or several.
  */
-export function onlyProgram(
+export function onlyProgram<Program>(
   { typed }: Source,
-  paths: readonly string[],
-): string {
-  if (paths.length === 1) return paths[0]!;
-  const names = paths.map(shownPath).sort();
+  programs: readonly Program[],
+  pathOf: (program: Program) => string,
+): Program {
+  const [first, ...others] = programs;
+  if (first === undefined) {
+    throw new NotOneProgram(
+      `${typed} has no program: name the folder or the file with the function main`,
+    );
+  }
+  if (others.length === 0) return first;
+  const names = programs.map(pathOf).map(shownPath).sort().join(", ");
   throw new NotOneProgram(
-    paths.length === 0
-      ? `${typed} has no program: name the folder or the file with the function main`
-      : `${typed} has ${paths.length} programs: name one of ${
-        names.join(", ")
-      }`,
+    `${typed} has ${programs.length} programs: name one of ${names}`,
   );
 }

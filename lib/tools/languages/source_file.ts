@@ -1,0 +1,104 @@
+/** Guesses from the name and the text of one file whether it could be a node. */
+import { readFileSync, statSync } from "node:fs";
+import { parse } from "node:path";
+import process from "node:process";
+import { FOREIGN } from "./build_tools.ts";
+import { OTHER_SCRIPT } from "./other_interpreter.ts";
+import { all } from "./runtimes.ts";
+
+/** The text of a larger file is not read. */
+const MAX_BYTES = 1_000_000;
+const EXECUTE_BITS = 0o111;
+/** The first line of a script that is not for a shell. Shell scripts usually start tests. */
+const INTERPRETED = /^#!(?!.*[ /]((ba|z|da|fi)?sh|nix-shell)\b)/;
+const STARTABLE = /\.(sh|exe|cmd|bat|wasm)$/;
+/** A statement that imports modules, such as `from lib import Node` or `require("./node")`. */
+const IMPORT =
+  /^\s*(?:import|from|require\w*|Code\.require_file)[ (].*|\b(?:require\(|from )["'].*/gm;
+/** The ways in which a script reads stdin. */
+const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b| of console\)/i;
+/** The names of libraries that read stdin for a script. */
+const NODE_LIBRARY = /^node$|maelstrom|gyre/i;
+
+export interface SourceFile {
+  path: string;
+  /**
+   * - "program": it has a function `main`, starts a node, or is an executable script.
+   * - "script": Gyre can start it, but its text doesn't show that it starts a node.
+   * - "foreign": source that the user must build.
+   * - "other": a binary, a shell script, or Go or Rust without `main`.
+   */
+  kind: "program" | "script" | "foreign" | "other";
+  /** The words in its import statements. */
+  imports: ReadonlySet<string>;
+  /** Whether it is Python or JavaScript that neither reads stdin nor imports a library for nodes. */
+  ignoresInput: boolean;
+}
+
+/** Returns `undefined` for a file that can't be a node or a part of one. */
+export function readSourceFile(path: string): SourceFile | undefined {
+  const language = [...all("compiler"), ...all("scripts")]
+    .find(({ files }) => files.test(path));
+  const contents = readContents(path, language?.main);
+  if (contents === undefined) return undefined;
+  const { text, isExecutable } = contents;
+
+  const isProgram = language?.main?.test(text) ||
+    (isExecutable && INTERPRETED.test(text));
+  if (isScript(path)) {
+    const imports = importedWords(text);
+    const ignoresInput = !OTHER_SCRIPT.test(path) && !INPUT.test(text) &&
+      ![...imports].some((word) => NODE_LIBRARY.test(word));
+    return {
+      path,
+      kind: isProgram ? "program" : "script",
+      imports,
+      ignoresInput,
+    };
+  }
+
+  const file = { path, imports: new Set<string>(), ignoresInput: false };
+  if (isProgram) return { ...file, kind: "program" };
+  if (FOREIGN.test(path)) return { ...file, kind: "foreign" };
+  // Some file systems make every file executable, so the mode alone says little.
+  const isBinary = isExecutable && parse(path).ext === "";
+  if (language || isBinary || STARTABLE.test(path)) {
+    return { ...file, kind: "other" };
+  }
+  return undefined;
+}
+
+/** Whether a file is source code that an interpreter runs. */
+export function isScript(path: string): boolean {
+  return all("scripts").some(({ files, main }) => main && files.test(path));
+}
+
+/** Whether a file is source code that Gyre builds. */
+export function isCompiled(path: string): boolean {
+  return all("compiler").some(({ files }) => files.test(path));
+}
+
+/** Leaves the text empty unless it will be searched, for `main` or for a line with `#!`. */
+function readContents(
+  path: string,
+  main: RegExp | undefined,
+): { text: string; isExecutable: boolean } | undefined {
+  try {
+    const stats = statSync(path);
+    if (!stats.isFile()) return undefined;
+    // Windows has no such mode, and there Gyre reads the line with #! itself.
+    const isExecutable = (stats.mode & EXECUTE_BITS) !== 0 ||
+      process.platform === "win32";
+    const needsText = stats.size <= MAX_BYTES && (main || isExecutable);
+    // The decoder drops a byte order mark.
+    const text = needsText ? new TextDecoder().decode(readFileSync(path)) : "";
+    return { text, isExecutable };
+  } catch {
+    return undefined; // it is a broken link, or can't be read
+  }
+}
+
+function importedWords(text: string): Set<string> {
+  const statements = text.match(IMPORT) ?? [];
+  return new Set(statements.flatMap((line) => line.split(/node:|[^\w-]+/)));
+}
