@@ -1,0 +1,348 @@
+/** The commands with which Go's programs are built. A fake takes the place of Go. */
+import {
+  assert,
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
+import { match } from "node:assert/strict";
+import { basename, join } from "node:path";
+import { compiler } from "../../../../lib/tools/languages/go/build.ts";
+import { findInputs } from "../../../../lib/tools/languages/go/inputs.ts";
+import { adviseOnRaces } from "../../../../lib/tools/languages/go/race_advice.ts";
+import {
+  libraryFiles,
+  replaceableRoot,
+} from "../../../../lib/tools/languages/go/wasm_library.ts";
+import type { Target } from "../../../../lib/tools/languages/runtime.ts";
+import {
+  BuildFailure,
+  NotOneProgram,
+} from "../../../../lib/tools/languages/shared/toolchain.ts";
+import { GO } from "../../../commands/folder.ts";
+import { fakeTools, folderWith, posixTest, sourceIn } from "../fakes.ts";
+
+const functions = (...names: string[]) =>
+  names.map((name) => `func ${name}() {\n}\n`).join("");
+
+function fakeRoot() {
+  return folderWith({
+    "src/syscall/syscall_wasip1.go": functions("Getpid"),
+    "src/syscall/env_unix.go": functions("Getenv", "Setenv", "Unsetenv"),
+    "src/os/executable.go": functions("Executable"),
+    "src/runtime/debug.go": functions("NumCPU"),
+    "src/runtime/proc.go": functions("Gosched"),
+    "src/runtime/lock_wasip1.go": functions("beforeIdle", "notetsleepg"),
+    "src/net/interface_stub.go": functions(
+      "interfaceTable",
+      "interfaceAddrTable",
+    ),
+    "src/net/dial.go": functions("(d *Dialer) DialContext"),
+  });
+}
+
+interface Options {
+  isProbed?: boolean;
+  /** A build fails if its command or one of its overlay's texts matches. */
+  failsWith?: RegExp;
+  settings?: Record<string, string>;
+  /** The text of main.go after `go tool cover`. */
+  counted?: string;
+  program?: string;
+}
+
+/** Returns the description of a build, and the details of its last `go build`. */
+async function build(target: Target, options: Options = {}) {
+  const {
+    isProbed = false,
+    failsWith,
+    counted = "\uFEFFcounted",
+    program = "",
+  } = options;
+  const folder = folderWith({ "main.go": GO, "made.go": "//line a.y:1" });
+  const settings = {
+    GOHOSTOS: "os",
+    GOHOSTARCH: "arch",
+    GOMOD: "/m/go.mod",
+    GOMODCACHE: "/cache",
+    GOROOT: target.startsWith("wasm") ? fakeRoot() : "/go",
+    GOWORK: "",
+    ...options.settings,
+  };
+  let overlay: Record<string, string> = {};
+  using tools = fakeTools((command) => {
+    const line = command.join(" ");
+    if (line.startsWith("go env")) return JSON.stringify(settings);
+    if (line.startsWith("go list -m")) return "/listed/go.mod\n";
+    if (line.includes("-deps")) {
+      return `fmt\t/go/src/fmt\tprint.go\nm\t${folder}\tmade.go\nm\t${folder}\tmain.go\n`;
+    }
+    if (line.startsWith("go list")) return "main.go\n";
+    if (line.startsWith("go tool cover")) return counted;
+    if (command[0]!.endsWith("rewriter.exe")) {
+      return JSON.stringify({ "/rewritten.go": command[1] });
+    }
+    if (command[1] !== "build") return;
+    const index = command.find((word) => word.endsWith("overlay.json"));
+    const files: Record<string, string> = index
+      ? JSON.parse(Deno.readTextFileSync(index)).Replace
+      : {};
+    overlay = Object.fromEntries(
+      Object.entries(files).map((
+        [path, file],
+      ) => [basename(path), Deno.readTextFileSync(file)]),
+    );
+    if (failsWith?.test([line, ...Object.values(overlay)].join("\n"))) {
+      throw new Error("# main\nbad");
+    }
+    Deno.writeTextFileSync(command[command.indexOf("-o") + 1]!, program);
+  });
+  const output = join(folder, "node");
+  const text = await compiler.build({
+    source: sourceIn(folder, compiler),
+    target,
+    output,
+    isProbed,
+  });
+  const { line, env } = tools.calls.at(-1)!;
+  const command = line.replace(/ -overlay \S+/, "").replace(
+    `-buildvcs=false -o ${output}`,
+    "OUT",
+  );
+  return { text, command, env, overlay, folder };
+}
+
+posixTest(
+  "Go: each target has its flags, and is built for this machine",
+  async () => {
+    for (
+      const [target, command, text] of [
+        ["plain", "go build OUT .", "go build"],
+        ["race", "go build -race OUT .", "go build -race"],
+        [
+          "debug",
+          "go build -gcflags=all=-N -l -ldflags= -trimpath=false OUT .",
+          "go build without optimization",
+        ],
+      ] as const
+    ) {
+      const { env, folder, ...built } = await build(target);
+      assertEquals(built, { command, text, overlay: {} });
+      assertEquals([env["GOOS"], env["GOARCH"], env["GOTMPDIR"]], [
+        "os",
+        "arch",
+        folder,
+      ]);
+    }
+  },
+);
+
+posixTest(
+  "Go: a build goes without the extras that fail, and says why",
+  async () => {
+    assertEquals(
+      (await build("race", { failsWith: /-race/ })).text,
+      "go build, as -race failed (bad)",
+    );
+    assertEquals(
+      (await build("plain", { isProbed: true, failsWith: /-trimpath=false/ }))
+        .text,
+      "go build but without a probe (adding it failed: bad)",
+    );
+    assertEquals(
+      (await build("wasm-with-switches", { failsWith: /^hold$/m })).text,
+      "GOOS=wasip1 GOARCH=wasm go build but without switches at locks (adding them failed: bad)",
+    );
+    await assertRejects(
+      () => build("debug", { failsWith: /-gcflags/ }),
+      BuildFailure,
+    );
+  },
+);
+
+posixTest(
+  "Go: the probe joins the program's files, and knows the folders of libraries",
+  async () => {
+    const inModule = await build("plain", { isProbed: true });
+    assertEquals(inModule.command, "go build -trimpath=false OUT .");
+    assertStringIncludes(
+      inModule.overlay["gyre_probe.go"]!,
+      '{ "/cache/","/m/vendor/" }',
+    );
+    const loose = await build("plain", {
+      isProbed: true,
+      settings: { GOMOD: "/dev/null", GOMODCACHE: "" },
+    });
+    assertEquals(
+      loose.command,
+      "go build -trimpath=false OUT ./main.go ./gyre_probe.go",
+    );
+    assertStringIncludes(loose.overlay["gyre_probe.go"]!, "string{  }");
+  },
+);
+
+posixTest(
+  "Go: a workspace is turned off for a module that it doesn't list",
+  async () => {
+    const isOff = async (GOMOD: string) =>
+      (await build("plain", { settings: { GOMOD, GOWORK: "/go.work" } }))
+        .env["GOWORK"] === "off";
+    assertEquals([
+      await isOff("/m/go.mod"),
+      await isOff("/listed/go.mod"),
+      await isOff(""),
+    ], [true, false, false]);
+  },
+);
+
+posixTest(
+  "Go: only the user's own files get counters, and locks are recorded only if there are some",
+  async () => {
+    const { overlay } = await build("observed");
+    assertEquals(Object.keys(overlay), ["main.go"]);
+    match(overlay["main.go"]!, /^counted\nvar _gyreCounters0Record /);
+    const counted = "mu.Lock()";
+    assertEquals(
+      (await build("observed", { counted })).overlay["rewritten.go"],
+      "held",
+    );
+    assertEquals(
+      Object.keys(
+        (await build("observed", { counted, failsWith: /^held$/m })).overlay,
+      ),
+      ["main.go"],
+    );
+  },
+);
+
+posixTest(
+  "Go: WebAssembly gets an adapted library, and must not use a missing function",
+  async () => {
+    const { text, env, overlay } = await build("wasm-with-switches");
+    assertEquals(
+      text,
+      "GOOS=wasip1 GOARCH=wasm go build and switches at locks",
+    );
+    assertEquals([env["GOOS"], env["GOARCH"], overlay["rewritten.go"]], [
+      "wasip1",
+      "wasm",
+      "hold",
+    ]);
+    assertEquals(overlay["debug.go"], "func NumCPU() { return 4;\n}\n");
+    const program = "\0os.Pipe\0";
+    const { output } = await assertRejects(
+      () => build("wasm", { program }),
+      BuildFailure,
+    );
+    assertEquals(output, "it uses os.Pipe, which needs a native build");
+    assertEquals((await build("plain", { program })).text, "go build");
+  },
+);
+
+posixTest(
+  "Go: a toolchain in the module cache is used through a link",
+  async () => {
+    const GOROOT = fakeRoot();
+    const { command, env } = await build("wasm", {
+      settings: { GOROOT, GOMODCACHE: join(GOROOT, "..") },
+    });
+    assertEquals([command, env["GOTOOLCHAIN"]], [
+      `${env["GOROOT"]}/bin/go build OUT .`,
+      "local",
+    ]);
+    assertEquals(Deno.readLinkSync(env["GOROOT"]!), GOROOT);
+    assertEquals(replaceableRoot(GOROOT, GOROOT.slice(0, -1)), GOROOT);
+    assert(libraryFiles(GOROOT).has(join(GOROOT, "src/runtime/gyre.go")));
+  },
+);
+
+posixTest(
+  "Go: a named file is built with the shared files first, and a folder means its only program",
+  async () => {
+    const folder = folderWith({
+      "a.go": GO,
+      "b.go": GO,
+      "lib.go": "",
+      "cmd/main.go": GO,
+      "work/go.work": "",
+    });
+    const inputs = (
+      listed: string,
+      file?: string,
+      below: string[] = [],
+      isModule = true,
+    ) =>
+      findInputs(sourceIn(folder, compiler, file), {
+        isModule,
+        list: (args) =>
+          Promise.resolve((args.includes("./...")
+            ? below.map((name) => join(folder, name))
+            : listed.split(" ")).join("\n")),
+      });
+    assertEquals(await inputs("a.go b.go lib.go", "a.go"), [[
+      "./a.go",
+      "./lib.go",
+    ], ["./a.go"]]);
+    assertEquals(await inputs("a.go lib.go", "a.go"), [["."]]);
+    assertEquals(await inputs("a.go lib.go", "b.go"), [["./b.go"]]);
+    assertEquals(await inputs("a.go lib.go", undefined, [], false), [[
+      "./a.go",
+      "./lib.go",
+    ]]);
+    assertEquals(await inputs("lib.go", undefined, ["cmd/main.go", "lib.go"]), [
+      [join(folder, "cmd")],
+    ]);
+    await assertRejects(
+      () => inputs("a.go b.go lib.go", "lib.go"),
+      NotOneProgram,
+      "2 programs",
+    );
+    await assertRejects(
+      () => inputs("", undefined, ["a.go", "b.go"]),
+      NotOneProgram,
+      "b.go",
+    );
+    await assertRejects(
+      () => inputs("lib.go", "lib.go", ["a.go"]),
+      NotOneProgram,
+      "no program",
+    );
+    await assertRejects(
+      () => inputs("", undefined, ["a.go"], false),
+      NotOneProgram,
+      "no program",
+    );
+    const inWorkspace = await findInputs(
+      sourceIn(join(folder, "work"), compiler),
+      {
+        isModule: false,
+        list(args) {
+          if (args.includes("-m")) return Promise.resolve("/module\n");
+          return Promise.resolve(
+            args.includes("/module/...") ? join(folder, "a.go") : "",
+          );
+        },
+      },
+    );
+    assertEquals(inWorkspace, [[folder]]);
+  },
+);
+
+posixTest(
+  "Go: a C compiler that fails on --version still counts as installed",
+  async () => {
+    using tools = fakeTools(([tool]) => {
+      if (tool !== "go") throw new Error("unknown flag");
+      return JSON.stringify({
+        CC: "zig cc",
+        CGO_ENABLED: "0",
+        GOHOSTOS: "linux",
+      });
+    });
+    assertEquals(
+      await adviseOnRaces(sourceIn(".", compiler)),
+      "the race detector needs cgo: set CGO_ENABLED=1",
+    );
+    assertEquals(tools.calls[1]!.line, "zig --version");
+  },
+);

@@ -1,0 +1,201 @@
+/** Folders, the cache of programs, and the errors of tools. */
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { compiler } from "../../../../lib/tools/languages/go/build.ts";
+import {
+  keepProgram,
+  workFolder,
+} from "../../../../lib/tools/languages/shared/cache.ts";
+import {
+  filesIn,
+  isInside,
+  lastChangedMs,
+  pathsIn,
+  startOf,
+} from "../../../../lib/tools/languages/shared/folders.ts";
+import {
+  isOlder,
+  staleBuild,
+} from "../../../../lib/tools/languages/shared/stale.ts";
+import {
+  BuildFailure,
+  NotOneProgram,
+  onlyProgram,
+  ProgramError,
+  runTool,
+  UnreadyProgram,
+} from "../../../../lib/tools/languages/shared/toolchain.ts";
+import { fakeProcesses } from "../../system/fake_processes.ts";
+import {
+  fakeTools,
+  folderWith,
+  posixTest,
+  sourceIn,
+  touch,
+  withVariables,
+} from "../fakes.ts";
+
+const SOURCE = sourceIn(".", compiler);
+
+posixTest(
+  "folders: a search stops at its depth, and at skipped folders",
+  () => {
+    const folder = folderWith({ "a": "", "b/c": "", "b/d/e": "", "x/y": "" });
+    const names = (paths: string[]) =>
+      paths.map((path) => relative(folder, path));
+    assertEquals(
+      names(filesIn(folder, 1, (path) => path.endsWith("/x"))).sort(),
+      ["a", "b/c"],
+    );
+    assertEquals(names(pathsIn(folder)), ["a", "b", "x"]);
+    assertEquals(names(pathsIn(join(folder, "b"), { recursive: true })), [
+      "b/c",
+      "b/d",
+      "b/d/e",
+    ]);
+    assertEquals(["/a", "/a/..b", "/ab"].map((path) => isInside("/a", path)), [
+      true,
+      true,
+      false,
+    ]);
+  },
+);
+
+posixTest("folders: a missing file is empty and old", () => {
+  const folder = folderWith({ long: "x".repeat(300) });
+  const [long, missing] = [join(folder, "long"), join(folder, "missing")];
+  assertEquals([startOf(long).length, startOf(missing).length], [256, 0]);
+  assertEquals([lastChangedMs([long, missing]), lastChangedMs([missing])], [
+    1_000_000,
+    0,
+  ]);
+});
+
+posixTest("a build is stale only if a source is more than 50 ms newer", () => {
+  const source = join(folderWith({ source: "" }), "source");
+  const build = `${source}.out`;
+  assertEquals([999_949, 999_950].map((ms) => isOlder(build, [source], ms)), [
+    true,
+    false,
+  ]);
+  assertEquals(staleBuild("a"), { file: "a", step: "Build it again" });
+  assertEquals(staleBuild("a", "make", "b").step, "Run this in b:\n  make");
+});
+
+posixTest(
+  "the cache names a program by its contents, and removes those that nobody uses",
+  async () => {
+    const cache = folderWith({ "gyre/programs/sha-old/node": "" });
+    using _ = withVariables({ XDG_CACHE_HOME: cache });
+    const keep = (text: string) =>
+      keepProgram((path) => Deno.writeTextFile(path, text));
+    const first = await keep("a");
+    const second = await keep("b");
+    assertEquals(
+      relative(cache, first),
+      "gyre/programs/sha-ca978112ca1bbdca/node",
+    );
+    Deno.removeSync(first);
+    assertEquals(await keep("a"), first);
+    assertEquals([first, second].map((path) => Deno.readTextFileSync(path)), [
+      "a",
+      "b",
+    ]);
+    assertEquals(
+      pathsIn(dirname(dirname(first))),
+      [second, first].map((path) => dirname(path)),
+    );
+    assertEquals(pathsIn(dirname(second)).map((path) => basename(path)), [
+      `${Deno.pid}`,
+      "node",
+    ]);
+  },
+);
+
+posixTest(
+  "the cache removes a work folder after 14 days without a build",
+  () => {
+    using _ = withVariables({ XDG_CACHE_HOME: folderWith() });
+    const folders = [13.9, 14.1].map((days) => ({
+      days,
+      path: workFolder("tool", `${days}`),
+    }));
+    const used = workFolder("tool", "used");
+    touch(used, 0);
+    for (const { days, path } of folders) {
+      const time = new Date(Date.now() - days * 24 * 3600_000);
+      Deno.utimeSync(path, time, time);
+    }
+    assertEquals(workFolder("tool", "used"), used);
+    assert(existsSync(used));
+    assertEquals(folders.map(({ path }) => existsSync(path)), [true, false]);
+  },
+);
+
+posixTest(
+  "a tool runs in the source's folder, and its failure has its stderr",
+  async () => {
+    using tools = fakeTools(([, word]) => {
+      if (word === "fail") throw new Error("bad\n");
+      return word;
+    });
+    assertEquals(await runTool(SOURCE, ["tool", "out"], { A: "1" }), "out");
+    assertEquals([tools.calls[0]!.env["A"], tools.calls[0]!.env["PWD"]], [
+      "1",
+      ".",
+    ]);
+    const failure = await assertRejects(
+      () => runTool(SOURCE, ["tool", "fail"]),
+      BuildFailure,
+      "tool",
+    );
+    assertEquals(failure.output, "bad");
+  },
+);
+
+posixTest(
+  "a tool that is missing differs from one that can't be started",
+  async () => {
+    for (
+      const [code, problem] of [["ENOENT", "is not in the PATH"], [
+        "EACCES",
+        "can't be started (no)",
+      ]]
+    ) {
+      using _ = fakeProcesses((child) => {
+        child.pid = undefined;
+        queueMicrotask(() =>
+          child.emit("error", Object.assign(new Error("no"), { code }))
+        );
+      });
+      await assertRejects(
+        () => runTool(SOURCE, ["go"]),
+        ProgramError,
+        `src is source code, but go ${problem}: install it`,
+      );
+    }
+  },
+);
+
+Deno.test("a source must have a program", () => {
+  assertEquals(onlyProgram(SOURCE, [7], String), 7);
+  assertThrows(
+    () => onlyProgram(SOURCE, [], String),
+    NotOneProgram,
+    "src has no program",
+  );
+});
+
+posixTest("the errors of programs name the choices, or the next step", () => {
+  assertThrows(
+    () => onlyProgram(SOURCE, ["b", "a"], String),
+    NotOneProgram,
+    "src has 2 programs: name one of a, b",
+  );
+  const { message, lack } = new UnreadyProgram("a.zig", "a build");
+  assertEquals([lack, message], [
+    "a build",
+    "a.zig needs a build. Build an executable program or script, and name that with --bin",
+  ]);
+});

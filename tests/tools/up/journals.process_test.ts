@@ -1,0 +1,138 @@
+/** The changes that `gyre up` makes to a node's journal before its start. */
+import {
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
+import { join } from "node:path";
+import type { Presence } from "../../../lib/protocols/nats/presence.ts";
+import { clusterNameOf } from "../../../lib/protocols/raft/identity.ts";
+import { labelJournal } from "../../../lib/tools/up/journal_label.ts";
+import { Recovery } from "../../../lib/tools/up/recovery.ts";
+import { test } from "../../support/permissions.ts";
+import { folderWith } from "../languages/fakes.ts";
+import { announced } from "./announcements.ts";
+
+const nodeIds = ["n1", "n2", "n3"];
+const BLANK = { waiting: "no data", pendingRpcs: 0, ageMs: 0 };
+
+/** Returns a folder with a recorded journal. */
+function recorded(id: string) {
+  const journal = Deno.readFileSync(new URL(`recorded/${id}`, import.meta.url));
+  return folderWith({ [id]: journal });
+}
+
+/** Prepares a node with `--recover n1@CLUSTER`. `others` gets the node's own announcement. */
+function recovering(
+  id: string,
+  directory: string,
+  cluster: string,
+  others: (own: Presence) => Presence[] = () => [],
+) {
+  const source = { id: "n1", cluster, number: 1 };
+  const printed: string[] = [];
+  const recovery: Recovery = new Recovery({
+    ...{ id, directory, nodeIds, source },
+    print: (text) => printed.push(text),
+    running() {
+      const own = { ...announced({ ids: id })[0], source, ...recovery.state };
+      return [own, ...others(own)];
+    },
+  });
+  return { recovery, printed };
+}
+
+/** Reads the name of the recorded cluster from the message about another one. */
+async function oldCluster() {
+  const { recovery, printed } = recovering("n1", recorded("n1"), "other");
+  await recovery.prepare();
+  return /^--recover has no effect, as the journal is of cluster (\w+), not other$/
+    .exec(printed.join())![1]!;
+}
+
+function blank(ids: string) {
+  return announced({ ids }).map((node) => ({ ...node, replica: BLANK }));
+}
+
+test("--recover: the source continues under a new id, and only once", async () => {
+  const [directory, old] = [recorded("n1"), await oldCluster()];
+  const { recovery, printed } = recovering(
+    "n1",
+    directory,
+    old,
+    () => blank("n2,n3"),
+  );
+  await recovery.prepare();
+  assertStringIncludes(
+    printed.at(-1)!,
+    "warning: the cluster continues from this journal",
+  );
+  assertEquals(printed.join().includes("is newer"), false);
+  assertEquals(clusterNameOf(recovery.state.journal!.cluster) === old, false);
+  const again = recovering("n1", directory, old);
+  await again.recovery.prepare();
+  assertStringIncludes(
+    again.printed.join(),
+    `not ${old}: the recovery is done, so leave it out`,
+  );
+});
+
+test("--recover: an old member sets its journal aside for the successor, and a stranger is told how to", async () => {
+  const [directory, old] = [recorded("n2"), await oldCluster()];
+  const stranger = recovering("n2", directory, "other");
+  await stranger.recovery.prepare();
+  assertStringIncludes(
+    stranger.printed.join(),
+    "to give up its data for that of n1, start n2 with a new directory",
+  );
+  const { recovery } = recovering(
+    "n2",
+    directory,
+    old,
+    () => announced({ ids: "n1", cluster: "new", from: old }),
+  );
+  await recovery.prepare();
+  assertEquals(recovery.state.journal, undefined);
+  const empty = recovering("n2", directory, "other");
+  await empty.recovery.prepare();
+  assertEquals(empty.printed, []);
+});
+
+test("--recover: a source without data fails, unless a cluster runs", async () => {
+  const prepare = async (others: Presence[]) => {
+    const { recovery, printed } = recovering(
+      "n1",
+      folderWith(),
+      "old",
+      () => others,
+    );
+    await recovery.prepare();
+    return printed;
+  };
+  await assertRejects(
+    () => prepare(blank("n2,n3")),
+    Error,
+    "--recover finds no data of n1 in ",
+  );
+  assertEquals(await prepare(announced({ ids: "n2", cluster: "new" })), [
+    "--recover has no effect, as the cluster has a new id: leave it out",
+  ]);
+  assertEquals(await prepare(announced({ ids: "n2,n3", cluster: "old" })), [
+    "--recover has no effect, as the running nodes can elect a leader: leave it out",
+  ]);
+});
+
+test("a journal keeps its workload, unless it is about to be set aside or doesn't exist", () => {
+  const directory = join(folderWith(), "journals");
+  const label = (workload: string, isNew = false) => {
+    labelJournal(directory, "n1", workload, isNew);
+    return Deno.readTextFileSync(join(directory, "n1.workload"));
+  };
+  assertEquals([label("a"), label("b")], ["a\n", "b\n"]);
+  Deno.writeTextFileSync(join(directory, "n1"), "");
+  assertThrows(() => label("c"), Error, "has the data of b, not of c");
+  assertEquals([label("b"), label("c", true)], ["b\n", "c\n"]);
+  Deno.removeSync(join(directory, "n1.workload"));
+  assertEquals(label("d"), "d\n");
+});
