@@ -28,7 +28,10 @@ import { ProgramError, shownPath, UnreadyProgram } from "./shared/toolchain.ts";
 const SKIPPED =
   /^(\.(?!stack-work$|build$).*|node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?)$/;
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
-/** Matches the output folders in a path, such as "build/" or "bin/Debug/net8.0/". They don't identify a program. */
+/**
+ * Matches the output folders in a path, such as "build/" or "bin/Debug/net8.0/".
+ * They don't identify a program.
+ */
 const OUTPUT =
   /(?<=^|\/)((dist-newstyle|\.stack-work|\.build|bin(?=\/(debug|release)))\/.*|_build\/\w+|zig-out|(cmake-)?build[^/]*|out|dist|target|bin|debug|release)\//gi;
 const LIBRARY = /\.(so[.\d]*|dylib|dll|o|cmxs)$/;
@@ -68,25 +71,28 @@ export function executablesIn(folder: string): Executable[] {
 
 /** Says whether an executable is older than its source. */
 export function staleExecutable(path: string): StaleBuild | undefined {
+  const { sources, command, root } = findSources(path);
+  if (!isOlder(path, sources, builtMs(path))) return undefined;
+  return staleBuild(path, command, root);
+}
+
+/** Returns the sources whose edits would outdate a program, and the command that would then build it. */
+function findSources(
+  path: string,
+): { sources: string[]; command?: string | undefined; root?: string } {
+  if (!isExecutable(path)) return { sources: listedSources(path) };
   const { dir, name } = parse(path);
-  const check = (sources: string[], command?: string, root = dir) =>
-    isOlder(path, sources, builtMs(path))
-      ? staleBuild(path, command, root)
-      : undefined;
-  if (!isExecutable(path)) return check(listedSources(path));
   for (const tool of toolsFor(dir)) {
     const edited = editedSince(path, tool);
     if (edited.length === 0) continue;
-    return check(
-      keepAffecting(path, edited, tool.root),
-      tool.command,
-      tool.root,
-    );
+    const { command, root } = tool;
+    return { sources: keepAffecting(path, edited, root), command, root };
   }
   const source = pathsIn(dir).find((file) =>
     FOREIGN.test(file) && parse(file).name === name
   );
-  return source ? check([source], compilerCommand(source)) : undefined;
+  if (source === undefined) return { sources: [] };
+  return { sources: [source], command: compilerCommand(source), root: dir };
 }
 
 /** Returns the source files of a project that are newer than an executable. */

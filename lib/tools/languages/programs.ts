@@ -164,7 +164,10 @@ function projectRootOf(source: string): string | undefined {
     ?.root;
 }
 
-/** Returns the sources that a project's executables stand for. If some programs aren't built, no main file is among them. */
+/**
+ * Returns the sources that a project's executables stand for. If some programs
+ * aren't built, no main file is among them.
+ */
 function builtSources(
   sources: readonly string[],
   executableCount: number,

@@ -178,7 +178,10 @@ export interface Scripts {
     env: Variables,
     interpreter?: string,
   ): ImportRoot | undefined;
-  /** Removes the cached code that the interpreter would run in place of edited source. The file may be in any language. */
+  /**
+   * Removes the cached code that the interpreter would run in place of edited
+   * source. The file may be in any language.
+   */
   removeStaleCaches?(file: string, env: Variables): void;
   /** Returns the project's own copy of the usual interpreter, if it has one. */
   interpreterOf?(path: string, env: Variables): string | undefined;
@@ -188,7 +191,10 @@ export interface Scripts {
   forMaelstrom?: string;
   /** The interpreter's names on Windows, the preferred one first, if the usual one may be missing there. */
   aliases?: readonly string[];
-  /** A program on stdin with which the interpreter prints its own path in UTF-8. Its name may stand for a shim or a launcher. */
+  /**
+   * A program on stdin with which the interpreter prints its own path in UTF-8.
+   * Its name may stand for a shim or a launcher.
+   */
   printsPath?: string;
 }
 
@@ -382,7 +388,10 @@ export interface Probe {
     folder: string,
     program: ProbedProgram,
   ): (env: Variables) => Variables;
-  /** Returns a command that must start in place of the program, if there is one. It may write a script into the same folder. */
+  /**
+   * Returns a command that must start in place of the program, if there is one. It
+   * may write a script into the same folder.
+   */
   wrap?(folder: string, program: ProbedProgram): NodeCommand | undefined;
   /** The signal that asks for a report, if the runtime has a report of its own. */
   signal?: "SIGQUIT";
@@ -472,7 +481,10 @@ export interface LeakyLibrary {
   language: "Go" | "Rust";
   /** A text that only programs with that leak contain. */
   mark: string;
-  /** Matches {@linkcode Site.calls} only for the library's table and its entries, and captures the function's name. */
+  /**
+   * Matches {@linkcode Site.calls} only for the library's table and its entries,
+   * and captures the function's name.
+   */
   calls: RegExp;
   /** Explains the leak. `call` is the name that `calls` has captured, if any. */
   cause(call?: string): string;

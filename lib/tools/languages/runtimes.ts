@@ -21,7 +21,10 @@ import type {
 } from "./runtime.ts";
 import { rust } from "./rust/rust.ts";
 
-/** The first runtime that recognizes a file wins. Interpreters come first, as they are written in the other languages. */
+/**
+ * The first runtime that recognizes a file wins. Interpreters come first, as they
+ * are written in the other languages.
+ */
 export const RUNTIMES: readonly Runtime[] = [
   python,
   jvm,

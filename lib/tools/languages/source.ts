@@ -4,7 +4,10 @@ import { basename, dirname } from "node:path";
 import type { Compiler, Source } from "./runtime.ts";
 import { all } from "./runtimes.ts";
 
-/** Matches the text of a binary or a script. A shell can run a Go file that starts with a comment such as `//usr/bin/env go run`. */
+/**
+ * Matches the text of a binary or a script. A shell can run a Go file that starts
+ * with a comment such as `//usr/bin/env go run`.
+ */
 const RUNNABLE = /^(#!\s*\/|\/\/+usr\/bin\/)|\0/;
 
 /** Returns the source at a path; `undefined` for anything else. */

@@ -11,7 +11,10 @@ export function interruptAll(): void {
   everything.abort();
 }
 
-/** Calls a function when the user interrupts, in place of ending the process. Returns a function that undoes this. */
+/**
+ * Calls a function when the user interrupts, in place of ending the process.
+ * Returns a function that undoes this.
+ */
 export function onInterrupt(listener: () => void): () => void {
   for (const signal of SIGNALS) process.once(signal, listener);
   return () => {

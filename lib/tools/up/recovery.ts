@@ -35,7 +35,10 @@ import type { SpentValuesOptions } from "./spent_values.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
-/** The time that the source waits for further nodes once it has a majority, in ms. Their journals may make a recovery needless. */
+/**
+ * The time that the source waits for further nodes once it has a majority, in ms.
+ * Their journals may make a recovery needless.
+ */
 const GRACE_MS = 2000;
 
 /** A node that is about to start, and its surroundings. */
@@ -54,11 +57,9 @@ export function describeWait(
     ? `${missing} more of ${awaited}`
     : awaited;
   const text = `waits for ${who} to start with the same --recover`;
-  return strangers.length === 0
-    ? text
-    : `${text}. Another cluster runs on ${
-      joinWithAnd(strangers)
-    }: to give up its data, stop it, then use new directories there`;
+  if (strangers.length === 0) return text;
+  const others = joinWithAnd(strangers);
+  return `${text}. Another cluster runs on ${others}: to give up its data, stop it, then use new directories there`;
 }
 
 /** Examines the old cluster as if the waiting nodes had started with their journals. */
@@ -215,9 +216,8 @@ export class Recovery {
   /** Explains that the journal is not of the cluster that the value names. */
   #skipOtherCluster({ cluster, founders }: RaftState): void {
     const { id, source, running } = this.#options;
-    const reason = `the journal is of cluster ${
-      clusterNameOf(cluster)
-    }, not ${source.cluster}`;
+    const name = clusterNameOf(cluster);
+    const reason = `the journal is of cluster ${name}, not ${source.cluster}`;
     if (findRecoverySource(founders)?.cluster === source.cluster) {
       this.#skip(`${reason}: the recovery is done, so leave it out`);
     } else if (id === source.id || isSpent(source, running())) {

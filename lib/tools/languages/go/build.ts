@@ -94,7 +94,10 @@ function reasonOf({ output }: BuildFailure): string | undefined {
   return output.split("\n").find((line) => line[0] !== "#");
 }
 
-/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An observed one may only count lines. */
+/**
+ * The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An
+ * observed one may only count lines.
+ */
 async function buildTarget(order: BuildOrder): Promise<string> {
   const { target } = order;
   const job = await prepare(order);
@@ -142,7 +145,8 @@ async function prepare(order: BuildOrder): Promise<Job> {
   );
   // The user's own variables may be set for another system.
   const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
-  const env: Record<string, string> = { ...isWasm ? WASM : host };
+  const platform = isWasm ? WASM : host;
+  const env: Record<string, string> = { ...platform };
   if (await isOutsideWorkspace(source, settings)) env["GOWORK"] = "off";
   const choices = await findInputs(source, {
     isModule: isManifest(settings.GOMOD),

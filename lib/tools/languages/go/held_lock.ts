@@ -4,6 +4,7 @@ import { textOf } from "../shared/folders.ts";
 
 const LOCK = /^([\w.[\]]+)\.(R?)Lock\(\)/;
 const UNLOCK = /^([\w.[\]]+)\.R?Unlock\(\)/;
+/** Matches a statement that leaves its block. An unlock just before it doesn't affect the code below. */
 const LEAVES = /^(return|continue|break|panic)\b/;
 const FUNCTION_START = /\bfunc\b.*\{$/;
 /** Matches an empty line, a comment or a label, whose indentation says nothing about its block. */
@@ -29,7 +30,11 @@ export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
   return undefined;
 }
 
-/** @param released Collects the mutexes that may have been unlocked on the way to the access. */
+/**
+ * Searches upwards from a line to the start of its function, for a lock that is still held.
+ *
+ * @param released Collects the mutexes that may have been unlocked on the way to the access.
+ */
 function lockAbove(
   source: readonly string[],
   line: number,

@@ -62,7 +62,10 @@ export async function findInputs(
   return [[onlyProgram(source, programs, (path) => path)]];
 }
 
-/** Returns the folder of each program in a module or a workspace. Programs that share a folder are named by their files. */
+/**
+ * Returns the folder of each program in a module or a workspace. Programs that
+ * share a folder are named by their files.
+ */
 async function programsBelow(
   folder: string,
   { isModule, list }: Packages,

@@ -118,7 +118,10 @@ export class LineTable {
     return [...frames, this.#frame(record, offset, record + FUNCTION.name)];
   }
 
-  /** Returns the files of the user's packages. One whose functions are all inlined is only in the table of files. */
+  /**
+   * Returns the files of the user's packages. One whose functions are all inlined
+   * is only in the table of files.
+   */
   ownFiles(): string[] {
     const frames = this.#records().filter((record) =>
       this.#int(record + FUNCTION.files) !== 0
@@ -195,7 +198,10 @@ export class LineTable {
     return offset === NO_DATA ? undefined : offset;
   }
 
-  /** Looks up an instruction in a table. Each entry has a change of the value, and the length for which that holds. */
+  /**
+   * Looks up an instruction in a table. Each entry has a change of the value, and
+   * the length for which that holds.
+   */
   #value(tableField: number, offset: number): number {
     if (this.#int(tableField) === 0) return -1;
     let at = this.#table(MODULE.values) + this.#int(tableField);

@@ -12,7 +12,10 @@ import {
 import { MAELSTROM } from "./stacks.ts";
 import { buildInfoOf, functionsOf } from "./tables.ts";
 
-/** The lines of the build information that name a module on the user's disk: its own, one of its workspace, or a replaced one. */
+/**
+ * The lines of the build information that name a module on the user's disk: its
+ * own, one of its workspace, or a replaced one.
+ */
 const OWN_MODULE =
   /^(?:mod\t(\S+)|dep\t(\S+)\t(?:\(devel\)|.*\n=>\t[^\t]+\t\(devel\)))/gm;
 /** `lock xadd`, with which Go takes a read lock. With a -1 just before, it releases a lock. */

@@ -17,7 +17,10 @@ export const ADDED_FILE = "gyre_switches.go";
 const PROBE_FILE = "gyre_probe.go";
 const PACKAGES =
   "archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|flag|fmt|hash|html|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unicode|unique|weak";
-/** The standard library may be in any folder, and a user's module may be called "log". So both the name and the file must match. */
+/**
+ * The standard library may be in any folder, and a user's module may be called
+ * "log". So both the name and the file must match.
+ */
 const STANDARD_NAME = RegExp(`^((${PACKAGES})[./]|\\w+$)`);
 const STANDARD_FILE = RegExp(`(^|/src/)(${PACKAGES})/`);
 /**
@@ -146,7 +149,10 @@ function callOf({ symbol }: GoFrame): string {
   return symbol.replace(MAELSTROM, "maelstrom.").replace(/\(\*(\w+)\)/, "$1");
 }
 
-/** Go preempts its goroutines before it prints them, so "runnable" ones count unless one of the user's still runs. */
+/**
+ * Go preempts its goroutines before it prints them, so "runnable" ones count
+ * unless one of the user's still runs.
+ */
 function running(goroutines: readonly string[][]): string[][] {
   const onCore = goroutines.filter((lines) =>
     readHeading(lines).state.startsWith("running") &&

@@ -51,7 +51,10 @@ async function rewrite(
   return new Map(Object.entries(JSON.parse(json)));
 }
 
-/** Returns the path of the rewriter. It is built once for each version of Go, as it must read that version's compiled packages. */
+/**
+ * Returns the path of the rewriter. It is built once for each version of Go, as it
+ * must read that version's compiled packages.
+ */
 async function buildRewriter(
   source: Source,
   env: Record<string, string>,

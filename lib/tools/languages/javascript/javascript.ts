@@ -17,7 +17,10 @@ const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
 /** A frame of a stack, such as "    at send (/src/node.js:3:7)". */
 const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
-/** Matches an unhandled rejection in the log of Gyre's library, or another error that has a line of the user's code. */
+/**
+ * Matches an unhandled rejection in the log of Gyre's library, or another error
+ * that has a line of the user's code.
+ */
 const LIBRARY_ERROR =
   /^[^:]* error: (a promise that nobody handles failed: .*|(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\))$/;
 /** The place that Gyre's library adds to such a line, such as " (/src/node.js:3:7)". */

@@ -87,7 +87,10 @@ function asFirstLine(script: Script): Launch {
   return launched;
 }
 
-/** Returns the project's command for a script. The start script also lends its flags to other files in its language. */
+/**
+ * Returns the project's command for a script. The start script also lends its
+ * flags to other files in its language.
+ */
 function findStartCommand(
   { path, named }: ScriptFile,
   project: Project,
@@ -175,11 +178,9 @@ function asNodeModule(script: Script): Launch {
     const config = fileURLToPath(new URL("../deno.json", LIB_URL));
     return servingNode(path, withDeno(script, [["--config", config]]));
   }
-  const problem = `${
-    shownPath(path)
-  } only exports a node, and its project lacks @gyre/node`;
+  const shown = shownPath(path);
   throw new ProgramError(
-    `${problem}: install the project's packages, create a project with gyre new, or use gyre sim --node`,
+    `${shown} only exports a node, and its project lacks @gyre/node: install the project's packages, create a project with gyre new, or use gyre sim --node`,
   );
 }
 

@@ -65,7 +65,10 @@ function readModules(
   return { files: [...files], texts, specifiers };
 }
 
-/** Returns the file that an import of a path means. The path may lack its extension, or name the compiler's output. */
+/**
+ * Returns the file that an import of a path means. The path may lack its
+ * extension, or name the compiler's output.
+ */
 export function moduleAt(path: string): string | undefined {
   return [...ENDINGS.map((ending) => path + ending), path.replace(/js$/, "ts")]
     .find(isFile);

@@ -12,9 +12,13 @@ import {
   type Project,
 } from "./project.ts";
 
-/** Matches a script that starts its node itself. */
+/**
+ * Matches a script that starts its node itself, with a line such as "await
+ * node.run()" or "if (import.meta.main)".
+ */
 export const STARTS_NODE: RegExp =
   /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^require\(.*\.on\(|^if \((import\.meta|require)\.main\b/m;
+/** The two ways to export a node: as `setUp`, or as a default function that takes a `node`. */
 const NAMED_EXPORT = /^export (.*|\{[^}]*)\bsetUp\b/m;
 const DEFAULT_EXPORT = /^export default [\w ]*\(\s*(node|\w+: Node)\b/m;
 const STDIO = `${GYRE_PACKAGE}/stdio`;

@@ -45,7 +45,10 @@ export const RUNNERS: Readonly<Record<string, Runner>> = {
   },
 };
 
-/** Returns the variables that name a project's settings. Tools look for those in the working directory, but a node starts elsewhere. */
+/**
+ * Returns the variables that name a project's settings. Tools look for those in
+ * the working directory, but a node starts elsewhere.
+ */
 export function settingsOf(
   { folder }: Project,
   flags: readonly Flag[],

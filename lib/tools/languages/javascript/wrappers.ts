@@ -1,4 +1,7 @@
-/** Shell scripts that take the place of `deno` and `node`, as their permissions would stop a probe or an observer. */
+/**
+ * Shell scripts that take the place of `deno` and `node`, as their permissions
+ * would stop a probe or an observer.
+ */
 import { quotedForSh } from "../../../util/shell.ts";
 
 /** The paths and the variable that a preloaded script needs. */
@@ -85,7 +88,10 @@ exec ${quotedForSh(node)} "$@"
 `;
 }
 
-/** Adds permissions to Deno's arguments, for Windows, which can't run the script above. A node that has chosen some of them keeps its choice. */
+/**
+ * Adds permissions to Deno's arguments, for Windows, which can't run the script
+ * above. A node that has chosen some of them keeps its choice.
+ */
 export function withPermissions(
   args: readonly string[],
   access: Access,
@@ -104,7 +110,10 @@ export function withPermissions(
   return [command, ...sys, ...added, ...rest];
 }
 
-/** Returns the flag that grants one kind of access. A path with a comma gets none, as Deno would split it into a list. */
+/**
+ * Returns the flag that grants one kind of access. A path with a comma gets none,
+ * as Deno would split it into a list.
+ */
 function permissionFlag(
   name: keyof Access,
   access: Access,

@@ -49,7 +49,10 @@ export function readJar(path: string): Jar | undefined {
   }
 }
 
-/** Returns the classes that the user's code refers to. Libraries have optional dependencies, so their classes aren't followed. */
+/**
+ * Returns the classes that the user's code refers to. Libraries have optional
+ * dependencies, so their classes aren't followed.
+ */
 function neededClasses(mainClass: string, files: ZipFiles): string[] {
   const needed = new Set([mainClass.replaceAll(".", "/")]);
   // The loop also visits the names that it adds.

@@ -1,5 +1,4 @@
 /** Java, and the other languages of its virtual machine. */
-
 import type {
   Crash,
   Frame,
@@ -14,12 +13,16 @@ import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
-/** Captures the method, the file and the line in a frame such as "\tat java.base/java.lang.Thread.run(Thread.java:840)". */
+/**
+ * Captures the method, the file and the line in a frame such as "\tat
+ * java.base/java.lang.Thread.run(Thread.java:840)".
+ */
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
 /** The launcher prints this without a stack, below a line that gives no reason. */
 const WRONG_VERSION = /^\tjava\.lang\.UnsupportedClassVersionError: /;
+/** Captures a method that takes a lock, such as "ReentrantLock.lock". */
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
 /** Without these, the JVM would read the machine's load, and name a file after its process id. */

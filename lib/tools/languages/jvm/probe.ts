@@ -5,7 +5,10 @@ import { AGENT_HEADING, agentFor } from "./agent.ts";
 
 export const JAVA = "Java";
 
-/** With these, SIGQUIT also collects garbage and counts the objects of each class. After `-Xrs`, it would end the node. */
+/**
+ * With these, SIGQUIT also collects garbage and counts the objects of each class.
+ * After `-Xrs`, it would end the node.
+ */
 const HISTOGRAM =
   "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
 /** A row with its objects and bytes, such as "   1:   2048   65536  java.util.HashMap$Node". */

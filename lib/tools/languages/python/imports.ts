@@ -22,7 +22,8 @@ export function importRootOf(
 ): ImportRoot | undefined {
   const text = textOf(path);
   if (text.includes("sys.path")) return undefined;
-  const [own, ...outer] = ancestorsOf(dirname(path));
+  const own = resolve(dirname(path));
+  const outer = ancestorsOf(own).slice(1);
   const names = [...text.matchAll(IMPORT)].flatMap(([, name]) => name ?? []);
   const hasRelativeImport = names.includes("");
   if (hasRelativeImport) {

@@ -39,6 +39,7 @@ export const python: Runtime = {
   blindSpots,
   scripts: {
     files: /\.py$/,
+    // A guard of the main file, a loop, or a call such as `node.run()`, all without indentation.
     main:
       /^(if __name__|for .*stdin|while |([\w.()]+\.)?(main|run|serve|start|loop)\w*\()/m,
     interpreter: ["python3"],

@@ -80,7 +80,10 @@ function listPrograms({ packages }: Metadata): Program[] {
   );
 }
 
-/** Returns the programs that a source may mean. As for `cargo run`, a folder's own package comes first, and examples come last. */
+/**
+ * Returns the programs that a source may mean. As for `cargo run`, a folder's own
+ * package comes first, and examples come last.
+ */
 function namedBy({ folder, file }: Source, programs: Program[]): Program[] {
   if (file !== undefined) {
     return programs.filter((program) => program.file === join(folder, file));

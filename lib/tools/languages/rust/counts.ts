@@ -94,7 +94,10 @@ export async function countsOf(
   return undefined;
 }
 
-/** Returns the installations of LLVM to try: the toolchain's llvm-tools, Debian's packages, and any other in the PATH. */
+/**
+ * Returns the installations of LLVM to try: the toolchain's llvm-tools, Debian's
+ * packages, and any other in the PATH.
+ */
 async function findLlvms(source: Source): Promise<Llvm[]> {
   const libraries = await runTool(source, ["rustc", "--print=target-libdir"]);
   const versions = await runTool(source, ["rustc", "-vV"]);

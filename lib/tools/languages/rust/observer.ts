@@ -132,7 +132,10 @@ export function threadsIn(
     }));
 }
 
-/** Joins the writes to whole lines. Rust buffers a short line until its end, so a long line gets the stack of its end, too. */
+/**
+ * Joins the writes to whole lines. Rust buffers a short line until its end, so a
+ * long line gets the stack of its end, too.
+ */
 export function writesIn(
   entries: readonly Entry[],
   framesOf: (entry: Entry) => Frame[],
@@ -151,7 +154,10 @@ export function writesIn(
   return { stacks, writes };
 }
 
-/** Returns the entries with output. Tokio writes in a thread of its own, so only its copies have the sender's stack. */
+/**
+ * Returns the entries with output. Tokio writes in a thread of its own, so only
+ * its copies have the sender's stack.
+ */
 function outputIn(
   entries: readonly Entry[],
   framesOf: (entry: Entry) => Frame[],

@@ -18,6 +18,7 @@ const LIBRARY_CRATE = /^(std|core|alloc|tokio|parking_lot(_core)?)(::|$)/;
 const OWN_LOCKS =
   /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)|^parking_lot(_core)?::|^tokio::(?!(.*::)?task)/;
 const PANIC = /^thread '.*panicked at/;
+/** The end of a heading such as "thread 'main' panicked at src/main.rs:3:5:". */
 const PANIC_PLACE = /panicked at (.+\.rs):(\d+):\d+:$/;
 /** The id differs in each run, so equal errors would look different. */
 const THREAD_ID = / \(\d+\)(?= panicked at)/;

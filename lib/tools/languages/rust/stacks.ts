@@ -39,7 +39,10 @@ interface OwnCall {
   name: string;
 }
 
-/** Returns the user's calls at a write. There are none if the user's `BufWriter` has overflowed, because it then writes earlier messages. */
+/**
+ * Returns the user's calls at a write. There are none if the user's `BufWriter`
+ * has overflowed, because it then writes earlier messages.
+ */
 export function senderOf(frames: readonly Frame[]): Stack {
   const overflow = frames.findLastIndex(({ name }) =>
     /\bwrite(_all)?_cold\b/.test(name)
@@ -55,7 +58,10 @@ export function waitingOf(threads: readonly Thread[]): Stack[] {
   return threads.filter(isStuck).map(({ frames }) => ownCalls(frames));
 }
 
-/** Returns the stack that computes. With several functions, any of them may be the one that loops, so there is no answer. */
+/**
+ * Returns the stack that computes. With several functions, any of them may be the
+ * one that loops, so there is no answer.
+ */
 export function runningOf(threads: readonly Thread[]): Stack | undefined {
   const stacks = threads
     .filter(({ frames, isBlocked }) =>
@@ -88,7 +94,10 @@ function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
   return !/\.recv|stdin/.test(statement);
 }
 
-/** Whether the last line receives from a channel that was made for one use. A channel for work is older than its loop. */
+/**
+ * Whether the last line receives from a channel that was made for one use. A
+ * channel for work is older than its loop.
+ */
 function awaitsReply(lines: readonly string[]): boolean {
   const start = lines.findLastIndex((text) =>
     LOOP.test(text) || FUNCTION_START.test(text)

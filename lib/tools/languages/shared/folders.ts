@@ -1,5 +1,4 @@
 /** Reads the files and folders of the user's project. Missing and unreadable files count as empty. */
-import type { NonEmpty } from "../../../util/non_empty.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { Buffer } from "node:buffer";
 import {
@@ -17,7 +16,7 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 const MAX_FIRST_LINE = 256;
 
 /** Returns a folder and those that contain it, the nearest first. */
-export function ancestorsOf(folder: string): NonEmpty<string> {
+export function ancestorsOf(folder: string): string[] {
   const path = resolve(folder);
   return dirname(path) === path
     ? [path]

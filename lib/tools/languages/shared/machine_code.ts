@@ -81,7 +81,10 @@ export function hexAt(bytes: Buffer, at: number, length = 4): string {
   return bytes.toString("hex", at, at + length);
 }
 
-/** Resolves the relative address in the last four bytes of an instruction to an offset in `bytes`. It is NaN if they are cut off. */
+/**
+ * Resolves the relative address in the last four bytes of an instruction to an
+ * offset in `bytes`. It is NaN if they are cut off.
+ */
 export function targetOf(bytes: Buffer, at: number): number {
   return at + 4 > bytes.length ? NaN : at + 4 + bytes.readInt32LE(at);
 }

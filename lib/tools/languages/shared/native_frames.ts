@@ -47,7 +47,10 @@ export async function framesAt(
   return parseAddr2line(stdout);
 }
 
-/** Parses the output of `addr2line`. Each address is followed by two lines for each frame: its function and its place. */
+/**
+ * Parses the output of `addr2line`. Each address is followed by two lines for each
+ * frame: its function and its place.
+ */
 export function parseAddr2line(output: string): Map<number, Frame[]> {
   const framesByAddress = new Map<number, Frame[]>();
   for (const block of output.split(/^0x/m).slice(1)) {

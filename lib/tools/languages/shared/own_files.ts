@@ -1,7 +1,6 @@
 /** The one rule that tells the user's source files from installed packages, and from any copy of Gyre. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-
 import { memoized } from "../../../util/memoized.ts";
 import { LIB_URL } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";

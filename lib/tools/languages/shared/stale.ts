@@ -30,7 +30,10 @@ export function staleBuild(
   return { file: relative(".", path), step };
 }
 
-/** Whether no file has changed since the build was committed. Their times then show only the order of a checkout. */
+/**
+ * Whether no file has changed since the build was committed. Their times then show
+ * only the order of a checkout.
+ */
 function areAsCommitted(build: string, sources: readonly string[]): boolean {
   const cwd = nearestWith(dirname(build), [".git"]);
   if (cwd === undefined) return false;
