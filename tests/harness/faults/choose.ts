@@ -5,6 +5,8 @@ import type { Checkout } from "./checkout.ts";
 import type { Fault } from "./fault.ts";
 import { listFaults } from "./list_faults.ts";
 
+export const PRODUCT_FOLDERS: readonly string[] = ["lib", "playground"];
+
 /** Faults in these files would change nothing that runs. */
 const NOT_CODE = /\.d\.ts$|\/embedded\/|^lib\/util\/embedded\.ts$/;
 
@@ -29,10 +31,15 @@ export function isWithin(file: string, path: string): boolean {
   return file === path || file.startsWith(`${path}/`);
 }
 
+/** Whether a file belongs to the code that users run, rather than to its tests and tools. */
+export function isProduct(file: string): boolean {
+  return PRODUCT_FOLDERS.some((folder) => isWithin(file, folder));
+}
+
 /** Returns the files at a path in which faults can be planted. */
 export function sourcesWithin(checkout: Checkout, path: string): string[] {
   return checkout.files.filter((file) =>
-    isWithin(file, "lib") && isWithin(file, path) && file.endsWith(".ts") &&
+    isProduct(file) && isWithin(file, path) && /\.tsx?$/.test(file) &&
     !NOT_CODE.test(file)
   );
 }
@@ -69,7 +76,8 @@ export function nearestFolder(
   fault: Fault,
   testFiles: readonly string[],
 ): string {
-  let folder = posix.dirname(fault.file).replace(/^lib/, "tests");
+  const source = posix.dirname(fault.file);
+  let folder = posix.join("tests", source.replace(/^lib(\/|$)/, ""));
   const hasTests = () => testFiles.some((file) => isWithin(file, folder));
   while (folder !== "tests" && !hasTests()) folder = posix.dirname(folder);
   return folder;

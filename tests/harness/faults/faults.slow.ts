@@ -147,7 +147,10 @@ test("faults: a wrong path or commit, and tests that can't load, give no share",
   const { write, faults } = await newProject();
   write("tests/a_test.ts", 'throw new Error("no such fixture");');
   const cases = [
-    [["tests"], "'tests' is no TypeScript file or folder in lib/"],
+    [
+      ["tests"],
+      "'tests' is no TypeScript file or folder in lib/ or playground/",
+    ],
     [["--since", "nope"], "there is no commit 'nope'"],
     [["--since", "main", "--only", "typo"], "no fault matches"],
     [["lib", "--sample", "1"], "no such fixture"],

@@ -2,12 +2,13 @@
 import { posix } from "node:path";
 import { addToGroup } from "../../../lib/util/group_by.ts";
 import type { Checkout } from "./checkout.ts";
+import { isProduct } from "./choose.ts";
 import { ts } from "./syntax.ts";
 
 /** The files that may use a module's constants. */
 export interface Users {
-  /** The module itself, and the files of `lib/` that import it. */
-  inLibrary: Set<string>;
+  /** The module itself, and the files of `lib/` and `playground/` that import it. */
+  inProduct: Set<string>;
   /** The other files that import one of those, directly or through helpers. */
   inTests: Set<string>;
 }
@@ -26,19 +27,18 @@ export class Importers {
   }
 
   usersOf(module: string): Users {
-    const isInLibrary = (file: string) => file.startsWith("lib/");
-    const inLibrary = new Set([
+    const inProduct = new Set([
       module,
-      ...this.#of(module).filter(isInLibrary),
+      ...this.#of(module).filter(isProduct),
     ]);
     // A loop over a set also visits the items that it adds.
-    const found = new Set(inLibrary);
+    const found = new Set(inProduct);
     for (const file of found) {
       for (const importer of this.#of(file)) {
-        if (!isInLibrary(importer)) found.add(importer);
+        if (!isProduct(importer)) found.add(importer);
       }
     }
-    return { inLibrary, inTests: found.difference(inLibrary) };
+    return { inProduct, inTests: found.difference(inProduct) };
   }
 
   #of(file: string): string[] {

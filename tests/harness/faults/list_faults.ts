@@ -22,7 +22,7 @@ export async function listFaults(
   file: string,
   source: string,
 ): Promise<Fault[]> {
-  const tree = parse(source);
+  const tree = parse(source, file);
   const edits = [...await strykerEdits(file, tree), ...removals(tree)];
   edits.sort((a, b) => a.start - b.start);
 

@@ -8,6 +8,7 @@ import {
   chooseFaults,
   isWithin,
   nearestFolder,
+  PRODUCT_FOLDERS,
   sourcesWithin,
 } from "./choose.ts";
 import { EQUIVALENT } from "./equivalent.ts";
@@ -28,7 +29,10 @@ import { canHideProcesses, PROCESS_CODE } from "./sandbox.ts";
 
 const { values, positionals } = readTask(TASK);
 if (positionals.length === 0 && values.since === undefined) {
-  usageError(TASK, "name a file or folder in lib/, or give --since COMMIT");
+  usageError(
+    TASK,
+    "name a file or folder in lib/ or playground/, or give --since COMMIT",
+  );
 }
 // An exit removes the copies and ends their tests, and a signal alone would not.
 Deno.addSignalListener("SIGINT", () => {
@@ -50,7 +54,11 @@ try {
 }
 
 async function main(): Promise<number> {
-  const paths = positionals.length > 0 ? positionals.map(inCheckout) : ["lib"];
+  const paths = positionals.length > 0
+    ? positionals.map(inCheckout)
+    : PRODUCT_FOLDERS.filter((folder) =>
+      sourcesWithin(checkout, folder).length > 0
+    );
   const faultsByPath = await chooseForPaths(paths);
   // Paths may overlap.
   const byId = new Map(
@@ -65,7 +73,7 @@ async function main(): Promise<number> {
       ? "this code"
       : `the change since ${values.since}`;
     console.log(
-      `Not checked: ${code} has no line in lib/ in which to plant a fault.`,
+      `Not checked: ${code} has no line in lib/ or playground/ in which to plant a fault.`,
     );
     return 0;
   }
@@ -122,7 +130,10 @@ async function changedLines(commit: string): Promise<Choice["lines"]> {
 function sourcesAt(path: string): string[] {
   const all = sourcesWithin(checkout, path);
   if (all.length === 0) {
-    usageError(TASK, `'${path}' is no TypeScript file or folder in lib/`);
+    usageError(
+      TASK,
+      `'${path}' is no TypeScript file or folder in lib/ or playground/`,
+    );
   }
   const files = all.filter((file) => file.includes(values.file ?? ""));
   if (canHideProcesses) return files;

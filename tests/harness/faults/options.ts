@@ -7,7 +7,8 @@ const MAX_DEFAULT_JOBS = 6;
 
 export const TASK = {
   name: "deno task verify faults",
-  does: "plants small faults in lib/, and lists those that no test notices",
+  does:
+    "plants small faults in lib/ and playground/, and lists those that no test notices",
   usage: ["--since COMMIT [PATH...] [options]", "PATH... [options]"],
   examples: {
     "your uncommitted change": "--since HEAD",

@@ -28,7 +28,7 @@ export function addProbes(
   faults: readonly Fault[],
   log: string,
 ): Probed {
-  const tree = parse(source);
+  const tree = parse(source, file);
   const insertions = nodesIn(tree).filter(isEntry)
     .flatMap((node) => probeAt(node, file));
   const keys = new Map<Fault, string>();

@@ -58,7 +58,7 @@ export async function findReach(
   const faultsByFile = groupBy(faults, (fault) => fault.file);
   const probedFiles = new Set(
     [...faultsByFile.keys()].flatMap((file) => [
-      ...importers.usersOf(file).inLibrary,
+      ...importers.usersOf(file).inProduct,
     ]),
   );
 
@@ -101,9 +101,9 @@ function testsThatReach(
   importers: Importers,
 ): number[] {
   const runsAtLoad = key === undefined || loadKeys.has(key);
-  const { inLibrary, inTests } = importers.usersOf(fault.file);
+  const { inProduct, inTests } = importers.usersOf(fault.file);
   const usesModule = (test: ProbedTest) =>
-    inTests.has(test.file) || !inLibrary.isDisjointFrom(test.keys);
+    inTests.has(test.file) || !inProduct.isDisjointFrom(test.keys);
   const reaches = (test: ProbedTest) =>
     (key !== undefined && test.keys.has(key)) ||
     (runsAtLoad && usesModule(test));

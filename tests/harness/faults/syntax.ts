@@ -4,8 +4,9 @@ import ts from "npm:typescript@5.9.3";
 
 export { ts };
 
-export function parse(source: string): ts.SourceFile {
-  return ts.createSourceFile("x.ts", source, ts.ScriptTarget.Latest, true);
+/** @param file Its extension says whether the source may have JSX. */
+export function parse(source: string, file = "x.ts"): ts.SourceFile {
+  return ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true);
 }
 
 /** Returns a node and all nodes inside it. */
