@@ -55,12 +55,15 @@ interface HostedNode {
 /** Starts and stops the part of a cluster that runs here. */
 export class Host {
   readonly #options: HostOptions;
+  readonly #connectTo: typeof connectTo;
   #server: LineProcess | undefined;
   #connection: Connection | undefined;
   readonly #nodes = new Map<string, HostedNode>();
 
-  constructor(options: HostOptions) {
+  /** @param connect Opens the connection to the server. Tests replace it. */
+  constructor(options: HostOptions, connect: typeof connectTo = connectTo) {
     this.#options = options;
+    this.#connectTo = connect;
   }
 
   /** Starts everything, and waits for the nodes' replies to `init`. */
@@ -175,7 +178,7 @@ export class Host {
     const print = (text: string) => log("nats", text);
     const options = { print, waitsForServer: !mayStart };
     try {
-      const connection = await connectTo(login, options);
+      const connection = await this.#connectTo(login, options);
       report("nats", connection.client.getServer());
       return connection;
     } catch (error) {
@@ -185,7 +188,7 @@ export class Host {
     }
     this.#server = await startServer(address);
     report("nats", `${address}, started for this cluster`);
-    return connectTo(login, options);
+    return this.#connectTo(login, options);
   }
 
   /** Ends the nodes, then the server. */

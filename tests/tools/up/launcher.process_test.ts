@@ -1,40 +1,22 @@
 /** A node, the services and `gyre ask`, with a fake process, a fake server and a virtual clock. */
 import { assertEquals, assertRejects } from "@std/assert";
-import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { LineProcess } from "../../../lib/tools/process/line_process.ts";
 import { ask } from "../../../lib/tools/up/ask.ts";
 import { Launcher } from "../../../lib/tools/up/launcher.ts";
 import { startServer } from "../../../lib/tools/up/server.ts";
 import { serveServices } from "../../../lib/tools/up/services.ts";
-import {
-  FakeClient,
-  SUBJECTS,
-  virtualTimers,
-} from "../../protocols/nats/fake_client.ts";
+import { FakeClient, SUBJECTS } from "../../protocols/nats/fake_client.ts";
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { folderWith, withVariables } from "../languages/fakes.ts";
 import { type FakeProcess, fakeProcesses } from "../system/fake_processes.ts";
+import { settle, timers } from "./fakes.ts";
 
 const line = (src: string, dest: string, body: object) =>
   JSON.stringify({ src, dest, body });
 const bodies = (client: FakeClient) =>
   client.take().map(({ text }) => JSON.parse(text).body);
-
-/** Lets the streams of a fake process pass on their data. */
-async function settle() {
-  for (let i = 0; i < 4; i++) await nextMacrotask();
-}
-
-/** Runs the global timers on a virtual clock. Unlike the fake's, the real `clearTimeout` accepts `undefined`. */
-function timers() {
-  const { clock, [Symbol.dispose]: restore } = virtualTimers();
-  replaced<object>(globalThis, {
-    clearTimeout: (cancel?: () => void) => cancel?.(),
-  });
-  return { clock, [Symbol.dispose]: restore };
-}
 
 async function started() {
   const time = timers();

@@ -1,5 +1,5 @@
 /** The records, stacks and line counts of Rust's observer. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { match } from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { basename, join } from "node:path";
@@ -13,6 +13,7 @@ import {
 } from "../../../../lib/tools/languages/rust/counts.ts";
 import {
   type Entry,
+  observer,
   parseLog,
   threadsIn,
   writesIn,
@@ -294,3 +295,15 @@ posixTest(
     }
   },
 );
+
+posixTest("Rust: a log without any known frame gives no report", async () => {
+  const log = Buffer.concat([ints(5, 0, 1), Buffer.from("p")]);
+  const folder = folderWith({ "0.log": log });
+  const program = { bin: folder, args: [], source: undefined };
+  await assertRejects(
+    async () =>
+      await observer.translate!(undefined, join(folder, "0"), program),
+    Error,
+    "install binutils",
+  );
+});
