@@ -31,7 +31,7 @@ const MAX_MESSAGES = 20;
 type BlameWithFilter = Blame & RuleBlame;
 
 /** Returns the node at fault, if anything points to one, and the events that show the failure. */
-export function blameOf(
+export function assignBlame(
   run: Case,
   summary: Summary,
 ): { blame?: Blame; filter: Conditions } {

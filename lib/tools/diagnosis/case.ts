@@ -18,8 +18,8 @@ import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { problemsOf } from "./analysis/problems.ts";
 import { messageAt } from "./message_at.ts";
-import { type Owners, ownersOf } from "./owners.ts";
-import { NO_TRAIL, type Trail, trailOf } from "./trail/trail.ts";
+import { findOwners, type Owners } from "./owners.ts";
+import { followTrail, NO_TRAIL, type Trail } from "./trail/trail.ts";
 
 /** The largest number of a problem's operations that are examined. */
 const MAX_FAILED = 3;
@@ -53,8 +53,8 @@ export function caseOf(result: TestResult): Case {
 
   const isExplained = result.outcome === "valid" || isOutweighed ||
     (main !== undefined && isProven(main));
-  const owners = ownersOf(subject.table);
-  const trail = isExplained ? NO_TRAIL : trailOf(run, owners);
+  const owners = findOwners(subject.table);
+  const trail = isExplained ? NO_TRAIL : followTrail(run, owners);
   return { ...run, result, causes, main, trail, owners };
 }
 

@@ -13,7 +13,7 @@ import { splitMarksByLine } from "./marks_by_line.ts";
 import { focusOn } from "./story/brief_body.ts";
 import { withoutHuge } from "./story/huge_values.ts";
 import type { Story } from "./story/story.ts";
-import { type FoundLines, storyOf } from "./story/story_of.ts";
+import { createStory, type FoundLines } from "./story/story_of.ts";
 import type { Note } from "./words/note.ts";
 
 /** A run's summary with its diagnosis, as `results.json` stores them. */
@@ -94,7 +94,7 @@ export function diagnose(
       filter: run.filter,
       nodeError: summary.passed ? undefined : ownErrorOf(result),
       needsLines: run.needsLines,
-      story: storyOf(ended, run, found),
+      story: createStory(ended, run, found),
     },
   };
   return withoutHuge(diagnosed);

@@ -16,19 +16,19 @@ import {
 import { firstStuck } from "./analysis/stuck.ts";
 import type { Summary } from "./analysis/summary.ts";
 import { type Grading, summaryOf } from "./analysis/summary_of.ts";
-import { blameOf } from "./blame.ts";
+import { assignBlame } from "./blame.ts";
 import { type Case, caseOf } from "./case.ts";
-import { cautionsOf, hintsOf, replicationNotes } from "./hints.ts";
-import { marksOf, slowestMarks } from "./marks.ts";
+import { cautionsOf, mistakeHints, replicationNotes } from "./hints.ts";
+import { markFailure, slowestMarks } from "./marks.ts";
 import { failureNotes } from "./notes.ts";
 import { type BlamedCase, MAX_OPERATIONS } from "./selection.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 import type { RunProgram } from "./story/story.ts";
-import { type Symptoms, symptomsOf } from "./symptoms.ts";
+import { findSymptoms, type Symptoms } from "./symptoms.ts";
 import { NO_TRAIL } from "./trail/trail.ts";
 import type { LogLine } from "./words/event_words.ts";
 import type { Note, Statement } from "./words/note.ts";
-import { problemsIn, type ProblemWords } from "./words/problem_words.ts";
+import { describeRun, type ProblemWords } from "./words/problem_words.ts";
 
 /** A run of either engine, and the facts of its command. */
 export interface EndedRun {
@@ -88,8 +88,8 @@ export function examine(ended: EndedRun): Examination {
   const { result, options } = ended;
   const run = caseOf(result);
   const { summary, notes } = gradeWithNotes(run, ended);
-  const { blame, filter } = blameOf(run, summary);
-  const symptoms = symptomsOf(run, summary);
+  const { blame, filter } = assignBlame(run, summary);
+  const symptoms = findSymptoms(run, summary);
   const stuckRequest = run.history.find(({ unanswered, node }) =>
     unanswered && summary.stuck?.nodes.includes(node)
   );
@@ -97,13 +97,13 @@ export function examine(ended: EndedRun): Examination {
   const slowestRoute = symptoms?.isSlow ? summary.traffic?.slowest : undefined;
   const marks = slowestRoute
     ? slowestMarks(slowestRoute)
-    : marksOf(focusOnStuckRequest(blamed, stuckRequest));
+    : markFailure(focusOnStuckRequest(blamed, stuckRequest));
   const stacks = result.outcome === "valid"
     ? result.stacks?.find(({ node }) => node === stuckRequest?.node)
     : firstStuck(result);
   const needsLines = symptoms !== undefined &&
     !STACK_RULES.some((rule) => rule.hasLines?.(run, symptoms));
-  const problems = problemsIn(result, summary, options);
+  const problems = describeRun(result, summary, options);
   return {
     ...blamed,
     summary,
@@ -123,7 +123,7 @@ function gradeWithNotes(
   { result, options, grading, durationMs, search }: EndedRun,
 ): { summary: Summary; notes: Note[] } {
   const isValid = result.outcome === "valid";
-  const mistakes = isValid ? hintsOf(run) : [];
+  const mistakes = isValid ? mistakeHints(run) : [];
   const hasMistake = mistakes.length > 0;
   const notes = isValid
     ? [...mistakes, ...cautionsOf(result), ...replicationNotes(result)]

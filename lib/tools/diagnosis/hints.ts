@@ -7,7 +7,7 @@ import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
 import type { Case } from "./case.ts";
-import { hintOf, mistakeNotes } from "./notes.ts";
+import { causeHint, mistakeNotes } from "./notes.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 import { hint, type Note } from "./words/note.ts";
 import { describeRejections } from "./words/problem_words.ts";
@@ -19,12 +19,12 @@ const MAX_CHECK_HINTS = 5;
 type Hint = readonly string[];
 
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
-export function hintsOf({ result, causes }: Case): Note[] {
+export function mistakeHints({ result, causes }: Case): Note[] {
   return [
     ...describeRejections(result.rejections).flatMap((lines) =>
       hint("output", lines)
     ),
-    ...causes.map(hintOf),
+    ...causes.map(causeHint),
     ...checkHints(result).slice(0, MAX_CHECK_HINTS),
     ...hint("null-reads", nullReadsHint(result)),
     ...hint("final-read", finalReadHint(result)),

@@ -28,7 +28,7 @@ import { waitingMarks } from "./node_facts.ts";
 import { callsOf } from "./owners.ts";
 import {
   type BlamedCase,
-  choose,
+  chooseMessages,
   type Copies,
   lostCopies,
 } from "./selection.ts";
@@ -45,12 +45,12 @@ const NO_REPLY: Label = { kind: "no-reply", text: "no reply in time" };
 const CALL_ROLES: readonly Role[] = ["read", "write", "call", "last"];
 
 /** Returns one mark for each message that should be shown, by importance. */
-export function marksOf(run: BlamedCase): Mark[] {
+export function markFailure(run: BlamedCase): Mark[] {
   const { cause, table, trail } = run;
   const evidence = markEvidence(cause?.messages ?? []);
   const leads = markLeads(run, evidence);
   const copiesOf = lostCopies(table);
-  const chosen = choose(run, { leads, evidence }, copiesOf);
+  const chosen = chooseMessages(run, { leads, evidence }, copiesOf);
   const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
   const marks = [...trail.marks, ...leads, ...evidence, ...context]
     .filter(({ m }) => chosen.has(m));

@@ -12,7 +12,7 @@ import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestResult } from "../runner/result.ts";
 import { deadThreadOf, exitOf, shortened } from "./analysis/node_error.ts";
-import { remedyOf } from "./analysis/remedies.ts";
+import { findRemedy } from "./analysis/remedies.ts";
 import type { Case } from "./case.ts";
 import { nodeNotes } from "./node_facts.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
@@ -61,7 +61,7 @@ export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isOnlyObservation, remedy } = cause;
   const { label, describe } = ALL_RULES[kind];
   if (label === undefined) return [];
-  if (label === "Hint") return [hintOf(cause)];
+  if (label === "Hint") return [causeHint(cause)];
   const formatTime = result ? formatPreciseSeconds : formatSeconds;
   const text = `${joinPhrases(describe(cause), formatTime)}.`;
   // Only the simulator, whose nodes use Gyre's library, finds its own causes.
@@ -73,7 +73,7 @@ export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
 }
 
 /** Describes a cause and its fix in one line. */
-export function hintOf(cause: AnyCause): Note {
+export function causeHint(cause: AnyCause): Note {
   const { kind, remedy } = cause;
   const sentence = joinPhrases(ALL_RULES[kind].describe(cause), formatSeconds);
   const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
@@ -124,7 +124,7 @@ function adviceNotes(run: Case): Note[] {
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
-    : fixNotes(remedyOf(run));
+    : fixNotes(findRemedy(run));
 }
 
 /** Returns the error in the log of the problem's node, or "" if there is none. */

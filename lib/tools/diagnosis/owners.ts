@@ -14,7 +14,7 @@ export type Owners = ReadonlyMap<TracedMessage, HistoryEntry>;
  * - The call is a reaction to that request, or to the reply to an earlier call for it.
  * - No node ever sends a call of that type in the background, without an open request.
  */
-export function ownersOf(table: Links): Owners {
+export function findOwners(table: Links): Owners {
   const owners = new Map<TracedMessage, HistoryEntry>();
   const backgroundTypes = new Set<string>();
   const openRequests = new Map<string, Set<TracedMessage>>();

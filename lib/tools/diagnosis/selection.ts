@@ -74,7 +74,7 @@ export function lostCopies(table: MessageTable): Copies {
 }
 
 /** Returns the numbers of the most important messages that fit on a screen. */
-export function choose(
+export function chooseMessages(
   run: BlamedCase,
   candidates: Candidates,
   copiesOf: Copies,

@@ -40,7 +40,10 @@ export interface Symptoms {
 }
 
 /** Returns `undefined` if the run shows no mistake of a node. */
-export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
+export function findSymptoms(
+  run: Case,
+  summary: Summary,
+): Symptoms | undefined {
   const { result, problem, main: cause } = run;
   const { outcome, rejections, looping } = result;
   const missed = summary.limits.filter(({ met, doubtful }) =>

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import type { CheckedLimit } from "../../../lib/tools/diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
-import { blameOf } from "../../../lib/tools/diagnosis/blame.ts";
+import { assignBlame } from "../../../lib/tools/diagnosis/blame.ts";
 import { examine } from "../../../lib/tools/diagnosis/examine.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../support/test_command.ts";
@@ -138,7 +138,7 @@ Deno.test("blame: after a missed limit, the filter selects the slowest value or 
   const filterAfter = (figure: CheckedLimit["figure"], routes: object) => {
     const limits = [{ figure, value: 9, limit: 1, met: false }];
     const traffic = { types, betweenNodes: 1, ...routes };
-    return blameOf(run, { ...run.summary, limits, traffic }).filter;
+    return assignBlame(run, { ...run.summary, limits, traffic }).filter;
   };
   const routes = { typical: route(1), slowest: route(2) };
   assertEquals(filterAfter("medianLatencyMs", routes), {

@@ -8,7 +8,7 @@ import type {
 import { checkLogs } from "../../../lib/testing/checkers/kafka.ts";
 import { checkSet } from "../../../lib/testing/checkers/set.ts";
 import { checkTransactions } from "../../../lib/testing/checkers/transactions.ts";
-import { contrastOf } from "../../../lib/tools/diagnosis/expected/contrast.ts";
+import { findContrast } from "../../../lib/tools/diagnosis/expected/contrast.ts";
 
 type Step = Partial<HistoryEntry> & { f: string };
 type Check = (history: HistoryEntry[]) => Finding[];
@@ -118,7 +118,7 @@ for (const [name, [check, steps, wanted]] of Object.entries(CASES)) {
       final: false,
       ...step,
     }));
-    const contrast = contrastOf(
+    const contrast = findContrast(
       check(history).find(({ outcome }) => outcome === "fail")!,
       history,
     );

@@ -3,7 +3,10 @@ import { match } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
 import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
-import { cautionsOf, hintsOf } from "../../../lib/tools/diagnosis/hints.ts";
+import {
+  cautionsOf,
+  mistakeHints,
+} from "../../../lib/tools/diagnosis/hints.ts";
 import { waitingMarks } from "../../../lib/tools/diagnosis/node_facts.ts";
 import { HOW_TO_PASS } from "../../../lib/tools/diagnosis/notes.ts";
 import type { Note } from "../../../lib/tools/diagnosis/words/note.ts";
@@ -41,7 +44,10 @@ Deno.test("hints: reads that are all null count only beside a strict check's hin
       run.operation({ f: "txn", value: result, result });
       run.operation({ f: "txn", value: result, status: "fail" });
     };
-    return textsOf("null-reads", hintsOf(caseOf(resultOf(script, { hints }))));
+    return textsOf(
+      "null-reads",
+      mistakeHints(caseOf(resultOf(script, { hints }))),
+    );
   };
   assertEquals(nullReads([null, null]), [
     "all 2 reads in transactions returned null",
@@ -81,7 +87,7 @@ Deno.test("hints: a message before init is a caution, and no mistake", () => {
     textsOf("held-back", cautionsOf(result)).join(),
     /^n0 sent "hi" to n1 before n1 had answered "init"/,
   );
-  assertEquals(hintsOf(caseOf(result)), []);
+  assertEquals(mistakeHints(caseOf(result)), []);
 });
 
 Deno.test("notes: a program that prints its usage gets advice only if it never served a request", () => {

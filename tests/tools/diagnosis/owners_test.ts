@@ -1,6 +1,6 @@
 /** The operation for which a node has made a call. */
 import { assertEquals } from "@std/assert";
-import { ownersOf } from "../../../lib/tools/diagnosis/owners.ts";
+import { findOwners } from "../../../lib/tools/diagnosis/owners.ts";
 import {
   LOST,
   play,
@@ -9,7 +9,7 @@ import {
 } from "../../testing/explain/scripted_run.ts";
 
 function ownedCalls(script: Script): string[] {
-  const owners = ownersOf(play(script).table());
+  const owners = findOwners(play(script).table());
   return [...owners].map(([call, { index }]) =>
     `${call.body.type} for ${index}`
   );

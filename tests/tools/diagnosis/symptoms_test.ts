@@ -1,7 +1,10 @@
 /** The symptoms that a repeat must share with a failed run. */
 import { assertEquals } from "@std/assert";
 import type { CheckedLimit } from "../../../lib/tools/diagnosis/analysis/summary.ts";
-import { areAlike, symptomsOf } from "../../../lib/tools/diagnosis/symptoms.ts";
+import {
+  areAlike,
+  findSymptoms,
+} from "../../../lib/tools/diagnosis/symptoms.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import type { Script } from "../../testing/explain/scripted_run.ts";
 import { examined } from "./diagnosed.ts";
@@ -29,7 +32,7 @@ Deno.test("symptoms: a pass, an undecided check and a sample have none", () => {
 Deno.test("symptoms: a clearly missed limit is a flood or slowness", () => {
   const run = examined(resultOf(echo));
   const after = (figure: CheckedLimit["figure"], facts: object = {}) =>
-    symptomsOf(run, {
+    findSymptoms(run, {
       ...run.summary,
       limits: [{ figure, value: 9, limit: 1, met: false, ...facts }],
     });

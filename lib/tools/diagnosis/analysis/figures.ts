@@ -42,7 +42,7 @@ export interface Figures {
 }
 
 /** Computes the figures of a test. Only the workloads of sets have stable latencies. */
-export function figuresOf(
+export function computeFigures(
   result: TestResult,
   { hasStableLatencies }: { hasStableLatencies: boolean },
 ): Figures {

@@ -36,7 +36,7 @@ interface LagContext extends Pick<LateRun, "wasFree"> {
 }
 
 /** Describes Gyre's delays in a run. Returns `undefined` if they were tolerable. */
-export function lateRunOf(
+export function findLateRun(
   { lag, history }: TestResult,
   { rate, timeLimitMs }: TestOptions,
   { wasFree, showsLatencies }: LagContext,

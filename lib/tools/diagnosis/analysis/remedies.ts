@@ -17,7 +17,7 @@ const UNHANDLED_REPLY = /No handler for .*"type": ?"(\w+_ok)"/;
 const MISSING_KEY = /key ?does ?not ?exist/i;
 
 /** Returns the remedy that a node's crash, a late reply or an error code suggests. */
-export function remedyOf(
+export function findRemedy(
   run: Subject & { result: TestResult },
 ): Remedy | undefined {
   const { result, history, table, operations: [failed] } = run;

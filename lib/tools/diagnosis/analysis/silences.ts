@@ -19,7 +19,7 @@ export interface Silence {
 }
 
 /** Returns the longest silences between two messages of a node, during which at least half of the other nodes were active. */
-export function silencesOf({ messages, history }: TestResult): Silence[] {
+export function findSilences({ messages, history }: TestResult): Silence[] {
   const timesByNode = new Map<string, number[]>(
     history.map(({ node }) => [node, []]),
   );

@@ -11,8 +11,8 @@ import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { splitOf } from "../../runner/splits.ts";
 import { errorRepliesOf } from "./error_replies.ts";
-import { type Figures, figuresOf } from "./figures.ts";
-import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
+import { computeFigures, type Figures } from "./figures.ts";
+import { findLateRun, isClearMiss, type LateRun } from "./lag.ts";
 import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
 import { stuckOf } from "./stuck.ts";
 import {
@@ -64,7 +64,7 @@ export function summaryOf(
     grading;
   const tested = WORKLOADS[workload]?.create(options);
   const hasStableLatencies = tested?.hasStableLatencies ?? false;
-  const figures = figuresOf(result, { hasStableLatencies });
+  const figures = computeFigures(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
 
   // A short run has too few requests for meaningful figures, so neither limits
@@ -72,7 +72,7 @@ export function summaryOf(
   const showsLatencies = isValid && hasStableLatencies;
   const late = result.isShort || result.stoppedEarly
     ? undefined
-    : lateRunOf(result, options, { wasFree, showsLatencies });
+    : findLateRun(result, options, { wasFree, showsLatencies });
   const { limits, inflated } = isValid && !result.isShort
     ? judgeLimits(figures, challenge, options, late)
     : NO_LIMITS;

@@ -69,7 +69,7 @@ export interface Contrast extends Omit<Expectation, "found"> {
 }
 
 /** Returns `undefined` unless one or two replies suffice to show the problem. */
-export function contrastOf(
+export function findContrast(
   finding: Finding,
   history: readonly HistoryEntry[],
 ): Contrast | undefined {

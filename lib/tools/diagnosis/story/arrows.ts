@@ -50,7 +50,7 @@ interface Scene {
 }
 
 /** Returns an arrow for each marked message, in the order of their sending. */
-export function arrowsOf(
+export function createArrows(
   run: Examination,
   senders: Senders | undefined,
 ): Arrow[] {

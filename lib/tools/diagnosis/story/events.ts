@@ -12,8 +12,8 @@ import type { Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { isTrouble, type LogLine, logText } from "../words/event_words.ts";
-import { arrowsOf } from "./arrows.ts";
-import { periodsOf } from "./periods.ts";
+import { createArrows } from "./arrows.ts";
+import { selectPeriods } from "./periods.ts";
 import type { Aside, Story } from "./story.ts";
 
 /** The largest number of log lines. */
@@ -27,7 +27,7 @@ const BYTES = /(0x[\da-f]{1,2}, ){3,}0x[\da-f]{1,2}/g;
 const TRACEBACK = /^\s+raise |^During handling /;
 
 /** Returns the events of a run's timeline. A plain pass has none. */
-export function eventsOf(
+export function selectEvents(
   run: Examination,
   senders: Senders | undefined,
   logs: readonly LogLine[],
@@ -37,11 +37,11 @@ export function eventsOf(
   if ((passed && !stuck) || limits.some(({ met }) => !met)) {
     return { arrows: [], periods: [], asides: [] };
   }
-  const arrows = arrowsOf(run, senders);
+  const arrows = createArrows(run, senders);
   const messages = arrows.map(({ m }) => messageAt(run.table, m));
   return {
     arrows,
-    periods: isNonEmpty(messages) ? periodsOf(run.result, messages) : [],
+    periods: isNonEmpty(messages) ? selectPeriods(run.result, messages) : [],
     asides: [...unstoredOperations(run), ...relatedLogs(run, logs)],
   };
 }

@@ -20,7 +20,10 @@ const MAX_FAULTS = 3;
 type Messages = Readonly<NonEmpty<TracedMessage>>;
 
 /** Returns the periods that concern the senders and receivers of some messages. */
-export function periodsOf(result: TestResult, messages: Messages): Period[] {
+export function selectPeriods(
+  result: TestResult,
+  messages: Messages,
+): Period[] {
   const lanes = endsOf(messages);
   const faults = faultsAmong(plainFaults(result.causedFaults), messages)
     .flatMap((fault) => faultPeriod(fault, lanes) ?? []);

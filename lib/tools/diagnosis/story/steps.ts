@@ -18,7 +18,7 @@ import { excerpt } from "../../../util/shorten.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { type Silence, silencesOf } from "../analysis/silences.ts";
+import { findSilences, type Silence } from "../analysis/silences.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { waitText } from "../stacks/thread_switch.ts";
@@ -88,7 +88,7 @@ export function eventSteps(run: Examination): Step[] {
     ...result.causedFaults.flatMap(faultSteps),
     ...result.rejections.flatMap(rejectionSteps),
     ...trafficSteps(run),
-    ...silencesOf(result).map(silenceStep),
+    ...findSilences(result).map(silenceStep),
     ...switchSteps(result),
   ];
 }

@@ -7,7 +7,7 @@ import type { EndedRun, Examination } from "../examine.ts";
 import { repeatErrorNotes } from "../stacks/errors.ts";
 import type { StackedRun } from "../stacks/rule.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
-import { capitalized, headlineOf } from "../words/headline.ts";
+import { capitalized, createHeadline } from "../words/headline.ts";
 import { type Note, notesOf, onlyIn, type Statement } from "../words/note.ts";
 import {
   challengeLines,
@@ -18,9 +18,9 @@ import {
   shortfallNotes,
   sizeText,
 } from "../words/remarks.ts";
-import { eventsOf } from "./events.ts";
+import { selectEvents } from "./events.ts";
 import type { RunProgram, Story } from "./story.ts";
-import { uncheckedNotes, uncheckedOf } from "./unchecked.ts";
+import { listUnchecked, uncheckedNotes } from "./unchecked.ts";
 import { wholeRunLines } from "./whole_run.ts";
 
 /** The result of the search for lines. */
@@ -32,7 +32,7 @@ export interface FoundLines {
 }
 
 /** Returns the story of the `first` run, or of its repeat if only that has source lines. */
-export function storyOf(
+export function createStory(
   ended: EndedRun,
   first: Examination,
   found: FoundLines | undefined,
@@ -49,7 +49,7 @@ export function storyOf(
   };
   const places = STACK_RULES.flatMap((rule) => rule.places?.(stacked) ?? []);
   const logs = found?.other ? [] : ended.logs.lines; // a repeat keeps none
-  const events = eventsOf(run, found?.senders, logs);
+  const events = selectEvents(run, found?.senders, logs);
   const allPlaces = [
     ...places,
     ...events.arrows.flatMap(({ senders }) => senders),
@@ -61,7 +61,7 @@ export function storyOf(
   const requests = search ? requestCount(history) : summary.figures.operations;
   return {
     isSearch: search !== undefined,
-    headline: headlineOf(first, ended),
+    headline: createHeadline(first, ended),
     opening: listOpening(first, ended),
     isComplete: search ? search.title === undefined : isValid,
     run: found?.other ? "repeat" : "first",
@@ -82,7 +82,7 @@ export function storyOf(
     hasLookedForLines: found !== undefined,
     remarks: listRemarks(summary, ended),
     extras: listExtras(first, ended),
-    unchecked: isValid ? uncheckedOf(ended) : [],
+    unchecked: isValid ? listUnchecked(ended) : [],
     last: last && { limits: last.limits, traffic: last.traffic },
     program: describeProgram(ended),
   };

@@ -7,7 +7,7 @@ import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
 
 /** Returns the full list, for a report. */
-export function uncheckedOf(ended: EndedRun): string[] {
+export function listUnchecked(ended: EndedRun): string[] {
   const { options, blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
   const { leakLoad } = WORKLOADS[options.workload]?.create(options) ?? {};

@@ -39,7 +39,7 @@ export interface Losses {
 }
 
 /** Finds the losses before `reply`, the wrong reply to `operation`. It prefers final ones. */
-export function lossesOf(
+export function findLosses(
   operation: HistoryEntry,
   reply: TracedMessage,
   subject: Subject,

@@ -11,7 +11,7 @@ export interface Excess {
 }
 
 /** Returns the first read that exceeds all additions so far, unless that is the failed one. */
-export function firstExcess(
+export function findFirstExcess(
   { problem, operations: [failed], history }: Subject,
 ): Excess | undefined {
   if (!isFromCheck(problem, "counter") || !failed) return undefined;

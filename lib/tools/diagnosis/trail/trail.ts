@@ -9,8 +9,8 @@ import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { callsOf, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";
-import { type Losses, lossesOf } from "./losses.ts";
-import { type Excess, firstExcess } from "./sums.ts";
+import { findLosses, type Losses } from "./losses.ts";
+import { type Excess, findFirstExcess } from "./sums.ts";
 
 export interface Trail {
   /** The operations on the trail, apart from those of the problem. */
@@ -24,10 +24,10 @@ export interface Trail {
 export const NO_TRAIL: Trail = { operations: [], marks: [] };
 
 /** Returns the trail of the problem's first operation. It is empty if that operation got no reply. */
-export function trailOf(subject: Subject, owners: Owners): Trail {
+export function followTrail(subject: Subject, owners: Owners): Trail {
   const { table, operations } = subject;
   // An earlier read that is too large is closer to the mistake than the failed one.
-  const excess = firstExcess(subject);
+  const excess = findFirstExcess(subject);
   const wrong = excess?.read ?? operations[0];
   const reply = wrong && table.replyTo(wrong);
   if (!wrong || !reply) return NO_TRAIL;
@@ -42,7 +42,7 @@ export function trailOf(subject: Subject, owners: Owners): Trail {
   const calls = markCalls(wrong);
   const relatedCalls = related.map(markCalls);
 
-  const losses = excess ? undefined : lossesOf(wrong, reply, subject);
+  const losses = excess ? undefined : findLosses(wrong, reply, subject);
   const lost = losses ? markLosses(losses) : [];
   const finalLosses = losses?.isFinal ? lost : [];
   // A node's inputs shape its results, but don't show why it has refused a request.

@@ -19,7 +19,7 @@ const FAILURE_HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
 };
 
 /** Words a run's verdict and first problem for the terminal, a table and the report. */
-export function headlineOf(
+export function createHeadline(
   run: Examination,
   { options: { nodeIds }, search }: EndedRun,
 ): Headline {

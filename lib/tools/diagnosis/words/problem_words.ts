@@ -18,7 +18,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { deadThreadOf, shortened } from "../analysis/node_error.ts";
 import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
 import type { Summary } from "../analysis/summary.ts";
-import { type Contrast, contrastOf } from "../expected/contrast.ts";
+import { type Contrast, findContrast } from "../expected/contrast.ts";
 import { briefText } from "../story/huge_values.ts";
 import { shortfallText, shownText } from "./gap_words.ts";
 
@@ -39,7 +39,7 @@ export interface ProblemWords {
 }
 
 /** Describes a run's problems, or else what it has shown. */
-export function problemsIn(
+export function describeRun(
   result: TestResult,
   summary: Summary,
   options: TestOptions,
@@ -63,7 +63,7 @@ export function problemsIn(
 export function problemWords(result: TestResult): ProblemWords {
   const [first] = problemsOf(result);
   const contrast = first && result.rejections.length === 0
-    ? contrastOf(first, result.history)
+    ? findContrast(first, result.history)
     : undefined;
   const [firstLines = [], ...others] = describeProblems(result);
   const [text = "", ...details] = [

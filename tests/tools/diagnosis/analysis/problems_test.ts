@@ -12,8 +12,8 @@ import {
   problemsOf,
   silentNode,
 } from "../../../../lib/tools/diagnosis/analysis/problems.ts";
-import { remedyOf } from "../../../../lib/tools/diagnosis/analysis/remedies.ts";
-import { silencesOf } from "../../../../lib/tools/diagnosis/analysis/silences.ts";
+import { findRemedy } from "../../../../lib/tools/diagnosis/analysis/remedies.ts";
+import { findSilences } from "../../../../lib/tools/diagnosis/analysis/silences.ts";
 import {
   firstStuck,
   stuckNodes,
@@ -236,7 +236,7 @@ function silencesWith(timesByNode: number[][]) {
     timesByNode.forEach((times, i) =>
       times.forEach((ms) => run.at(ms).send(`n${i}`, "lin-kv"))
     );
-  return silencesOf(resultOf(script, { history })).map((
+  return findSilences(resultOf(script, { history })).map((
     { fromMs, untilMs },
   ) => [fromMs, untilMs]);
 }
@@ -260,7 +260,7 @@ Deno.test("silences: the three longest are returned", () => {
 });
 
 const remedyIn = (script: Script, changes: Partial<TestResult>) =>
-  remedyOf(caseOf(resultOf(script, changes)))?.kind;
+  findRemedy(caseOf(resultOf(script, changes)))?.kind;
 
 Deno.test("remedies: error 20 needs an empty start after a read, and a new key after a cas", () => {
   const refused = (type: string): Script => (run) =>

@@ -1,13 +1,13 @@
 /** The words of the rules that contrast an expected reply with the found one. */
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
-import { contrastOf } from "../../../../lib/tools/diagnosis/expected/contrast.ts";
+import { findContrast } from "../../../../lib/tools/diagnosis/expected/contrast.ts";
 import { historyOf, type Step } from "../../../testing/checkers/history.ts";
 import { finding } from "../scripted_result.ts";
 
 function contrastIn(steps: Step[], facts: Partial<Finding>) {
   const history = historyOf(steps);
-  return contrastOf(
+  return findContrast(
     finding({
       operations: history.map(({ index }) => index),
       keys: ["k"],

@@ -1,12 +1,12 @@
 /** The periods, log lines and steps of a timeline. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { eventsOf } from "../../../../lib/tools/diagnosis/story/events.ts";
+import { selectEvents } from "../../../../lib/tools/diagnosis/story/events.ts";
 import {
   briefText,
   withoutHuge,
 } from "../../../../lib/tools/diagnosis/story/huge_values.ts";
-import { periodsOf } from "../../../../lib/tools/diagnosis/story/periods.ts";
-import { uncheckedOf } from "../../../../lib/tools/diagnosis/story/unchecked.ts";
+import { selectPeriods } from "../../../../lib/tools/diagnosis/story/periods.ts";
+import { listUnchecked } from "../../../../lib/tools/diagnosis/story/unchecked.ts";
 import { wholeRunLines } from "../../../../lib/tools/diagnosis/story/whole_run.ts";
 import type { LogLine } from "../../../../lib/tools/diagnosis/words/event_words.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
@@ -41,7 +41,7 @@ function periodsAmong(
   const result = resultOf(script, { causedFaults });
   const [first, ...rest] = tableOf(result).messages;
   assert(first);
-  return periodsOf(result, [first, ...rest]);
+  return selectPeriods(result, [first, ...rest]);
 }
 const twoMessages: Script = (
   run,
@@ -117,7 +117,7 @@ function asidesWith(logs: LogLine[], isShort = false): string[] {
     run.at(10).operation({ f: "add", status: "info" }, () => run.wait(5))
       .completedAt = Infinity;
   const run = examined(resultOf(script, { findings: [finding()], isShort }));
-  return eventsOf(run, undefined, logs).asides.map(({ text }) =>
+  return selectEvents(run, undefined, logs).asides.map(({ text }) =>
     text.replace("n0 logged: ", "")
   );
 }
@@ -280,7 +280,9 @@ Deno.test("unchecked: a pass names the conditions that it never had", () => {
     causedFaults: TestResult["causedFaults"] = [],
   ) => {
     const options = { ...testCommand(["1"]).options, seed: 1, nodeIds };
-    return uncheckedOf(endedRun(resultOf(undefined, { causedFaults }), options))
+    return listUnchecked(
+      endedRun(resultOf(undefined, { causedFaults }), options),
+    )
       .filter((text) => text.includes("as this run"));
   };
   const crash = crashFault("n0", 0, 1);

@@ -1,7 +1,7 @@
 /** The lost messages that might have corrected a wrong result. */
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
-import { trailOf } from "../../../../lib/tools/diagnosis/trail/trail.ts";
+import { followTrail } from "../../../../lib/tools/diagnosis/trail/trail.ts";
 import {
   type Delivery,
   LOST,
@@ -13,7 +13,7 @@ import {
 function lossesIn(script: Script, problem: Partial<Finding>, final = true) {
   const run = play(script);
   run.operation({ f: "read", final });
-  const { losses } = trailOf(run.subject(problem), new Map());
+  const { losses } = followTrail(run.subject(problem), new Map());
   if (losses === undefined) return undefined;
   const { messages, count, sum, isFinal } = losses;
   return {

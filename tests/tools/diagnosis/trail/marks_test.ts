@@ -1,9 +1,9 @@
 /** The calls and inputs on the trail of a wrong result. */
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
-import { ownersOf } from "../../../../lib/tools/diagnosis/owners.ts";
-import { firstExcess } from "../../../../lib/tools/diagnosis/trail/sums.ts";
-import { trailOf } from "../../../../lib/tools/diagnosis/trail/trail.ts";
+import { findOwners } from "../../../../lib/tools/diagnosis/owners.ts";
+import { findFirstExcess } from "../../../../lib/tools/diagnosis/trail/sums.ts";
+import { followTrail } from "../../../../lib/tools/diagnosis/trail/trail.ts";
 import {
   errorBody,
   play,
@@ -15,7 +15,7 @@ import { nameMarks } from "../scripted_result.ts";
 
 function trailIn(script: Script, problem: Partial<Finding> = {}): string[] {
   const subject = play(script).subject(problem);
-  const { marks } = trailOf(subject, ownersOf(subject.table));
+  const { marks } = followTrail(subject, findOwners(subject.table));
   return nameMarks(marks.filter(({ role }) => role !== "reply"), subject.table);
 }
 const store = (run: Run, request: object, reply?: object) =>
@@ -165,7 +165,7 @@ Deno.test("trail: with a key, the carrier of the wrong value comes before the la
 
 Deno.test("trail: a counter's first read above all additions so far is closer to the mistake", () => {
   const excessIn = (firstRead: number, check = "counter") => {
-    const excess = firstExcess(
+    const excess = findFirstExcess(
       play((run) => {
         for (const value of [2, -1]) run.operation({ f: "add", value });
         run.operation({ f: "read", result: 99, status: "fail" });
