@@ -17,7 +17,7 @@ const stacksWith = (
 ) => [{ node: "n0", unit: "goroutine", waits: [], threads: [], ...fields }];
 
 /** Returns the marks of a run in which n0 is blamed, and which has broken no check. */
-async function markFailure(changes: object, lines?: Partial<SourceLines>) {
+async function marksOf(changes: object, lines?: Partial<SourceLines>) {
   const { result } = await testProgram(
     "1 --time-limit 0.5",
     () => ({ echo }) => ({ echo }),
@@ -49,9 +49,7 @@ Deno.test("marks: an unreleased lock comes first, and then the deepest thread th
     ],
   });
   assertEquals(
-    await markFailure({ stacks }, {
-      unreleased: [{ node: "n0", stack: [at(2)] }],
-    }),
+    await marksOf({ stacks }, { unreleased: [{ node: "n0", stack: [at(2)] }] }),
     [
       "2… blamed: Locked here: n0 never released this lock",
       "5… blamed: Waits here: 2 goroutines of n0, in Lock",
@@ -64,12 +62,12 @@ Deno.test("marks: an unreleased lock comes first, and then the deepest thread th
 Deno.test("marks: a thread is said to run only if its node loops and its runtime can tell", async () => {
   const threads = [[at(1)]];
   const stacks = stacksWith({ threads, running: [[at(2)]] });
-  assertEquals(await markFailure({ stacks, looping: "n1" }), []);
-  assertEquals(await markFailure({ stacks, looping: "n0" }), [
+  assertEquals(await marksOf({ stacks, looping: "n1" }), []);
+  assertEquals(await marksOf({ stacks, looping: "n0" }), [
     "2 blamed: Still runs here: A goroutine of n0",
   ]);
   assertEquals(
-    await markFailure({ stacks: stacksWith({ threads }), looping: "n0" }),
+    await marksOf({ stacks: stacksWith({ threads }), looping: "n0" }),
     ["1 blamed: Was here: A goroutine of n0"],
   );
 });
@@ -82,10 +80,7 @@ Deno.test("marks: the error of another node comes last, and is not blamed", asyn
     sent: "copy",
   }];
   const withError = (node: string) =>
-    markFailure({}, {
-      stuck,
-      uncaught: { node, text: "oops", stack: [at(2)] },
-    });
+    marksOf({}, { stuck, uncaught: { node, text: "oops", stack: [at(2)] } });
   const wait =
     '1 blamed: Waits here: n0 at the end of the run, after sending "copy"';
   assertEquals(await withError("n0"), [
@@ -105,7 +100,7 @@ Deno.test("marks: a line with a small share of a flood is not blamed", async () 
     share: count / 100,
     stack: [at(i + 1)],
   }));
-  const marks = await markFailure({}, { frequent });
+  const marks = await marksOf({}, { frequent });
   assertEquals(marks.map((mark) => mark.split(":")[0]), [
     "1 blamed",
     "2 blamed",
@@ -118,7 +113,7 @@ Deno.test("marks: data races are numbered, and an access without a line is left 
     { node: "n0", accesses: [{ frame: at(1), isWrite: true }, {}] },
     { node: "n1", accesses: [{}, { frame: at(2), isWrite: false }] },
   ];
-  assertEquals(await markFailure({ races }), [
+  assertEquals(await marksOf({ races }), [
     "1 blamed: Data race 1 of 2: The earlier access in n0: a write",
     "2 blamed: Data race 2 of 2: The later access in n1: a read",
   ]);

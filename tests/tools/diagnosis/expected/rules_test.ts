@@ -221,3 +221,10 @@ Deno.test("a request without success expected its reply, unless an error may be 
     "error 22",
   ]);
 });
+
+Deno.test("a kind of finding without a rule has no contrast", () => {
+  assertEquals(
+    partsIn([txn], { check: "G1c", kind: "wrong-order", values: [] }),
+    undefined,
+  );
+});

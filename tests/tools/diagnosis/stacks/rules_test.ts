@@ -1,6 +1,8 @@
 /** The notes, periods and source lines that stacks give. */
-import { match } from "node:assert";
 import { assertEquals } from "@std/assert";
+import { match } from "node:assert";
+import type { SourceLines } from "../../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import { diagnose } from "../../../../lib/tools/diagnosis/diagnose.ts";
 import { raceLines } from "../../../../lib/tools/diagnosis/stacks/data_race.ts";
 import {
   errorMarks,
@@ -15,6 +17,8 @@ import {
 } from "../../../../lib/tools/diagnosis/stacks/thread_switch.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import type { Race } from "../../../../lib/tools/runner/threads/races.ts";
+import { testCommand } from "../../../support/test_command.ts";
+import { endedRun } from "../../../support/verdict_lines.ts";
 import {
   createMessage,
   type Script,
@@ -339,4 +343,56 @@ Deno.test("hang: a final request without a reply shows the node's blocked thread
       ["main.go:7  f  Lock"],
     ]],
   );
+});
+
+Deno.test("data race: it rules out a replay only if failed operations overlap in its node", () => {
+  const overlap = (node: string): Script => (run) =>
+    run.operation(
+      { f: "echo" },
+      () => run.wait(1).operation({ f: "echo", node }),
+    );
+  const isRace = (script: Script, node = "n0") => {
+    const findings = [finding({ operations: [0, 1] })];
+    return examined(resultOf(script, { findings, races: [race(node)] })).blame
+      ?.isRace;
+  };
+  assertEquals(isRace(overlap("n0")), true);
+  assertEquals([
+    isRace(overlap("n1")),
+    isRace(overlap("n0"), "n1"),
+    isRace((run) => [echo(run), echo(run)]),
+  ], [undefined, undefined, undefined]);
+});
+
+Deno.test("errors: a crash is marked, or else a caveat says that it has no lines", () => {
+  const kindsWith = (stack: ReturnType<typeof frame>[]) => {
+    const crash = { node: "n0", atMs: 5, text: "boom", how: "crashed", stack };
+    const { places, caveats } = storyWith({ ...crashed("boom"), crash });
+    return [...places, ...caveats].map(({ kind }) => kind);
+  };
+  assertEquals(kindsWith([frame(1), frame(2)]), ["crash", "caller"]);
+  assertEquals(kindsWith([]), ["no-lines"]);
+});
+
+Deno.test("locks: waits may be innocent, unless the line that took the lock is known", () => {
+  const ended = endedRun(
+    resultOf(echo, { findings: [finding()], stacks: [lockedStacks("n0")] }),
+    { ...testCommand(["1"]).options, seed: 1 },
+  );
+  const kindsWith = (unreleased: SourceLines["unreleased"]) => {
+    const lines = {
+      sent: [],
+      frequent: [],
+      neverRan: [],
+      stuck: [],
+      unreleased,
+    };
+    const { places, caveats } = diagnose(ended, { lines }).diagnosis.story;
+    return [...places, ...caveats].map(({ kind }) => kind);
+  };
+  assertEquals(kindsWith([]), ["waits", "innocent-waits"]);
+  assertEquals(kindsWith([{ node: "n0", stack: [frame(2)] }]), [
+    "unreleased-lock",
+    "waits",
+  ]);
 });

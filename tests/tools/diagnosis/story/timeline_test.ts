@@ -304,3 +304,24 @@ Deno.test("unchecked: a pass names the conditions that it never had", () => {
     [],
   );
 });
+
+const PAUSE = {
+  ...crashFault("n1", 11, 12),
+  kind: "pause",
+  scripted: { kind: "pause", node: "n1", at: 11, until: 12 },
+} as const;
+
+Deno.test("periods: any other fault has its own description and end", () => {
+  const [period] = periodsAmong(twoMessages, [PAUSE]);
+  assertEquals([period?.node, period?.end], ["n1", {
+    atMs: 12,
+    text: "the pause ends",
+  }]);
+});
+
+Deno.test("whole run: a pause is dropped before a crash", () => {
+  const [line] = timeline(() => {}, [], 1, {
+    causedFaults: [PAUSE, crashFault("n0", 20, 21)],
+  });
+  assertStringIncludes(line ?? "", "0.020 s until 0.021 s");
+});

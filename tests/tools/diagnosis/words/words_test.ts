@@ -25,13 +25,14 @@ import {
   shortfallNotes,
 } from "../../../../lib/tools/diagnosis/words/remarks.ts";
 import {
+  fileAndLine,
   shortName,
   stacksLines,
   waitLines,
 } from "../../../../lib/tools/diagnosis/words/thread_lines.ts";
 import { historyOf } from "../../../testing/checkers/history.ts";
 import { upTo } from "../../../testing/explain/scripted_run.ts";
-import { examined } from "../diagnosed.ts";
+import { diagnosed, examined } from "../diagnosed.ts";
 import {
   finding,
   frame,
@@ -386,4 +387,17 @@ Deno.test("log lines: a line repeats a message only if it says nothing else", ()
     [...echoes, ...others].filter((line) => repeatsMessage(line)),
     echoes,
   );
+});
+
+Deno.test("threads: a place needs both a file and a line", () => {
+  assertEquals([frame(7), { file: "main.go" }, { line: 7 }].map(fileAndLine), [
+    "main.go:7",
+    "?",
+    "?",
+  ]);
+});
+
+Deno.test("verdict: the row of a pass doesn't repeat its claim", () => {
+  const result = resultOf((run) => run.operation({ f: "echo" }));
+  assertEquals(diagnosed(result).diagnosis.story.headline.row, "passed");
 });
