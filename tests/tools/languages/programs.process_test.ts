@@ -152,9 +152,11 @@ linuxTest(
       "script": "#!/bin/sh",
       "lib.so": ELF,
       "a_test": ELF,
+      "unmarked": ELF,
       "go": `${ELF}go:buildid`,
     });
     touch(join(folder, "release/a"), 1);
+    Deno.chmodSync(join(folder, "unmarked"), 0o644);
     assertEquals(
       executablesIn(folder).map(({ path, alias }) =>
         `${relative(folder, path)} ${relative(folder, alias)}`
@@ -232,7 +234,7 @@ linuxTest(
     ], [true, true, true]);
     assertEquals([
       isStale({ "b.c": 1 }),
-      isStale({ "util.c": 1, "out/b": 2 }),
+      isStale({ "util.c": 1, "out/b": 1 }),
       isStale({ "build/made.c": 1 }),
       isStale({ "a.c": 1, "a.dll": 2 }),
     ], [false, false, false, false]);

@@ -83,4 +83,9 @@ test("Python: old bytecode is also removed under a prefix, and under that of App
       PYTHONPYCACHEPREFIX: join(folder, "cache"),
     });
     assertEquals(files.map((file) => existsSync(file)), [false, false, true]);
+
+    Deno.copyFileSync(files[2]!, files[1]!);
+    Deno.utimeSync(files[1]!, 1000, 1000);
+    removeStaleCaches(join(app, "node.py"), { HOME: folder });
+    assertEquals(existsSync(files[1]!), false);
   }));

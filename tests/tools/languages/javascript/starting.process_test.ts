@@ -1,4 +1,4 @@
-/** The projects of scripts, and the commands that start them. No interpreter runs. */
+/** The projects of scripts, and the commands that start them. No real interpreter runs. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join, relative } from "node:path";
 import { staleBuildOf } from "../../../../lib/tools/languages/javascript/compiled.ts";
@@ -16,7 +16,10 @@ import {
 } from "../../../../lib/tools/languages/javascript/start_script.ts";
 import { flagsForCache } from "../../../../lib/tools/languages/javascript/trials.ts";
 import { withPermissions } from "../../../../lib/tools/languages/javascript/wrappers.ts";
-import { UnreadyProgram } from "../../../../lib/tools/languages/shared/toolchain.ts";
+import {
+  UnbuiltProgram,
+  UnreadyProgram,
+} from "../../../../lib/tools/languages/shared/toolchain.ts";
 import { folderWith, posixTest, touch, withVariables } from "../fakes.ts";
 
 const TSX = {
@@ -37,7 +40,7 @@ function dependingOn(name: string, fields = {}) {
   return manifest({ devDependencies: { [name]: "1" }, ...fields });
 }
 
-/** The interpreters are in the project's folder by name only, so each trial start fails at once. */
+/** The interpreters are in the project's folder. Unless `files` has one, its trial starts fail at once. */
 function launched(
   name: string,
   files: Record<string, string>,
@@ -233,10 +236,15 @@ posixTest("a script gets the runner that its project is written for", () => {
     cases.map(([name, files]) => launched(name, files).command),
     cases.map(([, , command]) => command),
   );
-  assertEquals(
-    launched("a.ts", { "bun.lock": "" }, { installed: "bun" }).command,
+  const { command, firstLine, substitute } = launched("a.ts", {
+    "bun.lock": "",
+    ...TSX,
+  }, { installed: "bun" });
+  assertEquals([command, firstLine, substitute], [
     "bun a.ts",
-  );
+    ["bun"],
+    undefined,
+  ]);
 });
 
 posixTest(
@@ -345,6 +353,97 @@ posixTest("a first line counts if it can start the script as it is", () => {
     "node --import tsx/dist/loader.mjs a.js",
   );
 });
+
+posixTest(
+  "a package counts as missing only if the interpreter fails to load it, and never for a first line with Bun",
+  () => {
+    const fails = '#!/bin/sh\necho "error: no pkg" >&2\nexit 1';
+    const files = {
+      ...dependingOn("pkg"),
+      "a.js": 'import "pkg";',
+      node: fails,
+      bun: fails,
+      deno: fails,
+    };
+    const installed = "node bun deno";
+    for (const named of ["", "node -x", "deno"]) {
+      assertThrows(
+        () => launched("a.js", files, { installed, named }),
+        UnreadyProgram,
+        "needs the package pkg",
+      );
+    }
+    assertThrows(
+      () => launched("a.js", { ...files, "bun.lock": "" }, { installed }),
+      UnreadyProgram,
+      "bun install",
+    );
+    assertEquals(
+      launched("a.js", files, { installed, named: "bun" }).command,
+      "bun a.js",
+    );
+    assertEquals(
+      launched("a.js", { ...files, node: "#!/bin/sh\necho pkg >&2" }).command,
+      "node a.js",
+    );
+    assertEquals(
+      launched("a.js", { ...files, "node_modules/pkg/package.json": "" })
+        .command,
+      "node a.js",
+    );
+  },
+);
+
+posixTest(
+  "a script that Deno can't load is refused, or goes to tsx if its project is for Node.js",
+  () => {
+    const deno = '#!/bin/sh\nprintf "Download x\\nerror: bad\\n" >&2\nexit 1';
+    assertEquals(
+      assertThrows(() => launched("a.ts", { deno }), UnbuiltProgram).output,
+      "error: bad",
+    );
+    assertThrows(
+      () => launched("a.ts", { deno, "tsconfig.json": "" }),
+      UnreadyProgram,
+      "needs tsx",
+    );
+    assertEquals(
+      launched("a.ts", {
+        deno: deno.replace("\n", '\n[ "$1" = run ] && exit\n'),
+      }).interpreter,
+      "deno",
+    );
+  },
+);
+
+posixTest(
+  "Node.js is asked whether it strips types, and where a preloaded package is",
+  () => {
+    const command = (start: string, script: string) =>
+      launched("a.ts", {
+        ...dependingOn("pkg", { scripts: { start } }),
+        node: `#!/bin/sh\n${script}`,
+      }).command;
+    assertEquals([
+      command("node a.ts", "echo strip"),
+      command("node a.ts", "echo false"),
+    ], ["node a.ts", `${DENO} a.ts`]);
+    assertEquals(
+      command("node --import pkg a.ts", 'echo "/$1"'),
+      "node --import /--input-type=module a.ts",
+    );
+    assertEquals(
+      command("node --import other a.ts", "exit 1"),
+      "node --import other a.ts",
+    );
+    assertEquals(command("node --import tsx a.ts", "exit 1"), `${DENO} a.ts`);
+    assertThrows(
+      () => command("node -r pkg/register a.ts", "exit 1"),
+      UnreadyProgram,
+      "needs the package pkg/register",
+    );
+  },
+);
 
 posixTest(
   "a module that only exports its node gets a preload that serves it",

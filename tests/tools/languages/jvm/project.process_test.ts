@@ -158,6 +158,26 @@ posixTest(
 );
 
 posixTest(
+  "the JVM: a plain jar gets no flags, and a start script runs by itself",
+  () => {
+    const folder = folderWith({
+      "jar/a.jar": complete("A"),
+      "script/build/install/a/bin/a": script("A"),
+    });
+    assertEquals(projects.commandOf!(join(folder, "jar")).args, [
+      "-jar",
+      join(folder, "jar/a.jar"),
+    ]);
+    const file = join(folder, "script/build/install/a/bin/a");
+    assertEquals(projects.commandOf!(join(folder, "script")), {
+      bin: file,
+      args: [],
+      file,
+    });
+  },
+);
+
+posixTest(
   "the JVM: an unbuilt project gets the task that includes its dependencies",
   () => {
     const tasks = {

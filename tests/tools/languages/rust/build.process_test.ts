@@ -189,6 +189,7 @@ posixTest(
       ];
       assertEquals(has, [isRecent, isRecent, isRecent]);
       match(script, /^#!\/bin\/sh\n[^]*"\$@" -Copt-level=0/);
+      match(lines.join("\n"), /--crate-type=rlib .*gyre_std.rs$/m);
       match(command, /--wrap=memcpy .*--wrap=write /);
     }
   },

@@ -175,6 +175,7 @@ posixTest("Rust: a blocked thread is stuck unless it waits for work", () => {
       RECEIVE,
       "let rx = self.rx;\nlet tx = channel();\nrx.recv(); // here",
     ),
+    noReceive: isStuck(RECEIVE, "let a = channel();\na.next(); // here"),
     pool: isStuck("Mutex::lock", "m.lock() // here\n.unwrap()\n.recv();"),
     condition: isStuck("Condvar::wait<Mutex>", "// here"),
     join: isStuck("join", "// here"),

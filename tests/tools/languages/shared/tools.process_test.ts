@@ -8,6 +8,7 @@ import {
   workFolder,
 } from "../../../../lib/tools/languages/shared/cache.ts";
 import {
+  ancestorsOf,
   filesIn,
   isInside,
   lastChangedMs,
@@ -59,6 +60,13 @@ posixTest(
       true,
       false,
     ]);
+  },
+);
+
+posixTest(
+  "folders: the ancestors of a folder include itself and the root",
+  () => {
+    assertEquals(ancestorsOf("/a/b"), ["/a/b", "/a", "/"]);
   },
 );
 
