@@ -5,7 +5,9 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { firstLine } from "../process/program_file.ts";
+import { shorten } from "../../util/shorten.ts";
+import type { RunProgram } from "../diagnosis/story/story.ts";
+import { shortName } from "../diagnosis/words/thread_lines.ts";
 import { all } from "../languages/runtimes.ts";
 import {
   ancestorsOf,
@@ -14,11 +16,9 @@ import {
   isInside,
 } from "../languages/shared/folders.ts";
 import { isOwnFile } from "../languages/shared/own_files.ts";
-import { sourceAt } from "../languages/source.ts";
-import type { RunProgram } from "../diagnosis/story/story.ts";
-import { shortName } from "../diagnosis/words/thread_lines.ts";
 import type { Place } from "../languages/shared/place.ts";
-import { shorten } from "../../util/shorten.ts";
+import { sourceAt } from "../languages/source.ts";
+import { firstLine } from "../process/program_file.ts";
 import { Functions } from "./functions.ts";
 import { isInProject } from "./project_folders.ts";
 import {

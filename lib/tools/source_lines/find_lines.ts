@@ -1,38 +1,23 @@
 /** Finds the lines of the user's code behind a failed run. In virtual time, that takes at most two runs and one build. */
-import {
-  hasPlaces,
-  type Lack,
-  type SourceLines,
-} from "../diagnosis/analysis/source_lines.ts";
-import type { Failed } from "../diagnosis/examine.ts";
-import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
+import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { FoundLines } from "../diagnosis/story/story_of.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import { neverRan } from "./never_ran.ts";
+import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
 import { lackOfObserver, needsBuild, runtimesOf } from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
-import { findPlaces, type Places, type Repeat } from "./places.ts";
-import { quoter } from "./quoter.ts";
+import { findPlaces, type Repeat } from "./places.ts";
 import {
   examineRepeat,
   type FailedRun,
-  keepsProof,
   lackAfter,
   NoLines,
   repeat,
   repeatInRealTime,
   wantsUnusedCode,
 } from "./repeat.ts";
-import { openSourceFiles, type SourceFiles } from "./source_files.ts";
-import { matchMessages } from "./same_run.ts";
-
-const NO_LINES: SourceLines = {
-  sent: [],
-  frequent: [],
-  neverRan: [],
-  stuck: [],
-};
+import { openSourceFiles } from "./source_files.ts";
+import { withUnusedCode } from "./unused_code.ts";
 
 /** A repeat runs in real time, or in virtual time with the same program or with a build that has an observer. */
 type Way = "real-time" | "same-program" | "new-build";
@@ -91,40 +76,6 @@ async function repeatIn(
   return await repeat(failed, { ...options, bin }, signal);
 }
 
-/**
- * Returns the blocks that never ran, if there are any. Another build may have
- * run differently, so all other lines come from the same run.
- *
- * @throws {NoLines} The run could not count its lines.
- */
-function withUnusedCode(
-  failed: FailedRun,
-  run: Repeat,
-  files: SourceFiles,
-): FoundLines | undefined {
-  const places = findPlaces(run, files);
-  const { functions = [] } = places.lines;
-  const within = run.symptoms.keepsCallback ? "reaper" : functions;
-  const blocks = neverRan(run, within, files);
-  const lack = blocks === undefined && explainMissingCounts(failed, run);
-  if (lack) throw new NoLines(lack);
-  if (!blocks?.length) return undefined;
-  const lines = { ...places.lines, neverRan: blocks.map(quoter(run, files)) };
-  return inFailedRun(failed.first, run, { ...places, lines });
-}
-
-/** Returns the reason why a run has not counted its lines, if the user can change that. */
-function explainMissingCounts(
-  { options, source }: FailedRun,
-  { processes }: Repeat,
-): Lack | undefined {
-  const reason = processes[0]?.report?.needsTool;
-  if (reason) return { kind: "tool", reason };
-  const needsSource = !source &&
-    runtimesOf(options.bin, source).every(({ compiler }) => compiler);
-  return needsSource ? { kind: "source" } : undefined;
-}
-
 /** Returns the lines of a simulation, which was observed in a second run of its seed. */
 export function linesIn(
   failed: Pick<FailedRun, "ended" | "first">,
@@ -140,38 +91,4 @@ export function linesIn(
   } catch (error) {
     return { lines: { ...NO_LINES, lack: lackAfter(error) } };
   }
-}
-
-/**
- * Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same.
- * Otherwise, the repeat takes that run's place in the story, if it has more to say.
- *
- * @throws {NoLines} Only the failed run proves a cause.
- */
-function inFailedRun(first: Failed, run: Repeat, places: Places): FoundLines {
-  const { senders, lines: { unreleased } } = places;
-  // The failed run has already shown the lines that wait for a lock.
-  const lines = first.symptoms.waitsForLock
-    ? { ...NO_LINES, unreleased }
-    : places.lines;
-  const numbers = matchMessages(first.result, run.result);
-  if (numbers) return renumber({ lines, senders }, numbers);
-
-  if (!keepsProof(first, run)) {
-    // A forgotten lock is a fact about the program, whichever run shows it.
-    if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
-    throw new NoLines({ kind: "no-cause" });
-  }
-  if (!hasPlaces(lines) && !lines.uncaught) return { lines };
-  const other = splitMarksByLine(run, senders);
-  return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
-}
-
-/** @param numbers For each message of the failed run, its number in the repeat. */
-function renumber({ lines, senders }: Places, numbers: number[]): Places {
-  const sent = lines.sent.map((send) =>
-    send.m === undefined ? send : { ...send, m: numbers.indexOf(send.m) }
-  );
-  const byMessage = numbers.map((m) => senders.byMessage[m]);
-  return { lines: { ...lines, sent }, senders: { ...senders, byMessage } };
 }

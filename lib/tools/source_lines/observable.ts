@@ -1,10 +1,10 @@
 /** Decides which observers a program may have, and whether they work on this machine. */
 import { readFileSync } from "node:fs";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
-import { lackOfNative } from "../process/native/open.ts";
-import { firstLine, isWebAssembly } from "../process/program_file.ts";
 import type { Runtime, Source } from "../languages/runtime.ts";
 import { programFile, runtimeOf, RUNTIMES } from "../languages/runtimes.ts";
+import { lackOfNative } from "../process/native/open.ts";
+import { firstLine, isWebAssembly } from "../process/program_file.ts";
 
 /** The names of programs that start a node in any language. */
 const SHELL = /^((ba|da|z|k)?sh|env|busybox)$/;

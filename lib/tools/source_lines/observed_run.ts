@@ -4,15 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { orElse } from "../../util/or_else.ts";
 import type {
-  Machine,
-  NodeProcess,
-  ProcessOptions,
-} from "../process/machine.ts";
-import { openMachine, realMachine } from "../process/open_machine.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import type { Stacks } from "../runner/threads/stacks.ts";
-import type {
   Observer,
   ProbedProgram,
   Runtime,
@@ -27,6 +18,15 @@ import {
   type Report,
   REPORTS_VARIABLE,
 } from "../languages/shared/observer.ts";
+import type {
+  Machine,
+  NodeProcess,
+  ProcessOptions,
+} from "../process/machine.ts";
+import { openMachine, realMachine } from "../process/open_machine.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import type { Stacks } from "../runner/threads/stacks.ts";
 import { startInRealTime, startWithStacks } from "./watched_process.ts";
 
 /** One start of a node's program. */

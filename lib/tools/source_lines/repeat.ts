@@ -1,16 +1,18 @@
 /** Repeats a failed run with observers, in virtual or real time, and checks that it fails in the same way. */
 import { errorMessage } from "../../util/describe_error.ts";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
+import { hadFlood } from "../diagnosis/case.ts";
+import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
-import type { Machine } from "../process/machine.ts";
-import { isHeavy } from "../runner/flood.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
 import type { Source } from "../languages/runtime.ts";
 import {
   InterruptedBuild,
   UnbuiltProgram,
 } from "../languages/shared/toolchain.ts";
+import type { Machine } from "../process/machine.ts";
+import { isHeavy } from "../runner/flood.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
 import { runtimesOf } from "./observable.ts";
 import {
   type ObservedRun,
@@ -19,8 +21,6 @@ import {
 } from "./observed_run.ts";
 import type { Repeat } from "./places.ts";
 import { openRequests } from "./waiting_senders.ts";
-import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
-import { hadFlood } from "../diagnosis/case.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
@@ -113,14 +113,10 @@ export async function repeat(
   );
   const unobserved = new AbortController();
   const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
-  const isStuck = first.symptoms.silent !== undefined;
   const observing = {
     source,
     runtimes: runtimesOf(options.bin, source),
-    // In real time, Python tells a loop by the number of lines that run.
-    needsCounts: wantsUnusedCode(failed) || isStuck && !options.pace,
-    isStuck,
-    mayWait: isStuck || openRequests(first).length > 0,
+    ...chooseObservations(failed, options),
     holdMs,
     onUnobserved: () => unobserved.abort(),
   };
@@ -133,6 +129,21 @@ export async function repeat(
   if (timeout.aborted) throw new NoLines({ kind: "slow" });
   if (unobserved.signal.aborted) throw new NoLines({ kind: "no-report" });
   return examineRepeat(failed, run);
+}
+
+/** Observers cost time and may change a run, so they record only what the failure needs. */
+export function chooseObservations(
+  failed: Pick<FailedRun, "ended" | "first">,
+  { pace }: Pick<TestOptions, "pace">,
+): Pick<ObserverOptions, "needsCounts" | "isStuck" | "mayWait"> {
+  const { first } = failed;
+  const isStuck = first.symptoms.silent !== undefined;
+  return {
+    // In real time, Python tells a loop by the number of lines that run.
+    needsCounts: wantsUnusedCode(failed) || isStuck && !pace,
+    isStuck,
+    mayWait: isStuck || openRequests(first).length > 0,
+  };
 }
 
 /**
@@ -161,7 +172,9 @@ export function examineRepeat(
 }
 
 /** Except in a reaper, most code that never ran is innocent, so only `--verbose` looks for it. */
-export function wantsUnusedCode({ first, ended }: FailedRun): boolean {
+export function wantsUnusedCode(
+  { first, ended }: Pick<FailedRun, "ended" | "first">,
+): boolean {
   const { keepsCallback, isOmission, waitsForLock } = first.symptoms;
   const isAsked = ended.invocation.isVerbose && (isOmission || hadFlood(first));
   return !waitsForLock && Boolean(keepsCallback || isAsked);

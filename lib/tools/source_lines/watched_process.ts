@@ -1,13 +1,13 @@
 /** Starts one process of a repeat, and makes sure that it reports before it ends. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { END_FILE, WATCHING_FILE } from "../languages/shared/observer.ts";
 import type {
   Machine,
   NodeProcess,
   ProcessOptions,
 } from "../process/machine.ts";
 import { type Stacks, stacksIn } from "../runner/threads/stacks.ts";
-import { END_FILE, WATCHING_FILE } from "../languages/shared/observer.ts";
 
 /** An observer gets this long for its report, in ms. JavaScript in an endless loop never writes one. */
 const REPORT_MS = 4000;

@@ -193,3 +193,12 @@ Deno.test("a place is quoted only if its file was read, and still has its line",
   assertEquals(hasForeignCode(sources, { file: "lib.py" }), false);
   assertEquals(hasForeignCode(sources, { file: "a.py", code: "x" }), false);
 });
+
+Deno.test("routine: a signature ends at its bracket, colon or arrow", () => {
+  const body = (file: string, ...lines: string[]) =>
+    essentialLines(new Functions(file, lines), { from: 1, to: lines.length });
+  assertEquals(body("a.py", "def f(", "  a,", "):  # why", "  b()"), [4]);
+  assertEquals(body("a.js", 'on("poll", () =>', "  b())"), [2]);
+  assertEquals(body("a.js", 'on("poll", () => (', "  b()))"), [2]);
+  assertEquals(body("a.js", 'on("poll", () => b())'), [1]);
+});

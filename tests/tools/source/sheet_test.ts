@@ -140,3 +140,14 @@ Deno.test("a mark covers the lines from the start of its statement to the end of
   assertEquals(covered(mark(3)), [3]);
   assertEquals(covered(mark(3, { firstLine: 2, lastLine: 4 })), [2, 3, 4]);
 });
+
+Deno.test("sheet: a line knows the bracket after it only if that is left out", () => {
+  const file = outlined(
+    "a.go",
+    "func f() {\n\ta(func() {\n\t\tb()\n\t});\n\tlog(c)\n}",
+  );
+  const closers = (isTight: boolean) =>
+    choose([mark(3)], [], { sourceAt: () => file, isTight }).shown
+      .flatMap(({ lines }) => lines).flatMap(({ closer }) => closer ?? []);
+  assertEquals([closers(true), closers(false)], [["\t});"], []]);
+});

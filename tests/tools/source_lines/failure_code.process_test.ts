@@ -1,6 +1,6 @@
 /** The functions and lines that a failure of fake nodes gets, from their stacks and their source. */
 import { join } from "node:path";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import type { Stack } from "../../../lib/tools/languages/shared/observer.ts";
 import {
   findLines,
@@ -10,8 +10,12 @@ import {
   findPlaces,
   type Repeat,
 } from "../../../lib/tools/source_lines/places.ts";
-import type { FailedRun } from "../../../lib/tools/source_lines/repeat.ts";
+import {
+  type FailedRun,
+  NoLines,
+} from "../../../lib/tools/source_lines/repeat.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
+import { withUnusedCode } from "../../../lib/tools/source_lines/unused_code.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import {
   BROADCAST,
@@ -194,5 +198,79 @@ test("lines: without a repeat that fails alike, there is a reason and no error",
     { kind: "language" },
     [],
     undefined,
+  ]);
+});
+
+test("lines: the blocks that never ran need counts, whose lack is explained if a tool is missing", async () => {
+  const { file, stackOf } = program(GOSSIP);
+  const first = await observe(BROADCAST, ignoresPeers, stackOf);
+  const unusedWith = (fields: object) => {
+    for (const { report } of first.processes) {
+      Object.assign(report!, { counts: undefined }, fields);
+    }
+    const bin = join(folder, "start.py");
+    Deno.writeTextFileSync(bin, "#!/usr/bin/env python3\n");
+    const failed = { first, options: { bin } } as unknown as FailedRun;
+    return withUnusedCode(failed, first, openSourceFiles())?.lines.neverRan;
+  };
+  assertEquals(unusedWith({ counts: [{ file, ran: [6], missed: [7, 19] }] }), [
+    { file, line: 7, lastLine: 7, code: "return values" },
+  ]);
+  assertEquals(unusedWith({ counts: [], needsTool: "llvm" }), undefined);
+  assertEquals(unusedWith({ needsTool: undefined }), undefined);
+  assertThrows(() => unusedWith({ needsTool: "llvm" }), NoLines, "tool");
+});
+
+test("lines: a flood gets its frequent lines instead of those of single messages", async () => {
+  const run = await observe(BROADCAST, ignoresPeers, program(GOSSIP).stackOf);
+  assertEquals(linesOf(run).frequent, []);
+  const { sent, frequent } = linesOf({
+    ...run,
+    symptoms: { key: "", isFlood: true },
+  });
+  assertEquals(sent, []);
+  assertEquals(
+    frequent.map((
+      { type, share, stack },
+    ) => [type, share, stack.map(({ code }) => code)]),
+    [
+      ["tell", 1, ["send(peer, request)"]],
+    ],
+  );
+});
+
+test("lines: a rejected line is blamed instead of the marked messages, unless the run is only slow", async () => {
+  const run = await observe(BROADCAST, ignoresPeers, program(GOSSIP).stackOf);
+  const { line, src } = run.result.messages.find(({ line }) =>
+    line.includes("broadcast_ok")
+  )!;
+  const rejections = [{ kind: "other", nodes: [src], line }];
+  const rejected = {
+    ...run,
+    result: { ...run.result, rejections },
+  } as unknown as Repeat;
+  assertEquals(sendsOf(rejected), ["rejected: send(request, ok)"]);
+  assertEquals(
+    sendsOf({ ...rejected, symptoms: { key: "", isSlow: true } }),
+    sendsOf(run),
+  );
+});
+
+test("lines: an uncaught error of the blamed node comes first, and then the one in the log", async () => {
+  const stack = [{ line: 1 }];
+  const run = await observe(BROADCAST, neverTells, () => [], {
+    uncaught: [{ text: "observed", stack }],
+  });
+  const threadError = { node: "n0", text: "logged", stack };
+  const errorWhenBlaming = (node: string) => {
+    const result = { ...run.result, threadError };
+    const { uncaught } = linesOf(
+      { ...run, result, blame: { node } } as unknown as Repeat,
+    );
+    return `${uncaught?.node} ${uncaught?.text}`;
+  };
+  assertEquals(["n1", "n9"].map(errorWhenBlaming), [
+    "n1 observed",
+    "n0 logged",
   ]);
 });

@@ -1,15 +1,15 @@
 /** The top of every report: what failed, why, and where. It needs no JavaScript. */
 import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import type { NodeCommand } from "../../languages/runtime.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
+import { type Content, Html, mapText, markup } from "../../../util/html.ts";
+import { registerSecrets } from "../../../util/shorten.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
-import { type Content, Html, mapText, markup } from "../../../util/html.ts";
+import type { NodeCommand } from "../../languages/runtime.ts";
 import { LOGO, page } from "./page.ts";
 import { hiderOf } from "./secrets.ts";
-import { registerSecrets } from "../../../util/shorten.ts";
 
 /** A screen of 1366 × 768 px. */
 const LAPTOP = {

@@ -1,24 +1,24 @@
 /** Renders the report of a test as one self-contained HTML file. Only the parts below its first screen read the run. */
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { type Content, Html, markup } from "../../../util/html.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { EndedRun } from "../../diagnosis/examine.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { conflictChart } from "../diagram/conflict_chart.ts";
+import { verdictText } from "../story/story.ts";
+import { PLAIN } from "../terminal/verdict_colour.ts";
+import { drawCharts } from "./charts.ts";
 import {
   folded,
   type Invocation,
   type Report,
   reportHtml,
 } from "./first_screen.ts";
-import type { TestResult } from "../../runner/result.ts";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import { storyScreen } from "./story_screen.ts";
 import { playerPart } from "./player.ts";
 import { hiderOf } from "./secrets.ts";
-import { verdictText } from "../story/story.ts";
-import { PLAIN } from "../terminal/verdict_colour.ts";
-import { type Content, Html, markup } from "../../../util/html.ts";
+import { storyScreen } from "./story_screen.ts";
 import { trafficParts } from "./traffic_part.ts";
-import { drawCharts } from "./charts.ts";
-import type { Story } from "../../diagnosis/story/story.ts";
-import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
-import { conflictChart } from "../diagram/conflict_chart.ts";
-import type { EndedRun } from "../../diagnosis/examine.ts";
 
 /** A report's contents besides the diagnosis. */
 export interface ReportContext

@@ -1,8 +1,10 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
+import { type Content, Html, markup } from "../../../util/html.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
+import { briefVerdict } from "../../diagnosis/words/headline.ts";
 import {
   LEAK_WORDS,
   leakEnding,
@@ -12,8 +14,6 @@ import {
 } from "../store/store.ts";
 import { FIGURES, figureText } from "../text/limits_table.ts";
 import { serviceFaultOf } from "../text/service_fault.ts";
-import { briefVerdict } from "../../diagnosis/words/headline.ts";
-import { type Content, Html, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
 import { describeRun } from "./run_facts.ts";
 

@@ -2,11 +2,11 @@
  * Hides the values of variables, because people share reports. Those of `--env` count
  * too, as the commands that Gyre suggests pass on a script's variables in that way.
  */
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { SERVICES } from "../../../core/node/services.ts";
-import type { NodeCommand } from "../../languages/runtime.ts";
-import { quoted } from "../../../util/shell.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { HIDDEN, listSpellings } from "../../../util/secrets.ts";
+import { quoted } from "../../../util/shell.ts";
+import type { NodeCommand } from "../../languages/runtime.ts";
 
 /** A part of this length is hidden, too, because a node may shorten what it prints. */
 const PART_LENGTH = 12;

@@ -1,11 +1,11 @@
 /** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
+import { SERVICES } from "../../../core/node/services.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
-import { SERVICES } from "../../../core/node/services.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
-import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 import { type Html, markup } from "../../../util/html.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
+import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 
 /** The rows that a short body and its heading take from the code. */
 const BODY_ROWS = 7;

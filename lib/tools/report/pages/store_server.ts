@@ -10,8 +10,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../../util/describe_error.ts";
-import { filesPage, runsPage } from "./runs_page.ts";
 import { readResults, storedRuns } from "../store/store.ts";
+import { filesPage, runsPage } from "./runs_page.ts";
 
 const HTML = "text/html; charset=utf-8";
 const TEXT = "text/plain; charset=utf-8";

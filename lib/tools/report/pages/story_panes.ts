@@ -1,5 +1,17 @@
 /** Lays a story out as the first screen of a report: the verdict, and two panes below it. */
+import { type Content, type Html, markup } from "../../../util/html.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
+import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
+import { type Note, statementLines } from "../../diagnosis/words/note.ts";
+import type { Sources } from "../../source/sources.ts";
+import { sequence } from "../diagram/sequence.ts";
+import { contrastRows } from "../story/contrast_rows.ts";
+import { ExcerptRenderer } from "./excerpt_renderer.ts";
+import { figuresPane } from "./figures_pane.ts";
 import {
   type Invocation,
   namesOf,
@@ -10,19 +22,7 @@ import {
   uncheckedPane,
   type Verdict,
 } from "./first_screen.ts";
-import { ExcerptRenderer } from "./excerpt_renderer.ts";
 import { renderMessageViews } from "./selection.ts";
-import { figuresPane } from "./figures_pane.ts";
-import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
-import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { type Note, statementLines } from "../../diagnosis/words/note.ts";
-import { type Content, type Html, markup } from "../../../util/html.ts";
-import { isNonEmpty } from "../../../util/non_empty.ts";
-import type { Story } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
-import type { Sources } from "../../source/sources.ts";
-import { sequence } from "../diagram/sequence.ts";
-import { contrastRows } from "../story/contrast_rows.ts";
 
 const NO_LINE = "Gyre knows no line of your code for this run.";
 /** The pane scrolls, so whole functions may take this many rows. */

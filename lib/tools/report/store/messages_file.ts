@@ -1,20 +1,20 @@
 /** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Blame, StoredMark } from "../../../testing/explain/pointers.ts";
-import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
 import type { AddressedBody } from "../../../testing/explain/messages/linker.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+import type { Blame, StoredMark } from "../../../testing/explain/pointers.ts";
+import type { Fault } from "../../../testing/trace/fault.ts";
+import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
+import { shorten } from "../../../util/shorten.ts";
+import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
+import type { NodeCommand } from "../../languages/runtime.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults, tableOf } from "../../runner/trace.ts";
-import type { NodeCommand } from "../../languages/runtime.ts";
-import type { Fault } from "../../../testing/trace/fault.ts";
-import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import type { TimedLogs } from "./timed_logs.ts";
-import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
-import { shorten } from "../../../util/shorten.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";
 /** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */

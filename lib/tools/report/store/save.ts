@@ -8,12 +8,17 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { EndedRun } from "../../diagnosis/examine.ts";
+import { storedMark } from "../../diagnosis/marks.ts";
+import type { FoundLines } from "../../diagnosis/story/story_of.ts";
 import {
   type FileCounts,
   FILES_FOLDER,
   type NodeFiles,
 } from "../../process/node_files.ts";
 import type { TestResult } from "../../runner/result.ts";
+import type { Invocation } from "../pages/first_screen.ts";
 import { reportPage } from "../pages/report_page.ts";
 import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
@@ -23,11 +28,6 @@ import { readLogEnds } from "./log_ends.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { isDiskFull, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
-import type { Invocation } from "../pages/first_screen.ts";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import type { FoundLines } from "../../diagnosis/story/story_of.ts";
-import { storedMark } from "../../diagnosis/marks.ts";
-import type { EndedRun } from "../../diagnosis/examine.ts";
 
 /** A run, with the facts that only its files need. */
 export interface StorableRun extends EndedRun {

@@ -14,19 +14,19 @@ import {
 } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { errorCode, errorMessage } from "../../../util/describe_error.ts";
+import { stringifyExact } from "../../../util/exact_json.ts";
+import { orElse } from "../../../util/or_else.ts";
 import type { Ending } from "../../diagnosis/analysis/ending.ts";
 import type { Reservation } from "../../diagnosis/analysis/reservations.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
-import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { isComplete } from "../../runner/load.ts";
 import { isInside } from "../../languages/shared/folders.ts";
-import { errorCode, errorMessage } from "../../../util/describe_error.ts";
-import { stringifyExact } from "../../../util/exact_json.ts";
-import { orElse } from "../../../util/or_else.ts";
+import { isComplete } from "../../runner/load.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
-import { resultsEdn } from "./results_edn.ts";
 import { leadsTo, removeLink, setLink } from "./links.ts";
+import { resultsEdn } from "./results_edn.ts";
 
 /** Matches the start of a run's name, such as "20261226T043953". */
 const RUN_NAME = /^\d{8}T\d{6}/;

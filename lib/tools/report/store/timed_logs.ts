@@ -1,9 +1,9 @@
 /** The nodes' log lines with their times, as far as they fit into memory. */
-import type { TestResult } from "../../runner/result.ts";
 import {
   type LogLine,
   repeatsMessage,
 } from "../../diagnosis/words/event_words.ts";
+import type { TestResult } from "../../runner/result.ts";
 
 /**
  * Limits on the stored lines and their total length. Lines beyond them are only

@@ -1,13 +1,13 @@
 /** Turns the events of a story into the rows of its timeline. */
-import type { Place } from "../../languages/shared/place.ts";
+import { isClient } from "../../../testing/explain/messages/message.ts";
+import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import type {
   Arrow,
   Aside,
   Period,
   Story,
 } from "../../diagnosis/story/story.ts";
-import { isClient } from "../../../testing/explain/messages/message.ts";
-import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import type { Place } from "../../languages/shared/place.ts";
 
 export interface TimelineEvent {
   atMs: number;

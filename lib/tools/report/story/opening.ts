@@ -1,4 +1,6 @@
 /** The lines of a verdict that are printed at once: a failure's first line, or all of a valid test's verdict. */
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Statement } from "../../diagnosis/words/note.ts";
 import {
@@ -9,9 +11,7 @@ import {
   shortfallNotes,
 } from "../../diagnosis/words/remarks.ts";
 import { limitLines } from "../text/limits_table.ts";
-import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { figureLines, lackLines, serviceLines } from "../text/traffic_lines.ts";
-import type { Figures } from "../../diagnosis/analysis/figures.ts";
 
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";

@@ -80,6 +80,7 @@ function leftOutRow(
   places: readonly Quotable[],
   style: Style,
 ): string[] {
+  if (functions.length === 0) return [];
   const hasOneFile = new Set(places.map(({ file }) => file)).size === 1;
   const nameOf = placeNamer(places);
   const names = functions.map(({ place, title }) => {
@@ -93,7 +94,7 @@ function leftOutRow(
   };
   let count = names.length;
   while (count > 1 && rowWith(count).length > widthOf(style)) count--;
-  return count > 0 ? [style.paint(rowWith(count), "soft")] : [];
+  return [style.paint(rowWith(count), "soft")];
 }
 
 /**

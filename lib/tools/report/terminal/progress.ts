@@ -1,6 +1,6 @@
 /** Formats the progress line of a running test. */
-import type { TestProgress } from "../../runner/run.ts";
 import { plural } from "../../../util/plural.ts";
+import type { TestProgress } from "../../runner/run.ts";
 
 const FAULTS: ReadonlyMap<string, string> = new Map([
   ["partition", "network partitioned"],

@@ -1,4 +1,12 @@
 /** Renders a command's result without colours: for a table, and for `--json`. */
+import { endingOf } from "../../diagnosis/analysis/ending.ts";
+import { findReservation } from "../../diagnosis/analysis/reservations.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
+import { statementLines } from "../../diagnosis/words/note.ts";
+import { openingOf } from "../story/opening.ts";
+import { storyLines } from "../story/story.ts";
+import { BRIEF } from "../story/style.ts";
 import {
   type CommandResult,
   runOf,
@@ -7,14 +15,6 @@ import {
   verdictOf,
 } from "./command_result.ts";
 import { detailsLines } from "./details.ts";
-import { statementLines } from "../../diagnosis/words/note.ts";
-import { BRIEF } from "../story/style.ts";
-import { storyLines } from "../story/story.ts";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import { openingOf } from "../story/opening.ts";
-import { endingOf } from "../../diagnosis/analysis/ending.ts";
-import { findReservation } from "../../diagnosis/analysis/reservations.ts";
-import { withWarning } from "../../diagnosis/words/ending_words.ts";
 
 /** Returns the result of a test, as far as its diagnosis decides that. */
 export function diagnosedResult(json: Diagnosed): RunResult {

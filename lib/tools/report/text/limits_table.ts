@@ -1,10 +1,10 @@
 /** The table of a challenge's limits. */
-import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
-import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
+import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
+import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import {
   COLUMN_WIDTHS,
   differenceLines,

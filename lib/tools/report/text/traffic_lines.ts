@@ -2,19 +2,19 @@
  * Describes the traffic that explains a test's figures. These lines state
  * facts, and give no advice.
  */
-import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import type { MessageTypeStats } from "../../../testing/explain/messages/message_types.ts";
 import type { Route } from "../../../testing/explain/messages/spread.ts";
-import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
-import { formatThousands } from "../../../util/format_thousands.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
 import { excerpt } from "../../../util/shorten.ts";
+import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
+import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 
 /** A longer name of a type is cut, in characters. */
 const MAX_NAME = 40;

@@ -1,0 +1,109 @@
+/** Chooses the messages and log lines that a report's player shows. */
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
+import { excerpt } from "../../../util/shorten.ts";
+import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
+import type { SentMessage } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { Hide } from "./secrets.ts";
+
+/** The largest number of messages in the player, and of log lines. */
+const MAX_MESSAGES = 20_000;
+/** The largest number of characters of these messages. */
+const MAX_CHARACTERS = 10_000_000;
+/** A shortened recording begins this long before its start time, in µs. */
+const LEAD_US = 1_000_000;
+/** Matches a string or a number in JSON. */
+const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+interface RecordedMessage
+  extends Pick<SentMessage, "sentUs" | "src" | "dest" | "line"> {
+  arrivedUs: number | undefined;
+  againUs: number | undefined;
+  lost: string | undefined;
+}
+
+type RecordedLog = Pick<LogLine, "atMs" | "node" | "text">;
+
+/** The times of the first and the last recorded message. */
+export interface TimeRange {
+  fromUs: number;
+  untilUs: number;
+}
+
+export interface Recording {
+  messages: RecordedMessage[];
+  logs: RecordedLog[];
+  /** It is missing if the recording has all messages of the run. */
+  range: TimeRange | undefined;
+}
+
+/** @param startMs The time at which the player opens. */
+export function record(
+  { messages, messageCount }: Pick<TestResult, "messages" | "messageCount">,
+  logs: readonly LogLine[],
+  startMs: number,
+  hide: Hide | undefined,
+): Recording {
+  const kept = selectMessages(messages, startMs * 1000);
+  const range = kept.length < messageCount ? rangeOf(kept) : undefined;
+  const keptLogs = logs.filter(({ atMs }) => !range || isDuring(range, atMs));
+  return {
+    messages: kept.map((message) => recordMessage(message, hide)),
+    logs: keptLogs.slice(0, MAX_MESSAGES).map((log) => recordLog(log, hide)),
+    range,
+  };
+}
+
+/** Returns the messages that fit into a report. If not all do, they begin shortly before a time. */
+function selectMessages(
+  messages: readonly SentMessage[],
+  startUs: number,
+): readonly SentMessage[] {
+  const allFit = messages.length <= MAX_MESSAGES &&
+    messages.reduce((sum, { line }) => sum + line.length, 0) <= MAX_CHARACTERS;
+  if (allFit) return messages;
+  const first = messages.findIndex(({ sentUs }) => sentUs >= startUs - LEAD_US);
+  let characters = 0;
+  return messages.slice(first, first + MAX_MESSAGES).filter(({ line }) => {
+    characters += line.length;
+    return characters <= MAX_CHARACTERS;
+  });
+}
+
+/** The range is empty if not even one message fits. */
+function rangeOf(messages: readonly SentMessage[]): TimeRange {
+  return {
+    fromUs: messages[0]?.sentUs ?? 0,
+    untilUs: messages.at(-1)?.sentUs ?? 0,
+  };
+}
+
+function isDuring({ fromUs, untilUs }: TimeRange, ms: number): boolean {
+  return fromUs / 1000 <= ms && ms <= untilUs / 1000;
+}
+
+function recordMessage(
+  message: SentMessage,
+  hide: Hide | undefined,
+): RecordedMessage {
+  const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
+  const line = hide ? hideInJson(message.line, hide) : message.line;
+  return { sentUs, arrivedUs, againUs, lost, src, dest, line };
+}
+
+function recordLog(
+  { atMs, node, text }: LogLine,
+  hide: Hide | undefined,
+): RecordedLog {
+  const shown = excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH);
+  return { atMs, node, text: hide ? hide(shown) : shown };
+}
+
+/** Hides secrets in the strings and numbers of a message, so that it stays JSON. */
+function hideInJson(json: string, hide: Hide): string {
+  return json.replace(JSON_SCALAR, (token) => {
+    const text: string = token.startsWith('"') ? JSON.parse(token) : token;
+    const hidden = hide(text);
+    return hidden === text ? token : JSON.stringify(hidden);
+  });
+}

@@ -1,0 +1,56 @@
+/** Carries the places of a repeat over to the failed run, whose story the user sees. */
+import {
+  hasPlaces,
+  type SourceLines,
+} from "../diagnosis/analysis/source_lines.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
+import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import type { Places, Repeat } from "./places.ts";
+import { keepsProof, NoLines } from "./repeat.ts";
+import { matchMessages } from "./same_run.ts";
+
+export const NO_LINES: SourceLines = {
+  sent: [],
+  frequent: [],
+  neverRan: [],
+  stuck: [],
+};
+
+/**
+ * Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same.
+ * Otherwise, the repeat takes that run's place in the story, if it has more to say.
+ *
+ * @throws {NoLines} Only the failed run proves a cause.
+ */
+export function inFailedRun(
+  first: Failed,
+  run: Repeat,
+  places: Places,
+): FoundLines {
+  const { senders, lines: { unreleased } } = places;
+  // The failed run has already shown the lines that wait for a lock.
+  const lines = first.symptoms.waitsForLock
+    ? { ...NO_LINES, unreleased }
+    : places.lines;
+  const numbers = matchMessages(first.result, run.result);
+  if (numbers) return renumber({ lines, senders }, numbers);
+
+  if (!keepsProof(first, run)) {
+    // A forgotten lock is a fact about the program, whichever run shows it.
+    if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
+    throw new NoLines({ kind: "no-cause" });
+  }
+  if (!hasPlaces(lines) && !lines.uncaught) return { lines };
+  const other = splitMarksByLine(run, senders);
+  return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
+}
+
+/** @param numbers For each message of the failed run, its number in the repeat. */
+function renumber({ lines, senders }: Places, numbers: number[]): Places {
+  const sent = lines.sent.map((send) =>
+    send.m === undefined ? send : { ...send, m: numbers.indexOf(send.m) }
+  );
+  const byMessage = numbers.map((m) => senders.byMessage[m]);
+  return { lines: { ...lines, sent }, senders: { ...senders, byMessage } };
+}

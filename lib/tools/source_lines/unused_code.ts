@@ -1,0 +1,44 @@
+/** Adds the code that never ran to the places of a failure. */
+import type { Lack } from "../diagnosis/analysis/source_lines.ts";
+import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import { inFailedRun } from "./in_failed_run.ts";
+import { neverRan } from "./never_ran.ts";
+import { runtimesOf } from "./observable.ts";
+import { findPlaces, type Repeat } from "./places.ts";
+import { quoter } from "./quoter.ts";
+import { type FailedRun, NoLines } from "./repeat.ts";
+import type { SourceFiles } from "./source_files.ts";
+
+/**
+ * Returns a run's places with the blocks that never ran, if there are any. Another
+ * build may have run differently, so all places come from the run that has counted.
+ *
+ * @throws {NoLines} The run could not count its lines.
+ */
+export function withUnusedCode(
+  failed: FailedRun,
+  run: Repeat,
+  files: SourceFiles,
+): FoundLines | undefined {
+  const places = findPlaces(run, files);
+  const { functions = [] } = places.lines;
+  const within = run.symptoms.keepsCallback ? "reaper" : functions;
+  const blocks = neverRan(run, within, files);
+  const lack = blocks === undefined && explainMissingCounts(failed, run);
+  if (lack) throw new NoLines(lack);
+  if (!blocks?.length) return undefined;
+  const lines = { ...places.lines, neverRan: blocks.map(quoter(run, files)) };
+  return inFailedRun(failed.first, run, { ...places, lines });
+}
+
+/** Returns the reason why a run has not counted its lines, if the user can change that. */
+function explainMissingCounts(
+  { options, source }: FailedRun,
+  { processes }: Repeat,
+): Lack | undefined {
+  const reason = processes[0]?.report?.needsTool;
+  if (reason) return { kind: "tool", reason };
+  const needsSource = !source &&
+    runtimesOf(options.bin, source).every(({ compiler }) => compiler);
+  return needsSource ? { kind: "source" } : undefined;
+}

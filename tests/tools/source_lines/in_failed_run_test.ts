@@ -1,0 +1,127 @@
+/** The lines that a failed run gets from its repeat. */
+import { assertEquals, assertThrows } from "@std/assert";
+import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import {
+  inFailedRun,
+  NO_LINES,
+} from "../../../lib/tools/source_lines/in_failed_run.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
+import {
+  chooseObservations,
+  type FailedRun,
+  NoLines,
+  wantsUnusedCode,
+} from "../../../lib/tools/source_lines/repeat.ts";
+import { BROADCAST, neverTells, observe } from "./observed.ts";
+
+/** Returns a run in which some nodes send one message each. */
+function run(senders: string[], fields = {}): Repeat {
+  const messages = senders.map((src) => ({
+    src,
+    line: JSON.stringify({ src }),
+  }));
+  return {
+    result: { messages },
+    symptoms: {},
+    notes: [],
+    marks: [],
+    ...fields,
+  } as unknown as Repeat;
+}
+
+const stack = [{ file: "a.py", line: 1 }];
+const senders = { stacks: [stack], byMessage: [0, undefined, undefined] };
+const SEND = { role: "lost", src: "n2", stack } as const;
+const unreleased = [{ node: "n0", stack }];
+const carry = (first: Repeat, repeat: Repeat, lines: Partial<SourceLines>) =>
+  inFailedRun(first, repeat, { lines: { ...NO_LINES, ...lines }, senders });
+
+Deno.test("repeat: the same messages get their numbers in the failed run", () => {
+  const found = carry(run(["n0", "n1", "n2"]), run(["n2", "n0", "n1"]), {
+    sent: [{ ...SEND, m: 0 }, SEND],
+  });
+  assertEquals(found.lines.sent, [{ ...SEND, m: 2 }, SEND]);
+  assertEquals(found.senders, {
+    stacks: [stack],
+    byMessage: [undefined, undefined, 0],
+  });
+});
+
+Deno.test("repeat: after a wait for a lock, it adds only the lines that took the lock", () => {
+  const first = run(["n0"], { symptoms: { waitsForLock: true } });
+  assertEquals(carry(first, first, { sent: [SEND], unreleased }).lines, {
+    ...NO_LINES,
+    unreleased,
+  });
+});
+
+Deno.test("repeat: other messages replace the failed run's only if they have a place or an error", () => {
+  const replaces = (lines: Partial<SourceLines>) =>
+    carry(run(["n0"]), run(["n0", "n1"]), lines).other !== undefined;
+  const uncaught = { node: "n0", text: "", stack };
+  assertEquals([{}, { sent: [SEND] }, { uncaught }].map(replaces), [
+    false,
+    true,
+    true,
+  ]);
+});
+
+Deno.test("repeat: if it loses the proof of a cause, only a forgotten lock is kept", () => {
+  const [first, other] = [
+    run(["n0"], { notes: [{ label: "Seen" }, { label: "Cause" }] }),
+    run(["n1"], { notes: [{ label: "Seen" }] }),
+  ];
+  assertThrows(
+    () => carry(first, other, { sent: [SEND], unreleased: [] }),
+    NoLines,
+    "no-cause",
+  );
+  assertEquals(carry(first, other, { sent: [SEND], unreleased }), {
+    lines: { ...NO_LINES, unreleased },
+  });
+  assertEquals(
+    carry(first, { ...other, notes: first.notes }, { sent: [SEND] }).lines
+      .fromOtherRun,
+    "all",
+  );
+});
+
+Deno.test("repeat: unused code is wanted after a kept callback, or after an omission with --verbose", () => {
+  const wants = (symptoms: object, isVerbose: boolean) =>
+    wantsUnusedCode(
+      {
+        first: { symptoms },
+        ended: { invocation: { isVerbose } },
+      } as FailedRun,
+    );
+  assertEquals(wants({ keepsCallback: true }, false), true);
+  assertEquals(
+    wants({ keepsCallback: true, waitsForLock: true }, false),
+    false,
+  );
+  assertEquals(
+    [true, false].map((isVerbose) => wants({ isOmission: true }, isVerbose)),
+    [true, false],
+  );
+});
+
+Deno.test("repeat: a stuck node needs its stacks, and in real time its counts, too", async () => {
+  const first = await observe(BROADCAST, neverTells);
+  const pace = { busyMs: 1, interleaves: false };
+  const wanted = (symptoms: object, options: object) =>
+    Object.entries(
+      chooseObservations({
+        ended: first.ended,
+        first: { ...first, symptoms: { key: "", ...symptoms } },
+      }, options),
+    )
+      .filter(([, isWanted]) => isWanted).map(([name]) => name);
+  assertEquals(wanted({}, {}), []);
+  assertEquals(wanted({ keepsCallback: true }, { pace }), ["needsCounts"]);
+  assertEquals(wanted({ silent: "n0" }, { pace }), ["isStuck", "mayWait"]);
+  assertEquals(wanted({ silent: "n0" }, {}), [
+    "needsCounts",
+    "isStuck",
+    "mayWait",
+  ]);
+});
