@@ -74,3 +74,8 @@ Deno.test("maps are shortened in depth and in width, but keep a key that matters
   ]);
   assertEquals(briefValue([[[[map]]]], about([]), []), "[[[[{…}]]]]");
 });
+
+Deno.test("a single item is shown rather than counted", () => {
+  const focus = { values: [1, 3], key: undefined };
+  assertEquals(briefValue([0, 1, 2, 3, 4], focus, []), "[0,1,2,3,4]");
+});
