@@ -276,12 +276,16 @@ test("ask: the request follows a sign of life, and each kind of silence has its 
       ...body,
     });
     await settle();
-    const requests = client.take().filter(({ text }) => text.includes("read"))
-      .map(({ text }) => JSON.parse(text));
+    const sent = client.take().filter(({ text }) => text.includes("read"));
+    const requests = sent.map(({ subject, text }) => ({
+      subject,
+      ...JSON.parse(text),
+    }));
     return { client, reply, requests };
   };
   const answered = await asking(true);
-  const { src } = answered.requests[0];
+  const { src, subject } = answered.requests[0];
+  assertEquals(subject, `gyre.n1.${src}`);
   answered.client.deliver(
     `gyre.${src}.n1`,
     line("n1", src, { type: "read_ok", in_reply_to: 1 }),

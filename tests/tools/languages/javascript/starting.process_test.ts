@@ -343,6 +343,7 @@ posixTest("a first line counts if it can start the script as it is", () => {
     command("gone"),
   ], ["node -x a.js", `${DENO} a.js`, "deno run a.js", "node a.js"]);
   assertEquals(command("node", true), undefined);
+  assertEquals(command("/bin/sh", true), undefined);
   assertThrows(() => command("gone", true), UnreadyProgram, "needs gone");
   assertEquals(
     command("node", true, manifest({ scripts: { start: "node -x a.js" } })),
