@@ -10,6 +10,10 @@ import {
 import { layOutPanes } from "../../../lib/tools/report/pages/story_panes.ts";
 import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
 import type { Story } from "../../../lib/tools/diagnosis/story/story.ts";
+import { page } from "../../../lib/tools/report/pages/page.ts";
+import { runsPage } from "../../../lib/tools/report/pages/runs_page.ts";
+import { nameAfterTime } from "../../../lib/tools/report/store/store.ts";
+import { EMBEDDED } from "../../../lib/util/embedded.ts";
 import { markup } from "../../../lib/util/html.ts";
 import { block, mark, sourcesOf } from "../source/sources.ts";
 import { arrow, failure, note } from "./story_parts.ts";
@@ -144,4 +148,18 @@ Deno.test("panes: their remarks depend on the lines, functions and messages that
     arrow(2, "n0", "n1", { senders: places }),
   ];
   assertEquals(await remarks({ places, arrows }), ["Back to", "see its code"]);
+});
+
+Deno.test("a page has the shared styles before its own", () => {
+  const shared = EMBEDDED["pages/theme.css"] + EMBEDDED["pages/page.css"];
+  assertEquals(
+    /<style>([^]*)<\/style>/.exec(page("", "", "own"))?.[1],
+    `${shared}own`,
+  );
+});
+
+Deno.test("the list of runs shows the start of each in local time", () => {
+  const time = nameAfterTime(new Date(2026, 11, 26, 4, 39, 53, 123).getTime());
+  const html = runsPage([{ workload: "echo", time, results: undefined }]);
+  assertEquals(/<td><a .*?>(.*?)</.exec(html)?.[1], "2026-12-26 04:39:53");
 });

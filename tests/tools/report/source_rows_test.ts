@@ -143,3 +143,11 @@ test("source: a path is shown on a terminal, or if it is in the working director
   assertEquals(heading([file]), "  kv/node.py:1  ← Here");
   assertEquals(heading([], NARROW), "  kv/node.py:1  ← Here");
 });
+
+Deno.test("source: a remark gets its own row if any of its marks is not in the timeline", () => {
+  const marks = [mark(1, { isInTimeline: true }), mark(1)];
+  assertEquals(
+    rows(marks, { text: "x".repeat(50), style: NARROW }).at(-1),
+    "      | ^ Here",
+  );
+});

@@ -7,6 +7,7 @@ import {
   jepsenLog,
   maelstromLines,
 } from "../../../lib/tools/report/terminal/maelstrom_lines.ts";
+import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
 import { StatusLine } from "../../../lib/tools/report/terminal/status_line.ts";
 import { unexpectedText } from "../../../lib/tools/report/terminal/unexpected_error.ts";
 import { serviceFaultOf } from "../../../lib/tools/report/text/service_fault.ts";
@@ -115,5 +116,14 @@ Deno.test("each question of gyre leaks names its fault of a service", () => {
     "answers late",
     "answers twice",
     "doesn't answer",
+  ]);
+});
+
+Deno.test("progress: after the time limit, a test waits for its last replies", () => {
+  const textAt = (nowMs: number) =>
+    progressText({ nowMs, requests: 2, faults: [] } as never, 1500);
+  assertEquals([1500, 1501].map(textAt), [
+    "1 of 1.5 s, 2 requests",
+    "2 requests, waiting for the last replies",
   ]);
 });

@@ -274,3 +274,14 @@ test("lines: an uncaught error of the blamed node comes first, and then the one 
     "n0 logged",
   ]);
 });
+
+test("lines: a stack keeps its callers, except those in the main loop", async () => {
+  const { stackOf } = program(`def tell(peer):
+    print(peer) # tell:1
+def on_broadcast(request):
+    tell(peer) # tell:2
+for line in sys.stdin:
+    on_broadcast(line) # tell:3`);
+  const run = await observe(BROADCAST, ignoresPeers, stackOf);
+  assertEquals(sendsOf(run), ["carrier: print(peer) < tell(peer)"]);
+});
