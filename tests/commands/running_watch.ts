@@ -1,14 +1,15 @@
 /** Drives `gyre test --watch` from outside. */
-import { assert } from "@std/assert";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { assert } from "@std/assert";
 import { orElse } from "../../lib/util/or_else.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { GYRE } from "./repository.ts";
 
 export const IDLE = /watching \d+ files?/;
 export const LAST_LINE = /Short search: .*\n/;
+const COMMAND = /^(Repeat:)? +\S.* sim \w+ --bin /;
 
 /** Saves a file as many editors do: they write a new one, and rename it. */
 export function save(path: string, text: string): void {
@@ -83,17 +84,20 @@ export function watchOnTerminal(
   }, ["script", "--quiet", "--command", command]);
   return {
     ...watch,
-    /** Waits for the end of a round, and returns the text on the screen. No line may be too wide. */
+    /** Waits for the end of a round, and returns the text on the screen. Only a command may be too wide. */
     async screen(): Promise<string> {
       await watch.until(/\[2J/); // the code that clears the screen
       const text = await watch.until(/Short search: .*\r\n/);
       const lines = text.split("\r\n").map((one) =>
         stripVTControlCharacters(one.split("\r").at(-1)!)
       );
-      for (const one of lines) {
-        assert(one.length <= columns, `too wide: ${one}`);
-      }
-      return lines.slice(-rows).join("\n");
+      const wrapped = lines.flatMap((line) => {
+        if (line.length <= columns) return [line];
+        // Gyre leaves a command whole, so that it can be copied. The terminal wraps it.
+        assert(COMMAND.test(line), `too wide: ${line}`);
+        return line.match(RegExp(`.{1,${columns}}`, "g"))!;
+      });
+      return wrapped.slice(-rows).join("\n");
     },
     async [Symbol.asyncDispose]() {
       await watch.type("\x03").catch(() => {});

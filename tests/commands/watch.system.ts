@@ -2,6 +2,7 @@
 import { deepEqual, doesNotMatch, match, notEqual } from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { readAsset } from "../../lib/tools/process/assets.ts";
 import { inFolder } from "./folder.ts";
 import { ECHO, gyreIn } from "./repository.ts";
 import {
@@ -18,6 +19,9 @@ const RACY = Deno.readTextFileSync(
 const CORRECT = RACY.replace("go handle(m)", "handle(m)");
 const PROJECT = { "go.mod": "module txn\n\ngo 1.19\n", [MAIN]: RACY };
 const WATCH = "--watch --time-limit 0.5";
+
+// A clone's first report builds the player, and the note on that would take a row of the screen.
+readAsset("player.txt");
 
 /** Each source, and a part of its screen. */
 const MISTAKES: [string, RegExp][] = [
