@@ -25,7 +25,7 @@ export interface Flying {
 /** A message that was lost. */
 export interface Lost extends Pick<Flying, "m" | "src" | "dest"> {
   atMs: number;
-  /** The part of its way, from 0 to 1. Earlier frames may show a more exact position. */
+  /** The fraction of its way that it had covered, from 0 to 1. Earlier frames may show a more exact position. */
   part: number;
   /** Whether the user has dropped it. */
   isDropped?: boolean;
@@ -83,7 +83,7 @@ export const COUNTERS = [
 /** The counters of a node. */
 export type NodeCounts = Record<typeof COUNTERS[number], number>;
 
-/** A node. */
+/** The state of a node, as the page shows it. */
 export interface NodeView {
   id: string;
   state: NodeState;
@@ -95,7 +95,7 @@ export interface NodeView {
   waiting: readonly Waiting[];
   /** The number of pending callbacks. */
   pending: number;
-  /** A histogram of their remaining time, with 20 classes. Only if there are more than {@linkcode MOST_RINGS}. */
+  /** A histogram of their remaining time, with 20 bins. Only if there are more than {@linkcode MOST_RINGS}. */
   left: readonly number[] | undefined;
   /** The time of the reaper's timer; `undefined` if it is not set. */
   reaperMs: number | undefined;
@@ -148,12 +148,12 @@ export interface Elected {
   atMs: number;
 }
 
-/** A violation. */
+/** A violation, as the page describes it. */
 export interface Broken {
   check: string;
   /** A sentence for people who don't know the check. */
   said: string;
-  /** Its first words, without an example. */
+  /** A shorter form of `said`, for a place that also shows the details. */
   title: string;
   /** The explanation; empty if there is no more to say. */
   details: readonly Linked[];

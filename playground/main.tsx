@@ -1,25 +1,29 @@
 /** The entry point of the page. */
 import { render } from "preact";
+import { requireElement } from "./page/code.ts";
 import { listenToKeys } from "./page/keys.ts";
 import { openAddress } from "./page/links.ts";
-import { open } from "./page/open.ts";
+import { openPage } from "./page/open.ts";
 import { tick } from "./page/run.ts";
 import { sayWhatFails } from "./page/trouble.ts";
 import { App } from "./views/app.tsx";
 
+/** The most time that one animation frame may advance the run by, in ms. A hidden tab gets no frames. */
+const MAX_FRAME_MS = 100;
+
 sayWhatFails();
-const app = document.getElementById("app")!;
+const app = requireElement("app");
 app.replaceChildren();
 render(<App />, app);
-open();
+openPage();
 listenToKeys();
 // The user has entered another link, or gone back. The page's own changes of the address don't fire this event.
 addEventListener("popstate", openAddress);
 
-let last = performance.now();
-function frame(now: number): void {
-  tick(Math.min(100, now - last));
-  last = now;
-  requestAnimationFrame(frame);
+let lastFrameAt = performance.now();
+function animate(now: number): void {
+  tick(Math.min(MAX_FRAME_MS, now - lastFrameAt));
+  lastFrameAt = now;
+  requestAnimationFrame(animate);
 }
-requestAnimationFrame(frame);
+requestAnimationFrame(animate);

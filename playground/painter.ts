@@ -2,16 +2,18 @@
 import { paint, type Picture } from "./views/paint.ts";
 
 /** A message to the painter: first the canvas, then the changes of each picture. */
-export type Told = { canvas: OffscreenCanvas } | Partial<Picture>;
+export type PainterMessage = { canvas: OffscreenCanvas } | Partial<Picture>;
 
-let ctx: OffscreenCanvasRenderingContext2D;
+let context: OffscreenCanvasRenderingContext2D | null = null;
+// The first picture that the page sends is complete.
 const picture = {} as Picture;
 
-globalThis.onmessage = ({ data }: MessageEvent<Told>) => {
+globalThis.onmessage = ({ data }: MessageEvent<PainterMessage>) => {
   if ("canvas" in data) {
-    ctx = data.canvas.getContext("2d")!;
+    context = data.canvas.getContext("2d");
     return;
   }
-  paint(ctx, Object.assign(picture, data));
+  if (context === null) throw new Error("The canvas has no 2D context");
+  paint(context, Object.assign(picture, data));
   postMessage("painted");
 };

@@ -77,14 +77,14 @@ export interface Intervened {
   interventions: readonly Intervention[];
 }
 
-/** A call of a function. */
+/** The page's message to the worker: a call of a function. */
 export interface Asked {
   id: number;
   name: keyof Session;
   args: unknown[];
 }
 
-/** The result of a call, or a sign that the worker is not stuck. */
+/** The worker's message to the page: the result of a call, or a sign that it is not stuck. */
 export type Told =
   | { id: number; result: unknown }
   | { id: number; error: Failure }

@@ -9,7 +9,12 @@ export const REPLICATED: readonly string[] = [
   "txn-rw-register-raft",
 ];
 
-/** The names of all scenarios, first those of the six Gossip Glomers challenges. `SCENARIOS` would add the code of all nodes to the page. */
+/** The number of Gossip Glomers challenges. */
+const CHALLENGE_COUNT = 6;
+/** The simulator's default for the length of each phase of a run, in ms. */
+const DEFAULT_PHASE_MS = 10_000;
+
+/** The names of all scenarios, first those of the challenges. Importing `SCENARIOS` would add the code of all nodes to the page. */
 export const WORKLOADS: readonly string[] = [
   "echo",
   "unique-ids",
@@ -29,7 +34,9 @@ export const WORKLOADS: readonly string[] = [
 export function titleOf(workload: string): string {
   if (workload === "lin-kv") return "lin-kv (key-value)";
   const challenge = WORKLOADS.indexOf(workload) + 1;
-  return challenge <= 6 ? `${workload} (challenge ${challenge})` : workload;
+  return challenge <= CHALLENGE_COUNT
+    ? `${workload} (challenge ${challenge})`
+    : workload;
 }
 
 /** Returns a workload's name without the suffix for its implementation. */
@@ -70,8 +77,8 @@ export interface Choices extends
  * the run ends soon after the faults.
  */
 export function runOf(workload: string, choices: Choices = {}): LinkedRun {
-  const { meanMs = 120, rpcTimeoutMs, source, ...options } = choices;
-  return {
+  const { meanMs = 120, rpcTimeoutMs = 2000, source, ...options } = choices;
+  const run: LinkedRun = {
     workload,
     options: {
       seed: 1,
@@ -85,23 +92,29 @@ export function runOf(workload: string, choices: Choices = {}): LinkedRun {
         latency: { distribution: "uniform", meanMs },
         clientLatency: { distribution: "constant", meanMs: meanMs / 2 },
       },
-      nodeOptions: { rpcTimeoutMs: rpcTimeoutMs ?? 2000 },
+      nodeOptions: { rpcTimeoutMs },
       ...options,
     },
-    ...source === undefined ? {} : { source },
   };
+  return source === undefined ? run : { ...run, source };
 }
 
 /** Creates the first run of a user's node. With slower messages, nodes that share a key would often time out. */
 export function ownRun(workload: string): LinkedRun {
-  const usesStore = /counter$/.test(workload);
-  return runOf(workload, { nodes: 3, ...usesStore && { meanMs: 40 } });
+  const usesStore = workload.endsWith("counter");
+  return runOf(workload, usesStore ? { nodes: 3, meanMs: 40 } : { nodes: 3 });
+}
+
+/** Returns a run without its interventions. A run that has none is returned as it is. */
+export function withoutInterventions(run: LinkedRun): LinkedRun {
+  const { options: { interventions, ...options }, ...rest } = run;
+  return interventions === undefined ? run : { ...rest, options };
 }
 
 /** The library's nodes as the page runs them: without disturbances, and Raft with disks, as in its paper. */
 export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 
-/** The run of the first visit: five nodes that elect a leader and serve a client. The annotations keep it out of the worker. */
+/** The run of the first visit: five nodes that elect a leader and serve a client. The `__PURE__` marks let the bundler leave it out of the worker. */
 export const OPENING: LinkedRun = /* @__PURE__ */ Object.assign(
   /* @__PURE__ */ runOf("lin-kv", {
     seed: 1,
@@ -115,12 +128,14 @@ export const OPENING: LinkedRun = /* @__PURE__ */ Object.assign(
 );
 
 /** Returns the time until which clients send requests, in ms. Interventions are possible until then. */
-export function activeUntil({ durationMs = 10_000 }: LinkedOptions): number {
+export function activeUntil(
+  { durationMs = DEFAULT_PHASE_MS }: LinkedOptions,
+): number {
   return durationMs;
 }
 
 /** Returns the earliest end of a run without violations, in ms. */
-export function endOf(options: LinkedOptions): number {
-  const { recoveryMs = 10_000, quietMs = 10_000 } = options;
+export function earliestEndMs(options: LinkedOptions): number {
+  const { recoveryMs = DEFAULT_PHASE_MS, quietMs = DEFAULT_PHASE_MS } = options;
   return activeUntil(options) + recoveryMs + 2 * quietMs;
 }

@@ -1,9 +1,10 @@
+/** A lesson: a leader that is cut off must not answer reads. */
 import type { Frame } from "../frame.ts";
-import { knownLeader, type Lesson, newClient, without } from "./lesson.ts";
+import { isolate, knownLeader, type Lesson, newClient } from "./lesson.ts";
 import { raftRun } from "./raft.ts";
 
 /** Returns the node that is cut off from all others: the old leader, also after it has given up. */
-function isolated({ nodes, cuts }: Frame): string | undefined {
+function findIsolated({ nodes, cuts }: Frame): string | undefined {
   return nodes.find(({ id }) =>
     cuts.filter(({ src }) => src === id).length === nodes.length - 1
   )?.id;
@@ -35,7 +36,7 @@ export const deposed: Lesson = {
         const leader = knownLeader(frame);
         return leader && {
           kind: "partition",
-          groups: without(leader.id, frame),
+          groups: isolate(leader.id, frame),
         };
       },
     },
@@ -43,8 +44,9 @@ export const deposed: Lesson = {
     {
       text: "ask it for key 0",
       act: (frame) => {
-        const node = isolated(frame);
-        return node === undefined ? undefined : {
+        const node = findIsolated(frame);
+        if (node === undefined) return undefined;
+        return {
           kind: "ask",
           client: newClient(frame), // it is not waiting for another reply
           node,

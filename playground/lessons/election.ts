@@ -1,4 +1,5 @@
-import { did, knownLeader, leaderIn, type Lesson } from "./lesson.ts";
+/** A lesson: Raft elects a new leader after a crash. */
+import { hasDone, knownLeader, leaderIn, type Lesson } from "./lesson.ts";
 import { FIRST_TERM, raftRun } from "./raft.ts";
 
 export const election: Lesson = {
@@ -35,8 +36,7 @@ export const election: Lesson = {
     ", and watch the rings.",
   ],
   isDone: (seen) =>
-    (["crash", "partition", "cut", "pause"] as const)
-      .some((kind) => did(seen, kind)) &&
+    hasDone(seen, "crash", "partition", "cut", "pause") &&
     (leaderIn(seen.frame)?.term ?? 0) > FIRST_TERM,
   answer:
     "When a node’s ring runs out, it asks whether it could win (pre-candidate), and then for votes. The first to get three of five votes leads. Each node votes once per term, and only for a node whose data is at least as new as its own. The new term has a new colour.",

@@ -1,5 +1,6 @@
+/** A lesson: a busy node looks like one that is down. */
 import { HANDLERS, helloRun } from "./hello.ts";
-import { did, type Lesson, sum } from "./lesson.ts";
+import { hasDone, type Lesson, sumCounter } from "./lesson.ts";
 
 const IMPATIENT = `import type { Node } from "@gyre/node";
 
@@ -47,7 +48,7 @@ export const falseTimeouts: Lesson = {
     },
     ", and watch the rings.",
   ],
-  isDone: (seen) => did(seen, "slow") && sum(seen, "late") > 2,
+  isDone: (seen) => hasDone(seen, "slow") && sumCounter(seen, "late") > 2,
   answer:
     "Requests time out, although n1 answers each of them in the end. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",
 };

@@ -1,6 +1,7 @@
+/** A lesson: gossip lets a node catch up after a partition. */
 import { runOf } from "../runs.ts";
-import type { Frame } from "../frame.ts";
-import { type Lesson, without } from "./lesson.ts";
+import type { Frame, NodeView } from "../frame.ts";
+import { isolate, type Lesson, type Seen } from "./lesson.ts";
 
 const GOSSIP = `import type { Node } from "@gyre/node";
 
@@ -40,26 +41,35 @@ function ranges(known: Set<number>) {
 /** The time after which each node has got all that the others knew, in ms. */
 const ROUND_MS = 1000;
 
-/** Returns the news that each node shows. */
-function newsIn({ nodes }: Frame): number[][] {
-  return nodes.map(({ shown = "" }) =>
-    [...shown.matchAll(/(\d+)(?:–(\d+))?/g)].flatMap((
-      [, first, last = first],
-    ) =>
-      Array.from(
-        { length: Number(last) - Number(first) + 1 },
-        (_, i) => Number(first) + i,
-      )
-    )
-  );
+/** A number or a range in a node's label, such as "5" or "0–2". */
+const RANGE = /(\d+)(?:–(\d+))?/g;
+
+/** Returns the numbers of the news that a node shows. */
+function listNews({ shown = "" }: NodeView): number[] {
+  const news: number[] = [];
+  for (const [, first, last = first] of shown.matchAll(RANGE)) {
+    for (let n = Number(first); n <= Number(last); n++) news.push(n);
+  }
+  return news;
 }
 
 /** Whether n0 lacks something that all other nodes know. */
-export function lacksNews(frame: Frame): boolean {
-  const [own = [], ...others] = newsIn(frame);
-  return others.flat().some((one) =>
-    !own.includes(one) && others.every((news) => news.includes(one))
+export function lacksNews({ nodes }: Frame): boolean {
+  const [own = [], ...others] = nodes.map(listNews);
+  return others.flat().some((number) =>
+    !own.includes(number) && others.every((news) => news.includes(number))
   );
+}
+
+/** Whether all nodes know the same, a round after the user has connected them. */
+function hasCaughtUp({ frame, panels }: Seen): boolean {
+  const connectedMs = panels.interventions.findLast(
+    ({ outcome, intervention: { kind } }) =>
+      outcome === "done" && (kind === "partition" || kind === "mend"),
+  )?.intervention.atMs;
+  if (connectedMs === undefined || frame.cuts.length > 0) return false;
+  const versions = new Set(frame.nodes.map((node) => listNews(node).join()));
+  return frame.nowMs > connectedMs + ROUND_MS && versions.size === 1;
 }
 
 export const gossip: Lesson = {
@@ -93,30 +103,20 @@ export const gossip: Lesson = {
   task: [
     {
       text: "Cut n0 off",
-      act: (frame) => ({ kind: "partition", groups: without("n0", frame) }),
+      act: (frame) => ({ kind: "partition", groups: isolate("n0", frame) }),
     },
     ". The run stops when it lacks some news. Then ",
     {
       text: "connect it again",
       isAwaited: true,
-      act: (frame) => {
-        return frame.cuts.length > 0 && lacksNews(frame)
+      act: (frame) =>
+        frame.cuts.length > 0 && lacksNews(frame)
           ? { kind: "partition", groups: [frame.nodes.map(({ id }) => id)] }
-          : undefined;
-      },
+          : undefined,
     },
     ".",
   ],
-  isDone: ({ frame, panels }) => {
-    const { intervention } =
-      panels.interventions.findLast((one) =>
-        one.outcome === "done" &&
-        ["partition", "mend"].includes(one.intervention.kind)
-      ) ?? {};
-    return intervention !== undefined && frame.cuts.length === 0 &&
-      frame.nowMs > intervention.atMs! + ROUND_MS &&
-      new Set(newsIn(frame).map(String)).size === 1;
-  },
+  isDone: hasCaughtUp,
   answer:
     "n0 has caught up. Nobody had to remember what it had missed, because each message contains everything.",
 };

@@ -1,5 +1,6 @@
+/** A lesson: a reply that comes after its timeout is ignored. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { did, type Lesson, onNext, sum } from "./lesson.ts";
+import { hasDone, type Lesson, onNext, sumCounter } from "./lesson.ts";
 
 const ASK =
   `    node.rpc(next, { type: "hello" }, () => {}, { timeoutMs: 1500 });`;
@@ -41,7 +42,7 @@ export const lateDuplicate: Lesson = {
     })),
     ", and follow the dot with the orange circle.",
   ],
-  isDone: (seen) => did(seen, "delay") && sum(seen, "late") > 0,
+  isDone: (seen) => hasDone(seen, "delay") && sumCounter(seen, "late") > 0,
   answer:
     "The ring ran out first, and the node has dealt with the failure. If it also used the reply, it would finish one request twice. So each request ends once: with a reply or a timeout.",
 };

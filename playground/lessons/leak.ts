@@ -1,3 +1,4 @@
+/** A lesson: requests without a short timeout pile up in memory. */
 import { HANDLERS, helloRun } from "./hello.ts";
 import type { Lesson } from "./lesson.ts";
 
@@ -14,6 +15,10 @@ export function setUp(node: Node, { show }) {
   });
   node.after(30_000, stop);
 ${HANDLERS}`;
+
+// The contrast is obvious once n0 has more than twice the rings of any other node.
+const MANY_PENDING = 40;
+const FEW_PENDING = 20;
 
 export const leak: Lesson = {
   id: "leak",
@@ -33,15 +38,15 @@ export const leak: Lesson = {
     right: 1,
   },
   task: ["Play, and compare the rings of the three nodes."],
-  isDone: ({ frame }) =>
-    (frame.nodes[0]?.pending ?? 0) > 40 &&
-    frame.nodes.slice(1).every(({ pending }) => pending < 20),
-  mistake: ({ nodes: [first] }) => ({
-    nodes: ["n0"],
-    text: `n0 keeps ${
-      first!.pending
-    } of its requests in memory, and the number only grows.`,
-  }),
+  isDone: ({ frame: { nodes: [leaky, ...others] } }) =>
+    leaky !== undefined && leaky.pending > MANY_PENDING &&
+    others.every(({ pending }) => pending < FEW_PENDING),
+  mistake: ({ nodes: [leaky] }) =>
+    leaky && {
+      nodes: [leaky.id],
+      text:
+        `n0 keeps ${leaky.pending} of its requests in memory, and the number only grows.`,
+    },
   answer:
     "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre, the library that these nodes use, calls that reaping.",
 };

@@ -4,6 +4,7 @@ import type {
   LinkedRun,
 } from "../../lib/testing/sim/mod.ts";
 import type { Flying, Frame, NodeCounts, NodeView } from "../frame.ts";
+import { isNodeId } from "../ids.ts";
 import type { Panels } from "../panels.ts";
 
 /** The state that a lesson checks. */
@@ -77,12 +78,11 @@ export function onNext(
   type: string,
   action: (message: Flying) => InterventionAction,
 ): Control {
-  const isNode = (id: string) => /^n\d+$/.test(id);
   return {
     text,
     act({ flying }) {
       const found = flying.find((message) =>
-        message.type === type && isNode(message.src) && isNode(message.dest)
+        message.type === type && isNodeId(message.src) && isNodeId(message.dest)
       );
       return found && action(found);
     },
@@ -91,18 +91,18 @@ export function onNext(
 
 /** Returns the leader of the latest term, if it is not down. */
 export function leaderIn({ nodes }: Frame): NodeView | undefined {
-  return nodes.filter(({ role, state }) =>
+  const leaders = nodes.filter(({ role, state }) =>
     role === "leader" && state !== "down"
-  )
-    .sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0];
+  );
+  return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0];
 }
 
 /** The time from which a lesson changes the leader, in ms. Before, the user can see how it leads. */
-const SEEN_MS = 400;
+const INTRO_MS = 400;
 
 /** Returns the leader once all nodes have heard of one, and the user could see it. */
 export function knownLeader(frame: Frame): NodeView | undefined {
-  const areReady = frame.nowMs >= SEEN_MS &&
+  const areReady = frame.nowMs >= INTRO_MS &&
     frame.nodes.every(({ state }) =>
       state !== "starting" && state !== "joining"
     );
@@ -110,36 +110,35 @@ export function knownLeader(frame: Frame): NodeView | undefined {
 }
 
 /** Returns the groups that separate a node from the others. */
-export function without(id: string, { nodes }: Frame): string[][] {
+export function isolate(id: string, { nodes }: Frame): string[][] {
   const others = nodes.map((node) => node.id).filter((other) => other !== id);
   return [others, [id]];
 }
 
 /** Returns the sum of a counter over all nodes. */
-export function sum({ frame }: Seen, name: keyof NodeCounts): number {
+export function sumCounter({ frame }: Seen, name: keyof NodeCounts): number {
   return frame.nodes.reduce((sum, { counts }) => sum + counts[name], 0);
 }
 
-/** Whether the user made an intervention that had an effect. */
-export function did(
+/** Whether the user has made an intervention of one of some kinds, and it had an effect. */
+export function hasDone(
   { panels }: Seen,
-  kind: InterventionAction["kind"],
-  is: (action: InterventionAction) => boolean = () => true,
+  ...kinds: InterventionAction["kind"][]
 ): boolean {
   return panels.interventions.some(({ intervention, outcome }) =>
-    outcome === "done" && intervention.kind === kind && is(intervention)
+    outcome === "done" && kinds.includes(intervention.kind)
   );
 }
 
 /** Whether a check of the exercise has failed. */
-export function broke({ panels }: Seen): boolean {
+export function hasFailedCheck({ panels }: Seen): boolean {
   return panels.verdicts.some(({ isOwn, outcome }) =>
     isOwn && outcome === "broken"
   );
 }
 
 /** Whether a node shows that something is wrong. */
-export function alerts({ frame }: Seen): boolean {
+export function hasAlert({ frame }: Seen): boolean {
   return frame.nodes.some(({ alert }) => alert);
 }
 

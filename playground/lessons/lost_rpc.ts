@@ -1,5 +1,6 @@
+/** A lesson: only a timeout reveals a lost message. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { did, type Lesson, onNext, sum } from "./lesson.ts";
+import { hasDone, type Lesson, onNext, sumCounter } from "./lesson.ts";
 
 const ASK = `    node.rpc(next, { type: "hello" }, (error) => {
       if (error) timedOut++;
@@ -42,7 +43,7 @@ export const lostRpc: Lesson = {
     })),
     ", and watch the blue ring of its sender.",
   ],
-  isDone: (seen) => did(seen, "drop") && sum(seen, "reaped") > 0,
+  isDone: (seen) => hasDone(seen, "drop") && sumCounter(seen, "reaped") > 0,
   answer:
     "The ring ran out, and turned red: the request has timed out. Nothing else told the sender. That is why every request needs a time limit.",
 };

@@ -1,4 +1,6 @@
+/** A lesson: a read followed by a write loses concurrent updates. */
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import { isNonEmpty } from "../../lib/util/non_empty.ts";
 import { runOf } from "../runs.ts";
 import type { Frame } from "../frame.ts";
 import type { Lesson, Mistake } from "./lesson.ts";
@@ -31,25 +33,29 @@ const COMPARE_AND_SET = READ_AND_WRITE.replace(
 `,
 );
 
+/** A node's label after it has added more than 0, such as "3 + 2 = 5". */
+const ADDITION = /^(\d+) \+ ([1-9]\d*)/;
+
 /** Returns the nodes that have added to the same number. */
-function rivalsIn({ nodes }: Frame): Mistake | undefined {
-  const sums = nodes.flatMap(({ id, shown = "" }) => {
-    const [, read, delta] = /^(\d+) \+ ([1-9]\d*)/.exec(shown) ?? [];
-    return read === undefined ? [] : [{ id, read, delta: Number(delta) }];
+function findRivals({ nodes }: Frame): Mistake | undefined {
+  const additions = nodes.flatMap(({ id, shown = "" }) => {
+    const match = ADDITION.exec(shown);
+    if (match === null) return [];
+    return [{ id, read: Number(match[1]), delta: Number(match[2]) }];
   });
-  const rivals = sums.filter((one) =>
-    sums.some((other) => other !== one && other.read === one.read)
+  const rivals = additions.filter(({ id, read }) =>
+    additions.some((other) => other.id !== id && other.read === read)
   );
-  if (rivals.length === 0) return undefined;
+  if (!isNonEmpty(rivals)) return undefined;
+  const [{ read }] = rivals;
   const ids = rivals.map(({ id }) => id);
-  const parts = [Number(rivals[0]!.read), ...rivals.map(({ delta }) => delta)];
+  const terms = [read, ...rivals.map(({ delta }) => delta)];
+  const equation = `${terms.join(" + ")} = ${terms.reduce((a, b) => a + b)}`;
+  const names = joinWithAnd(ids);
   return {
     nodes: ids,
-    text: `${joinWithAnd(ids)} have added to the same ${
-      parts[0]
-    }. The counter should be ${parts.join(" + ")} = ${
-      parts.reduce((a, b) => a + b)
-    }.`,
+    text:
+      `${names} have added to the same ${read}. The counter should be ${equation}.`,
   };
 }
 
@@ -74,8 +80,8 @@ export const lostUpdates: Lesson = {
     right: 1,
   },
   task: ["Play until two nodes have read the same number."],
-  isDone: ({ frame }) => rivalsIn(frame) !== undefined,
-  mistake: rivalsIn,
+  isDone: ({ frame }) => findRivals(frame) !== undefined,
+  mistake: findRivals,
   answer:
     "Two nodes have read the same number. The second one has overwritten the sum of the first, which is lost. Better code writes only if the number is still the same.",
   better: COMPARE_AND_SET,

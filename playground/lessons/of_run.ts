@@ -5,8 +5,8 @@ import { hashOf } from "../hash.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS } from "./mod.ts";
 
-/** The lessons of runs that only links contain, by the hash of the run. */
-const LINKED: Readonly<Record<string, string>> = {
+/** Released links contain earlier versions of the lessons' runs. This maps their hashes to the lessons' ids. */
+const RELEASED_RUNS: Readonly<Record<string, string>> = {
   "htnb5v": "lost-rpc",
   "ic9k32": "leak",
   "1e68bpy": "wall-clock",
@@ -21,7 +21,7 @@ const LINKED: Readonly<Record<string, string>> = {
   "tm481z": "deposed",
 };
 /** The lessons whose text describes data that only their own code shows. */
-const BOUND = [
+const TIED_TO_CODE = [
   "wall-clock",
   "retries",
   "lost-updates",
@@ -32,14 +32,14 @@ const BOUND = [
 /** Returns the lesson that a run belongs to, regardless of its interventions. */
 export function lessonOf(run: LinkedRun): Lesson | undefined {
   const text = canonical(run);
-  const linked = LINKED[hashOf(text)];
+  const releasedId = RELEASED_RUNS[hashOf(text)];
   return LESSONS.find(({ id, run: own, better }) =>
-    id === linked || canonical(own) === text ||
+    id === releasedId || canonical(own) === text ||
     better !== undefined && canonical({ ...own, source: better }) === text
   );
 }
 
 /** Whether the text of a run's lesson describes the run. */
 export function describes({ id, run }: Lesson, { source }: LinkedRun): boolean {
-  return source === run.source || !BOUND.includes(id);
+  return source === run.source || !TIED_TO_CODE.includes(id);
 }

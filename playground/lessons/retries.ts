@@ -1,5 +1,6 @@
+/** A lesson: a repeated request takes effect twice, unless it has an id. */
 import { runOf } from "../runs.ts";
-import { alerts, did, type Lesson } from "./lesson.ts";
+import { hasAlert, hasDone, type Lesson } from "./lesson.ts";
 
 const RETRYING = `import type { Node } from "@gyre/node";
 
@@ -89,7 +90,7 @@ export const retries: Lesson = {
     },
     " from n0, and watch the counter below it.",
   ],
-  isDone: (seen) => did(seen, "drop") && alerts(seen),
+  isDone: (seen) => hasDone(seen, "drop") && hasAlert(seen),
   answer:
     "n0 added the same number twice. The sender can’t know whether the request or the reply was lost. So give each request an id, and do each id only once.",
   better: ONCE,

@@ -1,5 +1,7 @@
+/** A lesson: a partition can leave two leaders. */
+import type { Frame } from "../frame.ts";
 import { runOf } from "../runs.ts";
-import { broke, did, type Lesson, without } from "./lesson.ts";
+import { hasDone, hasFailedCheck, isolate, type Lesson } from "./lesson.ts";
 
 const TWO_LEADERS = `import type { Node } from "@gyre/node";
 
@@ -49,6 +51,16 @@ export function setUp(node: Node, { show }) {
 }
 `;
 
+/** Whether the leader has handed out a few numbers, and all nodes know of each one. */
+function isGoodMomentToCut({ nodes, waitingClients, flying }: Frame): boolean {
+  // A label such as "gave out 1, 2" ends with the latest number.
+  const hasHandedOutTwo = nodes.some(({ shown = "" }) =>
+    Number(/\d+$/.exec(shown)) > 1
+  );
+  return hasHandedOutTwo && waitingClients.length === 0 &&
+    flying.every(({ src }) => src !== "n0");
+}
+
 export const splitBrain: Lesson = {
   id: "split-brain",
   title: "A leader is cut off",
@@ -73,20 +85,16 @@ export const splitBrain: Lesson = {
     {
       text: "Cut n0 off",
       act: (frame) =>
-        frame.nodes.some(({ shown }) => Number(/\d+$/.exec(shown ?? "")) > 1) &&
-          // All nodes know of each number so far.
-          frame.waitingClients.length === 0 && frame.flying.every(({ src }) =>
-            src !== "n0"
-          )
-          ? { kind: "partition", groups: without("n0", frame) }
+        isGoodMomentToCut(frame)
+          ? { kind: "partition", groups: isolate("n0", frame) }
           : undefined,
     },
     ", and play until the run stops.",
   ],
   // After a crash, n0 forgets its numbers, so a single leader hands them out twice.
   isDone: (seen) =>
-    (did(seen, "partition") || did(seen, "cut")) && !did(seen, "crash") &&
-    broke(seen),
+    hasDone(seen, "partition", "cut") && !hasDone(seen, "crash") &&
+    hasFailedCheck(seen),
   mistake: ({ broken: [first], nodes }) =>
     first && {
       nodes: nodes.filter(({ role }) => role === "leader").map(({ id }) => id),

@@ -1,5 +1,6 @@
+/** A lesson: a sequentially consistent store may return old values. */
 import { runOf } from "../runs.ts";
-import { broke, type Lesson } from "./lesson.ts";
+import { hasFailedCheck, type Lesson } from "./lesson.ts";
 
 const SEQ = `import type { Node } from "@gyre/node";
 
@@ -49,7 +50,7 @@ export const staleReads: Lesson = {
     right: 1,
   },
   task: ["Play, and watch the results below the nodes until the run stops."],
-  isDone: broke,
+  isDone: hasFailedCheck,
   mistake: ({ broken: [first] }) =>
     first && { nodes: first.nodes.slice(0, 2), text: first.said },
   answer:

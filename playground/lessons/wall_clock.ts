@@ -1,5 +1,6 @@
+/** A lesson: the wall clock can jump, so it can't measure timeouts. */
 import { HANDLERS, helloRun, inTurns } from "./hello.ts";
-import { alerts, did, type Lesson } from "./lesson.ts";
+import { hasAlert, hasDone, type Lesson } from "./lesson.ts";
 
 const ASK =
   `    const request = { deadline: now() + WAIT, stop: new AbortController() };
@@ -70,7 +71,7 @@ export const wallClock: Lesson = {
     },
     " while it waits, and watch its ring.",
   ],
-  isDone: (seen) => did(seen, "clock") && alerts(seen),
+  isDone: (seen) => hasDone(seen, "clock") && hasAlert(seen),
   answer:
     "By its clock, the time was up at once. So n0 gave up, although the reply would have come in time. Don’t measure time with Date.now(). Use a clock that never jumps, like performance.now(), or node.now() here.",
   better: BY_STOPWATCH,

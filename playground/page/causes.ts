@@ -1,27 +1,30 @@
 /** Goes to violations, and to the messages that show them. */
+import type { Broken } from "../frame.ts";
 import type { MessageDetails } from "../panels.ts";
-import { notice, noticeOf, select, tab, violations } from "./model.ts";
-import { currentRun, refreshPanels, remote, seek } from "./run.ts";
+import { notice, select, tab, violationNotice, violations } from "./model.ts";
+import { remote, trackRun } from "./run/connection.ts";
+import { refreshPanels, seek } from "./run.ts";
 
-/** Returns to a violation, with its message. */
-export async function goToViolation(event: number): Promise<void> {
-  const found = violations.value.find((one) => one.event === event);
-  if (found === undefined) return;
-  await seek({ atMs: found.atMs });
-  notice.value = noticeOf(found);
+function findViolation(event: number): Broken | undefined {
+  return violations.value.find((violation) => violation.event === event);
 }
 
-/** Goes to the message that shows a violation while it is on its way, and selects it.  */
+/** Returns to a violation, and shows its notice. */
+export async function goToViolation(event: number): Promise<void> {
+  const violation = findViolation(event);
+  if (violation === undefined) return;
+  await seek({ atMs: violation.atMs });
+  notice.value = violationNotice(violation);
+}
+
+/** Goes to the time or the message that shows a violation best. The violation's notice stays. */
 export async function showCause(event: number): Promise<void> {
   await goToViolation(event);
-  const said = notice.value;
-  const atMs = violations.value.find((one) => one.event === event)?.seenMs;
-  if (atMs !== undefined) {
-    await seek({ atMs });
-    notice.value = said;
-    return;
-  }
-  await showMessage(remote.call("cause", event));
+  const atMs = findViolation(event)?.seenMs;
+  if (atMs === undefined) return await showMessage(remote.call("cause", event));
+  const kept = notice.value;
+  await seek({ atMs });
+  notice.value = kept;
 }
 
 /** Goes to a message in the explanation of a violation, and selects it. */
@@ -30,24 +33,25 @@ export async function showEvidence(event: number, m: number): Promise<void> {
   await showMessage(remote.call("message", m));
 }
 
+/** Goes to a message, and keeps the notice. Without a message, it opens the log instead. */
 async function showMessage(
-  found: Promise<MessageDetails | undefined>,
+  lookUp: Promise<MessageDetails | undefined>,
 ): Promise<void> {
-  const said = notice.value;
-  const isCurrent = currentRun();
-  const cause = await found;
+  const kept = notice.value;
+  const isCurrent = trackRun();
+  const message = await lookUp;
   if (!isCurrent()) return;
-  if (cause === undefined) {
-    tab.value = "log"; // no message shows it
+  if (message === undefined) {
+    tab.value = "log";
     await refreshPanels();
     return;
   }
   tab.value = "messages";
-  await goToMessage(cause);
-  notice.value = said;
+  await goToMessage(message);
+  notice.value = kept;
 }
 
-/** Goes to a time at which a message is on its way, or is lost, and selects it. */
+/** Goes to a time at which a message is in flight, or is lost, and selects it. */
 export function goToMessage(
   { m, atMs, endedMs = atMs, fate }: MessageDetails,
 ): Promise<void> {

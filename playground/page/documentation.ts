@@ -10,13 +10,16 @@ export function explanationIn(
   name: string,
 ): Element | undefined {
   const codes = Array.from(root.querySelectorAll("code"));
-  const member = name.split(".").at(-1)!;
+  const inlineCodes = codes.filter(({ parentElement }) =>
+    parentElement?.tagName !== "PRE"
+  );
+  const member = name.slice(name.lastIndexOf(".") + 1);
   for (const text of [`${name}(`, name, `${member}(`]) {
-    const found = codes.find(({ textContent, parentElement }) =>
-      parentElement?.tagName !== "PRE" && textContent.startsWith(text)
-    ) ?? codes.find(({ textContent }) =>
-      textContent.includes(text)
-    );
+    // A sentence about the name says more than an example that uses it.
+    const found = inlineCodes.find(({ textContent }) =>
+      textContent.startsWith(text)
+    ) ??
+      codes.find(({ textContent }) => textContent.includes(text));
     if (found) return found;
   }
   return undefined;

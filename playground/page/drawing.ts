@@ -1,19 +1,19 @@
 /** Sanitizes the worker's diagrams. The worker runs a user's code, so its SVG can't be trusted. */
 
-const SVG = "http://www.w3.org/2000/svg";
-const ELEMENTS = words("svg g defs marker path rect line text tspan title");
-const ATTRIBUTES = words(
+const SVG_NAMESPACE = "http://www.w3.org/2000/svg";
+const ELEMENTS = toSet("svg g defs marker path rect line text tspan title");
+const ATTRIBUTES = toSet(
   `data-m d x y x1 y1 x2 y2 width height viewBox transform
   refX refY markerWidth markerHeight orient marker-end opacity fill stroke
   stroke-width stroke-dasharray stroke-opacity paint-order
   font-family font-size font-weight text-anchor`,
 );
 /** A value that may contain a URL. */
-const ADDRESS = /[:/\\]/;
-/** The id of a marker. The page uses no such ids. */
-const MARKER = /^a[\da-f]{6}$/;
+const MAYBE_URL = /[:/\\]/;
+/** The id of an arrowhead, such as "a1f77b4". It can't clash with an id of the page. */
+const MARKER_ID = /^a[\da-f]{6}$/;
 
-function words(text: string): ReadonlySet<string> {
+function toSet(text: string): ReadonlySet<string> {
   return new Set(text.split(/\s+/));
 }
 
@@ -26,24 +26,25 @@ export function drawingOf(text: string): SVGElement | undefined {
   // A parsed document runs no scripts and loads nothing.
   const { body } = new DOMParser().parseFromString(text, "text/html");
   const svg = body.querySelector("svg");
-  return svg === null ? undefined : copyOf(svg);
+  return svg === null ? undefined : copyHarmless(svg);
 }
 
-function draws(name: string, value: string): boolean {
-  if (name === "id") return MARKER.test(value);
+function isHarmless(name: string, value: string): boolean {
+  if (name === "id") return MARKER_ID.test(value);
+  // These hold names that the user has chosen, and are never read as URLs.
   if (name === "data-lane" || name === "data-legend") return true;
-  return ATTRIBUTES.has(name) && !ADDRESS.test(value);
+  return ATTRIBUTES.has(name) && !MAYBE_URL.test(value);
 }
 
-function copyOf(element: Element): SVGElement {
-  const copy = document.createElementNS(SVG, element.localName) as SVGElement;
+function copyHarmless(element: Element): SVGElement {
+  const copy = document.createElementNS(SVG_NAMESPACE, element.localName);
   for (const { name, value } of element.attributes) {
-    if (draws(name, value)) copy.setAttribute(name, value);
+    if (isHarmless(name, value)) copy.setAttribute(name, value);
   }
   for (const child of element.childNodes) {
     if (child instanceof Text) copy.append(child.data);
     else if (child instanceof Element && ELEMENTS.has(child.localName)) {
-      copy.append(copyOf(child));
+      copy.append(copyHarmless(child));
     }
   }
   return copy;

@@ -1,18 +1,22 @@
 /** Loads the code editor when it is first needed. */
 import type { EditorModule } from "../editor/editor.ts";
 import type { Script } from "../editor/strip.ts";
-import { urlOf } from "./code.ts";
+import { createScriptUrl } from "./code.ts";
 import { SessionError } from "./remote.ts";
 
 let loaded: Promise<EditorModule> | undefined;
 
 /** Returns the editor's functions. */
 export function editorModule(): Promise<EditorModule> {
-  return loaded ??= new Promise((resolve, reject) => {
+  return loaded ??= loadEditor();
+}
+
+function loadEditor(): Promise<EditorModule> {
+  return new Promise((resolve, reject) => {
     const script = document.createElement("script");
-    script.src = urlOf("editor-code");
-    script.onload = () =>
-      resolve((globalThis as { gyreEditor?: EditorModule }).gyreEditor!);
+    script.src = createScriptUrl("editor-code");
+    // The script leaves its exports in a global variable.
+    script.onload = () => resolve(Reflect.get(globalThis, "gyreEditor"));
     script.onerror = () => reject(new Error("The editor can't be loaded"));
     document.head.append(script);
   });
@@ -23,7 +27,7 @@ export function editorModule(): Promise<EditorModule> {
  *
  * @throws {SessionError} The code has a syntax error.
  */
-export async function scriptOf(code: string): Promise<Script> {
+export async function compile(code: string): Promise<Script> {
   const { strip } = await editorModule();
   const stripped = strip(code, "$loop");
   if ("failure" in stripped) throw new SessionError(stripped.failure);

@@ -22,10 +22,10 @@ export interface File {
   lesson?: string;
 }
 
-/** The maximum number of files. The oldest ones without changes are removed first. */
-const MOST_FILES = 60;
+/** The maximum number of stored files. Those that were edited longest ago are removed first. */
+const MAX_FILES = 60;
 /** The start of the name of code from a link. */
-const LINKED = "From a link: ";
+const LINK_PREFIX = "From a link: ";
 
 /** The files that the user has changed, by id. The last one was edited last. */
 const files = signal<Readonly<Record<string, File>>>(
@@ -44,10 +44,8 @@ const originals = signal<readonly File[]>([]);
 
 /** All files, for a menu. */
 export const allFiles = computed(() => {
-  const all = new Map<string, File>();
-  for (const one of [...originals.value, file.value]) all.set(one.id, one);
-  for (const one of Object.values(files.value)) all.set(one.id, one);
-  return [...all.values()];
+  const all = [...originals.value, file.value, ...Object.values(files.value)];
+  return [...new Map(all.map((entry) => [entry.id, entry])).values()];
 });
 
 /** Opens the code of a lesson or link. */
@@ -60,12 +58,21 @@ function openOriginal(original: File): void {
 /** Whether the file in the editor is stored, so that the user can rename and delete it. */
 export const isOwn = computed(() => file.value.id in files.value);
 
-/** Returns a name that no other file has. */
-function unused(name: string): string {
-  const names = allFiles.value.map((one) => one.name);
-  let number = 1;
-  while (names.includes(number === 1 ? name : `${name} (${number})`)) number++;
-  return number === 1 ? name : `${name} (${number})`;
+function isNameTaken(name: string): boolean {
+  return allFiles.value.some((other) => other.name === name);
+}
+
+/** Returns a name that no file has, by adding a number such as " (2)" if necessary. */
+function uniqueName(name: string): string {
+  let candidate = name;
+  for (let number = 2; isNameTaken(candidate); number++) {
+    candidate = `${name} (${number})`;
+  }
+  return candidate;
+}
+
+function createCopyId(): string {
+  return `copy ${Date.now()}`;
 }
 
 /** The id of the file whose code was run last. */
@@ -82,11 +89,14 @@ export const runState = computed(() => {
   return ranId.value === file.value.id ? "changed" : "not running";
 });
 
-/** Returns the index of the lesson with the code; -1 if there is none. */
-function lessonWith(source: string): number {
-  return LESSONS.findIndex(({ run, better }) =>
+function findLessonWith(source: string): Lesson | undefined {
+  return LESSONS.find(({ run, better }) =>
     run.source === source || better === source
   );
+}
+
+function lessonName({ id }: Lesson): string {
+  return `Lesson ${LESSONS.findIndex((lesson) => lesson.id === id) + 1}`;
 }
 
 /** Returns the name of the code that is running. */
@@ -99,10 +109,8 @@ export function sourceNameOf(source: string): string {
     return `${file.value.name}, before your changes`;
   }
   if (source === exampleOf(workload)) return `the example for ${workload}`;
-  const lesson = lessonWith(source);
-  return lesson === -1
-    ? "your code, before the last changes"
-    : `Lesson ${lesson + 1}`;
+  const lesson = findLessonWith(source);
+  return lesson ? lessonName(lesson) : "your code, before the last changes";
 }
 
 /** Returns the user's file for a workload, or a new one with an example. */
@@ -119,17 +127,18 @@ export function fileFor(workload: string): File {
 /** Returns a new file with the example for a workload. */
 export function newFile(workload: string): File {
   const first = fileFor(workload);
-  return !isStored(first.id) ? first : {
+  if (!isStored(first.id)) return first;
+  return {
     ...first,
-    id: `copy ${Date.now()}`,
-    name: unused(first.name),
+    id: createCopyId(),
+    name: uniqueName(first.name),
     code: exampleOf(workload),
   };
 }
 
 /** Opens a file again, if it is known. */
 export function reopenFile(id: string): void {
-  const known = allFiles.value.find((one) => one.id === id);
+  const known = allFiles.value.find((other) => other.id === id);
   if (known !== undefined) file.value = known;
 }
 
@@ -148,36 +157,44 @@ export function openFor(next: File, workload: string): void {
   openFile(next);
   if (baseOf(file.value.workload) === baseOf(workload)) return;
   file.value = { ...file.value, workload };
-  storeFiles([...otherFiles(), [file.value.id, file.value]]);
+  storeFiles([...otherFiles(), file.value]);
 }
 
 /** Opens the code of the current run, unless a file contains it already. */
 export function openSource(source: string, workload: string): void {
   const known = [fileFor(workload), ...Object.values(files.value)]
     .find(({ code }) => code === source);
-  if (known !== undefined) return void (file.value = known);
-  const lesson = lessonWith(source);
-  const whole = LESSONS[lesson];
-  if (whole?.better === source) return openBetter(whole);
-  const id = lesson === -1
-    ? `link ${hashOf(source)}`
-    : `lesson ${LESSONS[lesson]!.id}`;
-  const name = lesson === -1 ? `${LINKED}${workload}` : `Lesson ${lesson + 1}`;
-  openOriginal({
-    ...{ id, name, workload, code: source },
-    ...whole && { lesson: whole.id },
-  });
+  if (known !== undefined) {
+    file.value = known;
+    return;
+  }
+  const lesson = findLessonWith(source);
+  if (lesson === undefined) {
+    const id = `link ${hashOf(source)}`;
+    openOriginal({ id, name: LINK_PREFIX + workload, workload, code: source });
+  } else if (lesson.better === source) {
+    openBetter(lesson);
+  } else {
+    openOriginal({
+      id: `lesson ${lesson.id}`,
+      name: lessonName(lesson),
+      workload,
+      code: source,
+      lesson: lesson.id,
+    });
+  }
 }
 
-/** Opens the improved code of a lesson. */
-export function openBetter({ id, run, better }: Lesson): void {
-  const number = LESSONS.findIndex((lesson) => lesson.id === id) + 1;
+/** Opens the improved code of a lesson, if it has any. */
+export function openBetter(lesson: Lesson): void {
+  const { id, run: { workload, source }, better } = lesson;
+  if (better === undefined || source === undefined) return;
   openOriginal({
     id: `better ${id}`,
-    name: `Lesson ${number}, better`,
-    workload: run.workload,
-    code: better!,
-    before: run.source!,
+    name: `${lessonName(lesson)}, better`,
+    workload,
+    code: better,
+    before: source,
     lesson: id,
   });
 }
@@ -188,58 +205,53 @@ export function openBetter({ id, run, better }: Lesson): void {
  * @returns The id of the file that contains it, which may be a new copy.
  */
 export function edit(code: string): string {
-  if (code === file.value.code) return file.value.id;
-  const { id, name, workload, lesson } = file.value;
-  const from = lesson === undefined ? {} : { lesson };
-  const isOriginal = originals.value.some((one) => one.id === id);
-  // Another tab may have changed the same file.
-  const latest = files.value[id]?.code ?? file.value.code;
-  const hasRun = ranId.value === id;
-  const isElsewhere = latest !== file.value.code;
-  if (isElsewhere) {
+  const { id, name, workload, lesson, code: oldCode } = file.value;
+  if (code === oldCode) return id;
+  const isOriginal = originals.value.some((original) => original.id === id);
+  const storedCode = files.value[id]?.code ?? oldCode;
+  const hasConflict = storedCode !== oldCode;
+  if (hasConflict) {
     notice.value = {
       tone: "plain",
       text:
         `Another tab has changed “${name}”, too. Your version is now a copy.`,
     };
   }
-  file.value = isOriginal || isElsewhere
-    ? {
-      id: `copy ${Date.now()}`,
-      name: unused(`My copy of ${name.replace(LINKED, "")}`),
-      workload,
-      code,
-      ...from,
-    }
-    : { id, name, workload, code, ...from };
-  if (hasRun) ranId.value = file.value.id;
-  const others = otherFiles().slice(1 - MOST_FILES);
-  storeFiles([...others, [file.value.id, file.value]]);
-  return file.value.id;
+  const edited: File = { id, name, workload, code };
+  if (lesson !== undefined) edited.lesson = lesson;
+  if (isOriginal || hasConflict) {
+    edited.id = createCopyId();
+    edited.name = uniqueName(`My copy of ${name.replace(LINK_PREFIX, "")}`);
+  }
+  const hasRun = ranId.value === id;
+  file.value = edited;
+  if (hasRun) ranId.value = edited.id;
+  storeFiles([...otherFiles(), edited].slice(-MAX_FILES));
+  return edited.id;
 }
 
 /** Renames the file in the editor, unless the name is empty or taken. */
 export function rename(name: string): void {
   const next = name.trim();
-  if (next === "" || unused(next) !== next) return;
+  if (next === "" || isNameTaken(next)) return;
   // Another tab may have changed the code.
   file.value = { ...files.value[file.value.id] ?? file.value, name: next };
-  storeFiles([...otherFiles(), [file.value.id, file.value]]);
+  storeFiles([...otherFiles(), file.value]);
 }
 
 /** Deletes the file in the editor, and opens the one that was edited before. */
 export function remove(): void {
   const others = otherFiles();
   storeFiles(others);
-  file.value = others.at(-1)?.[1] ?? fileFor(file.value.workload);
+  file.value = others.at(-1) ?? fileFor(file.value.workload);
 }
 
 /** Returns all stored files except the one in the editor. */
-function otherFiles(): [id: string, file: File][] {
-  return Object.entries(files.value).filter(([id]) => id !== file.value.id);
+function otherFiles(): File[] {
+  return Object.values(files.value).filter(({ id }) => id !== file.value.id);
 }
 
-function storeFiles(all: readonly [id: string, file: File][]): void {
-  files.value = Object.fromEntries(all);
+function storeFiles(all: readonly File[]): void {
+  files.value = Object.fromEntries(all.map((entry) => [entry.id, entry]));
   store("files", files.value);
 }

@@ -3,10 +3,10 @@ import type {
   Intervention,
   InterventionAction,
 } from "../../lib/testing/sim/mod.ts";
+import type { Intervened } from "../protocol.ts";
 import { activeUntil } from "../runs.ts";
 import { writeAddress } from "./links.ts";
 import {
-  changesUntil,
   earlier,
   frame,
   interventions,
@@ -19,21 +19,18 @@ import {
   withoutChange,
 } from "./model.ts";
 import { SessionError } from "./remote.ts";
-import {
-  currentRun,
-  extend,
-  failed,
-  interrupt,
-  isLoaded,
-  load,
-  remote,
-  show,
-} from "./run.ts";
+import { remote, trackRun } from "./run/connection.ts";
+import { isLoaded, load, show, showFailure } from "./run/frames.ts";
+import { extend, interrupt } from "./run/play.ts";
+
+function currentMs(): number {
+  return frame.value?.nowMs ?? 0;
+}
 
 /**
  * Makes an intervention at the current time.
  *
- * @param isTry Whether to ignore that it is not possible any more.
+ * @param isTry Whether to show no error if it is not possible any more.
  * @returns Whether it was possible.
  */
 export async function intervene(
@@ -42,36 +39,36 @@ export async function intervene(
 ): Promise<boolean> {
   const wasPlaying = interrupt();
   if (!await isLoaded()) return false;
-  if ((frame.value?.nowMs ?? 0) >= activeUntil(recipe.value.options)) {
-    await extend();
-  }
-  const isCurrent = currentRun();
+  if (currentMs() >= activeUntil(recipe.value.options)) await extend();
+  const isCurrent = trackRun();
   try {
-    const made = await remote.call("intervene", action);
+    const result = await remote.call("intervene", action);
     if (!isCurrent()) return false;
-    const { frame: next } = made;
-    violations.value = violations.value.filter(({ atMs }) =>
-      atMs <= next.nowMs
-    );
-    reachedMs.value = next.nowMs;
-    const [before, last] = made.interventions.filter(({ atMs = 0 }) =>
-      atMs <= next.nowMs
-    ).slice(-2);
-    // They are one change in the list, so they are undone together.
-    if (earlier.value.length === 0 || !isReplaced(before!, last)) {
-      earlier.value = [...earlier.value, interventions.value];
-    }
-    interventions.value = made.interventions;
-    show(next, "now");
-    playing.value = wasPlaying && !next.ended;
+    showIntervened(result);
+    playing.value = wasPlaying && !result.frame.ended;
     return true;
   } catch (error) {
     if (!isCurrent()) return false;
-    if (!(error instanceof SessionError)) await failed(error);
+    if (!(error instanceof SessionError)) await showFailure(error);
     else if (!isTry) notice.value = { tone: "bad", text: error.message };
     playing.value = wasPlaying;
     return false;
   }
+}
+
+/** Forgets the future that an intervention has replaced, and makes it possible to undo. */
+function showIntervened({ frame: next, interventions: all }: Intervened): void {
+  const { nowMs } = next;
+  violations.value = violations.value.filter(({ atMs }) => atMs <= nowMs);
+  reachedMs.value = nowMs;
+  const [previous, latest] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
+    .slice(-2);
+  // The list shows these two as one change, so they are undone together.
+  const continuesChange = earlier.value.length > 0 &&
+    isReplaced(previous, latest);
+  if (!continuesChange) earlier.value = [...earlier.value, interventions.value];
+  interventions.value = all;
+  show(next);
 }
 
 /**
@@ -80,32 +77,36 @@ export async function intervene(
  * @returns Whether they are possible. If not, the run stays as it was.
  */
 export async function changeInterventions(
-  next: readonly Intervention[],
+  changes: readonly Intervention[],
 ): Promise<boolean> {
   const wasPlaying = playing.value;
   playing.value = false;
-  const before = interventions.value;
-  const [known, reached] = [violations.value, reachedMs.value];
-  // Steps may have changed, so it returns to the time.
-  const made = await load({ atMs: frame.value?.nowMs ?? 0 }, next);
-  if (made === undefined) {
-    violations.value = known;
-    reachedMs.value = reached;
+  const before = {
+    interventions: interventions.value,
+    violations: violations.value,
+    reachedMs: reachedMs.value,
+  };
+  // The same number of steps may now lead elsewhere, so the run returns to the time.
+  if (await load({ atMs: currentMs() }, { changes }) === undefined) {
+    violations.value = before.violations;
+    reachedMs.value = before.reachedMs;
     await writeAddress(interventions.value);
-  } else {
-    earlier.value = [...earlier.value, before];
-    if (wasPlaying && notice.value === undefined) playing.value = true;
+    return false;
   }
-  return made !== undefined;
+  earlier.value = [...earlier.value, before.interventions];
+  if (wasPlaying && notice.value === undefined) playing.value = true;
+  return true;
 }
 
-/** Undoes what the user did last to the interventions, or the last one before a reload. */
+/** Undoes the user's last edit of the interventions. After a reload, it removes the last one so far. */
 export async function undo(): Promise<void> {
-  const all = earlier.value;
-  const done = interventions.value;
-  const last = done.lastIndexOf(changesUntil(frame.value?.nowMs ?? 0).at(-1)!);
-  if (!await changeInterventions(all.at(-1) ?? withoutChange(done, last))) {
-    return;
-  }
-  earlier.value = all.slice(0, -1);
+  const history = earlier.value;
+  const restored = history.at(-1) ?? withoutLastChange();
+  if (await changeInterventions(restored)) earlier.value = history.slice(0, -1);
+}
+
+function withoutLastChange(): Intervention[] {
+  const all = interventions.value;
+  const last = all.findLastIndex(({ atMs = 0 }) => atMs <= currentMs());
+  return withoutChange(all, last);
 }

@@ -15,19 +15,18 @@ const TAKES_TEXT =
 const TAKES_ARROWS =
   `${TAKES_TEXT}, input:not([type=range]), select, [role=tab], [tabindex="0"]`;
 
-/** A shortcut. */
-interface Key {
-  does: () => void;
+interface Shortcut {
+  action: () => void;
   /** The action with Shift, if it differs. */
   withShift?: () => void;
-  /** The elements that need the key themselves. */
+  /** A selector for the elements that need the key themselves. */
   except: string;
 }
 
-const KEYS: Readonly<Record<string, Key>> = {
-  " ": { does: togglePlay, except: `${TAKES_TEXT}, [type=checkbox]` },
-  ArrowRight: { does: step, withShift: stepToDecision, except: TAKES_ARROWS },
-  ArrowLeft: { does: back, withShift: backToDecision, except: TAKES_ARROWS },
+const SHORTCUTS: Readonly<Record<string, Shortcut>> = {
+  " ": { action: togglePlay, except: `${TAKES_TEXT}, [type=checkbox]` },
+  ArrowRight: { action: step, withShift: stepToDecision, except: TAKES_ARROWS },
+  ArrowLeft: { action: back, withShift: backToDecision, except: TAKES_ARROWS },
 };
 
 /**
@@ -35,29 +34,35 @@ const KEYS: Readonly<Record<string, Key>> = {
  * focus; Enter presses the button. The arrow keys go one step.
  */
 export function listenToKeys(): void {
-  document.addEventListener("keydown", (event) => {
-    if (event.key === "Escape") {
-      if (menuOpen.value && selected.value?.kind === "message") {
-        select(undefined);
-      }
-      menuOpen.value = false;
-      drawer.value = undefined;
-    }
-    const key = KEYS[event.key];
-    if (key === undefined || event.ctrlKey || event.altKey || event.metaKey) {
-      return;
-    }
-    const { target } = event;
-    if (target instanceof Element && target.matches(key.except)) return;
+  document.addEventListener("keydown", onKeyDown, { capture: true });
+  document.addEventListener("keyup", onKeyUp, { capture: true });
+}
+
+function onKeyDown(event: KeyboardEvent): void {
+  if (event.key === "Escape") return closeMenus();
+  const shortcut = SHORTCUTS[event.key];
+  const hasModifier = event.ctrlKey || event.altKey || event.metaKey;
+  if (!shortcut || hasModifier || targetMatches(event, shortcut.except)) return;
+  event.preventDefault();
+  // Holding an arrow key goes on stepping, but holding Space must not flicker.
+  if (event.key === " " && event.repeat) return;
+  if (event.shiftKey && shortcut.withShift) shortcut.withShift();
+  else shortcut.action();
+}
+
+/** Browsers press a button when Space is released. */
+function onKeyUp(event: KeyboardEvent): void {
+  if (event.key === " " && targetMatches(event, "button, summary")) {
     event.preventDefault();
-    if (event.shiftKey && key.withShift) key.withShift();
-    else if (event.key !== " " || !event.repeat) key.does();
-  }, { capture: true });
-  // Buttons are pressed when Space is released.
-  document.addEventListener("keyup", (event) => {
-    const { key, target } = event;
-    const isButton = target instanceof Element &&
-      target.matches("button, summary");
-    if (key === " " && isButton) event.preventDefault();
-  }, { capture: true });
+  }
+}
+
+function closeMenus(): void {
+  if (menuOpen.value && selected.value?.kind === "message") select(undefined);
+  menuOpen.value = false;
+  drawer.value = undefined;
+}
+
+function targetMatches({ target }: Event, selector: string): boolean {
+  return target instanceof Element && target.matches(selector);
 }

@@ -1,30 +1,22 @@
 /** Says what the user's changes have done to the leader of Gyre's Raft. */
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
-import type { Frame, NodeView } from "../frame.ts";
+import type { Elected, Frame, NodeView } from "../frame.ts";
 import { leaderIn } from "../lessons/lesson.ts";
-import { partitionOf } from "../views/links.ts";
+import {
+  canVote,
+  findLoss,
+  findObstacle,
+  largestGroup,
+  type Loss,
+  type Stuck,
+} from "./voters.ts";
 
-/** A node that can't do its part, and the reason. */
-export interface Loss {
-  node: string;
-  how: "down" | "paused" | "slow" | "cut off";
-}
-
-/** An obstacle to an election that only the user can remove. */
-export type Stuck =
-  /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
-  | { step: "too few"; left: number }
-  /** Nodes that can come back with their memory are missing for a majority. */
-  | { step: "stopped"; nodes: readonly Loss[] }
-  /** No group has a majority. */
-  | { step: "split" }
-  /** Lines are cut inside a group, and no node gets enough votes. */
-  | { step: "cut" };
+export { type Loss, votersIn, votesNeeded } from "./voters.ts";
 
 /** The effect of the last change. */
 export type Leadership =
   | Stuck
-  /** The change has cut lines or stopped a follower, but the leader stays. */
+  /** The change has cut links or stopped a follower, but the leader stays. */
   | {
     step: "majority";
     leader: string;
@@ -58,186 +50,142 @@ export type Leadership =
   | { step: "hasty"; leader: string; node: string }
   | { step: "restarted"; leader: string; node: string };
 
-/** The states in which a node can't elect a leader. */
-const CANNOT_VOTE: ReadonlySet<NodeView["state"]> = new Set([
-  "down",
-  "starting",
-  "joining",
-  "paused",
-]);
-
-/** Returns the number of nodes that can elect a leader. */
-export function votersIn({ nodes }: Frame): number {
-  return nodes.filter(({ state }) => !CANNOT_VOTE.has(state)).length;
-}
-
-/** The time after a change in which a new leader is usually elected, in ms. */
-const ELECTED_MS = 4000;
-
-/** Returns the number of votes that a leader needs. */
-export function votesNeeded({ nodes }: Frame): number {
-  return Math.floor(nodes.length / 2) + 1;
+/** The facts from which the effect of the last change follows. */
+interface Situation {
+  frame: Frame;
+  /** The user's last change. */
+  change: Intervention;
+  changedMs: number;
+  /** If that change has brought nodes back: the time since which they were away. */
+  awaySinceMs: number | undefined;
+  /** The last leader that was elected. It may have stopped leading. */
+  latest: Elected;
+  /** The leader before it. */
+  previous: Elected | undefined;
 }
 
 /**
  * Returns the effect of the last change; `undefined` if there is nothing to say.
  *
- * @param all The changes so far. Requests and changes to single messages are left out.
+ * @param interventions The changes so far. Requests and changes to single messages are ignored.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
 export function leadershipIn(
-  at: Frame,
-  all: readonly Intervention[],
+  frame: Frame,
+  interventions: readonly Intervention[],
   hasDisks: boolean,
 ): Leadership | undefined {
-  const changes = all.filter((one) =>
-    one.kind !== "ask" && one.kind !== "send" && !("message" in one)
-  );
-  const last = changes.at(-1);
-  if (last === undefined) return undefined;
-  // Only the largest group can elect a leader.
-  const [most] = partitionOf(at).toSorted((a, b) => b.length - a.length);
-  const there = {
-    ...at,
-    nodes: at.nodes.filter(({ id }) => most?.includes(id) ?? true),
-  };
-  const stuck = stuckIn(at, there, hasDisks) ?? cutIn(at, there, last);
-  if (stuck !== undefined) return stuck;
-  const [latest, before] = at.elected?.toReversed() ?? [];
+  const changes = interventions.filter(changesCluster);
+  const change = changes.at(-1);
+  if (change === undefined) return undefined;
+  const { atMs: changedMs = 0 } = change;
+  const obstacle = findObstacle(frame, { changedMs, hasDisks });
+  if (obstacle !== undefined) return obstacle;
+  const [latest, previous] = frame.elected?.toReversed() ?? [];
   if (latest === undefined) return undefined;
-  const { node: leader, term, atMs } = latest;
-  const lost = lossOf(leader, at);
-  const { term: itsTerm = 0 } = at.nodes.find(({ id }) => id === leader)!;
-  const awayMs = awaySince(changes);
-  const isBack = awayMs !== undefined && atMs < (last.atMs ?? 0);
-  const isAhead = (node: NodeView) =>
-    node.state === "up" && (node.term ?? 0) > term;
-  if (lost === undefined && isBack && there.nodes.some(isAhead)) {
-    return { step: "deposed", leader, hasHeard: itsTerm > term };
+  const awaySinceMs = findAbsence(change, changes.slice(0, -1))?.atMs;
+  const situation = { frame, change, changedMs, awaySinceMs, latest, previous };
+  return findChangeOfLeader(situation) ?? findEffectOnFollowers(situation) ??
+    findHealing(situation);
+}
+
+function changesCluster(change: Intervention): boolean {
+  return change.kind !== "ask" && change.kind !== "send" &&
+    !("message" in change);
+}
+
+/** Covers a leader that has lost its office, and one that was elected since the change. */
+function findChangeOfLeader(
+  { frame, changedMs, awaySinceMs, latest, previous }: Situation,
+): Leadership | undefined {
+  const { node: leader, term, atMs: electedMs } = latest;
+  const group = largestGroup(frame);
+  const lost = findLoss(leader, frame);
+  const areOthersBack = awaySinceMs !== undefined && electedMs < changedMs;
+  if (!lost && areOthersBack && listAhead(group, term).length > 0) {
+    const hasHeard = frame.nodes.some((node) =>
+      node.id === leader && hasLaterTerm(node, term)
+    );
+    return { step: "deposed", leader, hasHeard };
   }
-  if (lost !== undefined || leaderIn(there)?.id !== leader) {
-    const withRole = (wanted: string) =>
-      there.nodes.filter(({ role, state }) =>
-        role === wanted && !CANNOT_VOTE.has(state)
-      ).map(({ id }) => id);
+  if (lost || leaderIn(group)?.id !== leader) {
+    const listWithRole = (wanted: string) =>
+      group.nodes.filter((node) => node.role === wanted && canVote(node))
+        .map(({ id }) => id);
     return {
       step: "election",
       lost,
-      preCandidates: withRole("pre-candidate"),
-      candidates: withRole("candidate"),
+      preCandidates: listWithRole("pre-candidate"),
+      candidates: listWithRole("candidate"),
     };
   }
-  if (before !== undefined && atMs > (last.atMs ?? 0)) {
-    return { step: "elected", leader, term, lost: lossOf(before.node, at) };
+  if (previous === undefined || electedMs <= changedMs) return undefined;
+  return {
+    step: "elected",
+    leader,
+    term,
+    lost: findLoss(previous.node, frame),
+  };
+}
+
+/** Covers the changes that the leader has outlasted. */
+function findEffectOnFollowers(
+  { frame, change, latest: { node: leader, term } }: Situation,
+): Leadership | undefined {
+  if (change.kind === "restart") {
+    return { step: "restarted", leader, node: change.node };
   }
-  if (last.kind === "restart") {
-    return { step: "restarted", leader, node: last.node };
+  const speedsClockUp = change.kind === "clock" && (change.rate ?? 1) > 1;
+  if (speedsClockUp && change.node !== leader) {
+    return { step: "hasty", leader, node: change.node };
   }
-  if (last.kind === "clock" && (last.rate ?? 1) > 1 && last.node !== leader) {
-    return { step: "hasty", leader, node: last.node };
-  }
-  const follower = ["crash", "pause", "slow"].includes(last.kind) &&
-      "node" in last
-    ? lossOf(last.node, at)
-    : undefined;
-  if (follower !== undefined || at.cuts.length > 0) {
-    const ahead = at.nodes.filter(isAhead).map(({ id }) => id);
-    return {
-      step: "majority",
-      leader,
-      lost: follower,
-      ...ahead.length > 0 && { ahead },
-    };
-  }
-  if (awayMs === undefined) return undefined;
-  const old = at.nodes.find(({ id, role, state }) =>
+  const hindersNode = change.kind === "crash" || change.kind === "pause" ||
+    change.kind === "slow";
+  const lost = hindersNode ? findLoss(change.node, frame) : undefined;
+  if (lost === undefined && frame.cuts.length === 0) return undefined;
+  const ahead = listAhead(frame, term);
+  return ahead.length === 0
+    ? { step: "majority", leader, lost }
+    : { step: "majority", leader, lost, ahead };
+}
+
+function findHealing(
+  { frame, awaySinceMs, latest, previous }: Situation,
+): Leadership | undefined {
+  if (awaySinceMs === undefined) return undefined;
+  const { node: leader, term, atMs: electedMs } = latest;
+  const old = frame.nodes.find(({ id, role, state }) =>
     role === "leader" && id !== leader && state !== "paused"
-  )?.id;
-  const isNew = before !== undefined && atMs > awayMs;
-  return { step: "healed", leader, term, isNew, old };
-}
-
-/** Returns what keeps a node from leading; `undefined` if nothing does. */
-function lossOf(node: string, at: Frame): Loss | undefined {
-  const { state } = at.nodes.find(({ id }) => id === node)!;
-  if (state === "down" || state === "paused") return { node, how: state };
-  if (at.cuts.length > 0 && votesFor(node, at) < votesNeeded(at)) {
-    return { node, how: "cut off" };
-  }
-  return state === "slow" ? { node, how: state } : undefined;
-}
-
-/** Returns the number of voters that a node reaches in both directions, with itself. */
-function votesFor(node: string, { nodes, cuts }: Frame): number {
-  return nodes.filter(({ id, state }) =>
-    !CANNOT_VOTE.has(state) &&
-    !cuts.some(({ src, dest }) =>
-      src === node && dest === id || src === id && dest === node
-    )
-  ).length;
-}
-
-/** Returns the time of the change that the last one has ended, in ms; `undefined` if it has ended none. */
-function awaySince(changes: readonly Intervention[]): number | undefined {
-  const last = changes.at(-1)!;
-  const connects = (one: Intervention) =>
-    one.kind === "partition" && one.groups.length === 1;
-  if (last.kind === "resume" || last.kind === "slow") {
-    return changes.findLast((one) =>
-      one !== last && "node" in one && one.node === last.node
-    )?.atMs;
-  }
-  if (last.kind !== "mend" && !connects(last)) return undefined;
-  const earlier = changes.slice(0, -1);
-  return earlier.slice(earlier.findLastIndex(connects) + 1)
-    .find(({ kind }) => kind === "partition" || kind === "cut")?.atMs;
-}
-
-/**
- * Returns why there can't be a leader, or a leader can't go on.
- *
- * @param there The largest group.
- * @param hasDisks Whether nodes keep their memory when they crash.
- */
-function stuckIn(
-  at: Frame,
-  there: Frame,
-  hasDisks: boolean,
-): Stuck | undefined {
-  const needed = votesNeeded(at);
-  const haveStarted = at.nodes.every(({ state }) => state !== "starting");
-  if (!haveStarted || votersIn(there) >= needed) return undefined;
-  const stopped = there.nodes.flatMap(({ id: node, state: how }): Loss[] =>
-    how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []
   );
-  if (votersIn(there) + stopped.length >= needed) {
-    return { step: "stopped", nodes: stopped };
-  }
-  const left = votersIn(at);
-  return left >= needed || hasDisks
-    ? { step: "split" }
-    : { step: "too few", left };
+  const isNew = previous !== undefined && electedMs > awaySinceMs;
+  return { step: "healed", leader, term, isNew, old: old?.id };
 }
 
-/**
- * Returns whether cut lines inside a group prevent a leader: no node reaches enough
- * others, or those that do have old logs, so that nobody has won for a while.
- *
- * @param there The largest group.
- */
-function cutIn(
-  at: Frame,
-  there: Frame,
-  last: Intervention,
-): Stuck | undefined {
-  const voters = there.nodes.filter(({ state }) => !CANNOT_VOTE.has(state))
+/** Returns the ids of the running nodes that are in a later term. */
+function listAhead({ nodes }: Frame, term: number): string[] {
+  return nodes.filter((node) => node.state === "up" && hasLaterTerm(node, term))
     .map(({ id }) => id);
-  const hasCuts = at.cuts.some(({ src, dest }) =>
-    voters.includes(src) && voters.includes(dest)
-  );
-  if (!hasCuts) return undefined;
-  const canWin = voters.some((id) => votesFor(id, at) >= votesNeeded(at));
-  const isLate = at.nowMs - (last.atMs ?? 0) > ELECTED_MS &&
-    leaderIn(there) === undefined;
-  return canWin && !isLate ? undefined : { step: "cut" };
+}
+
+function hasLaterTerm(node: NodeView, term: number): boolean {
+  return node.term !== undefined && node.term > term;
+}
+
+/** Returns the earlier change that took nodes away, if `change` brings them back. */
+function findAbsence(
+  change: Intervention,
+  earlier: readonly Intervention[],
+): Intervention | undefined {
+  if (change.kind === "resume" || change.kind === "slow") {
+    return earlier.findLast((other) =>
+      "node" in other && other.node === change.node
+    );
+  }
+  if (change.kind !== "mend" && !connectsAll(change)) return undefined;
+  return earlier.slice(earlier.findLastIndex(connectsAll) + 1)
+    .find(({ kind }) => kind === "partition" || kind === "cut");
+}
+
+function connectsAll(change: Intervention): boolean {
+  return change.kind === "partition" && change.groups.length === 1;
 }

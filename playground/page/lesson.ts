@@ -24,9 +24,9 @@ import { store, stored } from "./storage.ts";
 export const guess = signal<number | undefined>(undefined);
 /** The time at which the task of the current lesson was done, in ms. */
 export const doneMs = signal<number | undefined>(undefined);
-/** Whether it is done. */
+/** Whether the task of the current lesson is done. */
 export const isDone = computed(() => doneMs.value !== undefined);
-/** The number of lessons that were begun, also the same one again. */
+/** Counts the starts of lessons, so that the views can reset their state when the same one starts again. */
 export const attempt = signal(0);
 /** The number of repeats of the lesson's action with better code. */
 export const repeated = signal(0);
@@ -44,14 +44,16 @@ export const lessonsDone = signal<ReadonlySet<string>>(
 
 /** The mistake that the run of a lesson shows, once the lesson is done or closed. */
 export const mistake = computed((): Mistake | undefined => {
-  const { value: own } = ownLesson;
-  const isShown = lesson.value === undefined
-    ? own?.run.source === recipe.value.source
-    : isDone.value;
-  return isShown && words.value
-    ? (lesson.value ?? own)?.mistake?.(words.value)
-    : undefined;
+  const current = lessonWithMistake();
+  return current && words.value && current.mistake?.(words.value);
 });
+
+/** An open lesson must not give its answer away. A closed one only applies to its own code. */
+function lessonWithMistake(): Lesson | undefined {
+  if (lesson.value) return isDone.value ? lesson.value : undefined;
+  const closed = ownLesson.value;
+  return closed?.run.source === recipe.value.source ? closed : undefined;
+}
 
 /** The nodes whose text shows a mistake. */
 export const warnings = computed((): readonly NodeView[] =>
@@ -75,23 +77,27 @@ export async function beginLesson(next: Lesson): Promise<void> {
 }
 
 /** The time before a lesson's action or answer from which it is shown again, in ms of real time. */
-const BEFORE_MS = 2000;
+const LEAD_IN_MS = 2000;
 /** Whether a lesson that is done plays again, up to its answer. */
 const isReplaying = signal(false);
 
 /** Plays the lesson again from shortly before its action. */
 export async function watchAgain(): Promise<void> {
-  const { atMs = doneMs.value! } = interventions.value[0] ?? {};
-  const fromMs = atMs - BEFORE_MS * lesson.value!.speed;
+  const atMs = interventions.value[0]?.atMs ?? doneMs.value;
+  if (lesson.value === undefined || atMs === undefined) return;
+  const fromMs = atMs - LEAD_IN_MS * lesson.value.speed;
   await seek({ atMs: Math.max(0, fromMs) });
   await togglePlay();
   if (runsBetter.value) isRepeating.value = true;
   else isReplaying.value = true;
 }
 
+// Ends a replay at the answer, or when the user pauses.
 effect(() => {
   if (!isReplaying.value) return;
-  if (playing.value && (frame.value?.nowMs ?? 0) < doneMs.value!) return;
+  const isBeforeAnswer = doneMs.value !== undefined &&
+    (frame.value?.nowMs ?? 0) < doneMs.value;
+  if (playing.value && isBeforeAnswer) return;
   isReplaying.value = false;
   pause();
 });
@@ -108,12 +114,13 @@ export function showLesson(next: Lesson | undefined): void {
 
 // Notices when the task is done, and pauses, so that the picture shows the answer.
 effect(() => {
-  const [current, at, found] = [lesson.value, words.value, panels.value];
-  if (!current || !at || !found || isDone.value) return;
-  if (guess.value === undefined) return; // first the guess
-  if (!current.isDone({ frame: at, panels: found, run: recipe.value })) return;
-  doneMs.value = at.nowMs;
-  if (playing.value) pause();
+  const current = lesson.value;
+  if (!current || !words.value || !panels.value || isDone.value) return;
+  if (guess.value === undefined) return; // the user guesses first
+  const seen = { frame: words.value, panels: panels.value, run: recipe.value };
+  if (!current.isDone(seen)) return;
+  doneMs.value = seen.frame.nowMs;
+  pause();
   lessonsDone.value = new Set([...lessonsDone.value, current.id]);
   store("lessons", [...lessonsDone.value]);
 });

@@ -52,6 +52,7 @@ export const earlier = signal<readonly (readonly Intervention[])[]>([]);
 export function changesUntil(nowMs: number): Intervention[] {
   return interventions.value.filter(({ atMs = 0 }) => atMs <= nowMs);
 }
+
 /** The latest frame. The picture shows it. */
 export const frame = signal<Frame | undefined>(undefined);
 /** The frame that texts show. It is updated less often. */
@@ -66,7 +67,11 @@ export const soughtMs = signal<number | undefined>(undefined);
 export const reachedMs = signal(0);
 export const panels = signal<Panels | undefined>(undefined);
 export const playing = signal(false);
+/** Whether the run is only paused while the user chooses what to change. */
+export const isHeld = signal(false);
+/** One of {@linkcode SPEEDS}. */
 export const speed = signal(0.1);
+/** Whether a run is loading. */
 export const busy = signal(false);
 export const selected = signal<Selected | undefined>(undefined);
 /** Whether the menu of the selected object is open. */
@@ -81,8 +86,9 @@ export const violations = signal<readonly Broken[]>([]);
 export const tab = signal<PanelTab>("nodes");
 /** The filter of the messages. */
 export const filter = signal("");
-/** The width of the diagram, in px, and whether it contains clients. */
+/** The width of the diagram, in px. */
 export const diagramWidth = signal(320);
+/** Whether the diagram has lanes for clients. */
 export const diagramClients = signal(false);
 /** The open lesson. */
 export const lesson = signal<Lesson | undefined>(undefined);
@@ -94,42 +100,43 @@ export const isOff = computed(() => frame.value === undefined && !busy.value);
 /** The types of messages, in the order of their colours. */
 export const types = computed(() => panels.value?.types ?? []);
 
-/** Formats a time. */
+/** Formats a time as "9999 ms", or from 10 s on as "10.00 s". */
 export function ms(value: number): string {
   return value < 10_000
     ? `${Math.round(value)} ms`
     : `${(value / 1000).toFixed(2)} s`;
 }
 
-/** Describes a violation. */
-export function noticeOf({ said, title, details, event }: Broken): Notice {
+/** Returns the notice about a violation. */
+export function violationNotice(
+  { said, title, details, event }: Broken,
+): Notice {
   return { tone: "bad", text: said, title, details, violation: event };
 }
 
-/** Selects an object in all views. */
-export function select(what: Selected | undefined, opensMenu = false): void {
-  selected.value = what;
-  menuOpen.value = opensMenu && what !== undefined && !recorded.value;
-  if (what?.kind !== "message" || details.value?.m !== what.m) {
-    details.value = undefined;
-  }
+/** Selects an object in all views. A recording has no menus. */
+export function select(next: Selected | undefined, opensMenu = false): void {
+  selected.value = next;
+  menuOpen.value = opensMenu && next !== undefined && !recorded.value;
+  const isSameMessage = next?.kind === "message" && details.value?.m === next.m;
+  if (!isSameMessage) details.value = undefined;
 }
 
 /** Whether a partition is only on the way to the next one: the user moves nodes one at a time. */
 export function isReplaced(
-  one: Intervention,
+  change: Intervention | undefined,
   next: Intervention | undefined,
 ): boolean {
-  return one.kind === "partition" && next?.kind === "partition" &&
-    next.groups.length > 1 && one.atMs === next.atMs;
+  return change?.kind === "partition" && next?.kind === "partition" &&
+    next.groups.length > 1 && change.atMs === next.atMs;
 }
 
-/** Removes a change, and the partitions that it has replaced. */
+/** Removes the change at an index, and the partitions that it has replaced. */
 export function withoutChange(
-  list: readonly Intervention[],
-  number: number,
+  changes: readonly Intervention[],
+  index: number,
 ): Intervention[] {
-  let first = number;
-  while (first > 0 && isReplaced(list[first - 1]!, list[first])) first--;
-  return list.toSpliced(first, number - first + 1);
+  let first = index;
+  while (isReplaced(changes[first - 1], changes[first])) first--;
+  return changes.toSpliced(first, index - first + 1);
 }

@@ -1,113 +1,144 @@
-/** Opens the run in the page's address, or the first one. */
+/** Opens the run in the page's address, or the one of the first visit. */
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import { errorMessage } from "../../lib/util/describe_error.ts";
+import type { Broken } from "../frame.ts";
+import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
 import { describes, lessonOf } from "../lessons/of_run.ts";
-import { activeUntil, OPENING } from "../runs.ts";
+import { activeUntil, OPENING, withoutInterventions } from "../runs.ts";
+import { showCause, showEvidence } from "./causes.ts";
+import { isStored, openSource, ranId } from "./files.ts";
 import { showLesson } from "./lesson.ts";
-import { type Linked, readAddress } from "./links.ts";
+import { type Link, readAddress } from "./links.ts";
 import {
   diagramClients,
   notice,
-  noticeOf,
   playing,
   speed,
   tab,
+  violationNotice,
   violations,
 } from "./model.ts";
-import { isStored, openSource, ranId } from "./files.ts";
-import { showCause, showEvidence } from "./causes.ts";
 import { begin, goToFirstViolation, seek } from "./run.ts";
 import { reducesMotion } from "./theme.ts";
-import { keepView, viewBefore } from "./view.ts";
+import { keepView, readViewBeforeReload, type View } from "./view.ts";
 
 /** The time for which a new run may be searched for a violation, in ms. */
 const SEARCH_MS = 2000;
 /** The same if the link was made at a violation, so that there is one. */
-const KNOWN_MS = 20_000;
-
+const LONG_SEARCH_MS = 20_000;
 /** The time before a violation from which a link shows its reply, and not an earlier cause, in ms. */
 const REPLY_MS = 1000;
+/** A link's time is rounded, so it counts as a violation's time within this distance, in ms. */
+const TOLERANCE_MS = 1;
+/** The duration up to which a run plays slowly, in ms. */
+const SHORT_RUN_MS = 10_000;
 
 /** Opens the page. */
-export async function open(): Promise<void> {
-  let linked: Linked | undefined;
-  let wrong: string | undefined;
+export async function openPage(): Promise<void> {
+  const view = readViewBeforeReload();
+  let link: Link | undefined;
   try {
-    linked = await readAddress();
+    link = await readAddress();
   } catch (error) {
-    wrong = (error as Error).message;
-  }
-  if (linked === undefined) {
-    keepView();
-    await begin(OPENING);
-    playing.value = !reducesMotion();
-    if (wrong !== undefined) {
-      notice.value = { tone: "bad", text: `${wrong}. This is another run.` };
-    }
+    await openFirstRun(view);
+    const text = `${errorMessage(error)}. This is another run.`;
+    notice.value = { tone: "bad", text };
     return;
   }
-  await openLinked(linked);
+  await (link ? openLink(link, view) : openFirstRun(view));
 }
 
-async function openLinked(linked: Linked): Promise<void> {
-  const { run, atMs, step, speed: shared } = linked;
-  const { interventions: _, ...options } = run.options;
-  const known = lessonOf({ ...run, options });
-  // Before a reload, a lesson may have been open with the user's own code.
-  const lesson = viewBefore !== undefined
-    ? LESSONS.find(({ id }) => id === viewBefore!.lesson)
-    : known && !linked.isClosed && describes(known, run)
-    ? known
-    : undefined;
-  // Before a reload, the user may have changed the code that runs.
-  if (isStored(viewBefore?.ran)) ranId.value = viewBefore!.ran;
-  else if (run.source !== undefined) openSource(run.source, run.workload);
-  showLesson(lesson);
-  tab.value = linked.tab ?? "nodes";
-  diagramClients.value = linked.hasClients;
-  keepView();
-  speed.value = shared ?? lesson?.speed ?? speedOf(run.options.durationMs);
-  if (linked.isBroken && await openViolation(linked)) return;
-  const made = await begin(
+async function openFirstRun(view: View | undefined): Promise<void> {
+  keepView(view);
+  await begin(OPENING);
+  playing.value = !reducesMotion();
+}
+
+/** @param view The view before a reload. */
+async function openLink(link: Link, view: View | undefined): Promise<void> {
+  const { run, atMs, step } = link;
+  const runsLesson = lessonOf(withoutInterventions(run));
+  restorePage(link, view, runsLesson);
+  if (link.isBroken && await openViolation(link)) return;
+
+  const first = await begin(
     run,
     atMs === undefined ? { step: 0 } : { atMs, step },
   );
-  // The message is about the code.
-  if (made === undefined && run.source !== undefined) tab.value = "code";
-  if (made === undefined) return;
-  if (viewBefore?.isPlaying && !made.ended && notice.value === undefined) {
+  if (first === undefined) {
+    if (run.source !== undefined) tab.value = "code"; // to show the error
+    return;
+  }
+  if (view?.isPlaying && !first.ended && notice.value === undefined) {
     playing.value = true;
     return;
   }
-  if (known !== undefined || atMs !== undefined) return;
+  // A link without a time, such as one from the command line, is usually about a failure.
+  if (runsLesson !== undefined || atMs !== undefined) return;
   if (await goToFirstViolation(SEARCH_MS)) return;
   if (!reducesMotion()) playing.value = true;
 }
 
+/** Opens the file, the lesson and the tab, and sets the speed. */
+function restorePage(
+  link: Link,
+  view: View | undefined,
+  runsLesson: Lesson | undefined,
+): void {
+  const { run } = link;
+  // Before a reload, the user may have changed the code that runs.
+  if (view && isStored(view.ran)) ranId.value = view.ran;
+  else if (run.source !== undefined) openSource(run.source, run.workload);
+  const lesson = chooseLesson(link, view, runsLesson);
+  showLesson(lesson);
+  tab.value = link.tab ?? "nodes";
+  diagramClients.value = link.hasClients;
+  keepView(view);
+  speed.value = link.speed ?? lesson?.speed ?? defaultSpeed(run);
+}
+
+function chooseLesson(
+  { run, isClosed }: Link,
+  view: View | undefined,
+  runsLesson: Lesson | undefined,
+): Lesson | undefined {
+  // Before a reload, a lesson may have been open with the user's own code.
+  if (view !== undefined) return LESSONS.find(({ id }) => id === view.lesson);
+  if (runsLesson === undefined || isClosed) return undefined;
+  return describes(runsLesson, run) ? runsLesson : undefined;
+}
+
 /** Opens a link to a violation, or to its cause. Returns whether the violation was found. */
-async function openViolation(
-  { run, atMs = 0, step }: Linked,
-): Promise<boolean> {
-  const { value: shown } = tab;
+async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
+  const linkedTab = tab.value;
   if (await begin(run) === undefined) return false;
   notice.value = { tone: "plain", text: "Looking for the wrong answer…" };
-  if (!await goToFirstViolation(KNOWN_MS)) return false;
-  const broken = violations.value.find((one) => one.atMs >= atMs - 1);
-  if (broken === undefined) return false;
-  if (atMs < broken.atMs - 1) {
-    const lost = broken.details.find((part) =>
-      typeof part === "object" && "m" in part
-    );
-    await (lost && atMs < broken.atMs - REPLY_MS
-      ? showEvidence(broken.event, lost.m)
-      : showCause(broken.event));
+  if (!await goToFirstViolation(LONG_SEARCH_MS)) return false;
+  const violation = violations.value.find((violation) =>
+    violation.atMs >= atMs - TOLERANCE_MS
+  );
+  if (violation === undefined) return false;
+  if (atMs < violation.atMs - TOLERANCE_MS) {
+    await selectMessageAt(atMs, violation);
     await seek({ atMs, step });
-    notice.value = noticeOf(broken);
+    notice.value = violationNotice(violation);
   }
-  tab.value = shown;
+  tab.value = linkedTab;
   return true;
 }
 
-/** Returns a speed at which a run takes about a minute. */
-function speedOf(durationMs = activeUntil({ seed: 0 })): number {
-  return durationMs <= 10_000 ? 0.1 : 0.25;
+/** A link doesn't name the selected message, so this guesses it from the link's time. */
+function selectMessageAt(atMs: number, violation: Broken): Promise<void> {
+  const evidence = violation.details.find((part) =>
+    typeof part === "object" && "m" in part
+  );
+  return evidence && atMs < violation.atMs - REPLY_MS
+    ? showEvidence(violation.event, evidence.m)
+    : showCause(violation.event);
+}
+
+/** Returns a speed at which a run takes a minute or two. */
+function defaultSpeed({ options }: LinkedRun): number {
+  return activeUntil(options) <= SHORT_RUN_MS ? 0.1 : 0.25;
 }

@@ -19,18 +19,18 @@ export const closedFor = signal<LinkedRun | undefined>(undefined);
 /** Whether the run is the one of the first exercise. */
 export const isOpening = computed((): boolean => {
   const { workload, options, source } = recipe.value;
-  const { options: first } = OPENING;
+  // Other options, such as the latency, may change without ending the exercise.
   return source === undefined && workload === OPENING.workload &&
     (["seed", "operations", "nodes", "clients"] as const)
-      .every((name) => options[name] === first[name]);
+      .every((name) => options[name] === OPENING.options[name]);
 });
 
 /** The effect of the last change to a run of Gyre's Raft. */
 const leadership = computed((): Leadership | undefined => {
-  const at = words.value;
-  return at !== undefined && isReplicated(recipe.value)
-    ? leadershipIn(at, changesUntil(at.nowMs), recipe.value.hasDisks === true)
-    : undefined;
+  const frame = words.value;
+  if (frame === undefined || !isReplicated(recipe.value)) return undefined;
+  const { hasDisks = false } = recipe.value;
+  return leadershipIn(frame, changesUntil(frame.nowMs), hasDisks);
 });
 
 /** Whether there can't be a leader again without the user's help, also in a lesson. */
@@ -52,7 +52,7 @@ export const firstLeader = computed((): string | undefined => {
 export const opening = computed((): Opening | undefined => {
   if (closedFor.value === recipe.value && !isStuck.value) return undefined;
   if (leadership.value !== undefined) return leadership.value;
-  const { value: leader } = firstLeader;
+  const leader = firstLeader.value;
   if (leader !== undefined) return { step: "crash", leader };
   const isEarly = isOpening.value && words.value?.elected?.length === 0;
   return isEarly ? { step: "start" } : undefined;

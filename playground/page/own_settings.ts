@@ -14,19 +14,19 @@ effect(() => {
 });
 
 /**
- * Returns the run to repeat with the user's code: the current one, or the latest one
- * of such code before another workload or a lesson that is closed.
+ * Returns the run to repeat with the user's code. That is the current run, unless it has
+ * another workload or is left over from an unrelated lesson. Then it is the latest run
+ * of the user's own code with this workload.
  *
- * @param from The id of the lesson whose code it was at first.
+ * @param lessonId The lesson from which the code was copied.
  */
 export function settingsFor(
   workload: string,
-  from: string | undefined,
+  lessonId: string | undefined,
 ): LinkedRun | undefined {
-  const name = baseOf(workload);
-  const { value: own } = ownLesson;
-  if (own && !lesson.value && own.id !== from) return latest.get(name);
-  return baseOf(settings.value.workload) === name
-    ? settings.value
-    : latest.get(name);
+  const base = baseOf(workload);
+  const closedLesson = lesson.value ? undefined : ownLesson.value;
+  const isLeftOver = closedLesson !== undefined && closedLesson.id !== lessonId;
+  const fits = !isLeftOver && baseOf(settings.value.workload) === base;
+  return fits ? settings.value : latest.get(base);
 }

@@ -1,11 +1,11 @@
 /** The page's side of the painter. */
-import type { Told } from "../painter.ts";
+import type { PainterMessage } from "../painter.ts";
 import type { Picture } from "../views/paint.ts";
-import { urlOf } from "./code.ts";
+import { createScriptUrl } from "./code.ts";
 
 /** Paints pictures on a canvas, in a worker. */
 export class Painter {
-  readonly #worker = new Worker(urlOf("painter-code"));
+  readonly #worker = new Worker(createScriptUrl("painter-code"));
   #last: Partial<Picture> = {};
   /** The number of pictures that are not painted yet. */
   #waiting = 0;
@@ -16,7 +16,7 @@ export class Painter {
     this.#worker.onerror = ({ message }) =>
       reportError(new Error(`The network can't be painted: ${message}`));
     const canvas = element.transferControlToOffscreen();
-    this.#worker.postMessage({ canvas } satisfies Told, [canvas]);
+    this.#worker.postMessage({ canvas } satisfies PainterMessage, [canvas]);
   }
 
   /** Whether the worker is slower than the page. One picture may wait while it paints another. */
@@ -24,10 +24,10 @@ export class Painter {
     return this.#waiting > 1;
   }
 
-  /** Paints a picture. */
+  /** Paints a picture. Only the parts that have changed are copied to the worker. */
   paint(picture: Picture): void {
     const changed = Object.entries(picture).filter(([name, value]) =>
-      value !== this.#last[name as keyof Picture]
+      value !== Reflect.get(this.#last, name)
     );
     this.#worker.postMessage(Object.fromEntries(changed));
     this.#last = picture;

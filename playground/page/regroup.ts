@@ -1,42 +1,47 @@
 /** Moves nodes between the groups of a partition. */
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
+import type { Cut } from "../frame.ts";
 import { groups, moved } from "../views/groups.ts";
-import { words } from "./model.ts";
 import { intervene } from "./intervene.ts";
+import { words } from "./model.ts";
+
+type Groups = readonly (readonly string[])[];
+
+let lastMove = Promise.resolve();
 
 /**
- * Moves a node to another group. Links inside a group stay cut if the user has cut
- * only them.
+ * Moves a node to another group. Single links that the user has cut inside a group
+ * stay cut.
  *
  * @param to The number of its new group. A new number adds a group.
  */
 export function regroup(node: string, to: number): Promise<void> {
   // Each move starts from the groups that the one before has left.
-  return last = last.then(() => move(node, to));
+  lastMove = lastMove.then(() => move(node, to));
+  return lastMove;
 }
 
-let last = Promise.resolve();
-
 async function move(node: string, to: number): Promise<void> {
-  const now = groups.value;
-  const next = moved(node, to);
-  const areTogether = (
-    groups: readonly (readonly string[])[],
-    ids: readonly string[],
-  ) =>
-    groups.length === 0 ||
-    groups.some((group) => ids.every((id) => group.includes(id)));
-  const cuts = (words.value?.cuts ?? []).filter(({ src, dest }) =>
-    areTogether(now, [src, dest]) && areTogether(next, [src, dest])
+  const before = groups.value;
+  const after = moved(node, to);
+  const cuts = (words.value?.cuts ?? []).filter((cut) =>
+    isInsideGroup(cut, before) && isInsideGroup(cut, after)
   );
-  await intervene({ kind: "partition", groups: next });
-  for (const { src, dest } of cuts) {
-    const isBoth = cuts.some((one) => one.src === dest && one.dest === src);
-    if (isBoth && src > dest) continue;
-    await intervene({
-      kind: "cut",
-      src,
-      dest,
-      ...isBoth ? {} : { oneWay: true },
-    });
-  }
+  // A partition restores all links inside its groups.
+  await intervene({ kind: "partition", groups: after });
+  for (const action of toActions(cuts)) await intervene(action);
+}
+
+function isInsideGroup({ src, dest }: Cut, partition: Groups): boolean {
+  return partition.length === 0 ||
+    partition.some((group) => group.includes(src) && group.includes(dest));
+}
+
+/** Returns one action for each link, whether it is cut in one direction or in both. */
+function toActions(cuts: readonly Cut[]): InterventionAction[] {
+  return cuts.flatMap(({ src, dest }): InterventionAction[] => {
+    const isTwoWay = cuts.some((cut) => cut.src === dest && cut.dest === src);
+    if (!isTwoWay) return [{ kind: "cut", src, dest, oneWay: true }];
+    return src > dest ? [] : [{ kind: "cut", src, dest }];
+  });
 }

@@ -8,6 +8,10 @@ const SILENCE_MS = 5000;
 const LONG_MS = 500;
 /** The time limit for starting the worker, in ms. */
 const START_MS = 20_000;
+/** The interval at which the page checks that the worker is not silent, in ms. */
+const WATCH_INTERVAL_MS = 100;
+/** A longer gap between two checks means that the page itself was busy, in ms. */
+const LATE_CHECK_MS = 300;
 
 /** The error of a failed call. */
 export class SessionError extends Error {
@@ -46,12 +50,12 @@ interface Call {
 export class Remote {
   readonly #url: string;
   #worker: Worker | undefined;
-  #calls: Map<number, Call> = new Map();
+  readonly #calls = new Map<number, Call>();
   #nextId = 0;
-  #heardAt = 0;
+  #silentSince = 0;
   /** The time at which the worker began with the current call. */
   #busySince = 0;
-  #started = false;
+  #hasStarted = false;
   #watch: ReturnType<typeof setInterval> | undefined;
 
   constructor(url: string) {
@@ -67,14 +71,14 @@ export class Remote {
     const id = this.#nextId++;
     const asked: Asked = { id, name, args };
     if (this.#calls.size === 0) {
-      this.#heard();
+      this.#resetSilence();
       this.#busySince = performance.now();
     }
     const promise = new Promise((resolve, reject) =>
       this.#calls.set(id, { resolve, reject })
     );
     worker.postMessage(asked);
-    this.#watchOver();
+    this.#startWatching();
     return promise as ReturnType<Session[K]>;
   }
 
@@ -85,33 +89,19 @@ export class Remote {
   }
 
   /** Terminates the worker, and rejects all pending calls. */
-  end(why: Error): void {
+  end(reason: Error): void {
     this.#worker?.terminate();
     this.#worker = undefined;
-    this.#started = false;
-    clearInterval(this.#watch);
-    this.#watch = undefined;
+    this.#hasStarted = false;
+    this.#stopWatching();
     const calls = [...this.#calls.values()];
     this.#calls.clear();
-    for (const { reject } of calls) reject(why);
+    for (const { reject } of calls) reject(reason);
   }
 
   #start(): Worker {
     const worker = new Worker(this.#url);
-    worker.onmessage = ({ data }: MessageEvent<Told>) => {
-      this.#started = true;
-      this.#heard();
-      if ("alive" in data) return;
-      const call = this.#calls.get(data.id);
-      this.#calls.delete(data.id);
-      this.#busySince = performance.now();
-      if (this.#calls.size === 0) {
-        clearInterval(this.#watch);
-        this.#watch = undefined;
-      }
-      if ("error" in data) call?.reject(new SessionError(data.error));
-      else call?.resolve(data.result);
-    };
+    worker.onmessage = ({ data }: MessageEvent<Told>) => this.#receive(data);
     worker.onerror = (event) => {
       event.preventDefault();
       this.end(
@@ -123,22 +113,40 @@ export class Remote {
     return worker;
   }
 
-  #heard(): void {
-    this.#heardAt = performance.now();
+  #receive(message: Told): void {
+    this.#hasStarted = true;
+    this.#resetSilence();
+    if ("alive" in message) return;
+    const call = this.#calls.get(message.id);
+    this.#calls.delete(message.id);
+    this.#busySince = performance.now();
+    if (this.#calls.size === 0) this.#stopWatching();
+    if ("error" in message) call?.reject(new SessionError(message.error));
+    else call?.resolve(message.result);
+  }
+
+  #stopWatching(): void {
+    clearInterval(this.#watch);
+    this.#watch = undefined;
+  }
+
+  #resetSilence(): void {
+    this.#silentSince = performance.now();
   }
 
   /** Checks regularly that the worker is not silent. A late check proves nothing, as the page itself was busy. */
-  #watchOver(): void {
+  #startWatching(): void {
     if (this.#watch !== undefined) return;
-    let lookedAt = performance.now();
+    let checkedAt = performance.now();
     this.#watch = setInterval(() => {
       const now = performance.now();
-      if (now - lookedAt > 300) this.#heard();
-      lookedAt = now;
-      if (now - this.#heardAt < (this.#started ? SILENCE_MS : START_MS)) return;
+      if (now - checkedAt > LATE_CHECK_MS) this.#resetSilence();
+      checkedAt = now;
+      const limitMs = this.#hasStarted ? SILENCE_MS : START_MS;
+      if (now - this.#silentSince < limitMs) return;
       this.end(
         new StuckError("The node's code has not paused for some seconds"),
       );
-    }, 100);
+    }, WATCH_INTERVAL_MS);
   }
 }

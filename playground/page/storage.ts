@@ -1,5 +1,10 @@
 /** Keeps data in the browser, so that it survives a reload. */
 
+/** Whether this is the player in a report, which has no address of its own. */
+export function isInReport(): boolean {
+  return location.protocol === "about:";
+}
+
 /** Returns stored data; `undefined` if there is none, or storage is not available. */
 export function stored<T>(name: string): T | undefined {
   try {
@@ -28,7 +33,7 @@ export function store(name: string, data: unknown): void {
 }
 
 /** The name of the current view in the tab's storage. */
-const VIEW = "gyre view";
+const VIEW_KEY = "gyre view";
 
 /**
  * Returns what the tab showed before a reload; `undefined` if it shows a new address.
@@ -38,37 +43,41 @@ const VIEW = "gyre view";
  * the latest one is also in the tab's own storage.
  */
 export function storedView<T>(): T | undefined {
-  const [opened] = performance.getEntriesByType("navigation");
-  const isReload = (opened as { type?: string } | undefined)?.type === "reload";
+  const isReload = performance.getEntriesByType("navigation")
+    .some((entry) => "type" in entry && entry.type === "reload");
   try {
-    const latest = isReload ? sessionStorage.getItem(VIEW) : null;
+    const latest = isReload ? sessionStorage.getItem(VIEW_KEY) : null;
     return history.state ?? JSON.parse(latest ?? "null") ?? undefined;
   } catch {
     return history.state ?? undefined;
   }
 }
 
+let hasForgottenView = false;
+
 /** Whether the tab is about to open another address. */
-export let isLeaving = false;
+export function isLeaving(): boolean {
+  return hasForgottenView;
+}
 
 /** Stores what the tab shows. */
 export function storeView(view: unknown): void {
-  if (isLeaving) return;
+  if (isLeaving()) return;
   const text = JSON.stringify(view);
   if (JSON.stringify(history.state) !== text) history.replaceState(view, "");
   try {
-    sessionStorage.setItem(VIEW, text);
+    sessionStorage.setItem(VIEW_KEY, text);
   } catch {
-    // The history remains.
+    // The history still has the view.
   }
 }
 
 /** Forgets what the tab shows, because it will open another address. */
 export function forgetView(): void {
-  isLeaving = true;
+  hasForgottenView = true;
   try {
-    sessionStorage.removeItem(VIEW);
+    sessionStorage.removeItem(VIEW_KEY);
   } catch {
-    // There is none.
+    // Without storage, there is nothing to forget.
   }
 }

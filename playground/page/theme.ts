@@ -1,14 +1,12 @@
 /** The colour theme: that of the system, unless the user has chosen the other one. */
 import { signal } from "@preact/signals";
-import { store, stored } from "./storage.ts";
+import { isInReport, store, stored } from "./storage.ts";
 
 type Theme = "light" | "dark";
 
 const system = matchMedia("(prefers-color-scheme: dark)");
 // The player in a report can read the playground's choice, but must match the report.
-let chosen = location.protocol === "about:"
-  ? undefined
-  : stored<Theme>("theme");
+let chosen = isInReport() ? undefined : stored<Theme>("theme");
 
 export const theme = signal<Theme>(
   chosen ?? (system.matches ? "dark" : "light"),

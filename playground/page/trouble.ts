@@ -3,7 +3,7 @@ import { notice } from "./model.ts";
 
 /** Shows unhandled errors in the page. Otherwise it would just stop. */
 export function sayWhatFails(): void {
-  const say = (error: unknown) => {
+  const show = (error: unknown) => {
     notice.value = {
       tone: "bad",
       text:
@@ -11,7 +11,7 @@ export function sayWhatFails(): void {
     };
   };
   addEventListener("error", ({ error }) => {
-    if (error) say(error); // an event without an error is only a warning
+    if (error) show(error); // an event without an error is only a warning
   });
-  addEventListener("unhandledrejection", ({ reason }) => say(reason));
+  addEventListener("unhandledrejection", ({ reason }) => show(reason));
 }

@@ -6,7 +6,7 @@ import { lesson, type PanelTab, playing, tab } from "./model.ts";
 import { storedView, storeView } from "./storage.ts";
 
 /** The state of a browser tab, apart from its run. */
-interface View {
+export interface View {
   /** The id of the file in the editor. */
   file: string;
   /** The id of the file that was run last. */
@@ -21,11 +21,13 @@ interface View {
   isRepeating?: boolean;
 }
 
-/** The view before a reload. A link that was just opened has none. */
-export const viewBefore: View | undefined = storedView();
+/** Returns the view before a reload. A link that was just opened has none. */
+export function readViewBeforeReload(): View | undefined {
+  return storedView();
+}
 
 /** Opens the file and the panel that were open before a reload, and remembers the view from now on. */
-export function keepView(): void {
+export function keepView(viewBefore: View | undefined): void {
   if (viewBefore !== undefined) {
     reopenFile(viewBefore.file);
     tab.value = viewBefore.panel;

@@ -1,72 +1,99 @@
-/** Advice for learners on the explainer's causes: Gyre's API, and the lessons. */
+/** Adds advice for learners to the explainer's causes: Gyre's API, and the lessons. */
 import { fixText } from "../../lib/tools/diagnosis/words/fix_words.ts";
 import type { Cause } from "../../lib/testing/sim/mod.ts";
 import type { Linked } from "../linked.ts";
 
-/** Returns the advice on a cause; it may be empty. */
+const LOST_UPDATES_LESSON = { lesson: 7 };
+const GOSSIP_LESSON = { lesson: 8 };
+const STALE_READS_LESSON = { lesson: 9 };
+
+/** Returns the parts of the advice on a cause, or none if there is no advice. */
 export function adviceOn(cause: Cause): Linked[] {
-  const { node, remedy, messages: [first], operations: [entry] = [] } = cause;
   switch (cause.kind) {
     case "value-lost":
-      if (remedy?.kind !== "repeat") return remedy ? [fixText(remedy)] : [];
-      return [
-        first!.body.msg_id === undefined
-          ? "node.send never tells you that. Use node.rpc instead, and repeat it until it gets an answer"
-          : `Keep sending it until ${node} answers, however long that takes`,
-        ", but don't let the client wait for that",
-      ];
+      return adviceOnLostValue(cause);
     case "value-forgotten":
       return [
         "The others must send it again. No client repeats earlier requests such as topology",
       ];
     case "value-not-sent":
-      if (entry!.code !== undefined) {
-        return [
-          "The handler stopped at this error, so its later lines didn't run. Catch the error, and try again",
-        ];
-      }
-      return cause.crash
-        ? ["No client repeats earlier requests such as topology"]
-        : [];
+      return adviceOnUnsentValue(cause);
     case "overwrite":
       if (cause.seen === undefined && cause.crash) {
         return ["Read the key after a restart"];
       }
-      return remedy?.kind === "use-cas" ? ["See ", { lesson: 7 }] : [];
+      return cause.remedy?.kind === "use-cas"
+        ? ["See ", LOST_UPDATES_LESSON]
+        : [];
     case "stale-read":
-      if (!remedy) return [];
-      return remedy.kind === "sync"
-        ? [
-          "A read from seq-kv may return an old value, as in ",
-          { lesson: 9 },
-          ". With the option { sync: true }, it is fresh",
-        ]
-        : ["lin-kv always returns the latest value"];
+      return adviceOnStaleRead(cause);
     case "ignored-conflict":
       return ["kv.update tries again until it succeeds"];
     case "null-stored":
-      return [
-        first!.body[first!.body.type === "cas" ? "to" : "value"] === null
-          ? "NaN becomes null. Is the name of a field wrong?"
-          : "Does the function of kv.update return the new value?",
-      ];
+      return adviceOnStoredNull(cause);
     case "no-messages":
-      if (!remedy) return [];
+      if (!cause.remedy) return [];
       return [
         "Keep one count per node, and send all counts again and again, like the gossip in ",
-        { lesson: 8 },
+        GOSSIP_LESSON,
       ];
     case "conflict":
-      if (entry!.status !== "ok") return [];
-      if (entry!.f === "cas") {
-        return [
-          "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist",
-        ];
-      }
-      return cause.operations!.length === 1
-        ? [`${node} must answer with error 20 if the key doesn't exist`]
-        : [];
+      return adviceOnConflict(cause);
     default:
       return [];
   }
+}
+
+function adviceOnLostValue(
+  { node, remedy, messages: [lost] }: Cause,
+): Linked[] {
+  if (!remedy) return [];
+  if (remedy.kind !== "repeat") return [fixText(remedy)];
+  const wasRpc = lost?.body.msg_id !== undefined;
+  return [
+    wasRpc
+      ? `Keep sending it until ${node} answers, however long that takes`
+      : "node.send never tells you that. Use node.rpc instead, and repeat it until it gets an answer",
+    ", but don't let the client wait for that",
+  ];
+}
+
+function adviceOnUnsentValue({ operations, crash }: Cause): Linked[] {
+  if (operations?.[0]?.code !== undefined) {
+    return [
+      "The handler stopped at this error, so its later lines didn't run. Catch the error, and try again",
+    ];
+  }
+  return crash ? ["No client repeats earlier requests such as topology"] : [];
+}
+
+function adviceOnStaleRead({ remedy }: Cause): Linked[] {
+  if (!remedy) return [];
+  if (remedy.kind !== "sync") return ["lin-kv always returns the latest value"];
+  return [
+    "A read from seq-kv may return an old value, as in ",
+    STALE_READS_LESSON,
+    ". With the option { sync: true }, it is fresh",
+  ];
+}
+
+function adviceOnStoredNull({ messages: [write] }: Cause): Linked[] {
+  const field = write?.body.type === "cas" ? "to" : "value";
+  // JSON writes NaN as null, and leaves out a field that is undefined.
+  return write?.body[field] === null
+    ? ["NaN becomes null. Is the name of a field wrong?"]
+    : ["Does the function of kv.update return the new value?"];
+}
+
+function adviceOnConflict({ node, operations = [] }: Cause): Linked[] {
+  const [operation] = operations;
+  if (operation?.status !== "ok") return [];
+  if (operation.f === "cas") {
+    return [
+      "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist",
+    ];
+  }
+  return operations.length === 1
+    ? [`${node} must answer with error 20 if the key doesn't exist`]
+    : [];
 }

@@ -1,10 +1,13 @@
-/** The outcomes of requests that the user sent. */
+/** Finds the outcomes of the requests that the user has made clients send. */
 import type {
   HistoryEntry,
-  Operation,
+  Intervention,
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
+
+type Ask = Extract<Intervention, { kind: "ask" }>;
+type Outcome = Pick<AskedByHand, "outcome" | "text">;
 
 /** Returns the user's requests so far, in order. */
 export function askedByHand(
@@ -12,46 +15,59 @@ export function askedByHand(
   history: readonly HistoryEntry[],
   trace: readonly string[],
 ): AskedByHand[] {
-  const waiting = new Set(clients.map(({ asks }) => asks?.index));
-  const taken = new Set<HistoryEntry>();
+  const pendingIndexes = new Set(clients.map(({ asks }) => asks?.index));
+  // If the user asks the same twice, each request needs an entry of its own.
+  const matched = new Set<HistoryEntry>();
+
+  function findOutcome(ask: Ask): Outcome {
+    const entry = history.find((entry) =>
+      !matched.has(entry) && isEntryFor(ask, entry)
+    );
+    if (entry === undefined) {
+      const text = `sent as soon as ${ask.client} has its previous answer`;
+      return { outcome: "waits", text };
+    }
+    matched.add(entry);
+    return pendingIndexes.has(entry.index)
+      ? { outcome: "waits", text: "no answer yet" }
+      : describeOutcome(entry);
+  }
+
   return interventions.flatMap(({ intervention, outcome }, number) => {
     if (intervention.kind !== "ask" || outcome !== "done") return [];
-    const { client, node, operation, atMs: askedMs = 0 } = intervention;
-    const entry = history.find((entry) =>
-      !taken.has(entry) && entry.invokedAt >= askedMs && entry.node === node &&
-      entry.process.startsWith(`${client}.`) && entry.f === operation.f &&
-      JSON.stringify([entry.key, entry.value]) ===
-        JSON.stringify([operation.key, operation.value])
-    );
-    const isPassedOn = operation.f === "write" &&
-      trace.some((line, i) =>
-        i < events && isEntryOfOther(line, node, operation)
-      );
-    const asked = { number, client, node, f: operation.f, askedMs, isPassedOn };
-    if (entry !== undefined) taken.add(entry);
-    if (entry === undefined || waiting.has(entry.index)) {
-      const text = entry === undefined
-        ? `sent as soon as ${client} has its previous answer`
-        : "no answer yet";
-      return [{ ...asked, outcome: "waits" as const, text }];
-    }
-    return [{ ...asked, ...outcomeOf(entry) }];
+    const { client, node, operation: { f }, atMs: askedMs = 0 } = intervention;
+    const isPassedOn = f === "write" &&
+      isReplicatedByOther(intervention, trace.slice(0, events));
+    const request = { number, client, node, f, askedMs, isPassedOn };
+    return [{ ...request, ...findOutcome(intervention) }];
   });
 }
 
-/** Whether a trace line shows that another leader than a node sends an entry with a write. */
-function isEntryOfOther(
-  line: string,
-  node: string,
-  { key, value }: Operation,
+function isEntryFor(
+  { client, node, operation, atMs = 0 }: Ask,
+  entry: HistoryEntry,
 ): boolean {
-  return line.includes(JSON.stringify({ type: "write", key, value })) &&
-    line.includes('"appendEntries"') && !line.includes(`"src":"${node}"`);
+  return entry.invokedAt >= atMs && entry.node === node &&
+    entry.process.startsWith(`${client}.`) && entry.f === operation.f &&
+    JSON.stringify([entry.key, entry.value]) ===
+      JSON.stringify([operation.key, operation.value]);
 }
 
-function outcomeOf(
+/** Whether a leader other than the node that was asked has sent the write to its followers. */
+function isReplicatedByOther(
+  { node, operation: { key, value } }: Ask,
+  trace: readonly string[],
+): boolean {
+  const command = JSON.stringify({ type: "write", key, value });
+  return trace.some((line) =>
+    line.includes(command) && line.includes('"appendEntries"') &&
+    !line.includes(`"src":"${node}"`)
+  );
+}
+
+function describeOutcome(
   { status, result, error, unanswered }: HistoryEntry,
-): Pick<AskedByHand, "outcome" | "text"> {
+): Outcome {
   if (status === "ok") {
     return {
       outcome: "answered",

@@ -1,10 +1,11 @@
-/** Turns the changes in the number of pending requests into the lines of a chart. */
+/** Turns the changes in the number of pending requests into the curves of a chart. */
+import { lastItem, type NonEmpty } from "../../lib/util/non_empty.ts";
 import type { Chart, Curve } from "../panels.ts";
 
-/** The number of sections of a line. */
-const POINTS = 240;
-/** The maximum number of nodes with lines of their own. */
-const MOST_LINES = 5;
+/** The number of sections into which the time axis is divided. */
+const SECTIONS = 240;
+/** The maximum number of nodes with curves of their own. */
+const MAX_CURVES = 5;
 
 /** A change in the number of a node's pending requests. */
 export interface PendingChange {
@@ -12,52 +13,62 @@ export interface PendingChange {
   line: number;
   atMs: number;
   node: string;
-  /** The number afterwards, at this node and at all nodes. */
+  /** The number of pending requests afterwards, at this node. */
   own: number;
+  /** The number of pending requests afterwards, at all nodes. */
   total: number;
 }
 
-/** Returns a line for each node with requests, or one for all nodes if there are many. */
-export function chartOf(
+/** Returns a curve for each node with requests, or one for all nodes if there are many. */
+export function createChart(
   changes: readonly PendingChange[],
   nowMs: number,
 ): Chart {
-  const byNode = Map.groupBy(changes, ({ node }) => node);
-  const curves = byNode.size > MOST_LINES
-    ? [{ node: undefined, points: pointsOf(changes, "total", nowMs) }]
-    : [...byNode.keys()].sort().map((node) => ({
-      node,
-      points: pointsOf(byNode.get(node)!, "own", nowMs),
-    }));
+  const curves = createCurves(changes, nowMs);
   const counts = curves.flatMap(({ points }) =>
     points.map(([, count]) => count)
   );
   return { curves, most: Math.max(0, ...counts) };
 }
 
-function pointsOf(
+function createCurves(
+  changes: readonly PendingChange[],
+  nowMs: number,
+): Curve[] {
+  const byNode = Map.groupBy(changes, ({ node }) => node);
+  if (byNode.size > MAX_CURVES) {
+    return [{ node: undefined, points: sample(changes, "total", nowMs) }];
+  }
+  return [...byNode].sort(([a], [b]) => a < b ? -1 : 1)
+    .map(([node, own]) => ({ node, points: sample(own, "own", nowMs) }));
+}
+
+/** Keeps two points of each section: the highest, so that no peak is lost, and the last. */
+function sample(
   changes: readonly PendingChange[],
   field: "own" | "total",
   nowMs: number,
 ): Curve["points"] {
-  const step = Math.max(1, nowMs / POINTS);
-  const points: [number, number][] = [[0, 0]];
-  let now = 0;
+  const sectionMs = Math.max(1, nowMs / SECTIONS);
+  const points: NonEmpty<[atMs: number, pending: number]> = [[0, 0]];
+  let current = 0;
   for (const { atMs, [field]: pending } of changes) {
-    const last = points.at(-1)!;
-    // Keep the highest point of each section, so that no peak is lost, and the last one.
-    if (Math.floor(last[0] / step) === Math.floor(atMs / step)) {
-      last[1] = Math.max(last[1], pending);
+    const last = lastItem(points);
+    const [peakMs, peak] = last;
+    if (Math.floor(peakMs / sectionMs) === Math.floor(atMs / sectionMs)) {
+      last[1] = Math.max(peak, pending);
     } else {
-      if (last[1] !== now) {
-        points.push([Math.min(atMs, last[0] + step / 2), now]);
+      if (peak !== current) {
+        points.push([Math.min(atMs, peakMs + sectionMs / 2), current]);
       }
       points.push([atMs, pending]);
     }
-    now = pending;
+    current = pending;
   }
-  const last = points.at(-1)!;
-  if (last[1] !== now) points.push([Math.min(nowMs, last[0] + step), now]);
-  points.push([nowMs, now]);
+  const [peakMs, peak] = lastItem(points);
+  if (peak !== current) {
+    points.push([Math.min(nowMs, peakMs + sectionMs), current]);
+  }
+  points.push([nowMs, current]);
   return points;
 }

@@ -1,43 +1,54 @@
 /** Finds the most important error in the user's code, and explains it. */
+import { NotConnectedError } from "../../lib/core/node/sender.ts";
 import type {
   HistoryEntry,
-  Playback,
+  LogEntry,
   Snapshot,
   Workload,
 } from "../../lib/testing/sim/mod.ts";
-import { ErrorCode } from "../../lib/util/errors.ts";
+import { ErrorCode, isRpcError } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
-import { explainSet } from "./lost_set.ts";
-import { LINES, missingKeyIn } from "./missing_key.ts";
+import { locateError } from "./code_failure.ts";
 import {
   explainTimeout,
-  malformedIn,
+  findMalformedReply,
+  findSilentHandler,
+  findUnhandledMessage,
+  findUnhandledRequest,
   placeHandler,
-  silentIn,
   timeoutsMatter,
-  unheardIn,
-} from "./own_handlers.ts";
+} from "./handler_errors.ts";
+import type { Problem } from "./headline.ts";
 import type { LoggedError } from "./log.ts";
-import type { Problem } from "./result.ts";
-import { lacksValue, mentionsNothing, wrongFieldIn } from "./wrong_field.ts";
-import { wrongMemberIn } from "./wrong_member.ts";
+import { explainSet } from "./lost_set.ts";
+import { findMissingKey } from "./missing_key.ts";
+import { findOnlyCall } from "./script_lines.ts";
+import {
+  findWrongField,
+  lacksValue,
+  mentionsMissingValue,
+} from "./wrong_field.ts";
+import { findWrongMember } from "./wrong_member.ts";
 
-/** The number of messages in flight per node that is reported. */
-export const FLOOD = 150;
+/** The number of messages in flight per node that counts as a flood. */
+export const FLOOD_PER_NODE = 150;
 
 /** The facts about a run of the user's code. */
 export interface Evidence {
-  playback: Playback;
   /** The current state. */
-  snapshot: Snapshot;
+  snapshot: Pick<Snapshot, "nowMs" | "nodes">;
+  /** The trace up to the current state. */
+  trace: readonly string[];
+  history: readonly HistoryEntry[];
+  log: readonly LogEntry[];
   script: string;
-  workload: Workload;
+  workload: Pick<Workload, "replies">;
   /** The last error in the log. */
   lastError: LoggedError | undefined;
   /** The first error that no code has caught. */
   rejection: Failure | undefined;
   /** The types of messages that nodes have sent each other without expecting a reply. */
-  told: readonly string[];
+  oneWayTypes: readonly string[];
   /** The names of the fields that were sent to nodes, by the type of the message. */
   fields: ReadonlyMap<string, ReadonlySet<string>>;
   /** The failed checks. */
@@ -48,74 +59,81 @@ export interface Evidence {
   isFlood: boolean;
 }
 
-/** Returns the error; `undefined` if there is none. */
-export function codeErrorIn(
-  { playback, snapshot, script, workload, ...known }: Evidence,
-): Failure | undefined {
-  const { simulation: { history }, log, trace } = playback;
-  const { nowMs, events } = snapshot;
-  const { lastError, problems, fields } = known;
-  const hasTrouble =
-    (lastError ?? known.rejection ?? problems[0] ?? known.forwardingLoop) !==
-      undefined;
-  const misspelt = hasTrouble ? wrongMemberIn(script) : undefined;
-  if (misspelt !== undefined) return misspelt;
-  if (lastError !== undefined) {
-    const error = placeHandler(lastError, script);
-    const wrong = mentionsNothing(error) && wrongFieldIn(fields, script);
-    if (wrong) {
-      const there = wrong.line === error.line ? "" : `In line ${wrong.line}, `;
-      return {
-        ...error,
-        message: `${error.message}. ${there}${wrong.message}`,
-      };
-    }
-    return explainSet(error, trace.slice(0, events));
-  }
-  return known.rejection ??
-    unhandledIn(history, nowMs) ??
-    silentIn(log, nowMs, script, workload) ??
-    (timeoutsMatter(reapedIn(snapshot), history, nowMs)
-      ? explainTimeout(log, nowMs, script)
-      : undefined) ??
-    unheardIn(known.told, script) ??
-    (problems.some(lacksValue) ? wrongFieldIn(fields, script) : undefined) ??
-    malformedIn(problems, script) ??
-    known.forwardingLoop ??
-    (known.isFlood ? floodOf(snapshot) : undefined) ??
-    missingKeyIn(
-      trace.slice(Math.max(0, events - LINES), events),
-      "cas" in (workload.replies ?? {}),
-      script,
-    );
+/** Returns the most important error. Causes come before their usual consequences. */
+export function findCodeError(evidence: Evidence): Failure | undefined {
+  const { snapshot: { nowMs }, script, history, log, workload } = evidence;
+  const { lastError, rejection, problems, forwardingLoop } = evidence;
+  // An unknown member is only a guess, so it isn't reported while the run works.
+  const hasTrouble = lastError || rejection || problems[0] || forwardingLoop;
+  const wrongMember = hasTrouble && findWrongMember(script);
+  if (wrongMember) return wrongMember;
+  if (lastError) return explainLoggedError(lastError, evidence);
+  return rejection ??
+    findUnhandledRequest(history, nowMs) ??
+    findSilentHandler(log, nowMs, script, workload) ??
+    findCauseOfTimeouts(evidence) ??
+    findUnhandledMessage(evidence.oneWayTypes, script) ??
+    findCauseOfMissingValue(evidence) ??
+    findMalformedReply(problems, script) ??
+    forwardingLoop ??
+    describeFlood(evidence) ??
+    findMissingKey(evidence.trace, script, {
+      clientsChooseKeys: "cas" in (workload.replies ?? {}),
+    });
 }
 
-/** Returns the first request that the nodes have no handler for, as an error. */
-function unhandledIn(
-  history: readonly HistoryEntry[],
-  nowMs: number,
+function explainLoggedError(
+  logged: LoggedError,
+  { script, fields, trace }: Evidence,
+): Failure {
+  const error = placeHandler(logged, script);
+  const cause = mentionsMissingValue(error) && findWrongField(fields, script);
+  if (!cause) return explainSet(error, trace);
+  const place = cause.line === error.line ? "" : `In line ${cause.line}, `;
+  return { ...error, message: `${error.message}. ${place}${cause.message}` };
+}
+
+function findCauseOfTimeouts(
+  { snapshot: { nodes, nowMs }, history, log, script }: Evidence,
 ): Failure | undefined {
-  const { request, completedAt: atMs } = history.find((
-    { code, completedAt },
-  ) => code === ErrorCode.notSupported && completedAt <= nowMs) ?? {};
-  const type = request?.type;
-  return type === undefined || atMs === undefined ? undefined : {
-    atMs,
+  const count = nodes.reduce((sum, { stats }) => sum + (stats?.reaped ?? 0), 0);
+  return timeoutsMatter(count, history, nowMs)
+    ? explainTimeout(log, nowMs, script)
+    : undefined;
+}
+
+function findCauseOfMissingValue(
+  { problems, fields, script }: Evidence,
+): Failure | undefined {
+  return problems.some(lacksValue) ? findWrongField(fields, script) : undefined;
+}
+
+function describeFlood({ isFlood, snapshot }: Evidence): Failure | undefined {
+  if (!isFlood) return undefined;
+  const limit = FLOOD_PER_NODE * snapshot.nodes.length;
+  return {
     message:
-      `Clients send "${type}", but the node has no handler for it: add node.on("${type}", …), or choose other requests in “New run”`,
+      `More than ${limit} messages are on their way. Do nodes pass on messages that they have seen before?`,
   };
 }
 
-/** Returns the number of requests of nodes that have timed out. */
-function reapedIn({ nodes }: Snapshot): number {
-  return nodes.reduce((sum, { stats }) => sum + (stats?.reaped ?? 0), 0);
-}
-
-/** Explains too many messages in flight. */
-function floodOf({ nodes }: Snapshot): Failure {
+/** Explains an error that no code has caught, usually a rejected promise. */
+export function explainRejection(
+  reason: unknown,
+  log: readonly LogEntry[],
+  nowMs: number,
+  script: string,
+): Failure {
+  const isTimeout = isRpcError(reason) && reason.code === ErrorCode.timeout;
+  const cause = isTimeout && explainTimeout(log, nowMs, script);
+  if (cause) return cause;
+  const { message, ...place } = locateError(reason);
   return {
-    message: `More than ${
-      FLOOD * nodes.length
-    } messages are on their way. Do nodes pass on messages that they have seen before?`,
+    firstMs: nowMs,
+    message: reason instanceof NotConnectedError
+      ? "In setUp, the node can't send yet. A handler can, such as that of init"
+      : `${message} (no code catches this error). Is “await” missing before the call? Without it, try/catch has no effect`,
+    line: findOnlyCall("rpc", script),
+    ...place,
   };
 }

@@ -1,15 +1,15 @@
-/** The diagram of the last events. */
+/** Fits the diagram of the last events into a width. */
 import { diagram } from "../../lib/testing/diagram/diagram.ts";
 
 /** The width of the space beside the lanes, in px. */
-const BESIDE_LANES = 100;
-/** The width of a drawing. */
+const MARGINS = 100;
+/** The first `width` attribute, which is that of the whole SVG. */
 const WIDTH = / width="(\d+)"/;
-/** The distance between lanes that have short names, in px. */
+/** The minimum distance between lanes that have short names, in px. */
 const MIN_GAP = 26;
 
 /**
- * Draws the diagram.
+ * Draws the diagram as SVG. It is wider than `width` only if the lanes need `minGap`.
  *
  * @param last The lines of the trace, and the start of the time span.
  * @param types The types of all requests, in the order of their colours.
@@ -24,14 +24,14 @@ export function draw(
   width: number,
   minGap: number = MIN_GAP,
 ): string {
-  let laneGap = Math.floor((width - BESIDE_LANES) / lanes.length);
+  const { lines, fromMs } = last;
+  let laneGap = Math.floor((width - MARGINS) / lanes.length);
   while (true) {
     laneGap = Math.max(minGap, laneGap);
-    const { fromMs } = last;
-    const drawn = diagram(last.lines, { fromMs, types, lanes, laneGap });
-    const tooWide = Number(WIDTH.exec(drawn)?.[1] ?? 0) - width;
-    if (tooWide <= 0 || laneGap === minGap) return drawn;
+    const svg = diagram(lines, { fromMs, types, lanes, laneGap });
+    const excess = Number(WIDTH.exec(svg)?.[1] ?? 0) - width;
+    if (excess <= 0 || laneGap === minGap) return svg;
     // The labels beside the last lane need room, too.
-    laneGap -= Math.ceil(tooWide / lanes.length);
+    laneGap -= Math.ceil(excess / lanes.length);
   }
 }

@@ -9,6 +9,11 @@ import {
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { PastFault } from "../panels.ts";
 import { withShow } from "./processes.ts";
+import type { DiskStates } from "./raft_logs.ts";
+import { replicaOf } from "./replica.ts";
+
+/** The simulated time between two signs of life while a run is repeated, in ms. */
+const SLICE_MS = 5000;
 
 /** The disks of the replicas of a run. */
 export class Disks {
@@ -28,7 +33,7 @@ export class Disks {
     { nodes, nowMs }: Snapshot,
     faults: readonly PastFault[],
     interventions: readonly Intervention[],
-  ): Promise<Map<string, ReplicaSnapshot | undefined>> {
+  ): Promise<DiskStates> {
     const found = new Map<string, ReplicaSnapshot | undefined>();
     for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
       const crash = faults.findLast(({ kind, node, fromMs }) =>
@@ -47,7 +52,7 @@ export class Disks {
     return found;
   }
 
-  /** Called when the run has changed. */
+  /** Discards the states. Call it when the run has changed. */
   forget(): void {
     this.#states.clear();
   }
@@ -74,11 +79,10 @@ async function stateAtCrash(
   const simulation = new Simulation({ ...options, setUp });
   while (simulation.nowMs < atMs && simulation.result === undefined) {
     await simulation.runUntil({
-      atMs: Math.min(atMs, simulation.nowMs + 5000),
+      atMs: Math.min(atMs, simulation.nowMs + SLICE_MS),
     });
     alive();
   }
-  return processes.findLast((one) => one.id() === id)?.show() as
-    | ReplicaSnapshot
-    | undefined;
+  const last = processes.findLast((process) => process.id() === id);
+  return replicaOf({ shown: last?.show() });
 }

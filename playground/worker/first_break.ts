@@ -7,7 +7,10 @@ import type {
 import { explain } from "../../lib/testing/explain/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
-import { brokenOf } from "./result.ts";
+import { describeViolation } from "./violation.ts";
+
+/** The resolution of the simulated clock, in ms. */
+const TICK_MS = 0.001;
 
 /** The first step after which the checker fails. */
 export interface FirstBreak {
@@ -18,8 +21,13 @@ export interface FirstBreak {
 }
 
 /** Returns the first failed check. */
-export function wrongIn(findings: readonly Finding[]): Finding | undefined {
+export function findFailed(findings: readonly Finding[]): Finding | undefined {
   return findings.find(({ outcome }) => outcome === "fail");
+}
+
+/** Whether an operation ends in some lines of the trace. */
+export function hasReply(lines: readonly string[]): boolean {
+  return lines.some((line) => line.includes('"e":"complete"'));
 }
 
 /**
@@ -29,54 +37,58 @@ export function wrongIn(findings: readonly Finding[]): Finding | undefined {
  *
  * @param playback The run, at a step where the checker fails. Afterwards it is at the returned step.
  * @param goTo Goes to a point of the run.
- * @param goodMs A time at which the checker is known to have passed.
+ * @param passedMs A time at which the checker is known to have passed.
  * @returns The step. If only the end of the run shows the failure, `undefined`, and the run doesn't move.
  */
 export async function goToFirstBreak(
   playback: Playback,
   goTo: (to: Point) => Promise<void>,
-  goodMs: number,
+  passedMs: number,
 ): Promise<FirstBreak | undefined> {
-  const last = playback.simulation;
-  const all = last.history;
-  const times = [...new Set(all.map(({ completedAt }) => completedAt))]
-    .filter((atMs) => goodMs < atMs && atMs < Infinity)
-    .sort((a, b) => a - b);
-  const first = firstOf(
-    times.length,
-    (i) => wrongIn(last.verdicts(historyUntil(all, times[i]!))) !== undefined,
-  );
-  if (first === times.length) return undefined;
-  await goTo({ atMs: times[first]! - 0.001 });
-  let finding: Finding | undefined;
-  let event: number;
-  do {
+  const replyMs = findFirstWrongReplyMs(playback, passedMs);
+  if (replyMs === undefined) return undefined;
+  // Several steps may happen at that time, so they are tried one by one.
+  await goTo({ atMs: replyMs - TICK_MS });
+  while (true) {
     const before = playback.simulation.snapshot();
-    event = before.events;
     await goTo({ step: before.steps + 1 });
     const { events } = playback.simulation.snapshot();
-    if (!hasReply(playback.trace.slice(event, events))) continue;
-    finding = wrongIn(playback.simulation.verdicts());
-  } while (finding === undefined);
-  const { history, steps: step, nowMs: atMs } = playback.simulation;
-  const { events } = playback.simulation.snapshot();
-  const trace = playback.trace.slice(0, events); // the run may have been further
-  const warning = playback.log.find((entry) =>
-    entry.level === "warn" && entry.atMs <= atMs
-  )?.text;
-  const causes = explain({ findings: [finding], history, trace });
-  const broken = brokenOf(
-    { ...finding, event, atMs },
-    history,
-    causes,
-    warning,
-  );
-  return { finding, broken, step };
+    if (!hasReply(playback.trace.slice(before.events, events))) continue;
+    const finding = findFailed(playback.simulation.verdicts());
+    if (finding) return describeBreak(playback, finding, before.events);
+  }
 }
 
-/** Whether an operation ends in some lines of the trace. */
-export function hasReply(lines: readonly string[]): boolean {
-  return lines.some((line) => line.includes('"e":"complete"'));
+function findFirstWrongReplyMs(
+  { simulation }: Playback,
+  passedMs: number,
+): number | undefined {
+  const { history } = simulation;
+  const times = [...new Set(history.map(({ completedAt }) => completedAt))]
+    .filter((atMs) => passedMs < atMs && atMs < Infinity)
+    .sort((a, b) => a - b);
+  return bisect(times, (atMs) => {
+    const findings = simulation.verdicts(historyUntil(history, atMs));
+    return findFailed(findings) !== undefined;
+  });
+}
+
+/** Describes a check that has failed in the current step, whose first trace line is `event`. */
+function describeBreak(
+  { simulation, trace, log }: Playback,
+  finding: Finding,
+  event: number,
+): FirstBreak {
+  const { history, steps: step, nowMs: atMs } = simulation;
+  // The trace and the log keep later entries when a run goes back.
+  const pastTrace = trace.slice(0, simulation.snapshot().events);
+  const warning = log.find((entry) =>
+    entry.level === "warn" && entry.atMs <= atMs
+  );
+  const causes = explain({ findings: [finding], history, trace: pastTrace });
+  const violation = { ...finding, event, atMs };
+  const broken = describeViolation(violation, history, causes, warning?.text);
+  return { finding, broken, step };
 }
 
 /** Returns a history as it was at an earlier time, when later replies had not arrived. */
@@ -85,20 +97,24 @@ function historyUntil(
   atMs: number,
 ): HistoryEntry[] {
   return history.filter(({ invokedAt }) => invokedAt <= atMs).map((entry) => {
-    const { completedAt, result: _r, error: _e, ...request } = entry;
+    const { completedAt, result: _result, error: _error, ...request } = entry;
     return completedAt <= atMs || completedAt === Infinity
       ? entry
       : { ...request, completedAt: Infinity, status: "info" };
   });
 }
 
-/** Binary search: returns the first number below a limit for which a condition holds, or the limit. */
-function firstOf(limit: number, holds: (number: number) => boolean): number {
-  let [low, high] = [0, limit];
+/** Returns the first item that meets a condition. All later items must meet it, too. */
+function bisect<T>(
+  items: readonly T[],
+  holds: (item: T) => boolean,
+): T | undefined {
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    if (holds(middle)) high = middle;
+    if (holds(items[middle]!)) high = middle;
     else low = middle + 1;
   }
-  return low;
+  return items[low];
 }

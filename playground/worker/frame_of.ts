@@ -18,18 +18,23 @@ import {
   type Lost,
   MOST_RINGS,
   type NodeCounts,
+  type NodeState,
   type NodeView,
+  type WaitingClient,
 } from "../frame.ts";
 import { errorOf } from "./error_of.ts";
 import type { FirstBreak } from "./first_break.ts";
-import { brokenOf } from "./result.ts";
-import { shownBy, stateBefore } from "./shown.ts";
+import { unreadyState } from "./replica.ts";
+import { readShown, toSimulatedMs } from "./shown.ts";
+import { describeViolation } from "./violation.ts";
 
-/** The number of classes of a histogram. */
-const PARTS = 20;
+/** The number of bins of a histogram. */
+const BINS = 20;
+/** The resolution of the simulated clock, in ms. */
+const TICK_MS = 0.001;
 
 /** The data of a frame that is not in the snapshot. */
-export interface Beside {
+export interface FrameContext {
   /** The time of the last frame. Callbacks that ended later are in this one. */
   sinceMs: number;
   /** The expected end of the run. */
@@ -49,87 +54,90 @@ export interface Beside {
   hasError?: boolean;
   /** Whether the nodes are Raft replicas. */
   isReplicated?: boolean;
-  /** Whether they keep their state in a crash, so that they need not join again. */
+  /** Whether replicas keep their state in a crash, so that they need not join again. */
   hasDisks?: boolean;
-  /** Their last two leaders. */
+  /** The last two leaders of Raft. */
   elected?: Frame["elected"];
 }
 
 /** Creates the frame of a snapshot. */
-export function frameOf(snapshot: Snapshot, beside: Beside): Frame {
+export function createFrame(snapshot: Snapshot, context: FrameContext): Frame {
   const { nowMs, steps, events, over, next, nodes } = snapshot;
   return {
     nowMs,
     step: steps,
     events,
-    endMs: Math.max(beside.endMs, nowMs),
+    endMs: Math.max(context.endMs, nowMs),
     nextMs: next?.atMs,
     ended: over,
-    nodes: nodes.map((node) => nodeView(node, snapshot, beside)),
-    clients: beside.clients,
-    waitingClients: snapshot.clients.flatMap(({ id, asks }) =>
-      asks
-        ? [{
-          id,
-          node: asks.node,
-          sinceMs: asks.invokedAt,
-          isLost: hasLost(snapshot, id, asks),
-        }]
-        : []
-    ),
+    nodes: nodes.map((node) => toNodeView(node, snapshot, context)),
+    clients: context.clients,
+    waitingClients: listWaitingClients(snapshot),
     unanswered: snapshot.clients.filter(({ id, gaveUp }) =>
-      gaveUp && beside.clients.includes(id)
+      gaveUp && context.clients.includes(id)
     ).map(({ id }) => id),
-    services: beside.services,
-    stored: beside.stored,
-    flying: snapshot.messages.map((message) => flying(message, snapshot)),
-    lost: beside.lost,
+    services: context.services,
+    stored: context.stored,
+    flying: snapshot.messages.map((message) => toFlying(message, snapshot)),
+    lost: context.lost,
     callbacksEnded: nodes.flatMap(({ id: node, ended }) =>
-      ended.filter(({ atMs }) => atMs > beside.sinceMs)
+      ended.filter(({ atMs }) => atMs > context.sinceMs)
         .map(({ id, how, atMs }) => ({ node, id, how, atMs }))
     ),
     cuts: nodes.flatMap(({ id: dest, unheard }) =>
       unheard.map((src): Cut => ({ src, dest }))
     ),
-    partition: partitionIn(snapshot),
-    elected: beside.elected,
-    broken: brokenIn(snapshot, beside),
-    hasError: beside.hasError === true,
+    partition: findLastPartition(snapshot),
+    elected: context.elected,
+    broken: listViolations(snapshot, context),
+    hasError: context.hasError === true,
   };
 }
 
 /** Returns the groups of the user's latest partition. */
-function partitionIn({ interventions }: Snapshot): Frame["partition"] {
+function findLastPartition({ interventions }: Snapshot): Frame["partition"] {
   const made = interventions.findLast(({ intervention, outcome }) =>
     outcome === "done" && intervention.kind === "partition"
   )?.intervention;
   return made?.kind === "partition" ? made.groups : undefined;
 }
 
-/** Whether a node was restarted after a client had asked it, and the request is not on its way. */
-function hasLost(
+function listWaitingClients(snapshot: Snapshot): WaitingClient[] {
+  return snapshot.clients.flatMap(({ id, asks }) => {
+    if (!asks) return [];
+    const isLost = isLostInRestart(snapshot, id, asks);
+    return [{ id, node: asks.node, sinceMs: asks.invokedAt, isLost }];
+  });
+}
+
+/** Whether a node was restarted after a client had asked it, and neither the request nor a reply is in flight. */
+function isLostInRestart(
   { interventions, messages }: Snapshot,
   client: string,
   { node, invokedAt }: HistoryEntry,
 ): boolean {
-  return interventions.some(({ intervention: one, outcome }) =>
-    one.kind === "restart" && one.node === node && outcome === "done" &&
-    one.atMs! > invokedAt
-  ) && !messages.some(({ src, dest }) => src === client || dest === client);
+  const wasRestarted = interventions.some(({ intervention, outcome }) =>
+    outcome === "done" && intervention.kind === "restart" &&
+    intervention.node === node && (intervention.atMs ?? 0) > invokedAt
+  );
+  return wasRestarted &&
+    !messages.some(({ src, dest }) => src === client || dest === client);
 }
 
 /** Returns the violations so far, in order. */
-function brokenIn(
+function listViolations(
   { violations, steps }: Snapshot,
-  { firstBreak, history = [] }: Beside,
+  { firstBreak, history = [] }: FrameContext,
 ): Broken[] {
-  const broken = violations.map((violation) => brokenOf(violation, history));
+  const broken = violations.map((violation) =>
+    describeViolation(violation, history)
+  );
   return firstBreak === undefined || steps < firstBreak.step
     ? broken
     : [firstBreak.broken, ...broken];
 }
 
-function flying(
+function toFlying(
   message: MessageInFlight,
   { nodes, interventions }: Snapshot,
 ): Flying {
@@ -141,7 +149,7 @@ function flying(
     type: body.type,
     sentMs: sentAtMs,
     arrivesMs: arrivesAtMs,
-    delayed: delayOf(message, interventions),
+    delayed: findLastDelay(message, interventions),
     isReply: looksLikeReply(body),
     isCut: nodes.some(({ id, unheard }) =>
       id === dest && unheard.includes(src)
@@ -152,20 +160,22 @@ function flying(
 }
 
 /** Returns where a message was when it was last delayed. It goes on from there. */
-function delayOf(
+function findLastDelay(
   { message, sentAtMs, arrivesAtMs }: MessageInFlight,
   interventions: readonly InterventionOutcome[],
 ): Flying["delayed"] {
-  const delays = interventions.flatMap(({ intervention: one, outcome }) =>
-    one.kind === "delay" && one.message === message && outcome === "done"
-      ? [{ atMs: one.atMs ?? sentAtMs, ms: one.ms ?? 0 }]
+  const delays = interventions.flatMap(({ intervention, outcome }) =>
+    intervention.kind === "delay" && intervention.message === message &&
+      outcome === "done"
+      ? [{ atMs: intervention.atMs ?? sentAtMs, ms: intervention.ms ?? 0 }]
       : []
   );
-  let untilMs = delays.reduce((at, { ms }) => at - ms, arrivesAtMs);
+  // Start from the arrival without any delay, and apply the delays in order.
+  let untilMs = delays.reduce((atMs, { ms }) => atMs - ms, arrivesAtMs);
   let last: Flying["delayed"];
   for (const { atMs, ms } of delays) {
     const { atMs: fromMs, part } = last ?? { atMs: sentAtMs, part: 0 };
-    const covered = (atMs - fromMs) / Math.max(1e-3, untilMs - fromMs);
+    const covered = (atMs - fromMs) / Math.max(TICK_MS, untilMs - fromMs);
     last = { atMs, part: part + (1 - part) * Math.min(1, covered) };
     untilMs += ms;
   }
@@ -177,66 +187,58 @@ export function termOf(
   { term, preVote, voteGranted }: Body,
 ): number | undefined {
   if (typeof term !== "number") return undefined;
-  // Raft's trial is about the next term, which has not begun.
+  // A pre-vote carries the next term, which has not begun. A refusal carries the current one.
   return preVote === true && voteGranted !== false ? term - 1 : term;
 }
 
-function nodeView(
+function toNodeView(
   node: NodeSnapshot,
-  { nowMs, ready }: Snapshot,
-  { isReplicated, hasDisks }: Beside,
+  snapshot: Snapshot,
+  context: FrameContext,
 ): NodeView {
-  const {
-    id,
-    state,
-    incarnation,
-    clockMs,
-    clockRate,
-    ready: hasAnswered = true,
-    pending,
-    reapsAtMs,
-    stats,
-  } = node;
-  /** Returns the simulated time at which the node's clock shows a time. */
-  const at = (ms: number) => nowMs + (ms - clockMs) / clockRate;
-  const many = pending.length > MOST_RINGS;
-  const inOrder = many
+  const { pending, reapsAtMs } = node;
+  const simulated = (clockMs: number) =>
+    toSimulatedMs(clockMs, node, snapshot.nowMs);
+  const isCrowded = pending.length > MOST_RINGS;
+  const rings = isCrowded
     ? [pending.reduce((a, b) => b.deadlineMs < a.deadlineMs ? b : a)]
     : pending.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id);
-  const shown = shownBy(node, at, isReplicated === true);
-  const isOut = state === "up" &&
-    (!ready || !hasAnswered ||
-      isReplicated === true && shown.term === undefined);
+  const shown = readShown(node, snapshot.nowMs, context);
+  const lacksTerm = context.isReplicated && shown.term === undefined;
+  const isReady = snapshot.ready && node.ready !== false && !lacksTerm;
+  const isStarting = node.incarnation === 0 || node.state === "up" && !isReady;
   return {
-    id,
-    state: incarnation !== 0 && !isOut
-      ? state
-      : isReplicated
-      ? stateBefore(incarnation, hasDisks)
-      : "starting",
-    rate: clockRate,
+    id: node.id,
+    state: isStarting ? startingState(node, context) : node.state,
+    rate: node.clockRate,
     unread: node.unread,
     wallAheadMs: node.wallOffsetMs,
-    waiting: inOrder.map(({ id, dest, registeredAtMs, deadlineMs }) => ({
+    waiting: rings.map(({ id, dest, registeredAtMs, deadlineMs }) => ({
       id,
       dest,
-      sinceMs: at(registeredAtMs),
-      untilMs: at(deadlineMs),
+      sinceMs: simulated(registeredAtMs),
+      untilMs: simulated(deadlineMs),
     })),
     pending: pending.length,
-    left: many ? histogram(pending.map(({ left }) => left)) : undefined,
-    reaperMs: reapsAtMs === undefined ? undefined : at(reapsAtMs),
-    counts: countsOf(stats),
+    left: isCrowded ? histogram(pending.map(({ left }) => left)) : undefined,
+    reaperMs: reapsAtMs === undefined ? undefined : simulated(reapsAtMs),
+    counts: countsOf(node.stats),
     ...shown,
   };
 }
 
-function histogram(left: readonly number[]): number[] {
-  const parts: number[] = Array(PARTS).fill(0);
-  for (const part of left) {
-    parts[Math.max(0, Math.min(PARTS - 1, Math.floor(part * PARTS)))]!++;
+function startingState(node: NodeSnapshot, context: FrameContext): NodeState {
+  return context.isReplicated ? unreadyState(node, context) : "starting";
+}
+
+/** Counts fractions from 0 to 1 in equal bins. Others count for the nearest bin. */
+function histogram(fractions: readonly number[]): number[] {
+  const counts: number[] = Array(BINS).fill(0);
+  for (const fraction of fractions) {
+    const bin = Math.max(0, Math.min(BINS - 1, Math.floor(fraction * BINS)));
+    counts[bin]!++;
   }
-  return parts;
+  return counts;
 }
 
 /** Returns the counters of a node. They are 0 while it is down. */
@@ -246,12 +248,12 @@ export function countsOf(stats: NodeCounts | undefined): NodeCounts {
   ) as NodeCounts;
 }
 
-/** Returns the ids that are neither nodes nor clients: services, and ids that don't exist. */
-export function othersOf(
+/** Returns the endpoints that are neither nodes nor clients. Ids that don't exist are drawn like services. */
+export function listServices(
   { nodes }: Snapshot,
-  ends: ReadonlySet<string>,
+  endpoints: ReadonlySet<string>,
 ): string[] {
-  return [...ends].filter((id) =>
+  return [...endpoints].filter((id) =>
     !isClient(id) && !nodes.some((node) => node.id === id)
   ).sort();
 }

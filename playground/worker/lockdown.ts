@@ -1,6 +1,6 @@
 /** Removes access to the network and to storage from the worker, which runs a user's code. */
 
-/** The globals that give access, even if the page's security policy forbids their use already. */
+/** The globals that lead out of the worker. The page's security policy blocks most of them as well. */
 const WAYS_OUT = [
   "postMessage",
   "close",
@@ -25,16 +25,15 @@ const WAYS_OUT = [
 
 /** Removes these globals permanently. */
 export function lockDown(): void {
-  for (
-    let scope = globalThis as object | null;
-    scope !== null && scope !== Object.prototype;
-    scope = Object.getPrototypeOf(scope)
-  ) {
+  // Browsers define most globals on the prototypes of the global object.
+  let scope: object | null = globalThis;
+  while (scope !== null && scope !== Object.prototype) {
     for (const name of WAYS_OUT) {
       delete (scope as Record<string, unknown>)[name];
     }
+    scope = Object.getPrototypeOf(scope);
   }
-  // Nodes need other event targets, such as AbortSignal.
+  // These are only hidden: other event targets, such as AbortSignal, inherit them, too.
   for (const name of ["addEventListener", "removeEventListener"]) {
     Object.defineProperty(globalThis, name, { value: undefined });
   }

@@ -1,59 +1,62 @@
-/** The log of the nodes, and the output of the user's code. */
+/** Merges the log of the nodes with the console output of the user's code. */
 import type { LogEntry } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Failure } from "../failure.ts";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
+import { parseStack } from "./code_failure.ts";
 import type { ConsoleLine } from "./own_console.ts";
-import { placeIn } from "./own_node.ts";
 
-/** An error of the user's code, and its line in the log. */
+/** An error of the user's code, and its entry in the log. */
 export interface LoggedError {
   failure: Failure;
   entry: LogEntry;
 }
 
-/**
- * Returns the latest lines, and the last error of the user's code.
- *
- * @param log The lines that the nodes have logged. A stack follows its error, as a line of level "debug".
- */
-export function logOf(
+/** Returns the latest lines up to a time, and the last error of the user's code. */
+export function readLog(
   log: readonly LogEntry[],
   nowMs: number,
-  own: readonly ConsoleLine[],
+  output: readonly ConsoleLine[],
 ): { shown: LogLine[]; lastError: LoggedError | undefined } {
   const past = log.filter(({ atMs }) => atMs <= nowMs);
-  const last = past.findLastIndex(({ level }) => level === "error");
-  const lines = past.flatMap((entry, i): LogLine[] => {
-    if (entry.level === "debug") return [];
-    const { line } = placeIn(textAt(past, i)) ?? {};
-    // Learners know "timed out", but not the library's "reaped".
-    const text = entry.kind === "timeouts"
-      ? `${plural(entry.count!, "request")} timed out`
-      : entry.text;
-    return [{ ...entry, text, isOwn: false, line }];
-  });
-  const output = own.map(({ node = "", atMs, level, text }): LogLine => ({
+  const lines: LogLine[] = [];
+  let lastError: LoggedError | undefined;
+  for (const [i, entry] of past.entries()) {
+    if (entry.level === "debug") continue;
+    const failure = parseStack(textWithStack(entry, past[i + 1]));
+    if (entry.level === "error") lastError = { failure, entry };
+    const { line } = failure;
+    lines.push({ ...entry, text: describeEntry(entry), isOwn: false, line });
+  }
+  const shown = lines.concat(output.map(toLogLine))
+    .sort((a, b) => a.atMs - b.atMs)
+    .slice(-MOST_LOG_LINES);
+  return { shown, lastError };
+}
+
+/** A node logs the stack of an error as the next entry, with the level "debug". */
+function textWithStack(
+  { text, level }: LogEntry,
+  next: LogEntry | undefined,
+): string {
+  const hasStack = level === "error" && next?.level === "debug";
+  return hasStack ? `${text}\n${next.text}` : text;
+}
+
+function describeEntry({ kind, count, text }: LogEntry): string {
+  // Learners know "timed out", but not the library's "reaped".
+  return kind === "timeouts" && count !== undefined
+    ? `${plural(count, "request")} timed out`
+    : text;
+}
+
+function toLogLine({ node = "", atMs, level, text }: ConsoleLine): LogLine {
+  return {
     atMs,
     node,
     level: level === "log" ? "info" : level,
     text,
     isOwn: true,
     line: undefined,
-  }));
-  return {
-    shown: [...lines, ...output].sort((a, b) => a.atMs - b.atMs)
-      .slice(-MOST_LOG_LINES),
-    lastError: last === -1
-      ? undefined
-      : { failure: placeIn(textAt(past, last))!, entry: past[last]! },
   };
-}
-
-/** Returns a line with its stack. */
-function textAt(log: readonly LogEntry[], i: number): string {
-  const { text, level } = log[i]!;
-  const next = log[i + 1];
-  const hasStack = level === "error" && next?.level === "debug";
-  return hasStack ? `${text}\n${next.text}` : text;
 }

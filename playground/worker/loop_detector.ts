@@ -20,16 +20,23 @@ export class LoopDetector {
 
   /** Returns the first loop in the first `lineCount` lines, as a failure. */
   findWithin(lineCount: number): Failure | undefined {
-    while (!this.#found && this.#linesRead < lineCount) {
-      const sent = this.#table.add(this.#trace[this.#linesRead++]!);
-      const loop = sent && this.#finder.findLoopEndingIn(sent);
-      this.#found = loop && {
-        message: `${
-          describeCause(loop)
-        }. Pass it on only the first time, and remember it before you do`,
-        atMs: loop.atMs,
-      };
+    for (const line of this.#trace.slice(this.#linesRead, lineCount)) {
+      if (this.#found) break;
+      this.#linesRead++;
+      this.#found = this.#read(line);
     }
     return this.#linesRead <= lineCount ? this.#found : undefined;
+  }
+
+  #read(line: string): Failure | undefined {
+    const sent = this.#table.add(line);
+    const loop = sent && this.#finder.findLoopEndingIn(sent);
+    if (!loop) return undefined;
+    const cause = describeCause(loop);
+    return {
+      message:
+        `${cause}. Pass it on only the first time, and remember it before you do`,
+      atMs: loop.atMs,
+    };
   }
 }

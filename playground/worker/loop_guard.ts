@@ -1,50 +1,54 @@
 /** Stops endless loops in the user's code. */
+import { CODE_FILE } from "./code_failure.ts";
 
 /** The time for which loops may run within a step of the simulation, in ms. */
 const LIMIT_MS = 1000;
 /** The number of rounds between two looks at the clock. */
-const ROUNDS = 256;
+const ROUNDS_PER_CHECK = 256;
 /** The number of steps at the same simulated time after which loops are stopped. */
-const MOST_STEPS = 2000;
+const MAX_STEPS_AT_ONE_TIME = 2000;
 
-let since = 0;
+/** The real time at which the current step began, in ms. */
+let startedAt = 0;
 let rounds = 0;
-/** The simulated time, in ms, and the number of steps since it last changed. */
+/** The simulated time, in ms, and the number of steps startedAt it last changed. */
 let nowMs: number | undefined;
 let steps = 0;
 
 /**
- * Called before each step of the simulation, and when it continues after a pause.
+ * Restarts the time limit. Call it before each step of the simulation, and when it
+ * continues after a pause.
  *
  * @param atMs The simulated time, in ms, before a step.
  */
-export function startLoopTime(atMs?: number): void {
-  since = performance.now();
+export function restartLoopTimer(atMs?: number): void {
+  startedAt = performance.now();
   if (atMs === undefined) return;
   steps = atMs === nowMs ? steps + 1 : 0;
   nowMs = atMs;
 }
 
 /**
- * Called in each round of each loop of the user's code.
+ * Checks the limits. The editor inserts a call into each loop of the user's code.
  *
  * @throws {Error} The loop has run for too long, or lets no simulated time pass.
  */
 export function guardLoop(line: number): void {
-  if (steps > MOST_STEPS) {
+  if (steps > MAX_STEPS_AT_ONE_TIME) {
     steps = 0; // the next loop may be another one
     stop(
       line,
       "This loop waits for 0 ms again and again. Wait for 1 ms or more",
     );
   }
-  if (++rounds % ROUNDS !== 0) return;
-  if (performance.now() - since < LIMIT_MS) return;
+  if (++rounds % ROUNDS_PER_CHECK !== 0) return;
+  if (performance.now() - startedAt < LIMIT_MS) return;
   stop(line, "This loop doesn't end. It was stopped after 1 s");
 }
 
+/** Throws an error whose stack names the loop's line, rather than this file. */
 function stop(line: number, message: string): never {
   const error = new Error(message);
-  error.stack = `${error}\n    at node.ts:${line}:1`;
+  error.stack = `${error}\n    at ${CODE_FILE}:${line}:1`;
   throw error;
 }

@@ -1,7 +1,7 @@
 /** Explains errors about a `Set` or `Map` that another node has sent: JSON turns it into an empty object. */
 import type { Failure } from "../failure.ts";
 
-/** The error of code that expects a list or a set. */
+/** The error of code that expects a list or a set, such as "body.seen is not iterable". */
 const UNUSABLE = /([\w.]+) is not (?:iterable|a function)/;
 
 /** Adds the explanation to an error, if it applies. */
@@ -10,9 +10,8 @@ export function explainSet(error: Failure, trace: readonly string[]): Failure {
   const field = names.find((name) =>
     trace.some((line) => line.includes(`"${name}":{}`))
   );
-  return field === undefined ? error : {
-    ...error,
-    message:
-      `${error.message}. '${field}' arrived as {}: JSON has no Set, so send [...${field}]`,
-  };
+  if (field === undefined) return error;
+  const hint =
+    `'${field}' arrived as {}: JSON has no Set, so send [...${field}]`;
+  return { ...error, message: `${error.message}. ${hint}` };
 }

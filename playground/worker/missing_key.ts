@@ -3,66 +3,87 @@ import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { STORED_REPLY_TYPE } from "../../lib/testing/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
-import { callLine, updateLine } from "./own_handlers.ts";
-import { STORE, type TraceEvent } from "./trace_event.ts";
+import { findCalls, findOnlyCall } from "./script_lines.ts";
+import { isSharedStore, parseEvent, type SendEvent } from "./trace_event.ts";
 
 /** The number of the latest trace lines to look at. */
-export const LINES = 2000;
-/** The number of refusals from which a node will hardly stop by itself. */
-const MANY = 100;
+const SEARCHED_LINES = 2000;
+/** After this many refusals by a store, a node is unlikely to stop by itself. */
+const MANY_REFUSALS = 100;
 /** The same for refusals that a node passes on to clients. */
 const MANY_PASSED_ON = 5;
 
 /**
- * Returns the problem, if there is one.
+ * Reports a key that stays missing, with the likely fix.
  *
- * @param trace The latest {@linkcode LINES} lines of the trace.
- * @param asksForKeys Whether clients ask for keys, so that they may get such refusals.
+ * @param options.clientsChooseKeys Whether clients name keys, so that a refusal may be the right reply to them.
  */
-export function missingKeyIn(
+export function findMissingKey(
   trace: readonly string[],
-  asksForKeys: boolean,
   script: string,
+  { clientsChooseKeys }: { clientsChooseKeys: boolean },
 ): Failure | undefined {
-  let refused = 0;
-  let passedOn = 0;
-  let store = "";
-  for (const line of trace) {
-    if (!line.includes('"in_reply_to"')) continue;
-    if (!line.includes('"error"') && !line.includes("-kv")) continue;
-    const { e, src, dest, body }: TraceEvent = JSON.parse(line);
-    if (e !== "send") continue;
-    const isStore = STORE.test(src!);
-    if (isStore && STORED_REPLY_TYPE.test(body!.type)) return undefined;
-    if (body!.code !== ErrorCode.keyDoesNotExist) continue;
-    if (isStore) {
-      refused++;
-      store = src!;
-    } else if (!asksForKeys && isClient(dest!)) passedOn++;
-  }
-  const isStuck = refused >= MANY ||
-    store !== "" && passedOn >= MANY_PASSED_ON;
-  if (!isStuck) return undefined;
-  const said =
-    `${store} says again and again that a key doesn't exist, and nobody creates it.`;
-  const asked = trace.findLast((line) =>
+  const lines = trace.slice(-SEARCHED_LINES);
+  const replies = listRelevantReplies(lines);
+  const hasStored = replies.some(({ src, body }) =>
+    isSharedStore(src) && STORED_REPLY_TYPE.test(body.type)
+  );
+  if (hasStored) return undefined;
+
+  const refusals = replies.filter(({ body }) =>
+    body.code === ErrorCode.keyDoesNotExist
+  );
+  const byStores = refusals.filter(({ src }) => isSharedStore(src));
+  const passedOn = refusals.filter(({ src, dest }) =>
+    !isSharedStore(src) && isClient(dest)
+  );
+  const isStuck = byStores.length >= MANY_REFUSALS ||
+    !clientsChooseKeys && passedOn.length >= MANY_PASSED_ON;
+  const store = byStores.at(-1)?.src;
+  if (!isStuck || store === undefined) return undefined;
+
+  const { fix, line } = suggestFix(store, lines, script);
+  return {
+    message:
+      `${store} says again and again that a key doesn't exist, and nobody creates it. ${fix}`,
+    line,
+  };
+}
+
+/** Returns the errors and the replies of stores. Other lines aren't parsed, to save time. */
+function listRelevantReplies(lines: readonly string[]): SendEvent[] {
+  return lines
+    .filter((line) =>
+      line.includes('"in_reply_to"') &&
+      (line.includes('"error"') || line.includes("-kv"))
+    )
+    .map(parseEvent)
+    .filter((event) => event.e === "send");
+}
+
+function suggestFix(
+  store: string,
+  lines: readonly string[],
+  script: string,
+): { fix: string; line: number | undefined } {
+  const [casLine] = findCalls("cas", script);
+  const hasSentCas = lines.some((line) =>
     line.includes(`"dest":"${store}"`) && line.includes('"type":"cas"')
   );
-  if (asked !== undefined && callLine("cas", script) !== undefined) {
+  if (hasSentCas && casLine !== undefined) {
     return {
-      message:
-        `${said} kv.cas never does: call kv.createIfNotExists(key, 0) before it`,
-      line: callLine("cas", script),
+      fix: "kv.cas never does: call kv.createIfNotExists(key, 0) before it",
+      line: casLine,
     };
   }
-  return script.includes(".update(")
-    ? {
-      message: `${said} The function of update must return the new value`,
-      line: updateLine(script),
-    }
-    : {
-      message:
-        `${said} Use kv.readOr(key, 0), which returns 0 for a missing key`,
-      line: callLine("read", script),
+  if (script.includes(".update(")) {
+    return {
+      fix: "The function of update must return the new value",
+      line: findOnlyCall("update", script),
     };
+  }
+  return {
+    fix: "Use kv.readOr(key, 0), which returns 0 for a missing key",
+    line: findCalls("read", script)[0],
+  };
 }

@@ -1,5 +1,5 @@
 /** Collects the output of `console` in the user's code. */
-import { textOf } from "./own_values.ts";
+import { formatLogged } from "./own_values.ts";
 
 /** The functions of `console` that the code can use. */
 const LEVELS = ["debug", "log", "info", "warn", "error"] as const;
@@ -24,9 +24,9 @@ export interface Moment {
 }
 
 /** The maximum number of lines. Later ones are ignored. */
-const MOST_LINES = 20_000;
+const MAX_LINES = 20_000;
 /** The maximum length of a line. */
-const MOST_CHARACTERS = 2000;
+const MAX_LINE_LENGTH = 2000;
 
 /**
  * The output of all processes. A run that goes back repeats its steps, and its
@@ -36,62 +36,64 @@ export class OwnConsole {
   /** Returns the current moment of the run; `undefined` while output is ignored. */
   now: () => Moment | undefined = () => undefined;
   #lines: ConsoleLine[] = [];
-  /** Return the ids of nodes that have written before `init`, by the step. A step starts one node. */
+  /** The getters for the ids of nodes that have written before `init`, by step. A step starts at most one node. */
   readonly #starting: Map<number, () => string | undefined> = new Map();
   /** The last step whose output is complete. */
-  #done = -1;
+  #completeStep = -1;
 
   /**
    * Returns the `console` of a process.
    *
-   * @param idOf Returns the id of its node; `undefined` before `init`.
+   * @param getNodeId Returns the id of its node; `undefined` before `init`.
    */
-  of(idOf: () => string | undefined): Pick<Console, ConsoleLevel> {
+  createConsole(
+    getNodeId: () => string | undefined,
+  ): Pick<Console, ConsoleLevel> {
     const functions = LEVELS.map((level) => [
       level,
-      (...values: unknown[]) => this.#write(idOf, level, values),
+      (...values: unknown[]) => this.#write(getNodeId, level, values),
     ]);
     return Object.fromEntries(functions);
   }
 
   #write(
-    idOf: () => string | undefined,
+    getNodeId: () => string | undefined,
     level: ConsoleLevel,
     values: unknown[],
   ): void {
     const now = this.now();
     if (now === undefined) return;
-    const node = idOf();
-    if (node === undefined) this.#starting.set(now.step, idOf);
-    if (now.step <= this.#done) return;
-    if (this.#lines.length > MOST_LINES) return;
-    if (this.#lines.length === MOST_LINES) {
-      const text = `The first ${MOST_LINES} lines are shown, no later ones`;
+    const node = getNodeId();
+    if (node === undefined) this.#starting.set(now.step, getNodeId);
+    if (now.step <= this.#completeStep) return;
+    if (this.#lines.length > MAX_LINES) return;
+    if (this.#lines.length === MAX_LINES) {
+      const text = `The first ${MAX_LINES} lines are shown, no later ones`;
       this.#lines.push({ node, ...now, level: "warn", text });
       return;
     }
-    const text = values.map((value) => textOf(value, MOST_CHARACTERS))
-      .join(" ").slice(0, MOST_CHARACTERS);
+    const text = values.map((value) => formatLogged(value, MAX_LINE_LENGTH))
+      .join(" ").slice(0, MAX_LINE_LENGTH);
     this.#lines.push({ node, ...now, level, text });
   }
 
-  /** Called when a step and all its consequences have happened. */
-  finished(step: number): void {
-    this.#done = Math.max(this.#done, step);
-    for (const [step, idOf] of this.#starting) {
-      const node = idOf();
+  /** Marks the output up to a step as complete, and adds the ids that nodes have got since. */
+  markComplete(step: number): void {
+    this.#completeStep = Math.max(this.#completeStep, step);
+    for (const [startStep, getNodeId] of this.#starting) {
+      const node = getNodeId();
       if (node === undefined) continue;
-      this.#starting.delete(step);
+      this.#starting.delete(startStep);
       for (const line of this.#lines) {
-        if (line.step === step) line.node = node;
+        if (line.step === startStep) line.node = node;
       }
     }
   }
 
-  /** Called when the run changes after a step. */
+  /** Discards the output after a step, because the run has changed there. */
   forgetAfter(step: number): void {
     this.#lines = this.#lines.filter((line) => line.step <= step);
-    this.#done = Math.min(this.#done, step);
+    this.#completeStep = Math.min(this.#completeStep, step);
   }
 
   /** Returns the lines of the first steps. */

@@ -23,30 +23,31 @@ type SetTimer = (
  *
  * @param node The node. Without one, timers never fire.
  */
-export function timersOf(
+export function createTimers(
   node: Pick<Node, "after" | "every"> | undefined,
 ): OwnTimers {
   const cancels = new Map<unknown, () => void>();
   let lastId = 0;
-  const setWith = (name: "after" | "every"): SetTimer => (fn, ms, ...args) => {
-    const id = ++lastId;
-    const delayMs = Number(ms);
-    // Like browsers, but with a minimum of 1 ms: simulated time must pass.
-    const validMs = isInRange(delayMs, 1, MAX_DELAY_MS) ? delayMs : 1;
-    const cancel = node?.[name](validMs, () => {
-      if (name === "after") cancels.delete(id);
-      return fn(...args);
-    });
-    if (cancel !== undefined) cancels.set(id, cancel);
-    return id;
-  };
+  const createSetter =
+    (name: "after" | "every"): SetTimer => (fn, ms, ...args) => {
+      const id = ++lastId;
+      const delayMs = Number(ms);
+      // Like browsers, but with a minimum of 1 ms: simulated time must pass.
+      const validMs = isInRange(delayMs, 1, MAX_DELAY_MS) ? delayMs : 1;
+      const cancel = node?.[name](validMs, () => {
+        if (name === "after") cancels.delete(id);
+        return fn(...args);
+      });
+      if (cancel !== undefined) cancels.set(id, cancel);
+      return id;
+    };
   const clear = (id: unknown) => {
     cancels.get(id)?.();
     cancels.delete(id);
   };
   return {
-    setTimeout: setWith("after"),
-    setInterval: setWith("every"),
+    setTimeout: createSetter("after"),
+    setInterval: createSetter("every"),
     clearTimeout: clear,
     clearInterval: clear,
   };

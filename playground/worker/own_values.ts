@@ -2,17 +2,18 @@
 
 /** A name that needs no quotes. */
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
+const SEPARATOR = ", ";
 
 /**
  * Formats a value like code: `{ total: NaN, next: undefined }`.
  *
  * @param value The value. A text has no quotes, unless it is inside another value.
- * @param most The length from which the rest of a value is left out.
+ * @param maxLength The length from which the rest of a value is left out.
  */
-export function textOf(value: unknown, most: number): string {
+export function formatLogged(value: unknown, maxLength: number): string {
   if (typeof value === "string") return value;
   try {
-    return new Formatter(most).text(value);
+    return new Formatter(maxLength).format(value);
   } catch { // a getter has failed
     return Object.prototype.toString.call(value);
   }
@@ -21,73 +22,87 @@ export function textOf(value: unknown, most: number): string {
 class Formatter {
   /** The objects that contain the current value. */
   readonly #outer: unknown[] = [];
+  /** The number of characters that may still be written. */
   #left: number;
 
-  constructor(most: number) {
-    this.#left = most;
+  constructor(maxLength: number) {
+    this.#left = maxLength;
   }
 
-  text(value: unknown): string {
-    if (typeof value === "object" && value !== null) return this.#object(value);
-    const text = typeof value === "string"
-      ? JSON.stringify(value.slice(0, this.#left + 1))
-      : typeof value === "bigint"
-      ? `${value}n`
-      : typeof value === "function"
-      ? `[Function: ${value.name || "anonymous"}]`
-      : String(value);
+  format(value: unknown): string {
+    if (typeof value === "object" && value !== null) {
+      return this.#formatObject(value);
+    }
+    const text = this.#formatScalar(value);
     this.#left -= text.length;
     return text;
   }
 
-  #object(value: object): string {
+  #formatScalar(value: unknown): string {
+    switch (typeof value) {
+      case "string":
+        return JSON.stringify(value.slice(0, this.#left + 1));
+      case "bigint":
+        return `${value}n`;
+      case "function":
+        return `[Function: ${value.name || "anonymous"}]`;
+      default:
+        return String(value);
+    }
+  }
+
+  #formatObject(value: object): string {
     if (value instanceof Error) return `${value.name}: ${value.message}`;
     if (value instanceof Date || value instanceof RegExp) return String(value);
     if (this.#outer.includes(value)) return "[Circular]";
     this.#outer.push(value);
-    const text = this.#contents(value);
+    const text = this.#formatContents(value);
     this.#outer.pop();
     return text;
   }
 
-  #contents(value: object): string {
+  #formatContents(value: object): string {
     const name = value.constructor?.name ?? "Object";
     if (Array.isArray(value)) {
-      return `[${this.#list(value, (one) => this.text(one))}]`;
+      return `[${this.#formatList(value, (item) => this.format(item))}]`;
     }
     if (value instanceof Set || ArrayBuffer.isView(value)) {
       const items = value as Iterable<unknown>;
-      return inBraces(name, this.#list(items, (one) => this.text(one)));
+      return inBraces(
+        name,
+        this.#formatList(items, (item) => this.format(item)),
+      );
     }
     if (value instanceof Map) {
-      const entry = ([key, one]: [unknown, unknown]) =>
-        `${this.text(key)} => ${this.text(one)}`;
-      return inBraces(name, this.#list(value, entry));
+      const entry = ([key, item]: [unknown, unknown]) =>
+        `${this.format(key)} => ${this.format(item)}`;
+      return inBraces(name, this.#formatList(value, entry));
     }
     const field = (key: string) => {
       this.#left -= key.length;
       const shown = IDENTIFIER.test(key) ? key : JSON.stringify(key);
-      return `${shown}: ${this.text(value[key as keyof typeof value])}`;
+      return `${shown}: ${this.format(Reflect.get(value, key))}`;
     };
-    const fields = this.#list(Object.keys(value), field);
+    const fields = this.#formatList(Object.keys(value), field);
     return inBraces(name === "Object" ? "" : name, fields);
   }
 
   /** Formats items until the text is long enough. */
-  #list<T>(items: Iterable<T>, format: (item: T) => string): string {
+  #formatList<T>(items: Iterable<T>, format: (item: T) => string): string {
     const texts: string[] = [];
     for (const item of items) {
-      this.#left -= 2;
+      this.#left -= SEPARATOR.length;
       if (this.#left < 0) {
         texts.push("…");
         break;
       }
       texts.push(format(item));
     }
-    return texts.join(", ");
+    return texts.join(SEPARATOR);
   }
 }
 
 function inBraces(name: string, contents: string): string {
-  return `${name && `${name} `}{${contents && ` ${contents} `}}`;
+  const braces = contents === "" ? "{}" : `{ ${contents} }`;
+  return name ? `${name} ${braces}` : braces;
 }

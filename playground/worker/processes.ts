@@ -1,7 +1,7 @@
 /** Adapts the nodes of a run to the page. */
 import type { SimulationOptions } from "../../lib/testing/sim/mod.ts";
 import { SetUpProcess } from "../../lib/testing/unit/simulated_process.ts";
-import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
+import { replicaOf } from "./replica.ts";
 
 type SetUp = SimulationOptions["setUp"];
 
@@ -9,7 +9,7 @@ type SetUp = SimulationOptions["setUp"];
  * Replaces the function that a node passes to `show`.
  *
  * @param setUp Sets a node up.
- * @param replace Returns the other function.
+ * @param replace Returns the function to call instead.
  */
 export function withShow(
   setUp: SetUp,
@@ -31,7 +31,7 @@ export function withShow(
  */
 export function withoutEntries(setUp: SetUp, isWanted: () => boolean): SetUp {
   return withShow(setUp, (fn) => () => {
-    const shown = fn() as ReplicaSnapshot | undefined;
+    const shown = replicaOf({ shown: fn() });
     if (shown === undefined || isWanted()) return shown;
     const first = Math.min(shown.commitIndex + 1, shown.lastIndex);
     return {

@@ -2,156 +2,169 @@
 import type { Entry } from "../../lib/protocols/raft/messages.ts";
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
+import type { TracedBody } from "../../lib/testing/trace/event.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
-import { entryText } from "./logs.ts";
-import type { TraceEvent } from "./trace_event.ts";
+import { describeEntry } from "./raft_logs.ts";
+import { lastTermOf, replicaOf } from "./replica.ts";
+import { parseEvent } from "./trace_event.ts";
 
-/** A message with a real vote, or with a no. */
-const VOTE =
-  /"src".*(?:"preVote":false,"voteGranted":true|"voteGranted":false).*/;
-/** The refusal of a leader whose term is over. */
-const OUTDATED =
-  /"src".*"success":false,"matchIndex":0,"prevLogIndex":0,"conflictIndex":0.*/;
-/** The number of trace lines within which the same answer is a repetition. */
-const RECENT = 1000;
-
-/** The fields of Raft's messages that the sentences use. */
-interface Fields {
-  type: string;
+interface VoteRequest {
+  type: "requestVote";
+  src: string;
   term: number;
-  preVote?: boolean;
-  voteGranted?: boolean;
-  success?: boolean;
-  lastLogIndex?: number;
-  lastLogTerm?: number;
-  prevLogIndex?: number;
-  entries?: readonly Entry[];
+  preVote: boolean;
+  lastLogIndex: number;
+  lastLogTerm: number;
 }
 
-/** A step, seen from the node that has acted in it. */
+interface VoteReply {
+  type: "requestVoteReply";
+  src: string;
+  preVote: boolean;
+  voteGranted: boolean;
+}
+
+interface Append {
+  type: "appendEntries";
+  src: string;
+  term: number;
+  prevLogIndex: number;
+  entries: readonly Entry[];
+}
+
+/** The messages that the sentences are about. Those of other types are skipped. */
+type Received = VoteRequest | VoteReply | Append;
+
+/** A step, seen from one node. */
 interface Step {
   node: string;
   before: ReplicaSnapshot;
   after: ReplicaSnapshot;
-  got: (Fields & { src: string }) | undefined;
-  sent: readonly Fields[];
+  received: Received | undefined;
+  sent: readonly TracedBody[];
 }
 
 /**
  * Returns a sentence for each node that has decided something.
  *
- * @param messageOf Returns a message by its number.
+ * @param lines The step's lines of the trace.
+ * @param getMessage Returns a message by its number.
  */
-export function raftStepText(
+export function describeRaftStep(
   lines: readonly string[],
-  messageOf: (
+  getMessage: (
     m: number,
   ) => Pick<MessageRow, "src" | "dest" | "body"> | undefined,
-  states: readonly [before: Snapshot, after: Snapshot],
+  from: Pick<Snapshot, "nodes">,
+  to: Pick<Snapshot, "nodes">,
 ): string {
-  const events = lines.map((line): TraceEvent => JSON.parse(line));
-  const arrival = events.find(({ e }) => e === "recv");
-  const message = arrival && messageOf(arrival.m!);
-  const got = message && { ...JSON.parse(message.body), src: message.src };
-  const texts = states[1].nodes.flatMap(({ id: node }, i) => {
-    const [before, after] = states.map(({ nodes }) =>
-      nodes[i]!.shown as ReplicaSnapshot | undefined
+  const events = lines.map(parseEvent);
+  const sends = events.filter((event) => event.e === "send");
+  const arrival = events.find((event) => event.e === "recv");
+  const message = arrival && getMessage(arrival.m);
+  const sender = to.nodes.find(({ id }) => id === message?.src);
+
+  const sentences: (string | undefined)[] = [];
+  for (const [i, { id: node }] of to.nodes.entries()) {
+    const before = replicaOf(from.nodes[i]);
+    const after = replicaOf(to.nodes[i]);
+    if (before === undefined || after === undefined) continue;
+    const received: Received | undefined = message?.dest === node
+      ? { ...JSON.parse(message.body), src: message.src }
+      : undefined;
+    const sent = sends.filter(({ src }) => src === node).map(({ body }) =>
+      body
     );
-    if (before === undefined || after === undefined) return [];
-    const sent = events.filter(({ e, src }) => e === "send" && src === node)
-      .map(({ body }) => body as unknown as Fields);
-    const step = {
-      node,
-      before,
-      after,
-      sent,
-      got: message?.dest === node ? got : undefined,
-    };
-    const isFromDead = states[1].nodes.some(({ id, state }) =>
-      id === step.got?.src && state === "down"
-    );
-    return [
-      isFromDead
-        ? `${got.src} sent this message before it crashed.`
-        : undefined,
-      voteIn(step) ?? roleIn(step) ?? progressIn(step),
-      logIn(step),
-    ]
-      .filter((text) => text !== undefined);
-  });
-  return texts.join(" ");
+    const step = { node, before, after, received, sent };
+    if (received && sender?.state === "down") {
+      sentences.push(`${sender.id} sent this message before it crashed.`);
+    }
+    sentences.push(describeDecision(step), describeLogChange(step));
+  }
+  return sentences.filter((sentence) => sentence !== undefined).join(" ");
+}
+
+function describeDecision(step: Step): string | undefined {
+  return step.received?.type === "requestVote"
+    ? describeVote(step, step.received)
+    : describeRoleChange(step) ?? describeProgress(step);
 }
 
 /** Describes the answer to a request for a vote. */
-function voteIn({ node, before, after, got, sent }: Step): string | undefined {
-  if (got?.type !== "requestVote") return undefined;
-  const { src, term, preVote } = got;
+function describeVote(step: Step, request: VoteRequest): string {
+  const { node, before, after, sent } = step;
+  const { src, term, preVote } = request;
   const reply = sent.find(({ type }) => type === "requestVoteReply");
   if (reply === undefined) {
     return after.role === "leader"
       ? `${node} ignores ${src}, as it leads.`
       : `${node} ignores ${src}, as it has just heard from a leader.`;
   }
-  const isNewTerm = after.term > before.term;
-  if (reply.voteGranted) {
-    if (preVote) {
-      const givesWay = after.role !== before.role;
-      return `${node} would vote for ${src}${
-        givesWay ? ", and gives up its own attempt" : ""
-      }.`;
-    }
-    return isNewTerm
-      ? `${node} moves to term ${term}, and votes for ${src}.`
-      : `${node} gives its one vote in term ${term} to ${src}.`;
+  if (!reply.voteGranted) return describeRefusedVote(step, request);
+  if (preVote) {
+    return after.role === before.role
+      ? `${node} would vote for ${src}.`
+      : `${node} would vote for ${src}, and gives up its own attempt.`;
   }
-  const ownTerm = lastTermOf(before) ?? 0;
-  const isOlder = got.lastLogTerm! < ownTerm ||
-    got.lastLogTerm === ownTerm && got.lastLogIndex! < before.lastIndex;
-  if (ownTerm >= term) {
-    return `The request of ${src} is late: term ${ownTerm} has a leader already.`;
+  return after.term > before.term
+    ? `${node} moves to term ${term}, and votes for ${src}.`
+    : `${node} gives its one vote in term ${term} to ${src}.`;
+}
+
+function describeRefusedVote(step: Step, request: VoteRequest): string {
+  const { node, before, after } = step;
+  const { src, term, preVote, lastLogTerm, lastLogIndex } = request;
+  const ownLastTerm = lastTermOf(before) ?? 0;
+  if (ownLastTerm >= term) {
+    return `The request of ${src} is late: term ${ownLastTerm} has a leader already.`;
   }
-  const hasBegun = after.term > term || preVote && after.term === term;
-  const why = isOlder
+  const hasOlderLog = lastLogTerm < ownLastTerm ||
+    lastLogTerm === ownLastTerm && lastLogIndex < before.lastIndex;
+  const reason = hasOlderLog
     ? `the log of ${src} is older`
-    : hasBegun
-    ? `term ${after.term} has already begun`
-    : after.votedFor === undefined
-    ? `term ${term} has a leader already`
-    : `it has voted for ${
-      after.votedFor === node ? "itself" : after.votedFor
-    } in term ${term}`;
-  const learns = !isNewTerm
-    ? ""
-    : before.role === "leader"
-    ? ` It learns of term ${term}, and stops leading.`
-    : ` It moves to term ${term}.`;
-  // The sender may be in a later term by now.
-  const when = isOlder && !preVote && !isNewTerm ? ` for term ${term}` : "";
-  return `${node} says no to ${src}${when}: ${why}.${learns}`;
+    : explainTakenTerm(step, request);
+  if (after.term > before.term) {
+    const effect = before.role === "leader"
+      ? `It learns of term ${term}, and stops leading.`
+      : `It moves to term ${term}.`;
+    return `${node} says no to ${src}: ${reason}. ${effect}`;
+  }
+  // The candidate may be in a later term by now, and this reason names none.
+  const forTerm = hasOlderLog && !preVote ? ` for term ${term}` : "";
+  return `${node} says no to ${src}${forTerm}: ${reason}.`;
+}
+
+/** Says why a node has no vote left in the term that a candidate asks for. */
+function explainTakenTerm(
+  { node, after }: Step,
+  { term, preVote }: VoteRequest,
+): string {
+  const hasBegun = after.term > term || preVote && after.term === term;
+  if (hasBegun) return `term ${after.term} has already begun`;
+  if (after.votedFor === undefined) return `term ${term} has a leader already`;
+  const choice = after.votedFor === node ? "itself" : after.votedFor;
+  return `it has voted for ${choice} in term ${term}`;
 }
 
 /** Describes a change of the role or the term. */
-function roleIn({ node, before, after, sent }: Step): string | undefined {
-  const { role, term } = after;
-  const isNewTerm = term > before.term;
+function describeRoleChange(step: Step): string | undefined {
+  const { node, before, after: { role, term } } = step;
   if (role === "preCandidate") {
-    // Its timer starts again with each attempt.
-    const isNew = role !== before.role ||
-      sent.length > 0 && after.election!.leftMs > before.election!.leftMs;
-    return isNew
+    return role !== before.role || hasRetried(step)
       ? `${node}’s ring has run out: it asks who would vote for it.`
       : undefined;
   }
+  const isNewTerm = term > before.term;
   if (role === before.role && !isNewTerm) return undefined;
   if (role === "leader") {
     return `${node} has a majority, and leads in term ${term}.`;
   }
   if (role === "candidate") {
-    const who = before.role === "preCandidate"
+    const subject = before.role === "preCandidate"
       ? node
       : `${node}’s ring has run out: it`;
-    return `${who} begins term ${term}, and votes for itself. It asks the others until they answer.`;
+    return `${subject} begins term ${term}, and votes for itself. It asks the others until they answer.`;
   }
   if (before.role !== "leader") {
     return isNewTerm
@@ -163,20 +176,17 @@ function roleIn({ node, before, after, sent }: Step): string | undefined {
     : `${node} stops leading, as most nodes haven’t answered for too long.`;
 }
 
+/** Whether a pre-candidate has begun another attempt, which restarts its timer. */
+function hasRetried({ before, after, sent }: Step): boolean {
+  if (!before.election || !after.election) return false;
+  return sent.length > 0 && after.election.leftMs > before.election.leftMs;
+}
+
 /** Describes votes that are counted, requests that are passed on, and entries that are committed. */
-function progressIn(
-  { node, before, after, got, sent }: Step,
-): string | undefined {
-  const { votes, commitIndex, term } = after;
-  if (got?.type === "requestVoteReply") {
-    if (votes === undefined || votes === before.votes) {
-      return got.voteGranted
-        ? `${node} has no use for this yes any more.`
-        : undefined;
-    }
-    return `${node} ${got.preVote ? "would get" : "has"} ${
-      plural(votes, "vote")
-    } now.`;
+function describeProgress(step: Step): string | undefined {
+  const { node, before, after, received, sent } = step;
+  if (received?.type === "requestVoteReply") {
+    return describeVoteCount(step, received);
   }
   if (sent.some(({ type }) => type === "requestVote")) {
     return `${node} asks again those that haven’t answered.`;
@@ -184,92 +194,69 @@ function progressIn(
   if (sent.some(({ type }) => type === "raft_request")) {
     return `${node} passes a client’s request on to the leader.`;
   }
-  if (commitIndex > before.commitIndex && after.role === "leader") {
-    return `Most nodes have entry ${commitIndex}, of the leader’s term. It is committed, with all before it.`;
+  if (after.commitIndex > before.commitIndex && after.role === "leader") {
+    return `Most nodes have entry ${after.commitIndex}, of the leader’s term. It is committed, with all before it.`;
   }
-  if (got?.type !== "appendEntries") return undefined;
-  if (got.term < term) {
-    return `${node} refuses ${got.src}, as term ${got.term} is over.`;
+  return received?.type === "appendEntries"
+    ? describeAppend(step, received)
+    : undefined;
+}
+
+function describeVoteCount(
+  { node, before, after: { votes } }: Step,
+  { preVote, voteGranted }: VoteReply,
+): string | undefined {
+  if (votes !== undefined && votes !== before.votes) {
+    const has = preVote ? "would get" : "has";
+    return `${node} ${has} ${plural(votes, "vote")} now.`;
+  }
+  return voteGranted ? `${node} has no use for this yes any more.` : undefined;
+}
+
+function describeAppend(
+  { node, after, sent }: Step,
+  { src, term, prevLogIndex, entries }: Append,
+): string | undefined {
+  if (term < after.term) {
+    return `${node} refuses ${src}, as term ${term} is over.`;
   }
   if (sent.some(({ success }) => success === false)) {
-    return `${node} refuses: its log doesn’t match the leader’s at entry ${got.prevLogIndex}.`;
+    return `${node} refuses: its log doesn’t match the leader’s at entry ${prevLogIndex}.`;
   }
-  return got.entries!.length === 0
+  return entries.length === 0
     ? `A heartbeat refills the ring of ${node}.`
     : undefined;
 }
 
 /** Describes entries that are added or replaced. */
-function logIn({ node, before, after, got }: Step): string | undefined {
-  const termAt = (index: number) =>
-    got?.entries?.[index - got.prevLogIndex! - 1]?.term;
+function describeLogChange(step: Step): string | undefined {
+  const { node, before, after } = step;
   const hasChanged = after.lastIndex !== before.lastIndex ||
     lastTermOf(after) !== lastTermOf(before);
   if (!hasChanged) return undefined;
-  const conflict = before.entries.find(({ index, entry: { term } }) =>
-    (termAt(index) ?? term) !== term
-  );
-  if (conflict !== undefined) {
-    return `${node} drops ${
-      entries(conflict.index, before.lastIndex)
-    }: the leader has another term there. It copies the leader’s log.`;
+  const conflictIndex = findConflictIndex(step);
+  if (conflictIndex !== undefined) {
+    const dropped = describeRange(conflictIndex, before.lastIndex);
+    return `${node} drops ${dropped}: the leader has another term there. It copies the leader’s log.`;
   }
   const last = after.entries.at(-1);
-  if (last === undefined || last.index <= before.lastIndex) return undefined;
-  const what = last.index === before.lastIndex + 1
-    ? ` (${entryText(last.entry)})`
+  const firstNew = before.lastIndex + 1;
+  if (last === undefined || last.index < firstNew) return undefined;
+  const contents = last.index === firstNew
+    ? ` (${describeEntry(last.entry)})`
     : "";
-  return `${node} stores ${entries(before.lastIndex + 1, last.index)}${what}.`;
+  return `${node} stores ${describeRange(firstNew, last.index)}${contents}.`;
 }
 
-function entries(first: number, last: number): string {
+/** Returns the index of the first entry for which the leader has sent another term. */
+function findConflictIndex({ before, received }: Step): number | undefined {
+  if (received?.type !== "appendEntries") return undefined;
+  return before.entries.find(({ index, entry }) => {
+    const replacement = received.entries[index - received.prevLogIndex - 1];
+    return replacement !== undefined && replacement.term !== entry.term;
+  })?.index;
+}
+
+function describeRange(first: number, last: number): string {
   return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
-}
-
-function lastTermOf({ entries }: ReplicaSnapshot): number | undefined {
-  return entries.at(-1)?.entry.term;
-}
-
-/** Whether a node has decided something between two states, or has answered a request for its vote, or an outdated leader, for the first time. */
-export function hasDecided(
-  from: Snapshot,
-  to: Snapshot,
-  trace: readonly string[],
-): boolean {
-  if (decisionsIn(from) !== decisionsIn(to)) return true;
-  const isFirst = (answer: string) =>
-    !trace.slice(Math.max(0, from.events - RECENT), from.events)
-      .some((one) => one.endsWith(answer));
-  return trace.slice(from.events, to.events).some((line) => {
-    const refusal = OUTDATED.exec(line)?.[0];
-    if (refusal !== undefined) return isFirst(refusal);
-    const vote = VOTE.exec(line)?.[0];
-    if (vote === undefined) return false;
-    const { dest, body } = JSON.parse(line);
-    const asker = to.nodes.find(({ id }) => id === dest)?.shown as
-      | ReplicaSnapshot
-      | undefined;
-    // The answer comes too late, or only tells of a later term.
-    if (asker?.votes === undefined || body.term > asker.term) return false;
-    return isFirst(vote);
-  });
-}
-
-/** Returns a text that changes with each decision of a node. */
-function decisionsIn({ nodes }: Snapshot): string {
-  return nodes.map(({ state, shown }) => {
-    if (shown === undefined) return state;
-    const replica = shown as ReplicaSnapshot;
-    const { role, term, votes, lastIndex, commitIndex } = replica;
-    const committed = role === "leader" ? commitIndex : 0;
-    return [
-      state,
-      role,
-      term,
-      votes,
-      lastIndex,
-      lastTermOf(replica),
-      committed,
-    ];
-  }).join(" ");
 }

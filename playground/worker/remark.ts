@@ -12,7 +12,7 @@ import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";
 
 /** The number of trace lines that are searched for a storm. */
-const SEARCHED = 20_000;
+const SEARCHED_LINES = 20_000;
 
 /** Returns a remark on values that a crash has lost, or on needless messages. */
 export function remarkOn(
@@ -20,7 +20,7 @@ export function remarkOn(
   { messages }: Pick<SimulationCounts, "messages">,
   trace: readonly string[],
 ): string | undefined {
-  const lost = lostIn(history);
+  const lost = describeLoss(history);
   if (lost !== undefined) {
     return `A crash has lost ${lost}. The checks allow that for nodes that keep their data in memory only.`;
   }
@@ -28,49 +28,54 @@ export function remarkOn(
   const [storm] = explain({
     findings: [],
     history,
-    trace: trace.slice(0, SEARCHED),
+    trace: trace.slice(0, SEARCHED_LINES),
   });
-  const fix = storm?.remedy ? ` Fix: ${fixText(storm.remedy, true)}.` : "";
-  return storm && `${describeCause(storm)}.${fix}`;
+  if (storm === undefined) return undefined;
+  const fix = storm.remedy ? ` Fix: ${fixText(storm.remedy, true)}.` : "";
+  return `${describeCause(storm)}.${fix}`;
 }
 
-/**
- * Returns a sentence if partitions couldn't affect the nodes.
- *
- * @param hasPeers Whether nodes have sent each other messages.
- */
+/** Returns a remark if the run had partitions, but its nodes never talk to each other. */
 export function partitionRemark(
   faults: readonly Pick<PastFault, "kind">[],
-  hasPeers: boolean,
-  services: readonly string[],
+  { hasPeers, services }: { hasPeers: boolean; services: readonly string[] },
 ): string | undefined {
-  if (hasPeers || faults.every(({ kind }) => kind !== "partition")) {
-    return undefined;
-  }
-  return `No message was lost: partitions only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
-    joinWithAnd(["the clients", ...services])
-  }.`;
+  const hasPartition = faults.some(({ kind }) => kind === "partition");
+  if (hasPeers || !hasPartition) return undefined;
+  const reachable = joinWithAnd(["the clients", ...services]);
+  return `No message was lost: partitions only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${reachable}.`;
 }
 
-/** Describes the confirmed additions that the last read lacks. */
-function lostIn(history: readonly HistoryEntry[]): string | undefined {
-  const last = history.findLast(({ f, final, status }) =>
-    f === "read" && final && status === "ok"
-  )?.result;
-  const added = history.filter(({ f, status }) =>
-    f === "add" && status === "ok"
-  )
+/** Describes the confirmed additions that the last read of a set or a counter lacks. */
+function describeLoss(history: readonly HistoryEntry[]): string | undefined {
+  const confirmed = history.filter(({ status }) => status === "ok");
+  const read = confirmed.findLast(({ f, final }) => f === "read" && final);
+  const result = read?.result;
+  const added = confirmed.filter(({ f }) => f === "add")
     .map(({ value }) => value);
-  if (Array.isArray(last)) {
-    const known = new Set(last.map((one) => JSON.stringify(one)));
-    const lost = added.filter((one) => !known.has(JSON.stringify(one))).length;
-    return lost === 0
-      ? undefined
-      : `${lost} of ${plural(added.length, "confirmed value")}`;
-  }
-  const sum = added.reduce((sum: number, one) => sum + Number(one), 0);
-  const onlyGrows = added.every((one) => Number(one) >= 0);
-  return typeof last === "number" && onlyGrows && last < sum
-    ? `additions that were confirmed: the sum is ${last}, not ${sum}`
+  if (Array.isArray(result)) return describeLostValues(result, added);
+  if (typeof result !== "number") return undefined;
+  return describeLostAdditions(result, added.map(Number));
+}
+
+function describeLostValues(
+  read: readonly unknown[],
+  added: readonly unknown[],
+): string | undefined {
+  const kept = new Set(read.map((value) => JSON.stringify(value)));
+  const lost = added.filter((value) => !kept.has(JSON.stringify(value)));
+  if (lost.length === 0) return undefined;
+  return `${lost.length} of ${plural(added.length, "confirmed value")}`;
+}
+
+function describeLostAdditions(
+  read: number,
+  deltas: readonly number[],
+): string | undefined {
+  const sum = deltas.reduce((sum, delta) => sum + delta, 0);
+  // With negative deltas, a low sum may come from an unconfirmed one.
+  const onlyGrows = deltas.every((delta) => delta >= 0);
+  return onlyGrows && read < sum
+    ? `additions that were confirmed: the sum is ${read}, not ${sum}`
     : undefined;
 }

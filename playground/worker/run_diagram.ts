@@ -1,14 +1,14 @@
 /** Chooses the lanes and the lines for the diagram of a simulated run. */
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
+import type { Broken } from "../frame.ts";
 import type { DrawingWanted } from "../panels.ts";
 import { draw } from "./diagram.ts";
-import type { FirstBreak } from "./first_break.ts";
-import { othersOf } from "./frame_of.ts";
-import type { Recorder } from "./recorder.ts";
+import { listServices } from "./frame_of.ts";
+import type { LoadedRun } from "./loaded_run.ts";
 import { withPreVote } from "./trace_event.ts";
 
-/** The types of Raft's messages. They have the same colours in all runs. */
-const RAFT = [
+/** The types of Raft's messages. They come first, so that they have the same colours in all runs. */
+const RAFT_TYPES = [
   "requestVote",
   "preVote",
   "appendEntries",
@@ -18,40 +18,36 @@ const RAFT = [
   "raft_welcome",
 ];
 
-/** Returns the diagram of the last events before a state, as SVG. */
-export function diagramOf(
+/** Returns the diagram of the last events before a state as SVG, or "" before the first message. */
+export function drawRun(
+  { recorder, checker: { firstBreak }, isReplicated }: LoadedRun,
   state: Snapshot,
-  { recorder, firstBreak, isReplicated }: {
-    recorder: Recorder;
-    firstBreak: FirstBreak | undefined;
-    isReplicated: boolean;
-  },
-  { most, width, clients }: DrawingWanted,
+  wanted: DrawingWanted,
 ): string {
   const { events } = state;
-  const { lines, fromMs } = recorder.last(events, most);
-  const since = firstBreak && events - firstBreak.broken.event;
-  if (since !== undefined && 0 < since && since <= most) {
-    lines.splice(lines.length - since + 1, 0, lineOf(firstBreak!));
+  const endpoints = recorder.ends(events);
+  const listActive = (candidates: readonly { id: string }[]) =>
+    candidates.map(({ id }) => id).filter((id) => endpoints.has(id));
+  const nodes = listActive(state.nodes);
+  if (nodes.length === 0) return "";
+  const clients = wanted.clients ? listActive(state.clients) : [];
+  const lanes = [...clients, ...nodes, ...listServices(state, endpoints)];
+
+  const { lines, fromMs } = recorder.last(events, wanted.most);
+  if (firstBreak) {
+    // The trace lacks the checker's failure, which was found afterwards.
+    const { broken } = firstBreak;
+    const linesSince = events - broken.event;
+    if (0 < linesSince && linesSince <= wanted.most) {
+      lines.splice(lines.length - linesSince + 1, 0, toTraceLine(broken));
+    }
   }
-  const nodes = state.nodes.map(({ id }) => id);
-  const ends = recorder.ends(events);
-  const askers = state.clients.map(({ id }) => id).filter((id) => ends.has(id));
-  const others = othersOf(state, ends);
-  const there = nodes.filter((id) => ends.has(id));
-  if (there.length === 0) return "";
-  const lanes = [...clients ? askers : [], ...there, ...others];
-  const types = recorder.types(events);
-  if (isReplicated) types.unshift(...RAFT);
-  return draw(
-    { lines: lines.map(withPreVote), fromMs },
-    [...new Set(types)],
-    lanes,
-    width,
-  );
+  const fixedTypes = isReplicated ? RAFT_TYPES : [];
+  const types = [...new Set([...fixedTypes, ...recorder.types(events)])];
+  const excerpt = { lines: lines.map(withPreVote), fromMs };
+  return draw(excerpt, types, lanes, wanted.width);
 }
 
-/** Formats a failure as a trace line. */
-function lineOf({ broken: { atMs, check, said: text } }: FirstBreak): string {
-  return JSON.stringify({ t: atMs, e: "violation", check, text });
+function toTraceLine({ atMs, check, said }: Broken): string {
+  return JSON.stringify({ t: atMs, e: "violation", check, text: said });
 }

@@ -1,25 +1,19 @@
 /** Reads the data that a node's code shows. */
 import type { NodeSnapshot } from "../../lib/testing/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
+import { isSafeInteger } from "../../lib/util/is_integer.ts";
+import { isObject } from "../../lib/util/is_object.ts";
 import { plural } from "../../lib/util/plural.ts";
-import type { NodeView } from "../frame.ts";
-import { beginningOf } from "./text.ts";
+import type { NodeView, Timer } from "../frame.ts";
+import { replicaOf, ROLE_NAMES } from "./replica.ts";
+import { truncate } from "./text.ts";
 
-/** The maximum length of a text. */
-const MOST_SHOWN = 200;
-/** The maximum number of timers. */
-const MOST_TIMERS = 20;
+const MAX_TEXT_LENGTH = 200;
+const MAX_TIMERS = 20;
+/** An object with no other fields than these is drawn. Any other value is shown as JSON. */
+const DRAWN_FIELDS = ["role", "term", "text", "alert", "timers"];
 
-/** The fields of a shown object that the network draws. */
-interface Drawn {
-  role?: unknown;
-  term?: unknown;
-  text?: unknown;
-  alert?: unknown;
-  timers?: unknown;
-}
-
-/** A timer that a node's code shows. */
+/** A timer that a node's code shows, by the node's own clock. */
 interface ShownTimer {
   leftMs: number;
   ofMs: number;
@@ -39,80 +33,90 @@ const NOTHING: Shown = {
   shown: undefined,
   alert: false,
 };
-const NAMES = ["role", "term", "text", "alert", "timers"];
 
-/**
- * Returns the data that a node shows.
- *
- * @param at Returns the simulated time at which the node's clock shows a time.
- * @param isReplica Whether it is one of the library's Raft replicas.
- */
-export function shownBy(
-  { shown, shownError, clockMs }: NodeSnapshot,
-  at: (clockMs: number) => number,
-  isReplica: boolean,
+/** Returns the simulated time at which a node's clock shows `clockMs`. */
+export function toSimulatedMs(
+  clockMs: number,
+  node: NodeSnapshot,
+  nowMs: number,
+): number {
+  return nowMs + (clockMs - node.clockMs) / node.clockRate;
+}
+
+/** Returns the data that a node shows. The user's code may show any value. */
+export function readShown(
+  node: NodeSnapshot,
+  nowMs: number,
+  { isReplicated }: { isReplicated?: boolean },
 ): Shown {
+  const { shown, shownError } = node;
   if (shownError !== undefined) return { ...NOTHING, shown: shownError };
   if (shown === undefined) return NOTHING;
-  const timer = ({ leftMs, ofMs, isRequest }: ShownTimer) => ({
-    ...isRequest === true && { isRequest },
-    sinceMs: at(clockMs + leftMs - ofMs),
-    untilMs: at(clockMs + leftMs),
-  });
-  if (isReplica) {
-    const { role, term, election, votes, entries: _, ...replica } =
-      shown as ReplicaSnapshot;
-    if (term === 0) return NOTHING; // there was no election yet
-    const timers = election ? [timer(election)] : [];
-    // It begins a term only if it can win the votes.
-    const text = votes &&
-      (role === "preCandidate" ? `${votes} yes so far` : plural(votes, "vote"));
-    return {
-      ...{ ...NOTHING, role: ROLES[role], term, timers, replica },
-      shown: text || undefined,
-    };
-  }
-  if (!isDrawn(shown)) return { ...NOTHING, shown: textOf(shown) };
+  if (isReplicated) return readReplica(node, nowMs);
+  if (!isDrawn(shown)) return { ...NOTHING, shown: toText(shown) };
   const { role, term, text, alert, timers } = shown;
   return {
-    role: role === undefined ? undefined : textOf(role),
-    term: Number.isSafeInteger(term) ? term as number : undefined,
+    role: role === undefined ? undefined : toText(role),
+    term: isSafeInteger(term) ? term : undefined,
     timers: Array.isArray(timers)
-      ? timers.filter(isTimer).slice(0, MOST_TIMERS).map(timer)
+      ? timers.filter(isTimer).slice(0, MAX_TIMERS)
+        .map((timer) => toTimer(timer, node, nowMs))
       : undefined,
-    shown: text === undefined || text === "" ? undefined : textOf(text),
+    shown: text === undefined || text === "" ? undefined : toText(text),
     alert: alert === true,
   };
 }
 
-/** The names of Raft's roles. */
-export const ROLES: Readonly<Record<ReplicaSnapshot["role"], string>> = {
-  leader: "leader",
-  follower: "follower",
-  preCandidate: "pre-candidate",
-  candidate: "candidate",
-};
-
-/** Returns the state of a node that isn't ready yet: without a disk, a restarted one has to join the others again. */
-export function stateBefore(
-  incarnation: number,
-  hasDisk = false,
-): "starting" | "joining" {
-  return incarnation > 1 && !hasDisk ? "joining" : "starting";
+function readReplica(node: NodeSnapshot, nowMs: number): Shown {
+  const state = replicaOf(node);
+  // Before the first election, the roles mean nothing.
+  if (state === undefined || state.term === 0) return NOTHING;
+  const { role, term, election, votes: _votes, entries: _entries, ...replica } =
+    state;
+  return {
+    role: ROLE_NAMES[role],
+    term,
+    timers: election ? [toTimer(election, node, nowMs)] : [],
+    shown: describeVotes(state),
+    alert: false,
+    replica,
+  };
 }
 
-function isDrawn(shown: unknown): shown is Drawn {
-  return typeof shown === "object" && shown !== null &&
-    !Array.isArray(shown) &&
-    Object.keys(shown).every((name) => NAMES.includes(name));
+function describeVotes({ role, votes }: ReplicaSnapshot): string | undefined {
+  if (!votes) return undefined;
+  // A pre-candidate only asks whether it would get votes.
+  return role === "preCandidate"
+    ? `${votes} yes so far`
+    : plural(votes, "vote");
+}
+
+function toTimer(
+  { leftMs, ofMs, isRequest }: ShownTimer,
+  node: NodeSnapshot,
+  nowMs: number,
+): Timer {
+  const deadlineMs = node.clockMs + leftMs;
+  const timer = {
+    sinceMs: toSimulatedMs(deadlineMs - ofMs, node, nowMs),
+    untilMs: toSimulatedMs(deadlineMs, node, nowMs),
+  };
+  return isRequest === true ? { isRequest, ...timer } : timer;
+}
+
+function isDrawn(shown: unknown): shown is Record<string, unknown> {
+  return isObject(shown) &&
+    Object.keys(shown).every((name) => DRAWN_FIELDS.includes(name));
 }
 
 function isTimer(timer: unknown): timer is ShownTimer {
-  const { leftMs, ofMs } = (timer ?? {}) as Partial<ShownTimer>;
-  return Number.isFinite(leftMs) && Number.isFinite(ofMs) && ofMs! > 0;
+  if (!isObject(timer)) return false;
+  const { leftMs, ofMs } = timer;
+  return Number.isFinite(leftMs) && Number.isFinite(ofMs) && Number(ofMs) > 0;
 }
 
-function textOf(value: unknown): string {
+function toText(value: unknown): string {
   const text = typeof value === "string" ? value : JSON.stringify(value);
-  return beginningOf(text ?? String(value), MOST_SHOWN);
+  // JSON has no text for a function or a symbol.
+  return truncate(text ?? String(value), MAX_TEXT_LENGTH);
 }

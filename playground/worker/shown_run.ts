@@ -7,7 +7,7 @@ import {
   type Snapshot,
 } from "../../lib/testing/sim/mod.ts";
 import type { Point } from "../protocol.ts";
-import { startLoopTime } from "./loop_guard.ts";
+import { restartLoopTimer } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";
 import { StepHistory } from "./step_history.ts";
 
@@ -16,7 +16,7 @@ const SLICE_MS = 12;
 /** The number of steps at the end of a slice whose states are kept, as the run may stop there. */
 const LAST_STEPS = 30;
 /** The number of steps between two looks at the clock. */
-const STEPS_AT_ONCE = 16;
+const STEPS_PER_CHECK = 16;
 /** The number of steps before a point whose states are kept. */
 const KEPT_STEPS = 200;
 
@@ -79,9 +79,11 @@ export class ShownRun {
     isStopped: () => boolean = () => false,
   ): Promise<void> {
     await this.sync();
-    const pause = this.#pause(to);
-    const when = () => isStopped() || pause();
-    await this.#slice(() => this.playback.simulation.runUntil({ ...to, when }));
+    const shouldPause = this.#createPauseCheck(to);
+    const when = () => isStopped() || shouldPause();
+    await this.#runSlice(() =>
+      this.playback.simulation.runUntil({ ...to, when })
+    );
   }
 
   /** Goes to a point. */
@@ -111,12 +113,12 @@ export class ShownRun {
   async prepare(): Promise<boolean> {
     if (this.#past === undefined) {
       this.#output.now = () => undefined;
-      startLoopTime();
+      restartLoopTimer();
       return this.playback.prepare(SLICE_MS);
     }
     const { steps: step } = this.#past;
-    await this.#slice(() =>
-      this.playback.goTo({ step, when: this.#pause({ step }) })
+    await this.#runSlice(() =>
+      this.playback.goTo({ step, when: this.#createPauseCheck({ step }) })
     );
     if (this.playback.simulation.steps === step) this.#past = undefined;
     return true;
@@ -127,11 +129,11 @@ export class ShownRun {
     const { interventions } = this.playback;
     const simulation = new Simulation({ ...this.#options, interventions });
     while (simulation.result === undefined) {
-      const until = performance.now() + SLICE_MS;
+      const deadline = performance.now() + SLICE_MS;
       await simulation.runUntil({
         when: () => {
-          startLoopTime(simulation.nowMs);
-          return performance.now() >= until;
+          restartLoopTimer(simulation.nowMs);
+          return performance.now() >= deadline;
         },
       });
       this.#alive();
@@ -140,7 +142,7 @@ export class ShownRun {
     return simulation.result.hash;
   }
 
-  /** Called when the run has changed after the current step. */
+  /** Discards later states and output. Call it when the run has changed after the current step. */
   forgetLater(): void {
     const { steps } = this.playback.simulation;
     this.#states.forgetAfter(steps - 1);
@@ -151,17 +153,17 @@ export class ShownRun {
     let isPaused: boolean;
     do {
       isPaused = false;
-      const pause = this.#pause(to);
-      const when = () => isPaused = pause();
-      await this.#slice(() => this.playback.goTo({ ...to, when }));
+      const shouldPause = this.#createPauseCheck(to);
+      const when = () => isPaused = shouldPause();
+      await this.#runSlice(() => this.playback.goTo({ ...to, when }));
       this.#alive();
       await nextMacrotask();
     } while (isPaused);
   }
 
   /** Lets the simulation run for a slice of time, and keeps the output of the user's code. */
-  async #slice(run: () => Promise<void>): Promise<void> {
-    startLoopTime();
+  async #runSlice(run: () => Promise<void>): Promise<void> {
+    restartLoopTimer();
     this.#output.now = () => {
       const { steps: step, nowMs: atMs } = this.playback.simulation;
       return { step, atMs };
@@ -169,36 +171,37 @@ export class ShownRun {
     try {
       await run();
     } finally { // the user's code may have thrown an error
-      this.#output.finished(this.playback.simulation.steps);
+      this.#output.markComplete(this.playback.simulation.steps);
       this.#output.now = () => undefined;
     }
   }
 
   /**
-   * Returns a function that tells whether a slice of time has passed. Called
-   * before each step, it keeps the states before the slice's end, and before the
-   * point to reach.
+   * Returns a function to call before each step, which tells whether the slice of
+   * time is over. It also keeps the states that the user may step back to: the last
+   * ones of the slice, and those before the point to reach.
    */
-  #pause({ step = Infinity, atMs = Infinity }: {
+  #createPauseCheck({ step = Infinity, atMs = Infinity }: {
     step?: number;
     atMs?: number;
   }): () => boolean {
     const { nowMs, steps } = this.playback.simulation;
-    const until = performance.now() + SLICE_MS;
+    const deadline = performance.now() + SLICE_MS;
+    // Estimates when the kept steps begin, from the mean duration of a step so far.
     const nearMs = atMs - KEPT_STEPS * nowMs / (1 + steps);
-    let asked = 0;
-    let left = LAST_STEPS;
+    let calls = 0;
+    let stepsLeft = LAST_STEPS;
     let isLate = false;
     return () => {
       const { simulation } = this.playback;
-      startLoopTime(simulation.nowMs); // a loop ends within a step
-      if (!isLate && ++asked % STEPS_AT_ONCE === 0) {
-        isLate = performance.now() >= until;
+      restartLoopTimer(simulation.nowMs); // a loop ends within a step
+      if (!isLate && ++calls % STEPS_PER_CHECK === 0) {
+        isLate = performance.now() >= deadline;
       }
       const isNear = simulation.steps >= step - KEPT_STEPS ||
         simulation.nowMs >= nearMs;
       if (isLate || isNear) this.#states.add(simulation.snapshot());
-      return isLate && left-- <= 0;
+      return isLate && stepsLeft-- <= 0;
     };
   }
 }

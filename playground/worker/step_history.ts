@@ -2,7 +2,7 @@
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 
 /** The maximum number of states. */
-const MOST = 2000;
+const MAX_STATES = 2000;
 
 /** Keeps states by the number of steps. */
 export class StepHistory {
@@ -13,9 +13,9 @@ export class StepHistory {
   add(state: Snapshot): void {
     if (this.#states.has(state.steps)) return;
     this.#states.set(state.steps, state);
-    if (this.#states.size <= MOST) return;
+    if (this.#states.size <= MAX_STATES) return;
     const [oldest] = this.#states.keys();
-    this.#states.delete(oldest!);
+    if (oldest !== undefined) this.#states.delete(oldest);
   }
 
   /** Returns the state after a step, if it is known. */
@@ -23,7 +23,7 @@ export class StepHistory {
     return this.#states.get(step);
   }
 
-  /** Called when the run changes after a step. */
+  /** Discards the states after a step, because the run has changed there. */
   forgetAfter(step: number): void {
     for (const known of this.#states.keys()) {
       if (known > step) this.#states.delete(known);

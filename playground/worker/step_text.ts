@@ -1,89 +1,98 @@
 /** Says what happened in a single step. */
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
+import { isNonEmpty, type NonEmpty } from "../../lib/util/non_empty.ts";
 import type { MessageRow } from "../panels.ts";
-import type { TraceEvent } from "./trace_event.ts";
+import { parseEvent } from "./trace_event.ts";
 
 /** The text of a step without messages. */
-export const NOTHING = "No message is sent in this step.";
+export const NO_MESSAGE = "No message is sent in this step.";
 
-/** A message's type, ends and body. */
-type Named = Pick<MessageRow, "type" | "src" | "dest" | "body">;
+type Message = Pick<MessageRow, "type" | "src" | "dest" | "body">;
 
 /**
- * Returns a sentence.
+ * Describes a step by the event that has caused it.
  *
- * @param messageOf Returns a message by its number.
+ * @param lines The step's lines of the trace.
+ * @param getMessage Returns a message by its number.
  */
-export function stepText(
+export function describeStep(
   lines: readonly string[],
-  messageOf: (m: number) => Named | undefined,
+  getMessage: (m: number) => Message | undefined,
 ): string {
-  const events = lines.map((line): TraceEvent => JSON.parse(line));
-  const sent = events.flatMap(({ e, m }) =>
-    e === "send" ? messageOf(m!) ?? [] : []
-  );
-  for (const { e, m, node, kind } of events) {
-    const message = m === undefined ? undefined : messageOf(m);
-    if (e === "recv" && message) {
-      const lost = events.flatMap(({ e, m }) =>
-        e === "lost" ? messageOf(m!) ?? [] : []
-      );
-      return [
-        `${gotText(message)}${alsoText(sent, message)}.`,
-        ...lost.map(lostText),
-      ]
-        .join(" ");
+  const events = lines.map(parseEvent);
+  const listMessages = (kind: "send" | "lost") =>
+    events.flatMap((event) =>
+      event.e === kind ? getMessage(event.m) ?? [] : []
+    );
+  const sent = listMessages("send");
+
+  for (const event of events) {
+    switch (event.e) {
+      case "recv":
+      case "lost": {
+        const message = getMessage(event.m);
+        if (message === undefined) continue;
+        if (event.e === "lost") return describeLoss(message);
+        const losses = listMessages("lost").map(describeLoss);
+        return [describeArrival(message, sent), ...losses].join(" ");
+      }
+      case "start":
+        return `${event.node} starts.`;
+      case "fault":
+        return event.node === undefined
+          ? `A fault begins: ${event.kind}.`
+          : `A fault begins: ${event.kind} of ${event.node}.`;
+      case "heal":
+        return "A fault ends.";
     }
-    if (e === "lost" && message) return lostText(message);
-    if (e === "start") return `${node} starts.`;
-    if (e === "fault") return `A fault begins: ${kind}${ofText(node)}.`;
-    if (e === "heal") return "A fault ends.";
   }
   // No message has arrived, so only a timeout can have ended an operation.
-  const isLate = events.some(({ e }) => e === "complete");
-  if (isLate) return "A client has got no reply in time, and gives up.";
-  const timedOut = events.find(({ e, how }) => e === "end" && how === "reaped");
-  if (timedOut) return `A request of ${timedOut.node} times out.`;
-  const [first] = sent;
-  return first === undefined
-    ? NOTHING
-    : `${first.src} sends ${listText(sent)}.`;
+  if (events.some(({ e }) => e === "complete")) {
+    return "A client has got no reply in time, and gives up.";
+  }
+  const timeout = events.filter((event) => event.e === "end")
+    .find(({ how }) => how === "reaped");
+  if (timeout) return `A request of ${timeout.node} times out.`;
+  return isNonEmpty(sent)
+    ? `${sent[0].src} sends ${describeSent(sent)}.`
+    : NO_MESSAGE;
 }
 
-function lostText(message: Named): string {
-  return `${typeText(message)} from ${message.src} to ${message.dest} is lost.`;
-}
-
-function ofText(node: string | undefined): string {
-  return node === undefined ? "" : ` of ${node}`;
+function describeLoss(message: Message): string {
+  const { src, dest } = message;
+  return `${describeType(message)} from ${src} to ${dest} is lost.`;
 }
 
 /** Returns the type, with the answer if it is a vote. */
-function typeText({ type, body }: Named): string {
-  const isGranted = /"voteGranted":(true|false)/.exec(body)?.[1];
-  return isGranted ? `${type} (${isGranted === "true" ? "yes" : "no"})` : type;
+function describeType({ type, body }: Message): string {
+  const granted = /"voteGranted":(true|false)/.exec(body)?.[1];
+  return granted ? `${type} (${granted === "true" ? "yes" : "no"})` : type;
 }
 
-function gotText({ src, dest, ...message }: Named): string {
-  const type = typeText({ src, dest, ...message });
+/** Describes a message that arrives, and those that are sent in the same step. */
+function describeArrival(message: Message, sent: readonly Message[]): string {
+  const receipt = describeReceipt(message);
+  if (!isNonEmpty(sent)) return `${receipt}.`;
+  const [{ src }] = sent;
+  const sender = src === message.dest ? "" : `${src} `;
+  return `${receipt}, and ${sender}sends ${describeSent(sent)}.`;
+}
+
+/** The clients that set nodes up aren't in the picture, so they aren't named. */
+function describeReceipt(message: Message): string {
+  const { src, dest } = message;
+  const type = describeType(message);
   if (isSetUpClient(dest)) return `${type} of ${src} arrives`;
-  return `${dest} gets ${type}${isSetUpClient(src) ? "" : ` from ${src}`}`;
+  if (isSetUpClient(src)) return `${dest} gets ${type}`;
+  return `${dest} gets ${type} from ${src}`;
 }
 
-/** Adds what was sent in the same step. */
-function alsoText(sent: readonly Named[], { dest }: Named): string {
+/** Describes the first message, with all receivers that get its type from its sender. */
+function describeSent(sent: Readonly<NonEmpty<Message>>): string {
   const [first] = sent;
-  if (first === undefined) return "";
-  const who = first.src === dest ? "" : `${first.src} `;
-  return `, and ${who}sends ${listText(sent)}`;
-}
-
-/** Lists messages of one sender: the first type with its receivers. */
-function listText(sent: readonly Named[]): string {
-  const [first] = sent;
-  const { type, src } = first!;
-  const to = sent.filter((one) => one.type === type && one.src === src)
+  if (isSetUpClient(first.dest)) return describeType(first);
+  const receivers = sent
+    .filter(({ type, src }) => type === first.type && src === first.src)
     .map(({ dest }) => dest);
-  const text = typeText(first!);
-  return isSetUpClient(to[0]!) ? text : `${text} to ${to.join(", ")}`;
+  return `${describeType(first)} to ${receivers.join(", ")}`;
 }

@@ -1,32 +1,40 @@
 /** Finds the steps at which the buttons for single steps stop: events, or decisions of Raft. */
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
-import { hasDecided } from "./raft_step.ts";
+import { hasDecided } from "./raft_decision.ts";
 import type { ShownRun } from "./shown_run.ts";
 
 /** The maximum number of steps without an event that a single step passes over. */
-const MOST_SILENT = 100;
+const MAX_SILENT_STEPS = 100;
 /** The same for steps without a decision. */
-const MOST_UNDECIDED = 500;
+const MAX_UNDECIDED_STEPS = 500;
 
-/** Goes to the next event or decision. Returns the state one step before it. */
-export async function stepOn(
-  run: ShownRun,
-  isDecision: boolean,
-): Promise<Snapshot> {
+/** Goes to the next step that adds a line to the trace. */
+export async function stepToEvent(run: ShownRun): Promise<void> {
+  const { events } = run.state;
+  await stepUntil(run, (state) => state.events !== events, MAX_SILENT_STEPS);
+}
+
+/** Goes to the next decision. Returns the state one step before it. */
+export function stepToDecision(run: ShownRun): Promise<Snapshot> {
   const from = run.state;
-  const hasHappened = (to: Snapshot) =>
-    isDecision
-      ? hasDecided(from, to, run.playback.trace)
-      : to.events !== from.events;
-  const last = from.steps + (isDecision ? MOST_UNDECIDED : MOST_SILENT);
-  let before: Snapshot;
-  let state = from;
-  do {
+  const isGoal = (to: Snapshot) => hasDecided(from, to, run.playback.trace);
+  return stepUntil(run, isGoal, MAX_UNDECIDED_STEPS);
+}
+
+/** Takes at least one step. Returns the state before the last one. */
+async function stepUntil(
+  run: ShownRun,
+  isGoal: (state: Snapshot) => boolean,
+  maxSteps: number,
+): Promise<Snapshot> {
+  let before = run.state;
+  const lastStep = before.steps + maxSteps;
+  while (true) {
+    await run.goTo({ step: before.steps + 1 });
+    const { state } = run;
+    if (isGoal(state) || state.over || state.steps >= lastStep) return before;
     before = state;
-    await run.goTo({ step: state.steps + 1 });
-    state = run.state;
-  } while (!hasHappened(state) && !state.over && state.steps < last);
-  return before;
+  }
 }
 
 /** Returns the last step with an event before the current one. */
@@ -43,7 +51,7 @@ export async function decisionBefore(run: ShownRun): Promise<number> {
     return run.state;
   };
   const { steps } = run.state;
-  const first = Math.max(0, steps - MOST_UNDECIDED);
+  const first = Math.max(0, steps - MAX_UNDECIDED_STEPS);
   for (let step = steps - 1; step > first; step--) {
     const after = await stateAfter(step);
     const before = await stateAfter(step - 1);

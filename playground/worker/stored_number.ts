@@ -1,41 +1,36 @@
 /** Follows the number in a store, such as a counter that the nodes share. */
-import {
-  type AddressedBody,
-  Linker,
-} from "../../lib/testing/explain/messages/linker.ts";
+import { Linker } from "../../lib/testing/explain/messages/linker.ts";
 import type { Frame } from "../frame.ts";
-import { STORE, type TraceEvent } from "./trace_event.ts";
+import { isSharedStore, type SendEvent } from "./trace_event.ts";
 
-/** Reads the messages of a trace in order. */
+/**
+ * Records the confirmed writes to the main key: the first one that is changed with
+ * compare-and-set, or until then the first one that is written.
+ */
 export class StoredNumber {
-  readonly #writes = new Linker<TraceEvent>();
+  readonly #writes = new Linker<SendEvent>();
   readonly #values: { line: number; stored: Frame["stored"] }[] = [];
-  /** The store and the key that were written first with compare-and-set, or else at all. */
-  #first: { name: string; isCas: boolean } | undefined;
+  #main: { store: string; key: string; isCas: boolean } | undefined;
 
-  /** Reads a message that was sent. */
-  take(event: TraceEvent, line: number): void {
-    const { src, dest, body } = event;
-    const { type } = body!;
-    const isWrite = STORE.test(dest!) && (type === "write" || type === "cas");
-    const request = this.#writes.add(
-      event as AddressedBody,
-      isWrite ? event : undefined,
-    );
+  /** Reads the next message of the trace. */
+  add(message: SendEvent, line: number): void {
+    const { src: store, dest, body: { type } } = message;
+    const isWrite = isSharedStore(dest) && (type === "write" || type === "cas");
+    const request = this.#writes.add(message, isWrite ? message : undefined);
     if (request === undefined || type === "error") return;
-    const { key, to, value = to } = request.body!;
-    const name = `${src} ${JSON.stringify(key)}`;
-    const isCas = type === "cas_ok";
+    const { key, to, value = to } = request.body;
     if (typeof value !== "number" || typeof key !== "string") return;
-    if (this.#first === undefined || isCas && !this.#first.isCas) {
-      this.#first = { name, isCas };
+    const isCas = type === "cas_ok";
+    if (this.#main === undefined || isCas && !this.#main.isCas) {
+      this.#main = { store, key, isCas };
     }
-    if (this.#first.name !== name) return;
-    this.#values.push({ line, stored: { store: src!, key, value } });
+    if (this.#main.store === store && this.#main.key === key) {
+      this.#values.push({ line, stored: { store, key, value } });
+    }
   }
 
   /** Returns the number after the first lines of the trace. */
-  after(lines: number): Frame["stored"] {
-    return this.#values.findLast(({ line }) => line < lines)?.stored;
+  after(lineCount: number): Frame["stored"] {
+    return this.#values.findLast(({ line }) => line < lineCount)?.stored;
   }
 }

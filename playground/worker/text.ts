@@ -1,6 +1,4 @@
-/** Texts of a limited length. */
-
-/** Shortens a text. */
-export function beginningOf(text: string, most: number): string {
-  return text.length > most ? text.slice(0, most) + "…" : text;
+/** Truncates a text to `maxLength` characters, and marks a cut with an ellipsis. */
+export function truncate(text: string, maxLength: number): string {
+  return text.length > maxLength ? text.slice(0, maxLength) + "…" : text;
 }

@@ -1,11 +1,53 @@
-/** The lines of a trace. */
+/** The lines of a trace, as far as the worker reads them. */
+import type { TracedBody } from "../../lib/testing/trace/event.ts";
 
 export type { TraceEvent } from "../../lib/testing/trace/event.ts";
 
-/** A service with keys that all nodes share. */
-export const STORE = /^(?:lin|seq|lww)-kv$/;
+/** A message was sent. */
+export interface SendEvent {
+  t: number;
+  e: "send";
+  /** The message's number, which links it to its "recv" or "lost" event. */
+  m: number;
+  src: string;
+  dest: string;
+  body: TracedBody;
+}
 
-/** Gives Raft's trial votes a type of their own in a trace line. */
+/** A fault has begun. */
+export interface FaultEvent {
+  t: number;
+  e: "fault";
+  /** The fault's number, which links it to its "heal" event. */
+  fault: number;
+  kind: string;
+  /** Absent for faults of the network. */
+  node?: string;
+}
+
+/** An event with the fields that its kind always has. Readers skip other kinds. */
+export type KnownEvent =
+  | SendEvent
+  | FaultEvent
+  | { t: number; e: "recv"; m: number; garbled?: boolean }
+  | { t: number; e: "lost"; m: number; why?: string }
+  | { t: number; e: "rpc"; node: string; id: number }
+  | { t: number; e: "end"; node: string; id: number; how: string }
+  | { t: number; e: "start"; node: string }
+  | { t: number; e: "heal"; fault: number }
+  | { t: number; e: "complete" };
+
+/** Parses a line of a trace. */
+export function parseEvent(line: string): KnownEvent {
+  return JSON.parse(line);
+}
+
+/** Whether an id names one of the key-value stores that all nodes share. */
+export function isSharedStore(id: string): boolean {
+  return /^(?:lin|seq|lww)-kv$/.test(id);
+}
+
+/** Renames Raft's pre-votes in a trace line, which otherwise have the type of real votes. */
 export function withPreVote(line: string): string {
   return line.replace(
     /"requestVote(Reply)?"(?=,"preVote":true)/,

@@ -6,7 +6,7 @@ import {
   type Violation,
 } from "../../lib/testing/sim/mod.ts";
 import type { Verdict } from "../frame.ts";
-import { titleOf } from "./result.ts";
+import { summarizeProblem } from "./headline.ts";
 
 /** The names of the outcomes in the page. */
 const OUTCOMES = {
@@ -16,41 +16,43 @@ const OUTCOMES = {
 } as const;
 
 /** Returns the violations, the results of the workload's checker, and the invariants. */
-export function verdictsOf(
+export function listVerdicts(
   violations: readonly Violation[],
   findings: readonly Finding[],
   history: readonly HistoryEntry[],
 ): Verdict[] {
   // Keep the first violation of each check. Others may follow from it.
-  const broken = new Map(
-    violations.toReversed().map((one) => [one.check, one]),
+  const byCheck = new Map(
+    violations.toReversed().map((violation) => [violation.check, violation]),
   );
-  const invariants = Object.entries(INVARIANTS).map(([name, text]): Verdict => {
-    const how = broken.get(name)?.text;
-    broken.delete(name);
+  const invariants = Object.entries(INVARIANTS).map(([name, rule]): Verdict => {
+    const violation = byCheck.get(name);
+    const text = violation?.text ?? rule;
     return {
       name,
       isOwn: false,
-      outcome: how === undefined ? "holds" : "broken",
-      text: how ?? text,
-      said: (how ?? text).replaceAll("`", ""),
+      outcome: violation ? "broken" : "holds",
+      text,
+      said: text.replaceAll("`", ""),
     };
   });
-  const others = [...broken].map(([name, violation]): Verdict => ({
-    name,
-    isOwn: true,
-    outcome: "broken",
-    text: violation.text,
-    said: titleOf(violation, history).join(": "),
-  }));
+  const violated = [...byCheck.values()]
+    .filter(({ check }) => !Object.hasOwn(INVARIANTS, check))
+    .map((violation): Verdict => ({
+      name: violation.check,
+      isOwn: true,
+      outcome: "broken",
+      text: violation.text,
+      said: summarizeProblem(violation, history),
+    }));
   const checked = findings
-    .filter(({ check }) => !broken.has(check))
+    .filter(({ check }) => !violated.some(({ name }) => name === check))
     .map((finding): Verdict => ({
       name: finding.check,
       isOwn: true,
       outcome: OUTCOMES[finding.outcome],
       text: finding.text,
-      said: titleOf(finding, history).join(": "),
+      said: summarizeProblem(finding, history),
     }));
-  return [...others, ...checked, ...invariants];
+  return [...violated, ...checked, ...invariants];
 }

@@ -1,38 +1,39 @@
 /** The entry point of the simulation worker. */
+import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Failure } from "../failure.ts";
 import type { Asked, Told } from "../protocol.ts";
+import { CodeFailure } from "./code_failure.ts";
 import { lockDown } from "./lockdown.ts";
-import { CodeFailure } from "./own_node.ts";
 import { SimulatedSession } from "./session.ts";
 
-const tell = (globalThis.postMessage as (told: Told) => void).bind(globalThis);
+// `lockDown` removes the global, so that the user's code can't talk to the page.
+const tell: (told: Told) => void = globalThis.postMessage.bind(globalThis);
 const session = new SimulatedSession(() => tell({ alive: true }));
 
-globalThis.addEventListener("message", async (event) => {
-  const { id, name, args } = (event as MessageEvent<Asked>).data;
+globalThis.addEventListener("message", async (event: MessageEvent<Asked>) => {
+  const { id, name, args } = event.data;
   try {
-    const does = session[name] as (...args: unknown[]) => Promise<unknown>;
-    tell({ id, result: await does.apply(session, args) });
+    tell({ id, result: await Reflect.apply(session[name], session, args) });
   } catch (error) {
-    tell({ id, error: failureOf(error) });
+    tell({ id, error: toFailure(error) });
   }
 });
 
 // An error in a callback of the user's code would end the worker.
 globalThis.addEventListener("error", (event) => {
   event.preventDefault();
-  session.rejected((event as ErrorEvent).error);
+  session.rejected(event.error);
 });
 
 // The user's code may forget to handle a failed request.
 globalThis.addEventListener("unhandledrejection", (event) => {
   event.preventDefault();
-  session.rejected((event as PromiseRejectionEvent).reason);
+  session.rejected(event.reason);
 });
 
-function failureOf(error: unknown): Failure {
+function toFailure(error: unknown): Failure {
   if (error instanceof CodeFailure) return error.failure;
-  return { message: error instanceof Error ? error.message : String(error) };
+  return { message: errorMessage(error) };
 }
 
 lockDown();

@@ -2,13 +2,13 @@
 import type { Facts } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Failure } from "../failure.ts";
-import { handlersIn } from "./own_handlers.ts";
+import { lineAt, listHandlers } from "./script_lines.ts";
 
-/** Reads a field: `body.name`, `body: { name }` or `{ name } = body`. */
-const READS =
+/** Reads fields: `body.name`, `body: { a, b: renamed }` or `{ a, b } = request.body`. */
+const FIELD_READ =
   /\bbody\.(\w+)|\bbody:\s*\{([\w\s,:]*)\}|\{([\w\s,:]*)\}\s*=\s*(?:\w+\.)?body\b(?!\.)/g;
 /** The fields that Maelstrom's protocol itself defines. */
-const COMMON = ["type", "msg_id", "in_reply_to"];
+const PROTOCOL_FIELDS = ["type", "msg_id", "in_reply_to"];
 
 /** Whether a missing value can have caused a problem: JSON writes it as `null`, or leaves it out. */
 export function lacksValue({ kind, keys = [], values = [] }: Facts): boolean {
@@ -16,42 +16,54 @@ export function lacksValue({ kind, keys = [], values = [] }: Facts): boolean {
     values.flat(2).some((value) => value == null);
 }
 
-/** Whether the engine's or the user's error mentions such a value. */
-export function mentionsNothing({ message }: Failure): boolean {
+/** Whether an error's message mentions `null`, `undefined` or `NaN`. */
+export function mentionsMissingValue({ message }: Failure): boolean {
   return /\b(?:null|undefined|NaN)\b/.test(message);
 }
 
 /**
- * Returns the first such field as an error.
+ * Reports the first field that a handler reads, but has never been sent.
  *
  * @param fields The names of the fields that nodes have been sent, by the type of the message.
  */
-export function wrongFieldIn(
+export function findWrongField(
   fields: ReadonlyMap<string, ReadonlySet<string>>,
   script: string,
 ): Failure | undefined {
-  const all = [...fields.values()].flatMap((names) => [...names]);
-  for (const { type, line, code } of handlersIn(script)) {
-    const own = [...fields.get(type) ?? []];
-    if (own.length === 0) continue; // it has not run
-    // Replies have bodies, too.
-    const known = [...COMMON, ...code.includes(".rpc(") ? all : own];
-    for (const { 1: one, 2: inner, 3: taken, index } of code.matchAll(READS)) {
-      const name = (one ?? inner ?? taken!).split(",")
-        .map((part) => part.split(":")[0]!.trim())
-        .find((name) => name !== "" && !known.includes(name));
-      if (name === undefined) continue;
-      const others = own.filter((name) => !COMMON.includes(name))
-        .map((name) => `body.${name}`);
-      return {
-        message: `body.${name} is undefined: "${type}" ${
-          others.length === 0
-            ? "has no fields"
-            : `only has ${joinWithAnd(others)}`
-        }`,
-        line: line + code.slice(0, index).split("\n").length - 1,
-      };
-    }
+  const allFields = [...fields.values()].flatMap((names) => [...names]);
+  for (const { type, line, code } of listHandlers(script)) {
+    const ownFields = [...fields.get(type) ?? []];
+    if (ownFields.length === 0) continue; // it has not run
+    // In a handler that sends requests, `body` may be that of a reply.
+    const sent = code.includes(".rpc(") ? allFields : ownFields;
+    const wrong = listFieldReads(code).find(({ name }) =>
+      !PROTOCOL_FIELDS.includes(name) && !sent.includes(name)
+    );
+    if (wrong === undefined) continue;
+    const contents = describeFields(ownFields);
+    return {
+      message: `body.${wrong.name} is undefined: "${type}" ${contents}`,
+      line: line + lineAt(code, wrong.index) - 1,
+    };
   }
   return undefined;
+}
+
+function listFieldReads(code: string): { name: string; index: number }[] {
+  return [...code.matchAll(FIELD_READ)].flatMap((match) => {
+    // Only one of the groups has matched.
+    const list = match.slice(1).join("");
+    return list.split(",")
+      .map((part) => part.replace(/:.*/s, "").trim())
+      .filter((name) => name !== "")
+      .map((name) => ({ name, index: match.index }));
+  });
+}
+
+function describeFields(fields: readonly string[]): string {
+  const names = fields.filter((name) => !PROTOCOL_FIELDS.includes(name))
+    .map((name) => `body.${name}`);
+  return names.length === 0
+    ? "has no fields"
+    : `only has ${joinWithAnd(names)}`;
 }

@@ -1,30 +1,33 @@
 /** Finds a name after `node.` that nodes don't have. */
 import { Node } from "../../lib/mod.ts";
 import type { Failure } from "../failure.ts";
+import { lineAt } from "./script_lines.ts";
 
-/** Reads a member of the node, outside comments. */
-const MEMBER = /\/\/.*|\/\*[^]*?\*\/|(?<![\w.$"'`/])node\.(\w+)/g;
-/** The members that people look for, by the names that other libraries have for them. */
-const MEANT: readonly (readonly [RegExp, string])[] = [
+/** Matches `node.name`, and captures the name. It also matches comments, so as to skip them. */
+const MEMBER_OR_COMMENT = /\/\/.*|\/\*[^]*?\*\/|(?<![\w.$"'`/])node\.(\w+)/g;
+/** The names that other libraries use, and Gyre's names for the same members. */
+const CORRECTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:id|name|node_?id)$/i, "nodeId"],
   [/^(?:ids|nodes|peers|node_?ids)$/i, "nodeIds"],
   [/^handle/i, "on"],
   [/rpc$|^request$/i, "rpc"],
 ];
 
-/** Returns the first one as an error. */
-export function wrongMemberIn(script: string): Failure | undefined {
-  for (const { 1: name, index } of script.matchAll(MEMBER)) {
+/** Reports the first unknown member for which Gyre has another name. */
+export function findWrongMember(script: string): Failure | undefined {
+  for (const { 1: name, index } of script.matchAll(MEMBER_OR_COMMENT)) {
     if (name === undefined || name in Node.prototype) continue;
-    const meant = MEANT.find(([pattern]) => pattern.test(name))?.[1];
-    const isOwn = new RegExp(`\\.${name}\\s*(?:\\?\\?|\\|\\|)?=[^=]`).test(
-      script,
-    );
-    if (meant === undefined || isOwn) continue;
+    const meant = CORRECTIONS.find(([pattern]) => pattern.test(name))?.[1];
+    if (meant === undefined || isAssigned(name, script)) continue;
     return {
       message: `There is no node.${name}. Do you mean node.${meant}?`,
-      line: script.slice(0, index).split("\n").length,
+      line: lineAt(script, index),
     };
   }
   return undefined;
+}
+
+/** Whether the code sets a member itself, with `=`, `??=` or `||=`. */
+function isAssigned(name: string, script: string): boolean {
+  return new RegExp(`\\.${name}\\s*(?:\\?\\?|\\|\\|)?=[^=]`).test(script);
 }

@@ -1,19 +1,19 @@
 /** The output of the user's code in the playground. */
 import { assert, assertEquals } from "@std/assert";
 import { OwnConsole } from "../../playground/worker/own_console.ts";
-import { textOf } from "../../playground/worker/own_values.ts";
+import { formatLogged } from "../../playground/worker/own_values.ts";
 
 Deno.test('the console names a node after "init", also if its start was repeated before', () => {
   const output = new OwnConsole();
   output.now = () => ({ step: 1, atMs: 25 });
   const nodes = () => output.until(1).map(({ node }) => node);
-  output.of(() => undefined).log("hello");
-  output.finished(1);
+  output.createConsole(() => undefined).log("hello");
+  output.markComplete(1);
   assertEquals(nodes(), [undefined]);
   const ids: string[] = [];
-  output.of(() => ids[0]).log("hello");
+  output.createConsole(() => ids[0]).log("hello");
   ids.push("n0");
-  output.finished(2);
+  output.markComplete(2);
   assertEquals(nodes(), ["n0"]);
 });
 
@@ -53,18 +53,18 @@ Deno.test("the console shows values like code, also those that JSON lacks", () =
         },
       }, "[object Object]"],
     ]
-  ) assertEquals(textOf(value, 2000), text);
+  ) assertEquals(formatLogged(value, 2000), text);
 });
 
 Deno.test("the console leaves out the rest of a long value", () => {
-  assertEquals(textOf([1, 2, 3, 4, 5], 10), "[1, 2, 3, …]");
+  assertEquals(formatLogged([1, 2, 3, 4, 5], 10), "[1, 2, 3, …]");
   assertEquals(
-    textOf({ one: 1, two: 2, three: 3 }, 12),
+    formatLogged({ one: 1, two: 2, three: 3 }, 12),
     "{ one: 1, two: 2, … }",
   );
-  assert(textOf(["x".repeat(10_000)], 100).length < 110);
+  assert(formatLogged(["x".repeat(10_000)], 100).length < 110);
   const output = new OwnConsole();
   output.now = () => ({ step: 1, atMs: 25 });
-  output.of(() => "n0").log("x".repeat(10_000), "y");
+  output.createConsole(() => "n0").log("x".repeat(10_000), "y");
   assertEquals(output.until(1)[0]!.text.length, 2000);
 });

@@ -10,7 +10,7 @@ import {
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { wordsOf } from "../../playground/linked.ts";
 import { runOf } from "../../playground/runs.ts";
-import { brokenOf } from "../../playground/worker/result.ts";
+import { describeViolation } from "../../playground/worker/violation.ts";
 import { tellOnce } from "../fixtures/verdicts/variant.ts";
 
 /** Describes the first violation of a run, or the first of a check. */
@@ -30,7 +30,7 @@ async function brokenIn(
   const causes = found.node
     ? []
     : explain({ findings: [found], history, trace });
-  const broken = brokenOf(found, history, causes);
+  const broken = describeViolation(found, history, causes);
   return { ...broken, text: broken.details.map(wordsOf).join(""), trace };
 }
 

@@ -2,26 +2,29 @@
 import { assertEquals } from "@std/assert";
 import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import { runOf } from "../../playground/runs.ts";
 import { LoopDetector } from "../../playground/worker/loop_detector.ts";
 import { explainSet } from "../../playground/worker/lost_set.ts";
 
 import {
   explainTimeout,
+  findSilentHandler,
+  findUnhandledMessage,
   placeHandler,
-  requestLine,
-  silentIn,
   timeoutsMatter,
-  unheardIn,
-} from "../../playground/worker/own_handlers.ts";
+} from "../../playground/worker/handler_errors.ts";
 import {
+  findWrongField,
   lacksValue,
-  wrongFieldIn,
 } from "../../playground/worker/wrong_field.ts";
-import { wrongMemberIn } from "../../playground/worker/wrong_member.ts";
+import { findOnlyCall } from "../../playground/worker/script_lines.ts";
+import { findWrongMember } from "../../playground/worker/wrong_member.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
-  const { workload } = toSimulationOptions(runOf("broadcast"));
+  const workload = resolveWorkload(
+    toSimulationOptions(runOf("broadcast")).workload!,
+  );
   const entry = (
     type: string,
     atMs: number,
@@ -42,7 +45,7 @@ Deno.test("a handler that returned nothing is reported at its line, with the rep
   const script =
     `node.on("read", f);\nnode.on('broadcast', f);\nnode.on("read", g);`;
   const fixAt = (nowMs: number, code = script, entries = log) => {
-    const found = silentIn(entries, nowMs, code, workload);
+    const found = findSilentHandler(entries, nowMs, code, workload);
     return found && [found.message.split(". ")[1], found.line, found.atMs];
   };
   assertEquals(fixAt(19), undefined);
@@ -105,14 +108,17 @@ Deno.test("a handler is blamed for a timeout only if it has returned nothing, an
 
 Deno.test("a message without a handler is named, unless handlers may be added for computed types", () => {
   const script = 'node.on("gossip", f);\nnode.rpc("n1", {});';
-  assertEquals(unheardIn(["gossip"], script), undefined);
+  assertEquals(findUnhandledMessage(["gossip"], script), undefined);
   assertEquals(
-    unheardIn(["gossip", "gosip"], script)?.message.slice(0, 29),
+    findUnhandledMessage(["gossip", "gosip"], script)?.message.slice(0, 29),
     'Nodes send each other "gosip"',
   );
-  assertEquals(unheardIn(["gosip"], `${script}\nnode.on(type, f);`), undefined);
-  assertEquals(requestLine(script), 2);
-  assertEquals(requestLine(`${script}\n${script}`), undefined);
+  assertEquals(
+    findUnhandledMessage(["gosip"], `${script}\nnode.on(type, f);`),
+    undefined,
+  );
+  assertEquals(findOnlyCall("rpc", script), 2);
+  assertEquals(findOnlyCall("rpc", `${script}\n${script}`), undefined);
 });
 
 Deno.test("a wrong field is named at its line, but only if a value is missing somewhere", () => {
@@ -121,7 +127,7 @@ Deno.test("a wrong field is named at its line, but only if a value is missing so
     ["read_ok", new Set(["type", "value"])],
   ]);
   const find = (handler: string) =>
-    wrongFieldIn(fields, `\nnode.on(${handler});\nf(body.other);`);
+    findWrongField(fields, `\nnode.on(${handler});\nf(body.other);`);
   assertEquals(
     [[null], [[3, null]], [3]].map((values) => lacksValue({ values })),
     [true, true, false],
@@ -173,7 +179,7 @@ Deno.test("a message that goes round is reported, but not retries or changing on
 });
 
 Deno.test("a name of another library after `node.` is corrected, unless the code sets it", () => {
-  assertEquals(wrongMemberIn("// node.peers\nconst me = node.id;"), {
+  assertEquals(findWrongMember("// node.peers\nconst me = node.id;"), {
     message: "There is no node.id. Do you mean node.nodeId?",
     line: 2,
   });
@@ -183,5 +189,5 @@ Deno.test("a name of another library after `node.` is corrected, unless the code
       "node.id = 1; f(node.id)",
       "tree.node.id",
     ]
-  ) assertEquals(wrongMemberIn(script), undefined, script);
+  ) assertEquals(findWrongMember(script), undefined, script);
 });

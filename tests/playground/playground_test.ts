@@ -47,14 +47,14 @@ import {
 } from "../../playground/views/links.ts";
 import { newValue, requestsOf } from "../../playground/views/requests.ts";
 import { extended } from "../../playground/worker/extended.ts";
-import { frameOf } from "../../playground/worker/frame_of.ts";
+import { createFrame } from "../../playground/worker/frame_of.ts";
 import { OwnConsole } from "../../playground/worker/own_console.ts";
 import { Recorder } from "../../playground/worker/recorder.ts";
-import { missingKeyIn } from "../../playground/worker/missing_key.ts";
+import { findMissingKey } from "../../playground/worker/missing_key.ts";
 import { remarkOn } from "../../playground/worker/remark.ts";
 import { SimulatedSession } from "../../playground/worker/session.ts";
 import { ShownRun } from "../../playground/worker/shown_run.ts";
-import { stepText } from "../../playground/worker/step_text.ts";
+import { describeStep } from "../../playground/worker/step_text.ts";
 import { everyNth } from "../support/form.ts";
 
 const options = {
@@ -70,7 +70,7 @@ const options = {
 
 function frame(playback: Playback, sinceMs: number = 0) {
   const beside = { sinceMs, endMs: 0, services: [], clients: [], lost: [] };
-  return frameOf(playback.simulation.snapshot(), beside);
+  return createFrame(playback.simulation.snapshot(), beside);
 }
 
 Deno.test("frame: pending RPCs are sorted by deadline, in simulated time", async () => {
@@ -1102,7 +1102,7 @@ Deno.test("a dropped message is in the frames of its moment, also after going th
     [m, src, dest, 0.5],
   ]);
   const body = { type: "hello", body: "{}" };
-  const text = stepText(
+  const text = describeStep(
     [{ e: "recv", m: 1 }, { e: "send", m: 2 }, { e: "lost", m: 2 }]
       .map((one) => JSON.stringify(one)),
     (m) => ({ ...body, src: `n${m}`, dest: `n${m + 1}` }),
@@ -1167,7 +1167,7 @@ Deno.test("layout: a client's messages to another node don't pass behind its own
 Deno.test("the console says when it leaves out lines", () => {
   const output = new OwnConsole();
   output.now = () => ({ step: 1, atMs: 1 });
-  const { log } = output.of(() => "n0");
+  const { log } = output.createConsole(() => "n0");
   for (let i = 0; i < 20_005; i++) log(i);
   const lines = output.until(1);
   assertEquals(lines.length, 20_001);
@@ -1260,7 +1260,8 @@ Deno.test("a node that asks for a missing key again and again is reported", () =
   const error = { type: "error", code: 20 };
   const all: string[] = Array(100).fill(reply(error));
   const reported = (trace: string[], asksForKeys = false) =>
-    missingKeyIn(trace, asksForKeys, "")?.message.split(" that")[0];
+    findMissingKey(trace, "", { clientsChooseKeys: asksForKeys })?.message
+      .split(" that")[0];
   const text = "seq-kv says again and again";
   assertEquals(reported(all), text);
   assertEquals(reported(all.slice(1)), undefined);
@@ -1276,15 +1277,17 @@ Deno.test("a node that asks for a missing key again and again is reported", () =
   assertEquals(reported(passedOn.slice(2)), undefined);
 
   const script = "const kv = f();\nkv.update(key, () => {});";
-  const { message, line } = missingKeyIn(all, false, script)!;
+  const { message, line } = findMissingKey(all, script, {
+    clientsChooseKeys: false,
+  })!;
   assert(message.endsWith("The function of update must return the new value"));
   assertEquals(line, 2);
 
   const cas = reply({ type: "cas" }, "n0", "seq-kv");
-  const found = missingKeyIn(
+  const found = findMissingKey(
     [cas, ...all],
-    false,
     "kv.readOr(k, 0);\nkv.cas(k, 0, 1);",
+    { clientsChooseKeys: false },
   );
   assert(
     found!.message.includes("kv.cas never does: call kv.createIfNotExists"),

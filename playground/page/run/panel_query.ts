@@ -1,23 +1,24 @@
 /** The data that the worker prepares for the open tab of the panel. */
-import type { PanelQuery } from "../panels.ts";
-import { diagramClients, diagramWidth, filter, tab } from "./model.ts";
+import type { PanelQuery } from "../../panels.ts";
+import { diagramClients, diagramWidth, filter, tab } from "../model.ts";
 
 /** The number of events in the diagram. */
 const DIAGRAM_EVENTS = 120;
 
 /** Returns the visible parts of the panels. */
-export function wanted(): PanelQuery {
-  return {
+export function createPanelQuery(): PanelQuery {
+  const query: PanelQuery = {
     messages: tab.value === "messages" ? filter.value : undefined,
     log: tab.value === "log" || tab.value === "code",
     logs: tab.value === "logs",
     chart: tab.value === "nodes",
-    ...tab.value === "diagram" && {
-      drawing: {
-        most: DIAGRAM_EVENTS,
-        width: diagramWidth.value,
-        clients: diagramClients.value,
-      },
-    },
   };
+  if (tab.value === "diagram") {
+    query.drawing = {
+      most: DIAGRAM_EVENTS,
+      width: diagramWidth.value,
+      clients: diagramClients.value,
+    };
+  }
+  return query;
 }

@@ -1,0 +1,71 @@
+/**
+ * The end of a link, which says what the page shows of the run: `@1500..0.25..2..1..830`
+ * has the time in ms, the speed, the number of the tab, the sum of the flags, and the
+ * number of steps. Zeros at the end are left out. Readers of runs skip this part.
+ */
+import { type PanelTab, SPEEDS } from "./model.ts";
+
+const VIEW = /@([\d.]*)$/;
+const SEPARATOR = "..";
+const FLAGS = { isClosed: 1, hasClients: 2, isBroken: 4 };
+/** The tabs by their numbers in links. */
+const TABS: readonly PanelTab[] = [
+  "nodes",
+  "messages",
+  "diagram",
+  "logs",
+  "log",
+  "code",
+];
+/** Stands for full speed, because a link can't contain `Infinity`. */
+const FULL_SPEED = 0;
+
+/** The view in a link. */
+export interface LinkView {
+  /** The time to show, in ms. */
+  atMs: number | undefined;
+  /** The number of steps if more of them follow at that time, or else `Infinity`. */
+  step: number;
+  speed: number | undefined;
+  tab: PanelTab | undefined;
+  /** Whether the lesson of the run stays closed. */
+  isClosed: boolean;
+  /** Whether the diagram contains clients. */
+  hasClients: boolean;
+  /** Whether the page shows the notice about a violation, at its time or at its cause. */
+  isBroken: boolean;
+}
+
+/** Reads the view at the end of a link. A speed or tab that the page doesn't have is `undefined`. */
+export function parseLinkView(link: string): LinkView {
+  const [, text = ""] = VIEW.exec(link) ?? [];
+  const [atMs, speed, tab = 0, flags = 0, step = Infinity] = text
+    .split(SEPARATOR)
+    .map((number) => number === "" ? undefined : parseFloat(number));
+  const wantedSpeed = speed === FULL_SPEED ? Infinity : speed;
+  return {
+    atMs,
+    step,
+    speed: SPEEDS.find((offered) => offered === wantedSpeed),
+    tab: TABS[tab],
+    isClosed: (flags & FLAGS.isClosed) !== 0,
+    hasClients: (flags & FLAGS.hasClients) !== 0,
+    isBroken: (flags & FLAGS.isBroken) !== 0,
+  };
+}
+
+/** Returns the end of a link, from the `@`. */
+export function formatLinkView(
+  view: LinkView & { atMs: number; speed: number; tab: PanelTab },
+): string {
+  const roundedMs = Math.round(view.atMs * 1000) / 1000; // to the simulator's µs
+  const time = roundedMs > 0 ? roundedMs : "";
+  const speed = view.speed === Infinity ? FULL_SPEED : view.speed;
+  const flags = (view.isClosed ? FLAGS.isClosed : 0) +
+    (view.hasClients ? FLAGS.hasClients : 0) +
+    (view.isBroken ? FLAGS.isBroken : 0);
+  const step = view.step === Infinity ? 0 : view.step;
+  const optional = [TABS.indexOf(view.tab), flags, step];
+  while (optional.at(-1) === 0) optional.pop();
+  return `@${[time, speed, ...optional].join(SEPARATOR)}`;
+}

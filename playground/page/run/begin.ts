@@ -1,0 +1,43 @@
+/** Replaces the run with another one. */
+import type { LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { Frame } from "../../frame.ts";
+import type { Point } from "../../protocol.ts";
+import { isReplicated, withoutInterventions } from "../../runs.ts";
+import {
+  codeError,
+  details,
+  earlier,
+  filter,
+  frame,
+  interventions,
+  panels,
+  playing,
+  recipe,
+  selected,
+  settings,
+  tab,
+} from "../model.ts";
+import { load } from "./frames.ts";
+
+/** Starts another run, paused. Returns its first frame, unless it fails or is replaced. */
+export async function begin(
+  next: LinkedRun,
+  to: Point = { step: 0 },
+): Promise<Frame | undefined> {
+  playing.value = false;
+  if (next.workload !== recipe.value.workload) filter.value = "";
+  recipe.value = withoutInterventions(next);
+  settings.value = recipe.value;
+  interventions.value = [];
+  earlier.value = [];
+  selected.value = undefined;
+  details.value = undefined;
+  panels.value = undefined;
+  frame.value = undefined;
+  if (!isReplicated(next) && tab.value === "logs") tab.value = "nodes";
+  const { interventions: changes = [] } = next.options;
+  const first = await load(to, { changes, isLink: "atMs" in to });
+  // Once the code is right, the next run repeats them.
+  if (codeError.value !== undefined) interventions.value = changes;
+  return first;
+}

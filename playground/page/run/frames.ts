@@ -1,0 +1,195 @@
+/** Gets frames from the worker and shows them: loading, seeking, and recovering from failures. */
+import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
+import type { Frame } from "../../frame.ts";
+import type { Point } from "../../protocol.ts";
+import { compile } from "../editor_module.ts";
+import { withInterventions, writeAddress, writeAddressSoon } from "../links.ts";
+import {
+  busy,
+  codeError,
+  frame,
+  interventions,
+  isHeld,
+  ms,
+  notice,
+  playing,
+  reachedMs,
+  recipe,
+  soughtMs,
+  violations,
+} from "../model.ts";
+import { ReplacedError, SessionError, StuckError } from "../remote.ts";
+import { remote, replaceRun, trackRun } from "./connection.ts";
+import { display, type Urgency } from "./display.ts";
+import { endNotice, showCodeError, showViolationHere } from "./notices.ts";
+import { PanelUpdater } from "./panel_updater.ts";
+
+export const panelUpdater: PanelUpdater = new PanelUpdater({
+  pause,
+  seek,
+  showWhenReady,
+  showFailure,
+});
+
+/** The first frame of the latest run that was loaded. Recorded runs are there without loading. */
+let loading: Promise<Frame | undefined> | undefined;
+/** The point to go to when the worker has finished the current seek. */
+let nextTarget: Point | undefined;
+let seeking: Promise<void> | undefined;
+
+/**
+ * Updates the panels.
+ *
+ * @param mayBeLong Whether the workload's checker may run even if it takes long.
+ */
+export function refreshPanels(mayBeLong = false): Promise<void> {
+  return panelUpdater.refresh({ mayBeLong });
+}
+
+/** Shows a frame, and lets the panels and the address follow. */
+export function show(next: Frame, urgency: Urgency = "now"): void {
+  // A frame that arrives after a pause is the last one for a while.
+  const isUrgent = urgency === "now" || !playing.value;
+  display(next, isUrgent ? "now" : "soon");
+  const isDue = panelUpdater.isDue || next.hasError || !playing.value;
+  if (isUrgent || isDue) refreshPanels();
+  if (isDue) writeAddressSoon(interventions.value);
+}
+
+/** Shows a frame or its error, unless another run has started meanwhile. Returns the frame if it is shown. */
+export async function showWhenReady(
+  promise: Promise<Frame>,
+  urgency: Urgency = "now",
+): Promise<Frame | undefined> {
+  const isCurrent = trackRun();
+  try {
+    const next = await promise;
+    if (!isCurrent()) return undefined;
+    show(next, urgency);
+    return next;
+  } catch (error) {
+    if (!isCurrent()) return undefined;
+    await showFailure(error);
+    refreshPanels(); // with the console's lines before the error
+    return undefined;
+  }
+}
+
+/** Pauses, and shows an error of the worker. Any other error is thrown again. */
+export async function showFailure(error: unknown): Promise<void> {
+  playing.value = false;
+  busy.value = false;
+  if (error instanceof StuckError) return await recover();
+  if (!(error instanceof SessionError)) throw error;
+  const { message, line, column, printed } = error;
+  if (recipe.value.source === undefined) {
+    notice.value = { tone: "bad", text: message };
+  } else showCodeError({ message, line, column, printed });
+}
+
+/** Starts the run again in a new worker, shortly before the point where the last one got stuck. */
+async function recover(): Promise<void> {
+  const last = frame.value;
+  const text = last === undefined
+    ? "The code doesn't end. Is there an endless loop?"
+    : `The run got stuck after ${ms(last.nowMs)}. Is there an endless loop?`;
+  if (last !== undefined) await load({ step: last.step });
+  codeError.value = { message: text };
+  notice.value = { tone: "bad", text };
+}
+
+/**
+ * Waits until the run has loaded, so that a later call applies to it and not to the
+ * one before.
+ *
+ * @returns Whether there is a run.
+ */
+export async function isLoaded(): Promise<boolean> {
+  await loading;
+  return loading === undefined || frame.value !== undefined;
+}
+
+/** Options of {@linkcode load}. */
+export interface LoadOptions {
+  /** Other interventions. They are shown once the worker has accepted them. */
+  changes?: readonly Intervention[];
+  /** Whether the run is opened at the time in its link. */
+  isLink?: boolean;
+}
+
+/** Starts the run again, and goes to a point of it. Returns its frame, unless it fails or is replaced. */
+export async function load(
+  to: Point,
+  { changes = interventions.value, isLink }: LoadOptions = {},
+): Promise<Frame | undefined> {
+  replaceRun();
+  const isCurrent = trackRun();
+  // The worker would first finish its work for the run before, which can take long.
+  if (busy.value || remote.isBusy) remote.end(new ReplacedError());
+  busy.value = true;
+  soughtMs.value = "atMs" in to && to.atMs > 0 ? to.atMs : undefined;
+  codeError.value = undefined;
+  notice.value = undefined;
+  violations.value = [];
+  reachedMs.value = 0;
+  panelUpdater.forgetError();
+  loading = showWhenReady(loadInWorker(withInterventions(changes), to));
+  const first = await loading;
+  if (!isCurrent()) return undefined;
+  panelUpdater.linkedFrame = isLink ? first : undefined;
+  busy.value = false;
+  soughtMs.value = undefined;
+  if (first !== undefined) interventions.value = changes;
+  if (first?.ended) notice.value ??= endNotice(first);
+  await writeAddress(changes);
+  return first;
+}
+
+async function loadInWorker(run: LinkedRun, to: Point): Promise<Frame> {
+  if (run.source === undefined) return remote.call("load", run, to, undefined);
+  const { script, suspect } = await compile(run.source);
+  try {
+    return await remote.call("load", run, to, script);
+  } catch (error) {
+    // Browsers don't say where a syntax error is.
+    const isSyntaxError = error instanceof SessionError &&
+      error.line === undefined && error.message.startsWith("SyntaxError");
+    if (!isSyntaxError) throw error;
+    throw new SessionError({ message: error.message, ...suspect });
+  }
+}
+
+/** Pauses, and lets the texts and panels catch up with the picture. */
+export function pause(): void {
+  if (!playing.value) return;
+  playing.value = false;
+  if (frame.value) show(frame.value);
+}
+
+/** Pauses, and goes to a point of the run. A later call replaces a pending one. */
+export async function seek(to: Point): Promise<void> {
+  isHeld.value = false;
+  if (!await isLoaded()) return;
+  playing.value = false;
+  notice.value = undefined;
+  nextTarget = to;
+  soughtMs.value = "atMs" in to ? to.atMs : undefined;
+  seeking ??= seekAllTargets();
+  await seeking;
+}
+
+/** Waits until the run has reached the point of the last {@linkcode seek}. */
+export async function finishSeeking(): Promise<void> {
+  await seeking;
+}
+
+async function seekAllTargets(): Promise<void> {
+  while (nextTarget !== undefined) {
+    const target: Point = nextTarget;
+    nextTarget = undefined;
+    await showWhenReady(remote.call("seek", target));
+  }
+  seeking = undefined;
+  soughtMs.value = undefined;
+  showViolationHere();
+}

@@ -1,0 +1,56 @@
+/** The notices about errors in the user's code, violations, and the end of a run. */
+import type { Failure } from "../../failure.ts";
+import type { Frame } from "../../frame.ts";
+import { activeUntil } from "../../runs.ts";
+import {
+  codeError,
+  frame,
+  type Notice,
+  notice,
+  recipe,
+  violationNotice,
+  violations,
+} from "../model.ts";
+
+/** The notice about the latest error in the user's code. */
+let codeNotice: Notice | undefined;
+
+/** Whether a notice is the one about the latest error in the user's code. */
+export function isAboutCode(candidate: Notice | undefined): boolean {
+  return candidate !== undefined && candidate === codeNotice;
+}
+
+/** Shows an error in the editor, and above the network. */
+export function showCodeError(error: Failure): void {
+  const { line, message, firstMs } = error;
+  const text = line === undefined ? message : `Line ${line}: ${message}`;
+  codeNotice = { tone: "bad", text };
+  if (firstMs !== undefined) {
+    codeNotice.details = ["It was first seen at ", { atMs: firstMs }, "."];
+  }
+  codeError.value = error;
+  notice.value = codeNotice;
+}
+
+/** Shows the violation at the current time, unless there is a notice already. */
+export function showViolationHere(): void {
+  const { broken = [], nowMs } = frame.value ?? {};
+  const violation = broken.find(({ atMs }) => atMs === nowMs);
+  if (violation !== undefined) notice.value ??= violationNotice(violation);
+}
+
+/** Returns the notice at the end of the run. */
+export function endNotice({ nowMs }: Frame): Notice {
+  const [first] = violations.value;
+  if (first === undefined) {
+    return { tone: "good", text: "Finished: all checks passed.", ended: true };
+  }
+  const { said, details, event: violation, atMs } = first;
+  const broken = { tone: "bad", violation, details } as const;
+  const untilMs = activeUntil(recipe.value.options);
+  if (nowMs < untilMs) { // a longer run would end there, too
+    return { ...broken, text: `This error ends the run. ${said}` };
+  }
+  const ended = atMs < untilMs; // a longer run would hide a later error
+  return { ...broken, text: `Finished. ${said}`, ended };
+}

@@ -1,0 +1,163 @@
+/** Keeps the panels up to date, and reacts to the errors that they report. */
+import { deferred } from "../../../lib/util/deferred.ts";
+import type { Failure } from "../../failure.ts";
+import type { Frame } from "../../frame.ts";
+import type { Panels } from "../../panels.ts";
+import { type Point, pointOf } from "../../protocol.ts";
+import {
+  codeError,
+  frame,
+  type Notice,
+  notice,
+  panels,
+  playing,
+  reachedMs,
+  soughtMs,
+} from "../model.ts";
+import { lookUpSelected, remote, trackRun } from "./connection.ts";
+import { endNotice, isAboutCode, showCodeError } from "./notices.ts";
+import { createPanelQuery } from "./panel_query.ts";
+
+/** The interval at which the panels are updated while the run plays, in ms. */
+const INTERVAL_MS = 500;
+/** The time without an action after which a long check may run, in ms. */
+const IDLE_MS = 2000;
+
+/** The functions that move the run. They update the panels in turn, so they are passed in. */
+export interface RunControls {
+  pause(): void;
+  seek(to: Point): Promise<void>;
+  showWhenReady(next: Promise<Frame>): Promise<Frame | undefined>;
+  showFailure(error: unknown): Promise<void>;
+}
+
+/** Asks the worker for the panels, with at most one call at a time. */
+export class PanelUpdater {
+  /** The first frame of a run that was opened at the time in its link. */
+  linkedFrame: Frame | undefined;
+  readonly #controls: RunControls;
+  #updatedAt = 0;
+  #pending: Promise<void> | undefined;
+  /** Whether another update was requested during the pending one. */
+  #isStale = false;
+  #isPreparing = false;
+  /** Identifies the last error in the user's code, so that it pauses the run only once. */
+  #lastErrorKey: string | undefined;
+
+  constructor(controls: RunControls) {
+    this.#controls = controls;
+  }
+
+  /** Resolves when the current update has ended; `undefined` if there is none. */
+  get pending(): Promise<void> | undefined {
+    return this.#pending;
+  }
+
+  /** Whether a run that plays should update its panels. */
+  get isDue(): boolean {
+    return performance.now() - this.#updatedAt > INTERVAL_MS;
+  }
+
+  /** Lets the last error in the user's code pause the next run, too. */
+  forgetError(): void {
+    this.#lastErrorKey = undefined;
+  }
+
+  /** @param options.mayBeLong Whether the workload's checker may run even if it takes long. */
+  async refresh({ mayBeLong = false } = {}): Promise<void> {
+    this.#isStale = this.#pending !== undefined;
+    if (this.#pending || frame.value === undefined) return;
+    const update = deferred<void>();
+    this.#pending = update.promise;
+    this.#updatedAt = performance.now();
+    const isCurrent = trackRun();
+    const { step } = frame.value;
+    try {
+      const query = { ...createPanelQuery(), mayBeLong };
+      const next = await remote.call("panels", query);
+      if (isCurrent()) await this.#show(next);
+    } catch (error) {
+      this.#isStale = false;
+      if (isCurrent()) await this.#controls.showFailure(error);
+    }
+    this.#pending = undefined;
+    update.resolve();
+    if (playing.value) return;
+    if (this.#isStale || frame.value?.step !== step) this.refresh();
+    else await this.#useIdleTime(isCurrent);
+  }
+
+  async #show(next: Panels): Promise<void> {
+    panels.value = next;
+    const error = next.codeError;
+    const errorKey = error && `${error.line} ${error.message}`;
+    const isNewError = errorKey !== this.#lastErrorKey;
+    this.#lastErrorKey = errorKey;
+    if (error && isNewError) await this.#stopAt(error);
+    if (next.breaks) await this.#goToFirstWrongAnswer();
+    await lookUpSelected();
+  }
+
+  /** Pauses because of an error in the user's code. At a high speed, the run is past it. */
+  async #stopAt(error: Failure): Promise<void> {
+    const { atMs = Infinity } = error;
+    const isPast = playing.value && atMs < (frame.value?.nowMs ?? 0);
+    this.#controls.pause();
+    if (isPast) await this.#controls.seek({ atMs });
+    showCodeError(error);
+  }
+
+  /** The search may take some seconds. Afterwards, a link returns to its own time. */
+  async #goToFirstWrongAnswer(): Promise<void> {
+    playing.value = false;
+    const linked = frame.value === this.linkedFrame ? frame.value : undefined;
+    const before = notice.value;
+    const searching = searchNotice();
+    notice.value = searching;
+    soughtMs.value = linked?.nowMs;
+    const found = await this.#controls.showWhenReady(remote.call("goToBreak"));
+    // How far the run has overshot depends on the machine, so it isn't shown.
+    if (found !== undefined) reachedMs.value = found.nowMs;
+    // An error in the code explains the wrong answer.
+    if (notice.value === searching || isAboutCode(before)) {
+      notice.value = before;
+    } else codeError.value = undefined; // the run has got stuck later
+    if (linked === undefined) return;
+    await this.#controls.seek(pointOf(linked));
+    if (linked.ended) notice.value ??= endNotice(linked);
+  }
+
+  /** Lets the worker prepare for going back, and then run a check that was put off. */
+  async #useIdleTime(isCurrent: () => boolean): Promise<void> {
+    if (this.#isPreparing) return;
+    const isIdle = () => isCurrent() && !playing.value;
+    this.#isPreparing = true;
+    let hasWorked = false;
+    try {
+      while (isIdle() && await remote.call("prepare")) hasWorked = true;
+    } catch (error) {
+      if (isCurrent()) await this.#controls.showFailure(error);
+    }
+    this.#isPreparing = false;
+    // The panels may be from a moment when the simulation was at another step.
+    if (hasWorked && isIdle()) return await this.refresh();
+
+    if (!panels.value?.isCheckDue || playing.value) return;
+    const step = frame.value?.step;
+    setTimeout(() => {
+      const hasStayed = isIdle() && frame.value?.step === step;
+      if (hasStayed) this.refresh({ mayBeLong: true });
+    }, IDLE_MS);
+  }
+}
+
+function searchNotice(): Notice {
+  const verdict = panels.value?.verdicts.find(({ isOwn, outcome }) =>
+    isOwn && outcome === "broken"
+  );
+  return {
+    tone: "plain",
+    text: verdict?.said ?? "Some answers are wrong",
+    details: ["Looking for the first wrong answer…"],
+  };
+}

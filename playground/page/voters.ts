@@ -1,0 +1,119 @@
+/** Counts the votes in a cluster of Gyre's Raft, and finds out why it can't elect a leader. */
+import type { Frame, NodeView } from "../frame.ts";
+import { leaderIn } from "../lessons/lesson.ts";
+import { partitionOf } from "../views/links.ts";
+
+/** A node that can't do its part, and the reason. */
+export interface Loss {
+  node: string;
+  how: "down" | "paused" | "slow" | "cut off";
+}
+
+/** An obstacle to an election that only the user can remove. */
+export type Stuck =
+  /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
+  | { step: "too few"; left: number }
+  /** Nodes that can come back with their memory are missing for a majority. */
+  | { step: "stopped"; nodes: readonly Loss[] }
+  /** No group has a majority. */
+  | { step: "split" }
+  /** Links are cut inside a group, and no node gets enough votes. */
+  | { step: "cut" };
+
+/** The time after a change in which a new leader is usually elected, in ms. */
+const ELECTION_MS = 4000;
+
+/** Whether a node takes part in elections. */
+export function canVote({ state }: NodeView): boolean {
+  return state === "up" || state === "slow";
+}
+
+/** Returns the number of nodes that take part in elections. */
+export function votersIn({ nodes }: Frame): number {
+  return nodes.filter(canVote).length;
+}
+
+/** Returns the number of votes that a leader needs. */
+export function votesNeeded({ nodes }: Frame): number {
+  return Math.floor(nodes.length / 2) + 1;
+}
+
+/** Returns a frame with only the nodes of the largest group. No other group can elect a leader. */
+export function largestGroup(frame: Frame): Frame {
+  const [largest] = partitionOf(frame).toSorted((a, b) => b.length - a.length);
+  if (largest === undefined) return frame;
+  const nodes = frame.nodes.filter(({ id }) => largest.includes(id));
+  return { ...frame, nodes };
+}
+
+/** Returns what keeps a node from leading; `undefined` if nothing does. */
+export function findLoss(node: string, frame: Frame): Loss | undefined {
+  const state = frame.nodes.find(({ id }) => id === node)?.state;
+  if (state === "down" || state === "paused") return { node, how: state };
+  if (frame.cuts.length > 0 && !reachesMajority(node, frame)) {
+    return { node, how: "cut off" };
+  }
+  return state === "slow" ? { node, how: state } : undefined;
+}
+
+/** Whether a node and the voters that it reaches in both directions are a majority. */
+function reachesMajority(node: string, frame: Frame): boolean {
+  const isCutFrom = (other: string) =>
+    frame.cuts.some(({ src, dest }) =>
+      src === node && dest === other || src === other && dest === node
+    );
+  const reached = frame.nodes.filter(canVote).filter(({ id }) =>
+    !isCutFrom(id)
+  );
+  return reached.length >= votesNeeded(frame);
+}
+
+/**
+ * Returns why there can't be a leader, or a leader can't go on.
+ *
+ * @param options.changedMs The time of the user's last change.
+ * @param options.hasDisks Whether nodes keep their memory when they crash.
+ */
+export function findObstacle(
+  frame: Frame,
+  { changedMs, hasDisks }: { changedMs: number; hasDisks: boolean },
+): Stuck | undefined {
+  const group = largestGroup(frame);
+  const needed = votesNeeded(frame);
+  const haveStarted = frame.nodes.every(({ state }) => state !== "starting");
+  if (!haveStarted || votersIn(group) >= needed) {
+    return areCutsInTheWay(frame, group, changedMs)
+      ? { step: "cut" }
+      : undefined;
+  }
+  const stopped = group.nodes.flatMap(({ id: node, state: how }): Loss[] =>
+    how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []
+  );
+  if (votersIn(group) + stopped.length >= needed) {
+    return { step: "stopped", nodes: stopped };
+  }
+  const left = votersIn(frame);
+  return left >= needed || hasDisks
+    ? { step: "split" }
+    : { step: "too few", left };
+}
+
+/**
+ * Whether cut links inside the largest group prevent a leader: no node reaches enough
+ * others, or those that do have old logs, so that nobody has won for a while.
+ */
+function areCutsInTheWay(
+  frame: Frame,
+  group: Frame,
+  changedMs: number,
+): boolean {
+  const voters = group.nodes.filter(canVote).map(({ id }) => id);
+  const hasCuts = frame.cuts.some(({ src, dest }) =>
+    voters.includes(src) && voters.includes(dest)
+  );
+  if (!hasCuts) return false;
+  const canWin = voters.some((id) => reachesMajority(id, frame));
+  const isOverdue = frame.nowMs - changedMs > ELECTION_MS &&
+    leaderIn(group) === undefined;
+  return !canWin || isOverdue;
+}

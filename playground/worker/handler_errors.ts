@@ -1,0 +1,169 @@
+/** Finds requests and messages that the user's code doesn't answer, or doesn't handle. */
+import type {
+  HistoryEntry,
+  LogEntry,
+  Workload,
+} from "../../lib/testing/sim/mod.ts";
+import { ErrorCode } from "../../lib/util/errors.ts";
+import type { Failure } from "../failure.ts";
+import { type Problem, summarizeProblem } from "./headline.ts";
+import type { LoggedError } from "./log.ts";
+import {
+  findCalls,
+  findHandler,
+  findLineInHandler,
+  listHandlers,
+} from "./script_lines.ts";
+
+/** This many timeouts are unlikely to be the network's fault. */
+const MANY_TIMEOUTS = 10;
+/** A `return` without a value. */
+const BARE_RETURN = /\breturn\s*(?:;|\}|$)/;
+
+/** A log entry about a handler that has returned nothing. */
+interface Silence extends LogEntry {
+  /** The type of the request. */
+  type: string;
+}
+
+/** Adds the handler's line to its error, if the stack has no line of the user's code. */
+export function placeHandler(
+  { failure, entry: { type, field } }: LoggedError,
+  script: string,
+): Failure {
+  if (type === undefined || failure.line !== undefined) return failure;
+  if (field === undefined) {
+    return { ...failure, line: findHandler(type, script)?.line };
+  }
+  const assignment = new RegExp(`\\b${RegExp.escape(field)}\\s*[:=]`);
+  return {
+    ...failure,
+    message: `'${field}' in the reply to "${type}" is a promise: add await`,
+    line: findLineInHandler(type, assignment, script),
+  };
+}
+
+/** Reports the first malformed reply whose handler can be found, at the handler's line. */
+export function findMalformedReply(
+  problems: readonly Problem[],
+  script: string,
+): Failure | undefined {
+  for (const problem of problems) {
+    const { kind, type } = problem;
+    if (kind !== "malformed-reply" || type === undefined) continue;
+    const handler = findHandler(type, script);
+    if (handler === undefined) continue;
+    return { message: summarizeProblem(problem, []), line: handler.line };
+  }
+  return undefined;
+}
+
+/** Reports the first handler that has left a client without a reply. */
+export function findSilentHandler(
+  log: readonly LogEntry[],
+  nowMs: number,
+  script: string,
+  { replies }: Pick<Workload, "replies">,
+): Failure | undefined {
+  // An unanswered client is logged as "info", and an unanswered node as "debug".
+  const silence = listSilences(log, nowMs, script)
+    .find(({ level }) => level === "info");
+  if (silence === undefined) return undefined;
+  const { type, atMs } = silence;
+  const fix = suggestReply(type, Object.keys(replies?.[type] ?? {}));
+  return {
+    message:
+      `The handler of "${type}" returned nothing, so the client gets no reply. ${fix}`,
+    line: findLineInHandler(type, BARE_RETURN, script),
+    atMs,
+  };
+}
+
+function suggestReply(type: string, fields: readonly string[]): string {
+  if (type === "cas") {
+    return "Return {} if the value was changed, or throw new RpcError(22, …)";
+  }
+  if (fields.length === 0) return "Return {} to acknowledge";
+  return `Add: return { ${fields.map((name) => `${name}: …`).join(", ")} }`;
+}
+
+/** Explains a timeout of a request between nodes, if a handler of such a request has returned nothing. */
+export function explainTimeout(
+  log: readonly LogEntry[],
+  nowMs: number,
+  script: string,
+): Failure | undefined {
+  const silence = listSilences(log, nowMs, script)
+    .find(({ level }) => level === "debug");
+  if (silence === undefined) return undefined;
+  const { node, type, atMs } = silence;
+  return {
+    firstMs: atMs,
+    message:
+      `${node} got "${type}", but sent no reply, as the handler returned nothing. Return {} to acknowledge`,
+    line: findLineInHandler(type, BARE_RETURN, script),
+  };
+}
+
+/** Returns the handlers that have returned nothing, unless the code may reply later. */
+function listSilences(
+  log: readonly LogEntry[],
+  nowMs: number,
+  script: string,
+): Silence[] {
+  if (/\breply\b/.test(script)) return [];
+  return log.filter((entry): entry is Silence =>
+    entry.kind === "no-reply" && entry.atMs <= nowMs
+  );
+}
+
+/** Whether the timeouts of the nodes' requests are many, or one has reached a client. */
+export function timeoutsMatter(
+  timeoutCount: number,
+  history: readonly HistoryEntry[],
+  nowMs: number,
+): boolean {
+  if (timeoutCount === 0) return false;
+  return timeoutCount >= MANY_TIMEOUTS ||
+    history.some(({ code, invokedAt }) =>
+      code === ErrorCode.timeout && invokedAt <= nowMs
+    );
+}
+
+/** Reports the first request of a client that the nodes have no handler for. */
+export function findUnhandledRequest(
+  history: readonly HistoryEntry[],
+  nowMs: number,
+): Failure | undefined {
+  const refused = history.find(({ code, completedAt }) =>
+    code === ErrorCode.notSupported && completedAt <= nowMs
+  );
+  if (refused?.request === undefined) return undefined;
+  const { type } = refused.request;
+  return {
+    atMs: refused.completedAt,
+    message:
+      `Clients send "${type}", but the node has no handler for it: add node.on("${type}", …), or choose other requests in “New run”`,
+  };
+}
+
+/**
+ * Reports the first type of message that nodes send each other without a handler.
+ * Without `msg_id`, such a message gets no error.
+ *
+ * @param oneWayTypes The types that nodes have sent each other without expecting a reply.
+ */
+export function findUnhandledMessage(
+  oneWayTypes: readonly string[],
+  script: string,
+): Failure | undefined {
+  const handled = listHandlers(script).map(({ type }) => type);
+  const hasComputedTypes = handled.length < findCalls("on", script).length;
+  if (hasComputedTypes) return undefined;
+  const type = oneWayTypes.find((type) => !handled.includes(type));
+  if (type === undefined) return undefined;
+  return {
+    message:
+      `Nodes send each other "${type}", but have no handler for it: add node.on("${type}", …)`,
+  };
+}

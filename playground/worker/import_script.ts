@@ -1,0 +1,18 @@
+/** Runs scripts in a worker. Unlike `eval`, this gives their syntax errors a line number. */
+
+/** A copy that remains when `lockDown` removes the global. */
+const importScripts: (url: string) => void = Reflect.get(
+  globalThis,
+  "importScripts",
+);
+
+/** Runs a script in the worker's global scope. */
+export function importScript(text: string): void {
+  const blob = new Blob([text], { type: "text/javascript" });
+  const url = URL.createObjectURL(blob);
+  try {
+    importScripts(url);
+  } finally {
+    URL.revokeObjectURL(url);
+  }
+}

@@ -1,0 +1,157 @@
+/** A run in the worker, with all that observes it. */
+import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
+import type {
+  InterventionAction,
+  LinkedRun,
+  SimulationOptions,
+  Snapshot,
+} from "../../lib/testing/sim/mod.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import type { Frame } from "../frame.ts";
+import { earliestEndMs, isReplicated } from "../runs.ts";
+import { Checker } from "./checker.ts";
+import { CodeMonitor } from "./code_monitor.ts";
+import { Disks } from "./disks.ts";
+import { createFrame, listServices } from "./frame_of.ts";
+import { OwnConsole } from "./own_console.ts";
+import { loadCode, type RunScript } from "./own_node.ts";
+import { withoutEntries } from "./processes.ts";
+import { describeRaftStep } from "./raft_step.ts";
+import { Recorder } from "./recorder.ts";
+import { ShownRun } from "./shown_run.ts";
+import { describeStep } from "./step_text.ts";
+
+/** The worker's surroundings, which stay the same from run to run. */
+export interface Host {
+  /** Called regularly during long work. */
+  alive: () => void;
+  runScript: RunScript;
+  /** Whether the page shows the entries of Raft's logs. */
+  showsEntries: () => boolean;
+}
+
+/** Sets a run up, and creates its frames. */
+export class LoadedRun {
+  readonly isReplicated: boolean;
+  readonly shown: ShownRun;
+  readonly recorder: Recorder;
+  readonly checker: Checker;
+  /** The console of the user's code. */
+  readonly output: OwnConsole = new OwnConsole();
+  /** Only for the user's code. */
+  readonly monitor: CodeMonitor | undefined;
+  /** Only for replicas with disks. */
+  readonly disks: Disks | undefined;
+  /** Whether the user's code has logged an error since the last frame. */
+  hasError = false;
+  readonly #options: SimulationOptions;
+  /** The next frame has the losses and the ended requests since this state. */
+  #since: Pick<Snapshot, "nowMs" | "events"> = { nowMs: 0, events: 0 };
+
+  /**
+   * @param script The run's source as JavaScript, if it has one.
+   * @throws {CodeFailure} The script can't be loaded.
+   */
+  constructor(run: LinkedRun, script: string | undefined, host: Host) {
+    this.isReplicated = isReplicated(run);
+    const options = toSimulationOptions(run);
+    if (script !== undefined) {
+      options.setUp = loadCode(script, this.output, host.runScript);
+      options.checks = []; // the scenario's own checks need the library's nodes
+      options.onLog = ({ level }) => {
+        if (level === "error") this.hasError = true;
+      };
+    } else if (this.isReplicated) {
+      options.setUp = withoutEntries(options.setUp, host.showsEntries);
+    }
+    this.#options = options;
+    this.shown = new ShownRun(options, this.output, host.alive);
+    const { playback } = this.shown;
+    this.recorder = new Recorder(playback.trace);
+    this.checker = new Checker(this.shown);
+    if (this.isReplicated && run.hasDisks) {
+      this.disks = new Disks(options, host.alive);
+    }
+    if (script !== undefined && options.workload !== undefined) {
+      const workload = resolveWorkload(options.workload);
+      this.monitor = new CodeMonitor(script, workload, playback, this.recorder);
+    }
+  }
+
+  /** Makes an intervention, and forgets the future that it has replaced. */
+  async intervene(action: InterventionAction): Promise<void> {
+    await this.shown.sync();
+    await this.shown.playback.intervene(action);
+    this.shown.forgetLater();
+    this.recorder.forget();
+    this.disks?.forget();
+    this.monitor?.forgetTrace();
+    this.checker.forgetLater();
+  }
+
+  /** Keeps what happened up to a state out of the next frame. */
+  skipTo(state: Snapshot): void {
+    this.#since = state;
+  }
+
+  /** Returns the frame of the current state, with what has happened since the last one. */
+  nextFrame(): Frame {
+    const { recorder, shown: { state, playback } } = this;
+    const { events, nowMs } = state;
+    const frame = createFrame(state, {
+      sinceMs: this.#since.nowMs,
+      firstBreak: this.checker.firstBreak,
+      history: playback.simulation.history,
+      isReplicated: this.isReplicated,
+      hasDisks: this.disks !== undefined,
+      elected: recorder.elected(events),
+      // A slow machine should report a flood before it gets even slower.
+      hasError: this.hasError || this.monitor?.detectFlood(state) === true,
+      endMs: earliestEndMs(this.#options),
+      lost: recorder.lost(this.#since.events, events, nowMs),
+      services: listServices(state, recorder.ends(events)),
+      stored: recorder.stored(events),
+      clients: listShownClients(state, this.#options),
+    });
+    this.hasError = false;
+    this.#since = state;
+    return frame;
+  }
+
+  /** Like {@linkcode nextFrame}, but also describes the last step, if the state before it is known. */
+  nextStepFrame(): Frame {
+    const { shown, recorder } = this;
+    const { state } = shown;
+    // Silent steps belong to the next event: a leader may give up in silence.
+    let from = state.steps - 1;
+    while (from > 0 && shown.isSilent(from)) from--;
+    const before = shown.stateAfter(from);
+    if (before === undefined) return this.nextFrame();
+    const lines = shown.playback.trace.slice(before.events, state.events);
+    const getMessage = (m: number) => recorder.message(state.events, m);
+    return {
+      ...this.nextFrame(),
+      stepText: describeStep(lines, getMessage),
+      decision: this.isReplicated
+        ? describeRaftStep(lines, getMessage, before, state)
+        : undefined,
+    };
+  }
+}
+
+/** Returns the clients of the workload and of the user, without those that the simulator adds for its own requests. */
+function listShownClients(
+  { clients, nodes, interventions }: Snapshot,
+  options: SimulationOptions,
+): string[] {
+  const workloadClients = options.operations === 0
+    ? 0
+    : options.clients ?? nodes.length;
+  const isUsedByHand = (id: string) =>
+    interventions.some(({ intervention }) =>
+      "client" in intervention && intervention.client === id ||
+      "src" in intervention && intervention.src === id
+    );
+  return clients.map(({ id }) => id)
+    .filter((id, i) => i < workloadClients || isUsedByHand(id));
+}

@@ -1,0 +1,190 @@
+/** The messages of a trace, and what became of them. */
+import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
+import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
+import type { Lost } from "../frame.ts";
+import type { Fate, MessageDetails, MessageRow } from "../panels.ts";
+import { errorOf } from "./error_of.ts";
+import { truncate } from "./text.ts";
+import { type SendEvent, withPreVote } from "./trace_event.ts";
+
+/** The maximum length of a body in the table. */
+const MAX_BODY_LENGTH = 160;
+/** The maximum number of lost messages in a frame. */
+const MAX_LOST = 40;
+const IN_FLIGHT: Fate = "on its way";
+
+/** The arrival or loss of a message, or of one of its copies. */
+export interface Ending {
+  /** The number of its trace line. */
+  line: number;
+  atMs: number;
+  fate: Fate;
+  why: string | undefined;
+}
+
+/** A message that was sent. Its body stays in the trace until it is needed. */
+interface Sent {
+  m: number;
+  /** The number of its trace line. */
+  line: number;
+  /** The trace line. */
+  json: string;
+  endings: Ending[];
+}
+
+/** The messages that match a filter. */
+export interface MessageList {
+  /** The latest of them, newest first. */
+  rows: MessageRow[];
+  /** The number of matching messages. */
+  found: number;
+  /** The number of messages, whether they match or not. */
+  all: number;
+}
+
+/** Finds messages. A query with a `lineCount` only sees that many lines of the trace. */
+export class MessageIndex {
+  /** The messages by their numbers. */
+  readonly #sent: Sent[] = [];
+  readonly #losses: { sent: Sent; ending: Ending }[] = [];
+
+  addSent(m: number, line: number, json: string): void {
+    this.#sent[m] = { m, line, json, endings: [] };
+  }
+
+  addEnding(m: number, ending: Ending): void {
+    const sent = this.#sent[m];
+    if (sent === undefined) return;
+    sent.endings.push(ending);
+    if (ending.fate === "lost") this.#losses.push({ sent, ending });
+  }
+
+  hasLosses(lineCount: number): boolean {
+    const [first] = this.#losses;
+    return first !== undefined && first.ending.line < lineCount;
+  }
+
+  /** Lists the messages whose text or fate contains all words of a filter. */
+  list(lineCount: number, filter: string, maxRows: number): MessageList {
+    const patterns = parseFilter(filter);
+    const past = this.#sent.filter(({ line }) => line < lineCount);
+    const matching = patterns.length === 0 ? past : past.filter((sent) => {
+      const text = searchableText(sent, lineCount);
+      return patterns.every((pattern) => pattern.test(text));
+    });
+    const rows = matching.toReversed().slice(0, maxRows)
+      .map((sent) => toRow(sent, lineCount, MAX_BODY_LENGTH));
+    return { rows, found: matching.length, all: past.length };
+  }
+
+  /** Returns a message with its whole body. */
+  get(lineCount: number, m: number): MessageDetails | undefined {
+    const sent = this.#sent[m];
+    if (sent === undefined || sent.line >= lineCount) return undefined;
+    const endedMs = lastEnding(sent, lineCount)?.atMs;
+    return { ...toRow(sent, lineCount, Infinity), endedMs };
+  }
+
+  /** Returns the number of an operation's reply; `undefined` if there was none. */
+  findReply(
+    { process, node, completedAt }: Pick<
+      HistoryEntry,
+      "process" | "node" | "completedAt"
+    >,
+  ): number | undefined {
+    const [client] = process.split(".");
+    return this.#sent.find((sent) => {
+      if (!sent.endings.some(({ atMs }) => atMs === completedAt)) return false;
+      const { src, dest } = parse(sent);
+      return src === node && dest === client;
+    })?.m;
+  }
+
+  /** Returns the latest losses before line `to`, as far as they come from line `from` on, or at `nowMs`. */
+  listLost(from: number, to: number, nowMs: number): Lost[] {
+    const lost: Lost[] = [];
+    for (let i = this.#losses.length - 1; i >= 0; i--) {
+      const { sent, ending: { line, atMs, why } } = this.#losses[i]!;
+      if (line >= to) continue;
+      const isOld = line < from && atMs < nowMs;
+      if (isOld || lost.length === MAX_LOST) break;
+      const { t: sentMs, m, src, dest } = parse(sent);
+      const isDropped = why === "dropped";
+      // Any other message has reached a receiver that was down.
+      const isMidway = sentMs === atMs || isDropped || why === "partition";
+      lost.push({ m, src, dest, atMs, part: isMidway ? 0.5 : 1, isDropped });
+    }
+    return lost;
+  }
+
+  /** Returns all trace lines of the messages that have not ended before line `from`, or are sent in one of `alsoSentIn`. */
+  listLines(
+    from: number,
+    lineCount: number,
+    alsoSentIn: ReadonlySet<number>,
+  ): number[] {
+    return this.#sent
+      .filter((sent) => {
+        const endLine = lastEnding(sent, lineCount)?.line ?? Infinity;
+        return endLine >= from || alsoSentIn.has(sent.line);
+      })
+      .flatMap((
+        { line, endings },
+      ) => [line, ...endings.map(({ line }) => line)]);
+  }
+}
+
+function parse({ json }: Sent): SendEvent {
+  return JSON.parse(json);
+}
+
+function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
+  const { t: atMs, m, src, dest, body } = parse(sent);
+  const ending = lastEnding(sent, lineCount);
+  return {
+    m,
+    atMs,
+    src,
+    dest,
+    type: body["preVote"] === true
+      ? body.type.replace("requestVote", "preVote")
+      : body.type,
+    isReply: looksLikeReply(body),
+    error: errorOf(body),
+    fate: ending?.fate ?? IN_FLIGHT,
+    why: ending?.why,
+    body: truncate(JSON.stringify(body), maxLength),
+  };
+}
+
+/** Returns the last ending of a message. If it has arrived more than once, `why` says how often. */
+function lastEnding({ endings }: Sent, lineCount: number): Ending | undefined {
+  const last = endings.findLast(({ line }) => line < lineCount);
+  if (last === undefined || endings.length === 1) return last;
+  const arrivals =
+    endings.filter(({ line, fate }) => line < lineCount && fate === "arrived")
+      .length;
+  if (arrivals <= 1) return last;
+  return { ...last, why: arrivals === 2 ? "twice" : `${arrivals} times` };
+}
+
+/** Returns a message without its time and number, and with its fate, in lower case. */
+function searchableText(sent: Sent, lineCount: number): string {
+  const { fate = IN_FLIGHT, why = "" } = lastEnding(sent, lineCount) ?? {};
+  // A search for "preVote" must not find real votes.
+  const json = withPreVote(sent.json).replace('"preVote":false', "");
+  return `${json.slice(json.indexOf('"src"'))} ${fate} ${why}`.toLowerCase();
+}
+
+/** Returns a pattern for each word of a filter. */
+function parseFilter(filter: string): RegExp[] {
+  // The page shows JSON with spaces after colons and commas, but the trace has none.
+  const compact = filter.toLowerCase().replace(/([:,])\s+/g, "$1");
+  return compact.split(/\s+/).filter(Boolean).map((word) => {
+    // A number matches neither a part of another number, nor the id of a message.
+    const isNumber = /^\d+$/.test(word);
+    const before = isNumber ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
+    const after = /\d$/.test(word) ? "(?!\\d)" : "";
+    return new RegExp(before + RegExp.escape(word) + after);
+  });
+}

@@ -1,0 +1,129 @@
+/** Explains a violation to learners. */
+import { describeCauseInPhrases } from "../../lib/testing/explain/causes/rules.ts";
+import { say } from "../../lib/testing/explain/phrases.ts";
+import type {
+  Cause,
+  HistoryEntry,
+  Violation,
+} from "../../lib/testing/sim/mod.ts";
+import { ErrorCode } from "../../lib/util/errors.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import { isNonEmpty, type NonEmpty } from "../../lib/util/non_empty.ts";
+import type { Broken } from "../frame.ts";
+import type { Linked } from "../linked.ts";
+import { adviceOn } from "./advice.ts";
+import {
+  createHeadline,
+  findOperation,
+  type Problem,
+  summarizeProblem,
+} from "./headline.ts";
+
+/** A period in which a node kept clients waiting, because it couldn't reach others. */
+interface Outage {
+  fromMs: number;
+  untilMs: number;
+  middleMs: number;
+}
+
+/**
+ * Describes a violation.
+ *
+ * @param warning The first warning in the log. It is shown if no cause is known.
+ */
+export function describeViolation(
+  violation: Violation,
+  history: readonly HistoryEntry[],
+  causes: readonly Cause[] = [],
+  warning?: string,
+): Broken {
+  const { check, event, atMs, nodes = [] } = violation;
+  const operation = findOperation(violation, history);
+  const outage = findOutage(violation, operation);
+  const sentences = isNonEmpty(causes)
+    ? explainByCauses(violation, causes)
+    : [explainByFacts(violation, operation, outage)];
+  if (warning && causes.every(({ kind }) => kind === "operations")) {
+    sentences.push([`The log warns: ${warning}`]);
+  }
+  const said = summarizeProblem(violation, history);
+  const details = sentences
+    .filter(([first]) => first !== undefined && first !== said)
+    .flatMap((sentence, i) => i === 0 ? sentence : [". ", ...sentence]);
+  // The details of a wrong count repeat the example.
+  const title = check === "counter"
+    ? createHeadline(violation, history).title
+    : said;
+  const seenMs = outage?.middleMs;
+  return { check, said, title, details, event, atMs, seenMs, nodes };
+}
+
+/** Whether a cause is about the clients' own operations. It then says more than a cause in a store. */
+function isAboutAnswers({ kind }: Cause): boolean {
+  return kind === "conflict" || kind === "same-id";
+}
+
+/** Returns the sentences about the most telling cause. */
+function explainByCauses(
+  { text }: Problem,
+  causes: Readonly<NonEmpty<Cause>>,
+): Linked[][] {
+  const cause = causes.find(isAboutAnswers) ?? causes[0];
+  // The check's text names final reads by their nodes, which says more than their numbers.
+  const listsFinalReads = cause.kind === "operations" &&
+    cause.operations?.every(({ final }) => final);
+  if (listsFinalReads) return [[text]];
+  const explanation = [describeCauseInPhrases(cause), adviceOn(cause)];
+  const repeatsText = "value" in cause || isAboutAnswers(cause);
+  return repeatsText ? explanation : [[text], ...explanation];
+}
+
+/** Returns the details of a violation that has no known cause. */
+function explainByFacts(
+  problem: Problem,
+  operation: HistoryEntry | undefined,
+  outage: Outage | undefined,
+): Linked[] {
+  const { kind, text, values = [] } = problem;
+  if (outage !== undefined) return describeOutage(problem, outage);
+  if (kind === "unknown-receiver") {
+    const isIndex = /^\d+$/.test(`${values[0]}`);
+    return [
+      isIndex
+        ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
+        : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.",
+    ];
+  }
+  if (kind === "malformed-reply") return [];
+  if (operation === undefined || operation.final) return [text];
+  if (kind === "no-progress" && operation.code === ErrorCode.keyDoesNotExist) {
+    return say`${text}. kv.readOr(key, 0) returns 0 for a missing key`;
+  }
+  const start = { atMs: operation.invokedAt };
+  return say`${text}. Operation ${operation.index} began at ${start}`;
+}
+
+function describeOutage(
+  { nodes = [] }: Problem,
+  { fromMs, untilMs, middleMs }: Outage,
+): Linked[] {
+  const [node = "", ...unreachable] = nodes;
+  const others = joinWithAnd(unreachable);
+  const were = unreachable.length === 1 ? "was" : "were";
+  const middle = { atMs: middleMs };
+  return say`${others} ${were} out of reach from ${fromMs} to ${untilMs} ms, and ${node} kept clients waiting, such as at ${middle}. Does a handler wait for all other nodes? Reply without those that don't answer, and retry in the background`;
+}
+
+/** Returns the period in which a silent node couldn't reach others, unless its silence has another reason. */
+function findOutage(
+  { period }: Problem,
+  operation: HistoryEntry | undefined,
+): Outage | undefined {
+  if (period === undefined) return undefined;
+  const { unanswered, code = ErrorCode.timeout } = operation ?? {};
+  const isRelated = unanswered !== "empty-handler" &&
+    (code === ErrorCode.timeout || code === ErrorCode.temporarilyUnavailable);
+  if (!isRelated) return undefined;
+  const middleMs = Math.round((period.fromMs + period.untilMs) / 2);
+  return { ...period, middleMs };
+}
