@@ -46,9 +46,9 @@ inPage("Play waits for a run that is still loading", async (playground) => {
   await playground.button("Lessons").click();
   const lesson = page.locator(".drawer").getByText(LESSONS[8]!.title);
   const play = await playground.button("Play").first().elementHandle();
-  await lesson.evaluate((lesson, play) => {
+  await lesson.evaluate((lesson: HTMLElement, play) => {
     lesson.click(); // loads the run
-    play.click();
+    (play as HTMLElement).click();
   }, play);
   await playground.button("Pause").first().waitFor();
 });

@@ -1,0 +1,192 @@
+/** The progress of a lesson, and of the first exercise. */
+import { assertEquals } from "@std/assert";
+import { election } from "../../../playground/lessons/election.ts";
+import { leak } from "../../../playground/lessons/leak.ts";
+import type { Lesson } from "../../../playground/lessons/lesson.ts";
+import { OPENING } from "../../../playground/runs.ts";
+import { sampleFrame, sampleNodes } from "../sample_frames.ts";
+import {
+  changes,
+  ECHO,
+  FakePage,
+  files,
+  lessons,
+  model,
+  opening,
+  OWN,
+  run,
+} from "./fake_page.ts";
+
+const { frame, notice, playing } = model;
+const { doneMs, guess, isRepeating } = lessons;
+const CRASH = { kind: "crash", node: "n0" } as const;
+
+/** Is done from 1000 ms on. */
+const LESSON: Lesson = {
+  ...leak,
+  run: OWN,
+  fromMs: 900,
+  speed: 0.25,
+  isDone: ({ frame }) => frame.nowMs >= 1000,
+  better: "// better",
+  fixed: { afterMs: 100, text: "Fixed" },
+};
+
+async function playTo(page: FakePage, atMs: number) {
+  page.session.advance = () => sampleFrame({ nowMs: atMs });
+  await page.tick(600);
+}
+
+Deno.test("lesson: it begins at its own time and speed, with its code, in a new entry of the history", async () => {
+  await using page = new FakePage();
+  model.drawer.value = "lessons";
+  model.tab.value = "log";
+  guess.value = doneMs.value = lessons.repeated.value = 1;
+  isRepeating.value = true;
+  await lessons.beginLesson(leak);
+  assertEquals([
+    frame.value?.nowMs,
+    model.speed.value,
+    files.file.value.name,
+    page.history.length,
+  ], [1500, 1, "Lesson 2", 2]);
+  assertEquals([model.drawer.value, model.tab.value, lessons.attempt.value], [
+    undefined,
+    "nodes",
+    1,
+  ]);
+  assertEquals([
+    guess.value,
+    doneMs.value,
+    lessons.repeated.value,
+    isRepeating.value,
+  ], [undefined, undefined, 0, false]);
+  await lessons.beginLesson(election);
+  assertEquals(files.file.value.id, "own lin-kv");
+});
+
+Deno.test("lesson: it is done only after a guess, and then pauses and is remembered", async () => {
+  await using page = new FakePage();
+  await lessons.beginLesson(LESSON);
+  await run.togglePlay();
+  await playTo(page, 1000);
+  assertEquals([doneMs.value, playing.value], [undefined, true]);
+  await playTo(page, 999);
+  guess.value = 0;
+  assertEquals(doneMs.value, undefined);
+  await playTo(page, 1010);
+  assertEquals([
+    doneMs.value,
+    playing.value,
+    page.localStorage.getItem("gyre lessons"),
+  ], [1010, false, '["leak"]']);
+  await run.seek({ atMs: 2000 });
+  assertEquals(doneMs.value, 1010);
+});
+
+Deno.test("lesson: a replay starts 2 s of real time before the action or the answer, and stops at the answer", async () => {
+  await using page = new FakePage();
+  await lessons.beginLesson(LESSON);
+  doneMs.value = 1000;
+  await lessons.watchAgain();
+  assertEquals([frame.value?.nowMs, playing.value], [500, true]);
+  await playTo(page, 999);
+  assertEquals(playing.value, true);
+  await playTo(page, 1000);
+  assertEquals(playing.value, false);
+  await run.togglePlay();
+  assertEquals(playing.value, true);
+  model.interventions.value = [{ ...CRASH, atMs: 300 }];
+  await lessons.watchAgain();
+  assertEquals(frame.value?.nowMs, 0);
+});
+
+for (
+  const [task, fixedMs] of [[["Play"], 1100], [["Then ", {
+    text: "Act",
+    act: () => CRASH,
+  }], 700]] as const
+) {
+  Deno.test(`lesson: better code pauses after the ${task.length > 1 ? "action" : "answer"}, and says what has changed`, async () => {
+    await using page = await FakePage.at(600, { ...OWN, source: "// better" });
+    lessons.showLesson({ ...LESSON, task });
+    await changes.intervene(CRASH);
+    doneMs.value = 1000;
+    await lessons.watchAgain();
+    await playTo(page, fixedMs - 1);
+    assertEquals([playing.value, isRepeating.value], [true, true]);
+    await playTo(page, fixedMs);
+    assertEquals([playing.value, isRepeating.value, notice.value], [
+      false,
+      false,
+      { tone: "good", text: "Fixed" },
+    ]);
+  });
+}
+
+Deno.test("lesson: its mistake is marked once it is done or closed, like the nodes' own alerts", async () => {
+  await using page = new FakePage();
+  page.frame.nodes = sampleNodes({}, { alert: true }, {});
+  const warned = () => lessons.warnings.value.map(({ id }) => id);
+  await lessons.beginLesson(leak);
+  assertEquals(warned(), ["n1"]);
+  doneMs.value = 1;
+  assertEquals(warned(), ["n0", "n1"]);
+  lessons.showLesson(undefined);
+  assertEquals(warned(), ["n0", "n1"]);
+  await run.begin(ECHO);
+  assertEquals([warned(), lessons.runsBetter.value], [["n1"], false]);
+});
+
+Deno.test("opening: the exercise asks to crash the first leader, and then says what follows", async () => {
+  await using page = new FakePage();
+  page.frame = { nodes: sampleNodes({}, {}, {}), elected: [] };
+  await run.begin(OPENING);
+  assertEquals(opening.opening.value, { step: "start" });
+  const elected = [{ node: "n0", term: 1, atMs: 0 }];
+  page.frame = {
+    nodes: sampleNodes({ role: "leader", term: 1 }, {}, {}),
+    elected,
+  };
+  await run.step();
+  assertEquals(opening.opening.value, { step: "crash", leader: "n0" });
+  page.frame.nodes = sampleNodes({ role: "leader", term: 2 }, {}, {});
+  await run.step();
+  assertEquals(opening.opening.value, undefined);
+  page.frame.nodes = sampleNodes({ state: "down" }, {}, {});
+  await changes.intervene(CRASH);
+  assertEquals([opening.opening.value?.step, opening.isStuck.value], [
+    "election",
+    false,
+  ]);
+  opening.closedFor.value = model.recipe.value;
+  assertEquals(opening.opening.value, undefined);
+  // Without the user's help, nothing would happen any more.
+  page.frame.nodes = sampleNodes({ state: "down" }, { state: "down" }, {});
+  await run.step();
+  assertEquals([opening.opening.value?.step, opening.isStuck.value], [
+    "stopped",
+    true,
+  ]);
+});
+
+Deno.test("opening: another seed, size, workload or code is no longer the exercise", async () => {
+  await using _page = new FakePage();
+  const { options } = OPENING;
+  const isOpening = (fields: object) => {
+    model.recipe.value = { ...OPENING, ...fields };
+    return opening.isOpening.value;
+  };
+  assertEquals(isOpening({ options: { ...options, durationMs: 1 } }), true);
+  for (const name of ["seed", "operations", "nodes", "clients"]) {
+    assertEquals(
+      isOpening({ options: { ...options, [name]: 7 } }),
+      false,
+      name,
+    );
+  }
+  assertEquals([isOpening({ workload: "echo" }), isOpening({ source: "" })], [
+    false,
+    false,
+  ]);
+});
