@@ -8,7 +8,7 @@ const MEMBER_OR_COMMENT = /\/\/.*|\/\*[^]*?\*\/|(?<![\w.$"'`/])node\.(\w+)/g;
 /** The names that other libraries use, and Gyre's names for the same members. */
 const CORRECTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:id|name|node_?id)$/i, "nodeId"],
-  [/^(?:ids|nodes|peers|node_?ids)$/i, "nodeIds"],
+  [/^(?:ids|nodes|node_?ids)$/i, "nodeIds"],
   [/^handle/i, "on"],
   [/rpc$|^request$/i, "rpc"],
 ];

@@ -1,0 +1,369 @@
+/** The controls of the lessons, and when each is done. */
+import { assertEquals } from "@std/assert";
+import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import type { Frame, NodeView } from "../../../playground/frame.ts";
+import { hashOf } from "../../../playground/hash.ts";
+import { newClient, type Seen } from "../../../playground/lessons/lesson.ts";
+import { LESSONS } from "../../../playground/lessons/mod.ts";
+import { describes, lessonOf } from "../../../playground/lessons/of_run.ts";
+import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { canonical } from "../../../lib/util/canonical.ts";
+import {
+  cutsBetween,
+  sampleBroken,
+  sampleFlying,
+  sampleFrame,
+  sampleNodes,
+  samplePanels,
+} from "../sample_frames.ts";
+
+const lesson = (id: string) => LESSONS.find((lesson) => lesson.id === id)!;
+const controls = (id: string) =>
+  lesson(id).task.filter((part) => typeof part !== "string");
+const act = (id: string, frame: Partial<Frame>, index = 0) =>
+  controls(id)[index]!.act(sampleFrame(frame));
+const counted = (counts: object): Partial<NodeView> => ({
+  counts: { ...countsOf(undefined), ...counts },
+});
+const showing = (...texts: string[]) =>
+  sampleNodes(...texts.map((shown) => ({ shown })));
+const FAILED = {
+  verdicts: [{ name: "", text: "", said: "", isOwn: true, outcome: "broken" }],
+} as const;
+const LEADER = { role: "leader", term: 1 };
+
+/** @param kinds The kinds of the interventions that the user has made, at 100 ms. */
+function isDone(
+  id: string,
+  kinds: string[],
+  frame: Partial<Frame>,
+  panels: Partial<Seen["panels"]> = {},
+) {
+  const interventions = kinds.map((kind) => ({
+    intervention: { kind, atMs: 100 } as Intervention,
+    outcome: "done" as const,
+  }));
+  return lesson(id).isDone({
+    frame: sampleFrame(frame),
+    panels: samplePanels({ interventions, ...panels }),
+    run: lesson(id).run,
+  });
+}
+
+Deno.test("lessons: their runs stay the same, because links and texts depend on each seed", () => {
+  const summaries = LESSONS.map(({ id, run, better, fromMs, speed, fixed }) =>
+    [
+      id,
+      hashOf(canonical([run, better ?? null])),
+      fromMs,
+      speed,
+      fixed?.afterMs,
+    ].join(" ").trim()
+  );
+  assertEquals(summaries, [
+    "lost-rpc czn8o2 1150 0.25",
+    "leak 14fn03l 1500 1",
+    "wall-clock 155vmrb 680 0.25 1300",
+    "late-duplicate ntmyna 1600 0.25",
+    "false-timeouts hvf4eu 750 0.25",
+    "retries 1p6tfe5 620 0.25 1700",
+    "lost-updates 1wv2it3 2150 0.1 200",
+    "gossip bjpny4 200 0.5",
+    "stale-reads 1oa9z4l 400 0.5 100",
+    "split-brain 1rn2bnx 320 0.25",
+    "election 1b6bli5 200 0.1",
+    "deposed df9frr 200 0.1",
+  ]);
+});
+
+Deno.test("lessons: each has three answers, of which this one is right", () => {
+  for (const { question } of LESSONS) assertEquals(question.answers.length, 3);
+  assertEquals(
+    LESSONS.map(({ question: { answers, right } }) => answers[right]),
+    [
+      "Nothing, until its time is up",
+      "It grows and grows",
+      "n0 gives up on them at once",
+      "It ignores the reply",
+      "Timeouts, as if n1 were down",
+      "Too much",
+      "One of the additions",
+      "Soon after it is connected again",
+      "The new or an old value",
+      "Two",
+      "One whose ring runs out early",
+      "Not reply with a value",
+    ],
+  );
+});
+
+Deno.test("lessons: a run belongs to a lesson with its first or its better code, but the text may need the first", () => {
+  for (const own of LESSONS) {
+    assertEquals(lessonOf({ ...own.run }), own);
+    assertEquals(describes(own, own.run), true);
+    if (own.better) {
+      assertEquals(lessonOf({ ...own.run, source: own.better }), own);
+    }
+    assertEquals(lessonOf({ ...own.run, source: "other" }), undefined);
+  }
+  const tied = LESSONS.filter((own) =>
+    !describes(own, { ...own.run, source: "other" })
+  );
+  assertEquals(tied.map(({ id }) => id), [
+    "wall-clock",
+    "retries",
+    "lost-updates",
+    "gossip",
+    "stale-reads",
+  ]);
+});
+
+Deno.test("lessons: a control changes the first message of its type between two nodes", () => {
+  const flying = [
+    sampleFlying(1, "hello", "c1", "n0"),
+    sampleFlying(2, "hello", "n0", "nobody"),
+    sampleFlying(3, "hello_ok", "n1", "n0"),
+    sampleFlying(4, "hello", "n1", "n0"),
+    sampleFlying(5, "apply_ok", "n1", "n2"),
+    sampleFlying(6, "apply_ok", "n0", "n0"),
+    sampleFlying(7, "apply_ok", "n0", "n1"),
+  ];
+  assertEquals(
+    ["lost-rpc", "late-duplicate", "retries"].map((
+      id,
+    ) => [act(id, { flying }), act(id, {})]),
+    [
+      [{ kind: "drop", message: 4 }, undefined],
+      [{ kind: "delay", message: 3, ms: 1200 }, undefined],
+      [{ kind: "drop", message: 7 }, undefined],
+    ],
+  );
+  assertEquals(act("false-timeouts", {}), {
+    kind: "slow",
+    node: "n1",
+    messageMs: 500,
+    callbackMs: 20,
+  });
+});
+
+Deno.test("lessons: the wall clock jumps only while a request of n0 is in flight", () => {
+  const others = [
+    sampleFlying(1, "hello", "n1", "n2"),
+    sampleFlying(2, "hello_ok", "n0", "n2"),
+  ];
+  assertEquals(act("wall-clock", { flying: others }), undefined);
+  assertEquals(
+    act("wall-clock", {
+      flying: [...others, sampleFlying(3, "hello", "n0", "n1")],
+    }),
+    { kind: "clock", node: "n0", wallOffsetMs: 60_000 },
+  );
+});
+
+for (
+  const [id, kind, before, after] of [
+    ["lost-rpc", "drop", [{}], [{}, counted({ reaped: 1 })]],
+    ["late-duplicate", "delay", [counted({ reaped: 1 })], [
+      counted({ late: 1 }),
+    ]],
+    ["false-timeouts", "slow", [counted({ late: 2 })], [
+      counted({ late: 2 }),
+      counted({ late: 1 }),
+    ]],
+    ["wall-clock", "clock", [{}], [{}, { alert: true }]],
+    ["retries", "drop", [{}], [{ alert: true }]],
+    ...["crash", "partition", "cut", "pause"].map((kind) =>
+      ["election", kind, [LEADER], [LEADER, { ...LEADER, term: 2 }]] as const
+    ),
+  ] as const
+) {
+  Deno.test(`lessons: ${id} is done once a ${kind} has had its effect`, () => {
+    const nodes = sampleNodes(...after);
+    const pending = [{
+      intervention: { kind } as Intervention,
+      outcome: "to come" as const,
+    }];
+    assertEquals([
+      isDone(id, ["send", kind], { nodes }),
+      isDone(id, [kind], { nodes: sampleNodes(...before) }),
+      isDone(id, ["send"], { nodes }),
+      isDone(id, [], { nodes }, { interventions: pending }),
+    ], [true, false, false, false]);
+  });
+}
+
+Deno.test("lessons: the leak shows once n0 has over 40 requests, and the others under 20", () => {
+  const nodes = (...counts: number[]) => ({
+    nodes: sampleNodes(...counts.map((pending) => ({ pending }))),
+  });
+  assertEquals(
+    [nodes(41, 19, 19), nodes(40, 0, 0), nodes(41, 0, 20), nodes()].map((
+      frame,
+    ) => isDone("leak", [], frame)),
+    [true, false, false, false],
+  );
+  assertEquals(lesson("leak").mistake!(sampleFrame(nodes(41))), {
+    nodes: ["n0"],
+    text: "n0 keeps 41 of its requests in memory, and the number only grows.",
+  });
+});
+
+Deno.test("lessons: an update is lost if two nodes have added more than 0 to the same number", () => {
+  const nodes = showing("12 + 10 = 22", "3 + 1 = 4", "12 + 2 = 14");
+  assertEquals(lesson("lost-updates").mistake!(sampleFrame({ nodes })), {
+    nodes: ["n0", "n2"],
+    text:
+      "n0 and n2 have added to the same 12. The counter should be 12 + 10 + 2 = 24.",
+  });
+  assertEquals(
+    [nodes, showing("3 + 0 = 3", "3 + 1 = 4", "")].map((nodes) =>
+      isDone("lost-updates", [], { nodes })
+    ),
+    [true, false],
+  );
+});
+
+Deno.test("lessons: gossip reconnects n0 once it lacks news, and is done a second later if all agree", () => {
+  const behind = showing("has news #0", "has news #0–2", "has news #0, #2");
+  const cuts = cutsBetween("n0", "n1", "n2");
+  assertEquals(act("gossip", { nodes: behind }), {
+    kind: "partition",
+    groups: [["n1", "n2"], ["n0"]],
+  });
+  assertEquals(act("gossip", { nodes: behind, cuts }, 1), {
+    kind: "partition",
+    groups: [["n0", "n1", "n2"]],
+  });
+  assertEquals([
+    act("gossip", { nodes: behind }, 1),
+    controls("gossip")[1]!.isAwaited,
+  ], [undefined, true]);
+  const agreed = {
+    nodes: showing("has news #0–2", "has news #0, #1, #2"),
+    nowMs: 1101,
+  };
+  assertEquals([
+    isDone("gossip", ["partition"], agreed),
+    isDone("gossip", ["mend"], agreed),
+    isDone("gossip", ["crash"], agreed),
+  ], [true, true, false]);
+  for (const other of [{ nowMs: 1100 }, { cuts }, { nodes: behind }]) {
+    assertEquals(isDone("gossip", ["mend"], { ...agreed, ...other }), false);
+  }
+});
+
+Deno.test("lessons: a stale read needs a failed check of the workload, and marks its first two nodes", () => {
+  const [verdict] = FAILED.verdicts;
+  const others = {
+    verdicts: [{ ...verdict, isOwn: false }, {
+      ...verdict,
+      outcome: "holds" as const,
+    }],
+  };
+  assertEquals([
+    isDone("stale-reads", [], {}, FAILED),
+    isDone("stale-reads", [], {}, others),
+  ], [true, false]);
+  const broken = [sampleBroken(5, { nodes: ["n2", "n0", "n1"] })];
+  assertEquals(lesson("stale-reads").mistake!(sampleFrame({ broken })), {
+    nodes: ["n2", "n0"],
+    text: "Wrong at 5",
+  });
+});
+
+Deno.test("lessons: n0 is cut off once all know of its first two numbers, and both leaders are marked", () => {
+  const ready = {
+    nodes: showing("gave out 1, 2", ""),
+    flying: [sampleFlying(1, "alive", "n1", "n0")],
+  };
+  assertEquals(act("split-brain", ready), {
+    kind: "partition",
+    groups: [["n1"], ["n0"]],
+  });
+  for (
+    const other of [
+      { nodes: showing("gave out 1", "") },
+      { flying: [...ready.flying, sampleFlying(2, "alive", "n0", "n1")] },
+      { waitingClients: [{ id: "c1", node: "n0", sinceMs: 0, isLost: false }] },
+    ]
+  ) assertEquals(act("split-brain", { ...ready, ...other }), undefined);
+  assertEquals(
+    [["cut"], ["partition"], []].map((kinds) =>
+      isDone("split-brain", kinds, {}, FAILED)
+    ),
+    [true, true, false],
+  );
+  assertEquals(isDone("split-brain", ["cut"], {}), false);
+  const frame = sampleFrame({
+    broken: [sampleBroken(5)],
+    nodes: sampleNodes(LEADER, LEADER, {}),
+  });
+  assertEquals(lesson("split-brain").mistake!(frame), {
+    nodes: ["n0", "n1"],
+    text: "Wrong at 5",
+  });
+});
+
+Deno.test("lessons: the leader is crashed once all have seen it, unless that has happened in another way", () => {
+  const nodes = sampleNodes({}, LEADER);
+  assertEquals([399, 400].map((nowMs) => act("election", { nodes, nowMs })), [
+    undefined,
+    { kind: "crash", node: "n1" },
+  ]);
+  for (const state of ["starting", "joining"] as const) {
+    assertEquals(
+      act("election", { nodes: sampleNodes({ state }, LEADER), nowMs: 400 }),
+      undefined,
+    );
+  }
+  const isOver = (...nodes: Partial<NodeView>[]) =>
+    controls("election")[0]!.isOver!(
+      sampleFrame({ nodes: sampleNodes(...nodes) }),
+    );
+  assertEquals([
+    isOver({}),
+    isOver(LEADER, { state: "down" }),
+    isOver({}, { ...LEADER, state: "down" }),
+    isOver({ ...LEADER, term: 2 }),
+  ], [false, false, true, true]);
+});
+
+Deno.test("lessons: a new client asks the node that is cut off, and must get no value", () => {
+  const frame = {
+    nodes: sampleNodes({}, LEADER, {}),
+    nowMs: 400,
+    clients: ["c10", "c9"],
+  };
+  const cuts = cutsBetween("n1", "n0", "n2");
+  assertEquals([act("deposed", frame), controls("deposed")[0]!.pauses], [{
+    kind: "partition",
+    groups: [["n0", "n2"], ["n1"]],
+  }, true]);
+  assertEquals(act("deposed", frame, 1), undefined);
+  assertEquals(act("deposed", { ...frame, cuts }, 1), {
+    kind: "ask",
+    client: "c11",
+    node: "n1",
+    operation: { f: "read", key: 0 },
+  });
+  assertEquals(newClient({ clients: [] }), "c1");
+  const read = {
+    number: 0,
+    client: "c1",
+    node: "n1",
+    f: "read",
+    askedMs: 0,
+    isPassedOn: false,
+    outcome: "failed",
+    text: "",
+  } as const;
+  const variants = [{}, { outcome: "unanswered" }, { outcome: "waits" }, {
+    f: "write",
+  }, { node: "n3" }] as const;
+  assertEquals(
+    variants.map((other) =>
+      isDone("deposed", [], { cuts }, { asked: [{ ...read, ...other }] })
+    ),
+    [true, true, false, false, false],
+  );
+});

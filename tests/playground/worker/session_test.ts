@@ -1,0 +1,240 @@
+/** The worker's session, with short runs of the user's code. */
+import {
+  assert,
+  assertEquals,
+  assertRejects,
+  assertStringIncludes,
+} from "@std/assert";
+import { Simulation } from "../../../lib/testing/sim/mod.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { type Choices, runOf } from "../../../playground/runs.ts";
+import { extended } from "../../../playground/worker/extended.ts";
+import { SimulatedSession } from "../../../playground/worker/session.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
+import { runScript } from "./samples.ts";
+
+const SMALL = { nodes: 1, operations: 6, durationMs: 1200, meanMs: 20 };
+const ECHO = 'node.on("echo", ({ body }) => ({ echo: body.echo }));';
+/** Its third answer is wrong. */
+const WRONG =
+  'let n = 0; node.on("echo", ({ body }) => ({ echo: ++n === 3 ? "wrong" : body.echo }));';
+
+/** The clock stands still, so that each call does all its work in one slice. */
+async function start(setUp: string, choices: Choices = {}) {
+  const clock = stopClock();
+  const session = new SimulatedSession(() => {}, runScript);
+  const source = `exports.setUp = (node, { show }) => {\n${setUp}\n};`;
+  await session.load(runOf("echo", { ...SMALL, ...choices, source }), {
+    step: 0,
+  }, source);
+  return Object.assign(session, { [Symbol.dispose]: clock[Symbol.dispose] });
+}
+
+Deno.test("session: a call before the first run fails, and doesn't block later ones", async () => {
+  const session = new SimulatedSession(() => {});
+  await assertRejects(() => session.step(), Error, "call 'load' first");
+  const run = runOf("echo", SMALL);
+  const [{ clients, endMs }, hash] = await Promise.all([
+    session.load(run, { atMs: 100 }, undefined),
+    session.hash(),
+  ]);
+  assertEquals([clients, endMs, hash], [
+    ["c1"],
+    17_200,
+    (await new Simulation(toSimulationOptions(run)).run()).hash,
+  ]);
+});
+
+Deno.test("session: the code shows data once it knows its id, and its output is kept once, up to the current step", async () => {
+  using session = await start(
+    `${ECHO} console.log("a"); show(() => node.nodeId); setTimeout(() => console.warn(Date.now() % 1000), 300);`,
+    { nodes: 2 },
+  );
+  const output = async () =>
+    (await session.panels({ log: true })).log!.filter(({ isOwn }) => isOwn).map(
+      ({ node, text }) => `${node} ${text}`,
+    );
+  assertEquals((await session.step()).nodes.map(({ shown }) => shown), [
+    undefined,
+    undefined,
+  ]);
+  assertEquals(
+    (await session.seek({ atMs: 400 })).nodes.map(({ shown }) => shown),
+    ["n0", "n1"],
+  );
+  const all = await output();
+  assertEquals(all, ["n0 a", "n1 a", "n0 324", "n1 328"]);
+  await session.seek({ atMs: 200 });
+  assertEquals(await output(), all.slice(0, 2));
+  await session.seek({ atMs: 400 });
+  assertEquals(await output(), all);
+  await session.seek({ atMs: 200 });
+  await session.intervene({ kind: "crash", node: "n1" });
+  await session.seek({ atMs: 400 });
+  assertEquals(await output(), all.slice(0, 3));
+});
+
+Deno.test("session: an error in a handler stops the advance, is in one frame, and has its line", async () => {
+  using session = await start(
+    'node.on("echo", () => {\nthrow new Error("Oops");\n});',
+  );
+  const { hasError, nowMs } = await session.advance(1000);
+  assertEquals([hasError, nowMs < 300, (await session.back()).hasError], [
+    true,
+    true,
+    false,
+  ]);
+  await session.step();
+  const { codeError } = await session.panels({});
+  assertEquals(codeError?.line, 3);
+  assertStringIncludes(codeError!.message, "Oops");
+  await session.hash();
+  assertEquals((await session.back()).hasError, false);
+});
+
+Deno.test("session: the first uncaught error is reported from its time on", async () => {
+  using session = await start(ECHO);
+  await session.seek({ atMs: 100 });
+  session.rejected("first");
+  session.rejected("second");
+  assertEquals(
+    (await session.panels({})).codeError?.message.split(" ")[0],
+    "first",
+  );
+  await session.seek({ atMs: 99 });
+  assertEquals((await session.panels({})).codeError, undefined);
+});
+
+Deno.test("session: 150 messages in flight for each node are a flood, but only once", async () => {
+  const burst = (ms: number, count: number) =>
+    `node.after(${ms}, () => { for (let i = 0; i < ${count}; i++) node.send("nobody", { type: "a" }); });`;
+  using session = await start(
+    `${ECHO} ${burst(200, 149)} ${burst(400, 150)} ${burst(600, 150)}`,
+    { operations: 0 },
+  );
+  const burstAfter = async (atMs: number) => {
+    let frame = await session.seek({ atMs });
+    while (frame.flying.length < 100) frame = await session.step();
+    return frame;
+  };
+  const frames = [await burstAfter(200), await burstAfter(400)];
+  assertStringIncludes(
+    (await session.panels({})).codeError!.message,
+    "More than 150 messages",
+  );
+  frames.push(await burstAfter(600));
+  assertEquals(
+    frames.map((
+      { hasError, clients, services },
+    ) => [hasError, clients, services]),
+    [false, true, false].map((hasError) => [hasError, [], ["nobody"]]),
+  );
+});
+
+Deno.test("session: a run that plays stops at its first wrong answer, also the next time, and then goes on", async () => {
+  using session = await start(WRONG);
+  const { broken: [broken], step, nowMs } = await session.advance(1200);
+  assertEquals([broken?.said, broken?.atMs], ["Wrong echo", nowMs]);
+  assertEquals(
+    (await session.cause(broken!.event))?.body.includes('"wrong"'),
+    true,
+  );
+  const outcome = async () =>
+    (await session.panels({})).verdicts.find(({ name }) => name === "echo")
+      ?.outcome;
+  assertEquals([await outcome(), (await session.panels({})).breaks], [
+    "broken",
+    false,
+  ]);
+  const { diagram } = await session.panels({
+    drawing: { most: 20, width: 400, clients: true },
+  });
+  assertStringIncludes(diagram!, "Wrong echo");
+  assertEquals([(await session.back()).broken, await outcome()], [
+    [],
+    undefined,
+  ]);
+  assertEquals([
+    (await session.advance(1200)).step,
+    (await session.advance(1200)).nowMs,
+  ], [step, 1200]);
+});
+
+Deno.test("session: after a jump, the panels ask for the search, and a change before the wrong answer forgets it", async () => {
+  using session = await start(WRONG);
+  assertEquals([
+    (await session.seek({ atMs: 1200 })).broken,
+    (await session.panels({})).breaks,
+  ], [[], true]);
+  const { nowMs } = await session.goToBreak();
+  assertEquals(
+    (await session.intervene({ kind: "clock", node: "n0", rate: 2 })).frame
+      .broken.length,
+    1,
+  );
+  await session.seek({ atMs: nowMs - 100 });
+  await session.intervene({ kind: "crash", node: "n0" });
+  await session.intervene({ kind: "restart", node: "n0" });
+  const later = await session.advance(20_000);
+  assert(later.broken[0]!.atMs > nowMs);
+});
+
+Deno.test("session: a survey ends at the first wrong answer, or else at the start", async () => {
+  for (const [code, isBroken] of [[WRONG, true], [ECHO, false]] as const) {
+    using session = await start(code);
+    const { broken, nowMs } = await session.survey(1000);
+    assertEquals([broken.length > 0, nowMs], [isBroken, broken[0]?.atMs ?? 0]);
+  }
+});
+
+Deno.test("session: after a step back, the simulation follows while the worker is idle", async () => {
+  using session = await start(ECHO);
+  await session.seek({ atMs: 500 });
+  await session.back(); // simulates, and keeps the states on its way
+  const { step } = await session.back();
+  let slices = 0;
+  while (await session.prepare()) assert(++slices < 100);
+  assert(slices > 0);
+  assertEquals((await session.back()).step < step, true);
+});
+
+Deno.test("session: a run that is loaded at an event describes it, and the panels name a changed message", async () => {
+  const run = runOf("echo", SMALL);
+  const session = new SimulatedSession(() => {});
+  assertEquals(
+    (await session.load(run, { step: 0 }, undefined)).stepText,
+    undefined,
+  );
+  const query = { drawing: { most: 20, width: 400, clients: false } };
+  assertEquals((await session.panels(query)).diagram, "");
+  let frame = await session.step();
+  while (frame.flying[0]?.type !== "echo") frame = await session.step();
+  const { m } = frame.flying[0];
+  assertEquals(
+    (await session.load(run, { step: frame.step }, undefined)).stepText,
+    "c1 sends echo to n0.",
+  );
+  await session.intervene({ kind: "drop", message: m });
+  const { changed, hasLosses, messages, log, logs, chart, remark, diagram } =
+    await session.panels(query);
+  assertEquals([changed, hasLosses, (await session.message(m))?.fate], [
+    ["echo c1 → n0"],
+    true,
+    "lost",
+  ]);
+  assertEquals([
+    messages,
+    log,
+    logs,
+    chart,
+    remark,
+    diagram?.includes('data-lane="c1"'),
+  ], [...Array(5).fill(undefined), false]);
+});
+
+Deno.test("a longer run is a whole multiple of the first, with the same rate of requests", () => {
+  assertEquals(extended({ workload: "echo", options: { seed: 1 } }, 20_001), {
+    workload: "echo",
+    options: { seed: 1, operations: 300, durationMs: 30_000 },
+  });
+});
