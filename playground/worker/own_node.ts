@@ -113,7 +113,9 @@ function evaluate(code: NodeCode, globals: Record<string, unknown>): SetUp {
   }
   const setUp = exports.setUp ?? exports.default;
   if (typeof setUp === "function") return setUp;
-  const similar = Object.keys(exports).find((name) => /^set_?up$/i.test(name));
+  const similar = Object.keys(exports).find((name) =>
+    name !== "setUp" && /^set_?up$/i.test(name)
+  );
   throw new CodeFailure({
     message: similar
       ? `The exported function must be called setUp, not ${similar}`

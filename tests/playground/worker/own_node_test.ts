@@ -52,6 +52,10 @@ Deno.test("code: a missing or wrong export or import is explained", () => {
   );
 });
 
+Deno.test("code: a setUp that is no function isn't taken for a wrong name", () => {
+  assertEquals(loadError("exports.setUp = {}"), loadError(""));
+});
+
 Deno.test("code: an error while it loads has its position, and the output before it", () => {
   const { message, line, column, printed } = loadError(
     "console.log('a');\n  undeclared = 1;",
