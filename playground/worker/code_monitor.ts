@@ -56,9 +56,13 @@ export class CodeMonitor {
     return isFlood;
   }
 
-  /** Call it when lines of the trace have been replaced. */
-  forgetTrace(): void {
-    this.#loopDetector = new LoopDetector(this.#playback.trace);
+  /** Forgets later evidence. Call it when the run has changed after the current step. */
+  forgetLater(): void {
+    const { trace, simulation: { nowMs } } = this.#playback;
+    this.#loopDetector = new LoopDetector(trace);
+    if (this.#rejection && this.#rejection.atMs > nowMs) {
+      this.#rejection = undefined;
+    }
   }
 
   /** Returns the most important error up to a state. */

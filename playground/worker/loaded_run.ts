@@ -85,7 +85,7 @@ export class LoadedRun {
     this.shown.forgetLater();
     this.recorder.forget();
     this.disks?.forget();
-    this.monitor?.forgetTrace();
+    this.monitor?.forgetLater();
     this.checker.forgetLater();
   }
 

@@ -105,6 +105,22 @@ Deno.test("session: the first uncaught error is reported from its time on", asyn
   assertEquals((await session.panels({})).codeError, undefined);
 });
 
+Deno.test("session: a change before an uncaught error forgets it, as it may not happen again", async () => {
+  using session = await start(ECHO);
+  const errorAfterChangeAt = async (atMs: number) => {
+    await session.seek({ atMs });
+    await session.intervene({ kind: "clock", node: "n0", wallOffsetMs: atMs });
+    await session.seek({ atMs: 200 });
+    return (await session.panels({})).codeError?.firstMs;
+  };
+  await session.seek({ atMs: 100 });
+  session.rejected("Oops");
+  assertEquals([await errorAfterChangeAt(100), await errorAfterChangeAt(99)], [
+    100,
+    undefined,
+  ]);
+});
+
 Deno.test("session: 150 messages in flight for each node are a flood, but only once", async () => {
   const burst = (ms: number, count: number) =>
     `node.after(${ms}, () => { for (let i = 0; i < ${count}; i++) node.send("nobody", { type: "a" }); });`;
