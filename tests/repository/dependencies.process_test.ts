@@ -294,7 +294,7 @@ test("only five files use Deno, and only two files of the library use node:fs or
     "commands/shared/deno_host.ts",
     "core/stdio/deno.ts",
     "tools/process/assets.ts",
-    "tools/process/native/libc.ts",
+    "tools/process/native/glibc.ts",
     "tools/system/kernel32.ts",
   ]);
   const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)

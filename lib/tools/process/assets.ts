@@ -104,7 +104,9 @@ export function readAsset(
   }
   // The binary has this large file only once, because each of its nodes reads all of it.
   const files = unpack(readAsset("package.json.gz"));
-  return files.get(`dist/npm/lib/assets/${name}`)!;
+  const asset = files.get(`dist/npm/lib/assets/${name}`);
+  if (asset === undefined) throw new Error(`this binary lacks ${name}`);
+  return asset;
 }
 
 function announceOnTerminal({ asset }: BuildStep): void {
@@ -132,8 +134,7 @@ function build(name: Asset): void {
     },
   );
   if (status === 0) return;
-  const [reason] = (error?.message ?? stderr).replace(/^\s*error: /, "").split(
-    "\n",
-  );
+  const text = error?.message ?? stderr;
+  const [reason] = text.replace(/^\s*error: /, "").split("\n");
   throw new Error(`can't build dist/${name}: ${reason}`);
 }

@@ -7,26 +7,41 @@ const WATCH_MS = 400;
 const BUSY_MS = 100;
 /** The unit of CPU time in `/proc`, in ms. */
 const CPU_UNIT_MS = 10;
+/** A line of `/proc/PID/task/TID/stat`, such as "7 (main) R 1 …". The groups are the id, the user time and the system time. */
+const STAT_LINE = /^(\d+) .*\)(?: \S+){11} (\d+) (\d+)/gm;
+
+/** The CPU time of each thread in ms, by its id. */
+type CpuTimes = ReadonlyMap<number, number>;
 
 /** Returns the ids of a process's threads, the busiest first; none if the process is not busy. */
 export async function threadsIfBusy(pid: number): Promise<number[]> {
-  const before = cpuTimesOf(pid);
-  if (!isBusy([...before])) return [];
+  const before = readCpuTimes(pid);
+  if (!isBusy(before)) return []; // it hasn't used that much in its whole life
   await new Promise((resolve) => setTimeout(resolve, WATCH_MS));
-  const used = [...cpuTimesOf(pid)]
-    .map(([id, ms]) => [id, ms - (before.get(id) ?? 0)] as const)
-    .sort(([, a], [, b]) => b - a);
-  return isBusy(used) ? used.map(([id]) => id) : [];
+  return rankIfBusy(before, readCpuTimes(pid));
 }
 
-function isBusy(times: (readonly [id: number, ms: number])[]): boolean {
-  return times.reduce((sum, [, ms]) => sum + ms, 0) >= BUSY_MS;
+/** Compares two readings. Returns the threads, the busiest first; none if they were not busy in between. */
+export function rankIfBusy(before: CpuTimes, after: CpuTimes): number[] {
+  const used = new Map<number, number>();
+  // A thread that is missing in the first reading has started since then.
+  for (const [id, ms] of after) used.set(id, ms - (before.get(id) ?? 0));
+  if (!isBusy(used)) return [];
+  return [...used].sort(([, a], [, b]) => b - a).map(([id]) => id);
 }
 
-function cpuTimesOf(pid: number): Map<number, number> {
-  const stats = shellOutput(`cat /proc/${pid}/task/*/stat`)
-    .matchAll(/^(\d+) .*\)(?: \S+){11} (\d+) (\d+)/gm);
-  return new Map([...stats].map((
-    [, id, user, system],
-  ) => [Number(id), (Number(user) + Number(system)) * CPU_UNIT_MS]));
+export function parseCpuTimes(stats: string): CpuTimes {
+  const times = new Map<number, number>();
+  for (const [, id, user, system] of stats.matchAll(STAT_LINE)) {
+    times.set(Number(id), (Number(user) + Number(system)) * CPU_UNIT_MS);
+  }
+  return times;
+}
+
+function isBusy(times: CpuTimes): boolean {
+  return [...times.values()].reduce((sum, ms) => sum + ms, 0) >= BUSY_MS;
+}
+
+function readCpuTimes(pid: number): CpuTimes {
+  return parseCpuTimes(shellOutput(`cat /proc/${pid}/task/*/stat`));
 }

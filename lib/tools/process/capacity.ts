@@ -1,18 +1,23 @@
 /** Measures how many real processes this machine can take. */
 import { availableParallelism, cpus } from "node:os";
 import process from "node:process";
+import { system } from "../system/system.ts";
 import { type CpuShare, cpuShare } from "./cpu_share.ts";
 import { type MemoryShare, memoryShare } from "./memory_share.ts";
-import { system } from "../system/system.ts";
 
 /** A process costs three pipes, and a descriptor that reports its end. */
 const FILES_PER_PROCESS = 4;
+/** The descriptors that Gyre needs for itself. */
 const OWN_FILES = 64;
+/** The memory that is reserved for each process. */
 const BYTES_PER_PROCESS = 48e6;
+/** A machine is full if it has less free memory than this, or than half of its total. */
 const SPARE_BYTES = 1e9;
+/** The length of one sample of the load. */
 const SAMPLE_MS = 50;
 /** A timer that is later than this shows that Gyre itself lacks CPU time, in ms. */
 const MAX_LATE_MS = 15;
+/** A machine is free if this share of one core is idle. */
 const MIN_IDLE_CORES = 0.4;
 /** A single sample is too short to tell a free machine from a gap in its load. */
 const SAMPLES = 6;
@@ -35,12 +40,12 @@ export function capacityOfMachine(
     (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS,
     memory.totalBytes / BYTES_PER_PROCESS,
   );
-  return { processes, load: () => load(memory) };
+  return { processes, load: () => sampleLoad(memory) };
 }
 
 /** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
 export async function staysFree(
-  capacity: Pick<Capacity, "load"> = { load },
+  capacity: Pick<Capacity, "load"> = { load: () => sampleLoad(memoryShare()) },
 ): Promise<boolean> {
   let free = 0;
   for (let i = 0; i < SAMPLES; i++) {
@@ -49,14 +54,22 @@ export async function staysFree(
   return free >= MIN_FREE_SAMPLES;
 }
 
-async function load(memory: MemoryShare = memoryShare()): Promise<Load> {
+async function sampleLoad(memory: MemoryShare): Promise<Load> {
   const spareCores = watchCores(cpuShare());
   const startMs = performance.now();
   await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
   const ms = performance.now() - startMs;
-  const isIdle = spareCores(ms) >= MIN_IDLE_CORES;
+  return judgeLoad(ms, spareCores(ms), memory);
+}
+
+/** @param ms The time that the sample has actually taken. */
+export function judgeLoad(
+  ms: number,
+  spareCores: number,
+  memory: MemoryShare,
+): Load {
   if (lacksMemory(memory) || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
-  return isIdle ? "free" : "busy";
+  return spareCores >= MIN_IDLE_CORES ? "free" : "busy";
 }
 
 export function lacksMemory(memory: MemoryShare): boolean {
@@ -69,7 +82,7 @@ export function lacksMemory(memory: MemoryShare): boolean {
  * Starts to watch the cores that Gyre may use.
  *
  * @param idleTimes Returns the idle time of each core of the host, in ms.
- * @returns Gets the time since then in ms, and returns the number of cores that were unused.
+ * @returns A function that takes the time since then in ms, and returns the number of unused cores.
  */
 export function watchCores(
   { cores, quota }: CpuShare,
@@ -84,11 +97,12 @@ export function watchCores(
   };
   const usedBefore = quota?.usedMs() ?? 0;
   const idleBefore = idleMs();
-  return (ms) =>
-    Math.min(
-      (idleMs() - idleBefore) / ms,
-      quota ? quota.cores - (quota.usedMs() - usedBefore) / ms : Infinity,
-    );
+  return (ms) => {
+    const idleCores = (idleMs() - idleBefore) / ms;
+    if (quota === undefined) return idleCores;
+    const usedCores = (quota.usedMs() - usedBefore) / ms;
+    return Math.min(idleCores, quota.cores - usedCores);
+  };
 }
 
 /** Returns the number of cores that Gyre can keep busy. */

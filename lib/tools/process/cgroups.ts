@@ -4,6 +4,9 @@ import { posix } from "node:path";
 
 export const CGROUPS = "/sys/fs/cgroup";
 
+/** A line of `/proc/self/cgroup`, such as "2:cpu,cpuacct:/docker/1f". In version 2, it names no controllers. */
+const GROUP_LINE = /^\d+:(.*?):(\/.*)/;
+
 /** Returns the text of a file, or "" if it is missing. */
 export type Read = (path: string) => string;
 
@@ -13,13 +16,14 @@ export interface Group {
 }
 
 /** Returns the groups whose limits apply to this process. */
-export function groupsOf(controller: "cpu" | "memory", read: Read): Group[] {
+export function findGroups(controller: "cpu" | "memory", read: Read): Group[] {
   return read("/proc/self/cgroup").split("\n").flatMap((line) => {
-    const [, controllers, own] = /^\d+:(.*?):(\/.*)/.exec(line) ?? [];
+    const [, controllers, own] = GROUP_LINE.exec(line) ?? [];
+    if (controllers === undefined || own === undefined) return [];
     const version = controllers === "" ? 2 : 1;
     const applies = version === 2 ||
-      controllers?.split(",").includes(controller);
-    return applies ? withParents(own!).map((path) => ({ version, path })) : [];
+      controllers.split(",").includes(controller);
+    return applies ? withParents(own).map((path) => ({ version, path })) : [];
   });
 }
 

@@ -1,7 +1,7 @@
 /** The CPU time that Linux lets this process use, under `taskset` or in a container. */
 import { posix } from "node:path";
 import process from "node:process";
-import { CGROUPS, groupsOf, type Read, readWithCat } from "./cgroups.ts";
+import { CGROUPS, findGroups, type Read, readWithCat } from "./cgroups.ts";
 
 export interface CpuShare {
   /** The numbers of the cores that it may run on; missing if they aren't known. */
@@ -17,29 +17,35 @@ export interface Quota {
   usedMs(): number;
 }
 
-let own: CpuShare | undefined;
+let cached: CpuShare | undefined;
 
 export function cpuShare(): CpuShare {
-  return own ??= process.platform === "linux" ? shareIn(readWithCat) : {};
+  return cached ??= process.platform === "linux"
+    ? readCpuShare(readWithCat)
+    : {};
 }
 
-export function shareIn(read: Read): CpuShare {
+export function readCpuShare(read: Read): CpuShare {
   const [, list] = /^Cpus_allowed_list:\s*(\S+)/m
     .exec(read("/proc/self/status")) ?? [];
-  const cores = list?.split(",").flatMap((range) => {
-    const [from, to = from] = range.split("-").map(Number) as [number, number?];
-    return Array.from({ length: to - from + 1 }, (_, i) => from + i);
-  });
-  const quotas = groupsOf("cpu", read).map(({ version, path }) =>
-    (version === 2 ? quotaInV2 : quotaInV1)(path, read)
+  const cores = list?.split(",").flatMap(expandRange);
+  const quotas = findGroups("cpu", read).map(({ version, path }) =>
+    version === 2 ? readQuotaV2(path, read) : readQuotaV1(path, read)
   );
   const [quota] = quotas.filter(({ cores }) => cores > 0)
     .sort((a, b) => a.cores - b.cores);
   return { cores, quota };
 }
 
+/** Lists the numbers in a range such as "2-5" or "7". */
+function expandRange(range: string): number[] {
+  const [first, last = first] = range.split("-");
+  const length = Number(last) - Number(first) + 1;
+  return Array.from({ length }, (_, i) => Number(first) + i);
+}
+
 /** Without a quota, `cores` is not positive. */
-function quotaInV2(group: string, read: Read): Quota {
+function readQuotaV2(group: string, read: Read): Quota {
   const file = (name: string) => read(posix.join(CGROUPS, group, name));
   const [us, periodUs] = file("cpu.max").split(" ");
   return {
@@ -49,7 +55,7 @@ function quotaInV2(group: string, read: Read): Quota {
   };
 }
 
-function quotaInV1(group: string, read: Read): Quota {
+function readQuotaV1(group: string, read: Read): Quota {
   const number = (controller: string, name: string) =>
     Number(read(posix.join(CGROUPS, controller, group, name)));
   return {

@@ -10,6 +10,12 @@ const ELF_PROCESSORS: Readonly<Record<number, string>> = {
 };
 /** The numbers of the ABIs of Linux. */
 const LINUX_ABIS = [0, 3];
+/** The offsets of the ABI and the processor in the header of ELF. */
+const ELF_HEADER = { abi: 7, processor: 18 };
+// The first bytes of programs, in hex.
+const ELF = "7f454c46";
+const WINDOWS = "4d5a";
+/** A program for one processor, or a universal one. Java's classes also start with "cafebabe". */
 const MACH_O = /^(c[ef]faedfe|cafebabe000000)/;
 const NAMES: Readonly<Record<string, string>> = {
   linux: "Linux",
@@ -20,6 +26,15 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 /** The shell's exit code for a file that the kernel can't start. */
 const CANT_EXECUTE = 126;
+
+/** An emulated program is ended after this long, in ms. */
+const TRY_MS = 1000;
+
+/** The system and the processor that a program needs, as far as they are known. */
+interface Target {
+  system?: string;
+  processor?: string;
+}
 
 const platformName = (id: string): string => NAMES[id] ?? id;
 
@@ -33,34 +48,36 @@ export function problemWithFormat(
   start: Buffer,
 ): string | undefined {
   const { platform, arch, env } = process;
-  const [system = platform, processor = arch] = targetOf(start);
-  const isInWsl = system === "win32" && env["WSL_DISTRO_NAME"] !== undefined;
-  const isSameSystem = system === platform;
-  if (isInWsl || isSameSystem && (processor === arch || isEmulated(path))) {
-    return undefined;
-  }
-  const [its, ours] = isSameSystem ? [processor, arch] : [system, platform];
-  return `${path} is a program for ${platformName(its)}, not for ${
-    platformName(ours)
-  }: build it on this machine`;
+  const { system = platform, processor = arch } = readTarget(start);
+  const describe = (...ids: [theirs: string, ours: string]) => {
+    const [theirs, ours] = ids.map(platformName);
+    return `${path} is a program for ${theirs}, not for ${ours}: build it on this machine`;
+  };
+  const runsInWsl = system === "win32" && env["WSL_DISTRO_NAME"] !== undefined;
+  if (runsInWsl) return undefined;
+  if (system !== platform) return describe(system, platform);
+  if (processor === arch || isEmulated(path)) return undefined;
+  return describe(processor, arch);
 }
 
-function targetOf(start: Buffer): [system?: string, processor?: string] {
+function readTarget(start: Buffer): Target {
   const hex = start.toString("hex");
-  if (MACH_O.test(hex)) return ["darwin"];
-  if (hex.startsWith("4d5a") && start.includes(0)) return ["win32"];
-  if (!hex.startsWith("7f454c46") || process.platform.endsWith("bsd")) {
-    return [];
-  }
-  if (!LINUX_ABIS.includes(start[7]!)) return ["another Unix"];
-  return ["linux", ELF_PROCESSORS[start[18]!] ?? "another processor"];
+  if (MACH_O.test(hex)) return { system: "darwin" };
+  // A text may start with the same letters, but has no null byte.
+  if (hex.startsWith(WINDOWS) && start.includes(0)) return { system: "win32" };
+  if (!hex.startsWith(ELF) || process.platform.endsWith("bsd")) return {};
+  const isLinux = LINUX_ABIS.some((abi) => abi === start[ELF_HEADER.abi]);
+  if (!isLinux) return { system: "another Unix" };
+  const number = start[ELF_HEADER.processor];
+  const processor = number === undefined ? undefined : ELF_PROCESSORS[number];
+  return { system: "linux", processor: processor ?? "another processor" };
 }
 
 /** Only a try shows whether Linux has an emulator for a processor. */
 function isEmulated(path: string): boolean {
   const { status } = spawnSync("/bin/sh", ["-c", 'exec "$0"', path], {
     stdio: "ignore",
-    timeout: 1000,
+    timeout: TRY_MS,
     killSignal: "SIGKILL",
   });
   return status !== CANT_EXECUTE;

@@ -12,12 +12,12 @@ import { system } from "../system/system.ts";
  */
 export function findProgram(name: string): string | undefined {
   return (process.env["PATH"] ?? "").split(delimiter)
-    .flatMap((directory) => spellingsOf(join(directory, name))).find(isFile);
+    .flatMap((directory) => listSpellings(join(directory, name))).find(isFile);
 }
 
 /** Adds the extension that one may leave out, as in "node" for "node.exe". Other paths stay as they are. */
 export function withExtension(path: string): string {
-  return spellingsOf(path).find(isFile) ?? path;
+  return listSpellings(path).find(isFile) ?? path;
 }
 
 /** Whether the system would start a file with this name. */
@@ -27,7 +27,7 @@ export function hasProgramName(path: string): boolean {
     extensions.includes(extname(path).toLowerCase());
 }
 
-function spellingsOf(path: string): string[] {
+function listSpellings(path: string): string[] {
   return hasProgramName(path)
     ? [path]
     : system.extensions.map((extension) => path + extension);

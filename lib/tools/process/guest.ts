@@ -1,6 +1,6 @@
 /** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
-import type { Coverage } from "../languages/runtime.ts";
 import type { Random } from "../../util/random.ts";
+import type { Coverage } from "../languages/runtime.ts";
 import type { NodeExperiment } from "./lock_experiment.ts";
 import type { ProcessExit, ProcessOptions, Refusal, Usage } from "./machine.ts";
 import type { NodeClock } from "./node_clock.ts";
@@ -25,6 +25,7 @@ export interface Guest {
   coverage?(): Coverage | undefined;
   /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
   cpuMs?(): number;
+  /** Asks the probe inside it for a report. */
   askProbe?(): void;
   /** Reads the executables that its processes run. */
   executables?(): Uint8Array[];

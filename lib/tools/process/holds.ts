@@ -16,6 +16,10 @@ export class Holds {
   /** The time from which the holds so far no longer count. */
   #repaidNs = 0;
 
+  /**
+   * @param meanMs The mean length of a hold.
+   * @param oneIn A thread is held up at one of this many chances.
+   */
   constructor(random: Random, meanMs: number, oneIn: number) {
     this.#random = random;
     this.#meanMs = meanMs;

@@ -6,11 +6,20 @@ import process from "node:process";
 import type { Launch, Scripts, Variables } from "../languages/runtime.ts";
 import { all } from "../languages/runtimes.ts";
 import { shownPath } from "../languages/shared/toolchain.ts";
-import { findProgram } from "./find_program.ts";
-import { firstLine, problemWithProgram } from "./program_file.ts";
 import { isWindows, system } from "../system/system.ts";
+import { findProgram } from "./find_program.ts";
+import {
+  firstLine,
+  isExecutable,
+  problemWithProgram,
+  splitFirstLine,
+} from "./program_file.ts";
 
+/** The change that Maelstrom needs on Windows. */
 const ON_WINDOWS = "a .cmd file that starts it";
+
+/** Matches `env` itself, one of its options, or a variable, such as "/usr/bin/env", "-S" or "A=1". */
+const PART_OF_ENV = /(^|\/)env$|^-|=/;
 
 /** A script that Gyre starts with its interpreter. */
 export interface InterpretedScript
@@ -31,27 +40,40 @@ export function interpreted(
 ): InterpretedScript | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
   const scripts = all("scripts").find(({ files }) => files.test(path));
-  const line = firstLine(path);
-  const named = line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
+  const named = splitFirstLine(firstLine(path));
   // Only `env` itself can apply the variables of a first line.
   const setsVariables = !isWindows && named.some((word) => /^\w+=/.test(word));
   if (scripts?.launch && !setsVariables) {
     return asProject(path, scripts.launch, named, env);
   }
-  const script = (isWindows ? onWindows : onPosix)(path, scripts, named);
+  const script = isWindows
+    ? onWindows(path, scripts, named)
+    : onPosix(path, scripts, named);
+  if (script === undefined || scripts === undefined || setsVariables) {
+    return script;
+  }
+  const [name, ...options] = withoutEnv(named);
   // A first line that names a version or a path has made the choice.
-  const [name] = withoutEnv(named);
-  const own = script && !setsVariables &&
-    (name === undefined || scriptsOf(name)) &&
-    scripts?.interpreterOf?.(path, { ...process.env, ...env });
-  // A copy from another machine may not start.
-  if (!own || !reportedPath(own, scripts!.printsPath!)) return script;
+  if (name !== undefined && !findScriptsRunBy(name)) return script;
+  const own = findProjectInterpreter(path, scripts, env);
+  if (own === undefined) return script;
   return {
     interpreter: shownPath(own),
     bin: own,
-    args: [...withoutEnv(named).slice(1), path],
+    args: [...options, path],
     forMaelstrom: `${script.forMaelstrom}, with that environment activated`,
   };
+}
+
+/** Returns the copy of the interpreter that belongs to a script's project, such as that of a Python venv. */
+function findProjectInterpreter(
+  path: string,
+  { interpreterOf, printsPath }: Scripts,
+  env: Variables,
+): string | undefined {
+  const bin = interpreterOf?.(path, { ...process.env, ...env });
+  // A copy from another machine may not start.
+  return bin && askForPath(bin, printsPath ?? "") ? bin : undefined;
 }
 
 /** Lets the script's language choose the interpreter. */
@@ -69,35 +91,33 @@ function asProject(
     !problemWithProgram(path);
   const launched = launch({ path, named, isStartable, locate, env });
   if (launched === undefined) return undefined;
-  if (launched.firstLine === undefined) {
-    return {
-      ...launched,
-      forMaelstrom: "a script that starts it with the options of its project",
-    };
+  return { ...launched, forMaelstrom: adviseOnLaunch(path, launched) };
+}
+
+/** Returns the change with which Maelstrom could start a script in the same way. */
+function adviseOnLaunch(path: string, { firstLine: command }: Launch): string {
+  if (command === undefined) {
+    return "a script that starts it with the options of its project";
   }
-  const [name] = launched.firstLine;
-  const line = lineFor(launched.firstLine);
-  const steps = [
-    ...line === firstLine(path) ? [] : [`the first line ${line}`],
-    ...statSync(path).mode & 0o111 ? [] : [`chmod +x ${shownPath(path)}`],
-    ...findProgram(name!) ? [] : [`${name} in the PATH`],
-  ];
-  return {
-    ...launched,
-    forMaelstrom: isWindows ? ON_WINDOWS : steps.join(", and "),
-  };
+  if (isWindows) return ON_WINDOWS;
+  const steps: string[] = [];
+  const line = toFirstLine(command);
+  if (line !== firstLine(path)) steps.push(`the first line ${line}`);
+  if (!isExecutable(statSync(path))) steps.push(`chmod +x ${shownPath(path)}`);
+  const [name] = command;
+  if (name && !findProgram(name)) steps.push(`${name} in the PATH`);
+  return steps.join(", and ");
 }
 
 /** Removes `env` with its options and variables from the words after `#!`. */
 function withoutEnv(words: readonly string[]): readonly string[] {
-  const at = words.findIndex((word) => !/(^|\/)env$|^-|=/.test(word));
+  const at = words.findIndex((word) => !PART_OF_ENV.test(word));
   return at === -1 ? [] : words.slice(at);
 }
 
-function lineFor(command: readonly string[]): string {
-  return `#!/usr/bin/env ${command.length > 1 ? "-S " : ""}${
-    command.join(" ")
-  }`;
+function toFirstLine(command: readonly string[]): string {
+  const words = command.length > 1 ? ["-S", ...command] : command;
+  return `#!/usr/bin/env ${words.join(" ")}`;
 }
 
 /** @param named The words after `#!`. */
@@ -107,9 +127,8 @@ function onPosix(
   named: readonly string[],
 ): InterpretedScript | undefined {
   const [bin, ...rest] = named;
-  if (!scripts || bin !== undefined && statSync(path).mode & 0o111) {
-    return undefined;
-  }
+  const isStartable = bin !== undefined && isExecutable(statSync(path));
+  if (!scripts || isStartable) return undefined;
   const [interpreter, ...args] = scripts.interpreter;
   const chmod = `chmod +x ${shownPath(path)}`;
   // The script's own choice counts, unless that is just the usual one, or missing.
@@ -121,7 +140,7 @@ function onPosix(
       forMaelstrom: chmod,
     };
   }
-  const line = lineFor(scripts.interpreter);
+  const line = toFirstLine(scripts.interpreter);
   return {
     interpreter,
     bin: locate(interpreter),
@@ -143,7 +162,7 @@ function onWindows(
   if (program === undefined) return undefined;
   const name = posix.basename(program);
   // Python has other names there.
-  const { aliases = [name] } = scriptsOf(name) ?? {};
+  const { aliases = [name] } = findScriptsRunBy(name) ?? {};
   const script = {
     args: [...args, path],
     forMaelstrom: ON_WINDOWS,
@@ -157,7 +176,7 @@ function onWindows(
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 
-function scriptsOf(name: string): Scripts | undefined {
+function findScriptsRunBy(name: string): Scripts | undefined {
   return all("scripts").find(({ interpreter, aliases }) =>
     interpreter[0] === name || aliases?.includes(name)
   );
@@ -168,14 +187,14 @@ function locate(name: string): string | undefined {
   const { execPath } = process;
   const found = findProgram(name) ??
     (parse(execPath).name === name ? execPath : undefined);
-  const input = scriptsOf(name)?.printsPath;
+  const input = findScriptsRunBy(name)?.printsPath;
   if (found === undefined || input === undefined) return found;
   // Without Python, Windows has a program of that name that only points to the Store.
-  return reportedPath(found, input) || (isWindows ? undefined : found);
+  return askForPath(found, input) || (isWindows ? undefined : found);
 }
 
 /** Runs the program with which an interpreter prints its own path. */
-function reportedPath(bin: string, input: string): string | undefined {
+function askForPath(bin: string, input: string): string | undefined {
   const { file, args, ...quoting } = system.commandOf(bin, []);
   const { status, stdout } = spawnSync(file, args, {
     ...quoting,

@@ -1,18 +1,20 @@
 /** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
 import type { ChildProcess } from "node:child_process";
 import process from "node:process";
+import { deferred } from "../../util/deferred.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import { variablesFor } from "../languages/runtimes.ts";
+import type { ProcessTree, Streams } from "../system/interface.ts";
+import { system } from "../system/system.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import {
-  busyPrinters,
   coverageOf,
   DUMP_MS,
+  findBusyPrinters,
   signalRuntimes,
 } from "./stack_signals.ts";
-import type { ProcessTree, Streams } from "../system/interface.ts";
-import { system } from "../system/system.ts";
 
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
@@ -40,6 +42,7 @@ const coverages = new Map<string, Coverage>();
 export class LineProcess implements NodeProcess {
   /** Resolves when the process has ended and all of its output has been read. */
   readonly exited: Promise<ProcessExit>;
+  readonly pid: number;
   readonly #child: ChildProcess;
   readonly #tree: ProcessTree;
   readonly #stdin: Streams["stdin"];
@@ -53,14 +56,17 @@ export class LineProcess implements NodeProcess {
 
   private constructor(
     child: ChildProcess,
+    pid: number,
     { stdin, stdout, stderr }: Streams,
     options: LineProcessOptions,
   ) {
+    this.pid = pid;
     this.#child = child;
     this.#holdMs = options.holdMs;
     this.#onLoop = options.onLoop;
     this.#tree = system.treeOf(child);
-    const output = this.#output = new ProcessOutput(options);
+    const output = new ProcessOutput(options);
+    this.#output = output;
     stdout.on("data", (bytes: Uint8Array) => {
       this.#outputBytes += bytes.length;
       output.stdout(bytes);
@@ -74,26 +80,25 @@ export class LineProcess implements NodeProcess {
         new Promise((resolve) => stream.once("end", resolve))
       ),
     );
-    let closing: ReturnType<typeof setTimeout> | undefined;
-    this.exited = new Promise((resolve) => {
-      const exit: ProcessExit = { code: null, signal: null };
-      const close = async () => {
-        if (this.#isOver) return;
-        this.#isOver = true;
-        clearTimeout(closing);
-        const released = this.#tree.release();
-        output.close();
-        options.onExit?.(exit);
-        await released;
-        resolve(exit);
-      };
-      child.once("exit", (code, signal) => {
-        Object.assign(exit, { code, signal });
-        this.signal("SIGKILL"); // what it has started
-        closing = setTimeout(close, CLOSE_MS);
-        allRead.then(close);
-      });
+    this.exited = this.#awaitEnd(allRead, options.onExit);
+  }
+
+  /** Ends all that the process has started once it exits, and closes its output. */
+  async #awaitEnd(
+    allRead: Promise<unknown>,
+    onExit: ProcessOptions["onExit"],
+  ): Promise<ProcessExit> {
+    const exit = await new Promise<ProcessExit>((resolve) => {
+      this.#child.once("exit", (code, signal) => resolve({ code, signal }));
     });
+    this.signal("SIGKILL");
+    await waitAtMost(CLOSE_MS, allRead);
+    this.#isOver = true;
+    const released = this.#tree.release();
+    this.#output.close();
+    onExit?.(exit);
+    await released;
+    return exit;
   }
 
   /**
@@ -109,19 +114,14 @@ export class LineProcess implements NodeProcess {
     const env = variablesFor({ ...process.env, ...options.env });
     const { child, streams } = system.spawn(file, args, {
       env: probe?.variables(env) ?? env,
-      ...cwd === undefined ? {} : { cwd },
+      cwd,
     });
     return await new Promise((resolve, reject) => {
       child.once("error", reject);
       if (child.pid !== undefined) {
-        resolve(new LineProcess(child, streams, options));
+        resolve(new LineProcess(child, child.pid, streams, options));
       }
     });
-  }
-
-  /** The process's id. */
-  get pid(): number {
-    return this.#child.pid!;
   }
 
   /** The latest lines of its stderr. */
@@ -178,9 +178,7 @@ export class LineProcess implements NodeProcess {
   coverage(): Coverage {
     const { spawnfile, spawnargs } = this.#child;
     const command = [spawnfile, ...spawnargs].join(" ");
-    const coverage = coverages.get(command) ?? coverageOf(this.#tree);
-    coverages.set(command, coverage);
-    return coverage;
+    return getOrInsert(coverages, command, () => coverageOf(this.#tree));
   }
 
   askProbe(): void {
@@ -191,15 +189,12 @@ export class LineProcess implements NodeProcess {
   async dumpStacks(): Promise<void> {
     if (this.#isOver) return;
     const sent = this.#outputBytes;
-    const busy = await busyPrinters(this.#tree);
+    const busy = await findBusyPrinters(this.#tree);
     if (this.#isOver || !signalRuntimes(this.#tree, "stacks", busy)) return;
     // A node that still sends messages may only be working off a backlog.
     if (busy.size > 0 && this.#outputBytes === sent) this.#onLoop?.();
     this.#output.divert();
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, DUMP_MS);
-      this.exited.then(() => resolve(clearTimeout(timer)));
-    });
+    await waitAtMost(DUMP_MS, this.exited);
   }
 
   /**
@@ -216,4 +211,11 @@ export class LineProcess implements NodeProcess {
     clearTimeout(killing);
     return exit;
   }
+}
+
+async function waitAtMost(ms: number, event: Promise<unknown>): Promise<void> {
+  const timeout = deferred<void>();
+  const timer = setTimeout(timeout.resolve, ms);
+  await Promise.race([event, timeout.promise]);
+  clearTimeout(timer);
 }

@@ -17,6 +17,7 @@ export class LineSplitter {
   unfinished = "";
   readonly #reader: LineReader;
   readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  /** Whether the present line is too long, so that its rest is dropped. */
   #isDropping = false;
 
   constructor(reader: LineReader) {
@@ -26,7 +27,11 @@ export class LineSplitter {
   write(bytes: Uint8Array): void {
     const text = this.#decoder.decode(bytes, { stream: true });
     let from = 0;
-    for (let end; (end = text.indexOf("\n", from)) !== -1; from = end + 1) {
+    for (
+      let end = text.indexOf("\n");
+      end !== -1;
+      end = text.indexOf("\n", from)
+    ) {
       this.#append(text.slice(from, end));
       const line = this.unfinished;
       if (!this.#isDropping) {
@@ -34,6 +39,7 @@ export class LineSplitter {
       }
       this.unfinished = "";
       this.#isDropping = false;
+      from = end + 1;
     }
     this.#append(text.slice(from));
   }

@@ -3,8 +3,8 @@
  * blocks, so another one can overtake it only at the locks that the experiment names.
  */
 import type { Random } from "../../util/random.ts";
-import { HOLD_AT_LOCK_ONE_IN, Holds } from "./holds.ts";
 import type { Place } from "../languages/shared/place.ts";
+import { HOLD_AT_LOCK_ONE_IN, Holds } from "./holds.ts";
 
 /** A lock in a program, and the calls that have led to it. In Python, it is any line at which threads can switch. */
 export interface LockPlace {
@@ -70,6 +70,7 @@ export function keyOfPlace({ file, stack }: LockPlace): string {
   return `${stack.join()} ${file}`;
 }
 
+/** Applies a plan to the nodes of one run, and records their stops at locks. */
 export class LockExperiment {
   readonly record: ExperimentRecord = {
     siteCount: 0,
@@ -85,8 +86,14 @@ export class LockExperiment {
   /** @param nowMs Returns the test's time. */
   forNode(node: string, random: Random, nowMs: () => number): NodeExperiment {
     const { record } = this;
-    const { sites, action, meanMs, place: only, node: onlyNode } = this.#plan;
-    const holds = new Holds(random, meanMs, only ? 1 : HOLD_AT_LOCK_ONE_IN);
+    const { sites, action, meanMs, place: onlyPlace, node: onlyNode } =
+      this.#plan;
+    const onlyKey = onlyPlace && keyOfPlace(onlyPlace);
+    const holds = new Holds(
+      random,
+      meanMs,
+      onlyPlace ? 1 : HOLD_AT_LOCK_ONE_IN,
+    );
     return {
       sites,
       hasSites(count) {
@@ -96,7 +103,7 @@ export class LockExperiment {
         const key = keyOfPlace(place);
         record.places.set(key, place);
         record.runtime = runtime;
-        const applies = (!only || key === keyOfPlace(only)) &&
+        const applies = (!onlyKey || key === onlyKey) &&
           (!onlyNode || node === onlyNode);
         if (!action || !applies) return undefined;
         const fromMs = nowMs();

@@ -17,7 +17,15 @@ export const MAX_LOG_BYTES = 100e6;
 const KEPT_BYTES = 2e6;
 /** A cut moves at most this far to reach a line break, in bytes. */
 const MAX_SHIFT = 10_000;
+/** Matches the note of an earlier cut, and captures its count. */
 const CUT_NOTE = /^\n\[Gyre cut (\d+) bytes here, .*\]\n/;
+
+export interface LogFileOptions {
+  /** Whether short writes are collected, to save system calls. */
+  isBatched: boolean;
+  /** Gets the first error. Nothing more is written after it. */
+  onError?: ((error: Error) => void) | undefined;
+}
 
 /** A log file that can't be written is no fault of the program, which goes on without it. */
 export class LogFile {
@@ -29,12 +37,7 @@ export class LogFile {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #file: number | undefined;
 
-  /** @param isBatched Whether short writes are collected, to save system calls. */
-  constructor(
-    path: string,
-    isBatched: boolean,
-    onError?: (error: Error) => void,
-  ) {
+  constructor(path: string, { isBatched, onError }: LogFileOptions) {
     this.#path = path;
     this.#onError = onError;
     this.#batch = new Uint8Array(isBatched ? BATCH.bytes : 0);
@@ -42,7 +45,7 @@ export class LogFile {
       this.#file = openSync(path, "a");
       this.#fileBytes = fstatSync(this.#file).size;
     } catch (error) {
-      onError?.(error as Error);
+      this.#report(error);
     }
   }
 
@@ -102,8 +105,12 @@ export class LogFile {
       action(this.#file);
     } catch (error) {
       this.close();
-      this.#onError?.(error as Error);
+      this.#report(error);
     }
+  }
+
+  #report(error: unknown): void {
+    this.#onError?.(error instanceof Error ? error : new Error(String(error)));
   }
 }
 

@@ -27,22 +27,28 @@ const MAX_GAP_US = 100_000;
 /** A guest that polls by design begins to do so by the time it has answered "init" and "topology". */
 const SET_UP_OUTPUTS = 2;
 
+const LOOK_FOR_LOOP = "Look for a loop that never ends";
+
 type WatchOptions = Pick<ProcessOptions, "isStalled" | "hasRequest">;
 
 /** Adds up the CPU time and the log of a guest without output. A busy machine makes no difference. */
 export class LoopWatch {
   readonly #guest: Guest;
   readonly #options: WatchOptions;
-  #maxMs = MAX_STARTING_MS;
-  #untilUs = 0;
+  /** The time of its latest run. */
+  #nowUs = 0;
+  /** The end of the present period, and the real time and CPU time that it has used in that. */
+  #periodEndUs = 0;
   #realMs = 0;
   #cpuMs = 0;
+  /** The size of its log since it last waited or sent a message, and the start of that count. */
   #loggedBytes = 0;
   #loggedSinceUs = 0;
+  /** The time for which it has been busy while a request was waiting. */
   #ignoredUs = 0;
-  #nowUs = 0;
-  #outputUs = 0;
+  /** The number of its writes to stdout, and the time of the last one. */
   #outputs = 0;
+  #outputUs = 0;
   #hasWaitedAfterSetUp = false;
   /** The end of its last wait; `Infinity` while it waits. */
   #busySinceUs = Infinity;
@@ -71,8 +77,7 @@ export class LoopWatch {
 
   /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
   get #fellSilent(): boolean {
-    const hasStarted = this.#maxMs === MAX_SILENT_MS;
-    return hasStarted && this.#outputUs < this.#busySinceUs + SPIN_US &&
+    return this.#outputs > 0 && this.#outputUs < this.#busySinceUs + SPIN_US &&
       this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
   }
 
@@ -90,8 +95,7 @@ export class LoopWatch {
     this.#outputs++;
     this.#outputUs = this.#nowUs;
     this.#loggedBytes = this.#ignoredUs = 0;
-    this.#maxMs = MAX_SILENT_MS;
-    this.#untilUs = 0;
+    this.#periodEndUs = 0;
   }
 
   /**
@@ -106,59 +110,68 @@ export class LoopWatch {
     }
     this.#nowUs = nowUs;
     this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
-    const guest = this.#guest;
-    const cpuMs = this.isComputing ? guest.cpuMs?.() : undefined;
-    const startMs = performance.now();
-    const untilNs = guest.run(calls);
-    this.#realMs += performance.now() - startMs;
-    // The sum falls when one of its processes ends.
-    if (cpuMs !== undefined) this.#cpuMs += Math.max(0, guest.cpuMs!() - cpuMs);
+    const untilNs = this.#runTimed(calls);
     this.#restartIfDue(nowUs);
-    if (untilNs !== undefined && !guest.isHeldUp?.()) {
+    if (untilNs !== undefined && !this.#guest.isHeldUp?.()) {
       this.#busySinceUs = Infinity;
       this.#hasWaitedAfterSetUp = this.#outputs >= SET_UP_OUTPUTS;
       this.#loggedBytes = this.#ignoredUs = 0;
     }
-    if (this.#loggedBytes > MAX_LOGGED_BYTES) {
-      throw new EndlessLoop(
-        `logs ${
-          MAX_LOGGED_BYTES / 1e6
-        } MB without waiting or sending a message`,
-        "Look for a loop that never ends",
-      );
-    }
-    if (this.#ignoredUs > MAX_IGNORED_US && this.#fellSilent) {
-      throw new EndlessLoop(
-        `runs for ${
-          MAX_IGNORED_US / 1e6
-        } s after a request without waiting or sending a message`,
-        "Look for a loop that never ends",
-      );
-    }
-    if (this.#cpuMs >= this.#maxMs) {
-      this.#giveUp("test it in real time, with gyre test");
-    }
-    if (
-      this.isComputing && this.#options.isStalled?.() &&
-      this.#cpuMs >= SUSPECT_MS
-    ) {
-      this.#giveUp("raise --stall-seconds");
+    this.#checkLimits();
+    return untilNs;
+  }
+
+  #runTimed(calls: number): number | undefined {
+    const guest = this.#guest;
+    const cpuBeforeMs = this.isComputing ? guest.cpuMs?.() : undefined;
+    const startMs = performance.now();
+    const untilNs = guest.run(calls);
+    this.#realMs += performance.now() - startMs;
+    if (cpuBeforeMs !== undefined && guest.cpuMs) {
+      // The sum falls when one of its processes ends.
+      this.#cpuMs += Math.max(0, guest.cpuMs() - cpuBeforeMs);
     }
     return untilNs;
   }
 
+  /** @throws {EndlessLoop} */
+  #checkLimits(): void {
+    if (this.#loggedBytes > MAX_LOGGED_BYTES) {
+      const megabytes = MAX_LOGGED_BYTES / 1e6;
+      throw new EndlessLoop(
+        `logs ${megabytes} MB without waiting or sending a message`,
+        LOOK_FOR_LOOP,
+      );
+    }
+    if (this.#ignoredUs > MAX_IGNORED_US && this.#fellSilent) {
+      const seconds = MAX_IGNORED_US / 1e6;
+      throw new EndlessLoop(
+        `runs for ${seconds} s after a request without waiting or sending a message`,
+        LOOK_FOR_LOOP,
+      );
+    }
+    const maxCpuMs = this.#outputs > 0 ? MAX_SILENT_MS : MAX_STARTING_MS;
+    if (this.#cpuMs >= maxCpuMs) {
+      this.#giveUp("test it in real time, with gyre test");
+    }
+    const isStalled = this.isComputing && this.#options.isStalled?.();
+    if (isStalled && this.#cpuMs >= SUSPECT_MS) {
+      this.#giveUp("raise --stall-seconds");
+    }
+  }
+
   #restartIfDue(nowUs: number): void {
-    if (nowUs < this.#untilUs) return;
-    this.#untilUs = nowUs + PERIOD_US;
+    if (nowUs < this.#periodEndUs) return;
+    this.#periodEndUs = nowUs + PERIOD_US;
     this.#realMs = this.#cpuMs = 0;
   }
 
+  /** @param ifSlow The advice for a node that is correct but slow. */
   #giveUp(ifSlow: string): never {
+    const seconds = Math.round(this.#cpuMs / 1000);
     throw new EndlessLoop(
-      `computes for ${
-        Math.round(this.#cpuMs / 1000)
-      } s without sending a message`,
-      `Look for a loop that never ends. If the node is only slow, ${ifSlow}`,
+      `computes for ${seconds} s without sending a message`,
+      `${LOOK_FOR_LOOP}. If the node is only slow, ${ifSlow}`,
     );
   }
 }

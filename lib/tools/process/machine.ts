@@ -1,8 +1,8 @@
 /** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
-import type { Coverage, Variables } from "../languages/runtime.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
+import type { Coverage, Variables } from "../languages/runtime.ts";
 
-/** How a process ended: by itself, or by a signal. */
+/** The end of a process: by itself, or by a signal. */
 export interface ProcessExit {
   /** The exit code; `null` after a signal. */
   code: number | null;
@@ -38,7 +38,7 @@ export interface ProcessOptions {
   favoursMain?: boolean | undefined;
   /** The file that gets its stderr. An existing file is continued. */
   logFile?: string;
-  /** That file can't be written any further, as on a full disk. */
+  /** Called if that file can't be written any further, as on a full disk. */
   onLogError?: ((error: Error) => void) | undefined;
   probe?: {
     /** Adds the variables that load the probes. */
@@ -54,13 +54,13 @@ export interface ProcessOptions {
   onLongLine?(start: string): void;
   /** Gets each line of its stderr. */
   onLog?(line: string): void;
-  /** It has ended, and all of its output has been read. */
+  /** Called when it has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
-  /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
+  /** Called when it is ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
   onUnsupported?(action: string): void;
-  /** It seems to be in an endless loop. Its stacks follow in its log. Then `onUnsupported` is called, unless the test is already over. */
+  /** Called when it seems to be in an endless loop. Its stacks follow in its log. Then `onUnsupported` is called, unless the test is already over. */
   onLoop?(): void;
-  /** It has run in virtual time until it had to wait. That took `ms` of real time. */
+  /** Called after each of its turns in virtual time, with the real time that the turn took. */
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
   /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
   isStalled?: (() => boolean) | undefined;

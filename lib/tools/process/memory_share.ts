@@ -2,7 +2,7 @@
 import { freemem, totalmem } from "node:os";
 import { posix } from "node:path";
 import process from "node:process";
-import { CGROUPS, groupsOf, type Read, readWithCat } from "./cgroups.ts";
+import { CGROUPS, findGroups, type Read, readWithCat } from "./cgroups.ts";
 
 export interface MemoryShare {
   totalBytes: number;
@@ -25,23 +25,23 @@ const FILES = {
   },
 };
 
-let own: MemoryShare | undefined;
+let known: MemoryShare | undefined;
 
 export function memoryShare(): MemoryShare {
   const host = { totalBytes: totalmem(), freeBytes: freemem };
-  return own ??= process.platform === "linux"
-    ? memoryIn(readWithCat, host)
+  return known ??= process.platform === "linux"
+    ? readMemoryShare(readWithCat, host)
     : host;
 }
 
 /** Applies the limits of this process's control groups to the host's memory. */
-export function memoryIn(read: Read, host: MemoryShare): MemoryShare {
+export function readMemoryShare(read: Read, host: MemoryShare): MemoryShare {
   const shares = [host];
-  for (const { version, path } of groupsOf("memory", read)) {
+  for (const { version, path } of findGroups("memory", read)) {
     const { folder, limit, usage, cached } = FILES[version];
     const file = (name: string) =>
       read(posix.join(CGROUPS, folder, path, name));
-    const totalBytes = Number(file(limit)) || Infinity;
+    const totalBytes = Number(file(limit)) || Infinity; // missing, or "max"
     const cachedBytes = () =>
       [...file("memory.stat").matchAll(cached)]
         .reduce((sum, [, bytes]) => sum + Number(bytes), 0);
@@ -49,7 +49,7 @@ export function memoryIn(read: Read, host: MemoryShare): MemoryShare {
     if (totalBytes < host.totalBytes) shares.push({ totalBytes, freeBytes });
   }
   return {
-    totalBytes: Math.min(...shares.map((one) => one.totalBytes)),
-    freeBytes: () => Math.min(...shares.map((one) => one.freeBytes())),
+    totalBytes: Math.min(...shares.map((share) => share.totalBytes)),
+    freeBytes: () => Math.min(...shares.map((share) => share.freeBytes())),
   };
 }

@@ -38,7 +38,7 @@ export async function openMachine(
   options: MachineOptions,
 ): Promise<Machine> {
   const { seed, pace, experiment, date = firstOfMonth() } = options;
-  const guests = await guestsFor(options);
+  const guests = await openGuests(options);
   if (guests === undefined) return realMachine();
   const time = pace === undefined ? new RealTime() : new VirtualTime();
   const startMs = pace === undefined ? Date.now() : Date.parse(date);
@@ -54,7 +54,7 @@ export async function openMachine(
   };
 }
 
-async function guestsFor(
+async function openGuests(
   { bin, pace, core, folder }: MachineOptions,
 ): Promise<Guests | undefined> {
   if (isWebAssembly(bin)) {

@@ -27,7 +27,12 @@ export class ProcessOutput {
       this.#log.add(line);
       options.onLog?.(line);
     };
-    if (logFile) this.#file = new LogFile(logFile, batchesLog, onLogError);
+    if (logFile) {
+      this.#file = new LogFile(logFile, {
+        isBatched: batchesLog,
+        onError: onLogError,
+      });
+    }
     this.#stdout = new LineSplitter({
       maxLength: MAX_LINE,
       onLine,

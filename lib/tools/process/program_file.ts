@@ -1,12 +1,13 @@
-/** Says why a file can't be started as one. */
-import { existsSync, statSync } from "node:fs";
+/** Inspects the file of a program, and says why it can't be started. */
+import { existsSync, type Stats, statSync } from "node:fs";
 import { basename } from "node:path";
+import { errorMessage } from "../../util/describe_error.ts";
+import { quoted } from "../../util/shell.ts";
 import { wasmExample } from "../languages/runtimes.ts";
 import { startOf } from "../languages/shared/folders.ts";
-import { quoted } from "../../util/shell.ts";
+import { isWindows } from "../system/system.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
-import { isWindows } from "../system/system.ts";
 
 /** The names and first lines of scripts that are not for the shell. */
 const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
@@ -23,7 +24,7 @@ export function problemWithProgram(path: string): string | undefined {
   try {
     stat = statSync(path, { throwIfNoEntry: false });
   } catch (error) {
-    return `${path} can't be read: ${(error as Error).message}`;
+    return `${path} can't be read: ${errorMessage(error)}`;
   }
   if (stat === undefined) return `${path} does not exist`;
   if (stat.isDirectory()) {
@@ -37,10 +38,20 @@ export function problemWithProgram(path: string): string | undefined {
   const foreign = problemWithFormat(path, startOf(path));
   if (foreign !== undefined) return foreign;
   if (isWindows) return problemWithName(path);
-  if ((stat.mode & 0o111) === 0) {
+  if (!isExecutable(stat)) {
     return `${path} is not executable: run chmod +x ${quoted(path)}`;
   }
   return problemWithInterpreter(path, firstLine(path));
+}
+
+/** Whether anybody may execute a file. */
+export function isExecutable({ mode }: Stats): boolean {
+  return (mode & 0o111) !== 0;
+}
+
+/** Returns the words after `#!`; none if the line doesn't start with that. */
+export function splitFirstLine(line: string): string[] {
+  return line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
 }
 
 /** Whether a file starts with the magic number of WebAssembly. */
@@ -65,19 +76,19 @@ function isText(line: string): boolean {
   return /^[\t\x20-\x7e]*\r?$/.test(line);
 }
 
-/** The start of a file, up to the first line break. */
+/** Returns the start of a file, up to the first line break. */
 export function firstLine(path: string): string {
-  return startOf(path).toString("latin1").split("\n", 1)[0]!;
+  return startOf(path).toString("latin1").replace(/\n.*/s, "");
 }
 
 /** Windows tells programs by their extensions. */
 function problemWithName(path: string): string | undefined {
   if (hasProgramName(path)) return undefined;
-  return firstLine(path).startsWith("MZ")
-    ? `${path} lacks the extension of a program: rename it to ${
-      basename(path)
-    }.exe`
-    : `Windows can't start ${path}: name an .exe file, or a .cmd file that runs this one`;
+  if (firstLine(path).startsWith("MZ")) {
+    const name = `${basename(path)}.exe`;
+    return `${path} lacks the extension of a program: rename it to ${name}`;
+  }
+  return `Windows can't start ${path}: name an .exe file, or a .cmd file that runs this one`;
 }
 
 function problemWithInterpreter(
@@ -91,11 +102,10 @@ function problemWithInterpreter(
       : undefined;
   }
   if (line.endsWith("\r")) {
-    return `${path} has Windows line breaks, so its interpreter can't be found: run perl -pi -e 's/\\r$//' ${
-      quoted(path)
-    }`;
+    const fix = `perl -pi -e 's/\\r$//' ${quoted(path)}`;
+    return `${path} has Windows line breaks, so its interpreter can't be found: run ${fix}`;
   }
-  const [interpreter = "", ...args] = line.slice(2).trim().split(/\s+/);
+  const [interpreter = "", ...args] = splitFirstLine(line);
   if (interpreter !== "" && !existsSync(interpreter)) {
     return `${path} needs the interpreter ${interpreter}, which does not exist`;
   }

@@ -1,5 +1,6 @@
 /** Records a compiled program's stacks from its memory, and stores them as an observer's report. */
 import { statSync, writeFileSync } from "node:fs";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Runtime } from "../languages/runtime.ts";
 import {
   MAX_RECORDED,
@@ -34,9 +35,10 @@ export class Recorder {
     program: string,
     memory: Memory,
   ): Recorder | undefined {
+    if (runtime === undefined) return undefined;
     try {
-      const reader = runtime?.observer?.reader?.(memory);
-      return reader && new Recorder(reader, runtime!.name, program);
+      const reader = runtime.observer?.reader?.(memory);
+      return reader && new Recorder(reader, runtime.name, program);
     } catch (error) {
       if (error instanceof RangeError) return undefined;
       throw error;
@@ -47,16 +49,14 @@ export class Recorder {
   add(writer: Writer, text: string): void {
     this.#characters += text.length;
     if (this.#characters > MAX_RECORDED) return;
-    // A line break alone needs no stack.
-    const addresses = text === "\n" && !this.#writes.at(-1)?.[1].endsWith("\n")
-      ? []
-      : this.#reader.unwind(writer);
-    const key = addresses.join();
-    if (!this.#indices.has(key)) {
-      this.#indices.set(key, this.#stacks.length);
+    // A line break that only ends the previous write needs no stack.
+    const endsLine = text === "\n" && !this.#writes.at(-1)?.[1].endsWith("\n");
+    const addresses = endsLine ? [] : this.#reader.unwind(writer);
+    const index = getOrInsert(this.#indices, addresses.join(), () => {
       this.#stacks.push(addresses.flatMap(this.#reader.placesAt));
-    }
-    this.#writes.push([this.#indices.get(key)!, text]);
+      return this.#stacks.length - 1;
+    });
+    this.#writes.push([index, text]);
   }
 
   /** Forgets the last write, because the program will repeat it. */
@@ -64,7 +64,7 @@ export class Recorder {
     this.#writes.pop();
   }
 
-  /** Call it while the program's memory still exists. */
+  /** Writes the report. Call it while the program's memory still exists. */
   save(path: string): void {
     try {
       const report: Report = {

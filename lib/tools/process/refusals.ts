@@ -8,10 +8,11 @@ const ERRORS: Readonly<Record<Refusal["kind"], RegExp>> = {
   call: /function not implemented|ENOSYS/i,
 };
 
-/** The refusals of one node. */
+/** The refusals of line node. */
 export class Refusals {
   /** The names of those without which it has gone on. */
   readonly #needless = new Set<string>();
+  /** Those since its last message, by name. */
   readonly #recent = new Map<string, Refusal>();
 
   add(refusal: Refusal): void {
@@ -30,6 +31,8 @@ export class Refusals {
   needed(log: readonly string[]): Refusal | undefined {
     const recent = [...this.#recent.values()];
     return recent.findLast(({ isProbe }) => !isProbe) ??
-      recent.findLast(({ kind }) => log.some((one) => ERRORS[kind].test(one)));
+      recent.findLast(({ kind }) =>
+        log.some((line) => ERRORS[kind].test(line))
+      );
   }
 }

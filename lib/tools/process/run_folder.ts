@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
+import { errorMessage } from "../../util/describe_error.ts";
 import type { Variables } from "../languages/runtime.ts";
 import { MachineError } from "./machine.ts";
 
@@ -28,7 +29,7 @@ export function createRunFolder(): string {
     mkdirSync(join(folder, NODES));
     return folder;
   } catch (error) {
-    const { message } = error as Error;
+    const message = errorMessage(error);
     throw new MachineError(
       `the nodes' temporary folder can't be created: ${message}. Set TMPDIR to a folder that you can write to`,
     );
@@ -42,10 +43,9 @@ export function placeIn(folder: string): { cwd: string; env: Variables } {
 }
 
 /** Hides the random part of the folder's name in a log, so that the log repeats. The JVM prints it at each start. */
-export function masked(log: Uint8Array, folder: string): Uint8Array {
-  const text = Buffer.from(log.buffer, log.byteOffset, log.length).toString(
-    "latin1",
-  );
+export function maskFolderName(log: Uint8Array, folder: string): Uint8Array {
+  const bytes = Buffer.from(log.buffer, log.byteOffset, log.length);
+  const text = bytes.toString("latin1");
   const name = basename(folder);
   return text.includes(name)
     ? Buffer.from(text.replaceAll(name, "gyre-run-XXXXXX"), "latin1")

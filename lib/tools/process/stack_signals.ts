@@ -3,6 +3,9 @@ import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import process from "node:process";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
+import { orElse } from "../../util/or_else.ts";
 import type { Coverage, ProgramFile, Runtime } from "../languages/runtime.ts";
 import {
   detectsRaces,
@@ -10,11 +13,10 @@ import {
   runtimeOf,
   RUNTIMES,
 } from "../languages/runtimes.ts";
-import { orElse } from "../../util/or_else.ts";
-import { threadsIfBusy } from "./busy_threads.ts";
-import { findProgram } from "./find_program.ts";
 import type { ProcessTree } from "../system/interface.ts";
 import { system } from "../system/system.ts";
+import { threadsIfBusy } from "./busy_threads.ts";
+import { findProgram } from "./find_program.ts";
 
 /** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
 export const DUMP_MS = 2000;
@@ -22,38 +24,41 @@ export const DUMP_MS = 2000;
 /** The runtime of each executable. Searching a large one holds up all messages. */
 const runtimes = new Map<string, Runtime | undefined>();
 
-/** Sends each process of a tree a signal of its runtime. Others get none, as it would only end them. Returns whether there was any. */
+/**
+ * Sends each process of a tree a signal of its runtime. Others get none, as it would only end them.
+ *
+ * @param printers The thread that gets the signal in place of a process, by the id of that process.
+ * @returns Whether any process has got a signal.
+ */
 export function signalRuntimes(
   tree: ProcessTree,
   purpose: "stacks" | "probe",
   printers?: ReadonlyMap<number, number>,
 ): boolean {
   if (!system.hasSignals) return false;
-  return tree.programs().filter(([pid, path]) => {
+  const signalled = tree.programs().filter(([pid, path]) => {
     const signal = runtimeAt(path)?.[purpose]?.signal;
-    try {
-      return signal !== undefined &&
-        process.kill(printers?.get(pid) ?? pid, signal);
-    } catch {
-      return false; // it has ended
-    }
-  }).length > 0;
+    if (signal === undefined) return false;
+    const target = printers?.get(pid) ?? pid;
+    return orElse<boolean>(() => process.kill(target, signal), false); // it may have ended
+  });
+  return signalled.length > 0;
 }
 
 /**
  * Finds the busy processes of a tree, and in each the thread that should get the signal for stacks.
  * That is the busiest one, except that Go can't print a stack from inside its race detector.
  */
-export async function busyPrinters(
+export async function findBusyPrinters(
   tree: ProcessTree,
 ): Promise<Map<number, number>> {
   const printers = new Map<number, number>();
   for (const [pid, path] of system.hasSignals ? tree.programs() : []) {
     if (!runtimeAt(path)?.stacks?.running) continue;
     const ids = await threadsIfBusy(pid);
-    if (ids.length > 0) {
-      printers.set(pid, ids.at(detectsRaces(fileOf(path)) ? -1 : 0)!);
-    }
+    if (!isNonEmpty(ids)) continue;
+    const hasDetector = detectsRaces(openProgramFile(path));
+    printers.set(pid, hasDetector ? lastItem(ids) : ids[0]);
   }
   return printers;
 }
@@ -61,24 +66,25 @@ export async function busyPrinters(
 /** Describes the program of a tree. Wrappers and shells come last among the runtimes. */
 export function coverageOf(tree: ProcessTree): Coverage {
   const paths = tree.programs().map(([, path]) => path);
-  const runtime = RUNTIMES.find((one) => paths.map(runtimeAt).includes(one));
+  const found = paths.map(runtimeAt);
+  const runtime = RUNTIMES.find((runtime) => found.includes(runtime));
   return {
     runtime: runtime?.name,
     machine: "real",
     detectsRaces: runtime?.races !== undefined &&
-      paths.map(fileOf).some(detectsRaces),
+      paths.map(openProgramFile).some(detectsRaces),
     hasThreads: true,
     locks: "none-found",
   };
 }
 
+/** Returns the runtime of the executable at a path. */
 export function runtimeAt(path: string): Runtime | undefined {
-  if (!runtimes.has(path)) runtimes.set(path, runtimeOf(fileOf(path)));
-  return runtimes.get(path);
+  return getOrInsert(runtimes, path, () => runtimeOf(openProgramFile(path)));
 }
 
 /** macOS gives only the name of a program that was started through the PATH. */
-function fileOf(path: string): ProgramFile {
+function openProgramFile(path: string): ProgramFile {
   const read = () =>
     readFileSync(isAbsolute(path) ? path : findProgram(path) ?? "");
   return programFile(path, () => orElse(read, Buffer.of()));

@@ -1,6 +1,8 @@
 /** A guest as a node of a test: decides when it runs. */
-import type { Coverage } from "../languages/runtime.ts";
+import { deferred } from "../../util/deferred.ts";
 import { Random } from "../../util/random.ts";
+import { excerpt } from "../../util/shorten.ts";
+import type { Coverage } from "../languages/runtime.ts";
 import {
   EndlessLoop,
   type Guest,
@@ -23,7 +25,6 @@ import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
-import { excerpt } from "../../util/shorten.ts";
 
 /** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
 const MAX_START_US = 2000;
@@ -55,7 +56,8 @@ export interface VirtualContext {
 
 /** Runs a guest whenever it has input, or one of its timers is due. */
 export class VirtualProcess implements NodeProcess {
-  readonly exited: Promise<ProcessExit>;
+  readonly #ended = deferred<ProcessExit>();
+  readonly exited: Promise<ProcessExit> = this.#ended.promise;
   readonly #options: ProcessOptions;
   readonly #time: TestTime;
   readonly #busyMs: number;
@@ -67,14 +69,15 @@ export class VirtualProcess implements NodeProcess {
   readonly #refusals = new Refusals();
   readonly #guest: Guest;
   readonly #watch: LoopWatch;
-  #resolve!: (exit: ProcessExit) => void;
   /** The input that arrived while it was busy, and the time at which it gets it. */
   #input = "";
   #inputUs = Infinity;
   #endsInput = false;
   /** The last lines that it got before it began to compute. */
   #lastInput = "";
+  /** Its next turn. */
   #next: { us: number; cancel(): void } | undefined;
+  /** The number of system calls in that turn. */
   #calls = MAX_CALLS;
   #logBytes = 0;
   #exit: ProcessExit | undefined;
@@ -86,7 +89,6 @@ export class VirtualProcess implements NodeProcess {
     { time, guests, seed, startMs, index, busyMs, experiment }: VirtualContext,
   ) {
     const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
-    this.exited = new Promise((resolve) => this.#resolve = resolve);
     this.#options = options;
     this.#time = time;
     this.#clock = new NodeClock(startMs);
@@ -171,6 +173,7 @@ export class VirtualProcess implements NodeProcess {
     return this.#guest.executables?.() ?? [];
   }
 
+  /** @param loops Whether it is in an {@linkcode EndlessLoop}. */
   dumpStacks(loops = false): void {
     try {
       if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
@@ -236,11 +239,8 @@ export class VirtualProcess implements NodeProcess {
     try {
       untilNs = this.#watch.run(calls, nowUs);
     } catch (error) {
-      return this.#giveUp(
-        error instanceof Unsupported
-          ? error
-          : new Unsupported(`can't be simulated: ${error}`),
-      );
+      if (error instanceof Unsupported) return this.#giveUp(error);
+      return this.#giveUp(new Unsupported(`can't be simulated: ${error}`));
     }
     onRun?.(performance.now() - startMs, hasInput);
     if (this.#exit !== undefined) return this.#end(this.#exit);
@@ -253,6 +253,7 @@ export class VirtualProcess implements NodeProcess {
   #giveUp(error: Unsupported): void {
     const sentences = [error.message];
     if (error instanceof EndlessLoop) {
+      // Each line ends with a line break, so the last part is empty.
       const input = this.#lastInput.split("\n").at(-2) ?? "";
       const line = excerpt(input, 0, MAX_SHOWN);
       if (line) sentences.push(`Its last input before that was ${line}`);
@@ -281,6 +282,6 @@ export class VirtualProcess implements NodeProcess {
     this.#guest.kill();
     this.#output.close();
     this.#options.onExit?.(exit);
-    this.#resolve(exit);
+    this.#ended.resolve(exit);
   }
 }

@@ -49,10 +49,14 @@ export class VirtualTime implements TestTime {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    for (let events = 0, turnMs = 0;; events++) {
-      const isTurn = events % TURN.events === 0 || performance.now() > turnMs;
-      await (isTurn ? setImmediate() : settled());
-      if (isTurn) turnMs = performance.now() + TURN.ms;
+    let nextTurnMs = 0;
+    for (let events = 0;; events++) {
+      if (events % TURN.events === 0 || performance.now() > nextTurnMs) {
+        await setImmediate();
+        nextTurnMs = performance.now() + TURN.ms;
+      } else {
+        await settled();
+      }
       while (this.#held) await this.#held.then(settled);
       if (this.#isOver || this.#queue.size === 0) break;
       this.#nowUs = Math.max(this.#nowUs, this.#queue.nextTime);

@@ -15,39 +15,41 @@ type Posted<T> = { data: T } | { stream: "stdout" | "stderr"; text: string };
 
 const HAS_WEB_WORKERS = "Worker" in globalThis;
 
-/** Starts the module at `url` in a worker. `failed` gets its uncaught errors. */
+/** Starts the module at `url` in a worker. `onError` gets its uncaught errors. */
 export function startThread<T>(
   url: string,
-  hear: (message: T) => void,
-  failed: (text: string) => void,
+  onMessage: (message: T) => void,
+  onError: (text: string) => void,
 ): Thread {
   if (!HAS_WEB_WORKERS) {
     return new NodeWorker(new URL(url))
       .on("message", (posted: Posted<T>) => {
-        if ("data" in posted) hear(posted.data);
+        if ("data" in posted) onMessage(posted.data);
         else process[posted.stream].write(posted.text);
       })
-      .on("error", (error: Error) => failed(String(error)));
+      .on("error", (error: Error) => onError(String(error)));
   }
   const worker = new Worker(url, { type: "module" });
-  worker.onmessage = ({ data }) => hear(data);
+  worker.onmessage = ({ data }) => onMessage(data);
   worker.onerror = (event) => {
     event.preventDefault();
-    failed(event.message);
+    onError(event.message);
   };
   return worker;
 }
 
 /** Connects a worker to its parent, and returns the function that sends a message there. */
 export function joinParent<In, Out>(
-  hear: (message: In) => void,
+  onMessage: (message: In) => void,
 ): (message: Out) => void {
   if (HAS_WEB_WORKERS) {
     const scope = globalThis as unknown as Worker;
-    scope.onmessage = ({ data }) => hear(data);
+    scope.onmessage = ({ data }) => onMessage(data);
     return (message) => scope.postMessage(message);
   }
-  const post = (posted: Posted<Out>) => parentPort!.postMessage(posted);
+  const port = parentPort;
+  if (port === null) throw new Error("only a worker can join its parent");
+  const post = (posted: Posted<Out>) => port.postMessage(posted);
   // Node.js holds back a busy worker's output, and loses it when the worker ends.
   const printer = (stream: "stdout" | "stderr") =>
     new Writable({
@@ -57,6 +59,6 @@ export function joinParent<In, Out>(
       },
     });
   Object.assign(console, new Console(printer("stdout"), printer("stderr")));
-  parentPort!.on("message", hear);
+  port.on("message", onMessage);
   return (data) => post({ data });
 }

@@ -1,10 +1,10 @@
 /** The cores that Gyre may use, under `taskset` and in containers. */
 import { assertEquals } from "@std/assert";
 import { watchCores } from "../../../lib/tools/process/capacity.ts";
-import { shareIn } from "../../../lib/tools/process/cpu_share.ts";
+import { readCpuShare } from "../../../lib/tools/process/cpu_share.ts";
 
 const shareWith = (files: Record<string, string>) =>
-  shareIn((path) => files[path] ?? "");
+  readCpuShare((path) => files[path] ?? "");
 
 Deno.test("only the idle time of the allowed cores counts", () => {
   const share = shareWith({
@@ -35,7 +35,7 @@ const GROUPS = {
 for (const [name, filesAfter] of Object.entries(GROUPS)) {
   Deno.test(`a host's idle cores don't count beyond the quota of a cgroup ${name}`, () => {
     let [usedMs, idleMs] = [700, 0];
-    const share = shareIn((path) =>
+    const share = readCpuShare((path) =>
       (filesAfter(usedMs) as Record<string, string>)[path] ?? ""
     );
     const spareCores = watchCores(share, () => Array(64).fill(idleMs));

@@ -1,6 +1,6 @@
-import { assert, assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { assert, assertEquals } from "@std/assert";
 import { LogFile, MAX_LOG_BYTES } from "../../../lib/tools/process/log_file.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 
@@ -8,7 +8,7 @@ const encode = (text: string) => new TextEncoder().encode(text);
 
 test("a batched log keeps all bytes in order", () => {
   const path = join(temporaryFolder(), "n0.log");
-  const file = new LogFile(path, true);
+  const file = new LogFile(path, { isBatched: true });
   const parts = [1, 40_000, 40_000, 5, 200_000, 3].map((length, i) =>
     `${i}`.repeat(length)
   );
@@ -19,7 +19,7 @@ test("a batched log keeps all bytes in order", () => {
 
 test("a batch reaches the file while the program still runs", async () => {
   const path = join(temporaryFolder(), "n0.log");
-  const file = new LogFile(path, true);
+  const file = new LogFile(path, { isBatched: true });
   file.write(encode("a"));
   assertEquals(Deno.readTextFileSync(path), "");
   while (Deno.readTextFileSync(path) === "") await setImmediate();
@@ -32,7 +32,10 @@ test({
   ignore: Deno.build.os !== "linux",
   fn() {
     const errors: Error[] = [];
-    const file = new LogFile("/dev/full", true, (error) => errors.push(error));
+    const file = new LogFile("/dev/full", {
+      isBatched: true,
+      onError: (error) => errors.push(error),
+    });
     for (let i = 0; i < 5; i++) file.write(new Uint8Array(40_000));
     file.close();
     assertEquals(errors.length, 1);
@@ -45,7 +48,7 @@ test("a long log keeps its start and its end, and counts the rest across restart
   const chunk = encode(line.repeat(1000));
   let total = 0;
   for (const run of [1, 2, 3]) {
-    const file = new LogFile(path, run === 2);
+    const file = new LogFile(path, { isBatched: run === 2 });
     for (
       const bytes of [
         encode(`start ${run}\n`),

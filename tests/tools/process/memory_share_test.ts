@@ -1,6 +1,6 @@
 /** The memory that Gyre may use in containers. */
 import { assertEquals } from "@std/assert";
-import { memoryIn } from "../../../lib/tools/process/memory_share.ts";
+import { readMemoryShare } from "../../../lib/tools/process/memory_share.ts";
 
 const HOST = { totalBytes: 9000, freeBytes: () => 5000 };
 
@@ -38,7 +38,7 @@ for (const [name, [groups, files, expected]] of Object.entries(CASES)) {
       path === "/proc/self/cgroup"
         ? groups
         : files[path.replace("/sys/fs/cgroup/", "")] ?? "";
-    const { totalBytes, freeBytes } = memoryIn(read, HOST);
+    const { totalBytes, freeBytes } = readMemoryShare(read, HOST);
     assertEquals([totalBytes, freeBytes()], expected);
   });
 }

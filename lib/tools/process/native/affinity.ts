@@ -1,5 +1,6 @@
 /** Keeps this thread and its tracees on one core. They take turns, and waking another core takes much longer. */
 import { libc } from "./libc.ts";
+import { listBits } from "./linux.ts";
 
 /** The size of a set of cores, in bytes. */
 const SET_SIZE = 128;
@@ -14,13 +15,11 @@ export function pinToCore(index: number | undefined): () => void {
   const size = BigInt(SET_SIZE);
   const allowed = new Uint8Array(SET_SIZE);
   if (libc.sched_getaffinity(0, size, allowed) !== 0) return () => {};
-  const cores = Array.from({ length: 8 * SET_SIZE }, (_, core) => core)
-    .filter((core) => allowed[core >> 3]! >> (core & 7) & 1);
-  const core = index === undefined
-    ? libc.sched_getcpu()
-    : cores[index % cores.length]!;
-  const one = new Uint8Array(SET_SIZE);
-  one[core >> 3] = 1 << (core & 7);
-  libc.sched_setaffinity(0, size, one);
+  const cores = listBits(allowed, 8 * SET_SIZE);
+  const chosen = index === undefined ? undefined : cores[index % cores.length];
+  const core = chosen ?? libc.sched_getcpu();
+  const pinned = new Uint8Array(SET_SIZE);
+  pinned[core >> 3] = 1 << (core & 7);
+  libc.sched_setaffinity(0, size, pinned);
   return () => void libc.sched_setaffinity(0, size, allowed);
 }

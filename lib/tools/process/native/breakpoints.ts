@@ -1,9 +1,9 @@
 /** Hardware breakpoints, which stop a thread just before it takes a lock. They change no code. */
-import type { LockSites } from "../../languages/runtime.ts";
 import type { Random } from "../../../util/random.ts";
+import type { LockSites } from "../../languages/runtime.ts";
 import type { LockPlace } from "../lock_experiment.ts";
 import { type Executable, loadedEntry } from "./executable.ts";
-import { stackOf } from "./stack.ts";
+import { readStack } from "./stack.ts";
 import type { Tracee } from "./tracee.ts";
 import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
 
@@ -49,16 +49,18 @@ export class Breakpoints {
   /** Returns the place of a thread that has stopped at one of them. */
   lockPlaceOf(thread: Tracee): LockPlace {
     const { path: file, lockSites } = this.executable;
-    const stack = stackOf(thread, this.executable, this.#offset);
-    return { file, site: lockSites.flat().indexOf(stack[0]!), stack };
+    const stack = readStack(thread, this.executable, this.#offset);
+    const site = lockSites.flat().findIndex((address) => address === stack[0]);
+    return { file, site, stack };
   }
 }
 
-/** Lets the seed choose among the locks of a program. */
+/** Lets the seed choose one lock for each debug register. The groups of locks take turns. */
 export function drawSites(lockSites: LockSites, random: Random): number[] {
   const groups = lockSites.map((group) => random.shuffle(group));
-  return Array.from(
-    { length: DEBUG_REGISTERS.count },
-    (_, i) => groups.flatMap((group) => group[i] ?? []),
-  ).flat().slice(0, DEBUG_REGISTERS.count);
+  const sites: number[] = [];
+  for (let round = 0; round < DEBUG_REGISTERS.count; round++) {
+    sites.push(...groups.flatMap((group) => group[round] ?? []));
+  }
+  return sites.slice(0, DEBUG_REGISTERS.count);
 }

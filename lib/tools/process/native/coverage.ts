@@ -1,5 +1,5 @@
 /** Finds out which kinds of bugs the run of a traced node could show. */
-import type { Coverage } from "../../languages/runtime.ts";
+import type { Coverage, LockCoverage } from "../../languages/runtime.ts";
 import { executableOf } from "./executable.ts";
 import type { Tasks } from "./tasks.ts";
 
@@ -8,21 +8,25 @@ import type { Tasks } from "./tasks.ts";
  *
  * @param hasBreakpoints Whether this machine stops a thread at a hardware breakpoint.
  */
-export function coverageOf(
+export function findCoverage(
   { processes }: Tasks,
   hasBreakpoints: () => boolean,
 ): Coverage | undefined {
-  const reader = processes.find((one) => one.readsInput) ?? processes.at(-1);
+  const reader = processes.find(({ readsInput }) => readsInput) ??
+    processes.at(-1);
   if (reader === undefined) return undefined;
   const { pid, breakpoints, hasThreads = false } = reader;
   const { runtime, detectsRaces, lockSites } = executableOf(pid);
-  const locks = breakpoints?.hits
-    ? "stopped"
-    : lockSites.flat().length === 0
-    ? "none-found"
-    : hasBreakpoints()
-    ? "not-reached"
-    : "no-breakpoints";
-  const machine = "traced";
-  return { runtime: runtime?.name, machine, detectsRaces, hasThreads, locks };
+  const findLockCoverage = (): LockCoverage => {
+    if (breakpoints?.hits) return "stopped";
+    if (lockSites.flat().length === 0) return "none-found";
+    return hasBreakpoints() ? "not-reached" : "no-breakpoints";
+  };
+  return {
+    runtime: runtime?.name,
+    machine: "traced",
+    detectsRaces,
+    hasThreads,
+    locks: findLockCoverage(),
+  };
 }

@@ -2,15 +2,7 @@
 import { Unsupported } from "../guest.ts";
 import { patchRandomInstructions } from "./instructions.ts";
 import { cString } from "./libc.ts";
-import {
-  AT_FDCWD,
-  getLong,
-  longs,
-  MAP_SHARED,
-  OPEN,
-  PROT,
-  SIGNAL,
-} from "./linux.ts";
+import { AT_FDCWD, longs, MAP_SHARED, OPEN, PROT, SIGNAL } from "./linux.ts";
 import { Refused } from "./spawn.ts";
 import { randomBytes, type Thread } from "./tasks.ts";
 import { eventOf, hasEnded, signalOf } from "./tracee.ts";
@@ -28,8 +20,15 @@ import {
 const PR_SET_NO_NEW_PRIVS = 38;
 /** The arguments of `seccomp` that add a filter, without the slow mitigations of speculative execution. */
 const ADD_FILTER = [1, 4];
-/** Entries of the auxiliary vector: 16 random bytes, which seed Go's maps and scheduler, and the vDSO. */
-const [AT_RANDOM, AT_SYSINFO_EHDR] = [25, 33];
+/** This entry of the auxiliary vector points to random bytes, which seed Go's maps and scheduler. */
+const AT_RANDOM = 25;
+const RANDOM_BYTES = 16;
+/** This entry has the address of the vDSO. */
+const AT_SYSINFO_EHDR = 33;
+const WORD_SIZE = 8;
+/** The size of `struct sock_fprog`, which has the length and the address of a filter. */
+const FILTER_HEADER_SIZE = 16;
+const FILTER_INSTRUCTION_SIZE = 8;
 
 type Inject = (call: CallName, ...args: readonly number[]) => number;
 
@@ -39,26 +38,20 @@ type Inject = (call: CallName, ...args: readonly number[]) => number;
  * @param filter For the node's first process. The others inherit it.
  * @throws {Refused | Unsupported}
  */
-export function prepare(
+export function prepareProcess(
   thread: Thread,
   vdsoPath: string,
   filter?: Uint8Array,
 ): void {
-  thread.resume(0, true);
+  thread.resume(0, "any call");
   thread.waitFully(); // the end of execve
   thread.loadRegisters();
   if (!is64Bit(thread.registers)) throw new Unsupported("is a 32-bit program");
   const stack = thread.get(REGISTERS.stack);
-  const spare = stack - PAGE_SIZE;
-  const vdso = injecting(thread, (inject) => {
+  const spare = stack - PAGE_SIZE; // unused memory for the arguments of the calls
+  const vdso = withInjectedCalls(thread, (inject) => {
     const address = mapVdso(thread, inject, spare, vdsoPath);
-    if (filter !== undefined) {
-      thread.write(spare, longs(filter.length / 8, spare + 16));
-      thread.write(spare + 16, filter);
-      inject("prctl", PR_SET_NO_NEW_PRIVS, 1);
-      inject("prctl", ...TRAP_COUNTER);
-      inject("seccomp", ...ADD_FILTER, spare);
-    }
+    if (filter !== undefined) addFilter(thread, inject, spare, filter);
     return address;
   });
   thread.write(spare, new Uint8Array(PAGE_SIZE)); // the path differs between runs
@@ -80,8 +73,26 @@ function mapVdso(
   return address;
 }
 
+/** Installs the filter, and makes reading the time stamp counter fault. */
+function addFilter(
+  thread: Thread,
+  inject: Inject,
+  spare: number,
+  filter: Uint8Array,
+): void {
+  const filterAt = spare + FILTER_HEADER_SIZE;
+  thread.write(spare, longs(filter.length / FILTER_INSTRUCTION_SIZE, filterAt));
+  thread.write(filterAt, filter);
+  inject("prctl", PR_SET_NO_NEW_PRIVS, 1);
+  inject("prctl", ...TRAP_COUNTER);
+  inject("seccomp", ...ADD_FILTER, spare);
+}
+
 /** Lets a thread make system calls, and then restores its code and registers. */
-function injecting<T>(thread: Thread, makeCalls: (inject: Inject) => T): T {
+function withInjectedCalls<T>(
+  thread: Thread,
+  makeCalls: (inject: Inject) => T,
+): T {
   const registers = new Uint8Array(thread.registers.buffer);
   const saved = registers.slice();
   const start = thread.get(REGISTERS.instruction);
@@ -120,12 +131,17 @@ function replaceAuxiliaryValues(
   stack: number,
   vdso: number,
 ): void {
-  const word = (at: number) => getLong(thread.peek(at, 8), 0);
-  let at = stack + 8 * (word(stack) + 2);
-  while (word(at) !== 0) at += 8;
-  for (at += 8; word(at) !== 0; at += 16) {
-    if (word(at) === AT_SYSINFO_EHDR) thread.write(at + 8, longs(vdso));
-    if (word(at) !== AT_RANDOM) continue;
-    thread.write(word(at + 8), randomBytes(thread.node, 16));
+  const argumentCount = thread.wordAt(stack);
+  // Skip the count, the arguments and their final null, and then the environment and its null.
+  let at = stack + WORD_SIZE * (argumentCount + 2);
+  while (thread.wordAt(at) !== 0) at += WORD_SIZE;
+  for (at += WORD_SIZE; thread.wordAt(at) !== 0; at += 2 * WORD_SIZE) {
+    const type = thread.wordAt(at);
+    const valueAt = at + WORD_SIZE;
+    if (type === AT_SYSINFO_EHDR) thread.write(valueAt, longs(vdso));
+    if (type === AT_RANDOM) {
+      const bytes = randomBytes(thread.node, RANDOM_BYTES);
+      thread.write(thread.wordAt(valueAt), bytes);
+    }
   }
 }

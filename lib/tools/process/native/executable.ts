@@ -1,4 +1,5 @@
 /** The facts of the program that a traced process runs. Each file is read once. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { LockSites, Runtime } from "../../languages/runtime.ts";
 import {
   detectsRaces,
@@ -25,24 +26,25 @@ export interface Executable {
 const CODE_MAPPING = /^\S+ r-xp \w+ (.*)/m;
 /** The entry of the auxiliary vector with the address of the first instruction. */
 const AT_ENTRY = 9;
+/** Each entry of that vector has a type and a value. */
+const AUXV_ENTRY = { size: 16, value: 8 };
 
 const known = new Map<string, Executable>();
 
 export function executableOf(pid: number): Executable {
-  const [, file = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
-  if (!known.has(file)) known.set(file, read(pid, file));
-  return known.get(file)!;
+  const [, mapping = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
+  return getOrInsert(known, mapping, () => readExecutable(pid, mapping));
 }
 
 /** Returns the address at which the kernel has started a process's program. */
 export function loadedEntry(pid: number): number {
   const vector = readProcBytes(`${pid}/auxv`);
   let at = 0;
-  while (longAt(vector, at) !== AT_ENTRY) at += 16;
-  return longAt(vector, at + 8);
+  while (longAt(vector, at) !== AT_ENTRY) at += AUXV_ENTRY.size;
+  return longAt(vector, at + AUXV_ENTRY.value);
 }
 
-function read(pid: number, mapping: string): Executable {
+function readExecutable(pid: number, mapping: string): Executable {
   const path = mapping.slice(mapping.indexOf("/"));
   const file = programFile(path, () => readProcBytes(`${pid}/exe`));
   const runtime = runtimeOf(file);

@@ -1,21 +1,31 @@
 /** The seccomp filter, which decides at which system calls a thread stops. All others run at full speed. */
-import { PIPE_BUF, PROT } from "./linux.ts";
+import { PIPE_BUF, PROT, STDERR, STDOUT } from "./linux.ts";
 import { type CallName, SYSCALL } from "./x86_64.ts";
 
 /** An instruction of BPF: its code, the numbers of instructions to skip if true and if false, and a constant. */
 type Instruction = readonly [number, number, number, number];
 
-const [LOAD, IF_EQUAL, IF_GREATER, IF_ANY_BIT, RETURN] = [32, 21, 37, 69, 6];
-const [ALLOW, STOP] = [0x7fff0000, 0x7ff00000];
-const [STDOUT, STDERR] = [1, 2];
+// The codes of instructions, from linux/filter.h.
+const LOAD = 0x20;
+const IF_EQUAL = 0x15;
+const IF_GREATER = 0x25;
+const IF_ANY_BIT = 0x45;
+const RETURN = 0x06;
+// The results of a filter, from linux/seccomp.h.
+const ALLOW = 0x7fff0000;
+const STOP = 0x7ff00000;
+/** The offset of the call's arguments in `struct seccomp_data`. */
+const ARGUMENTS_AT = 16;
 
 const LOAD_CALL: Instruction = [LOAD, 0, 0, 0];
-const loadArgument = (i: number): Instruction => [LOAD, 0, 0, 16 + 8 * i];
+const loadArgument = (position: number): Instruction => {
+  return [LOAD, 0, 0, ARGUMENTS_AT + 8 * position];
+};
 const result = (action: number): Instruction => [RETURN, 0, 0, action];
 
 /** Decides for each of these calls by its arguments. */
 const NARROWED: Partial<Record<CallName, Instruction[]>> = {
-  // Only code from a file needs a look.
+  // Stops only a mapping of code from a file, which may have random instructions.
   mmap: [
     loadArgument(2),
     [IF_ANY_BIT, 0, 2, PROT.EXEC],
@@ -71,12 +81,12 @@ const KINDS = {
  * Returns the filter's instructions.
  *
  * @param calls The system calls that stop a thread.
- * @param stopsAtMessages Whether short writes to stdout stop it, too.
+ * @param options With `stopsAtMessages`, short writes to stdout stop it, too.
  */
 export function filterFor(
   calls: readonly CallName[],
   kind: keyof typeof KINDS,
-  stopsAtMessages = false,
+  { stopsAtMessages = false } = {},
 ): Uint8Array {
   const narrowed: typeof NARROWED = KINDS[kind];
   const when = (call: CallName, body: Instruction[]): Instruction[] => [

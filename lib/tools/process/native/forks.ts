@@ -36,6 +36,8 @@ function closeAndWait({ read, write }: Pipe): void {
   // Without events to wait for, `poll` reports only that the last writer has gone.
   const interest = Int32Array.of(read, 0);
   const endMs = performance.now() + MAX_WAIT_MS;
-  while (libc.poll(interest, 1n, 1) <= 0 && performance.now() < endMs);
+  while (libc.poll(interest, 1n, 1) <= 0 && performance.now() < endMs) {
+    // Each poll waits for up to 1 ms.
+  }
   libc.close(read);
 }

@@ -28,9 +28,11 @@ const IDLE_CALLS: readonly number[] = [
 export class GoMonitor implements Monitor {
   thread: Thread | undefined;
   readonly #processors: number;
-  /** The looks that it needs at the thread that has blocked last, and their latest time. */
+  /** The number of times that it must still wake to look at the thread that has blocked last. */
   #looks = 0;
+  /** The time by which those looks are due. */
   #dueNs = Infinity;
+  /** The number of stops of other threads since it last woke. */
   #stops = 0;
 
   /** @param processors The value of `GOMAXPROCS`. */
@@ -57,7 +59,8 @@ export class GoMonitor implements Monitor {
       isReadyWhenIdle: () => this.#looks > 0 && this.#lacksProcessors(thread),
       finish: () => {
         this.#looks = Math.max(0, this.#looks - 1);
-        return this.#stops = 0;
+        this.#stops = 0;
+        return 0;
       },
     };
   }
@@ -75,7 +78,7 @@ export class GoMonitor implements Monitor {
   /** Whether goroutines may be waiting for a processor, while no thread can run. */
   #lacksProcessors({ node, process }: Thread): boolean {
     const occupying = node.tasks.threadsOf(process)
-      .filter((one) => one.wait === undefined || isBlocked(one));
+      .filter((thread) => thread.wait === undefined || isBlocked(thread));
     return occupying.length >= this.#processors;
   }
 }

@@ -1,4 +1,5 @@
 /** Emulates the processor's own sources of time and randomness. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { readProc } from "./libc.ts";
 import { viewOf } from "./linux.ts";
 import { randomBytes, type Thread } from "./tasks.ts";
@@ -14,7 +15,7 @@ import {
 /** A line of `/proc/PID/maps` with code from a file: its start, its end, and its offset, device and inode. */
 const CODE_MAPPING = /^(\w+)-(\w+) r-xp (\w+ \S+ [1-9]\d*) /gm;
 /** The offsets of random instructions in each part of a file. Searching a large program takes a while. */
-const found = new Map<string, readonly number[]>();
+const offsetsByPart = new Map<string, readonly number[]>();
 
 /**
  * Makes the random instructions in a process's code fault.
@@ -24,14 +25,15 @@ const found = new Map<string, readonly number[]>();
 export function patchRandomInstructions(thread: Thread, start?: number): void {
   const maps = readProc(`${thread.tid}/maps`);
   for (const [, first, last, part] of maps.matchAll(CODE_MAPPING)) {
-    const from = parseInt(first!, 16);
-    if (from !== (start ?? from)) continue;
-    const size = parseInt(last!, 16) - from;
-    const key = `${part} ${size}`;
-    if (!found.has(key)) {
-      found.set(key, findRandomInstructions(thread.read(from, size)));
-    }
-    for (const offset of found.get(key)!) {
+    const from = Number(`0x${first}`);
+    if (start !== undefined && from !== start) continue;
+    const size = Number(`0x${last}`) - from;
+    const offsets = getOrInsert(
+      offsetsByPart,
+      `${part} ${size}`,
+      () => findRandomInstructions(thread.read(from, size)),
+    );
+    for (const offset of offsets) {
       // A new file may have got the inode of an old one.
       const code = thread.read(from + offset, RANDOM_OPCODE.length);
       if (code.every((byte, i) => byte === RANDOM_OPCODE[i])) {

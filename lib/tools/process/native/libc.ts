@@ -1,6 +1,6 @@
-/** The functions of glibc that tracing needs, through Deno's FFI. */
+/** The tracer's only way to the kernel: the functions of the C library, and a few wrappers. */
 import { Buffer } from "node:buffer";
-import { OPEN } from "./linux.ts";
+import { OPEN, setLong, viewOf } from "./linux.ts";
 import { SYSCALL } from "./x86_64.ts";
 
 /** The types of arguments, by their names in C. A pointer is a typed array. */
@@ -9,7 +9,7 @@ type Long = bigint;
 type Pointer = ArrayBufferView | null;
 
 /** Functions that return -1 set {@linkcode errno}. */
-interface Libc {
+export interface CFunctions {
   ptrace(request: Int, tid: Int, address: Long, data: Long): Int;
   ptraceInto(request: Int, tid: Int, address: Long, data: Pointer): Int;
   waitpid(tid: Int, status: Pointer, flags: Int): Int;
@@ -57,73 +57,50 @@ type Transfer = (
   flags: Long,
 ) => Int;
 
-/** The parameters and the result of each function (int, long or pointer), and its name in C if that differs. */
-const SIGNATURES: Readonly<Record<keyof Libc, string>> = {
-  ptrace: "iill i",
-  ptraceInto: "iilp i ptrace",
-  waitpid: "ipi i",
-  process_vm_readv: "iplpll i",
-  process_vm_writev: "iplpll i",
-  syscall: "liii i",
-  syscallInto: "lip i syscall",
-  queueSignal: "liiip i syscall",
-  syscallFilling: "lipl i syscall",
-  open: "pi i",
-  read: "ipl i",
-  write: "ipl i",
-  close: "i i",
-  poll: "pli i",
-  fcntl: "iii i",
-  pipe2: "pi i",
-  memfd_create: "pi i",
-  mmap: "lliiil l",
-  munmap: "ll i",
-  kill: "ii i",
-  sigaction: "ipp i",
-  dlsym: "lp l",
-  timer_create: "ipp i",
-  timer_settime: "lipp i",
-  timer_delete: "l i",
-  personality: "i i",
-  sched_getcpu: " i",
-  sched_getaffinity: "ilp i",
-  sched_setaffinity: "ilp i",
-  posix_spawn: "pppppp i",
-  posix_spawnattr_setflags: "pi i",
-  posix_spawnattr_setsigdefault: "pp i",
-  posix_spawn_file_actions_adddup2: "pii i",
-  posix_spawn_file_actions_addchdir_np: "pp i",
-  posix_spawn_file_actions_destroy: "p i",
-  __errno_location: " l",
-};
-
-const TYPES = { i: "i32", l: "i64", p: "buffer" } as const;
-const typeOf = (letter: string) => TYPES[letter as keyof typeof TYPES];
-const { dlopen, UnsafePointer, UnsafePointerView } = globalThis.Deno;
-
-export const libc: Libc = dlopen(
-  "libc.so.6",
-  Object.fromEntries(
-    Object.entries(SIGNATURES).map(([key, signature]) => {
-      const [parameters, result, name = key] = signature.split(" ");
-      const types = [...parameters!].map(typeOf);
-      return [key, { name, parameters: types, result: typeOf(result!) }];
-    }),
-  ),
-).symbols as unknown as Libc;
-
-/** Returns the address of an array's first byte. */
-export function addressOf(bytes: Uint8Array): number {
-  const pointer = UnsafePointer.of(bytes as Uint8Array<ArrayBuffer>);
-  return Number(UnsafePointer.value(pointer));
+export interface Libc extends CFunctions {
+  /** Returns the address of an array's first byte. */
+  addressOf(bytes: Uint8Array<ArrayBuffer>): number;
+  /** Returns this process's memory at an address. */
+  memoryAt(address: bigint, size: number): ArrayBuffer;
 }
 
-/** Returns this process's memory at an address. */
-export function memoryAt(address: bigint, size: number): ArrayBuffer {
-  return UnsafePointerView.getArrayBuffer(UnsafePointer.create(address)!, size);
+/** The C library. {@linkcode useLibc} must be called first. */
+export let libc: Libc;
+let errnoCell: Int32Array;
+
+/** All transfers of a thread's memory go through this buffer, because finding an array's address is slow. */
+export const scratch: Uint8Array<ArrayBuffer> = new Uint8Array(1 << 16);
+/** The layout of `struct iovec`, which describes a range of memory. */
+export const IOVEC = { size: 16, address: 0, length: 8 } as const;
+const local = new Uint8Array(new ArrayBuffer(IOVEC.size));
+const remote = new Uint8Array(new ArrayBuffer(IOVEC.size));
+const localView = viewOf(local);
+const remoteView = viewOf(remote);
+
+/** Sets the C library for this thread: glibc, or a fake in tests. */
+export function useLibc(library: Libc): void {
+  libc = library;
+  errnoCell = new Int32Array(libc.memoryAt(libc.__errno_location(), 4));
+  setLong(localView, IOVEC.address, libc.addressOf(scratch));
 }
 
-const errnoCell = new Int32Array(memoryAt(libc.__errno_location(), 4));
+/** Copies a thread's memory to {@linkcode scratch}. Returns the number of bytes, or -1. */
+export function readMemory(tid: number, at: number, length: number): number {
+  setRanges(at, length);
+  return libc.process_vm_readv(tid, local, 1n, remote, 1n, 0n);
+}
+
+/** Copies the start of {@linkcode scratch} to a thread's memory. */
+export function writeMemory(tid: number, at: number, length: number): void {
+  setRanges(at, length);
+  libc.process_vm_writev(tid, local, 1n, remote, 1n, 0n);
+}
+
+function setRanges(remoteAddress: number, length: number): void {
+  setLong(localView, IOVEC.length, length);
+  setLong(remoteView, IOVEC.address, remoteAddress);
+  setLong(remoteView, IOVEC.length, length);
+}
 
 /** Returns the error of the last call that failed. */
 export function errno(): number {
@@ -140,7 +117,7 @@ export function syscall(
   return libc.syscall(BigInt(SYSCALL[name]), a, b, c);
 }
 
-/** Returns a text as C expects it. */
+/** Encodes a text as UTF-8 with a final null byte. */
 export function cString(text: string): Uint8Array {
   return new TextEncoder().encode(`${text}\0`);
 }
@@ -151,8 +128,10 @@ const chunk = new Uint8Array(1 << 16);
 export function readProcBytes(path: string): Buffer {
   const fd = libc.open(cString(`/proc/${path}`), OPEN.CLOEXEC);
   const parts: Buffer[] = [];
-  for (let n; (n = libc.read(fd, chunk, BigInt(chunk.length))) > 0;) {
-    parts.push(Buffer.from(chunk.subarray(0, n)));
+  for (;;) {
+    const count = libc.read(fd, chunk, BigInt(chunk.length));
+    if (count <= 0) break;
+    parts.push(Buffer.from(chunk.subarray(0, count)));
   }
   libc.close(fd);
   return Buffer.concat(parts);

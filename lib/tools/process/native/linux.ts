@@ -44,6 +44,9 @@ export const OPEN = {
   RDONLY: 0, WRONLY: 1, RDWR: 2, NONBLOCK: 0x800, CLOEXEC: 0x80000,
 } as const;
 export const FCNTL = { GETFL: 3, SETFL: 4, SETPIPE_SZ: 1031 } as const;
+export const STDIN = 0;
+export const STDOUT = 1;
+export const STDERR = 2;
 export const MAP_SHARED = 1;
 export const AT_FDCWD = -100;
 /** A write of this many bytes to a pipe that has room doesn't block. */
@@ -74,6 +77,17 @@ export function longs(...values: readonly number[]): Uint8Array {
 /** Returns the bytes of 32-bit integers. */
 export function ints(...values: readonly number[]): Uint8Array {
   return new Uint8Array(Int32Array.from(values).buffer);
+}
+
+/** Returns the numbers below `count` that are in a bit set, such as `fd_set` or `cpu_set_t`. */
+export function listBits(set: Uint8Array, count: number): number[] {
+  const members: number[] = [];
+  for (const [index, byte] of set.entries()) {
+    for (let bit = 0; bit < 8; bit++) {
+      if (byte & 1 << bit) members.push(8 * index + bit);
+    }
+  }
+  return members.filter((member) => member < count);
 }
 
 export function viewOf(bytes: Uint8Array): DataView {

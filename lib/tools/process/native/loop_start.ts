@@ -4,7 +4,11 @@ import type { Thread } from "./tasks.ts";
 import { REGISTERS } from "./x86_64.ts";
 
 /** A loop is watched for this many instructions. */
-const MAX_STEPS = 5000;
+const WATCHED_STEPS = 5000;
+/** If a long loop isn't back at its start after this many, any of the user's lines will do. */
+const PATIENT_STEPS = 2 * WATCHED_STEPS;
+/** After this many, the thread stays wherever it is. */
+const MAX_STEPS = 3 * WATCHED_STEPS;
 
 /**
  * Stops a thread at the first instruction that it repeats in the user's outermost function.
@@ -18,17 +22,19 @@ export function stepToLoopStart(thread: Thread, step: () => boolean): void {
   const ownFunctions = executable.ownFunctions();
   if (ownFunctions.length === 0) return;
   const offset = loadedEntry(pid) - executable.entry;
-  let best = { stack: 0, at: 0 };
-  for (let i = 0; i < 3 * MAX_STEPS && step(); i++) {
+  // Stacks grow downwards, so the outermost function has the highest stack pointer.
+  let outermost = { stack: 0, at: 0 };
+  for (let steps = 0; steps < MAX_STEPS && step(); steps++) {
     thread.loadRegisters();
     const stack = thread.get(REGISTERS.stack);
     const at = thread.get(REGISTERS.instruction) - offset;
-    if (!ownFunctions.some(({ start, end }) => start <= at && at < end)) {
-      continue;
-    }
-    const isBest = stack > best.stack || stack === best.stack && at <= best.at;
-    if (isBest) best = { stack, at };
-    // If a long loop doesn't come back in time, any of the user's lines will do.
-    if (i >= (isBest ? MAX_STEPS : 2 * MAX_STEPS)) return;
+    const isOwn = ownFunctions.some(({ start, end }) =>
+      start <= at && at < end
+    );
+    if (!isOwn) continue;
+    const isLoopStart = stack > outermost.stack ||
+      (stack === outermost.stack && at <= outermost.at);
+    if (isLoopStart) outermost = { stack, at };
+    if (steps >= (isLoopStart ? WATCHED_STEPS : PATIENT_STEPS)) return;
   }
 }

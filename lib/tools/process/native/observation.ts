@@ -1,12 +1,13 @@
 /** Records the writes of traced processes whose observers read their memory. */
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Memory } from "../../languages/shared/observer.ts";
 import { Recorder } from "../recorder.ts";
 import { awaitRoom } from "./calls/transfers.ts";
 import { executableOf } from "./executable.ts";
 import { readProc } from "./libc.ts";
-import { EVENT, getLong } from "./linux.ts";
+import { EVENT, STDOUT } from "./linux.ts";
 import type { Thread } from "./tasks.ts";
 import {
   eventOf,
@@ -16,8 +17,6 @@ import {
   Tracee,
 } from "./tracee.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
-
-const STDOUT = 1;
 
 export class Observation {
   readonly #folder: string;
@@ -38,25 +37,23 @@ export class Observation {
     if (event === EVENT.EXEC) this.#recorders.delete(pid);
     if (
       event === INTERRUPTED && awaitRoom(thread) && thread.int(0) === STDOUT
-    ) this.#recorders.get(pid)?.undo();
+    ) {
+      // The write was blocked, and the thread will repeat it.
+      this.#recorders.get(pid)?.undo();
+    }
     if (event !== EVENT.SECCOMP) return false;
     thread.loadRegisters();
     const call = thread.get(REGISTERS.call);
     // Go exits by itself if all its goroutines are blocked.
     if (call === SYSCALL.exit_group) this.#save(pid);
     if (!writesStdout(thread)) return false;
-    if (!this.#recorders.has(pid)) {
-      const { runtime, path } = executableOf(pid);
-      this.#recorders.set(
-        pid,
-        Recorder.of(runtime, `/proc/${pid}/exe`, memoryOf(pid, path)),
-      );
-    }
-    this.#recorders.get(pid)?.add(
-      {
-        instruction: thread.get(REGISTERS.instruction),
-        stack: thread.get(REGISTERS.stack),
-      },
+    const recorder = getOrInsert(this.#recorders, pid, () => openRecorder(pid));
+    const writer = {
+      instruction: thread.get(REGISTERS.instruction),
+      stack: thread.get(REGISTERS.stack),
+    };
+    recorder?.add(
+      writer,
       bytesAt(thread, thread.long(1), thread.long(2)).toString(),
     );
     return true;
@@ -75,17 +72,24 @@ export class Observation {
   }
 }
 
+function openRecorder(pid: number): Recorder | undefined {
+  const { runtime, path } = executableOf(pid);
+  return Recorder.of(runtime, `/proc/${pid}/exe`, memoryOf(pid, path));
+}
+
+/** Gives access to a process's memory. Its bounds are those of the program at `path`. */
 function memoryOf(pid: number, path: string): Memory {
   const tracee = new Tracee(pid);
-  const bounds = readProc(`${pid}/maps`).split("\n").filter((line) =>
-    line.endsWith(path)
-  )
-    .flatMap((line) => line.split("-", 2).map((hex) => parseInt(hex, 16)));
+  // Each line starts with a range of addresses, such as "00400000-004a2000".
+  const bounds = readProc(`${pid}/maps`).split("\n")
+    .filter((line) => line.endsWith(path))
+    .flatMap((line) => line.split("-", 2))
+    .map((hex) => parseInt(hex, 16));
   return {
-    start: bounds[0]!,
-    end: bounds.at(-1)!,
+    start: Math.min(...bounds),
+    end: Math.max(...bounds),
     read: (address, length) => bytesAt(tracee, address, length),
-    word: (address) => getLong(tracee.peek(address, 8), 0),
+    word: (address) => tracee.wordAt(address),
   };
 }
 

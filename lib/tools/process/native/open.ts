@@ -1,9 +1,10 @@
 /** Checks whether this system can trace programs, and says what works otherwise. */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { wasmExample } from "../../languages/runtimes.ts";
 import { LIB_URL } from "../../../util/installation.ts";
 import { quoted } from "../../../util/shell.ts";
+import type { Variables } from "../../languages/runtime.ts";
+import { wasmExample } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
 
@@ -15,6 +16,13 @@ type Tracer = typeof import("./traced_guests.ts");
 export interface Lack {
   reason: string;
   step: string;
+}
+
+interface Host {
+  env: Variables;
+  platform: string;
+  arch: string;
+  versions: object;
 }
 
 let tracer: Promise<Tracer | Lack> | undefined;
@@ -43,14 +51,16 @@ export async function lackOfNative(): Promise<Lack | undefined> {
   return "tracedGuests" in loaded ? undefined : loaded;
 }
 
-async function loadTracer(): Promise<Tracer | Lack> {
-  if (process.env["GYRE_NATIVE"] === "off") {
+/** Returns the lack that shows without an attempt to trace a program, if any. */
+export function findLackOfHost(
+  { env, platform, arch, versions }: Host,
+): Lack | undefined {
+  if (env["GYRE_NATIVE"] === "off") {
     return {
       reason: "GYRE_NATIVE=off forbids native programs in virtual time",
       step: "unset that variable",
     };
   }
-  const { platform, arch, versions } = process;
   if (platform !== "linux" || arch !== "x64") {
     return {
       reason: `virtual time can't run native programs on ${platform} ${arch}`,
@@ -64,20 +74,35 @@ async function loadTracer(): Promise<Tracer | Lack> {
       step: `replace npx gyre with npx -y ${DENO} run -A ${main}`,
     };
   }
-  let loaded: Tracer;
+  return undefined;
+}
+
+/** Loads glibc, and traces a trivial program. Returns the lack that prevents this, if any. */
+export function tryTracer(
+  { loadGlibc, findRefusedCall }: Pick<Tracer, "loadGlibc" | "findRefusedCall">,
+): Lack | undefined {
   try {
-    loaded = await import("./traced_guests.ts");
+    loadGlibc();
   } catch (error) {
-    const [need, step] = (error as Error).name === "NotCapable"
+    const isForbidden = error instanceof Error && error.name === "NotCapable";
+    const [need, step] = isForbidden
       ? ["more permissions", "run Deno with -A"]
       : ["glibc 2.29 or later", "use a system that has it, such as Debian 11"];
     return { reason: `virtual time needs ${need} for native programs`, step };
   }
-  const refused = loaded.findRefusedCall();
-  return refused === undefined ? loaded : {
+  const refused = findRefusedCall();
+  if (refused === undefined) return undefined;
+  return {
     reason:
       `this system refuses ${refused}, which virtual time needs for native programs`,
     step:
       "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined",
   };
+}
+
+async function loadTracer(): Promise<Tracer | Lack> {
+  const lack = findLackOfHost(process);
+  if (lack !== undefined) return lack;
+  const loaded = await import("./traced_guests.ts");
+  return tryTracer(loaded) ?? loaded;
 }

@@ -4,7 +4,7 @@
  */
 import { MachineError } from "../machine.ts";
 import { cString, errno, libc } from "./libc.ts";
-import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
+import { ERRNO, FCNTL, OPEN, PIPE_BUF, viewOf } from "./linux.ts";
 
 /** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
 const OUTPUT_CAPACITY = 1 << 18;
@@ -16,8 +16,8 @@ export interface Pipe {
 }
 
 /** Returns a pipe of the smallest capacity, for the stdin of one node. */
-export function inputPipe(): Pipe {
-  return pipeOf(PIPE_BUF);
+export function openInputPipe(): Pipe {
+  return openPipeWithCapacity(PIPE_BUF);
 }
 
 /** The stdout and stderr of all nodes of a test. One node runs at a time, and its turn ends with empty pipes. */
@@ -27,12 +27,13 @@ export class OutputPipes {
 
   /** @throws {MachineError} */
   constructor() {
-    const [stdout, stderr] = [pipeOf(OUTPUT_CAPACITY), pipeOf(OUTPUT_CAPACITY)];
+    const stdout = openPipeWithCapacity(OUTPUT_CAPACITY);
+    const stderr = openPipeWithCapacity(OUTPUT_CAPACITY);
     for (const { write } of [stdout, stderr]) libc.close(write);
     this.ends = [stdout.read, stderr.read];
   }
 
-  /** Returns the ends of one node. They are no copies, which would share `O_NONBLOCK` with other nodes. */
+  /** Returns the ends of one node. They are opened anew, because copies would share `O_NONBLOCK` with other nodes. */
   openForWriting(): number[] {
     return this.ends.map((fd) => reopen(fd, OPEN.WRONLY));
   }
@@ -44,9 +45,10 @@ export class OutputPipes {
 
 /** Returns a pipe of whatever capacity Linux grants. */
 export function openPipe(): Pipe {
-  const fds = new Int32Array(2);
+  const fds = new Uint8Array(8); // two `int`s
   checked(libc.pipe2(fds, OPEN.CLOEXEC));
-  return { read: fds[0]!, write: fds[1]! };
+  const view = viewOf(fds);
+  return { read: view.getInt32(0, true), write: view.getInt32(4, true) };
 }
 
 /** Opens a new end of the pipe that `fd` belongs to. */
@@ -60,7 +62,7 @@ export function closePipe({ read, write }: Pipe): void {
   libc.close(write);
 }
 
-function pipeOf(capacity: number): Pipe {
+function openPipeWithCapacity(capacity: number): Pipe {
   const pipe = openPipe();
   if (libc.fcntl(pipe.read, FCNTL.SETPIPE_SZ, capacity) === capacity) {
     return pipe;

@@ -3,9 +3,9 @@ import type { LockSites } from "../../languages/runtime.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import type { NodeExperiment } from "../lock_experiment.ts";
 import type { Pace } from "../machine.ts";
-import { drawSites } from "./breakpoints.ts";
+import { type Breakpoints, drawSites } from "./breakpoints.ts";
 import { SIGNAL } from "./linux.ts";
-import { accept, isInterrupted } from "./signals.ts";
+import { acceptSignal, isInterrupted } from "./signals.ts";
 import type { Thread, TracedNode } from "./tasks.ts";
 
 /** At one of this many stops, another thread may be chosen although the present one could go on. */
@@ -48,8 +48,9 @@ export class Scheduler {
    * @param last The thread that has just stopped.
    */
   next(last: Thread | undefined): Thread | undefined {
-    if (!this.#experiment) return this.#after(last);
-    return this.#current = this.#after(this.#current);
+    if (!this.#experiment) return this.#chooseAfter(last);
+    this.#current = this.#chooseAfter(this.#current);
+    return this.#current;
   }
 
   /** Returns the program's main thread, if that can run. */
@@ -60,7 +61,7 @@ export class Scheduler {
       : undefined;
   }
 
-  #after(last: Thread | undefined): Thread | undefined {
+  #chooseAfter(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
     if (last !== undefined && this.#goesOn(last)) return last;
@@ -84,18 +85,19 @@ export class Scheduler {
   }
 
   /** Decides on a thread that is about to take a lock. */
-  atLock(thread: Thread): void {
+  atLock(thread: Thread, breakpoints: Breakpoints): void {
     if (!this.#experiment) return this.#mayHold(thread, "lock");
     const { clock, tasks } = this.#node;
     if (tasks.threads.length === 1) return;
-    const breakpoints = thread.process.breakpoints!;
-    const { action, ns = 0 } = this.#experiment.atLock(
+    const decision = this.#experiment.atLock(
       breakpoints.lockPlaceOf(thread),
       breakpoints.executable.runtime?.name,
-    ) ?? {};
+    );
+    if (decision === undefined) return;
+    const { action, ns } = decision;
     if (action === "hold") thread.heldUntilNs = clock.ns + ns;
     else if (action === "stall") clock.ns += ns;
-    else if (action === "print") accept(thread, SIGNAL.SIGTRAP);
+    else acceptSignal(thread, SIGNAL.SIGTRAP);
   }
 
   /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
@@ -128,5 +130,5 @@ export class Scheduler {
 function canRun(thread: Thread, ns: number): boolean {
   const { wait } = thread;
   if (wait === undefined) return thread.heldUntilNs <= ns;
-  return wait.untilNs <= ns || wait.isReady?.() || isInterrupted(thread);
+  return wait.untilNs <= ns || wait.isReady?.() || isInterrupted(thread, wait);
 }

@@ -3,7 +3,13 @@ import process from "node:process";
 import { Unsupported } from "../guest.ts";
 import { libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, PTRACE, SIGINFO, SIGNAL, viewOf } from "./linux.ts";
-import type { Process, Tasks, Thread } from "./tasks.ts";
+import {
+  findChild,
+  type Process,
+  type Tasks,
+  type Thread,
+  type Wait,
+} from "./tasks.ts";
 import { SYSCALL } from "./x86_64.ts";
 
 const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);
@@ -15,6 +21,7 @@ const { SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU } = SIGNAL;
 /** The signals that, without a handler, do nothing, and those that stop a process. All others end it. */
 const HARMLESS = setOf(SIGCHLD, SIGCONT, SIGURG, SIGWINCH);
 const STOPPING = setOf(SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU);
+/** The code in `siginfo_t` for a signal from a POSIX timer. */
 const SI_TIMER = -2;
 
 /** Sets of signals. */
@@ -25,25 +32,29 @@ interface SignalState {
   caught: bigint;
 }
 
-function stateOf({ tid }: Thread): SignalState {
+function readSignalState({ tid }: Thread): SignalState {
   const status = readProc(`${tid}/status`);
-  const set = (name: string) =>
-    BigInt(`0x${RegExp(`^${name}:\\s*(\\w+)`, "m").exec(status)?.[1] ?? 0}`);
-  const caught = set("SigCgt");
+  // The lines look like "SigBlk:  0000000000010000". A thread that has ended has none.
+  const setNamed = (name: string) => {
+    const [, hex = "0"] = RegExp(`^${name}:\\s*(\\w+)`, "m").exec(status) ?? [];
+    return BigInt(`0x${hex}`);
+  };
+  const caught = setNamed("SigCgt");
   return {
-    pending: set("SigPnd") | set("ShdPnd"),
-    blocked: set("SigBlk"),
-    ignored: set("SigIgn") | HARMLESS & ~caught,
+    pending: setNamed("SigPnd") | setNamed("ShdPnd"),
+    blocked: setNamed("SigBlk"),
+    ignored: setNamed("SigIgn") | (HARMLESS & ~caught),
     caught,
   };
 }
 
 /** Whether a signal ends a thread's wait. */
-export function isInterrupted(thread: Thread): boolean {
+export function isInterrupted(thread: Thread, wait: Wait): boolean {
   if (!thread.process.hasSignals) return false;
-  const { pending, blocked, ignored } = stateOf(thread);
-  const { blocked: now = blocked, wanted = 0n } = thread.wait!;
-  return (pending & (~now & ~ignored | wanted)) !== 0n;
+  const state = readSignalState(thread);
+  const { blocked = state.blocked, wanted = 0n } = wait;
+  const interrupting = (~blocked & ~state.ignored) | wanted;
+  return (state.pending & interrupting) !== 0n;
 }
 
 /** Notes which processes have taken all their signals, as looking for signals is slow. */
@@ -51,7 +62,7 @@ export function noteTakenSignals(tasks: Tasks): void {
   for (const { process, tid } of tasks.threads) {
     if (!process.hasSignals || tid !== process.pid) continue;
     process.hasSignals = tasks.threadsOf(process)
-      .some((thread) => stateOf(thread).pending !== 0n);
+      .some((thread) => readSignalState(thread).pending !== 0n);
   }
 }
 
@@ -68,7 +79,8 @@ export function signalThread(
   if (signal === SIGKILL) return node.tasks.kill(process);
   process.hasSignals = true;
   if (value === undefined) {
-    return void syscall("tgkill", process.pid, tid, signal);
+    syscall("tgkill", process.pid, tid, signal);
+    return;
   }
   const info = new Uint8Array(SIGINFO.size);
   info.set(ints(signal), SIGINFO.signal);
@@ -81,24 +93,28 @@ export function signalThread(
 /**
  * Sends a signal to a process. As in Linux, the first thread that doesn't block it gets it.
  *
- * @param preferred Threads that come before the others.
+ * @param options `value` is that of the POSIX timer that sends it. The `preferred` threads come before the others.
  */
 export function signalProcess(
   tasks: Tasks,
   process: Process,
   signal: number,
-  value?: number,
-  preferred: readonly Thread[] = [],
+  { value, preferred = [] }: { value?: number; preferred?: readonly Thread[] } =
+    {},
 ): void {
   if (process.exit !== undefined || signal === 0) return;
-  const taker = [...preferred, ...tasks.threadsOf(process)].find((thread) => {
-    const { blocked = stateOf(thread).blocked, wanted = 0n } = thread.wait ??
-      {};
-    return (bitOf(signal) & (~blocked | wanted)) !== 0n || signal === SIGKILL;
-  });
+  const taker = [...preferred, ...tasks.threadsOf(process)]
+    .find((thread) => canTake(thread, signal));
   if (taker !== undefined) return signalThread(taker, signal, value);
   process.hasSignals = true;
   libc.kill(process.pid, signal);
+}
+
+function canTake(thread: Thread, signal: number): boolean {
+  if (signal === SIGKILL) return true;
+  const blocked = thread.wait?.blocked ?? readSignalState(thread).blocked;
+  const wanted = thread.wait?.wanted ?? 0n;
+  return (bitOf(signal) & (~blocked | wanted)) !== 0n;
 }
 
 /**
@@ -106,8 +122,8 @@ export function signalProcess(
  *
  * @throws {Unsupported}
  */
-export function accept(thread: Thread, signal: number): void {
-  const { ignored, caught } = stateOf(thread);
+export function acceptSignal(thread: Thread, signal: number): void {
+  const { ignored, caught } = readSignalState(thread);
   const isDefault = (bitOf(signal) & (ignored | caught)) === 0n;
   if (isDefault && (bitOf(signal) & STOPPING) !== 0n) {
     throw new Unsupported("stops a process with a signal");
@@ -124,7 +140,7 @@ export function accept(thread: Thread, signal: number): void {
 export function hideRealValues(thread: Thread, info: Uint8Array): void {
   const view = viewOf(info);
   const pid = view.getInt32(SIGINFO.pid, true);
-  const child = [...thread.process.children].find((one) => one.pid === pid);
+  const child = findChild(thread.process, pid);
   const isOwn = pid === process.pid || pid === thread.process.pid;
   if (child !== undefined) info.set(longs(0, 0), SIGINFO.childTimes);
   const id = child?.id ?? (isOwn ? thread.process.id : pid);

@@ -1,10 +1,12 @@
 /** Starts a program under `ptrace`. Nothing else is ever traced. */
-import { addressOf, cString, errno, libc } from "./libc.ts";
-import { EVENT, longs, PTRACE, SIGNAL } from "./linux.ts";
+import { cString, errno, libc } from "./libc.ts";
+import { EVENT, longs, PTRACE, SIGNAL, viewOf } from "./linux.ts";
 import { Tracee } from "./tracee.ts";
 
-/** Reports ends of system calls distinctly, and kills all tracees when the tracer ends, however it ends. */
-const [MARK_CALLS, KILL_ON_EXIT] = [1, 1 << 20];
+/** This option of `ptrace` tells the end of a system call from a SIGTRAP. */
+const MARK_CALLS = 1;
+/** This option kills all tracees when the tracer ends, however it ends. */
+const KILL_ON_EXIT = 1 << 20;
 const OPTIONS = Object.values(EVENT)
   .reduce((all, event) => all | 1 << event, MARK_CALLS | KILL_ON_EXIT);
 /** Flags of `posix_spawn`: a process group of its own, default signal handlers, and no blocked signals. */
@@ -37,9 +39,11 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
   const actions = new Uint8Array(STRUCT_SIZE);
   const attributes = new Uint8Array(STRUCT_SIZE);
   const allSignals = new Uint8Array(STRUCT_SIZE).fill(0xff);
-  const words = textList(["sh", "-c", SCRIPT, "sh", ...argv]);
-  const variables = textList(Object.entries(env).map((pair) => pair.join("=")));
-  const pid = new Int32Array(1);
+  const words = encodeTextList(["sh", "-c", SCRIPT, "sh", ...argv]);
+  const variables = encodeTextList(
+    Object.entries(env).map((pair) => pair.join("=")),
+  );
+  const pid = new Uint8Array(4);
   const before = libc.personality(ADDR_NO_RANDOMIZE);
   if (before === -1) throw new Refused("personality");
   fds.forEach((fd, i) => libc.posix_spawn_file_actions_adddup2(actions, fd, i));
@@ -52,7 +56,7 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
   libc.personality(before);
   libc.posix_spawn_file_actions_destroy(actions);
   if (error !== 0) throw new Error(`posix_spawn failed with error ${error}`);
-  return pid[0]!;
+  return viewOf(pid).getInt32(0, true);
 }
 
 /**
@@ -69,12 +73,13 @@ export function seize(pid: number): void {
 }
 
 /** Returns an array of pointers that ends with NULL, followed by their texts. */
-function textList(texts: readonly string[]): Uint8Array {
+function encodeTextList(texts: readonly string[]): Uint8Array {
   const encoded = texts.map(cString);
   let at = 8 * (texts.length + 1);
   const size = encoded.reduce((sum, { length }) => sum + length, at);
+  // With a buffer of its own, the engine never moves the array's bytes.
   const list = new Uint8Array(new ArrayBuffer(size));
-  const base = addressOf(list);
+  const base = libc.addressOf(list);
   encoded.forEach((text, i) => {
     list.set(longs(base + at), 8 * i);
     list.set(text, at);

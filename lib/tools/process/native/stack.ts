@@ -1,9 +1,9 @@
 /** Reads the stack of a thread at a lock, as far as frame pointers prove it. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { Elf } from "../../languages/shared/elf.ts";
 import { hexAt } from "../../languages/shared/machine_code.ts";
 import type { Executable } from "./executable.ts";
 import { readProcBytes } from "./libc.ts";
-import { getLong } from "./linux.ts";
 import type { Tracee } from "./tracee.ts";
 import { REGISTERS } from "./x86_64.ts";
 
@@ -17,27 +17,27 @@ const JUMP = /^ff25/;
 /** The place of an instruction's return address: on top of the stack, beside the frame pointer, or unknown. */
 type ReturnPlace = "top" | "frame" | "unknown";
 
-/** The code of a program. Only experiments need it, so it is read on first use. */
-const codes = new WeakMap<
-  Executable,
-  (address: number) => ReturnPlace | undefined
->();
+/** Returns `undefined` for an address outside the program's code. */
+type ReturnPlaceFinder = (address: number) => ReturnPlace | undefined;
+
+/** The finder of each program. Only experiments need one, so the code is read on first use. */
+const finders = new WeakMap<Executable, ReturnPlaceFinder>();
 
 /**
  * Returns the thread's instruction and the calls that have led to it, as addresses in its file.
  *
  * @param offset The distance from an address in the file to the one in memory.
  */
-export function stackOf(
+export function readStack(
   thread: Tracee,
   executable: Executable,
   offset: number,
 ): number[] {
-  if (!codes.has(executable)) {
-    codes.set(executable, readCode(thread.tid, executable));
-  }
-  const returnPlaceOf = codes.get(executable)!;
-  const wordAt = (address: number) => getLong(thread.peek(address, 8), 0);
+  const returnPlaceOf = getOrInsert(
+    finders,
+    executable,
+    () => readCode(thread.tid, executable),
+  );
   const stack: number[] = [];
   let address = thread.get(REGISTERS.instruction) - offset;
   let frame = thread.get(REGISTERS.frame);
@@ -48,17 +48,13 @@ export function stackOf(
     if (place === "unknown") break;
     const slot = place === "top" ? thread.get(REGISTERS.stack) : frame + 8;
     // A return address may belong to the next line, but the byte before it is part of the call.
-    address = wordAt(slot) - offset - 1;
-    if (place === "frame") frame = wordAt(frame);
+    address = thread.wordAt(slot) - offset - 1;
+    if (place === "frame") frame = thread.wordAt(frame);
   }
   return stack;
 }
 
-/** The result returns `undefined` for an address outside the program's code. */
-function readCode(
-  pid: number,
-  { runtime }: Executable,
-): (address: number) => ReturnPlace | undefined {
+function readCode(pid: number, { runtime }: Executable): ReturnPlaceFinder {
   const elf = new Elf(readProcBytes(`${pid}/exe`));
   const sections = elf.sections.filter(({ name }) =>
     /^\.(plt|text)/.test(name)

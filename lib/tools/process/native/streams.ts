@@ -3,7 +3,7 @@ import type { GuestHost } from "../guest.ts";
 import { hangUp } from "./forks.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
-import { inputPipe, type OutputPipes } from "./pipes.ts";
+import { openInputPipe, type OutputPipes } from "./pipes.ts";
 
 const NEWLINE = Uint8Array.of(10);
 const buffer = new Uint8Array(1 << 16);
@@ -13,7 +13,8 @@ const BUFFER_SIZE = BigInt(buffer.length);
 export class Streams {
   /** The program's ends of the pipes. */
   readonly theirs: readonly number[];
-  #stdin: number | undefined;
+  readonly #stdin: number;
+  #isStdinOpen = true;
   readonly #stdout: number;
   readonly #stderr: number;
   readonly #host: GuestHost;
@@ -22,7 +23,7 @@ export class Streams {
   #endsInput = false;
 
   constructor(host: GuestHost, outputs: OutputPipes) {
-    const stdin = inputPipe();
+    const stdin = openInputPipe();
     this.theirs = [stdin.read, ...outputs.openForWriting()];
     this.#stdin = stdin.write;
     [this.#stdout, this.#stderr] = outputs.ends;
@@ -33,15 +34,17 @@ export class Streams {
   awaitShell(): void {
     for (const fd of this.theirs) libc.close(fd);
     libc.fcntl(this.#stdout, FCNTL.SETFL, 0);
-    while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR);
-    for (const fd of [this.#stdin!, this.#stdout, this.#stderr]) {
+    while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR) {
+      // A tick has interrupted the read.
+    }
+    for (const fd of [this.#stdin, this.#stdout, this.#stderr]) {
       libc.fcntl(fd, FCNTL.SETFL, OPEN.NONBLOCK);
     }
   }
 
   /** Tells the shell to start the program. */
   releaseShell(): void {
-    libc.write(this.#stdin!, NEWLINE, 1n);
+    libc.write(this.#stdin, NEWLINE, 1n);
   }
 
   write(bytes: Uint8Array): void {
@@ -54,44 +57,43 @@ export class Streams {
 
   /** Writes as much input as fits. Returns whether there was any. */
   fillInput(): boolean {
+    if (!this.#isStdinOpen) return false;
     let hasMoved = false;
-    for (
-      let bytes;
-      this.#stdin !== undefined && (bytes = this.#unwritten[0]);
-    ) {
+    for (let bytes = this.#unwritten[0]; bytes; bytes = this.#unwritten[0]) {
       const count = libc.write(this.#stdin, bytes, BigInt(bytes.length));
       if (count < 0) return hasMoved;
       hasMoved = true;
       if (count === bytes.length) this.#unwritten.shift();
       else this.#unwritten[0] = bytes.subarray(count);
     }
-    if (!this.#endsInput || this.#stdin === undefined) return hasMoved;
+    if (!this.#endsInput) return hasMoved;
     hangUp(this.#stdin);
-    this.#stdin = undefined;
+    this.#isStdinOpen = false;
     return true;
   }
 
   /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
   moveBytes(): boolean {
-    const moved = [
-      this.fillInput(),
-      drain(this.#stdout, this.#host.output),
-      drain(this.#stderr, this.#host.log),
-    ];
-    return moved.includes(true);
+    const hasInput = this.fillInput();
+    const wasStdoutFull = drain(this.#stdout, this.#host.output);
+    const wasStderrFull = drain(this.#stderr, this.#host.log);
+    return hasInput || wasStdoutFull || wasStderrFull;
   }
 
   close(): void {
-    if (this.#stdin !== undefined) libc.close(this.#stdin);
+    if (this.#isStdinOpen) libc.close(this.#stdin);
   }
 }
 
 /** Empties a pipe. Returns whether it may have been full. */
 function drain(fd: number, take: (bytes: Uint8Array) => void): boolean {
   let total = 0;
-  for (let count = buffer.length; count === buffer.length; total += count) {
-    count = Math.max(0, libc.read(fd, buffer, BUFFER_SIZE));
-    if (count > 0) take(buffer.subarray(0, count));
-  }
+  let count: number;
+  do {
+    count = libc.read(fd, buffer, BUFFER_SIZE);
+    if (count <= 0) break;
+    take(buffer.subarray(0, count));
+    total += count;
+  } while (count === buffer.length);
   return total >= PIPE_BUF;
 }

@@ -1,22 +1,28 @@
 /** The state of a traced node: its processes and threads, and what they wait for. */
-import { firstProcessId } from "../process_ids.ts";
 import type { Random } from "../../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
 import type { NodeClock } from "../node_clock.ts";
+import { firstProcessId } from "../process_ids.ts";
 import type { Breakpoints } from "./breakpoints.ts";
 import type { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import type { Timers } from "./timers.ts";
-import { hasEnded, type Status, Tracee } from "./tracee.ts";
+import {
+  exitCodeOf,
+  fatalSignalOf,
+  hasEnded,
+  type Status,
+  Tracee,
+} from "./tracee.ts";
 import type { CallName } from "./x86_64.ts";
 
 /** The kernel performs the call. It must not block. */
 export const REAL = undefined;
 /** The kernel performs the call, and this function changes its result. */
 export type After = (result: number) => number;
-/** The course of a system call. A number is its result, or its negated error code. */
+/** A handler's decision on a system call. A number is its result, or its negated error code. */
 export type Outcome = number | typeof REAL | After | Wait;
 /** Decides on the system call at which a thread has stopped. */
 export type Handler = (thread: Thread) => Outcome;
@@ -32,7 +38,7 @@ export interface Wait {
   /** Like `isReady`, but all other threads go first. */
   isReadyWhenIdle?(): boolean;
   /** The signals that don't end the wait, if they aren't those that the thread blocks. */
-  blocked?: bigint;
+  blocked?: bigint | undefined;
   /** The signals that end the wait in any case. */
   wanted?: bigint;
   futex?: { address: number; value: number; bits: number };
@@ -148,6 +154,11 @@ export class Tasks {
     return this.threads.filter((thread) => thread.process === process);
   }
 
+  /** Returns the thread with an id that the program sees. */
+  findThread(id: number): Thread | undefined {
+    return this.threads.find((thread) => thread.id === id);
+  }
+
   /** Adds a process with one thread. */
   addProcess(pid: number, node: TracedNode, parent?: Process): Thread {
     const id = this.#lastId + 1;
@@ -181,12 +192,7 @@ export class Tasks {
 
   /** Records the end of a process whose threads have all been collected. */
   ended(process: Process, status: Status): void {
-    const signal = status & 0x7f;
-    const [name = `signal ${signal}`] =
-      Object.entries(SIGNAL).find(([, number]) => number === signal) ?? [];
-    process.exit = signal === 0
-      ? { code: status >> 8, signal: null }
-      : { code: null, signal: name };
+    process.exit = toExit(status);
     process.hasLeft = true;
     if (process.parent) process.parent.hasSignals = true; // SIGCHLD
     libc.close(process.pidfd);
@@ -207,6 +213,19 @@ export class Tasks {
     libc.kill(process.pid, SIGNAL.SIGKILL);
     this.collect(process);
   }
+}
+
+function toExit(status: Status): ProcessExit {
+  const signal = fatalSignalOf(status);
+  if (signal === 0) return { code: exitCodeOf(status), signal: null };
+  const [name = `signal ${signal}`] =
+    Object.entries(SIGNAL).find(([, number]) => number === signal) ?? [];
+  return { code: null, signal: name };
+}
+
+/** Returns the uncollected child that has an id in the kernel. */
+export function findChild(parent: Process, pid: number): Process | undefined {
+  return [...parent.children].find((child) => child.pid === pid);
 }
 
 /** Returns bytes from a node's source of randomness. */

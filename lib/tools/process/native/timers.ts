@@ -33,8 +33,9 @@ export class Timers extends Map<string, Timer> {
     for (const timer of this.values()) {
       const { dueNs, intervalNs } = timer;
       if (dueNs > ns) continue;
-      const count = 1 + (intervalNs && Math.floor((ns - dueNs) / intervalNs));
-      timer.dueNs = intervalNs === 0 ? Infinity : dueNs + count * intervalNs;
+      const repeats = intervalNs !== 0;
+      const count = repeats ? 1 + Math.floor((ns - dueNs) / intervalNs) : 1;
+      timer.dueNs = repeats ? dueNs + count * intervalNs : Infinity;
       timer.fire(count);
     }
   }

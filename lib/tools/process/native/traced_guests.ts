@@ -1,18 +1,19 @@
 /** Runs the Linux programs of one test under `ptrace`. */
 import process from "node:process";
-import { variablesFor } from "../../languages/runtimes.ts";
 import { Random } from "../../../util/random.ts";
+import { variablesFor } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { NodeClock } from "../node_clock.ts";
 import {
   createRunFolder,
-  masked,
+  maskFolderName,
   placeIn,
   removeRunFolder,
 } from "../run_folder.ts";
 import { pinToCore } from "./affinity.ts";
 import { Forks } from "./forks.ts";
+import { loadGlibc } from "./glibc.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
@@ -22,8 +23,10 @@ import { eventOf, signalOf } from "./tracee.ts";
 import { startTicks } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
-/** The result of {@linkcode hasBreakpoints}. */
-let triggers: boolean | undefined;
+export { loadGlibc } from "./glibc.ts";
+
+/** The result of {@linkcode tryBreakpoint}, once it is needed. */
+let hasBreakpoints: boolean | undefined;
 
 /**
  * Prepares this thread for tracing.
@@ -47,7 +50,7 @@ export function tracedGuests(
     env: variablesFor({ ...process.env, ...env }, { ...pace, directory }),
     realStartMs: Date.now(),
     onExec,
-    hasBreakpoints,
+    hasBreakpoints: () => hasBreakpoints ??= tryBreakpoint(),
   };
   const unpin = pinToCore(core);
   const stopTicks = startTicks();
@@ -57,7 +60,8 @@ export function tracedGuests(
       const { file, args = [], env: added, probe, reports } = program;
       const own = { ...settings.env, ...added };
       const env = probe?.variables(own) ?? own;
-      const log = (bytes: Uint8Array) => host.log(masked(bytes, directory));
+      const log = (bytes: Uint8Array) =>
+        host.log(maskFolderName(bytes, directory));
       return new TracedProgram([file, ...args], { ...host, log }, {
         ...settings,
         env,
@@ -91,8 +95,8 @@ export function findRefusedCall(): string | undefined {
 }
 
 /** Whether a hardware breakpoint stops a thread. Some machines refuse to set one, and others ignore it. */
-function hasBreakpoints(): boolean {
-  if (triggers !== undefined) return triggers;
+export function tryBreakpoint(): boolean {
+  let triggers = false;
   startShell((thread) => {
     thread.loadRegisters();
     thread.setBreakpoints([thread.get(REGISTERS.instruction)]);
@@ -100,7 +104,7 @@ function hasBreakpoints(): boolean {
     const status = thread.waitFully();
     triggers = eventOf(status) === 0 && signalOf(status) === SIGNAL.SIGTRAP;
   });
-  return triggers!;
+  return triggers;
 }
 
 /** Traces a trivial program up to its first instruction. */

@@ -8,12 +8,12 @@ import type { Pace, Usage } from "../machine.ts";
 import { CALL_NS } from "../node_clock.ts";
 import { Breakpoints } from "./breakpoints.ts";
 import { channelInodeOf, setNonBlocking } from "./calls/descriptors.ts";
-import { HANDLED, HANDLERS } from "./calls/handlers.ts";
 import { wakeJoiners } from "./calls/futex.ts";
-import { started } from "./calls/processes.ts";
+import { handleCall, HANDLED } from "./calls/handlers.ts";
+import { addStartedTask } from "./calls/processes.ts";
 import { awaitRoom } from "./calls/transfers.ts";
-import { coverageOf } from "./coverage.ts";
-import { prepare } from "./exec.ts";
+import { findCoverage } from "./coverage.ts";
+import { prepareProcess } from "./exec.ts";
 import { executableOf } from "./executable.ts";
 import { filterFor } from "./filter.ts";
 import type { Forks } from "./forks.ts";
@@ -21,12 +21,12 @@ import { FreeStart } from "./free_start.ts";
 import { GoMonitor } from "./go_monitor.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
-import { EVENT, PIPE_BUF, SIGNAL } from "./linux.ts";
-import { Observation, writesStdout } from "./observation.ts";
+import { EVENT, PIPE_BUF, SIGNAL, STDIN } from "./linux.ts";
 import { stepToLoopStart } from "./loop_start.ts";
+import { Observation, writesStdout } from "./observation.ts";
 import type { OutputPipes } from "./pipes.ts";
 import { Scheduler } from "./scheduler.ts";
-import { accept, noteTakenSignals, signalProcess } from "./signals.ts";
+import { acceptSignal, noteTakenSignals, signalProcess } from "./signals.ts";
 import { type Command, seize, spawn } from "./spawn.ts";
 import { Streams } from "./streams.ts";
 import {
@@ -41,14 +41,15 @@ import { Timers } from "./timers.ts";
 import {
   CALL_ENDED,
   eventOf,
+  fatalSignalOf,
   hasEnded,
   INTERRUPTED,
   signalOf,
   type Status,
 } from "./tracee.ts";
-import { executablesOf, usageOf } from "./usage.ts";
+import { measureUsage, readExecutables } from "./usage.ts";
 import { Vdso } from "./vdso.ts";
-import { statOf, Watchdog } from "./watchdog.ts";
+import { readStat, Watchdog } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
 /** A node's turn ends when its clock is this far ahead of the test, in ns. */
@@ -84,7 +85,9 @@ export class TracedProgram implements Guest {
   readonly #vdso: Vdso;
   readonly #start: FreeStart;
   readonly #settings: TraceSettings;
+  /** The node's first process, and its first thread. */
   readonly #root: Process;
+  readonly #firstThread: Thread;
   readonly #observation: Observation | undefined;
   #wasAskedForStacks = false;
   /** Whether threads also stop at the system calls that the filter lets pass. */
@@ -103,12 +106,12 @@ export class TracedProgram implements Guest {
     settings: TraceSettings,
   ) {
     const { env, cwd, pace, outputs, forks, realStartMs } = settings;
-    const streams = this.#streams = new Streams(host, outputs);
+    const streams = new Streams(host, outputs);
     const streamInodes = streams.theirs.map(channelInodeOf);
     const pid = spawn({ argv, env, cwd, fds: streams.theirs });
     streams.awaitShell();
     seize(pid);
-    const node = this.#node = {
+    const node: TracedNode = {
       clock: host.clock,
       tasks: new Tasks(host.index),
       timers: new Timers(),
@@ -120,13 +123,16 @@ export class TracedProgram implements Guest {
       calls: 0,
       refused: host.refused,
     };
+    this.#streams = streams;
+    this.#node = node;
     this.#host = host;
     this.#settings = settings;
     if (settings.reports) this.#observation = new Observation(settings.reports);
     this.#scheduler = new Scheduler(node, pace, host.experiment);
     this.#vdso = new Vdso(host.clock);
     this.#start = new FreeStart(this.#vdso);
-    this.#root = node.tasks.addProcess(pid, node).process;
+    this.#firstThread = node.tasks.addProcess(pid, node);
+    this.#root = this.#firstThread.process;
   }
 
   write(bytes: Uint8Array): void {
@@ -149,11 +155,10 @@ export class TracedProgram implements Guest {
   }
 
   #run(calls: number): number | undefined {
-    const [first] = this.#node.tasks.threads;
     if (!this.#root.hasLeft) {
       // The shell is not stopped: it goes on to `execve`.
       this.#streams.releaseShell();
-      this.#stopped(first!, this.#awaitStop(first!));
+      this.#stopped(this.#firstThread, this.#awaitStop(this.#firstThread));
     }
     this.#streams.fillInput();
     let thread: Thread | undefined;
@@ -185,20 +190,20 @@ export class TracedProgram implements Guest {
   }
 
   usage(): Usage {
-    return usageOf(this.#node.tasks);
+    return measureUsage(this.#node.tasks);
   }
 
   coverage(): Coverage | undefined {
-    return coverageOf(this.#node.tasks, this.#settings.hasBreakpoints);
+    return findCoverage(this.#node.tasks, this.#settings.hasBreakpoints);
   }
 
   executables(): Uint8Array[] {
-    return executablesOf(this.#node.tasks);
+    return readExecutables(this.#node.tasks);
   }
 
   cpuMs(): number {
     return this.#node.tasks.processes
-      .reduce((sum, { pid }) => sum + statOf(`${pid}`).cpuMs, 0);
+      .reduce((sum, { pid }) => sum + readStat(`${pid}`).cpuMs, 0);
   }
 
   askProbe(): void {
@@ -227,22 +232,32 @@ export class TracedProgram implements Guest {
     if (spinner && spinner === this.#preempted && !spinner.wait) {
       stepToLoopStart(spinner, () => this.#singleStep(spinner));
     }
-    return tasks.processes.filter((process) => {
-      const { observer, stacks } = executableOf(process.pid).runtime ?? {};
-      const name = this.#observation && observer?.signal || stacks?.signal;
-      if (name === undefined) return false;
-      // A thread that never stops must print its own stack. One that stands at a
-      // system call can't always do that, so a waiting thread does it.
-      const printers = tasks.threadsOf(process)
-        .filter((thread) =>
-          spinner ? thread === spinner : loops && thread.wait
-        );
-      // That may be Go's monitor. The signal's handler sleeps before it prints,
-      // so the monitor's sleeps must no longer be stretched.
-      if (loops) process.goMonitor = undefined;
-      signalProcess(tasks, process, SIGNAL[name], undefined, printers);
-      return true;
-    }).length > 0;
+    const asked = tasks.processes
+      .filter((process) => this.#signalForStacks(process, spinner));
+    return asked.length > 0;
+  }
+
+  /**
+   * Sends a process the signal of its observer, or else that for its stacks. Returns whether it has one.
+   *
+   * @param spinner The thread that never comes to a stop, if any.
+   */
+  #signalForStacks(process: Process, spinner: Thread | undefined): boolean {
+    const { tasks } = this.#node;
+    const { observer, stacks } = executableOf(process.pid).runtime ?? {};
+    const observerSignal = this.#observation ? observer?.signal : undefined;
+    const name = observerSignal ?? stacks?.signal;
+    if (name === undefined) return false;
+    // A thread that never stops must print its own stack. One that stands at a
+    // system call can't always do that, so a waiting thread does it.
+    const preferred = tasks.threadsOf(process).filter((thread) =>
+      spinner ? thread === spinner : this.#loops && thread.wait
+    );
+    // That may be Go's monitor. The signal's handler sleeps before it prints,
+    // so the monitor's sleeps must no longer be stretched.
+    if (this.#loops) process.goMonitor = undefined;
+    signalProcess(tasks, process, SIGNAL[name], { preferred });
+    return true;
   }
 
   kill(): void {
@@ -296,7 +311,10 @@ export class TracedProgram implements Guest {
   #step(thread: Thread, callNs: number = CALL_NS): void {
     const outcome = decide(thread, callNs);
     if (thread.isGone) return;
-    if (typeof outcome === "object") return void (thread.wait = outcome);
+    if (typeof outcome === "object") {
+      thread.wait = outcome;
+      return;
+    }
     if (typeof outcome === "function") thread.after = outcome;
     if (typeof outcome === "number") {
       thread.set(REGISTERS.call, -1); // the kernel skips the call
@@ -307,10 +325,8 @@ export class TracedProgram implements Guest {
       thread.process.breakpoints?.arm(thread);
     }
     this.#vdso.publish();
-    thread.resume(
-      thread.signal,
-      thread.after !== undefined || this.#stopsAtAllCalls,
-    );
+    const stopsAtEnd = thread.after !== undefined || this.#stopsAtAllCalls;
+    thread.resume(thread.signal, stopsAtEnd ? "any call" : "next stop");
     thread.signal = 0;
     if (thread.isExiting) return this.#node.tasks.collect(thread.process);
     const status = this.#awaitStop(thread);
@@ -331,7 +347,7 @@ export class TracedProgram implements Guest {
       const status = thread.tryWait();
       if (status !== undefined && this.#observe(thread, status)) {
         // The scheduler must not see this stop, or the run would differ.
-        thread.resume(0, this.#stopsAtAllCalls);
+        thread.resume(0, this.#stopsAtAllCalls ? "any call" : "next stop");
         continue;
       }
       if (status !== undefined) {
@@ -357,35 +373,37 @@ export class TracedProgram implements Guest {
     const signal = signalOf(status);
     this.#preempted = event === INTERRUPTED ? thread : undefined;
     if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
-    else if (event === EVENT.SECCOMP) {
-      thread.loadRegisters();
-      thread.isAtCall = true;
-      if (this.#settings.favoursMain && writesStdout(thread)) {
-        thread.heldUntilNs = this.#node.clock.ns + SLOW_WRITE_NS;
-      }
-    } else if (event === EVENT.EXEC) {
-      const filter = this.#root.hasLeft
-        ? undefined
-        : this.#chooseFilter(thread);
-      thread.process.hasLeft = true;
-      prepare(thread, this.#vdso.path, filter);
-      this.#settings.onExec?.(thread);
-      this.#examine(thread.process);
-    } else if (event !== 0) started(thread, event);
-    else if (signal === CALL_ENDED) {
-      if (thread.after === undefined) return;
-      thread.loadRegisters();
-      thread.set(REGISTERS.result, thread.after(thread.get(REGISTERS.result)));
-      thread.storeRegisters();
-      thread.after = undefined;
-    } else if (
-      signal === SIGNAL.SIGTRAP &&
-      thread.process.breakpoints?.hasStopped(thread)
-    ) this.#scheduler.atLock(thread);
-    else {
-      const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
-      if (!isFault || !emulateFaulting(thread)) accept(thread, signal);
+    else if (event === EVENT.SECCOMP) this.#stoppedAtCall(thread);
+    else if (event === EVENT.EXEC) this.#stoppedAtExec(thread);
+    else if (event !== 0) addStartedTask(thread, event);
+    else if (signal === CALL_ENDED) changeResult(thread);
+    else this.#stoppedAtSignal(thread, signal);
+  }
+
+  #stoppedAtCall(thread: Thread): void {
+    thread.loadRegisters();
+    thread.isAtCall = true;
+    if (this.#settings.favoursMain && writesStdout(thread)) {
+      thread.heldUntilNs = this.#node.clock.ns + SLOW_WRITE_NS;
     }
+  }
+
+  #stoppedAtExec(thread: Thread): void {
+    const filter = this.#root.hasLeft ? undefined : this.#chooseFilter(thread);
+    thread.process.hasLeft = true;
+    prepareProcess(thread, this.#vdso.path, filter);
+    this.#settings.onExec?.(thread);
+    this.#examine(thread.process);
+  }
+
+  #stoppedAtSignal(thread: Thread, signal: number): void {
+    const { breakpoints } = thread.process;
+    if (signal === SIGNAL.SIGTRAP && breakpoints?.hasStopped(thread)) {
+      this.#scheduler.atLock(thread, breakpoints);
+      return;
+    }
+    const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
+    if (!isFault || !emulateFaulting(thread)) acceptSignal(thread, signal);
   }
 
   /**
@@ -397,13 +415,13 @@ export class TracedProgram implements Guest {
     if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
       return filterFor(HANDLED, "interleaving");
     }
-    const isObserved = this.#observation !== undefined;
+    const options = { stopsAtMessages: this.#observation !== undefined };
     if (!executableOf(thread.process.pid).canPollInput) {
-      return filterFor(HANDLED, "usual", isObserved);
+      return filterFor(HANDLED, "usual", options);
     }
-    setNonBlocking(thread, 0);
+    setNonBlocking(thread, STDIN);
     thread.process.pollsInput = true;
-    return filterFor(HANDLED, "polling", isObserved);
+    return filterFor(HANDLED, "polling", options);
   }
 
   /** Fits the scheduling of a process to the program that it has just started. */
@@ -422,12 +440,21 @@ export class TracedProgram implements Guest {
     const { tasks } = this.#node;
     tasks.remove(thread);
     if (thread.tid === thread.process.pid) tasks.ended(thread.process, status);
-    else if ((status & 0x7f) !== 0) tasks.collect(thread.process);
+    else if (fatalSignalOf(status) !== 0) tasks.collect(thread.process);
     else wakeJoiners(thread);
   }
 }
 
-/** Returns the course of the system call that a thread stands at or waits in, if any. */
+/** Applies a handler's change to the result of the system call that has just ended. */
+function changeResult(thread: Thread): void {
+  if (thread.after === undefined) return;
+  thread.loadRegisters();
+  thread.set(REGISTERS.result, thread.after(thread.get(REGISTERS.result)));
+  thread.storeRegisters();
+  thread.after = undefined;
+}
+
+/** Decides on the system call that a thread stands at or waits in, if any. */
 function decide(thread: Thread, callNs: number): Outcome {
   const { wait, isAtCall } = thread;
   thread.isAtCall = false;
@@ -435,16 +462,16 @@ function decide(thread: Thread, callNs: number): Outcome {
   if (isAtCall) {
     thread.node.clock.ns += callNs;
     thread.node.calls++;
-    return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
+    return handleCall(thread);
   }
   if (wait === undefined) return undefined;
-  const outcome = wait.finish(reasonOf(thread, wait));
+  const outcome = wait.finish(wakeReasonOf(thread, wait));
   if (outcome !== wait) wait.release?.();
   return outcome;
 }
 
 /** Returns the reason for which the scheduler has ended a wait. */
-function reasonOf(
+function wakeReasonOf(
   { node, process }: Thread,
   wait: Wait,
 ): Parameters<Wait["finish"]>[0] {

@@ -1,10 +1,12 @@
 /** A traced thread: its registers, its memory, and its stops. Only the thread that started it may use it. */
-import { addressOf, errno, libc } from "./libc.ts";
+import { errno, libc, readMemory, scratch, writeMemory } from "./libc.ts";
 import { ERRNO, getLong, PTRACE, setLong, SIGNAL, viewOf } from "./linux.ts";
 import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
 
-/** Flags of `waitpid`: threads count, too; don't wait. */
-const [ALL_TASKS, NO_HANG] = [0x40000000, 1];
+/** Makes `waitpid` report threads as well as processes. */
+const ALL_TASKS = 0x40000000;
+/** Makes `waitpid` return at once. */
+const NO_HANG = 1;
 /** The signal of a stop at the end of a system call. */
 export const CALL_ENDED: number = SIGNAL.SIGTRAP | 0x80;
 /** The event of a stop by {@linkcode Tracee.interrupt}, or by SIGCONT. */
@@ -15,15 +17,15 @@ export type Status = number;
 export const hasEnded = (status: Status): boolean => (status & 0xff) !== 0x7f;
 export const eventOf = (status: Status): number => status >> 16;
 export const signalOf = (status: Status): number => status >> 8 & 0xff;
+/** Returns the signal that has ended a thread, or 0 if it has exited. */
+export const fatalSignalOf = (status: Status): number => status & 0x7f;
+export const exitCodeOf = (status: Status): number => status >> 8;
 
-/** These are allocated once, as their addresses take long to find. */
+/** The position of an argument of a system call. */
+export type Position = 0 | 1 | 2 | 3 | 4 | 5;
+
 const status = new Int32Array(new ArrayBuffer(4));
-const scratch = new Uint8Array(1 << 16);
 const scratchView = viewOf(scratch);
-const SCRATCH_ADDRESS = addressOf(scratch);
-const local = new Uint8Array(new ArrayBuffer(16));
-const remote = new Uint8Array(new ArrayBuffer(16));
-const [localView, remoteView] = [viewOf(local), viewOf(remote)];
 
 /** A thread that is stopped, except between {@linkcode Tracee.resume} and its next status. */
 export class Tracee {
@@ -54,19 +56,23 @@ export class Tracee {
   }
 
   /** Returns a 32-bit argument of its system call. */
-  int(position: number): number {
-    return this.registers.getInt32(REGISTERS.arguments[position]!, true);
+  int(position: Position): number {
+    return this.registers.getInt32(REGISTERS.arguments[position], true);
   }
 
   /** Returns an address or a size among the arguments of its system call. */
-  long(position: number): number {
-    return this.get(REGISTERS.arguments[position]!);
+  long(position: Position): number {
+    return this.get(REGISTERS.arguments[position]);
+  }
+
+  /** Returns the 64-bit integer at an address in its memory. */
+  wordAt(address: number): number {
+    return getLong(this.peek(address, 8), 0);
   }
 
   /** Returns up to 64 KiB of its memory, which is valid until the next access. Bytes that can't be read are 0. */
   peek(address: number, length: number): DataView {
-    aim(SCRATCH_ADDRESS, address, length);
-    const count = libc.process_vm_readv(this.tid, local, 1n, remote, 1n, 0n);
+    const count = readMemory(this.tid, address, length);
     if (count < length) scratch.fill(0, Math.max(0, count), length);
     return scratchView;
   }
@@ -86,8 +92,7 @@ export class Tracee {
   write(address: number, bytes: Uint8Array): void {
     if (address === 0) return;
     scratch.set(bytes);
-    aim(SCRATCH_ADDRESS, address, bytes.length);
-    libc.process_vm_writev(this.tid, local, 1n, remote, 1n, 0n);
+    writeMemory(this.tid, address, bytes.length);
   }
 
   /** Replaces up to 8 bytes of its code, which is read-only. */
@@ -102,14 +107,21 @@ export class Tracee {
   setBreakpoints(addresses: readonly number[]): void {
     const set = (at: number, value: number) =>
       libc.ptrace(PTRACE.POKEUSER, this.tid, BigInt(at), BigInt(value));
-    addresses.forEach((one, i) => set(DEBUG_REGISTERS.addresses + 8 * i, one));
+    for (const [i, address] of addresses.entries()) {
+      set(DEBUG_REGISTERS.addresses + 8 * i, address);
+    }
     // Every second bit switches one on.
     set(DEBUG_REGISTERS.control, 0b01010101 % 4 ** addresses.length);
   }
 
-  /** Lets it run to its next stop, which may be the end of its system call. */
-  resume(signal = 0, stopsAtEnd = false): void {
-    const request = stopsAtEnd ? PTRACE.SYSCALL : PTRACE.CONT;
+  /**
+   * Lets it run to its next stop.
+   *
+   * @param signal The signal that it takes first, or 0.
+   * @param until With "any call", it also stops at the start and the end of every system call.
+   */
+  resume(signal = 0, until: "next stop" | "any call" = "next stop"): void {
+    const request = until === "any call" ? PTRACE.SYSCALL : PTRACE.CONT;
     libc.ptrace(request, this.tid, 0n, BigInt(signal));
   }
 
@@ -125,7 +137,7 @@ export class Tracee {
 
   /** Waits until it stops or ends. Returns `undefined` if a signal to this process came first. */
   tryWait(): Status | undefined {
-    if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return status[0]!;
+    if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return lastStatus();
     // The engine's own calls can overwrite EINTR before it is read. The only other error is ECHILD.
     if (errno() !== ERRNO.ECHILD) return undefined;
     throw new Error(
@@ -144,13 +156,10 @@ export class Tracee {
   /** Collects it if it has ended, without waiting. */
   tryCollect(): boolean {
     return libc.waitpid(this.tid, status, ALL_TASKS | NO_HANG) > 0 &&
-      hasEnded(status[0]!);
+      hasEnded(lastStatus());
   }
 }
 
-function aim(ours: number, theirs: number, length: number): void {
-  setLong(localView, 0, ours);
-  setLong(localView, 8, length);
-  setLong(remoteView, 0, theirs);
-  setLong(remoteView, 8, length);
+function lastStatus(): Status {
+  return status[0]!;
 }

@@ -12,7 +12,7 @@ const OWN_MEMORY = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;
 const LENGTH_AT = 16;
 const entries = Buffer.alloc(1 << 15);
 
-export function usageOf({ processes, threads }: Tasks): Usage {
+export function measureUsage({ processes, threads }: Tasks): Usage {
   const usage = { bytes: 0, threads: threads.length, files: 0 };
   for (const { pid } of processes) {
     for (const [, kib] of readProc(`${pid}/status`).matchAll(OWN_MEMORY)) {
@@ -23,7 +23,7 @@ export function usageOf({ processes, threads }: Tasks): Usage {
   return usage;
 }
 
-export function executablesOf({ processes }: Tasks): Uint8Array[] {
+export function readExecutables({ processes }: Tasks): Uint8Array[] {
   return processes.map(({ pid }) => readProcBytes(`${pid}/exe`));
 }
 
@@ -33,7 +33,9 @@ function countFiles(pid: number): number {
   const call = BigInt(SYSCALL.getdents64);
   const size = BigInt(entries.length);
   let count = 0;
-  for (let end; (end = libc.syscallFilling(call, fd, entries, size)) > 0;) {
+  for (;;) {
+    const end = libc.syscallFilling(call, fd, entries, size);
+    if (end <= 0) break;
     for (let at = 0; at < end; at += entries.readUInt16LE(at + LENGTH_AT)) {
       count++;
     }

@@ -4,7 +4,7 @@
  */
 import process from "node:process";
 import { type NodeClock, READING_NS } from "../node_clock.ts";
-import { cString, libc, memoryAt } from "./libc.ts";
+import { cString, libc } from "./libc.ts";
 import { getLong, ints, longs, MAP_SHARED, PROT, setLong } from "./linux.ts";
 import { clockCode, ELF_MACHINE, PAGE_SIZE } from "./x86_64.ts";
 
@@ -27,7 +27,7 @@ const FUNCTION = "__vdso_clock_gettime";
 const [VERSION, VERSION_HASH] = ["LINUX_2.6", 0x3ae75f6];
 
 /** Returns the smallest ELF library that exports the function. */
-function library(): Uint8Array {
+function buildLibrary(): Uint8Array {
   const names = cString(`\0${FUNCTION}\0${VERSION}`);
   const shorts = (...all: number[]) =>
     new Uint8Array(Uint16Array.from(all).buffer);
@@ -76,7 +76,7 @@ function codeFor(readingNs: number): number[] {
   }, readingNs);
 }
 
-const LIBRARY = library();
+const LIBRARY = buildLibrary();
 
 /** The vDSO of one node. All of its processes map the same memory. */
 export class Vdso {
@@ -94,7 +94,7 @@ export class Vdso {
     this.path = `/proc/${process.pid}/fd/${this.#fd}`;
     libc.write(this.#fd, LIBRARY, size);
     this.#address = libc.mmap(0n, size, access, MAP_SHARED, this.#fd, 0n);
-    const memory = memoryAt(this.#address, VDSO_SIZE);
+    const memory = libc.memoryAt(this.#address, VDSO_SIZE);
     this.#code = new Uint8Array(memory, AT.code);
     this.#variables = new DataView(memory, PAGE_SIZE);
     this.#clock = clock;

@@ -12,37 +12,52 @@ const TICK_MS = 10;
 const MAX_SLEEPING_TICKS = 200;
 /** A real-time signal that Deno doesn't use. */
 const TICK_SIGNAL = 50;
-const [CLOCK_MONOTONIC, SIGEV_THREAD_ID, SA_NOCLDSTOP] = [1, 4, 1];
-/** The size of `struct sigaction`, and the offset of its flags. */
-const [ACTION_SIZE, ACTION_FLAGS] = [152, 136];
+const CLOCK_MONOTONIC = 1;
+const SIGEV_THREAD_ID = 4;
+const SA_NOCLDSTOP = 1;
+const SIGEVENT_SIZE = 64;
+/** The layout of `struct sigaction`. */
+const ACTION = { size: 152, handler: 0, flags: 136 };
+/** The positions of the CPU times in `/proc/PID/stat`, among the fields after the state. */
+const STAT_FIELD = { userTime: 10, systemTime: 11 };
 /** The unit of CPU time in `/proc`, in ms. */
 const CPU_UNIT_MS = 10;
 
 /** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
 export function startTicks(): () => void {
-  const action = new Uint8Array(ACTION_SIZE);
+  prepareSignals();
+  const event = new Uint8Array(SIGEVENT_SIZE);
+  event.set(ints(0, 0, TICK_SIGNAL, SIGEV_THREAD_ID, syscall("gettid")));
+  const created = new Uint8Array(8);
+  libc.timer_create(CLOCK_MONOTONIC, event, created);
+  const timer = viewOf(created).getBigInt64(0, true);
+  const interval = [0, TICK_MS * 1e6];
+  libc.timer_settime(timer, 0, longs(...interval, ...interval), null);
+  return () => void libc.timer_delete(timer);
+}
+
+function prepareSignals(): void {
+  const action = new Uint8Array(ACTION.size);
+  const view = viewOf(action);
   // The signal needs a handler, and `getpid` does no harm.
-  viewOf(action).setBigInt64(0, libc.dlsym(0n, cString("getpid")), true);
+  view.setBigInt64(ACTION.handler, libc.dlsym(0n, cString("getpid")), true);
   libc.sigaction(TICK_SIGNAL, action, null);
   // Each stop would call Deno's handler of SIGCHLD.
   libc.sigaction(SIGNAL.SIGCHLD, null, action);
-  action[ACTION_FLAGS]! |= SA_NOCLDSTOP;
+  view.setUint8(ACTION.flags, view.getUint8(ACTION.flags) | SA_NOCLDSTOP);
   libc.sigaction(SIGNAL.SIGCHLD, action, null);
-  const event = new Uint8Array(64);
-  event.set(ints(0, 0, TICK_SIGNAL, SIGEV_THREAD_ID, syscall("gettid")));
-  const timer = new BigInt64Array(1);
-  libc.timer_create(CLOCK_MONOTONIC, event, timer);
-  const interval = [0, TICK_MS * 1e6];
-  libc.timer_settime(timer[0]!, 0, longs(...interval, ...interval), null);
-  return () => void libc.timer_delete(timer[0]!);
 }
 
 /** Reads the state and the CPU time of a process or thread, by its folder in `/proc`. */
-export function statOf(folder: string): { state: string; cpuMs: number } {
+export function readStat(folder: string): { state: string; cpuMs: number } {
   const stat = readProc(`${folder}/stat`);
-  const [state, ...fields] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const units = Number(fields[10]) + Number(fields[11]) || 0;
-  return { state: state!, cpuMs: units * CPU_UNIT_MS };
+  // The fields follow the program's name, which is in parentheses and may contain anything.
+  const afterName = stat.slice(stat.lastIndexOf(")") + ") ".length);
+  const [state = "", ...fields] = afterName.split(" ");
+  const units = Number(fields[STAT_FIELD.userTime]) +
+    Number(fields[STAT_FIELD.systemTime]);
+  // The file is empty once the process has ended.
+  return { state, cpuMs: Number.isNaN(units) ? 0 : units * CPU_UNIT_MS };
 }
 
 /** Watches one thread until its next stop. CPU time counts, so a busy machine makes no difference. */
@@ -62,22 +77,22 @@ export class Watchdog {
    * @throws {Unsupported} It computes or blocks for too long.
    */
   tick(): boolean {
-    const { state, cpuMs } = statOf(`${this.#tid}/task/${this.#tid}`);
+    const { state, cpuMs } = readStat(`${this.#tid}/task/${this.#tid}`);
     this.#firstCpuMs ??= cpuMs;
     if (cpuMs - this.#firstCpuMs > MAX_COMPUTE_MS) {
+      const seconds = MAX_COMPUTE_MS / 1000;
       throw new EndlessLoop(
-        `computes for ${
-          MAX_COMPUTE_MS / 1000
-        } s without waiting or reading the clock`,
+        `computes for ${seconds} s without waiting or reading the clock`,
         "Look for a loop that never ends, or test it in real time, with gyre test",
       );
     }
+    // "R" is running, and "D" is a short wait for a disk.
     const isAsleep = state !== "R" && state !== "D";
     this.#sleepingTicks = isAsleep ? this.#sleepingTicks + 1 : 0;
     if (!isAsleep) return false;
     const call = parseInt(readProc(`${this.#tid}/syscall`));
     if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
-    const launcher = launcherIn(readProc(`${this.#tid}/cmdline`).split("\0"));
+    const launcher = findLauncher(readProc(`${this.#tid}/cmdline`).split("\0"));
     throw new Unsupported(
       `waits for something outside the node, in system call ${call}`,
       launcher &&
@@ -87,7 +102,7 @@ export class Watchdog {
 }
 
 /** Returns the launcher that a command line calls, such as "cargo run", if any. */
-function launcherIn(
+function findLauncher(
   [file = "", ...args]: readonly string[],
 ): string | undefined {
   const command = `${basename(file)} ${args.find((arg) => /^\w/.test(arg))}`;

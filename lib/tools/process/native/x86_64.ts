@@ -51,11 +51,14 @@ export const DEBUG_REGISTERS = {
 } as const;
 /** The offsets of the registers in the order of their numbers in machine code. */
 // deno-fmt-ignore
-const NUMBERED = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0];
-const [RAX, RCX, RDX] = NUMBERED as [number, number, number];
-const [CODE_SEGMENT, FLAGS] = [136, 144];
+const NUMBERED = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0] as const;
+const [RAX, RCX, RDX] = NUMBERED;
+/** The offsets of two more registers. */
+const CODE_SEGMENT = 136;
+const FLAGS = 144;
 const SEGMENT_OF_64_BIT_CODE = 0x33;
-const [CARRY_FLAG, ARITHMETIC_FLAGS] = [0x1, 0x8d5];
+const CARRY_FLAG = 0x1n;
+const ARITHMETIC_FLAGS = 0x8d5n;
 
 /** Byte offsets in `struct stat`. */
 export const STAT = {
@@ -113,11 +116,17 @@ export function clockCode(
 /** The opcode of `rdrand` and `rdseed`, and that of `ud2`, which replaces it and faults. */
 export const RANDOM_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0xc7);
 export const FAULT_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0x0b);
-/** The operands from here on make the opcode a random instruction. */
-const FIRST_RANDOM_OPERAND = 0xf0;
-/** A test of the carry flag (`jc`, `setc`, `cmovc` or their opposites), perhaps after one `mov`. */
-const TEST_OF_CARRY =
-  /^((66|4.)?89([0c-f].|0424|[4-7][^4c]..|[4-7][4c]....))?(7[23]|(66|4.)?0f[489][23])/;
+/** The rest of `rdrand` or `rdseed` after the opcode, in hex. */
+const RANDOM_OPERAND = "f.";
+/** A `mov` from a register, such as "89442404". */
+const MOVE = "(66|4.)?89([0c-f].|0424|[4-7][^4c]..|[4-7][4c]....)";
+/** `jc`, `setc`, `cmovc` or their opposites, such as "7205". */
+const TEST_OF_CARRY = "7[23]|(66|4.)?0f[489][23]";
+const AFTER_RANDOM_OPCODE = RegExp(
+  `^${RANDOM_OPERAND}(${MOVE})?(${TEST_OF_CARRY})`,
+);
+/** That pattern needs at most this many bytes. */
+const AFTER_OPCODE_LENGTH = 10;
 
 /**
  * Returns the offsets of `rdrand` and `rdseed` in machine code. Their bytes may also
@@ -126,17 +135,24 @@ const TEST_OF_CARRY =
 export function findRandomInstructions(code: Uint8Array): number[] {
   const bytes = Buffer.from(code.buffer, code.byteOffset, code.length);
   const found: number[] = [];
-  for (let at = 0; (at = bytes.indexOf(RANDOM_OPCODE, at)) !== -1; at++) {
-    if (
-      bytes[at + 2]! >= FIRST_RANDOM_OPERAND &&
-      TEST_OF_CARRY.test(bytes.toString("hex", at + 3, at + 12))
-    ) found.push(at);
+  let at = bytes.indexOf(RANDOM_OPCODE);
+  while (at !== -1) {
+    const end = at + RANDOM_OPCODE.length;
+    const after = bytes.toString("hex", end, end + AFTER_OPCODE_LENGTH);
+    if (AFTER_RANDOM_OPCODE.test(after)) found.push(at);
+    at = bytes.indexOf(RANDOM_OPCODE, end);
   }
   return found;
 }
 
 /** The most bytes that {@linkcode emulateInstruction} reads. */
 export const MAX_EMULATED_LENGTH = 5;
+const RDTSC = "0f31";
+const RDTSCP = "0f01f9";
+/** A patched `rdrand` or `rdseed`, such as "490f0bf1". The groups are the 16-bit prefix, the REX bits and the register. */
+const PATCHED_RANDOM = /^(66)?(?:4(.))?0f0bf(.)/;
+/** The bits of a REX prefix that select the registers from r8 on, and 64-bit operands. */
+const REX = { highRegister: 1, wide: 8 };
 
 /**
  * Performs a faulting instruction that reads the time stamp counter or random bits.
@@ -148,25 +164,48 @@ export function emulateInstruction(
   registers: DataView,
   sources: { ticks(): bigint; random(): bigint },
 ): boolean {
-  const set = (at: number, n: bigint) => registers.setBigUint64(at, n, true);
-  const get = (at: number) => registers.getBigUint64(at, true);
   const hex = Buffer.from(code).toString("hex");
-  const [counter] = /^0f31|^0f01f9/.exec(hex) ?? []; // rdtsc, rdtscp
-  const [random, short, rex = "0", operand] = /^(66)?(?:4(.))?0f0bf(.)/
-    .exec(hex) ?? [];
-  if (counter !== undefined) {
-    const ticks = sources.ticks();
-    set(RAX, BigInt.asUintN(32, ticks));
-    set(RDX, ticks >> 32n);
-    if (counter !== "0f31") set(RCX, 0n);
-  } else if (random !== undefined) {
-    const prefix = parseInt(rex, 16);
-    const target = NUMBERED[parseInt(operand!, 16) % 8 + 8 * (prefix & 1)]!;
-    const bits = prefix & 8 ? 64 : short ? 16 : 32;
-    set(target, BigInt.asUintN(bits, sources.random()));
-    set(FLAGS, get(FLAGS) & ~BigInt(ARITHMETIC_FLAGS) | BigInt(CARRY_FLAG));
-  } else return false;
-  const length = (counter ?? random)!.length / 2;
-  set(REGISTERS.instruction, get(REGISTERS.instruction) + BigInt(length));
+  const emulated = emulateCounter(hex, registers, sources.ticks) ??
+    emulateRandom(hex, registers, sources.random);
+  if (emulated === undefined) return false;
+  const address = registers.getBigUint64(REGISTERS.instruction, true);
+  const next = address + BigInt(emulated.length / 2);
+  registers.setBigUint64(REGISTERS.instruction, next, true);
   return true;
+}
+
+/** Performs `rdtsc` or `rdtscp`, if the code starts with one, and returns that instruction. */
+function emulateCounter(
+  hex: string,
+  registers: DataView,
+  readTicks: () => bigint,
+): string | undefined {
+  const instruction = [RDTSC, RDTSCP].find((start) => hex.startsWith(start));
+  if (instruction === undefined) return undefined;
+  const ticks = readTicks();
+  registers.setBigUint64(RAX, BigInt.asUintN(32, ticks), true);
+  registers.setBigUint64(RDX, ticks >> 32n, true);
+  if (instruction === RDTSCP) registers.setBigUint64(RCX, 0n); // the core's number
+  return instruction;
+}
+
+/** Performs `rdrand` or `rdseed`, if the code starts with one, and returns that instruction. */
+function emulateRandom(
+  hex: string,
+  registers: DataView,
+  drawBits: () => bigint,
+): string | undefined {
+  const match = PATCHED_RANDOM.exec(hex);
+  if (match === null) return undefined;
+  const [instruction, shortPrefix, rexDigit = "0", registerDigit] = match;
+  const rex = Number(`0x${rexDigit}`);
+  const firstRegister = rex & REX.highRegister ? 8 : 0;
+  const target = NUMBERED[firstRegister + Number(`0x${registerDigit}`) % 8]!;
+  const narrowBits = shortPrefix ? 16 : 32;
+  const bits = rex & REX.wide ? 64 : narrowBits;
+  registers.setBigUint64(target, BigInt.asUintN(bits, drawBits()), true);
+  // The carry flag reports success.
+  const flags = registers.getBigUint64(FLAGS, true) & ~ARITHMETIC_FLAGS;
+  registers.setBigUint64(FLAGS, flags | CARRY_FLAG, true);
+  return instruction;
 }

@@ -35,7 +35,7 @@ export const Turn = {
 } as const;
 export type Turn = typeof Turn[keyof typeof Turn];
 
-/** The indexes of {@linkcode Channel.values}. */
+/** The numbers that the two threads share, for {@linkcode Channel.get} and {@linkcode Channel.set}. */
 export const Value = {
   /** The number of system calls that the program may still make. */
   calls: 0,
@@ -66,11 +66,13 @@ export const Value = {
   /** 1 if it was ended because it kept yielding. */
   keptYielding: 14,
 } as const;
+export type Value = typeof Value[keyof typeof Value];
 
 /** The exit code of a program that has trapped. */
 export const TRAPPED = -1;
 
 const VALUE_COUNT = Object.keys(Value).length;
+// The memory starts with the turn. These are the offsets of its other parts.
 const WALL_OFFSET_AT = 8;
 const VALUES_AT = 16;
 const PIPES_AT = VALUES_AT + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
@@ -79,9 +81,6 @@ const PIPE_COUNT = 5;
 /** One thread's view of the shared memory. Only the owner of the turn may change it. */
 export class Channel {
   readonly buffer: SharedArrayBuffer;
-  readonly values: Float64Array;
-  /** One element: the wall clock minus the monotonic clock. */
-  readonly wallOffsetNs: BigInt64Array;
   readonly stdin: Pipe;
   readonly stdout: Pipe;
   readonly stderr: Pipe;
@@ -90,6 +89,8 @@ export class Channel {
   /** The address that the program tries to reach. */
   readonly dialled: Pipe;
   readonly #turn: Int32Array;
+  readonly #values: Float64Array;
+  readonly #view: DataView;
 
   constructor(
     buffer: SharedArrayBuffer = new SharedArrayBuffer(
@@ -99,13 +100,45 @@ export class Channel {
     const pipe = (n: number) => new Pipe(buffer, PIPES_AT + n * Pipe.BYTES);
     this.buffer = buffer;
     this.#turn = new Int32Array(buffer, 0, 1);
-    this.wallOffsetNs = new BigInt64Array(buffer, WALL_OFFSET_AT, 1);
-    this.values = new Float64Array(buffer, VALUES_AT, VALUE_COUNT);
+    this.#view = new DataView(buffer);
+    this.#values = new Float64Array(buffer, VALUES_AT, VALUE_COUNT);
     this.stdin = pipe(0);
     this.stdout = pipe(1);
     this.stderr = pipe(2);
     this.unsupported = pipe(3);
     this.dialled = pipe(4);
+  }
+
+  /** The wall clock minus the monotonic clock. */
+  get wallOffsetNs(): bigint {
+    return this.#view.getBigInt64(WALL_OFFSET_AT, true);
+  }
+
+  set wallOffsetNs(ns: bigint) {
+    this.#view.setBigInt64(WALL_OFFSET_AT, ns, true);
+  }
+
+  get(value: Value): number {
+    return this.#values[value]!;
+  }
+
+  set(value: Value, number: number): void {
+    this.#values[value] = number;
+  }
+
+  add(value: Value, amount: number): void {
+    this.set(value, this.get(value) + amount);
+  }
+
+  /** Reads a value that is 0 or 1. */
+  is(flag: Value): boolean {
+    return this.get(flag) === 1;
+  }
+
+  /** Discards the values and the bytes that the previous program has left. */
+  clear(): void {
+    this.#values.fill(0);
+    for (const pipe of [this.stdin, this.stdout, this.stderr]) pipe.read();
   }
 
   get turn(): Turn {

@@ -22,8 +22,8 @@ export class Disk {
   /** An upper bound of the size of all files. */
   #bytes = 0;
 
-  /** @param copiesHost Whether it starts with the machine's files, or only with empty directories. */
-  constructor(copiesHost: boolean) {
+  /** @param options With `copiesHost`, it starts with the machine's files, and not only with empty directories. */
+  constructor({ copiesHost }: { copiesHost: boolean }) {
     // The library numbers files across disks, so a run would depend on earlier ones.
     Object.assign(Inode, { next_ino: 1n });
     const empty = (name: string): [string, Inode] => [name, new Directory([])];
@@ -66,7 +66,8 @@ export class Disk {
 
 function sizeOf(inode: Inode): number {
   if (inode instanceof File) return inode.data.length;
-  return [...(inode as Directory).contents.values()]
+  if (!(inode instanceof Directory)) return 0;
+  return [...inode.contents.values()]
     .reduce((sum, entry) => sum + sizeOf(entry), 0);
 }
 

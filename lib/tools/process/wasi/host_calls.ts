@@ -6,9 +6,10 @@ import type { Scheduler } from "./scheduler.ts";
 
 export const HOST_CALLS = ["getpid", "getenv", "dial"] as const;
 
+/** Whether Gyre has built a module in place of a native program. Only such a module imports `getenv`. */
 export function replacesNative(module: WebAssembly.Module): boolean {
-  return WebAssembly.Module.imports(module).some((one) =>
-    one.module === HOLD_IMPORT.module && one.name === "getenv"
+  return WebAssembly.Module.imports(module).some(({ module: from, name }) =>
+    from === HOLD_IMPORT.module && name === "getenv"
   );
 }
 

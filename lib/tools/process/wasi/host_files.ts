@@ -24,7 +24,7 @@ export class HostEntries extends Map<string, Inode> {
 
   override get(name: string): Inode | undefined {
     if (!this.#named.has(name) && !this.has(name)) {
-      const copy = copyOf(`${this.#path}/${name}`);
+      const copy = copyFromHost(`${this.#path}/${name}`);
       if (copy) this.set(name, copy);
     }
     this.#named.add(name);
@@ -32,7 +32,7 @@ export class HostEntries extends Map<string, Inode> {
   }
 }
 
-function copyOf(path: string): Inode | undefined {
+function copyFromHost(path: string): Inode | undefined {
   try {
     const stats = statSync(path);
     if (stats.isDirectory()) return new Directory(new HostEntries(path));

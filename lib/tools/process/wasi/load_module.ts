@@ -1,5 +1,6 @@
 /** Compiles a WebAssembly file, and checks that it is a program for WASI preview 1. */
 import { readFileSync, statSync } from "node:fs";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { HOLD_IMPORT } from "../../languages/runtime.ts";
 import { allAdvice } from "../../languages/runtimes.ts";
 import { MachineError } from "../machine.ts";
@@ -9,18 +10,21 @@ import { HOST_CALLS } from "./host_calls.ts";
 const LAYER_AT = 6;
 
 /** Imports that Gyre doesn't provide, as "module.name". The first match counts. */
-const REFUSED_IMPORTS: readonly [RegExp, string][] = [
-  ...allAdvice("browserBuild").map((
-    { imports, fix },
-  ): [RegExp, string] => [imports, `is built for browsers: ${fix}`]),
-  [
-    /^wasi\.thread.spawn$/,
-    "uses threads, which WASI preview 1 doesn't have: build it without them, or test a native build",
-  ],
-  [
-    /^wasi_snapshot_preview1\.sock_(?!(accept|recv|send|shutdown)$)/,
-    "uses network sockets, but a node may only use stdin and stdout",
-  ],
+const REFUSED_IMPORTS: readonly { pattern: RegExp; problem: string }[] = [
+  ...allAdvice("browserBuild").map(({ imports, fix }) => ({
+    pattern: imports,
+    problem: `is built for browsers: ${fix}`,
+  })),
+  {
+    pattern: /^wasi\.thread.spawn$/,
+    problem:
+      "uses threads, which WASI preview 1 doesn't have: build it without them, or test a native build",
+  },
+  {
+    // Libraries import the four calls of preview 1 without using them. Others are extensions, such as "sock_open".
+    pattern: /^wasi_snapshot_preview1\.sock_(?!(accept|recv|send|shutdown)$)/,
+    problem: "uses network sockets, but a node may only use stdin and stdout",
+  },
 ];
 
 /** The latest module. It keeps the machine code that V8 has optimized in earlier runs. */
@@ -52,7 +56,7 @@ function compile(path: string): WebAssembly.Module {
   try {
     return new WebAssembly.Module(bytes);
   } catch (error) {
-    const reason = (error as Error).message.replace(/^\S+\(\): /, "");
+    const reason = errorMessage(error).replace("WebAssembly.Module(): ", "");
     throw new MachineError(`${path} is not valid WebAssembly: ${reason}`);
   }
 }
@@ -60,7 +64,7 @@ function compile(path: string): WebAssembly.Module {
 function problemWith(module: WebAssembly.Module): string | undefined {
   const imports = WebAssembly.Module.imports(module)
     .map(({ module, name }) => `${module}.${name}`);
-  for (const [pattern, problem] of REFUSED_IMPORTS) {
+  for (const { pattern, problem } of REFUSED_IMPORTS) {
     if (imports.some((name) => pattern.test(name))) return problem;
   }
   const isWasi = (name: string) => name.startsWith("wasi_snapshot_preview1.");

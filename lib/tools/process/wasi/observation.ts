@@ -5,46 +5,52 @@ import { join } from "node:path";
 import { programFile, runtimeOf } from "../../languages/runtimes.ts";
 import type { Memory } from "../../languages/shared/observer.ts";
 import { Recorder } from "../recorder.ts";
+import { callNamed, type Calls } from "./calls.ts";
 import type { Launch } from "./channel.ts";
 import type { WASI } from "./shim.ts";
 
 const STDOUT = 1;
+/** The layout of WASI's `ciovec`, which describes one buffer of a write. */
+const IOVEC = { bytes: 8, address: 0, length: 4 };
 
 /** Replaces `fd_write` among a program's system calls. Returns a function that writes the report. */
 export function observe(
   { path, reports }: NonNullable<Launch["observed"]>,
-  calls: WASI["wasiImport"],
+  calls: Calls,
   system: WASI,
 ): () => void {
   const runtime = runtimeOf(programFile(path, () => readFileSync(path)));
+  const write = callNamed(calls, "fd_write");
+  // The program has no memory yet, so this waits for the first write.
+  let started: { memory: Memory; recorder: Recorder | undefined } | undefined;
+  const start = () => {
+    const memory = memoryOf(system);
+    return { memory, recorder: Recorder.of(runtime, path, memory) };
+  };
+  calls["fd_write"] = (...args: [number, number, number, number]) => {
+    const [fd, buffersAt, count] = args;
+    if (fd !== STDOUT) return write(...args);
+    const { memory, recorder } = started ??= start();
+    for (let i = 0; i < count; i++) {
+      const buffer = memory.read(buffersAt + IOVEC.bytes * i, IOVEC.bytes);
+      const address = buffer.readUint32LE(IOVEC.address);
+      const length = buffer.readUint32LE(IOVEC.length);
+      recorder?.add({ args }, memory.read(address, length).toString());
+    }
+    return write(...args);
+  };
+  return () => started?.recorder?.save(join(reports, "module.json"));
+}
+
+function memoryOf(system: WASI): Memory {
   // The buffer is replaced whenever the memory grows.
   const bytes = () => system.inst.exports.memory.buffer;
-  const memoryOf = (): Memory => ({
+  return {
     start: 0,
     end: bytes().byteLength,
     read: (address, length) =>
       Buffer.from(bytes().slice(address, address + length)),
     word: (address) =>
       Number(new DataView(bytes()).getBigUint64(address, true)),
-  });
-  const write = calls["fd_write"]!;
-  let memory: Memory | undefined;
-  let recorder: Recorder | undefined;
-  calls["fd_write"] = (...args: [number, number, number, number]) => {
-    const [fd, buffers, count] = args;
-    if (fd !== STDOUT) return write(...args);
-    if (memory === undefined) {
-      memory = memoryOf();
-      recorder = Recorder.of(runtime, path, memory);
-    }
-    for (let i = 0; i < count; i++) {
-      const span = memory.read(buffers + 8 * i, 8);
-      recorder?.add(
-        { args },
-        memory.read(span.readUint32LE(0), span.readUint32LE(4)).toString(),
-      );
-    }
-    return write(...args);
   };
-  return () => recorder?.save(join(reports, "module.json"));
 }

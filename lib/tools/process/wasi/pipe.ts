@@ -1,41 +1,56 @@
 /** A queue of bytes in shared memory. */
 
 const CAPACITY = 64 * 1024;
-const [START, END] = [0, 1];
+/** The header has the bounds of the unread bytes, at these offsets. */
+const START_AT = 0;
+const END_AT = 4;
 const HEADER_BYTES = 8;
 
 /** A pipe between two threads that never run at the same time. */
 export class Pipe {
   /** The shared memory that one pipe needs. */
   static readonly BYTES: number = HEADER_BYTES + CAPACITY;
-  readonly #bounds: Int32Array;
+  readonly #header: DataView;
   readonly #bytes: Uint8Array;
 
   constructor(buffer: SharedArrayBuffer, offset: number) {
-    this.#bounds = new Int32Array(buffer, offset, 2);
+    this.#header = new DataView(buffer, offset, HEADER_BYTES);
     this.#bytes = new Uint8Array(buffer, offset + HEADER_BYTES, CAPACITY);
   }
 
   /** The number of unread bytes. */
   get length(): number {
-    return this.#bounds[END]! - this.#bounds[START]!;
+    return this.#end - this.#start;
   }
 
   /** Adds as many bytes as fit, and returns the others. */
   write(bytes: Uint8Array): Uint8Array {
-    const end = this.#bounds[END]!;
+    const end = this.#end;
     const count = Math.min(bytes.length, CAPACITY - end);
     this.#bytes.set(bytes.subarray(0, count), end);
-    this.#bounds[END] = end + count;
+    this.#setBounds(this.#start, end + count);
     return bytes.subarray(count);
   }
 
   /** Removes up to `count` bytes, and returns them. The next write may overwrite them. */
   read(count: number = CAPACITY): Uint8Array {
-    const start = this.#bounds[START]!;
+    const start = this.#start;
     const end = start + Math.min(count, this.length);
-    this.#bounds[START] = end;
-    if (this.length === 0) this.#bounds.fill(0);
+    if (end === this.#end) this.#setBounds(0, 0);
+    else this.#setBounds(end, this.#end);
     return this.#bytes.subarray(start, end);
+  }
+
+  get #start(): number {
+    return this.#header.getInt32(START_AT, true);
+  }
+
+  get #end(): number {
+    return this.#header.getInt32(END_AT, true);
+  }
+
+  #setBounds(start: number, end: number): void {
+    this.#header.setInt32(START_AT, start, true);
+    this.#header.setInt32(END_AT, end, true);
   }
 }

@@ -36,8 +36,9 @@ export function poll(
   let untilNs = Infinity;
   for (let i = 0; i < count; i++) {
     const at = subscriptionsAt + i * SUBSCRIPTION.bytes;
-    all.push(readSubscription(memory, at, scheduler, fds));
-    untilNs = Math.min(untilNs, all[i]!.dueNs);
+    const subscription = readSubscription(memory, at, scheduler, fds);
+    all.push(subscription);
+    untilNs = Math.min(untilNs, subscription.dueNs);
   }
   const isReady = ({ dueNs, wantsInput }: Subscription) =>
     dueNs <= scheduler.nowNs || (wantsInput && scheduler.hasInput);

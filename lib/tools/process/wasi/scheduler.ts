@@ -16,55 +16,58 @@ export class Scheduler {
 
   /** The monotonic clock. */
   get nowNs(): number {
-    return this.channel.values[Value.nowNs]!;
+    return this.channel.get(Value.nowNs);
   }
 
   /** The wall clock minus the monotonic clock. */
   get wallOffsetNs(): bigint {
-    return this.channel.wallOffsetNs[0]!;
+    return this.channel.wallOffsetNs;
   }
 
   /** Whether a read of stdin would return at once. */
   get hasInput(): boolean {
-    const { stdin, values } = this.channel;
-    return stdin.length > 0 || values[Value.inputEnds] === 1;
+    return this.channel.stdin.length > 0 || this.channel.is(Value.inputEnds);
   }
 
   /** Whether the present call must fail, so that the program prints its stacks. Only one call does. */
   takeFailure(): boolean {
-    const fails = this.channel.values[Value.failsCall] === 1;
-    this.channel.values[Value.failsCall] = 0;
+    const fails = this.channel.is(Value.failsCall);
+    this.channel.set(Value.failsCall, 0);
     return fails;
   }
 
   /** Reads the monotonic clock, which moves it. */
   readClock(): number {
-    return this.channel.values[Value.nowNs]! += READING_NS;
+    this.channel.add(Value.nowNs, READING_NS);
+    return this.nowNs;
   }
 
   /** Counts a system call. Blocks first if the program has used up its calls. */
   countCall(): void {
-    const { values } = this.channel;
-    if (values[Value.calls] === 0) this.#block(Turn.busy);
-    values[Value.calls]!--;
+    if (this.channel.get(Value.calls) === 0) this.#block(Turn.busy);
+    this.channel.add(Value.calls, -1);
   }
 
   /** Blocks until input arrives, or until a time. It may return earlier. */
   wait(untilNs: number): void {
-    this.channel.values[Value.untilNs] = untilNs;
+    this.channel.set(Value.untilNs, untilNs);
     this.#block(Turn.waiting);
   }
 
   /** Lets the test decide on a hold before a lock. */
   askAtLock(place: number): number {
-    this.channel.values[Value.place] = place;
+    this.channel.set(Value.place, place);
     this.#block(Turn.atLock);
-    return this.channel.values[Value.holdNs]!;
+    return this.channel.get(Value.holdNs);
   }
 
   /** Writes all bytes to stdout or stderr. */
   write(pipe: Pipe, bytes: Uint8Array): void {
-    while ((bytes = pipe.write(bytes)).length > 0) this.#block(Turn.full);
+    let rest = pipe.write(bytes);
+    while (rest.length > 0) {
+      this.#block(Turn.full);
+      rest = pipe.write(rest);
+    }
   }
 
   /** Reports an address at once, so that the test knows which output came after it. */
@@ -76,10 +79,10 @@ export class Scheduler {
   #block(reason: Turn): void {
     const { channel } = this;
     // A program with exception handlers can catch `Killed`, and call again.
-    if (!channel.values[Value.killed]) {
+    if (!channel.is(Value.killed)) {
       channel.pass(reason);
       channel.waitWhile(reason);
     }
-    if (channel.values[Value.killed]) throw new Killed();
+    if (channel.is(Value.killed)) throw new Killed();
   }
 }

@@ -26,8 +26,12 @@ export abstract class Stream extends Fd {
   }
 
   override fd_filestat_get(): ReturnType<Fd["fd_filestat_get"]> {
-    const filestat = new wasi.Filestat(0n, wasi.FILETYPE_UNKNOWN, 0n);
+    const filestat = new wasi.Filestat(0n, wasi.FILETYPE_UNKNOWN, this.size());
     return { ret: wasi.ERRNO_SUCCESS, filestat };
+  }
+
+  protected size(): bigint {
+    return 0n;
   }
 }
 
@@ -41,12 +45,9 @@ export class Input extends Stream {
     this.#scheduler = scheduler;
   }
 
-  override fd_filestat_get(): ReturnType<Fd["fd_filestat_get"]> {
-    const result = super.fd_filestat_get();
-    result.filestat!.size = BigInt(
-      this.#scheduler.channel.values[Value.reports]!,
-    );
-    return result;
+  /** A probe polls the size of stdin, to learn how many reports it was asked for. */
+  protected override size(): bigint {
+    return BigInt(this.#scheduler.channel.get(Value.reports));
   }
 
   /** Blocks until a read is possible. Returns `false` instead if the program has set `NONBLOCK`, as Go does. */

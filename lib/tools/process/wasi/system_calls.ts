@@ -1,9 +1,10 @@
 /** Runs a program with WASI's system calls: those of the library, except for time, input and random bytes. */
 import { Buffer } from "node:buffer";
-import { HOLD_IMPORT } from "../../languages/runtime.ts";
 import { Random } from "../../../util/random.ts";
+import { HOLD_IMPORT, type Variables } from "../../languages/runtime.ts";
 import { Unsupported } from "../guest.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
+import { callNamed, type Calls } from "./calls.ts";
 import { type Launch, Value } from "./channel.ts";
 import type { Disk } from "./disk.ts";
 import { hostCalls } from "./host_calls.ts";
@@ -13,18 +14,16 @@ import type { Scheduler } from "./scheduler.ts";
 import { WASI, wasi, WASIProcExit } from "./shim.ts";
 import { Input, Output } from "./streams.ts";
 
-type Calls = WASI["wasiImport"];
-
 const MAX_MEMORY_MIB = 1024;
 /** The name and the environment are constant, so that runs don't depend on a path or a shell. */
 const PROGRAM_NAME = "node.wasm";
 const ENVIRONMENT = { HOME: "/tmp" };
-/** The positions of two arguments of `path_open`. */
-const OPEN_ARGUMENT = { flags: 7, result: 8 };
 /** The calls that change the number of open files. */
 const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
 /** A program may write this often after a request for its stacks, until a write fails instead of the clock. */
 const MAX_LATE_WRITES = 100;
+/** No write can be this long. */
+const IMPOSSIBLE_COUNT = 2 ** 31 - 1;
 const OK = wasi.ERRNO_SUCCESS;
 
 /**
@@ -41,20 +40,9 @@ export function runProgram(
 ): number {
   const { module, args, pid, seed } = launch;
   const own = { ...disk.env, ...launch.env };
-  const env = Object.entries({ ...ENVIRONMENT, ...own }).map((pair) =>
-    pair.join("=")
-  );
-  const { stdout, stderr } = scheduler.channel;
-  const system = new WASI([PROGRAM_NAME, ...args], env, [
-    new Input(scheduler),
-    new Output(scheduler, stdout),
-    new Output(scheduler, stderr),
-    disk.root,
-  ], { debug: false });
-  disk.root.dir.contents.set(
-    "dev",
-    devices(system.fds, new Random(seed, "devices")),
-  );
+  const system = createSystem(args, own, scheduler, disk);
+  const dev = devices(system.fds, new Random(seed, "devices"));
+  disk.root.dir.contents.set("dev", dev);
   const calls = {
     ...system.wasiImport,
     ...clockCalls(system, scheduler),
@@ -81,7 +69,25 @@ export function runProgram(
   }
 }
 
-/** It doesn't count as a system call, so an endless loop around a lock is still noticed. */
+function createSystem(
+  args: readonly string[],
+  env: Variables,
+  scheduler: Scheduler,
+  disk: Disk,
+): WASI {
+  const variables = Object.entries({ ...ENVIRONMENT, ...env })
+    .map((pair) => pair.join("="));
+  const { stdout, stderr } = scheduler.channel;
+  const fds = [
+    new Input(scheduler),
+    new Output(scheduler, stdout),
+    new Output(scheduler, stderr),
+    disk.root,
+  ];
+  return new WASI([PROGRAM_NAME, ...args], variables, fds, { debug: false });
+}
+
+/** Returns the function that a program calls before each lock. It doesn't count as a system call, so an endless loop around a lock is still noticed. */
 function holdCall(
   { seed, pace, asksAtLocks }: Launch,
   scheduler: Scheduler,
@@ -94,30 +100,28 @@ function holdCall(
   const holds = new Holds(random, pace.busyMs, HOLD_AT_LOCK_ONE_IN);
   return () => {
     const ns = holds.draw(scheduler.nowNs) ?? 0;
-    if (ns > 0) scheduler.channel.values[Value.wasHeld] = 1;
+    if (ns > 0) scheduler.channel.set(Value.wasHeld, 1);
     return ns;
   };
 }
 
 /** Makes each call count itself, and measure the program's memory and open files. */
 function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
-  const { values } = scheduler.channel;
+  const { channel } = scheduler;
   const meter = (call: Calls[string], opened = 0) => (...args: unknown[]) => {
     scheduler.countCall();
     const { byteLength } = system.inst.exports.memory.buffer;
     if (byteLength > MAX_MEMORY_MIB * 2 ** 20) {
       throw new Unsupported(`uses more than ${MAX_MEMORY_MIB} MiB of memory`);
     }
-    values[Value.memoryBytes] = byteLength;
+    channel.set(Value.memoryBytes, byteLength);
     const error = call(...args);
-    if (error === OK) values[Value.openFiles]! += opened;
+    if (error === OK) channel.add(Value.openFiles, opened);
     return error;
   };
-  return Object.fromEntries(
-    Object.entries(calls).map((
-      [name, call],
-    ) => [name, meter(call, OPENED[name])]),
-  );
+  const entries = Object.entries(calls)
+    .map(([name, call]) => [name, meter(call, OPENED[name])]);
+  return Object.fromEntries(entries);
 }
 
 function memoryOf(system: WASI): DataView {
@@ -155,21 +159,36 @@ function clockCalls(system: WASI, scheduler: Scheduler): Calls {
 
 /** Gets the stack of a loop that only writes. Go's `println` ends at an error, and `os.File` at an impossible count. */
 function writeCalls(system: WASI, scheduler: Scheduler): Calls {
+  const write = callNamed(system.wasiImport, "fd_write");
   let lateWrites = 0;
   return {
     fd_write(fd: number, at: number, count: number, resultAt: number): unknown {
-      if (scheduler.channel.values[Value.failsCall]) lateWrites++;
+      if (scheduler.channel.is(Value.failsCall)) lateWrites++;
       if (lateWrites <= MAX_LATE_WRITES || !scheduler.takeFailure()) {
-        return system.wasiImport["fd_write"]!(fd, at, count, resultAt);
+        return write(fd, at, count, resultAt);
       }
-      memoryOf(system).setUint32(resultAt, 2 ** 31 - 1, true);
+      memoryOf(system).setUint32(resultAt, IMPOSSIBLE_COUNT, true);
       return wasi.ERRNO_IO;
     },
   };
 }
 
+type OpenArguments = [
+  directory: number,
+  lookupFlags: number,
+  pathAt: number,
+  pathBytes: number,
+  openFlags: number,
+  rights: bigint,
+  inheritedRights: bigint,
+  flags: number,
+  resultAt: number,
+];
+
 function descriptorCalls(system: WASI, disk: Disk): Calls {
-  const { fds, wasiImport: library } = system;
+  const { fds } = system;
+  const read = callNamed(system.wasiImport, "fd_read");
+  const open = callNamed(system.wasiImport, "path_open");
   const refuseSocket = () => {
     throw new Unsupported("uses a network socket");
   };
@@ -178,13 +197,15 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
       const source = fds[fd];
       return source instanceof Input && !source.awaitInput()
         ? wasi.ERRNO_AGAIN
-        : library["fd_read"]!(fd, ...rest);
+        : read(fd, ...rest);
     },
-    path_open(...args: number[]): unknown {
-      const error = library["path_open"]!(...args);
+    path_open(...args: OpenArguments): unknown {
+      const error = open(...args);
       if (error !== OK) return error;
-      const fd = memoryOf(system).getUint32(args[OPEN_ARGUMENT.result]!, true);
-      fds[fd] = disk.adopt(fds[fd]!, args[OPEN_ARGUMENT.flags]!);
+      const { 7: flags, 8: resultAt } = args;
+      const fd = memoryOf(system).getUint32(resultAt, true);
+      const opened = fds[fd];
+      if (opened !== undefined) fds[fd] = disk.adopt(opened, flags);
       return OK;
     },
     sched_yield(): number {
@@ -200,15 +221,16 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
 
 function processCalls(system: WASI, random: Random): Calls {
   // The library counts characters instead of bytes.
-  const sizesOf = (texts: string[]) => (countAt: number, bytesAt: number) => {
-    const bytes = Buffer.byteLength(texts.join("\0") + "\0");
-    memoryOf(system).setUint32(countAt, texts.length, true);
-    memoryOf(system).setUint32(bytesAt, bytes, true);
-    return OK;
-  };
+  const reportSizes =
+    (texts: string[]) => (countAt: number, bytesAt: number) => {
+      const bytes = Buffer.byteLength(texts.join("\0") + "\0");
+      memoryOf(system).setUint32(countAt, texts.length, true);
+      memoryOf(system).setUint32(bytesAt, bytes, true);
+      return OK;
+    };
   return {
-    args_sizes_get: sizesOf(system.args),
-    environ_sizes_get: sizesOf(system.env),
+    args_sizes_get: reportSizes(system.args),
+    environ_sizes_get: reportSizes(system.env),
     proc_exit(code: number): never {
       throw new WASIProcExit(code & 0xff);
     },

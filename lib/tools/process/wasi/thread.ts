@@ -66,39 +66,32 @@ export class Thread {
       const action = `got no thread within ${MAX_START_MS / 1000} s`;
       throw new Unsupported(action, "");
     }
-    channel.values.fill(0);
-    channel.values[Value.keepsFiles] = Number(this.#hasFiles);
+    channel.clear();
+    channel.set(Value.keepsFiles, Number(this.#hasFiles));
     this.#hasFiles = true;
-    const { stdin, stdout, stderr } = channel;
-    // Discard what the previous program has left.
-    for (const pipe of [stdin, stdout, stderr]) pipe.read();
     this.#worker.postMessage(launch);
   }
 
   /**
    * Lets the program run, and returns the reason why it stopped.
    *
-   * @param hasNativeStacks Whether a native build of the program can print its stacks.
+   * @param adviceOnLoop The user's next step if it never stops.
    * @throws {EndlessLoop} It computed for too long.
    */
-  resume(hasNativeStacks: boolean): Turn {
+  resume(adviceOnLoop: string): Turn {
     const { channel } = this;
-    let calls = channel.values[Value.calls];
+    let calls = channel.get(Value.calls);
     let silentMs = 0;
     channel.pass(Turn.program);
     while (!channel.waitWhile(Turn.program, CHECK_MS)) {
       const before = calls;
-      calls = channel.values[Value.calls];
+      calls = channel.get(Value.calls);
       silentMs = calls === before ? silentMs + CHECK_MS : 0;
       if (silentMs >= MAX_COMPUTE_MS) {
         this.#end();
         throw new EndlessLoop(
           `computes for ${MAX_COMPUTE_MS / 1000} s without a system call`,
-          `Look for a loop that never ends${
-            hasNativeStacks
-              ? ". For its stack, test a build for your system instead of WebAssembly"
-              : ""
-          }`,
+          adviceOnLoop,
         );
       }
     }
@@ -115,7 +108,7 @@ export class Thread {
   kill(): void {
     const { channel } = this;
     if (!this.isRunning) return;
-    channel.values[Value.killed] = 1;
+    channel.set(Value.killed, 1);
     channel.pass(Turn.program);
     if (!channel.waitWhile(Turn.program, MAX_COMPUTE_MS)) this.#end();
   }

@@ -8,6 +8,7 @@ import {
 } from "../../languages/runtime.ts";
 import { END_OF_STACKS } from "../../languages/shared/stacks.ts";
 import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
+import type { NodeExperiment } from "../lock_experiment.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
 import type { Thread } from "./thread.ts";
@@ -15,12 +16,22 @@ import type { Thread } from "./thread.ts";
 /** The next step for a program that can't run here, in real time either. */
 const WITHOUT_WASI =
   "Change that, or test a build for your system instead of WebAssembly";
+const LOOK_FOR_LOOP = "Look for a loop that never ends";
+/** The next step for an endless loop, if a native build of the program can print its stacks. */
+const LOOK_AT_NATIVE_STACK =
+  `${LOOK_FOR_LOOP}. For its stack, test a build for your system instead of WebAssembly`;
 /** A trap is reported like the `abort` of a native program. */
 const ABORTED: ProcessExit = { code: null, signal: "SIGABRT" };
 
+/** The part of a {@linkcode Thread} that a guest uses. */
+export type GuestThread = Pick<
+  Thread,
+  "channel" | "launch" | "resume" | "isRunning" | "kill"
+>;
+
 /** Moves a program's time, input and output to and from its thread. */
 export class WasiGuest implements Guest {
-  readonly #thread: Thread;
+  readonly #thread: GuestThread;
   readonly #host: GuestHost;
   readonly #file: ProgramFile;
   readonly #runtime: Runtime | undefined;
@@ -35,11 +46,11 @@ export class WasiGuest implements Guest {
   #measured: { cpu: number; real: number; sum: number } | undefined;
 
   constructor(
-    thread: Thread,
+    thread: GuestThread,
     launch: Launch,
     host: GuestHost,
     file: ProgramFile,
-    runtime?: Runtime,
+    runtime: Runtime | undefined,
   ) {
     this.#file = file;
     this.#runtime = runtime;
@@ -59,41 +70,49 @@ export class WasiGuest implements Guest {
   run(calls: number): number | undefined {
     if (this.#launch !== undefined) this.#thread.launch(this.#launch);
     this.#launch = undefined;
-    const { clock } = this.#host;
-    const { values, wallOffsetNs, stdin } = this.#thread.channel;
-    values[Value.calls] = calls;
-    values[Value.nowNs] = clock.ns;
-    wallOffsetNs[0] = clock.wallOffsetNs;
-    const needsRefill = () => stdin.length === 0 && this.#input.length > 0;
-    let turn: Turn;
-    do turn = this.#resume(); while (
-      turn === Turn.full || (turn === Turn.waiting && needsRefill())
-    );
-    clock.ns = values[Value.nowNs]!;
-    this.#wasHeld = values[Value.wasHeld] === 1;
+    const { clock, experiment } = this.#host;
+    const { channel } = this.#thread;
+    channel.set(Value.calls, calls);
+    channel.set(Value.nowNs, clock.ns);
+    channel.wallOffsetNs = clock.wallOffsetNs;
+    let turn = this.#resume();
+    while (this.#waitsForPipe(turn)) turn = this.#resume();
+    clock.ns = channel.get(Value.nowNs);
+    this.#wasHeld = channel.is(Value.wasHeld);
     if (turn === Turn.idle) this.#reportEnd();
-    if (turn === Turn.atLock) return this.#decideAtLock();
-    return turn === Turn.busy ? undefined : values[Value.untilNs];
+    if (turn === Turn.atLock && experiment) {
+      this.#decideAtLock(experiment);
+      return clock.ns;
+    }
+    return turn === Turn.busy ? undefined : channel.get(Value.untilNs);
   }
 
-  /** Applies the experiment to a goroutine at a lock. Returns the time at which the program goes on. */
-  #decideAtLock(): number {
-    const { values } = this.#thread.channel;
-    const { experiment, clock } = this.#host;
-    const place = { file: "", site: 0, stack: [values[Value.place]!] };
-    experiment!.hasSites(1);
-    const { action, ns = 0 } = experiment!.atLock(place, this.#runtime?.name) ??
-      {};
-    const results = { hold: ns, stall: 0, print: HOLD_IMPORT.printStack };
-    values[Value.holdNs] = action ? results[action] : 0;
-    if (action === "stall") clock.ns += ns;
-    return clock.ns;
+  /** Whether the program has stopped only because a pipe is too small for its input or output. */
+  #waitsForPipe(turn: Turn): boolean {
+    if (turn === Turn.full) return true;
+    const { stdin } = this.#thread.channel;
+    return turn === Turn.waiting && stdin.length === 0 &&
+      this.#input.length > 0;
+  }
+
+  /** Applies the experiment to a goroutine at a lock. */
+  #decideAtLock(experiment: NodeExperiment): void {
+    const { channel } = this.#thread;
+    const place = { file: "", site: 0, stack: [channel.get(Value.place)] };
+    experiment.hasSites(1);
+    const decision = experiment.atLock(place, this.#runtime?.name);
+    channel.set(Value.holdNs, 0);
+    if (decision === undefined) return;
+    const { action, ns } = decision;
+    if (action === "hold") channel.set(Value.holdNs, ns);
+    else if (action === "stall") this.#host.clock.ns += ns;
+    else channel.set(Value.holdNs, HOLD_IMPORT.printStack);
   }
 
   usage(): Usage {
-    const { values } = this.#thread.channel;
-    const bytes = values[Value.memoryBytes]!;
-    return { bytes, threads: 1, files: values[Value.openFiles]! };
+    const { channel } = this.#thread;
+    const bytes = channel.get(Value.memoryBytes);
+    return { bytes, threads: 1, files: channel.get(Value.openFiles) };
   }
 
   /** Its thread can't be measured alone, so the process's time is capped at real time. */
@@ -107,15 +126,16 @@ export class WasiGuest implements Guest {
   }
 
   askProbe(): void {
-    this.#thread.channel.values[Value.reports]!++;
+    this.#thread.channel.add(Value.reports, 1);
   }
 
   askForStacks(): boolean {
     if (!this.#runtime?.stacks?.followsFailedCall || !this.#thread.isRunning) {
       return false;
     }
-    this.#thread.channel.values[Value.failsCall] = 1;
-    return this.#printsStacks = true;
+    this.#thread.channel.set(Value.failsCall, 1);
+    this.#printsStacks = true;
+    return true;
   }
 
   coverage(): Coverage {
@@ -136,7 +156,9 @@ export class WasiGuest implements Guest {
     const { stdout, stderr, dialled } = this.#thread.channel;
     this.#fillStdin();
     try {
-      return this.#thread.resume(this.#runtime?.stacks !== undefined);
+      return this.#thread.resume(
+        this.#runtime?.stacks ? LOOK_AT_NATIVE_STACK : LOOK_FOR_LOOP,
+      );
     } finally {
       // Text decoders don't accept shared memory.
       if (stderr.length > 0) this.#host.log(stderr.read().slice());
@@ -149,27 +171,32 @@ export class WasiGuest implements Guest {
   }
 
   #fillStdin(): void {
-    const { stdin, values } = this.#thread.channel;
-    while (this.#input.length > 0) {
-      this.#input[0] = stdin.write(this.#input[0]!);
-      if (this.#input[0].length > 0) return;
+    const { channel } = this.#thread;
+    for (let bytes = this.#input[0]; bytes; bytes = this.#input[0]) {
+      const rest = channel.stdin.write(bytes);
+      if (rest.length > 0) {
+        this.#input[0] = rest;
+        return;
+      }
       this.#input.shift();
     }
-    values[Value.inputEnds] = Number(this.#inputEnds);
+    channel.set(Value.inputEnds, Number(this.#inputEnds));
   }
 
   #reportEnd(): void {
-    const { unsupported, values } = this.#thread.channel;
-    const action = new TextDecoder().decode(unsupported.read().slice());
-    const known = values[Value.keptYielding] && this.#runtime?.advice?.yielding;
-    if (known && this.#file.has(known.symbol)) {
-      throw new Unsupported(`${action}. ${known.reason}`, WITHOUT_WASI);
+    const { channel } = this.#thread;
+    const action = new TextDecoder().decode(channel.unsupported.read().slice());
+    const cause = this.#runtime?.advice?.yielding;
+    if (
+      channel.is(Value.keptYielding) && cause && this.#file.has(cause.symbol)
+    ) {
+      throw new Unsupported(`${action}. ${cause.reason}`, WITHOUT_WASI);
     }
     if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
-    if (this.#printsStacks && !values[Value.failsCall]) {
+    if (this.#printsStacks && !channel.is(Value.failsCall)) {
       this.#host.log(new TextEncoder().encode(`${END_OF_STACKS}\n`));
     }
-    const code = values[Value.exitCode]!;
+    const code = channel.get(Value.exitCode);
     this.#host.exited(code === TRAPPED ? ABORTED : { code, signal: null });
   }
 }

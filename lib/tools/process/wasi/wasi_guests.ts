@@ -4,6 +4,7 @@ import { programFile, runtimeOf } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import type { Pace } from "../machine.ts";
 import { firstProcessId } from "../process_ids.ts";
+import type { Launch } from "./channel.ts";
 import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
 import { WasiGuest } from "./wasi_guest.ts";
@@ -31,19 +32,15 @@ export async function openWasiGuests(
       const key = node ?? host.index;
       const thread = threads.get(key) ?? Thread.take();
       threads.set(key, thread);
-      const seed = host.random("bytes").int(SEEDS);
-      const asksAtLocks = host.experiment !== undefined;
-      const observed = reports ? { path, reports } : undefined;
-      const pid = firstProcessId(host.index);
-      const launch = {
+      const launch: Launch = {
         module,
         args,
         env,
-        pid,
-        seed,
+        pid: firstProcessId(host.index),
+        seed: host.random("bytes").int(SEEDS),
         pace,
-        asksAtLocks,
-        observed,
+        asksAtLocks: host.experiment !== undefined,
+        observed: reports ? { path, reports } : undefined,
       };
       return new WasiGuest(thread, launch, host, file, runtime);
     },

@@ -1,5 +1,6 @@
 /** The main module of a thread that runs WebAssembly programs, one after another. */
 import { parentPort, workerData } from "node:worker_threads";
+import { stackOf } from "../../../util/describe_error.ts";
 import { Unsupported } from "../guest.ts";
 import { Channel, type Launch, TRAPPED, Turn, Value } from "./channel.ts";
 import { Disk } from "./disk.ts";
@@ -8,43 +9,45 @@ import { Killed, Scheduler } from "./scheduler.ts";
 import { EndlessYield } from "./streams.ts";
 import { runProgram } from "./system_calls.ts";
 
+/** A frame of the program, such as "    at main (wasm://wasm/1f2e:wasm-function[3]:0x4a)". */
+const WASM_FRAME = /^ +at .*wasm:\/\/.*$/gm;
+
 const channel = new Channel(workerData);
 const scheduler = new Scheduler(channel);
 const encoder = new TextEncoder();
 let disk: Disk;
 
-parentPort!.on("message", async (launch: Launch) => {
+if (parentPort === null) throw new Error("this module must run in a worker");
+parentPort.on("message", run);
+channel.pass(Turn.idle);
+parentPort.postMessage("ready");
+
+async function run(launch: Launch): Promise<void> {
   // Loading the observers would slow down the start of every thread.
   const observe = launch.observed &&
     (await import("./observation.ts")).observe.bind(null, launch.observed);
   channel.waitWhile(Turn.idle);
-  if (!channel.values[Value.keepsFiles]) {
-    disk = new Disk(replacesNative(launch.module));
+  if (!channel.is(Value.keepsFiles)) {
+    disk = new Disk({ copiesHost: replacesNative(launch.module) });
   }
   try {
-    channel.values[Value.exitCode] = runProgram(
-      launch,
-      scheduler,
-      disk,
-      observe,
-    );
+    channel.set(Value.exitCode, runProgram(launch, scheduler, disk, observe));
   } catch (error) {
-    if (error instanceof Unsupported) {
-      channel.values[Value.keptYielding] = Number(
-        error instanceof EndlessYield,
-      );
-      channel.unsupported.write(encoder.encode(error.message));
-    } else if (!(error instanceof Killed)) reportTrap(error);
+    if (error instanceof Unsupported) reportUnsupported(error);
+    else if (!(error instanceof Killed)) reportTrap(error);
   }
   channel.pass(Turn.idle);
-});
-channel.pass(Turn.idle);
-parentPort!.postMessage("ready");
+}
+
+function reportUnsupported(error: Unsupported): void {
+  channel.set(Value.keptYielding, Number(error instanceof EndlessYield));
+  channel.unsupported.write(encoder.encode(error.message));
+}
 
 /** Logs the error with the program's part of its stack. */
 function reportTrap(error: unknown): void {
-  const frames = (error as Error).stack?.match(/^ +at .*wasm:\/\/.*$/gm) ?? [];
+  const frames = stackOf(error)?.match(WASM_FRAME) ?? [];
   const lines = ["", String(error), ...frames, ""];
   channel.stderr.write(encoder.encode(lines.join("\n")));
-  channel.values[Value.exitCode] = TRAPPED;
+  channel.set(Value.exitCode, TRAPPED);
 }

@@ -1,12 +1,11 @@
 /** A process that another thread is starting doesn't change a run. */
 import { assert, assertEquals } from "@std/assert";
-import {
-  addressOf,
-  cString,
-  libc,
-} from "../../../../lib/tools/process/native/libc.ts";
+import { loadGlibc } from "../../../../lib/tools/process/native/glibc.ts";
+import { cString, libc } from "../../../../lib/tools/process/native/libc.ts";
 import { Tracee } from "../../../../lib/tools/process/native/tracee.ts";
 import { PYTHON, transcriptOf } from "./transcript.ts";
+
+loadGlibc();
 
 const FORK_US = 200_000n;
 const { clone } = Deno.dlopen("libc.so.6", {
@@ -16,7 +15,7 @@ const { clone } = Deno.dlopen("libc.so.6", {
 /** Forks a child that keeps all our descriptors for a while, like one that is slow to reach `execve`. */
 function forkSlowly(): Tracee {
   const stack = new Uint8Array(1 << 16);
-  const top = BigInt(addressOf(stack) + stack.length);
+  const top = BigInt(libc.addressOf(stack) + stack.length);
   const pid = clone(libc.dlsym(0n, cString("usleep")), top, 0, FORK_US);
   assert(pid > 0);
   return new Tracee(pid);

@@ -3,18 +3,18 @@ import { ERRNO, longs } from "../linux.ts";
 import type { Handlers, Thread, Wait } from "../tasks.ts";
 import {
   ABSOLUTE,
-  endOf,
   isWallClock,
+  readDeadline,
   readNs,
+  readTimeout,
   SLACK_NS,
-  timeAt,
   TIMESPEC,
   TIMEVAL,
   writeLeft,
   writeNs,
 } from "./time_values.ts";
 
-/** @param leftAt The address for the time that is left after a signal. */
+/** @param leftAt The address for the time that is left after a signal, or 0. */
 function sleep(thread: Thread, untilNs: number, leftAt: number): Wait {
   return {
     untilNs: Math.max(untilNs, thread.node.clock.ns + SLACK_NS),
@@ -33,10 +33,12 @@ export const CLOCK_CALLS: Handlers = {
       sleep(thread, thread.node.clock.ns + ns, thread.long(1));
   },
   clock_nanosleep(thread) {
-    const [isWall, time] = [isWallClock(thread.int(0)), thread.long(2)];
-    return thread.int(1) & ABSOLUTE
-      ? sleep(thread, timeAt(thread, time, isWall), 0)
-      : sleep(thread, endOf(thread, time), thread.long(3));
+    const timeoutAt = thread.long(2);
+    if (thread.int(1) & ABSOLUTE) {
+      const isWall = isWallClock(thread.int(0));
+      return sleep(thread, readDeadline(thread, timeoutAt, isWall), 0);
+    }
+    return sleep(thread, readTimeout(thread, timeoutAt), thread.long(3));
   },
   sched_yield(thread) {
     thread.hasYielded = true;

@@ -45,6 +45,7 @@ export function setNonBlocking(thread: Thread, fd: number): void {
   libc.close(copy);
 }
 
+/** Tells regular files and random devices, which never block, from all other descriptors. */
 export function kindOf(copy: number): "file" | "random" | "other" {
   const type = loadStat(copy);
   if (type === FILE_TYPE.REGULAR) return "file";
@@ -66,10 +67,11 @@ export function isAnyReady(interests: readonly number[]): boolean {
   return libc.poll(polled, BigInt(length / 2), 0) > 0;
 }
 
+/** Closes the copies in a list for {@linkcode isAnyReady}. */
 export function closeAll(thread: Thread, interests: readonly number[]): void {
-  for (let i = 0; i < interests.length; i += 2) {
-    closeCopy(thread, interests[i]!);
-  }
+  interests.forEach((copy, i) => {
+    if (i % 2 === 0) closeCopy(thread, copy);
+  });
 }
 
 /** Fills `stat`, and returns the type of the file; `undefined` for an invalid descriptor. */

@@ -2,11 +2,18 @@
 import { Unsupported } from "../../guest.ts";
 import { ERRNO } from "../linux.ts";
 import type { Handlers, Outcome, Thread, Wait } from "../tasks.ts";
-import { endOf, SLACK_NS, timeAt } from "./time_values.ts";
+import { readDeadline, readTimeout, SLACK_NS } from "./time_values.ts";
 
-const [WAIT, WAKE, REQUEUE, CMP_REQUEUE] = [0, 1, 3, 4];
-const [WAIT_BITSET, WAKE_BITSET] = [9, 10];
-const [OPERATION, PRIVATE, ON_WALL_CLOCK] = [127, 128, 256];
+// The operations and flags, from linux/futex.h.
+const WAIT = 0;
+const WAKE = 1;
+const REQUEUE = 3;
+const CMP_REQUEUE = 4;
+const WAIT_BITSET = 9;
+const WAKE_BITSET = 10;
+const PRIVATE = 128;
+const ON_WALL_CLOCK = 256;
+const OPERATION_MASK = 127;
 const ALL_BITS = -1;
 const WOKEN: Wait = { untilNs: 0, finish: () => 0 };
 
@@ -35,16 +42,17 @@ function wake(thread: Thread, most: number, bits: number): number {
   const woken = waiting.length > most
     ? order.shuffle(waiting).slice(0, Math.max(1, most))
     : waiting;
-  for (const one of woken) one.wait = WOKEN;
+  for (const waiter of woken) waiter.wait = WOKEN;
   return woken.length;
 }
 
 /** Wakes the threads that wait for the end of a thread. The kernel has cleared the word with its id. */
 export function wakeJoiners({ node, process }: Thread): void {
-  for (const one of node.tasks.threadsOf(process)) {
-    const { address = 0, value = 0 } = one.wait?.futex ?? {};
-    if (value !== 0 && one.peek(address, 4).getInt32(0, true) === 0) {
-      one.wait = WOKEN;
+  for (const thread of node.tasks.threadsOf(process)) {
+    const futex = thread.wait?.futex;
+    if (futex === undefined || futex.value === 0) continue;
+    if (thread.peek(futex.address, 4).getInt32(0, true) === 0) {
+      thread.wait = WOKEN;
     }
   }
 }
@@ -53,12 +61,17 @@ export const FUTEX_CALLS: Handlers = {
   futex(thread) {
     const flags = thread.int(1);
     const timeout = thread.long(3);
-    switch (flags & OPERATION) {
+    const operation = flags & OPERATION_MASK;
+    switch (operation) {
       case WAIT:
-        return wait(thread, endOf(thread, timeout), ALL_BITS);
+        return wait(thread, readTimeout(thread, timeout), ALL_BITS);
       case WAIT_BITSET: {
         const isWall = (flags & ON_WALL_CLOCK) !== 0;
-        return wait(thread, timeAt(thread, timeout, isWall), thread.int(5));
+        return wait(
+          thread,
+          readDeadline(thread, timeout, isWall),
+          thread.int(5),
+        );
       }
       case WAKE:
         return wake(thread, thread.int(2), ALL_BITS);
@@ -69,9 +82,7 @@ export const FUTEX_CALLS: Handlers = {
         return wake(thread, Infinity, ALL_BITS);
       default:
         throw new Unsupported(
-          `uses futex operation ${
-            flags & OPERATION
-          }, as locks with priority inheritance do`,
+          `uses futex operation ${operation}, as locks with priority inheritance do`,
         );
     }
   },

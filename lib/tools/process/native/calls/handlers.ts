@@ -1,6 +1,6 @@
 /** The system calls that stop a thread: those that can block, and those whose results differ between runs. */
-import type { Handler } from "../tasks.ts";
-import { type CallName, SYSCALL } from "../x86_64.ts";
+import type { Handler, Outcome, Thread } from "../tasks.ts";
+import { type CallName, REGISTERS, SYSCALL } from "../x86_64.ts";
 import { CLOCK_CALLS } from "./clocks.ts";
 import { FILE_CALLS } from "./files.ts";
 import { FUTEX_CALLS } from "./futex.ts";
@@ -31,6 +31,16 @@ const ALL = Object.entries({
 export const HANDLED: readonly CallName[] = ALL.map(([name]) => name);
 
 /** The handlers by the number of their system call. */
-export const HANDLERS: ReadonlyMap<number, Handler> = new Map(
+const HANDLERS: ReadonlyMap<number, Handler> = new Map(
   ALL.map(([name, handler]) => [SYSCALL[name], handler]),
 );
+
+/** Decides on the system call at which the filter has stopped a thread. Its registers must be loaded. */
+export function handleCall(thread: Thread): Outcome {
+  const call = thread.get(REGISTERS.call);
+  const handler = HANDLERS.get(call);
+  if (handler === undefined) {
+    throw new Error(`system call ${call} has no handler`);
+  }
+  return handler(thread);
+}

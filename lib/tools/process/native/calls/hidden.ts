@@ -6,8 +6,8 @@ import type { CallName } from "../x86_64.ts";
 /** A program that makes this many further calls has found another way, as Node.js does without io_uring. */
 const CALLS_TO_GO_ON = 50;
 
-/** @param isProbe Whether the C library tries the call in every program. */
-function hidden(name: CallName, isProbe = false): [CallName, Handler] {
+/** @param options `isProbe` says that the C library tries the call in every program. */
+function hidden(name: CallName, { isProbe = false } = {}): [CallName, Handler] {
   return [name, ({ node }) => {
     const { calls } = node;
     node.refused({
@@ -22,8 +22,8 @@ function hidden(name: CallName, isProbe = false): [CallName, Handler] {
 }
 
 export const HIDDEN_CALLS: Handlers = Object.fromEntries([
-  hidden("rseq", true),
-  hidden("clone3", true),
+  hidden("rseq", { isProbe: true }),
+  hidden("clone3", { isProbe: true }),
   hidden("io_uring_setup"),
   hidden("sendmmsg"),
   hidden("epoll_pwait2"),

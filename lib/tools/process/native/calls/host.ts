@@ -2,6 +2,7 @@
 import { Unsupported } from "../../guest.ts";
 import { ints, longs } from "../linux.ts";
 import type { Handlers, Thread } from "../tasks.ts";
+import type { Position } from "../tracee.ts";
 
 export const RUSAGE_SIZE = 144;
 /** The machine that nodes see. With one core, programs that block a worker thread would hang. */
@@ -12,8 +13,8 @@ const CLOCK_TICK_NS = 1e7;
 const SCHED_OTHER = 0;
 const SCHED_ATTR_SIZE = 48;
 
-/** Writes a call's answer to the address in one of its arguments. */
-function answer(thread: Thread, position: number, bytes: Uint8Array): number {
+/** Writes a call's answer to the address in one of its arguments. Returns 0, for success. */
+function answer(thread: Thread, position: Position, bytes: Uint8Array): number {
   thread.write(thread.long(position), bytes);
   return 0;
 }
@@ -22,7 +23,11 @@ export const HOST_CALLS: Handlers = {
   ptrace() {
     throw new Unsupported("traces a process, as debuggers and sanitizers do");
   },
-  sched_getaffinity: (thread) => answer(thread, 2, longs(2 ** CORES - 1)) + 8,
+  sched_getaffinity(thread) {
+    const cores = longs(2 ** CORES - 1);
+    answer(thread, 2, cores);
+    return cores.length;
+  },
   sched_setaffinity: () => 0,
   // The kernel doesn't know virtual thread ids. Every thread keeps the default policy.
   sched_getscheduler: () => SCHED_OTHER,
@@ -33,16 +38,27 @@ export const HOST_CALLS: Handlers = {
   sched_setscheduler: () => 0,
   sched_setparam: () => 0,
   sched_setattr: () => 0,
-  getcpu: (thread) => answer(thread, 0, ints(0)) + answer(thread, 1, ints(0)),
+  getcpu(thread) {
+    answer(thread, 0, ints(0)); // the core
+    return answer(thread, 1, ints(0)); // its NUMA node
+  },
   getrusage: (thread) => answer(thread, 1, new Uint8Array(RUSAGE_SIZE)),
-  times: (thread) =>
-    answer(thread, 0, longs(0, 0, 0, 0)) +
-    Math.floor(thread.node.clock.ns / CLOCK_TICK_NS),
+  times(thread) {
+    answer(thread, 0, longs(0, 0, 0, 0));
+    return Math.floor(thread.node.clock.ns / CLOCK_TICK_NS);
+  },
   sysinfo(thread) {
-    const uptimeS = Math.floor(thread.node.clock.ns / 1e9);
-    const memory = [MEMORY_BYTES, MEMORY_BYTES / 2, 0, 0, 0, 0];
-    const [loads, processes, highMemory, unit] = [[0, 0, 0], 1, [0, 0], 1];
-    const fields = [uptimeS, loads, memory, processes, highMemory, unit];
-    return answer(thread, 0, longs(...fields.flat()));
+    // The fields of `struct sysinfo`, in order.
+    const info = {
+      uptimeSeconds: Math.floor(thread.node.clock.ns / 1e9),
+      loads: [0, 0, 0],
+      totalMemory: MEMORY_BYTES,
+      freeMemory: MEMORY_BYTES / 2,
+      sharedMemoryAndSwap: [0, 0, 0, 0],
+      processes: 1,
+      highMemory: [0, 0],
+      memoryUnit: 1,
+    };
+    return answer(thread, 0, longs(...Object.values(info).flat()));
   },
 };

@@ -1,5 +1,5 @@
 /** System calls that wait for one of several descriptors. The kernel performs them once one is ready. */
-import { getLong, POLL, viewOf } from "../linux.ts";
+import { listBits, POLL, viewOf } from "../linux.ts";
 import {
   type Handlers,
   type Outcome,
@@ -8,13 +8,15 @@ import {
   type Wait,
 } from "../tasks.ts";
 import { closeAll, copyOf, isAnyReady } from "./descriptors.ts";
-import { signalSetAt } from "./signals.ts";
-import { endOf, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";
+import { readSignalSet } from "./signals.ts";
+import { readTimeout, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";
 
 /** The most descriptors that Gyre reads from one call. */
 const MAX_FDS = 8192;
-/** The size of `struct pollfd`, and the offsets of the wanted and the returned events. */
-const [POLLFD_SIZE, EVENTS, RETURNED] = [8, 4, 6];
+/** The layout of `struct pollfd`. */
+const POLLFD = { size: 8, fd: 0, events: 4, returned: 6 };
+/** The arguments of `select` with sets of descriptors, and the event that each set waits for. */
+const SELECT_SETS = [[1, POLL.IN], [2, POLL.OUT], [3, POLL.PRI]] as const;
 
 /**
  * @param interests Copies of descriptors, each followed by its events.
@@ -31,7 +33,7 @@ function awaitAny(
   return {
     untilNs,
     isReady: () => isInvalid || isAnyReady(interests),
-    ...maskAt !== 0 && { blocked: signalSetAt(thread, maskAt) },
+    blocked: maskAt === 0 ? undefined : readSignalSet(thread, maskAt),
     finish,
     release: () => closeAll(thread, interests),
   };
@@ -65,14 +67,17 @@ function awaitPoller(thread: Thread): Wait {
 /** Returns the interests of `poll` or `ppoll`, and clears their results. */
 function pollInterests(thread: Thread): number[] {
   const count = Math.min(thread.int(1) >>> 0, MAX_FDS);
-  const entries = thread.read(thread.long(0), POLLFD_SIZE * count);
+  const entries = thread.read(thread.long(0), POLLFD.size * count);
   const view = viewOf(entries);
   const interests: number[] = [];
-  for (let at = 0; at < entries.length; at += POLLFD_SIZE) {
-    view.setUint16(at + RETURNED, 0);
-    const fd = view.getInt32(at, true);
+  for (let at = 0; at < entries.length; at += POLLFD.size) {
+    view.setUint16(at + POLLFD.returned, 0);
+    const fd = view.getInt32(at + POLLFD.fd, true);
     if (fd < 0) continue;
-    interests.push(copyOf(thread, fd), view.getUint16(at + EVENTS, true));
+    interests.push(
+      copyOf(thread, fd),
+      view.getUint16(at + POLLFD.events, true),
+    );
   }
   thread.write(thread.long(0), entries);
   return interests;
@@ -80,11 +85,9 @@ function pollInterests(thread: Thread): number[] {
 
 function selectInterests(thread: Thread): number[] {
   const count = Math.min(thread.int(0) >>> 0, MAX_FDS);
-  return [POLL.IN, POLL.OUT, POLL.PRI].flatMap((event, i) => {
-    const bits = thread.read(thread.long(i + 1), Math.ceil(count / 8));
-    return Array.from({ length: count }, (_, fd) => fd)
-      .filter((fd) => bits[fd >> 3]! >> (fd & 7) & 1)
-      .flatMap((fd) => [copyOf(thread, fd), event]);
+  return SELECT_SETS.flatMap(([position, event]) => {
+    const set = thread.read(thread.long(position), Math.ceil(count / 8));
+    return listBits(set, count).flatMap((fd) => [copyOf(thread, fd), event]);
   });
 }
 
@@ -95,7 +98,7 @@ function awaitWithTimeoutAt(
   [timeoutAt, unit]: readonly [number, number],
   maskAt: number,
 ): Wait {
-  const untilNs = endOf(thread, timeoutAt, unit);
+  const untilNs = readTimeout(thread, timeoutAt, unit);
   return awaitAny(thread, interests, untilNs, maskAt, (reason) => {
     if (timeoutAt === 0) return REAL;
     writeLeft(thread, timeoutAt, untilNs, unit);
@@ -113,14 +116,12 @@ export const POLL_CALLS: Handlers = {
     thread.process.pollsInput
       ? awaitPoller(thread)
       : epollWait(thread, thread.long(4)),
-  poll: (thread) =>
-    thread.int(2) === 0 ? REAL : awaitAny(
-      thread,
-      pollInterests(thread),
-      afterMs(thread, thread.int(2)),
-      0,
-      zeroOnTimeout,
-    ),
+  poll(thread) {
+    const ms = thread.int(2);
+    if (ms === 0) return REAL;
+    const interests = pollInterests(thread);
+    return awaitAny(thread, interests, afterMs(thread, ms), 0, zeroOnTimeout);
+  },
   ppoll(thread) {
     const timeout = [thread.long(2), TIMESPEC] as const;
     const interests = pollInterests(thread);
@@ -132,7 +133,7 @@ export const POLL_CALLS: Handlers = {
   },
   pselect6(thread) {
     const timeout = [thread.long(4), TIMESPEC] as const;
-    const maskAt = getLong(thread.peek(thread.long(5), 8), 0);
+    const maskAt = thread.wordAt(thread.long(5));
     return awaitWithTimeoutAt(thread, selectInterests(thread), timeout, maskAt);
   },
 };

@@ -5,30 +5,36 @@ import { ERRNO, EVENT, ints, PTRACE, SIGINFO, viewOf } from "../linux.ts";
 import { hideRealValues } from "../signals.ts";
 import {
   type After,
+  findChild,
   type Handlers,
   type Outcome,
   type Process,
   REAL,
   type Thread,
 } from "../tasks.ts";
+import type { Position } from "../tracee.ts";
 import { CLONE, REGISTERS } from "../x86_64.ts";
 import { RUSAGE_SIZE } from "./host.ts";
 
 const CLONE_THREAD = 0x10000;
-const [CLONE_PARENT_SETTID, CLONE_CHILD_SETTID] = [0x100000, 0x1000000];
-const [WNOHANG, WNOWAIT, P_PID] = [1, 0x1000000, 1];
+const CLONE_PARENT_SETTID = 0x100000;
+const CLONE_CHILD_SETTID = 0x1000000;
+const WNOHANG = 1;
+const WNOWAIT = 0x1000000;
+const P_PID = 1;
 
 /** Adds the thread or process that a thread has just started. */
-export function started(parent: Thread, event: number): void {
+export function addStartedTask(parent: Thread, event: number): void {
   const { node, process } = parent;
-  const message = new Int32Array(2);
+  const message = new Uint8Array(8);
   libc.ptraceInto(PTRACE.GETEVENTMSG, parent.tid, 0n, message);
+  const tid = viewOf(message).getInt32(0, true);
   parent.loadRegisters();
   const isClone = parent.get(REGISTERS.call) === CLONE.call;
   const flags = isClone ? parent.int(CLONE.flags) : 0;
   const child = flags & CLONE_THREAD
-    ? node.tasks.addThread(message[0]!, node, process)
-    : node.tasks.addProcess(message[0]!, node, process);
+    ? node.tasks.addThread(tid, node, process)
+    : node.tasks.addProcess(tid, node, process);
   child.waitFully();
   if (child.process === process) process.hasThreads = true;
   if (flags & CLONE_PARENT_SETTID) {
@@ -43,22 +49,23 @@ export function started(parent: Thread, event: number): void {
 
 /** Keeps a thread stopped, whatever signals it gets. */
 function waitUntil(thread: Thread, isReady: () => boolean): Outcome {
-  return thread.wait = {
+  thread.wait = {
     untilNs: Infinity,
     isReady,
     blocked: -1n,
     finish: () => REAL,
   };
+  return thread.wait;
 }
 
 /** Lets the kernel perform a call with another argument. The program gets its own back. */
 export function withArgument(
   thread: Thread,
-  position: number,
+  position: Position,
   value: number,
   after: After = (result) => result,
 ): After {
-  const register = REGISTERS.arguments[position]!;
+  const register = REGISTERS.arguments[position];
   const original = thread.registers.getBigInt64(register);
   thread.set(register, value);
   thread.storeRegisters();
@@ -69,9 +76,9 @@ export function withArgument(
 }
 
 /** Returns the process with an id, where 0 means the thread's own. */
-function processOf(thread: Thread, id: number): Process | undefined {
+function findProcess(thread: Thread, id: number): Process | undefined {
   if (id === 0) return thread.process;
-  return thread.node.tasks.threads.find((one) => one.id === id)?.process;
+  return thread.node.tasks.findThread(id)?.process;
 }
 
 /**
@@ -82,12 +89,13 @@ function processOf(thread: Thread, id: number): Process | undefined {
  */
 function awaitChild(
   thread: Thread,
-  [position, id]: readonly [number, number],
+  position: Position,
+  id: number,
   flags: number,
   after: After,
 ): Outcome {
   const wanted = () =>
-    [...thread.process.children].filter((one) => id <= 0 || one.id === id);
+    [...thread.process.children].filter((child) => id <= 0 || child.id === id);
   const perform = () => {
     const pid = id <= 0 ? thread.int(position) : wanted()[0]?.pid ?? id;
     return withArgument(thread, position, pid, after);
@@ -101,8 +109,8 @@ function awaitChild(
 }
 
 /** Forgets a child that has been collected. Returns its id. */
-function collected({ process }: Thread, pid: number): number {
-  const child = [...process.children].find((one) => one.pid === pid);
+function forgetChild({ process }: Thread, pid: number): number {
+  const child = findChild(process, pid);
   if (child !== undefined) process.children.delete(child);
   return child?.id ?? pid;
 }
@@ -114,18 +122,19 @@ export const PROCESS_CALLS: Handlers = {
   set_tid_address: ({ id }) => () => id,
   // Process groups exist only here, so that all processes stay in the real one.
   getpgrp: ({ process }) => process.group,
-  getpgid: (thread) => processOf(thread, thread.int(0))?.group ?? -ERRNO.ESRCH,
+  getpgid: (thread) =>
+    findProcess(thread, thread.int(0))?.group ?? -ERRNO.ESRCH,
   getsid: () => PARENT_ID,
   setsid: ({ process }) => process.group = process.id,
   setpgid(thread) {
-    const process = processOf(thread, thread.int(0));
+    const process = findProcess(thread, thread.int(0));
     if (process === undefined) return -ERRNO.ESRCH;
     process.group = thread.int(1) || process.id;
     return 0;
   },
   prlimit64(thread) {
     if (thread.int(0) === 0) return REAL;
-    const process = processOf(thread, thread.int(0));
+    const process = findProcess(thread, thread.int(0));
     return process ? withArgument(thread, 0, process.pid) : -ERRNO.ESRCH;
   },
   exit(thread) {
@@ -139,20 +148,20 @@ export const PROCESS_CALLS: Handlers = {
     return REAL;
   },
   wait4: (thread) =>
-    awaitChild(thread, [0, thread.int(0)], thread.int(2), (pid) => {
+    awaitChild(thread, 0, thread.int(0), thread.int(2), (pid) => {
       if (pid > 0) thread.write(thread.long(3), new Uint8Array(RUSAGE_SIZE));
-      return collected(thread, pid);
+      return forgetChild(thread, pid);
     }),
   waitid(thread) {
     const id = thread.int(0) === P_PID ? thread.int(1) : 0;
-    return awaitChild(thread, [1, id], thread.int(3), (result) => {
+    return awaitChild(thread, 1, id, thread.int(3), (result) => {
       if (result !== 0) return result;
       const info = thread.read(thread.long(2), SIGINFO.size);
       const pid = viewOf(info).getInt32(SIGINFO.pid, true);
       hideRealValues(thread, info);
       thread.write(thread.long(2), info);
       thread.write(thread.long(4), new Uint8Array(RUSAGE_SIZE));
-      if ((thread.int(3) & WNOWAIT) === 0) collected(thread, pid);
+      if ((thread.int(3) & WNOWAIT) === 0) forgetChild(thread, pid);
       return result;
     });
   },

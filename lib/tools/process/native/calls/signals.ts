@@ -3,18 +3,18 @@ import { Unsupported } from "../../guest.ts";
 import { ERRNO, SIGINFO } from "../linux.ts";
 import { hideRealValues, signalProcess, signalThread } from "../signals.ts";
 import { type Handlers, REAL, type Thread } from "../tasks.ts";
-import { endOf } from "./time_values.ts";
+import { readTimeout } from "./time_values.ts";
 
 const MAX_SIGNAL = 64;
 
-export function signalSetAt(thread: Thread, address: number): bigint {
+export function readSignalSet(thread: Thread, address: number): bigint {
   return thread.peek(address, 8).getBigUint64(0, true);
 }
 
 const isSignal = (signal: number) => signal >= 0 && signal <= MAX_SIGNAL;
 
 function killThread({ node }: Thread, id: number, signal: number): number {
-  const target = node.tasks.threads.find((one) => one.id === id);
+  const target = node.tasks.findThread(id);
   if (!isSignal(signal)) return -ERRNO.EINVAL;
   if (target === undefined) return -ERRNO.ESRCH;
   if (signal !== 0) signalThread(target, signal);
@@ -30,7 +30,7 @@ export const SIGNAL_CALLS: Handlers = {
     if (!isSignal(signal)) return -ERRNO.EINVAL;
     const group = id === 0 ? process.group : -id;
     const targets = [...new Set([...tasks.processes, ...process.children])]
-      .filter((one) => one.id === id || one.group === group);
+      .filter((target) => target.id === id || target.group === group);
     for (const target of targets) signalProcess(tasks, target, signal);
     return targets.length > 0 ? 0 : -ERRNO.ESRCH;
   },
@@ -38,19 +38,21 @@ export const SIGNAL_CALLS: Handlers = {
   pause: () => ({ untilNs: Infinity, finish: () => REAL }),
   rt_sigsuspend: (thread) => ({
     untilNs: Infinity,
-    blocked: signalSetAt(thread, thread.long(0)),
+    blocked: readSignalSet(thread, thread.long(0)),
     finish: () => REAL,
   }),
   rt_sigtimedwait: (thread) => ({
-    untilNs: endOf(thread, thread.long(2)),
-    wanted: signalSetAt(thread, thread.long(0)),
-    finish: (reason) =>
-      reason === "timeout" ? -ERRNO.EAGAIN : (result) => {
+    untilNs: readTimeout(thread, thread.long(2)),
+    wanted: readSignalSet(thread, thread.long(0)),
+    finish(reason) {
+      if (reason === "timeout") return -ERRNO.EAGAIN;
+      return (result) => {
         const info = thread.read(thread.long(1), SIGINFO.size);
         hideRealValues(thread, info);
         thread.write(thread.long(1), info);
         return result;
-      },
+      };
+    },
   }),
   signalfd4() {
     throw new Unsupported("reads signals with signalfd");

@@ -3,7 +3,11 @@ import { Buffer } from "node:buffer";
 import { ERRNO } from "../linux.ts";
 import { type Handlers, REAL, type Thread } from "../tasks.ts";
 
-const [AF_UNSPEC, AF_UNIX, AF_INET, AF_INET6, AF_NETLINK] = [0, 1, 2, 10, 16];
+const AF_UNSPEC = 0;
+const AF_UNIX = 1;
+const AF_INET = 2;
+const AF_INET6 = 10;
+const AF_NETLINK = 16;
 /** The size of `struct sockaddr_un`, the largest address. */
 const MAX_ADDRESS = 110;
 
@@ -17,24 +21,28 @@ interface Address {
 }
 
 /** Returns `undefined` if a call has no address, or asks the kernel, as for the network interfaces. */
-function addressAt(thread: Thread, [at, length]: Place): Address | undefined {
+function readAddress(thread: Thread, [at, length]: Place): Address | undefined {
   const bytes = Buffer.alloc(MAX_ADDRESS);
   bytes.set(thread.read(at, Math.min(length >>> 0, MAX_ADDRESS)));
   const family = bytes.readUint16LE(0);
   if (family === AF_UNSPEC || family === AF_NETLINK) return undefined;
-  return { name: addressText(family, bytes), isUnix: family === AF_UNIX };
+  return { name: formatAddress(family, bytes), isUnix: family === AF_UNIX };
 }
 
-function addressText(family: number, bytes: Buffer): string {
+function formatAddress(family: number, bytes: Buffer): string {
   const port = bytes.readUint16BE(2);
   switch (family) {
-    case AF_UNIX: // an abstract name starts with 0
-      return bytes.toString("utf8", 2).replace(/^\0/, "@").split("\0")[0]!;
+    case AF_UNIX: {
+      // An abstract name starts with a null byte, and every name ends with one.
+      const path = bytes.toString("utf8", 2).replace(/^\0/, "@");
+      return path.replace(/\0.*/s, "");
+    }
     case AF_INET:
       return `${bytes.subarray(4, 8).join(".")}:${port}`;
     case AF_INET6: {
-      const groups = bytes.toString("hex", 8, 24).match(/..../g)!;
-      return `${new URL(`http://[${groups.join(":")}]`).host}:${port}`;
+      const groups = bytes.toString("hex", 8, 24).replace(/....(?=.)/g, "$&:");
+      const { host } = new URL(`http://[${groups}]`); // this shortens it
+      return `${host}:${port}`;
     }
     default:
       return `an address of family ${family}`;
@@ -46,7 +54,7 @@ export function checkDestination(
   thread: Thread,
   place: Place,
 ): number | typeof REAL {
-  const address = place[0] === 0 ? undefined : addressAt(thread, place);
+  const address = place[0] === 0 ? undefined : readAddress(thread, place);
   if (address === undefined) return REAL;
   return refuse(
     thread,
@@ -69,7 +77,7 @@ export const SOCKET_CALLS: Handlers = {
   connect: (thread) =>
     checkDestination(thread, [thread.long(1), thread.int(2)]),
   bind(thread) {
-    const address = addressAt(thread, [thread.long(1), thread.int(2)]);
+    const address = readAddress(thread, [thread.long(1), thread.int(2)]);
     if (address === undefined) return REAL;
     // Nobody can know a port that the kernel would choose, so it needs none.
     if (!address.isUnix && address.name.endsWith(":0")) return 0;

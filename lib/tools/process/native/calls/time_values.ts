@@ -5,6 +5,8 @@ import type { Thread } from "../tasks.ts";
 /** The unit of the second field, in ns. */
 export const TIMESPEC = 1;
 export const TIMEVAL = 1000;
+/** The size of both, in bytes. */
+export const TIME_SIZE = 16;
 /** The flag of `clock_nanosleep` and of timers for an absolute time. */
 export const ABSOLUTE = 1;
 /** No timeout is shorter than Linux's default timer slack, in ns. */
@@ -17,7 +19,7 @@ export function isWallClock(id: number): boolean {
 }
 
 export function readNs(thread: Thread, address: number, unit: number): number {
-  const value = thread.peek(address, 16);
+  const value = thread.peek(address, TIME_SIZE);
   return getLong(value, 0) * 1e9 + getLong(value, 8) * unit;
 }
 
@@ -32,8 +34,8 @@ export function writeNs(
   thread.write(address, longs(Number(whole / 1_000_000_000n), fraction));
 }
 
-/** Returns the end of a duration, on the monotonic clock. Without an address, there is none. */
-export function endOf(
+/** Reads a duration, and returns its end on the monotonic clock; `Infinity` if the address is 0. */
+export function readTimeout(
   thread: Thread,
   address: number,
   unit: number = TIMESPEC,
@@ -42,14 +44,14 @@ export function endOf(
   return thread.node.clock.ns + readNs(thread, address, unit);
 }
 
-/** Returns an absolute time on the monotonic clock. Without an address, there is none. */
-export function timeAt(
+/** Reads an absolute time, and converts it to the monotonic clock; `Infinity` if the address is 0. */
+export function readDeadline(
   thread: Thread,
   address: number,
   isWall: boolean,
 ): number {
   if (address === 0) return Infinity;
-  const value = thread.peek(address, 16);
+  const value = thread.peek(address, TIME_SIZE);
   const ns = value.getBigInt64(0, true) * 1_000_000_000n +
     value.getBigInt64(8, true);
   return Number(isWall ? ns - thread.node.clock.wallOffsetNs : ns);

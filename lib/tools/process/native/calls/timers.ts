@@ -1,4 +1,5 @@
 /** System calls that set timers, which send a signal or make a descriptor readable. */
+import { getOrInsert } from "../../../../util/get_or_insert.ts";
 import { libc, readProc } from "../libc.ts";
 import { ERRNO, getLong, ints, longs, POLL, SIGNAL } from "../linux.ts";
 import { signalProcess, signalThread } from "../signals.ts";
@@ -9,10 +10,10 @@ import { copyOf, isAnyReady } from "./descriptors.ts";
 import { withArgument } from "./processes.ts";
 import {
   ABSOLUTE,
-  endOf,
   isWallClock,
+  readDeadline,
   readNs,
-  timeAt,
+  readTimeout,
   TIMESPEC,
   TIMEVAL,
   writeLeft,
@@ -20,25 +21,35 @@ import {
 } from "./time_values.ts";
 
 const ITIMER_REAL = 0;
-const [SIGEV_NONE, SIGEV_THREAD_ID] = [1, 4];
-/** The offsets in `struct sigevent`, whose first field is the value. */
-const [SIGEV_SIGNAL, SIGEV_KIND, SIGEV_TID] = [8, 12, 16];
+const SIGEV_NONE = 1;
+const SIGEV_THREAD_ID = 4;
+/** The layout of `struct sigevent`, as far as Gyre reads it. */
+const SIGEVENT = { size: 20, value: 0, signal: 8, kind: 12, tid: 16 };
 /** A timer's setting is its interval, followed by its first expiry at this offset. */
 const FIRST_EXPIRY = 16;
 
-function unset(isWall: boolean, fire: Timer["fire"]): Timer {
+type ClockKind = "wall" | "monotonic";
+
+/** Returns the clock in the first argument of a thread's system call. */
+function clockOf(thread: Thread): ClockKind {
+  return isWallClock(thread.int(0)) ? "wall" : "monotonic";
+}
+
+/** Returns a timer that is not set. */
+function createTimer(clock: ClockKind, fire: Timer["fire"]): Timer {
+  const isWall = clock === "wall";
   return { dueNs: Infinity, intervalNs: 0, isWall, fire };
 }
 
 /** Returns an interval timer of a process. Those that count CPU time never fire. */
 function intervalTimer({ node, process }: Thread, kind: number): Timer {
   const key = `interval ${process.id} ${kind}`;
-  const timer = node.timers.get(key) ?? unset(false, () => {
-    if (kind !== ITIMER_REAL) return;
-    signalProcess(node.tasks, process, SIGNAL.SIGALRM);
-  });
-  node.timers.set(key, timer);
-  return timer;
+  const fire = () => {
+    if (kind === ITIMER_REAL) {
+      signalProcess(node.tasks, process, SIGNAL.SIGALRM);
+    }
+  };
+  return getOrInsert(node.timers, key, () => createTimer("monotonic", fire));
 }
 
 const posixKey = ({ process }: Thread, id: number) => `${process.id} ${id}`;
@@ -56,7 +67,8 @@ function descriptorTimer(thread: Thread): Timer | undefined {
   return thread.node.timers.get(descriptorKey(thread, thread.int(0)));
 }
 
-function get(
+/** Writes a timer's setting to an address, unless that is 0. */
+function reportSetting(
   thread: Thread,
   timer: Timer | undefined,
   address: number,
@@ -69,24 +81,41 @@ function get(
   return 0;
 }
 
-/** @param position The position of the argument with the new setting. That for the old one follows. */
-function set(
+/** The arguments of a call that sets a timer. */
+interface Change {
+  settingAt: number;
+  /** The address for the previous setting, or 0. */
+  previousAt: number;
+  unit: number;
+  isAbsolute: boolean;
+}
+
+function changeSetting(
   thread: Thread,
   timer: Timer | undefined,
-  position: number,
-  { unit = TIMESPEC, flags = 0 },
+  { settingAt, previousAt, unit, isAbsolute }: Change,
 ): number {
   if (timer === undefined) return -ERRNO.EINVAL;
-  const first = thread.long(position) + FIRST_EXPIRY;
-  const intervalNs = readNs(thread, thread.long(position), unit);
-  const dueNs = readNs(thread, first, unit) === 0
-    ? Infinity
-    : flags & ABSOLUTE
-    ? timeAt(thread, first, timer.isWall)
-    : endOf(thread, first, unit);
-  get(thread, timer, thread.long(position + 1), unit);
-  Object.assign(timer, { dueNs, intervalNs });
+  const firstAt = settingAt + FIRST_EXPIRY;
+  const intervalNs = readNs(thread, settingAt, unit);
+  const stops = readNs(thread, firstAt, unit) === 0;
+  const dueNs = isAbsolute
+    ? readDeadline(thread, firstAt, timer.isWall)
+    : readTimeout(thread, firstAt, unit);
+  reportSetting(thread, timer, previousAt, unit);
+  timer.dueNs = stops ? Infinity : dueNs;
+  timer.intervalNs = intervalNs;
   return 0;
+}
+
+/** Performs `timer_settime` or `timerfd_settime`, which have the same arguments. */
+function setTime(thread: Thread, timer: Timer | undefined): number {
+  return changeSetting(thread, timer, {
+    settingAt: thread.long(2),
+    previousAt: thread.long(3),
+    unit: TIMESPEC,
+    isAbsolute: (thread.int(1) & ABSOLUTE) !== 0,
+  });
 }
 
 export const TIMER_CALLS: Handlers = {
@@ -94,39 +123,49 @@ export const TIMER_CALLS: Handlers = {
     const { ns } = thread.node.clock;
     const timer = intervalTimer(thread, ITIMER_REAL);
     const leftS = Math.ceil((timer.dueNs - ns) / 1e9);
-    timer.dueNs = ns + (thread.int(0) >>> 0 || Infinity) * 1e9;
+    const seconds = thread.int(0) >>> 0;
+    timer.dueNs = seconds === 0 ? Infinity : ns + seconds * 1e9;
     timer.intervalNs = 0;
     return leftS === Infinity ? 0 : leftS;
   },
   getitimer: (thread) =>
-    get(thread, intervalTimer(thread, thread.int(0)), thread.long(1), TIMEVAL),
+    reportSetting(
+      thread,
+      intervalTimer(thread, thread.int(0)),
+      thread.long(1),
+      TIMEVAL,
+    ),
   setitimer: (thread) =>
-    set(thread, intervalTimer(thread, thread.int(0)), 1, { unit: TIMEVAL }),
+    changeSetting(thread, intervalTimer(thread, thread.int(0)), {
+      settingAt: thread.long(1),
+      previousAt: thread.long(2),
+      unit: TIMEVAL,
+      isAbsolute: false,
+    }),
 
   timer_create(thread) {
     const { node: { tasks, timers }, process } = thread;
-    const event = thread.peek(thread.long(1), SIGEV_TID + 4);
-    const value = getLong(event, 0);
-    const signal = event.getInt32(SIGEV_SIGNAL, true) || SIGNAL.SIGALRM;
-    const kind = event.getInt32(SIGEV_KIND, true);
-    const targetId = event.getInt32(SIGEV_TID, true);
+    const event = thread.peek(thread.long(1), SIGEVENT.size);
+    const value = getLong(event, SIGEVENT.value);
+    const signal = event.getInt32(SIGEVENT.signal, true) || SIGNAL.SIGALRM;
+    const kind = event.getInt32(SIGEVENT.kind, true);
+    const targetId = event.getInt32(SIGEVENT.tid, true);
     const fire = () => {
       if (kind === SIGEV_THREAD_ID) {
-        const target = tasks.threads.find(({ id }) => id === targetId);
+        const target = tasks.findThread(targetId);
         if (target !== undefined) signalThread(target, signal, value);
       } else if (kind !== SIGEV_NONE) {
-        signalProcess(tasks, process, signal, value);
+        signalProcess(tasks, process, signal, { value });
       }
     };
     const id = timers.nextId();
-    timers.set(posixKey(thread, id), unset(isWallClock(thread.int(0)), fire));
+    timers.set(posixKey(thread, id), createTimer(clockOf(thread), fire));
     thread.write(thread.long(2), ints(id));
     return 0;
   },
   timer_gettime: (thread) =>
-    get(thread, posixTimer(thread), thread.long(1), TIMESPEC),
-  timer_settime: (thread) =>
-    set(thread, posixTimer(thread), 2, { flags: thread.int(1) }),
+    reportSetting(thread, posixTimer(thread), thread.long(1), TIMESPEC),
+  timer_settime: (thread) => setTime(thread, posixTimer(thread)),
   timer_getoverrun: () => 0,
   timer_delete: (thread) =>
     thread.node.timers.delete(posixKey(thread, thread.int(0)))
@@ -135,23 +174,26 @@ export const TIMER_CALLS: Handlers = {
 
   // An `eventfd` has the same flags, and reading it returns a count in the same way.
   timerfd_create(thread) {
-    const isWall = isWallClock(thread.int(0));
+    const clock = clockOf(thread);
     thread.set(REGISTERS.call, SYSCALL.eventfd2);
     return withArgument(thread, 0, 0, (result) => {
       if (result < 0) return result;
       const fd = copyOf(thread, result);
-      const timer = unset(isWall, (count) => libc.write(fd, longs(count), 8n));
+      const timer = createTimer(
+        clock,
+        (count) => libc.write(fd, longs(count), 8n),
+      );
       thread.node.timers.set(descriptorKey(thread, result), { ...timer, fd });
       return result;
     });
   },
   timerfd_gettime: (thread) =>
-    get(thread, descriptorTimer(thread), thread.long(1), TIMESPEC),
+    reportSetting(thread, descriptorTimer(thread), thread.long(1), TIMESPEC),
   timerfd_settime(thread) {
     const timer = descriptorTimer(thread);
-    if (timer !== undefined && isAnyReady([timer.fd!, POLL.IN])) {
-      libc.read(timer.fd!, longs(0), 8n); // earlier expiries no longer count
+    if (timer?.fd !== undefined && isAnyReady([timer.fd, POLL.IN])) {
+      libc.read(timer.fd, longs(0), 8n); // earlier expiries no longer count
     }
-    return set(thread, timer, 2, { flags: thread.int(1) });
+    return setTime(thread, timer);
   },
 };

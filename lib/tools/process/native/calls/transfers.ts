@@ -1,8 +1,8 @@
 /** System calls that read and write. The kernel performs them as soon as they can't block. */
 import { Buffer } from "node:buffer";
 import { Unsupported } from "../../guest.ts";
-import { libc } from "../libc.ts";
-import { ERRNO, getLong, PIPE_BUF, POLL } from "../linux.ts";
+import { IOVEC, libc } from "../libc.ts";
+import { ERRNO, getLong, PIPE_BUF, POLL, STDIN } from "../linux.ts";
 import {
   type Handlers,
   type Outcome,
@@ -22,6 +22,10 @@ import {
 import { checkDestination } from "./sockets.ts";
 
 const MSG_DONTWAIT = 0x40;
+/** The most buffers in one `readv` or `writev`. */
+const IOV_MAX = 1024;
+/** The start of `struct msghdr`, which has the address of the destination and its length. */
+const MSGHDR = { size: 12, name: 0, nameLength: 8 };
 /** The most bytes that one call gets from a source of randomness. */
 const MAX_RANDOM = 1 << 16;
 /** The most bytes that one call may write to a pipe. */
@@ -80,7 +84,7 @@ function fillRandom(thread: Thread, [address, length]: Span): number {
 }
 
 function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
-  if (thread.int(0) === 0) thread.process.readsInput = true;
+  if (thread.int(0) === STDIN) thread.process.readsInput = true;
   const copy = copyOf(thread, thread.int(0));
   const kind = kindOf(copy);
   if (kind === "other") return whenReady(thread, copy, POLL.IN);
@@ -130,11 +134,11 @@ function bufferOf(thread: Thread): Span {
 
 /** Returns the buffers of `readv` or `writev`. */
 function vectorOf(thread: Thread): Span[] {
-  const length = Math.max(0, Math.min(thread.int(2), 1024));
-  const vector = thread.peek(thread.long(1), 16 * length);
+  const length = Math.max(0, Math.min(thread.int(2), IOV_MAX));
+  const vector = thread.peek(thread.long(1), IOVEC.size * length);
   return Array.from({ length }, (_, i) => [
-    getLong(vector, 16 * i),
-    getLong(vector, 16 * i + 8),
+    getLong(vector, IOVEC.size * i + IOVEC.address),
+    getLong(vector, IOVEC.size * i + IOVEC.length),
   ]);
 }
 
@@ -153,9 +157,10 @@ export const TRANSFER_CALLS: Handlers = {
     checkDestination(thread, [thread.long(4), thread.int(5)]) ??
       whenSocketReady(thread, thread.int(3), POLL.OUT),
   sendmsg(thread) {
-    const header = thread.peek(thread.long(1), 12);
-    const place = [getLong(header, 0), header.getInt32(8, true)] as const;
-    return checkDestination(thread, place) ??
+    const header = thread.peek(thread.long(1), MSGHDR.size);
+    const address = getLong(header, MSGHDR.name);
+    const length = header.getInt32(MSGHDR.nameLength, true);
+    return checkDestination(thread, [address, length]) ??
       whenSocketReady(thread, thread.int(2), POLL.OUT);
   },
   getrandom: (thread) => fillRandom(thread, [thread.long(0), thread.long(1)]),
