@@ -47,8 +47,8 @@ export function interpreted(
     return asProject(path, scripts.launch, named, env);
   }
   const script = isWindows
-    ? onWindows(path, scripts, named)
-    : onPosix(path, scripts, named);
+    ? interpretOnWindows(path, scripts, named)
+    : interpretOnPosix(path, scripts, named);
   if (script === undefined || scripts === undefined || setsVariables) {
     return script;
   }
@@ -121,7 +121,7 @@ function toFirstLine(command: readonly string[]): string {
 }
 
 /** @param named The words after `#!`. */
-function onPosix(
+function interpretOnPosix(
   path: string,
   scripts: Scripts | undefined,
   named: readonly string[],
@@ -152,7 +152,7 @@ function onPosix(
 }
 
 /** Windows ignores `#!`, and lacks the folders in that line. So Gyre takes only the name and the arguments. */
-function onWindows(
+export function interpretOnWindows(
   path: string,
   scripts: Scripts | undefined,
   named: readonly string[],
@@ -172,7 +172,7 @@ function onWindows(
     if (bin !== undefined) return { ...script, interpreter, bin };
   }
   // The line may name a version, such as python3.11, which Windows doesn't have by that name.
-  if (scripts && own.length > 0) return onWindows(path, scripts, []);
+  if (scripts && own.length > 0) return interpretOnWindows(path, scripts, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 

@@ -82,7 +82,7 @@ export function firstLine(path: string): string {
 }
 
 /** Windows tells programs by their extensions. */
-function problemWithName(path: string): string | undefined {
+export function problemWithName(path: string): string | undefined {
   if (hasProgramName(path)) return undefined;
   if (firstLine(path).startsWith("MZ")) {
     const name = `${basename(path)}.exe`;

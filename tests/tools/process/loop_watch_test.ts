@@ -1,7 +1,8 @@
 /** Loops that let virtual time pass, and the correct nodes that resemble them. */
-import { assert, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { EndlessLoop, type Guest } from "../../../lib/tools/process/guest.ts";
 import { LoopWatch } from "../../../lib/tools/process/loop_watch.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 
 /** The actions of a guest in one run. */
 interface Step {
@@ -67,4 +68,32 @@ Deno.test("a node that spins is ended only if it ignores a request for 6 s", () 
   asked((i) => ({ waits: i % 50 === 0 }));
   asked((i) => ({ sends: i < 50 })); // it polls by design
   asked(() => ({ sends: false })); // it is still starting
+});
+
+Deno.test("a node is occupied once it has logged 100 kB, or ignored a request for over 5 ms", () => {
+  const isOccupied = (step: Step) =>
+    watched((i) => i < 999 ? { sends: true } : step).isOccupied;
+  using _ = stopClock();
+  assertEquals([100_000, 100_001].map((logs) => isOccupied({ logs })), [
+    false,
+    true,
+  ]);
+  assertEquals(
+    [5000, 5001].map((pausedUs) => isOccupied({ hasRequest: true, pausedUs })),
+    [false, true],
+  );
+});
+
+Deno.test("a node spins only after half a second", () => {
+  const spins = (pausedUs: number, outputs: number) =>
+    watched((i) =>
+      i < 999 ? { waits: i < 998, sends: i < outputs } : { pausedUs }
+    ).isSpinning;
+  for (const outputs of [1, 2]) {
+    assertEquals([spins(500_000, outputs), spins(500_001, outputs)], [
+      false,
+      true,
+    ]);
+  }
+  assertEquals(spins(9e6, 0), false);
 });

@@ -1,7 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
+import { setImmediate } from "node:timers/promises";
 import {
+  EndlessLoop,
   type Guest,
   type GuestHost,
+  IN_REAL_TIME,
   Unsupported,
 } from "../../../lib/tools/process/guest.ts";
 import type { ProcessOptions } from "../../../lib/tools/process/machine.ts";
@@ -143,4 +146,148 @@ Deno.test("a thread that sleeps before it prints the stacks wakes beside an endl
   process.dumpStacks(true);
   await process.stop();
   assertEquals(process.log, ["stacks"]);
+});
+
+Deno.test("virtual time stands still while it is held, never goes back, and ends with a stop", async () => {
+  const time = new VirtualTime();
+  const calls: number[] = [];
+  const note = () => calls.push(time.nowUs());
+  await time.sleep(1);
+  const release = time.hold();
+  time.schedule(5, note);
+  await setImmediate();
+  await setImmediate();
+  assertEquals(calls, []);
+  release();
+  await time.sleep(1);
+  time.schedule(9000, note);
+  time.stop();
+  await setImmediate();
+  assertEquals(calls, [1000]);
+});
+
+Deno.test("a node runs when its own clock reaches its timer, but not while it is paused", async () => {
+  const runsMs: number[] = [];
+  const { time, process } = start(({ clock }) => ({
+    run() {
+      runsMs.push(Math.floor(time.nowUs() / 100_000) * 100);
+      return clock.ns + 1e9;
+    },
+  }));
+  await time.sleep(1500);
+  process.signal("SIGSTOP");
+  await time.sleep(2000);
+  process.signal("SIGCONT");
+  await time.sleep(100);
+  process.setClock({ rate: 2, offsetMs: 0 });
+  await time.sleep(600);
+  process.askProbe();
+  await time.sleep(1);
+  process.signal("SIGKILL");
+  process.send("too late");
+  await time.sleep(2000);
+  assertEquals(runsMs, [0, 1000, 3500, 3600, 4100, 4200]);
+  assertEquals(await process.exited, { code: null, signal: "SIGKILL" });
+});
+
+Deno.test("a node's input ends after its lines, and its exit is reported once, after its last output", async () => {
+  const events: unknown[] = [];
+  const exit = { code: 0, signal: null };
+  const { process } = start((host) => ({
+    write: (bytes) => events.push(bytes.length),
+    endInput() {
+      host.output(Uint8Array.of(65));
+      events.push(process.unfinished);
+      host.exited(exit);
+    },
+    owesReport: () => true,
+    askForStacks: () => !events.push("stacks"),
+    kill: () => events.push("killed"),
+  }), {
+    onLine: (line) => events.push(line),
+    onExit: (exit) => events.push(exit),
+    onRun: (_, hadInput) => hadInput && events.push("ran"),
+  });
+  process.send("a");
+  process.endInput();
+  await process.exited;
+  process.dumpStacks();
+  assertEquals(await process.stop(), exit);
+  assertEquals(events, [2, "A", "ran", "killed", "A", exit]);
+});
+
+Deno.test("a node needs a refused address only until it sends a message", async () => {
+  const refusal = { kind: "address", name: "a:1", isProbe: false } as const;
+  const { time, process } = start((host) => {
+    host.refused(refusal);
+    return { write: host.output };
+  });
+  assertEquals([
+    process.needed,
+    process.executables(),
+    process.coverage(),
+    process.usage().threads,
+  ], [refusal, [], undefined, 1]);
+  process.send("a");
+  await time.sleep(100);
+  assertEquals(process.needed, undefined);
+});
+
+Deno.test("an error of the simulation is reported like an unsupported action", async () => {
+  const reportOf = async (error: Error) => {
+    const actions: string[] = [];
+    const run = () => {
+      throw error;
+    };
+    const { process } = start(() => ({ run, askForStacks: run }), {
+      onLoop: () => actions.push("loop"),
+      onUnsupported: (action) => actions.push(action),
+    });
+    await process.exited;
+    return actions;
+  };
+  assertEquals(await reportOf(new RangeError("x")), [
+    `can't be simulated: RangeError: x. ${IN_REAL_TIME}`,
+  ]);
+  assertEquals(await reportOf(new Unsupported("flies", "")), ["flies"]);
+  assertEquals(await reportOf(new EndlessLoop("spins", "")), ["loop", "spins"]);
+});
+
+Deno.test("an observer's report is awaited at the end, for at most 2 s or 400 kB, and stdout goes to the log", async () => {
+  const finish = async (step: (host: GuestHost) => number | undefined) => {
+    let runs = 0;
+    const { process } = start((host) => ({
+      owesReport: () => true,
+      askForStacks: (loops) => !loops,
+      run: () => (runs++, step(host)),
+    }));
+    await process.stop();
+    return [runs, process.log.length];
+  };
+  assertEquals(await finish(() => undefined), [2000, 0]);
+  assertEquals(
+    await finish((host) => (host.output(Uint8Array.of(65, 10)), Infinity)),
+    [1, 1],
+  );
+  assertEquals(await finish((host) => void host.log(new Uint8Array(100_000))), [
+    4,
+    1,
+  ]);
+});
+
+Deno.test("a node that spins at the end of a test is reported with its stacks", async () => {
+  const loopsAfter = async (ms: number) => {
+    let loops = 0;
+    const { time, process } = start((host) => ({
+      write: host.output,
+      askForStacks: () => true,
+      run: () => void (host.clock.ns += 50e6),
+    }), { onLoop: () => loops++ });
+    process.send("a");
+    await time.sleep(ms);
+    time.stop();
+    process.dumpStacks();
+    return loops;
+  };
+  assertEquals([await loopsAfter(300), await loopsAfter(900)], [0, 1]);
 });

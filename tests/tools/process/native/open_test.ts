@@ -20,8 +20,14 @@ Deno.test("native programs need Deno on Linux for x86-64", () => {
       ...change,
     });
   assertEquals(lack(), undefined);
-  assertEquals(lack({ env: { GYRE_NATIVE: "off" } }), { reason: "GYRE_NATIVE=off forbids native programs in virtual time", step: "unset that variable" });
-  assertEquals(lack({ arch: "arm64" }), { reason: "virtual time can't run native programs on linux arm64", step: "use Linux on x86-64, for example in CI" });
+  assertEquals(lack({ env: { GYRE_NATIVE: "off" } }), {
+    reason: "GYRE_NATIVE=off forbids native programs in virtual time",
+    step: "unset that variable",
+  });
+  assertEquals(lack({ arch: "arm64" }), {
+    reason: "virtual time can't run native programs on linux arm64",
+    step: "use Linux on x86-64, for example in CI",
+  });
   match(lack({ platform: "darwin" })!.reason, /on darwin x64$/);
   const { reason, step } = lack({ versions: {} })!;
   assertEquals(reason, "virtual time needs Deno for native programs");
@@ -37,9 +43,20 @@ Deno.test("native programs need FFI, glibc, and a kernel that allows tracing", (
       findRefusedCall: () => refused,
     });
   assertEquals(lack(), undefined);
-  assertEquals(lack(new Deno.errors.NotCapable("ffi")), { reason: "virtual time needs more permissions for native programs", step: "run Deno with -A" });
-  assertEquals(lack(new Error("no symbol")), { reason: "virtual time needs glibc 2.29 or later for native programs", step: "use a system that has it, such as Debian 11" });
-  assertEquals(lack(undefined, "ptrace"), { reason: "this system refuses ptrace, which virtual time needs for native programs", step: "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined" });
+  assertEquals(lack(new Deno.errors.NotCapable("ffi")), {
+    reason: "virtual time needs more permissions for native programs",
+    step: "run Deno with -A",
+  });
+  assertEquals(lack(new Error("no symbol")), {
+    reason: "virtual time needs glibc 2.29 or later for native programs",
+    step: "use a system that has it, such as Debian 11",
+  });
+  assertEquals(lack(undefined, "ptrace"), {
+    reason:
+      "this system refuses ptrace, which virtual time needs for native programs",
+    step:
+      "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined",
+  });
 });
 
 Deno.test("glibc is loaded with the declarations of C", () => {
@@ -72,6 +89,14 @@ Deno.test("glibc is loaded with the declarations of C", () => {
   assertThrows(() => libc.memoryAt(0n, 1), Error, "address 0");
   assertEquals(
     declared.filter((line) => /ptrace|syscall|mmap/.test(line)),
-    [ "libc.so.6: i32 ptrace(i32,i32,i64,i64)", "libc.so.6: i32 ptrace(i32,i32,i64,buffer)", "libc.so.6: i32 syscall(i64,i32,i32,i32)", "libc.so.6: i32 syscall(i64,i32,buffer)", "libc.so.6: i32 syscall(i64,i32,i32,i32,buffer)", "libc.so.6: i32 syscall(i64,i32,buffer,i64)", "libc.so.6: i64 mmap(i64,i64,i32,i32,i32,i64)" ],
+    [
+      "libc.so.6: i32 ptrace(i32,i32,i64,i64)",
+      "libc.so.6: i32 ptrace(i32,i32,i64,buffer)",
+      "libc.so.6: i32 syscall(i64,i32,i32,i32)",
+      "libc.so.6: i32 syscall(i64,i32,buffer)",
+      "libc.so.6: i32 syscall(i64,i32,i32,i32,buffer)",
+      "libc.so.6: i32 syscall(i64,i32,buffer,i64)",
+      "libc.so.6: i64 mmap(i64,i64,i32,i32,i32,i64)",
+    ],
   );
 });

@@ -80,7 +80,10 @@ Deno.test("vDSO: a loader finds the function by its name and version", () => {
     4096,
     4104,
   ]);
-  assertEquals(image.toString("hex", code, code + 70), "ff0d8a0d00007908b8e40000000f05c3488105650d0000f1030000488b055e0d000085ff740583ff057507480305560d000031d2b900ca9a3b48f7f14889064889560831c0c3");
+  assertEquals(
+    image.toString("hex", code, code + 70),
+    "ff0d8a0d00007908b8e40000000f05c3488105650d0000f1030000488b055e0d000085ff740583ff057507480305560d000031d2b900ca9a3b48f7f14889064889560831c0c3",
+  );
   assertEquals(image.readInt32LE(code + 23), 1009);
   vdso.setReadingNs(1);
   assertEquals(image.readInt32LE(code + 23), 1);

@@ -1,0 +1,84 @@
+/** `assets.slow.ts` has the real builds. */
+import { assertEquals } from "@std/assert";
+import { fileURLToPath } from "node:url";
+import {
+  assetPath,
+  isCurrent,
+  readAsset,
+} from "../../../lib/tools/process/assets.ts";
+import { test } from "../../support/permissions.ts";
+import { replaced } from "../../support/replaced.ts";
+import { root } from "../../support/root.ts";
+
+/** Pretends that the checkout has only some files, with their times. */
+function checkoutWith(times: Record<string, number>) {
+  const pathOf = (path: string) =>
+    path.slice(fileURLToPath(root).length).replaceAll("\\", "/");
+  const below = (path: string) =>
+    Object.keys(times).filter((file) => file.startsWith(`${pathOf(path)}/`));
+  return replaced<object>(Deno, {
+    statSync(path: string) {
+      const isDirectory = below(path).length > 0;
+      const mtime = isDirectory ? 1 : times[pathOf(path)];
+      if (mtime === undefined) throw new Deno.errors.NotFound();
+      return { mtime, isDirectory };
+    },
+    readDirSync: (path: string) =>
+      below(path).map((file) => ({
+        name: file.slice(pathOf(path).length + 1).split("/")[0],
+      })),
+  });
+}
+
+const BUILT = {
+  "dist/player.txt": 5,
+  "dist/playground.html": 5,
+  "dist/package.json.gz": 5,
+  "dist/npm/gyre.js": 5,
+};
+
+test("an asset is current until one of its own inputs changes", () => {
+  const current = (times: Record<string, number>) => {
+    using _ = checkoutWith({ ...BUILT, ...times });
+    return [isCurrent("player.txt"), isCurrent("playground.html")];
+  };
+  assertEquals(
+    assetPath("player.txt"),
+    fileURLToPath(new URL("dist/player.txt", root)),
+  );
+  assertEquals(current({ "lib/a/b.ts": 5, "tests/a.ts": 9 }), [true, true]);
+  assertEquals(current({ "docs/a.md": 6 }), [true, false]);
+  for (
+    const path of ["deno.json", "lib/a/b.ts", "playground/a.ts", "scripts/a.ts"]
+  ) {
+    assertEquals(current({ [path]: 6 }), [false, false]);
+  }
+});
+
+test("the package is built after its outdated parts, and each step is announced first", () => {
+  const firstStep = (times: Record<string, number>) => {
+    using _ = checkoutWith({ ...BUILT, ...times });
+    try {
+      readAsset("package.json.gz", (step) => {
+        throw step; // before the build starts
+      });
+    } catch (step) {
+      return step;
+    }
+  };
+  assertEquals(firstStep({ "README.md": 6 }), {
+    asset: "package.json.gz",
+    number: 1,
+    total: 1,
+  });
+  assertEquals(firstStep({ "docs/a.md": 6 }), {
+    asset: "playground.html",
+    number: 1,
+    total: 2,
+  });
+  assertEquals(firstStep({ "lib/a.ts": 6 }), {
+    asset: "player.txt",
+    number: 1,
+    total: 3,
+  });
+});
