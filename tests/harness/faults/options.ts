@@ -64,7 +64,7 @@ export const TASK = {
   },
   notes: [
     "Give each survivor a test. If no input can show a fault, delete the needless code, or add the fault to tests/harness/faults/equivalent.ts with the reason.",
-    "Of the slow tests, only the gallery runs. Neither the system tests nor the type checker do. Code that only those check, such as the tracer, is listed as not reached.",
+    "Of the slow tests, only the gallery runs. Neither the system tests nor the type checker do. Code that only those check is listed as not reached.",
     "Exits with 0 if all faults are caught, and with 1 if one survives or is not reached, or if the list of equivalent faults is out of date. Exits with 2 if it can't tell, as when a test fails without a fault. The results for --resume are in dist/.",
   ],
 } as const;
