@@ -13,7 +13,6 @@ import {
 } from "../run_folder.ts";
 import { pinToCore } from "./affinity.ts";
 import { Forks } from "./forks.ts";
-import { loadGlibc } from "./glibc.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
 import { OutputPipes } from "./pipes.ts";
