@@ -8,11 +8,14 @@
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import {
   type RetryLoop,
+  type RetryPatterns,
   toRetryPatterns,
 } from "../../testing/explain/messages/retry_loop.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { Message } from "../../core/rpc/message.ts";
+import { canonical } from "../../util/canonical.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
@@ -28,13 +31,28 @@ const PAUSE_US = 5000;
 const IDLE_US = 1_000_000;
 const TIMEOUT_US = 1000 * CLIENT_TIMEOUT_MS;
 
+/** Identifies a JSON value in a `Map`. See {@linkcode toValueId}. */
+type ValueId = string | number;
+type LoopsByNode = Map<string, RetryLoop>;
+
+/** The recent requests of one type for one key of a store. */
+interface Target {
+  /** The `from` values of the requests that have succeeded since the last sweep. */
+  succeeded: Set<ValueId>;
+  /** The loops with any `from` values. Most targets have no loops, so both maps are created on demand. */
+  looseLoops: LoopsByNode | undefined;
+  /** The loops that repeat one `from` value, by that value. */
+  exactLoops: Map<ValueId, LoopsByNode> | undefined;
+}
+
 export class RetryLoops {
   /** The first loop that was slowed down. */
   slowed: RetryLoop | undefined;
-  /** The loops by pattern and node. */
-  readonly #loops = new Map<string, Map<string, RetryLoop>>();
-  /** The exact patterns that have succeeded since the last sweep. */
-  readonly #succeeded = new Set<string>();
+  /**
+   * The targets by store, type and key. Nested maps are much faster than a
+   * combined key, which would have to be built for every request.
+   */
+  readonly #targets = new Map<string, Map<string, Map<ValueId, Target>>>();
   /** The number of requests from clients, by node. */
   readonly #requests = new Map<string, number>();
   readonly #reported = new WeakSet<RetryLoop>();
@@ -54,19 +72,29 @@ export class RetryLoops {
   /** Counts a store's reply, and returns the time for which it must wait, in µs. */
   add(request: Message, reply: SendBody, nowUs: number): number {
     if (nowUs - this.#sweptUs > IDLE_US) this.#sweep(nowUs);
-    const { exact, loose } = toRetryPatterns(request);
-    const hasFailed = reply.type === "error";
-    if (!hasFailed) this.#succeeded.add(exact);
-    // The node has succeeded, or has only lost a race against an equal request.
-    if (this.#succeeded.has(exact)) this.#loops.get(loose)?.delete(request.src);
-    if (!hasFailed) {
-      this.#loops.delete(exact);
+    const target = this.#targetOf(request);
+    const from = toValueId(request.body["from"]);
+    if (reply.type !== "error") {
+      target.succeeded.add(from);
+      target.looseLoops?.delete(request.src);
+      target.exactLoops?.delete(from);
       return 0;
     }
+    const looseLoops = target.looseLoops ??= new Map();
+    target.exactLoops ??= new Map();
+    const exactLoops = getOrInsert(target.exactLoops, from, () => new Map());
+    // The node has only lost a race against an equal request.
+    if (target.succeeded.has(from)) looseLoops.delete(request.src);
     return Math.max(
-      this.#count(this.#loopOf(request, exact, nowUs), nowUs),
-      this.#count(this.#loopOf(request, loose, nowUs), nowUs),
+      this.#count(this.#loopIn(exactLoops, "exact", request, nowUs), nowUs),
+      this.#count(this.#loopIn(looseLoops, "loose", request, nowUs), nowUs),
     );
+  }
+
+  #targetOf({ dest, body }: Message): Target {
+    const byType = getOrInsert(this.#targets, dest, () => new Map());
+    const byKey = getOrInsert(byType, body.type, () => new Map());
+    return getOrInsert(byKey, toValueId(body["key"]), createTarget);
   }
 
   /** Counts a failure, and returns the wait for its reply, in µs. */
@@ -84,38 +112,83 @@ export class RetryLoops {
     return HOLD_US;
   }
 
-  #loopOf(request: Message, pattern: string, nowUs: number): RetryLoop {
+  /** Returns the loop that a failed request continues or starts. */
+  #loopIn(
+    loops: LoopsByNode,
+    kind: keyof RetryPatterns,
+    request: Message,
+    nowUs: number,
+  ): RetryLoop {
     const { src: node, dest: store, body: { type } } = request;
-    const byNode = this.#loops.get(pattern) ?? new Map<string, RetryLoop>();
     const requests = this.#requests.get(node) ?? 0;
-    const known = byNode.get(node);
-    const goesOn = known &&
+    const known = loops.get(node);
+    const continues = known &&
       (known.tries > FREE_TRIES ||
         requests - known.requestsBefore <= MAX_REQUESTS);
-    const loop = goesOn ? known : {
+    if (continues) return known;
+    const loop = {
       node,
       store,
       type,
-      pattern,
+      pattern: toRetryPatterns(request)[kind],
       tries: 0,
       requestsBefore: requests,
       firstUs: nowUs,
       lastUs: nowUs,
     };
-    this.#loops.set(pattern, byNode.set(node, loop));
+    loops.set(node, loop);
     return loop;
   }
 
+  /** Forgets all successes, and the loops that have ended. */
   #sweep(nowUs: number): void {
     this.#sweptUs = nowUs;
-    this.#succeeded.clear();
-    for (const [pattern, byNode] of this.#loops) {
-      for (const { node, lastUs } of byNode.values()) {
-        if (nowUs - lastUs > IDLE_US) byNode.delete(node);
+    for (const byType of this.#targets.values()) {
+      for (const [type, byKey] of byType) {
+        byType.set(type, keepActiveTargets(byKey, nowUs));
       }
-      if (byNode.size === 0) this.#loops.delete(pattern);
     }
   }
+}
+
+function createTarget(): Target {
+  return { succeeded: new Set(), looseLoops: undefined, exactLoops: undefined };
+}
+
+/** Returns the targets that still have a loop, without their successes and idle loops. */
+function keepActiveTargets(
+  targets: ReadonlyMap<ValueId, Target>,
+  nowUs: number,
+): Map<ValueId, Target> {
+  const active = new Map<ValueId, Target>();
+  for (const [key, { looseLoops, exactLoops }] of targets) {
+    if (!looseLoops || !exactLoops) continue;
+    removeIdleLoops(looseLoops, nowUs);
+    for (const [from, loops] of exactLoops) {
+      removeIdleLoops(loops, nowUs);
+      if (loops.size === 0) exactLoops.delete(from);
+    }
+    if (looseLoops.size === 0 && exactLoops.size === 0) continue;
+    active.set(key, { succeeded: new Set(), looseLoops, exactLoops });
+  }
+  return active;
+}
+
+function removeIdleLoops(loops: LoopsByNode, nowUs: number): void {
+  for (const { node, lastUs } of loops.values()) {
+    if (nowUs - lastUs > IDLE_US) loops.delete(node);
+  }
+}
+
+/**
+ * Returns an id that equal JSON values share. Numbers and most strings are their
+ * own ids, which is fast. Any other id is the JSON of a list with the value.
+ */
+function toValueId(value: unknown): ValueId {
+  if (value === undefined) return "[null]";
+  if (typeof value === "number") return value;
+  if (typeof value === "string" && !value.startsWith("[")) return value;
+  return canonical([value]);
 }
 
 /**
@@ -123,8 +196,8 @@ export class RetryLoops {
  * no fault can explain that. A lock's holder may need any time to recover from one.
  */
 export function isEndless(loop: RetryLoop, run: FaultRecord): boolean {
-  const blocksClient = run.history.some((one) =>
-    isNeverAnswered(one) && beganDuring(loop, one)
+  const blocksClient = run.history.some((entry) =>
+    isNeverAnswered(entry) && beganDuring(loop, entry)
   );
   return blocksClient && disruptionsOf(run).length === 0;
 }
