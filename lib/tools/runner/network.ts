@@ -8,7 +8,7 @@ import {
 import type { Service } from "../../testing/maelstrom/services.ts";
 import { MAX_LINE } from "../process/output.ts";
 import type { SendBody } from "../../core/node/node.ts";
-import type { Message } from "../../core/rpc/message.ts";
+import type { Body, Message } from "../../core/rpc/message.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import { parsesExactly, stringifyExact } from "../../util/exact_json.ts";
@@ -238,14 +238,14 @@ export class TestNetwork {
     const line = stringifyExact(message);
     // Clients and services may change the bodies that they send or receive.
     const isReusable = printed !== undefined && this.nodes.has(dest);
-    const kept = isReusable ? body : flatCopyOf(body);
+    const kept = isReusable ? body : copyIfFlat(body);
     const sent: SentMessage = {
       sentUs,
       src,
       dest,
       line,
       printed,
-      body: kept && parsesExactly(line) ? kept as TracedBody : undefined,
+      body: kept && parsesExactly(line) ? kept : undefined,
     };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);
@@ -357,12 +357,13 @@ export class TestNetwork {
   }
 }
 
-/** Copies a body that has only texts and numbers, which is faster than parsing it later. */
-function flatCopyOf(body: object): object | undefined {
-  const isFlat = Object.values(body).every((one) =>
-    typeof one === "string" || Number.isFinite(one)
-  );
-  return isFlat ? { ...body } : undefined;
+/** Copies a body that has only strings and numbers, which is faster than parsing it later. */
+function copyIfFlat(body: Body): Body | undefined {
+  for (const field in body) {
+    const value = body[field];
+    if (typeof value !== "string" && !Number.isFinite(value)) return undefined;
+  }
+  return { ...body };
 }
 
 /** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
