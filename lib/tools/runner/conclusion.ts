@@ -8,6 +8,7 @@ import {
 import { checkSucceeded } from "../../testing/checkers/succeeded.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { isComplete, isOpen } from "./load.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
@@ -31,9 +32,8 @@ export function checkHistory(
   if (history.length === 0) return []; // as with --rate 0
   return [
     ...workload.check(history),
-    ...checkSucceeded(history).filter((one) => !isOptional(one, workload)).map(
-      asInMaelstrom,
-    ),
+    ...checkEachTypeSucceeds(history)
+      .filter((finding) => !isOptional(finding, workload)),
     checkAvailability(history, availability),
   ];
 }
@@ -46,20 +46,17 @@ export function provenFailures(
 ): Finding[] {
   if (history.length === 0) return [];
   const ended = history.filter((entry) => !isOpen(entry));
-  const proven = [
-    ...workload.check(history).filter((finding) =>
-      !workload.isProvisional?.(finding, history)
-    ),
-    // Enough later successes would meet any lower demand.
-    ...availability === 1 ? [checkAvailability(ended, availability)] : [],
-  ].filter(({ outcome }) => outcome === "fail");
+  const certain = workload.check(history)
+    .filter((finding) => !workload.isProvisional?.(finding, history));
+  // Enough later successes would meet any lower demand.
+  if (availability === 1) certain.push(checkAvailability(ended, availability));
+  const proven = certain.filter(({ outcome }) => outcome === "fail");
+  const firstRefused = proven.filter(({ kind }) => kind === "unavailable")
+    .map(({ operations }) => operations?.[0]);
   // If all requests of its type were refused, that says more than the first refusal.
-  const refusals = checkSucceeded(ended).filter(({ operations = [] }) =>
-    proven.some((one) =>
-      one.kind === "unavailable" && one.operations![0] === operations[0]
-    )
-  );
-  return [...proven, ...refusals.map(asInMaelstrom)];
+  const refusals = checkEachTypeSucceeds(ended)
+    .filter(({ operations }) => firstRefused.includes(operations?.[0]));
+  return [...proven, ...refusals];
 }
 
 /**
@@ -71,11 +68,11 @@ export function isCertainFailure(
   history: readonly HistoryEntry[],
   availability: number | undefined,
 ): boolean {
-  const isAnswered = (number: number) =>
-    !history.find(({ index }) => index === number)!.unanswered;
-  return provenFailures(workload, history, availability).some((
-    { operations: [first] = [] },
-  ) => first !== undefined && isAnswered(first));
+  const startsWithReply = ({ operations }: Finding) => {
+    const first = history.find(({ index }) => index === operations?.[0]);
+    return first !== undefined && !first.unanswered;
+  };
+  return provenFailures(workload, history, availability).some(startsWithReply);
 }
 
 /**
@@ -94,9 +91,8 @@ export function findHints(
   if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
   const found = [
     ...workload.checkBeyondMaelstrom?.(history) ?? [],
-    ...checkSucceeded(history).filter((one) => isOptional(one, workload)).map(
-      asInMaelstrom,
-    ),
+    ...checkEachTypeSucceeds(history)
+      .filter((finding) => isOptional(finding, workload)),
   ];
   return found.filter(({ outcome }) => outcome === "fail");
 }
@@ -109,9 +105,12 @@ function isOptional(
 }
 
 /** In Maelstrom, a test is invalid if no request of some type succeeded. */
-function asInMaelstrom(finding: Finding): Finding {
-  const isInvalid = finding.kind === "none-succeeded";
-  return isInvalid ? { ...finding, outcome: "fail" } : finding;
+function checkEachTypeSucceeds(history: readonly HistoryEntry[]): Finding[] {
+  return checkSucceeded(history).map((finding) =>
+    finding.kind === "none-succeeded"
+      ? { ...finding, outcome: "fail" }
+      : finding
+  );
 }
 
 function checkAvailability(
@@ -122,20 +121,21 @@ function checkAvailability(
   const failed = history.filter(({ status }) => status !== "ok");
   const requests = countRequests(history); // a failed commit counts for its poll
   const count = `${failed.length} of ${requests} requests failed`;
-  if (requests - failed.length >= availability * requests) {
+  const hasEnough = requests - failed.length >= availability * requests;
+  if (hasEnough || !isNonEmpty(failed)) {
     return { check, outcome: "pass", text: count };
   }
+  const allowed = Math.floor((1 - availability) * requests);
   const limit = availability === 1
     ? "total availability allows no failures"
-    : `an availability of ${availability} allows ${
-      Math.floor((1 - availability) * requests)
-    }`;
-  const { index, error = "no reply" } = failed[0]!;
+    : `an availability of ${availability} allows ${allowed}`;
+  const [first] = failed;
+  const { index, error = "no reply" } = first;
   const text = `${count}, but ${limit}: operation ${index} got "${error}"`;
   return {
     check,
     outcome: "fail",
-    ...problem("unavailable", [failed[0]!], text),
+    ...problem("unavailable", [first], text),
   };
 }
 

@@ -23,11 +23,13 @@ export function disruptionsOf(run: FaultRecord): Disruption[] {
   const { causedFaults, messages, messageCount } = run;
   const mayHaveCut = messages.length < messageCount ||
     messages.some(({ lost }) => lost === "partition");
-  return causedFaults.filter(({ kind, fromUs, untilUs }) =>
-    kind === "partition"
-      ? mayHaveCut
-      : kind !== "pause" || untilUs - fromUs >= MIN_PAUSE_US
-  ).map(({ kind, fromUs, untilUs }) => ({
+  const mayHaveEffect = ({ kind, fromUs, untilUs }: CausedFault) => {
+    if (kind === "partition") return mayHaveCut;
+    return kind !== "pause" || untilUs - fromUs >= MIN_PAUSE_US;
+  };
+  return causedFaults.filter(mayHaveEffect).map((
+    { kind, fromUs, untilUs },
+  ) => ({
     kind,
     fromMs: fromUs / 1000,
     untilMs: untilUs / 1000,

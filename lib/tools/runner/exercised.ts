@@ -38,24 +38,25 @@ export class Exercised {
     const isPartition = ({ kind }: { kind: string }) => kind === "partition";
     if (causedFaults.some(isPartition)) this.partitioned++;
     if (disruptions.some(isPartition)) this.cut++;
-    const reads = this.sharedReads > 0 ? [] : transactionReads(history);
-    const startMs = reads.find(({ latestWriter }) => latestWriter)?.latestWriter
-      ?.completedAt ??
-      0;
-    const hadTime = (ms: number) =>
-      messagesBetweenNodes === 0
-        ? ms > startMs + SILENT_MS
-        : ms > startMs + CATCH_UP_MS &&
-          disruptions.every(({ fromMs, untilMs }) =>
-            ms < fromMs || ms > untilMs + CATCH_UP_MS
-          );
-    for (
-      const { reader: { node, invokedAt }, writers, latestWriter } of reads
-    ) {
-      if (writers.some((writer) => writer.node !== node)) this.sharedReads++;
-      if (
-        latestWriter && latestWriter.node !== node && hadTime(invokedAt)
-      ) this.chances++;
+    // A single shared read proves replication, so further runs need no search.
+    if (this.sharedReads > 0) return this;
+
+    const reads = transactionReads(history);
+    const firstWrite = reads.find((read) => read.latestWriter)?.latestWriter;
+    const startMs = firstWrite?.completedAt ?? 0;
+    const hadTime = (ms: number) => {
+      if (messagesBetweenNodes === 0) return ms > startMs + SILENT_MS;
+      const isCalm = disruptions.every(({ fromMs, untilMs }) =>
+        ms < fromMs || ms > untilMs + CATCH_UP_MS
+      );
+      return isCalm && ms > startMs + CATCH_UP_MS;
+    };
+    for (const { reader, writers, latestWriter } of reads) {
+      const isRemote = ({ node }: { node: string }) => node !== reader.node;
+      if (writers.some(isRemote)) this.sharedReads++;
+      if (latestWriter && isRemote(latestWriter) && hadTime(reader.invokedAt)) {
+        this.chances++;
+      }
     }
     return this;
   }

@@ -14,6 +14,7 @@ import {
 import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { SentMessage } from "./network.ts";
 import type { TestResult } from "./result.ts";
 import { bodyOf, eventsOf } from "./trace.ts";
@@ -24,17 +25,20 @@ const INTERVAL = 8192;
 const ERROR_INTERVAL = 64;
 /** A check reads only this many of the last messages, so that it stays short. */
 const WINDOW = 2 * INTERVAL;
-/** After this many checks, only one of this many is made. Most floods start with the first value. */
+/** After this many checks, the interval grows by this factor. Most floods start with the first value. */
 const THINNING = 8;
 /** A test with fewer messages in a virtual second ends soon enough by itself. */
 const MIN_PER_SECOND = 5000;
-/** With this many, time nearly stands still. Then it is enough that the nodes repeat messages faster than any ticker. */
+/** At this rate, time nearly stands still, so weaker evidence than a forwarding loop suffices. */
 const STANDSTILL_PER_SECOND = 100_000;
-/** Such a message is sent on one link at least this often, and at least once in this many ms. */
+/** A message repeats faster than any ticker if one link has at least `least` copies, and one per `everyMs`. */
 const REPEATS = { least: 10, everyMs: 0.9 };
-/** They must be this share of the messages. Acknowledgements look alike, too, so they don't count. */
+/** In a flood, this share of the messages repeats that fast. Acknowledgements always look alike, so they don't count. */
 const REPEATED_SHARE = 0.75;
-/** Or their number explodes: among at least so many, and so many per request, the later half took this share of the time. */
+/**
+ * Messages explode if there are at least `least` of them and `perRequest` for each
+ * request, and their later half took at most `share` of the time.
+ */
 const EXPLOSION = { least: 100_000, perRequest: 1000, share: 1 / 8 };
 /** A mesh that ends by itself sends a value and its reply over each link. An explosion sends twice as much. */
 const EXPLOSION_PER_LINK = 4;
@@ -48,10 +52,13 @@ export function findFlood(
   messages: readonly SentMessage[],
   requests: number,
 ): Flood | undefined {
-  const check = messages.length / INTERVAL;
-  const isDue = Number.isInteger(check < THINNING ? check : check / THINNING);
+  const { length } = messages;
+  const interval = length < THINNING * INTERVAL
+    ? INTERVAL
+    : THINNING * INTERVAL;
+  const isDue = length % interval === 0;
   const countsErrors = isDue ||
-    check < 1 && messages.length % ERROR_INTERVAL === 0;
+    (length < INTERVAL && length % ERROR_INTERVAL === 0);
   if (countsErrors && hasErrorLoop(messages)) return "errors";
   return isDue && areTooMany(messages, requests) ? "too-many" : undefined;
 }
@@ -74,7 +81,7 @@ export function findKnownFlood(
 }
 
 function hasErrorLoop(messages: readonly SentMessage[]): boolean {
-  const isError = (one: SentMessage) => bodyOf(one).type === "error";
+  const isError = (message: SentMessage) => bodyOf(message).type === "error";
   const recent = messages.slice(-ERROR_INTERVAL).filter(isBetweenNodes);
   return recent.some(isError) &&
     findErrorLoop(messages.filter(isBetweenNodes), isError) !== undefined;
@@ -96,7 +103,8 @@ function areTooMany(
   const table = new MessageTable(events, {
     completeFromMessage: earlier.length,
   });
-  const asked = table.internal.filter((one) => !table.isAcknowledgement(one));
+  const asked = table.internal
+    .filter((message) => !table.isAcknowledgement(message));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
     (repeatsFast(messages, asked, table) || explodes(messages, requests));
   return standsStill || findForwardingLoop(asked, table) !== undefined;
@@ -104,53 +112,76 @@ function areTooMany(
 
 /** Returns the number of internal messages per second. */
 function rateOf(messages: readonly SentMessage[]): number {
-  const us = messages.at(-1)!.sentUs - messages[0]!.sentUs;
-  return messages.filter(isInternal).length / (us + 1) * 1e6;
+  return messages.filter(isInternal).length / (durationUs(messages) + 1) * 1e6;
 }
 
-/** @param asked The table's internal messages, without acknowledgements. */
+/** Returns the time between the first and the last of some messages. */
+function durationUs(messages: readonly SentMessage[]): number {
+  if (!isNonEmpty(messages)) return 0;
+  return lastItem(messages).sentUs - messages[0].sentUs;
+}
+
+/**
+ * Whether most messages are copies that repeat faster than any ticker.
+ *
+ * @param asked The table's internal messages, without acknowledgements.
+ */
 function repeatsFast(
   all: readonly SentMessage[],
   asked: readonly TracedMessage[],
   table: MessageTable,
 ): boolean {
-  const answers = (one: SentMessage) => isReplyLike({ body: bodyOf(one) });
-  // Far more replies than requests answer each other.
-  const countsReplies = 3 * asked.length < table.internal.length &&
-    3 * all.filter(answers).length > 2 * all.length;
-  const messages = countsReplies ? table.internal : asked;
-  if (4 * messages.length < table.internal.length) return false;
-  const ms = messages.at(-1)!.sentMs - messages[0]!.sentMs;
-  const least = Math.max(REPEATS.least, ms / REPEATS.everyMs);
-  // In a burst without a set's values, a counter may number the parts of some data.
+  const { internal } = table;
+  // If over two thirds of the messages are replies, the replies answer each other.
+  const countsReplies = 3 * asked.length < internal.length &&
+    3 * all.filter(isReply).length > 2 * all.length;
+  const suspects = countsReplies ? internal : asked;
+  // Less than a quarter of the messages can't be the cause of the flood.
+  if (!isNonEmpty(suspects) || 4 * suspects.length < internal.length) {
+    return false;
+  }
+  const ms = lastItem(suspects).sentMs - suspects[0].sentMs;
+  const minCopies = Math.max(REPEATS.least, ms / REPEATS.everyMs);
+  const repeated = groupCopies(suspects, all, table)
+    .filter((copies) => copies.length >= minCopies).flat();
+  return repeated.length >= REPEATED_SHARE * suspects.length;
+}
+
+function isReply(message: SentMessage): boolean {
+  return isReplyLike({ body: bodyOf(message) });
+}
+
+/** Groups the suspects that have the same link and the same content. */
+function groupCopies(
+  suspects: readonly TracedMessage[],
+  all: readonly SentMessage[],
+  table: MessageTable,
+): TracedMessage[][] {
   const isBurst = all.length < MAX_BURST ||
     rateOf(all.slice(-MAX_BURST)) < STANDSTILL_PER_SECOND;
-  const types = new Set(
+  const typesWithValues = new Set(
     table.values.valueFields.map(({ field }) => field.type),
   );
-  const copies = groupBy(
-    messages,
-    (one) =>
-      linkOf(one) +
-      (isBurst && !types.has(typeLabelOf(one.body))
-        ? toExactContentKey(one)
-        : table.contentOf(one)),
-  );
-  const repeated = [...copies.values()].filter(({ length }) => length >= least);
-  return repeated.flat().length >= REPEATED_SHARE * messages.length;
+  // In a burst without a set's values, a counter may number the parts of some data.
+  const contentOf = (message: TracedMessage) =>
+    isBurst && !typesWithValues.has(typeLabelOf(message.body))
+      ? toExactContentKey(message)
+      : table.contentOf(message);
+  const keyOf = (message: TracedMessage) =>
+    linkOf(message) + contentOf(message);
+  return [...groupBy(suspects, keyOf).values()];
 }
 
 function explodes(messages: readonly SentMessage[], requests: number): boolean {
   const { length } = messages;
-  const usSince = (index: number) =>
-    messages.at(-1)!.sentUs - messages[index]!.sentUs;
   const links = new Set(messages.map(linkOf));
   const perRequest = Math.max(
     EXPLOSION.perRequest,
     EXPLOSION_PER_LINK * links.size,
   );
-  return length >= Math.max(EXPLOSION.least, perRequest * requests) &&
-    usSince(length >> 1) <= EXPLOSION.share * usSince(0);
+  if (length < Math.max(EXPLOSION.least, perRequest * requests)) return false;
+  const laterHalf = messages.slice(Math.floor(length / 2));
+  return durationUs(laterHalf) <= EXPLOSION.share * durationUs(messages);
 }
 
 /** Returns the reason why a flood has ended a test after `ms`. */
@@ -159,11 +190,9 @@ export function tooManyText(
   ms: number,
   flood: Flood = "too-many",
 ): string {
-  return `the nodes sent ${messages} messages in ${
-    (ms / 1000).toFixed(ms < 100 ? 3 : 2)
-  } s, ${
-    flood === "errors"
-      ? "in a flood of errors that would never end"
-      : "too many to simulate"
-  }`;
+  const seconds = (ms / 1000).toFixed(ms < 100 ? 3 : 2);
+  const problem = flood === "errors"
+    ? "in a flood of errors that would never end"
+    : "too many to simulate";
+  return `the nodes sent ${messages} messages in ${seconds} s, ${problem}`;
 }

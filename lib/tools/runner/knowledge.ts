@@ -4,14 +4,15 @@
  */
 import type { SendBody } from "../../core/node/node.ts";
 import { all } from "../languages/runtimes.ts";
-import { getOrInsert } from "../../util/get_or_insert.ts";
+import { memoized } from "../../util/memoized.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { USAGE } from "./log_errors.ts";
 import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
 
 const TOPOLOGY = { type: "topology", topology: { n0: [] } };
 /** For the workload of each challenge, the requests that those of the other challenges don't have. */
-const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
+const OWN_REQUESTS: Readonly<Record<string, NonEmpty<SendBody>>> = {
   "echo": [{ type: "echo", echo: "Please echo 1" }],
   "unique-ids": [{ type: "generate" }],
   "broadcast": [
@@ -27,6 +28,7 @@ const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
   ],
   "txn-rw-register": [{ type: "txn", txn: [["w", 1, 1]] }],
 };
+/** A request that no program knows. */
 export const NONSENSE: SendBody = { type: "gyreprobe" };
 /** A difference must show this many times. Fewer tries suffice if each one lasts until the timeout. */
 const TRIES = { usual: 5, unanswered: 2 };
@@ -46,8 +48,9 @@ export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
   const askOnce = memoized(ask);
   let logsRefusal: Promise<boolean> | undefined;
   return memoized(async (workload: string): Promise<Knowledge> => {
-    const requests = OWN_REQUESTS[workload]!;
-    const first = await askOnce(requests[0]!);
+    const requests = OWN_REQUESTS[workload];
+    if (!requests) throw new Error(`No challenge has the workload ${workload}`);
+    const first = await askOnce(requests[0]);
     const { type, hasExited, lines } = first;
     if (hasSucceeded(first)) return { kind: "known" };
     if (type === "init") {
@@ -60,9 +63,9 @@ export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
       workload === "g-counter" && readsCounter(ask, askOnce),
     ]);
     if (known.includes(true)) return { kind: "known" };
-    const isRefused = !isUnanswered(first) ||
-      lines.length > 0 &&
-        await (logsRefusal ??= logsUnknownTypes(ask, askOnce));
+    if (!isUnanswered(first)) return { kind: "refused" };
+    const isRefused = lines.length > 0 &&
+      await (logsRefusal ??= logsUnknownTypes(ask, askOnce));
     return isRefused ? { kind: "refused" } : { kind: "silent", type };
   });
 }
@@ -73,48 +76,60 @@ async function knows(
   ask: Ask,
   askOnce: Ask,
 ): Promise<boolean> {
+  /** The differences that every try has shown. */
   let lasting: string[] | undefined;
   for (let tries = 1;; tries++) {
     const pair = await Promise.all([
-      (tries === 1 ? askOnce : ask)(request),
+      tries === 1 ? askOnce(request) : ask(request),
       ask(disguised(request)),
     ]);
-    if (hasSucceeded(pair[0])) return true;
+    const [real, madeUp] = pair;
+    if (hasSucceeded(real)) return true;
     // A failed start leaves nothing to compare, so the test must decide.
     if (pair.some(({ type }) => type === "init")) return true;
-    const [real, madeUp] = [traitsOf(pair[0]), traitsOf(pair[1])];
-    const differences = [
-      ...without(real, madeUp).map((trait) => `+${trait}`),
-      ...without(madeUp, real).map((trait) => `-${trait}`),
-    ];
-    lasting = differences.filter((one) => lasting?.includes(one) ?? true);
+    lasting = listDifferences(real, madeUp)
+      .filter((difference) => lasting?.includes(difference) ?? true);
     if (lasting.length === 0) return false;
-    if (tries >= TRIES[pair.some(isUnanswered) ? "unanswered" : "usual"]) {
-      return true;
-    }
+    const maxTries = pair.some(isUnanswered) ? TRIES.unanswered : TRIES.usual;
+    if (tries >= maxTries) return true;
   }
+}
+
+function listDifferences(real: Reaction, madeUp: Reaction): string[] {
+  const realTraits = listTraits(real);
+  const madeUpTraits = listTraits(madeUp);
+  return [
+    ...without(realTraits, madeUpTraits).map((trait) => `+${trait}`),
+    ...without(madeUpTraits, realTraits).map((trait) => `-${trait}`),
+  ];
 }
 
 /** Broadcast has `read`, too. That of a counter returns a number, or fails because a service has none yet. */
 async function readsCounter(ask: Ask, askOnce: Ask): Promise<boolean> {
   const read = { type: "read" };
   const reaction = await askOnce(read);
-  return hasSucceeded(reaction)
-    ? typeof reaction.reply!["value"] === "number"
-    : reaction.sent.size > 0 && !hasSucceeded(await askOnce(TOPOLOGY)) &&
-      await knows(read, ask, askOnce);
+  if (hasSucceeded(reaction)) {
+    return typeof reaction.reply?.["value"] === "number";
+  }
+  if (reaction.sent.size === 0) return false;
+  const isBroadcast = hasSucceeded(await askOnce(TOPOLOGY));
+  return !isBroadcast && await knows(read, ask, askOnce);
 }
 
 /** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */
 async function logsUnknownTypes(ask: Ask, askOnce: Ask): Promise<boolean> {
   for (const [request] of Object.values(OWN_REQUESTS)) {
-    if (!hasSucceeded(await askOnce(request!))) continue;
+    if (!hasSucceeded(await askOnce(request))) continue;
+    const [usual, madeUp, madeUpAgain] = await Promise.all([
+      ask(request, { lingers: true }),
+      ask(NONSENSE),
+      ask(NONSENSE),
+    ]);
+    const expected = [...loggedWords(usual), ...splitIntoWords(NONSENSE.type)];
     // The second try removes random words.
-    const [usual, one, other] =
-      (await Promise.all([ask(request!, true), ask(NONSENSE), ask(NONSENSE)]))
-        .map(({ lines }) => lines.flatMap(wordsOf));
-    return without(one!, [...usual!, ...wordsOf(NONSENSE.type)])
-      .some((word) => other!.includes(word));
+    const repeated = new Set(loggedWords(madeUpAgain));
+    return without(loggedWords(madeUp), expected)
+      .some((word) => repeated.has(word));
   }
   return false;
 }
@@ -130,30 +145,39 @@ function disguised({ type, ...fields }: SendBody): SendBody {
 }
 
 /** Lists the parts of a reaction. The order of words doesn't count, because maps print in any order. */
-function traitsOf({ reply, exitCode, lines, sent }: Reaction): string[] {
+function listTraits({ reply, exitCode, lines, sent }: Reaction): string[] {
   const places = all("errors").flatMap(({ find }) => find(lines))
     .flatMap(({ places }) => places).filter(({ isOwn }) => isOwn);
-  // A timer may log the same line any number of times.
-  const texts = new Set(
-    [stringifyExact(reply ?? {}), ...lines].map((line) =>
-      wordsOf(line).sort().join()
-    ),
-  );
-  const counts = new Map<string, number>();
   return [
     `exit ${exitCode}`,
     `error ${reply?.["code"]}`,
-    ...[...sent].map((type) => `sent ${wordsOf(type)}`),
+    ...[...sent].map((type) => `sent ${splitIntoWords(type)}`),
     ...places.map(({ file, line }) => `${file}:${line}`),
-    ...[...texts].join().split(",").filter(Boolean).map((word) => {
-      counts.set(word, (counts.get(word) ?? 0) + 1);
-      return `${word} ${counts.get(word)}`;
-    }),
+    ...numberWords([stringifyExact(reply ?? {}), ...lines]),
   ];
 }
 
+/** Returns each word of some lines with the number of its occurrence, such as "type 2". */
+function numberWords(lines: readonly string[]): string[] {
+  // A timer may log the same line any number of times, so each line counts once.
+  const distinctLines = new Map(lines.map((line) => {
+    const words = splitIntoWords(line).sort();
+    return [words.join(), words];
+  }));
+  const counts = new Map<string, number>();
+  return [...distinctLines.values()].flat().map((word) => {
+    const count = (counts.get(word) ?? 0) + 1;
+    counts.set(word, count);
+    return `${word} ${count}`;
+  });
+}
+
+function loggedWords({ lines }: Reaction): string[] {
+  return lines.flatMap(splitIntoWords);
+}
+
 /** Returns the words without digits, which leaves out times and ids. ROT13 doesn't change the result. */
-function wordsOf(text: string): string[] {
+function splitIntoWords(text: string): string[] {
   return text.replace(SUGGESTION, "").toLowerCase().replace(/[n-z]+/g, rot13)
     .split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
 }
@@ -172,12 +196,5 @@ function isUnanswered({ reply, hasExited }: Reaction): boolean {
 
 function without(some: readonly string[], others: readonly string[]): string[] {
   const excluded = new Set(others);
-  return some.filter((one) => !excluded.has(one));
-}
-
-function memoized<Key, Value>(
-  compute: (key: Key) => Value,
-): (key: Key) => Value {
-  const values = new Map<Key, Value>();
-  return (key) => getOrInsert(values, key, () => compute(key));
+  return some.filter((item) => !excluded.has(item));
 }

@@ -15,7 +15,8 @@ export interface Lag {
 /** Starts to measure. Returns a function that stops it. */
 export function watchLag(time: Scheduler): () => Lag {
   const startUs = time.nowUs();
-  let [lostUs, longestUs] = [0, 0];
+  let lostUs = 0;
+  let longestUs = 0;
   let cancel: () => void;
   const wait = () => {
     const dueUs = time.nowUs() + INTERVAL_US;

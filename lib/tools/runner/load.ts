@@ -4,9 +4,10 @@ import {
   FINAL_RETRY_WINDOW_MS,
   isRefused,
 } from "../../testing/checkers/final_errors.ts";
-import type {
-  HistoryEntry,
-  Operation,
+import {
+  type HistoryEntry,
+  type Operation,
+  requestTypeOf,
 } from "../../testing/checkers/history.ts";
 import { clientOf } from "../../testing/explain/messages/message.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
@@ -33,11 +34,7 @@ const MAX_ELEMENTS = 20_000_000;
 /** The result of a read whose elements were too many to keep. */
 const NOT_KEPT: readonly unknown[] = [];
 
-/**
- * Whether a history has the results of all operations.
- *
- * @param history The history.
- */
+/** Whether a history has the results of all operations. */
 export function isComplete(history: readonly HistoryEntry[]): boolean {
   return history.every(({ result }) => result !== NOT_KEPT);
 }
@@ -65,11 +62,11 @@ export interface LoadContext {
   network: TestNetwork;
   /** Generates the requests. */
   workload: TestWorkload;
-  /** How often a node has been started. */
+  /** Returns how often a node has been started. */
   incarnation(node: string): number;
   /** Whether a node runs and has been set up. Otherwise it gets no requests. */
   isReady(node: string): boolean;
-  /** A node broke the protocol. */
+  /** Called when a node breaks the protocol. */
   violated: ClientWorld["reportViolation"];
 }
 
@@ -77,14 +74,15 @@ export interface LoadContext {
 export class Load {
   /** All operations, in the order in which they were sent. */
   readonly history: HistoryEntry[] = [];
-  /** By the index of an operation: the request of the script that it stems from. */
+  /** The script's request behind each operation, by the operation's index. */
   readonly origins: Map<number, ScriptedRequest> = new Map();
   readonly #context: LoadContext;
   readonly #options: TestOptions;
   readonly #timeoutMs: number;
   #workers: Worker[] = [];
-  #elements = 0;
-  #operations = 0;
+  /** The number of elements in the results so far. */
+  #elementCount = 0;
+  #nextIndex = 0;
   /** When the next request is due; `undefined` if none is to come. */
   #dueUs: number | undefined;
   /** Whether a timer is set for that time. */
@@ -96,6 +94,7 @@ export class Load {
   /** The scripted requests that are due, each with the time at which it is left out. */
   #queued: { request: ScriptedRequest; untilUs: number }[] = [];
   #cancelScript: (() => void)[] = [];
+  /** The checks of the conditions that `#until` waits for. */
   readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
@@ -123,11 +122,7 @@ export class Load {
     this.#sendDue();
   }
 
-  /**
-   * Ends the requests to a node that was killed, as no reply can come.
-   *
-   * @param node The node's id.
-   */
+  /** Ends the requests to a node that was killed, as no reply can come. */
   killed(node: string): void {
     for (const { client, node: asked } of this.#workers) {
       if (asked === node && client.isBusy) client.timeoutEvent();
@@ -153,7 +148,9 @@ export class Load {
     const operations = workload.final?.(this.history) ?? [];
     const { script, nodeIds } = this.#options;
     // One client per node keeps a scripted run small.
-    const workers = this.#workers.slice(0, script && nodeIds.length);
+    const workers = script
+      ? this.#workers.slice(0, nodeIds.length)
+      : this.#workers;
     await Promise.all(
       workers.map((worker) => this.#finish(worker, operations, untilUs)),
     );
@@ -168,9 +165,9 @@ export class Load {
     const { node } = worker;
     const { resends, patienceMs = FINAL_RETRY_WINDOW_MS } = this.#options;
     const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
-    const ask = (operation: Operation, probe = false) => {
+    const ask = (operation: Operation, { probe = false } = {}) => {
       const client = this.#clientOf(worker);
-      const index = this.#operations++;
+      const index = this.#nextIndex++;
       client.enqueue({ index, operation, node, final: true, probe });
       const entry = client.current;
       return this.#until(() => !client.isBusy).then(() => entry);
@@ -181,7 +178,7 @@ export class Load {
         if (!resends || !entry || !isRefused(entry)) break;
         await this.#sleepUntil(time.nowUs() + pauseUs);
         untilUs += pauseUs;
-        entry = await ask(operation, true);
+        entry = await ask(operation, { probe: true });
       }
     }
     // A new client would not know where to continue.
@@ -225,22 +222,28 @@ export class Load {
   }
 
   #sendQueued(): void {
-    const { time, isReady } = this.#context;
-    this.#queued = this.#queued.filter(({ request, untilUs }) => {
-      const worker = this.#workers[request.client]!;
-      if (time.nowUs() > untilUs) return false;
-      if (worker.client.isBusy || !isReady(worker.node)) return true;
-      this.origins.set(this.#operations, request);
-      this.#send(worker, new Random(request.seed, "operation"));
-      return false;
-    });
+    const { time } = this.#context;
+    const stillQueued = [];
+    for (const queued of this.#queued) {
+      const { request, untilUs } = queued;
+      const worker = this.#workers[request.client];
+      if (!worker) throw new Error(`There is no client ${request.client}`);
+      if (time.nowUs() > untilUs) continue;
+      if (this.#isIdle(worker)) {
+        this.origins.set(this.#nextIndex, request);
+        this.#send(worker, new Random(request.seed, "operation"));
+      } else {
+        stillQueued.push(queued);
+      }
+    }
+    this.#queued = stillQueued;
     for (const check of this.#waiting) check();
   }
 
   #send(worker: Worker, random: Random): void {
     const { workload } = this.#context;
     const { nodeIds } = this.#options;
-    const index = this.#operations++;
+    const index = this.#nextIndex++;
     this.#clientOf(worker).enqueue({
       index,
       operation: (view) => workload.generate(random, index, nodeIds, view),
@@ -254,41 +257,45 @@ export class Load {
     const { rate, script } = this.#options;
     if (script) return this.#sendQueued();
     while (this.#dueUs !== undefined) {
-      const now = time.nowUs();
-      if (this.#dueUs - EARLY_US > now) {
-        if (this.#isTimerSet) return;
-        this.#isTimerSet = true;
-        time.schedule(this.#dueUs - EARLY_US, () => {
-          this.#isTimerSet = false;
-          this.#sendDue();
-        });
-        return;
-      }
+      const nowUs = time.nowUs();
+      const leavesUs = this.#dueUs - EARLY_US;
+      if (leavesUs > nowUs) return this.#setTimer(leavesUs);
       const worker = this.#nextWorker();
       // As in Maelstrom, a late request delays all further ones. The usual
       // delay of a timer doesn't count, because Maelstrom's timers have almost none.
-      const fromUs = Math.max(
-        this.#dueUs,
-        now - (this.#lacksClient ? 0 : LATE_US),
-      );
+      const excusedUs = this.#lacksClient ? 0 : LATE_US;
+      const fromUs = Math.max(this.#dueUs, nowUs - excusedUs);
       this.#lacksClient = worker === undefined;
       if (worker === undefined) return; // the first one that is idle goes on
       this.#send(worker, random);
+      // The gap is uniform between 0 and twice its mean.
       this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
     }
   }
 
+  #setTimer(us: number): void {
+    if (this.#isTimerSet) return;
+    this.#isTimerSet = true;
+    this.#context.time.schedule(us, () => {
+      this.#isTimerSet = false;
+      this.#sendDue();
+    });
+  }
+
+  #isIdle({ client, node }: Worker): boolean {
+    return !client.isBusy && this.#context.isReady(node);
+  }
+
   /** Picks the idle worker for the next request. The order shapes stable latencies. */
   #nextWorker(): Worker | undefined {
-    const { random, isReady, workload } = this.#context;
+    const { random, workload } = this.#context;
     const workers = this.#workers;
-    const isIdle = ({ client, node }: Worker) =>
-      !client.isBusy && isReady(node);
+    const isIdle = (worker: Worker) => this.#isIdle(worker);
     if (workload.picksClientsAtRandom) {
       const idle = workers.filter(isIdle);
       return idle.length === 0 ? undefined : random.pick(idle);
     }
-    const worker = workers.find((one, i) => i >= this.#turn && isIdle(one)) ??
+    const worker = workers.find((next, i) => i >= this.#turn && isIdle(next)) ??
       workers.find(isIdle);
     // Maelstrom's nemesis has a turn too, which goes to the first idle client.
     if (worker) this.#turn = (this.#turn + 1) % (workers.length + 1);
@@ -303,8 +310,11 @@ export class Load {
       schedule: (us, fn) => time.schedule(us, fn),
       sendRequest: (message) => network.send(message),
       incarnation,
-      allocateFollowUpIndex: () => this.#operations++,
-      onHistoryEntry: (entry) => this.#recorded(entry),
+      allocateFollowUpIndex: () => this.#nextIndex++,
+      onHistoryEntry: (entry, stage) => {
+        if (stage === "sent") this.history.push(entry);
+        else this.#onEnded(entry);
+      },
       reportViolation: violated,
       mayDuplicateReplies: false,
       acceptsAnySender: true,
@@ -317,15 +327,15 @@ export class Load {
     return client;
   }
 
-  #recorded(entry: HistoryEntry): void {
-    if (isOpen(entry)) return void this.history.push(entry);
+  #onEnded(entry: HistoryEntry): void {
     if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
       const id = clientOf(entry);
-      this.#workers.find(({ client }) => client.id === id)!.fatal = entry;
+      const worker = this.#workers.find(({ client }) => client.id === id);
+      if (worker) worker.fatal = entry;
     }
     if (Array.isArray(entry.result) && !entry.final) {
-      this.#elements += entry.result.length;
-      if (entry.f === "read" && this.#elements > MAX_ELEMENTS) {
+      this.#elementCount += entry.result.length;
+      if (entry.f === "read" && this.#elementCount > MAX_ELEMENTS) {
         entry.result = NOT_KEPT;
       }
     }
@@ -339,7 +349,7 @@ export class Load {
   #clientOf(worker: Worker): Client {
     const { client, fatal } = worker;
     if (fatal === undefined) return client;
-    const { type } = fatal.request!;
+    const type = requestTypeOf(fatal);
     this.#context.network.disconnect(
       client.id,
       fatal.unanswered
@@ -347,6 +357,7 @@ export class Load {
         : `its "${type}" had failed`,
     );
     worker.fatal = undefined;
-    return worker.client = this.#connect();
+    worker.client = this.#connect();
+    return worker.client;
   }
 }

@@ -2,6 +2,7 @@
 import { all } from "../languages/runtimes.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import { Latest } from "../../util/latest.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
 
 /** The number of entries that are kept. An entry is a line and the stack below it. */
 const KEPT_ENTRIES = 100;
@@ -13,6 +14,7 @@ const THREAD_ENTRIES = 50;
 const LAST_ENTRIES = 4;
 /** A process has survived an error if it sends a message this much later, in ms. */
 const SURVIVED_MS = 100;
+/** Matches a line such as `TypeError [ERR_X]: …` or `java.io.IOException: …`. */
 const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
 /** A line that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
@@ -21,9 +23,9 @@ export const USAGE = /^\W*(\S+ ){0,2}usage\b/i;
 const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
 
 const FORMATS = all("errors");
-const STACK_LINE = anyOf([/^\s/, ...FORMATS.map((one) => one.stackLine)]);
-const ENDS_THREAD = anyOf(FORMATS.map((one) => one.endsThread));
-const IN_THREAD = anyOf(FORMATS.map((one) => one.inThread));
+const STACK_LINE = anyOf([/^\s/, ...FORMATS.map(({ stackLine }) => stackLine)]);
+const ENDS_THREAD = anyOf(FORMATS.map(({ endsThread }) => endsThread));
+const IN_THREAD = anyOf(FORMATS.map(({ inThread }) => inThread));
 
 /** An exception or a panic in a log. */
 export interface LoggedError {
@@ -42,7 +44,7 @@ export interface ThreadError extends LoggedError {
 
 /** A line, the stack below it, and the time of its last line. */
 interface Entry {
-  lines: string[];
+  lines: NonEmpty<string>;
   atMs: number;
 }
 
@@ -64,7 +66,7 @@ export class LogErrors {
       }
       return false;
     }
-    const entry = { lines: [line], atMs };
+    const entry: Entry = { lines: [line], atMs };
     this.#entries.add(entry);
     const isFirst = this.#ofThread === undefined && IN_THREAD.test(line);
     if (isFirst) this.#ofThread = [];
@@ -86,32 +88,43 @@ export class LogErrors {
 
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
   ofCrash(): LoggedError | undefined {
-    // An error's heading stays with its message, whose stack may take long to print.
-    const entries = this.#entries.items.filter(({ lines }, i, all) =>
-      all[IN_THREAD.test(lines[0]!) && all[i + 1] ? i + 1 : i]!.atMs +
-          SURVIVED_MS > this.sentMs
-    );
+    const entries = this.#entriesNotSurvived();
     const lines = linesOf(entries);
+    const hasSent = this.sentMs > -Infinity;
+    const usage = hasSent ? undefined : lines.find((line) => USAGE.test(line));
+    if (usage) return { text: usage };
+
     const error = errorsIn(lines).at(-1);
-    const end = lines.length - linesOf(entries.slice(-LAST_ENTRIES)).length;
     // The line after an error may be its message.
-    const bare = lines.slice(Math.max(end, error ? error.at + 2 : 0))
+    const afterError = error ? error.at + 2 : 0;
+    const lastLines = linesOf(entries.slice(-LAST_ENTRIES));
+    const withoutStack = lines
+      .slice(Math.max(lines.length - lastLines.length, afterError))
       .findLast((line) => ERROR_WITHOUT_STACK.test(line));
-    const usage = this.sentMs === -Infinity
-      ? lines.find((line) => USAGE.test(line))
-      : undefined;
-    if (error && !usage && !bare) return error;
-    const text = usage ?? bare ??
-      lines.findLast((line) => line.trim() !== "")?.trim();
-    return text === undefined ? undefined : { text };
+    if (withoutStack) return { text: withoutStack };
+    if (error) return error;
+
+    const lastLine = lines.findLast((line) => line.trim() !== "");
+    return lastLine === undefined ? undefined : { text: lastLine.trim() };
+  }
+
+  #entriesNotSurvived(): Entry[] {
+    const entries = this.#entries.items;
+    return entries.filter((entry, i) => {
+      // An error's heading stays with its message, whose stack may take long to print.
+      const message = IN_THREAD.test(entry.lines[0]) ? entries[i + 1] : entry;
+      return (message ?? entry).atMs + SURVIVED_MS > this.sentMs;
+    });
   }
 
   /** Returns a recent error, or else the last warning. */
   warning(): LoggedError | undefined {
-    const text = this.#entries.items.map(({ lines }) => lines[0]!)
-      .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line))?.trim();
-    return errorsIn(linesOf(this.#entries.items))[0] ??
-      (text ? { text } : undefined);
+    const entries = this.#entries.items;
+    const [error] = errorsIn(linesOf(entries));
+    if (error) return error;
+    const warning = entries.map(({ lines }) => lines[0])
+      .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line));
+    return warning === undefined ? undefined : { text: warning.trim() };
   }
 }
 
@@ -133,5 +146,5 @@ function linesOf(entries: readonly Entry[]): string[] {
 }
 
 function anyOf(patterns: readonly (RegExp | undefined)[]): RegExp {
-  return RegExp(patterns.flatMap((one) => one?.source ?? []).join("|"));
+  return RegExp(patterns.flatMap((pattern) => pattern?.source ?? []).join("|"));
 }

@@ -34,7 +34,7 @@ export class Mailbox<T> {
 
   #deliver(): void {
     this.#isBusy = true;
-    for (let next; (next = this.#heap.first) !== undefined;) {
+    for (let next = this.#heap.first; next; next = this.#heap.first) {
       const { item } = next;
       const deadline = this.#heap.firstDeadline;
       this.#heap.remove(next);

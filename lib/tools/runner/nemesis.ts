@@ -15,13 +15,13 @@ export interface CausedFault {
   untilUs: number;
   /** The nodes that were killed or paused, or whose clocks were wrong. */
   nodes: readonly string[];
-  /** Of a partition, by receiving node: the nodes whose messages got lost. */
+  /** For a partition, the senders whose messages got lost, by receiver. */
   drops: Readonly<Record<string, readonly string[]>>;
   /** The fault of a script that caused it. */
   scripted?: Fault;
 }
 
-/** What the nemesis does to the cluster. */
+/** The actions that the nemesis can take on the cluster. */
 export interface NemesisTarget {
   /** Replaces the partition; an empty object ends it. */
   partition(drops: CausedFault["drops"]): void;
@@ -93,13 +93,12 @@ export class Nemesis {
     const { nemesis, nemesisIntervalMs, timeLimitMs, nodeIds } = this.#options;
     this.#endUs = this.#time.nowUs() + timeLimitMs * 1000;
     for (const kind of new Set(nemesis)) {
+      if (kind === "partition") {
+        if (nodeIds.length > 1) this.#begin(kind);
+        continue;
+      }
       const latestMs = Math.min(nemesisIntervalMs, timeLimitMs / 2);
-      if (kind !== "partition") {
-        this.#after(
-          latestMs * this.#random.fraction(),
-          () => this.#begin(kind),
-        );
-      } else if (nodeIds.length > 1) this.#begin(kind);
+      this.#after(latestMs * this.#random.fraction(), () => this.#begin(kind));
     }
   }
 
@@ -131,16 +130,11 @@ export class Nemesis {
   #begin(kind: NemesisFault): void {
     const nodes = this.#random.shuffle(this.#options.nodeIds);
     const isPartition = kind === "partition";
-    // A node that is killed or paused while it starts would fail its `init`.
-    const victims = nodes.filter((node) => !this.#restarts.has(node));
-    const minority = Math.max(1, Math.floor((nodes.length - 1) / 2));
     const fault: CausedFault = {
       kind,
       fromUs: this.#time.nowUs(),
       untilUs: Infinity,
-      nodes: isPartition
-        ? []
-        : victims.slice(0, 1 + this.#random.int(minority)),
+      nodes: isPartition ? [] : this.#drawVictims(nodes),
       drops: isPartition ? drawPartition(nodes, this.#random) : {},
     };
     this.faults.push(fault);
@@ -150,15 +144,27 @@ export class Nemesis {
       if (kind === "kill") this.#target.kill(node);
       else this.#target.pause(node);
     }
-    const leftMs = (this.#endUs - fault.fromUs) / 1000;
-    // Clients need time to find out what a killed or paused node has forgotten.
-    const longestMs = isPartition
-      ? Infinity
-      : Math.min(leftMs / 2, kind === "pause" ? MAX_PAUSE_MS : Infinity);
-    this.#after(Math.min(this.#intervalMs(), longestMs), () => {
+    this.#after(Math.min(this.#intervalMs(), this.#longestMs(fault)), () => {
       this.#end(fault);
       this.#after(this.#intervalMs(), () => this.#begin(kind));
     });
+  }
+
+  /** Returns at least one and at most a minority of the shuffled nodes, unless all are restarting. */
+  #drawVictims(shuffled: readonly string[]): string[] {
+    // A node that is killed or paused while it starts would fail its `init`.
+    const running = shuffled.filter((node) => !this.#restarts.has(node));
+    const minority = Math.max(1, Math.floor((shuffled.length - 1) / 2));
+    return running.slice(0, 1 + this.#random.int(minority));
+  }
+
+  #longestMs({ kind, fromUs }: CausedFault): number {
+    if (kind === "partition") return Infinity;
+    // Clients need time to find out what a killed or paused node has forgotten.
+    const halfOfRestMs = (this.#endUs - fromUs) / 1000 / 2;
+    return kind === "pause"
+      ? Math.min(halfOfRestMs, MAX_PAUSE_MS)
+      : halfOfRestMs;
   }
 
   #end(fault: CausedFault): void {
@@ -166,14 +172,14 @@ export class Nemesis {
     fault.untilUs = this.#time.nowUs();
     if (fault.kind === "partition") this.#target.partition({});
     for (const node of fault.nodes) {
-      if (fault.kind === "pause") this.#target.resume(node);
-      else {
-        const restart = this.#target.restart(node);
-        this.#restarts.set(
-          node,
-          restart.then(() => void this.#restarts.delete(node)),
-        );
+      if (fault.kind === "pause") {
+        this.#target.resume(node);
+        continue;
       }
+      const restart = this.#target.restart(node).then(() => {
+        this.#restarts.delete(node);
+      });
+      this.#restarts.set(node, restart);
     }
   }
 }

@@ -41,7 +41,7 @@ export interface SentMessage {
   line: string;
   /** If a node has printed it: the number of lines that all nodes had printed before. */
   printed?: number | undefined;
-  /** The body in `line`, if it is kept to save parsing it again. Nobody may change it. */
+  /** The body in `line`, if it is kept to save parsing it again. It must not be changed. */
   body?: TracedBody | undefined;
 }
 
@@ -200,20 +200,9 @@ export class TestNetwork {
     const { message, rest } = parsed;
     const problem = this.#wrongAddress(message, node);
     if (problem !== undefined) {
-      const { dest } = message;
-      const facts = this.#goneClients.has(dest) ? { goneClient: dest } : {};
-      if (facts.goneClient && message.body.type === "init_ok") {
-        return this.#reject(
-          node,
-          line,
-          SECOND_INIT_OK,
-          { ...facts, pitfall: "secondInit" },
-          SECOND_INIT_OK_IN_MAELSTROM,
-        );
-      }
-      return this.#reject(node, line, problem, facts);
+      return this.#rejectAddress(node, line, message, problem);
     }
-    const warning = warningOn(message, rest);
+    const warning = describeMisreading(message, rest);
     if (warning !== undefined) {
       this.#report("misread-output", node, line, warning);
     }
@@ -253,15 +242,37 @@ export class TestNetwork {
     const latencyMs = isClient(src)
       ? 0
       : Math.floor(drawLatencyUs(latency, random) / 1000);
-    const put = () =>
-      mailbox.put({ sent, message }, time.nowUs() + latencyMs * 1000);
+    const parcel = { sent, message };
     if (delaysUs === undefined || isClient(src)) {
-      return mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
+      return mailbox.put(parcel, sentUs + latencyMs * 1000);
     }
     const delays = delaysUs(message);
     if (delays.length === 0) sent.lost = "loss";
     // A delayed message waits outside the mailbox, where it would hold up all others.
-    for (const us of delays) us === 0 ? put() : time.schedule(sentUs + us, put);
+    const put = () => mailbox.put(parcel, time.nowUs() + latencyMs * 1000);
+    for (const us of delays) {
+      if (us === 0) put();
+      else time.schedule(sentUs + us, put);
+    }
+  }
+
+  #rejectAddress(
+    node: string,
+    line: string,
+    { dest, body }: Message,
+    problem: string,
+  ): void {
+    if (!this.#goneClients.has(dest)) return this.#reject(node, line, problem);
+    if (body.type !== "init_ok") {
+      return this.#reject(node, line, problem, { goneClient: dest });
+    }
+    this.#reject(
+      node,
+      line,
+      SECOND_INIT_OK,
+      { goneClient: dest, pitfall: "secondInit" },
+      SECOND_INIT_OK_IN_MAELSTROM,
+    );
   }
 
   #reject(
@@ -327,11 +338,12 @@ export class TestNetwork {
   }
 
   #arrive({ sent, message }: Parcel): void {
-    const { services, time, holdsUs } = this.#options;
-    const { src, dest, body } = message;
+    const { services, time } = this.#options;
+    const { src, dest } = message;
     const write = this.nodes.get(dest);
     const receive = this.#clients.get(dest);
-    if (!write && !receive && !Object.hasOwn(services, dest)) {
+    const service = Object.hasOwn(services, dest) ? services[dest] : undefined;
+    if (!write && !receive && !service) {
       sent.lost = "down";
       return;
     }
@@ -339,15 +351,23 @@ export class TestNetwork {
     else sent.againUs = time.nowUs();
     sent.turn ??= this.#arrivals++;
     this.#options.onArrive?.(sent);
-    if (write) return write(sent.line, src);
-    if (receive) {
+    if (write) {
+      write(sent.line, src);
+    } else if (receive) {
       this.delivering = sent;
       receive(message);
       this.delivering = undefined;
-      return;
+    } else if (service) {
+      this.#serve(service, message);
     }
-    const reply = services[dest]!.handle(message);
+  }
+
+  #serve(service: Service, message: Message): void {
+    const { time, holdsUs } = this.#options;
+    const { src, dest, body } = message;
+    const reply = service.handle(message);
     if (reply === undefined) return;
+    // Maelstrom's services answer a request without an id with `null`.
     const in_reply_to = (body.msg_id ?? null) as number;
     const send = () =>
       this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
@@ -367,11 +387,15 @@ function copyIfFlat(body: Body): Body | undefined {
 }
 
 /** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
-function warningOn({ dest, body }: Message, rest: string): string | undefined {
+function describeMisreading(
+  { dest, body }: Message,
+  rest: string,
+): string | undefined {
   if (rest !== "") {
     return "text after a message, which is dropped: print one message per line, and logs to stderr";
   }
-  return isClient(dest) && (body.in_reply_to as unknown) instanceof WholeFloat
-    ? `a reply whose 'in_reply_to' is ${body.in_reply_to}, which no client recognizes: send it as an integer`
+  const repliesTo: unknown = body.in_reply_to;
+  return repliesTo instanceof WholeFloat && isClient(dest)
+    ? `a reply whose 'in_reply_to' is ${repliesTo}, which no client recognizes: send it as an integer`
     : undefined;
 }

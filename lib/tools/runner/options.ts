@@ -1,4 +1,4 @@
-/** What a test does. */
+/** The options of a test. */
 import type { TopologyShape } from "../../testing/maelstrom/topology.ts";
 import type { Latency } from "../../testing/maelstrom/latency.ts";
 import type { WorkloadOptions } from "../../testing/maelstrom/test_workload.ts";
@@ -56,7 +56,7 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   nemesis: readonly NemesisFault[];
   /** The mean time between two changes by the nemesis, in ms. */
   nemesisIntervalMs: number;
-  /** What `topology` requests contain. */
+  /** The shape of the graph in `topology` requests. */
   topology: TopologyShape;
   /** The fraction of requests that must succeed. */
   availability: number | undefined;

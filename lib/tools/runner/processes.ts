@@ -28,6 +28,8 @@ const OVERTIME_MS = 3500;
 const POLL_MS = 5;
 /** The maximum length of a message in a failure. */
 const MAX_SHOWN = 200;
+/** The default limit of Go's `bufio.Scanner` for a line. */
+const SCANNER_MAX_BYTES = 64 * 1024;
 /** The exit code of a program that its race detector has ended. */
 const RACE_EXIT_CODE = 66;
 const EARLY_END = 'ended by itself, with code 0, without answering "init"';
@@ -80,7 +82,7 @@ export class Processes {
 
   /** The first message that a {@linkcode StartGate} held back, except after a restart. */
   get heldBack(): Message | undefined {
-    return this.#heldBack && JSON.parse(this.#heldBack);
+    return this.#heldBack ? JSON.parse(this.#heldBack) : undefined;
   }
 
   /** Returns the latest process of a node. */
@@ -103,7 +105,7 @@ export class Processes {
     this.#ended.delete(node);
     const gate = new StartGate((line) => {
       this.#lastInputs.set(node, line);
-      this.#processes.get(node)!.send(line);
+      this.#processOf(node).send(line);
     });
     const read = this.threads.follow(node, () => this.#counts(node));
     const errors = new LogErrors();
@@ -115,7 +117,7 @@ export class Processes {
       args,
       env,
       probe: this.#context.probeOf?.(node),
-      ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
+      ...toLogOption(logDirectory, node),
       onLine: (line) => {
         if (this.#isOver) return;
         if (this.starts(node) === 1) this.#heldBack ??= gate.firstWaiting;
@@ -162,11 +164,11 @@ export class Processes {
   }
 
   signal(node: string, name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
-    this.#processes.get(node)!.signal(name);
+    this.#processOf(node).signal(name);
   }
 
   setClock(node: string, fault: ClockFault): void {
-    this.#processes.get(node)!.setClock?.(fault);
+    this.#processOf(node).setClock?.(fault);
   }
 
   /** Asks nodes for their stacks. From now on, no node's output or end counts. */
@@ -174,14 +176,15 @@ export class Processes {
     this.#isOver = true;
     await Promise.all(nodes.map((node) => {
       this.threads.expectStacks(node);
-      return this.#processes.get(node)!.dumpStacks?.();
+      return this.#processOf(node).dumpStacks?.();
     }));
   }
 
   /** Ends all processes. */
   async stop(): Promise<void> {
     this.#isOver = true;
-    await Promise.all([...this.#processes.values()].map((one) => one.stop()));
+    const processes = [...this.#processes.values()];
+    await Promise.all(processes.map((process) => process.stop()));
   }
 
   /**
@@ -192,7 +195,7 @@ export class Processes {
    */
   async watchSilence(node: string, hasSent: () => boolean): Promise<void> {
     const { machine: { time }, network } = this.#context;
-    const process = this.#processes.get(node)!;
+    const process = this.#processOf(node);
     const isSilent = () =>
       process.unfinished === "" && !network.isIgnored(node) && !hasSent();
     const wait = async () => {
@@ -254,6 +257,12 @@ export class Processes {
     );
   }
 
+  #processOf(node: string): NodeProcess {
+    const process = this.#processes.get(node);
+    if (!process) throw new Error(`${node} has not been started`);
+    return process;
+  }
+
   /** Whether a node runs as part of the test, and is not being ended. */
   #counts(node: string): boolean {
     return !this.#isOver && !this.#ended.has(node);
@@ -263,33 +272,55 @@ export class Processes {
     if (!this.#counts(node)) return;
     const runtime = this.threads.deadlockOf(node);
     if (runtime !== undefined) {
+      const threads = `${runtime.stacks?.unit ?? "thread"}s`;
       return this.#context.failed(
-        `${node} is deadlocked: ${runtime.name} ended it, as none of its ${
-          runtime.stacks!.unit
-        }s could run`,
+        `${node} is deadlocked: ${runtime.name} ended it, as none of its ${threads} could run`,
       );
     }
     const isEarlyEnd = exit.code === 0 && errors.sentMs === -Infinity;
     const how = isEarlyEnd ? EARLY_END : `crashed: it ${exitText(exit)}`;
-    const { log } = this.#processes.get(node)!;
-    const isHalted = exit.code === RACE_EXIT_CODE &&
-      log.at(-1) === REPORT_BORDER;
-    const { text: error, stack = [] } = isHalted
-      ? { text: "its race detector ended it" }
-      : errors.ofCrash() ?? {};
-    const text = error ??
-      (log.length > 0
-        ? "its log shows no reason"
-        : "it wrote nothing to stderr");
-    const t = this.#context.machine.time.nowUs() / 1000;
-    this.#events.push({ t, e: "exit", node, text: error ?? "" });
-    const line = this.#lastInputs.get(node) ?? "";
-    const bytes = new TextEncoder().encode(line).length;
-    const last = text.includes("Scanner: token too long") && bytes >= 64 * 1024
-      ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
-      : excerpt(line, 0, MAX_SHOWN);
-    const input = last && !isEarlyEnd ? `. Its last input was ${last}` : "";
-    this.#crash ??= { node, atMs: t, how, text, stack, isEarlyEnd };
+    const { log } = this.#processOf(node);
+    const error = findFatalError(exit, log, errors);
+    const noError = log.length > 0
+      ? "its log shows no reason"
+      : "it wrote nothing to stderr";
+    const text = error?.text ?? noError;
+    const stack = error?.stack ?? [];
+    const atMs = this.#context.machine.time.nowUs() / 1000;
+    this.#events.push({ t: atMs, e: "exit", node, text: error?.text ?? "" });
+    this.#crash ??= { node, atMs, how, text, stack, isEarlyEnd };
+
+    const line = this.#lastInputs.get(node);
+    const input = line && !isEarlyEnd
+      ? `. Its last input was ${describeLastInput(line, text)}`
+      : "";
     this.#context.failed(`${node} ${how}: ${text}${input}`);
   }
+}
+
+export type LogOption = Pick<ProcessOptions, "logFile">;
+
+/** Returns the option that writes a process's log to a file, if there is a directory for logs. */
+export function toLogOption(
+  directory: string | undefined,
+  name: string,
+): LogOption {
+  return directory ? { logFile: join(directory, `${name}.log`) } : {};
+}
+
+function findFatalError(
+  exit: ProcessExit,
+  log: readonly string[],
+  errors: LogErrors,
+): LoggedError | undefined {
+  const isHalted = exit.code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
+  return isHalted ? { text: "its race detector ended it" } : errors.ofCrash();
+}
+
+/** Quotes the last input of a crashed node, or gives its length if that explains the error. */
+function describeLastInput(line: string, error: string): string {
+  const bytes = new TextEncoder().encode(line).length;
+  return error.includes("Scanner: token too long") && bytes >= SCANNER_MAX_BYTES
+    ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
+    : excerpt(line, 0, MAX_SHOWN);
 }

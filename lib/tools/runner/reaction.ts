@@ -6,6 +6,7 @@ import {
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
+import type { Machine } from "../process/machine.ts";
 import { openMachine } from "../process/open_machine.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
@@ -17,6 +18,7 @@ import { Processes } from "./processes.ts";
 import { INIT_MS } from "./set_up.ts";
 
 const NODE = "n0";
+const INIT = { type: "init", node_id: NODE, node_ids: [NODE] };
 /** The wait for log lines, which may arrive after a later message, in ms. */
 const SETTLE_MS = 30;
 const MAX_LINES = 200;
@@ -35,12 +37,22 @@ export interface Reaction {
   sent: Set<string>;
 }
 
-/**
- * Sends a request to a new process, as a program may choose its workload by its first request.
- *
- * @param lingers Whether to watch the process until the timeout, even if it replies.
- */
-export type Ask = (request: SendBody, lingers?: boolean) => Promise<Reaction>;
+interface AskOptions {
+  /** Whether to watch the process until the timeout, even if it replies. */
+  lingers?: boolean;
+}
+
+/** Sends a request to a new process, as a program may choose its workload by its first request. */
+export type Ask = (
+  request: SendBody,
+  options?: AskOptions,
+) => Promise<Reaction>;
+
+interface Question extends AskOptions {
+  request: SendBody;
+  /** The wait for the reply, in ms. */
+  timeoutMs: number;
+}
 
 /**
  * Returns a function that asks one program, in real time.
@@ -53,106 +65,116 @@ export function asker(
   patienceMs: number = CLIENT_TIMEOUT_MS,
 ): Ask {
   const starts: Promise<void>[] = [];
-  return async (request, lingers = false) => {
-    const { promise, resolve: started } = deferred<void>();
-    starts.push(promise);
+  return async (request, { lingers = false } = {}) => {
+    const started = deferred<void>();
+    starts.push(started.promise);
     await starts.at(-1 - MAX_STARTING);
     try {
       signal.throwIfAborted();
-      return await reactionTo(request, test, {
-        signal,
-        lingers,
-        patienceMs,
-        started,
-      });
+      const options = { ...test, seed: 0, pace: undefined };
+      const question = { request, lingers, timeoutMs: patienceMs };
+      const machine = await openMachine(options);
+      const node = new LoneNode(options, machine);
+      return await node.react(question, signal, started.resolve);
     } finally {
-      started();
+      started.resolve();
     }
   };
 }
 
-/** Sends `init`, and then the request if that has succeeded. */
-async function reactionTo(
-  request: SendBody,
-  test: Omit<TestOptions, "seed">,
-  { signal, lingers, patienceMs, started }: {
-    signal: AbortSignal;
-    lingers: boolean;
-    patienceMs: number;
-    started(): void;
-  },
-): Promise<Reaction> {
-  const options = { ...test, seed: 0, pace: undefined };
-  const machine = await openMachine(options);
-  const { time } = machine;
-  const random = new Random(0, "reaction");
-  const ended = deferred<undefined>();
-  const stopListening = onAbort(signal, () => ended.resolve(undefined));
-  let hasExited = false;
-  let lines: string[] = [];
-  let sent = new Set<string>();
-  const network = new TestNetwork([NODE], {
-    time,
-    random,
-    latency: { ...test.latency, meanMs: 0 },
-    services: maelstromServices(random),
-    keepsClients: true,
-    onSend(message) {
-      if (message.src === NODE && isInternal(message)) {
-        sent.add(typeLabelOf(JSON.parse(message.line).body));
-      }
-    },
-    onRejection: ({ line }) => void lines.push(line),
-  });
-  const onExit = () => {
-    hasExited = true;
-    ended.resolve(undefined);
-  };
-  const processes = new Processes(options, {
-    machine,
-    network,
-    onLog: (_, line) => lines.length < MAX_LINES && lines.push(line),
-    failed: onExit,
-    unsupported: onExit,
-  });
-  const ask = async (body: SendBody, timeoutMs: number): Promise<Reaction> => {
+/** A node without peers, whose log and messages to services are recorded. */
+export class LoneNode {
+  readonly #machine: Machine;
+  readonly #network: TestNetwork;
+  readonly #processes: Processes;
+  /** Resolves when no reply can come any more. */
+  readonly #ended = deferred<undefined>();
+  #hasExited = false;
+  #lines: string[] = [];
+  #sent = new Set<string>();
+
+  /** @param machine Runs the program. {@linkcode LoneNode.react} closes it. */
+  constructor(options: TestOptions, machine: Machine) {
+    const random = new Random(0, "reaction");
+    this.#machine = machine;
+    this.#network = new TestNetwork([NODE], {
+      time: machine.time,
+      random,
+      latency: { ...options.latency, meanMs: 0 },
+      services: maelstromServices(random),
+      keepsClients: true,
+      onSend: (message) => {
+        if (message.src === NODE && isInternal(message)) {
+          this.#sent.add(typeLabelOf(JSON.parse(message.line).body));
+        }
+      },
+      onRejection: ({ line }) => this.#lines.push(line),
+    });
+    const onExit = () => {
+      this.#hasExited = true;
+      this.#ended.resolve(undefined);
+    };
+    this.#processes = new Processes(options, {
+      machine,
+      network: this.#network,
+      onLog: (_, line) => {
+        if (this.#lines.length < MAX_LINES) this.#lines.push(line);
+      },
+      failed: onExit,
+      unsupported: onExit,
+    });
+  }
+
+  /**
+   * Starts the node and sends `init`, and then the request if `init` has succeeded.
+   *
+   * @param onStarted Called when `init` has been answered, or has failed.
+   */
+  async react(
+    question: Question,
+    signal: AbortSignal,
+    onStarted: () => void,
+  ): Promise<Reaction> {
+    const stopListening = onAbort(signal, () => this.#ended.resolve(undefined));
+    try {
+      await this.#processes.start(NODE);
+      const toInit = await this.#ask({ request: INIT, timeoutMs: INIT_MS });
+      onStarted();
+      if (!hasSucceeded(toInit) || this.#hasExited) return toInit;
+      return await this.#ask(question);
+    } finally {
+      stopListening();
+      this.#machine.time.stop();
+      await this.#processes.stop();
+      this.#machine.close();
+    }
+  }
+
+  async #ask({ request, timeoutMs, lingers }: Question): Promise<Reaction> {
+    const { time } = this.#machine;
     const replied = deferred<Body>();
-    const src = network.connect((message) => replied.resolve(message.body));
-    network.send({ src, dest: NODE, body: { ...body, msg_id: 1 } });
+    const src = this.#network.connect(({ body }) => replied.resolve(body));
+    this.#network.send({ src, dest: NODE, body: { ...request, msg_id: 1 } });
     const over = Promise.race([
-      ended.promise,
+      this.#ended.promise,
       time.sleep(timeoutMs).then(() => undefined),
     ]);
     const reply = await Promise.race([replied.promise, over]);
-    if (lingers && body === request) await over;
+    if (lingers) await over;
     await time.sleep(SETTLE_MS);
-    const exit = hasExited ? await processes.get(NODE)?.exited : undefined;
+    const process = this.#processes.get(NODE);
+    const exit = this.#hasExited ? await process?.exited : undefined;
     const reaction = {
       exitCode: exit?.code,
-      type: body.type,
+      type: request.type,
       reply,
-      hasExited,
-      lines,
-      sent,
+      hasExited: this.#hasExited,
+      lines: this.#lines,
+      sent: this.#sent,
     };
-    [lines, sent] = [[], new Set()];
+    this.#lines = [];
+    this.#sent = new Set();
     return reaction;
-  };
-  try {
-    await processes.start(NODE);
-    const reaction = await ask(
-      { type: "init", node_id: NODE, node_ids: [NODE] },
-      INIT_MS,
-    );
-    started();
-    return hasSucceeded(reaction) && !hasExited
-      ? await ask(request, patienceMs)
-      : reaction;
-  } finally {
-    stopListening();
-    time.stop();
-    await processes.stop();
-    machine.close();
   }
 }
 

@@ -1,6 +1,10 @@
 /** Sends the unanswered requests of a short run again, to find those that hang for good. */
 import { problem } from "../../testing/checkers/finding.ts";
-import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import {
+  type Finding,
+  type HistoryEntry,
+  requestTypeOf,
+} from "../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { FIRST_PROBE_KEY } from "../../testing/maelstrom/workloads/keys.ts";
 import { canonical } from "../../util/canonical.ts";
@@ -53,13 +57,14 @@ export class Resender {
   async findHang(history: readonly HistoryEntry[]): Promise<Hang | undefined> {
     const { time, network } = this.#context;
     const untilUs = time.nowUs() + BUDGET_MS * 1000;
-    const index = history.at(-1)!.index + 1;
+    const index = (history.at(-1)?.index ?? -1) + 1;
     const answeredKeys = new Set<string>();
     network.replaceClients(() => this.#lateReplies++);
     for (const entry of history.filter(isNeverAnswered)) {
       const typeKey = `${entry.node} ${entry.f}`;
       const requestKey = `${entry.node} ${canonical(entry.request)}`;
-      if (!answeredKeys.has(time.nowUs() > untilUs ? typeKey : requestKey)) {
+      const key = time.nowUs() > untilUs ? typeKey : requestKey;
+      if (!answeredKeys.has(key)) {
         const again = await this.#resend(entry, index);
         if (again === "undecided") break;
         if (again !== "answered") return this.#hang(entry, again);
@@ -89,10 +94,17 @@ export class Resender {
       const request = workload.request(renewed);
       first ??= {
         ...renewed,
-        ...{ index, process: `${client}.0`, node, request, status: "info" },
-        ...{ invokedAt: time.nowUs() / 1000, completedAt: Infinity },
-        ...{ error: "no reply", unanswered: "timeout" },
-        ...{ final: false, probe: true },
+        index,
+        process: `${client}.0`,
+        node,
+        request,
+        status: "info",
+        invokedAt: time.nowUs() / 1000,
+        completedAt: Infinity,
+        error: "no reply",
+        unanswered: "timeout",
+        final: false,
+        probe: true,
       };
       const lateReplies = this.#lateReplies;
       const isAnswered = await new Promise<boolean>((resolve) => {
@@ -109,8 +121,8 @@ export class Resender {
   }
 
   #hang(original: HistoryEntry, entry: HistoryEntry): Hang {
-    const { node, index, request } = original;
-    const { type } = request!;
+    const { node, index } = original;
+    const type = requestTypeOf(original);
     const seconds = Math.round(this.#patienceMs / 1000);
     const text =
       `${node} never answered operation ${index}, "${type}". Sent again on a healed network, it got no reply in ${seconds} s`;

@@ -18,7 +18,10 @@ import type { ThreadSwitch } from "./threads/switch.ts";
 
 /** The result of a test. */
 export interface TestResult {
-  /** "failed" if the test could not go on, such as after a crash; "unknown" also if it was interrupted before any failure, or a node can't be simulated. */
+  /**
+   * "failed" means that the test could not go on, such as after a crash. "unknown" means
+   * that a check had no verdict, the test was interrupted, or a node can't be simulated.
+   */
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -38,7 +41,7 @@ export interface TestResult {
   rejections: readonly Rejection[];
   /** The faults that the nemesis caused. */
   causedFaults: readonly CausedFault[];
-  /** By node: an error in its log, or else the last warning. */
+  /** For each node, an error in its log, or else the last warning. */
   warnings: Readonly<Record<string, LoggedError>>;
   /** The first warnings of Gyre's library about its wrong use. */
   mistakes?: readonly LoggedMistake[];

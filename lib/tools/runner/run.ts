@@ -116,7 +116,7 @@ export class TestRun {
   /** The time of the first request; 0 before it. */
   #startUs = 0;
   /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
-  #isFlooded = false;
+  #isRecordClosed = false;
   readonly #loops = new RetryLoops((loop) => this.#checkLoop(loop));
   #endlessLoop: RetryLoop | undefined;
   /** Whether all phases have ended. */
@@ -187,13 +187,15 @@ export class TestRun {
         ((request, reply) =>
           this.#loops.add(request, reply, this.#time.nowUs())),
       onSend: (message) => {
-        if (this.#isFlooded) return;
+        if (this.#isRecordClosed) return;
         if (isClient(message.src)) this.#loops.requested(message.dest);
         if (this.#messages.add(message)) this.#checkFlood();
         if (logNetSend) print(`sent ${message.line}`);
       },
-      onArrive: ({ line }) => logNetRecv && print(`received ${line}`),
-      onRejection: (one) => this.#rejections.push(one),
+      onArrive: ({ line }) => {
+        if (logNetRecv) print(`received ${line}`);
+      },
+      onRejection: (rejection) => this.#rejections.push(rejection),
     });
     const { peer } = this.#workload;
     if (peer) {
@@ -221,26 +223,29 @@ export class TestRun {
       restart: (node) => this.#restart(node).catch(this.#failure.reject),
       setClock: (node, fault) => this.#processes.setClock(node, fault),
     };
-    const Kind = this.#options.script ? ScriptedNemesis : Nemesis;
-    return new Kind(this.#options, this.#time, random, target);
+    const { script, latency } = this.#options;
+    return script
+      ? new ScriptedNemesis({ script, latency }, this.#time, random, target)
+      : new Nemesis(this.#options, this.#time, random, target);
   }
 
   /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
   #checkFlood(): void {
     const { kept, betweenNodes } = this.#messages;
     const { pace, expectsFlood } = this.#options;
-    const find = pace ? findFlood : expectsFlood ? findKnownFlood : undefined;
-    const flood = find?.(kept, this.#load.history.length);
+    if (!pace && !expectsFlood) return;
+    const find = pace ? findFlood : findKnownFlood;
+    const flood = find(kept, this.#load.history.length);
     if (!flood) return;
-    this.#isFlooded = true;
+    this.#isRecordClosed = true;
     this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
   /** Ends a test for a loop of retries. After the last phase, that would only hide a request that hangs. */
   #checkLoop(loop: RetryLoop): void {
-    if (this.#isFlooded || this.#isPlayed) return;
+    if (this.#isRecordClosed || this.#isPlayed) return;
     if (!isEndless(loop, this.#record())) return;
-    this.#isFlooded = true;
+    this.#isRecordClosed = true;
     this.#endlessLoop = loop;
     this.cutShort(endlessText(loop));
   }
@@ -260,7 +265,7 @@ export class TestRun {
     const [rejection] = this.#rejections;
     return {
       malformed: rejection?.kind === "malformed-reply" ? rejection : undefined,
-      nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
+      nowMs: this.#startUs === 0 ? 0 : (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
       messages: this.#messages.betweenNodes,
       faults: this.#nemesis.faults.filter(({ untilUs }) => untilUs === Infinity)
@@ -312,27 +317,29 @@ export class TestRun {
       await this.#dumpStacks(this.#suspects(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
       const { hang, answeredAgain } = resent;
-      const findings = [
-        ...this.#check(),
-        ...sampleFindings(this.#samples),
-        ...hang ? [hang.finding] : [],
-      ];
-      if (hang) history.push(hang.entry);
+      const findings = [...this.#check(), ...sampleFindings(this.#samples)];
+      if (hang) {
+        findings.push(hang.finding);
+        history.push(hang.entry);
+      }
       return { ...this.#result(findings), coverage, answeredAgain };
     } catch (error) {
-      if (error instanceof NoVerdict) {
-        const { message: failure } = error;
-        const proven = error instanceof CutShort ? this.#proven() : [];
-        const result = this.#result(proven, failure);
-        const outcome = result.findings.length > 0 ? "invalid" : "unknown";
-        return { ...result, outcome, failure };
-      }
+      if (error instanceof NoVerdict) return this.#resultWithoutEnd(error);
       if (error instanceof TestFailure) return this.#result([], error.message);
       if (!(error instanceof SetUpFailure)) throw error;
       return this.#result(await this.#examine(error), error.message);
     } finally {
       await this.#stop();
     }
+  }
+
+  /** Returns the result of a test that has ended early through no fault of a node. */
+  #resultWithoutEnd(reason: NoVerdict): TestResult {
+    const failure = reason.message;
+    const proven = reason instanceof CutShort ? this.#proven() : [];
+    const result = this.#result(proven, failure);
+    const outcome = result.findings.length > 0 ? "invalid" : "unknown";
+    return { ...result, outcome, failure };
   }
 
   /** In real time, this reads the nodes' programs, so only a search asks for it. */
@@ -414,7 +421,8 @@ export class TestRun {
         ? new TestFailure(error.message)
         : error;
     });
-    const action = this.#samples.find((one) => one.unsupported)?.unsupported;
+    const action = this.#samples.find((sample) => sample.unsupported)
+      ?.unsupported;
     if (action === undefined) return;
     this.#isUnsupported = true;
     throw new NoVerdict(`the program ${action}`);
@@ -448,19 +456,13 @@ export class TestRun {
       init: (node) => this.#init(node),
     });
     const request = prepare?.(topology(shape, nodeIds));
-    await Promise.all(
-      nodeIds.map((node) =>
-        request
-          ? askOnce(
-            this.#network,
-            this.#time,
-            node,
-            request,
-            replies?.[request.type],
-          )
-          : this.#network.connect(() => {}) // Maelstrom opens this client anyway
-      ),
-    );
+    const prepareNode = (node: string) => {
+      // Maelstrom opens a client even if it has nothing to ask.
+      if (!request) return this.#network.connect(() => {});
+      const schema = replies?.[request.type];
+      return askOnce(this.#network, this.#time, node, request, schema);
+    };
+    await Promise.all(nodeIds.map(prepareNode));
     for (const node of nodeIds) this.#ready.add(node);
   }
 
@@ -500,12 +502,7 @@ export class TestRun {
     const { history } = this.#load;
     const isIgnored = () => nodeIds.some((id) => this.#network.isIgnored(id));
     if (!resends || !history.some(isNeverAnswered) || isIgnored()) return {};
-    const fails =
-      history.some(({ final, unanswered }) => final && unanswered) ||
-      this.#check().some((
-        { outcome, kind },
-      ) => outcome === "fail" && kind !== "none-succeeded");
-    if (fails) return {};
+    if (this.#failsAnyway()) return {};
     const resender = new Resender({
       time: this.#time,
       network: this.#network,
@@ -513,14 +510,25 @@ export class TestRun {
       loadMs: this.#loadMs,
       patienceMs: this.#options.patienceMs,
     });
-    const earlier = this.#rejections.length;
+    const rejectionCount = this.#rejections.length;
     const hang = await Promise.race([
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
     ]);
-    this.#rejections.length = earlier;
+    this.#rejections.length = rejectionCount;
     const answeredAgain = [...resender.answered];
     return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
+  }
+
+  #failsAnyway(): boolean {
+    const { history } = this.#load;
+    const isStuck = history.some(({ final, unanswered }) =>
+      final && unanswered
+    );
+    // In a short run, a type of request without a success is no failure.
+    const isFailure = ({ outcome, kind }: Finding) =>
+      outcome === "fail" && kind !== "none-succeeded";
+    return isStuck || this.#check().some(isFailure);
   }
 
   /** Returns the nodes whose stacks may show why a request got no reply. */
@@ -530,12 +538,9 @@ export class TestRun {
     const { history } = this.#load;
     const unanswered = unansweredOf({ ...this.#record(), answeredAgain });
     const open = history.filter(({ index }) => !answeredAgain?.includes(index));
-    return [
-      ...new Set([
-        ...silentNodes(open, this.#options.availability === 1),
-        ...unanswered.map(({ entries }) => entries[0]!.node),
-      ]),
-    ];
+    const silent = silentNodes(open, this.#options.availability === 1);
+    const dropping = unanswered.map(({ entries: [first] }) => first.node);
+    return [...new Set([...silent, ...dropping])];
   }
 
   /** Returns the finding of a node that has not replied, after gathering evidence on it. */
@@ -559,13 +564,16 @@ export class TestRun {
     this.#countFrom(this.#startUs);
     const { threadError, crash } = this.#processes.errors();
     const startMs = this.#startUs / 1000;
-    const lack = outcome !== "valid" && this.#processes.refusal();
+    const refusal = outcome === "valid" ? undefined : this.#processes.refusal();
+    const verdict: Pick<TestResult, "outcome" | "failure" | "findings"> =
+      refusal
+        ? { outcome: "unknown", failure: refusal, findings: [] }
+        : { outcome, failure, findings };
+    const isLooping = this.#processes.threads.looping !== undefined;
     return {
-      ...lack
-        ? { outcome: "unknown", failure: lack, findings: [] }
-        : { outcome, failure, findings },
-      needsRealTime: Boolean(lack) ||
-        this.#isUnsupported && this.#processes.threads.looping === undefined,
+      ...verdict,
+      needsRealTime: refusal !== undefined ||
+        (this.#isUnsupported && !isLooping),
       stoppedEarly: this.#stoppedEarly,
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       samples: this.#samples,

@@ -5,7 +5,8 @@ import type { Fault } from "../../testing/trace/fault.ts";
 import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { CausedFault, NemesisTarget } from "./nemesis.ts";
-import type { TestOptions } from "./options.ts";
+import type { Latency } from "../../testing/maelstrom/latency.ts";
+import type { Script } from "./script.ts";
 
 /** Slow links and reordering multiply the latency, but at least this time, in ms. */
 const MIN_LATENCY_MS = 5;
@@ -33,13 +34,13 @@ export class ScriptedNemesis {
   #isOver = false;
 
   constructor(
-    { script, latency }: TestOptions,
+    { script, latency }: { script: Script; latency: Latency },
     time: Scheduler,
     random: Random,
     target: ScriptTarget,
   ) {
     const meanMs = Math.max(MIN_LATENCY_MS, Math.round(latency.meanMs));
-    this.#script = script!.faults;
+    this.#script = script.faults;
     this.#time = time;
     this.#target = target;
     this.#latencyUs = meanMs * 1000;
@@ -93,18 +94,23 @@ export class ScriptedNemesis {
       fromUs: this.#time.nowUs(),
       untilUs: Infinity,
       nodes,
-      drops: fault.kind === "partition" ? fault.drops! : {},
+      drops: fault.kind === "partition" ? fault.drops ?? {} : {},
       scripted: fault,
     };
     this.faults.push(caused);
     this.#active.set(fault, caused);
-    if (fault.kind === "partition") this.#target.partition(caused.drops);
-    else if (fault.kind === "pause") this.#target.pause(fault.node);
-    else if (fault.kind === "crash") {
-      this.#down.add(fault.node);
-      this.#target.kill(fault.node);
-    } else if ("node" in fault) this.#setClock(fault.node);
-    else this.#network.begin(fault);
+    switch (fault.kind) {
+      case "partition":
+        return this.#target.partition(caused.drops);
+      case "pause":
+        return this.#target.pause(fault.node);
+      case "crash":
+        this.#down.add(fault.node);
+        return this.#target.kill(fault.node);
+      default:
+        if ("node" in fault) this.#setClock(fault.node);
+        else this.#network.begin(fault);
+    }
   }
 
   #end(fault: Fault): void {
@@ -112,16 +118,26 @@ export class ScriptedNemesis {
     if (caused === undefined) return;
     this.#active.delete(fault);
     caused.untilUs = this.#time.nowUs();
-    if (fault.kind === "partition") this.#target.partition({});
-    else if (fault.kind === "pause") {
-      const isHeld = [...this.#active.values()].some(({ kind, nodes }) =>
-        kind === "pause" && nodes[0] === fault.node
-      );
-      if (!isHeld) this.#target.resume(fault.node);
-    } else if (fault.kind === "crash") {
-      this.#restarts.push(this.#restart(fault.node));
-    } else if ("node" in fault) this.#setClock(fault.node);
-    else this.#network.end(fault);
+    switch (fault.kind) {
+      case "partition":
+        return this.#target.partition({});
+      case "pause":
+        if (!this.#isPaused(fault.node)) this.#target.resume(fault.node);
+        return;
+      case "crash":
+        this.#restarts.push(this.#restart(fault.node));
+        return;
+      default:
+        if ("node" in fault) this.#setClock(fault.node);
+        else this.#network.end(fault);
+    }
+  }
+
+  /** The pauses of a node may overlap. */
+  #isPaused(node: string): boolean {
+    return [...this.#active.keys()].some((fault) =>
+      fault.kind === "pause" && fault.node === node
+    );
   }
 
   async #restart(node: string): Promise<void> {

@@ -89,12 +89,12 @@ export async function askOnce(
       node,
     );
   }
-  const problem = problemWith(reply, type, schema);
+  const problem = findReplyProblem(reply, type, schema);
   if (problem === undefined) return;
   throw new SetUpFailure(`${node} replied to "${type}" with ${problem}`);
 }
 
-function problemWith(
+function findReplyProblem(
   reply: Body,
   type: string,
   schema: ReplySchema | undefined,

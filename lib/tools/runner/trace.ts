@@ -24,12 +24,13 @@ const tables = new WeakMap<TabledRun, MessageTable>();
 
 /** Returns the table of a finished run. It numbers the messages as `messages.jsonl` does. */
 export function tableOf(run: TabledRun): MessageTable {
-  if (!tables.has(run)) {
-    const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
-    const events = eventsOf(setUp.concat(messages), causedFaults);
-    tables.set(run, new MessageTable(events.concat(pipeEvents), run));
-  }
-  return tables.get(run)!;
+  const known = tables.get(run);
+  if (known) return known;
+  const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
+  const events = eventsOf(setUp.concat(messages), causedFaults);
+  const table = new MessageTable(events.concat(pipeEvents), run);
+  tables.set(run, table);
+  return table;
 }
 
 /** Returns the body of a message. Callers must not change it. */
@@ -53,27 +54,31 @@ export function eventsOf(
       if (us !== undefined) events.push({ t: us / 1000, e: "recv", m });
     }
   });
-  const last = events.reduce((last, { t }) => Math.max(last, t), 0);
-  plainFaults(faults).filter(({ at }) => at <= last).forEach(
-    ({ at, until, ...what }, fault) => {
-      events.push({ t: at, e: "fault", fault, ...what });
-      events.push({ t: until, e: "heal", fault });
-    },
-  );
+  const lastMs = events.reduce((latest, { t }) => Math.max(latest, t), 0);
+  const begun = plainFaults(faults).filter(({ at }) => at <= lastMs);
+  for (const [fault, { at, until, ...fields }] of begun.entries()) {
+    events.push({ t: at, e: "fault", fault, ...fields });
+    events.push({ t: until, e: "heal", fault });
+  }
   return events.sort((a, b) => a.t - b.t);
 }
 
 /** Returns faults in the simulator's terms, with the times at which they happened. */
 export function plainFaults(faults: readonly CausedFault[]): Fault[] {
-  return faults.flatMap(({ kind, fromUs, untilUs, nodes, drops, scripted }) => {
-    const each = kind === "partition"
-      ? [{ kind, shape: "links", drops }]
-      : scripted
-      ? [scripted]
-      : nodes.map((node) => ({ kind: kind === "kill" ? "crash" : kind, node }));
-    const times = { at: fromUs / 1000, until: untilUs / 1000 };
-    return each.map((fields) => ({ ...fields, ...times }) as Fault);
-  });
+  return faults.flatMap(toPlainFaults);
+}
+
+function toPlainFaults(fault: CausedFault): Fault[] {
+  const { kind, fromUs, untilUs, nodes, drops, scripted } = fault;
+  const times = { at: fromUs / 1000, until: untilUs / 1000 };
+  if (kind === "partition") {
+    // The cast only removes `readonly`.
+    return [{ kind, shape: "links", drops, ...times } as Fault];
+  }
+  if (scripted) return [{ ...scripted, ...times }];
+  // Without a script, the nemesis can otherwise only kill and pause nodes.
+  const plainKind = kind === "kill" ? "crash" : "pause";
+  return nodes.map((node) => ({ kind: plainKind, node, ...times }));
 }
 
 /** Returns the same events as lines, for the player. */
@@ -82,13 +87,13 @@ export function traceOf(
   faults: readonly CausedFault[],
 ): string[] {
   // JSON has no time for the end of a fault that never ended.
-  return eventsOf(messages, faults).filter(({ t }) => t < Infinity).map((
-    event,
-  ) =>
-    stringifyExact(
-      event.body && typeof event.body.type !== "string"
-        ? { ...event, body: { ...event.body, type: typeLabelOf(event.body) } }
-        : event,
-    )
-  );
+  return eventsOf(messages, faults).filter(({ t }) => t < Infinity)
+    .map((event) => stringifyExact(withTypeLabel(event)));
+}
+
+/** The player needs a string as the type, but a faulty node may send any value. */
+function withTypeLabel(event: TraceEvent): TraceEvent {
+  const { body } = event;
+  if (!body || typeof body.type === "string") return event;
+  return { ...event, body: { ...body, type: typeLabelOf(body) } };
 }

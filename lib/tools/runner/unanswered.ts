@@ -1,6 +1,7 @@
 /** Finds the requests without a reply that no fault explains. */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
@@ -10,7 +11,7 @@ const NEAR_MS = 5000;
 /** Requests of one type that one node never answered. */
 export interface Unanswered {
   /** The requests, in order. */
-  entries: HistoryEntry[];
+  entries: NonEmpty<HistoryEntry>;
   /** Whether they are the node's last ones of that type, and it answered none when it got them again. */
   isStuck: boolean;
   /** Whether each of them was close to a fault, or came before the node was ready. */
@@ -26,26 +27,40 @@ export function unansweredOf(run: FaultRecord): Unanswered[] {
     disruptions.every(({ fromMs, untilMs }) =>
       ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS
     );
-  const groups = groupBy(history, ({ node, f }) => `${node} ${f}`);
-  return [...groups.values()].flatMap((group): Unanswered[] => {
-    const lastAnswered = group.findLastIndex((one) =>
-      !isNeverAnswered(one) || answeredAgain.includes(one.index)
+  const answered = new Set(answeredAgain);
+  const found: Unanswered[] = [];
+  for (
+    const group of groupBy(history, ({ node, f }) => `${node} ${f}`).values()
+  ) {
+    const lastAnswered = group.findLastIndex((entry) =>
+      !isNeverAnswered(entry) || answered.has(entry.index)
     );
     const stuck = group.slice(lastAnswered + 1);
+    if (isNonEmpty(stuck)) {
+      const isExcused = !stuck.some(isCalm);
+      found.push({ entries: stuck, isStuck: true, isExcused });
+    }
     // A node may drop requests while it starts, for example until it knows a leader.
-    const readyMs = history.find(({ node, status }) =>
-      node === group[0]!.node && status === "ok"
-    )?.completedAt ?? Infinity;
-    const dropped = group.slice(0, lastAnswered + 1).filter((one) =>
-      isNeverAnswered(one) && one.invokedAt >= readyMs && isCalm(one)
+    const readyMs = firstSuccessMs(history, group[0].node);
+    const dropped = group.slice(0, lastAnswered + 1).filter((entry) =>
+      isNeverAnswered(entry) && entry.invokedAt >= readyMs && isCalm(entry)
     );
-    return [
-      { entries: stuck, isStuck: true, isExcused: !stuck.some(isCalm) },
-      { entries: dropped, isStuck: false, isExcused: false },
-    ];
-  }).filter(({ entries: [first] }) => first !== undefined && !first.final)
-    .sort((a, b) =>
-      Number(b.isStuck) - Number(a.isStuck) ||
-      a.entries[0]!.index - b.entries[0]!.index
-    );
+    if (isNonEmpty(dropped)) {
+      found.push({ entries: dropped, isStuck: false, isExcused: false });
+    }
+  }
+  return found.filter(({ entries: [first] }) => !first.final).sort((a, b) =>
+    Number(b.isStuck) - Number(a.isStuck) ||
+    a.entries[0].index - b.entries[0].index
+  );
+}
+
+function firstSuccessMs(
+  history: readonly HistoryEntry[],
+  node: string,
+): number {
+  const first = history.find((entry) =>
+    entry.node === node && entry.status === "ok"
+  );
+  return first?.completedAt ?? Infinity;
 }

@@ -38,11 +38,11 @@ export function earlyChecks(
   test: RunningTest,
 ): EarlyChecks | undefined {
   const { time, workload, history, rejections } = test;
-  const checker = checkerOf(options, test);
-  if (!checker && !options.stopsIfMalformed) return;
-  const mayStop = () =>
-    checker?.hasProof() ||
+  const checker = chooseChecker(options, test);
+  if (!checker && !options.stopsIfMalformed) return undefined;
+  const isHopeless = () =>
     options.stopsIfMalformed && alwaysMalformed(workload, history, rejections);
+  const mayStop = () => checker?.hasProof() || isHopeless();
   return {
     async untilCertain() {
       do await time.sleep(INTERVAL_MS); while (!mayStop());
@@ -51,12 +51,14 @@ export function earlyChecks(
   };
 }
 
-function checkerOf(
+function chooseChecker(
   options: TestOptions,
   test: RunningTest,
 ): Checker | undefined {
   const { workload, history } = test;
-  if (workload.checksOnlyFinalReads && options.availability !== 1) return;
+  const needsWholeRun = workload.checksOnlyFinalReads &&
+    options.availability !== 1;
+  if (needsWholeRun) return undefined;
   // A played peer keeps its part of the record in this thread.
   return options.pace || workload.peer
     ? inThisThread(options, test)
@@ -73,13 +75,14 @@ function inThisThread(
   { time, workload, history, messageCount }: RunningTest,
 ): Checker {
   const { checkCost = 1 } = workload;
-  let paid = 0;
+  let messagesAtLastCheck = 0;
   return {
     hasProof() {
-      const isDue = messageCount() - paid >= checkCost * history.length;
-      const ms = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);
-      if (!isDue || ms > CHECKED_SHARE * timeLimitMs) return false;
-      paid = messageCount();
+      const newMessages = messageCount() - messagesAtLastCheck;
+      if (newMessages < checkCost * history.length) return false;
+      const elapsedMs = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);
+      if (elapsedMs > CHECKED_SHARE * timeLimitMs) return false;
+      messagesAtLastCheck = messageCount();
       return isCertainFailure(workload, history, availability);
     },
   };

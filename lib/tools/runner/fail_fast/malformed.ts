@@ -6,26 +6,30 @@ import type {
 } from "../../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import type { Rejection } from "../network.ts";
 
 /** Fewer replies, or a shorter time, may only show a node without data, such as Go's `null` for an empty list. */
 const ENOUGH = { replies: 20, ms: 1000 };
 
-/** The finding gives no verdict, because one later success would satisfy Maelstrom. */
+/**
+ * Finds a type of request with many malformed replies and no success. The finding
+ * gives no verdict, because one later success would satisfy Maelstrom.
+ */
 export function alwaysMalformed(
   { optionalRequestTypes = [] }: TestWorkload,
   history: readonly HistoryEntry[],
   rejections: readonly Rejection[],
 ): Finding | undefined {
+  if (!isNonEmpty(history)) return undefined;
   const malformed = rejections.filter(({ kind }) => kind === "malformed-reply");
-  for (const [type, { length }] of groupBy(malformed, (one) => one.type!)) {
-    if (length < ENOUGH.replies || optionalRequestTypes.includes(type)) {
-      continue;
-    }
-    const hasType = ({ request }: HistoryEntry) => request?.type === type;
-    if (history.some((one) => hasType(one) && one.status === "ok")) continue;
-    const first = history.find(hasType)!;
-    if (history.at(-1)!.invokedAt - first.invokedAt < ENOUGH.ms) continue;
+  for (const [type, replies] of groupBy(malformed, ({ type }) => type)) {
+    if (type === undefined || optionalRequestTypes.includes(type)) continue;
+    if (replies.length < ENOUGH.replies) continue;
+    const entries = history.filter(({ request }) => request?.type === type);
+    const [first] = entries;
+    if (!first || entries.some(({ status }) => status === "ok")) continue;
+    if (lastItem(history).invokedAt - first.invokedAt < ENOUGH.ms) continue;
     const text =
       `no "${type}" has succeeded. Unless one does, the whole test fails`;
     return {

@@ -35,26 +35,37 @@ export function inOtherThread(
     () => isCertain = true,
     () => {}, // the test then runs to its end, where the same checks follow
   );
-  /** The number of operations that the thread has. */
-  let copied = 0;
-  /** The positions of those that had not ended when they were copied. */
-  let open: number[] = [];
+  const takeChanges = trackChanges(history);
   return {
     hasProof() {
-      const positions = open.filter((position) => !isOpen(history[position]!));
-      open = open.filter((position) => isOpen(history[position]!));
-      for (; copied < history.length; copied++) {
-        positions.push(copied);
-        if (isOpen(history[copied]!)) open.push(copied);
-      }
-      const changes = positions.map((position): Change => {
-        const { result, ...entry } = history[position]!;
-        const text = result === undefined ? undefined : stringifyExact(result);
-        return { position, entry, result: text };
-      });
-      thread.postMessage({ options, changes } satisfies Update);
+      thread.postMessage({ options, changes: takeChanges() } satisfies Update);
       return isCertain;
     },
     end: () => thread.terminate(),
   };
+}
+
+/** Returns a function that lists the operations that have started or ended since its last call. */
+export function trackChanges(history: readonly HistoryEntry[]): () => Change[] {
+  let copiedCount = 0;
+  /** The operations that had not ended when they were last copied. */
+  let open: { position: number; entry: HistoryEntry }[] = [];
+  return () => {
+    const ended = open.filter(({ entry }) => !isOpen(entry));
+    const added = history.slice(copiedCount)
+      .map((entry, i) => ({ position: copiedCount + i, entry }));
+    copiedCount = history.length;
+    open = [...open, ...added].filter(({ entry }) => isOpen(entry));
+    return [...ended, ...added].map(({ position, entry }) =>
+      toChange(position, entry)
+    );
+  };
+}
+
+function toChange(
+  position: number,
+  { result, ...entry }: HistoryEntry,
+): Change {
+  const text = result === undefined ? undefined : stringifyExact(result);
+  return { position, entry, result: text };
 }

@@ -1,6 +1,6 @@
 /** Decides whether a program passes some samples. */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
-import type { Message } from "../../../core/rpc/message.ts";
+import { isObject } from "../../../util/is_object.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
@@ -70,7 +70,7 @@ async function runRepeatedly(
 ): Promise<SampleResult> {
   const run = async (
     runs: number,
-    favoursMain = false,
+    { favoursMain = false } = {},
   ): Promise<SampleResult> => {
     const output = await pipe({ ...sample, args, favoursMain });
     return { ...output, ...compare(sample, output.lines), sample, runs };
@@ -82,7 +82,7 @@ async function runRepeatedly(
   const results = [first];
   let { ms } = first;
   while (results.length < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
-    const result = await run(results.length + 1, isSlowed);
+    const result = await run(results.length + 1, { favoursMain: isSlowed });
     // Threads that are held up print in orders that a real machine rarely shows.
     if (isSlowed ? hasExitedEarly(result) : result.difference) return result;
     results.push(result);
@@ -115,17 +115,21 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   const timeoutMs = Math.min(piping.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
     const { lines, ms } = await pipe({ ...piping, timeoutMs, staysOpen: true });
-    if (kindsOf(lines) !== kindsOf(piping.expected)) return false;
+    if (listKinds(lines) !== listKinds(piping.expected)) return false;
     if (ms > BUDGET_MS) break;
   }
   return true;
 }
 
-/** Keeps only the type of a message, because concurrent handlers print in any order, and so with other ids. */
-function kindsOf(lines: readonly string[]): string {
-  const kindOf = (line: string) => {
-    const message = readJson(line) as Partial<Message> | undefined;
-    return canonical(message?.body?.type ?? message ?? line.trimEnd());
-  };
-  return lines.map(kindOf).sort().join();
+/** Lists the kinds of some lines, in a fixed order, because concurrent handlers print in any order. */
+function listKinds(lines: readonly string[]): string {
+  return lines.map((line) => canonical(kindOf(line))).sort().join();
+}
+
+/** Returns only the type of a message, whose ids vary. Any other line counts in full, even a body without an envelope. */
+function kindOf(line: string): unknown {
+  const value = readJson(line);
+  const body = isObject(value) ? value["body"] : undefined;
+  const type = isObject(body) ? body["type"] : undefined;
+  return type ?? value ?? line.trimEnd();
 }

@@ -36,8 +36,8 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
 
   const difference = findDifference(expected, lines, isPartial);
   if (difference) {
-    const [wanted, found] = [expected.map(withoutId), lines.map(withoutId)];
-    if (!findDifference(wanted, found, isPartial)) {
+    const withoutIds = (lines: readonly string[]) => lines.map(withoutId);
+    if (!findDifference(withoutIds(expected), withoutIds(lines), isPartial)) {
       difference.isOnlyMsgId = true;
     }
     return { difference, uncompared: [], unanswered: [], unhandled: [] };

@@ -4,11 +4,11 @@ import { readJson } from "./messages.ts";
 
 /** The first line of an output that differs. JSON has sorted keys, and no spaces. */
 export interface Difference {
-  /** It counts from 1. */
+  /** The line's number, from 1. */
   line: number;
-  /** It is missing if the output has too many lines. */
+  /** The expected line; `undefined` if the output has too many lines. */
   expected: string | undefined;
-  /** It is missing if the output has too few lines. */
+  /** The printed line; `undefined` if the output has too few lines. */
   found: string | undefined;
   /** Whether a further message would be allowed in this line. */
   allowsMessages?: true;

@@ -6,16 +6,21 @@ import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
 /** The most characters before, inside and after the marks. */
 const MAX_PART = 150;
 const MAX_LINE = 3 * MAX_PART;
+/** Match up to 30 characters of a word at the end or the start of a text. `\p{Cs}` is half of a surrogate pair. */
+const WORD_AT_END = /[\p{L}\p{Cs}\w]{0,30}$/u;
+const WORD_AT_START = /^[\p{L}\p{Cs}\w]{0,30}/u;
 
 export function markedLines(difference: Difference): string[] {
-  const { expected, found, allowsMessages } = difference;
-  const [must, is] = expected && found
-    ? marked(expected, found).map(escapeInvisible)
-    : [
-      allowsMessages ? "(only messages)" : wholeLine(expected),
-      wholeLine(found),
-    ];
-  return [`expected  ${must}`, `found     ${is}`];
+  const [expected, found] = showBoth(difference);
+  return [`expected  ${expected}`, `found     ${found}`];
+}
+
+function showBoth({ expected, found, allowsMessages }: Difference): string[] {
+  if (expected && found) {
+    return markDifference(expected, found).map(escapeInvisible);
+  }
+  const wanted = allowsMessages ? "(only messages)" : wholeLine(expected);
+  return [wanted, wholeLine(found)];
 }
 
 /** Shows a line without marks. */
@@ -23,20 +28,28 @@ export function wholeLine(line = "(no more output)"): string {
   return escapeInvisible(shorten(line, MAX_LINE)) || "(an empty line)";
 }
 
-function marked(one: string, other: string): [string, string] {
-  const shorter = Math.min(one.length, other.length);
-  let [start, tail] = [0, 0];
-  while (start < shorter && one[start] === other[start]) start++;
-  while (start + tail < shorter && one.at(-1 - tail) === other.at(-1 - tail)) {
-    tail++;
-  }
+function markDifference(expected: string, found: string): string[] {
+  const { head, tail } = measureCommonEnds(expected, found);
   // The marks enclose whole words, unless those are very long.
-  const before = shortenStart(one.slice(0, start), MAX_PART);
-  const after = shorten(one.slice(one.length - tail), MAX_PART);
-  const opening = before.replace(/[\p{L}\p{Cs}\w]{0,30}$/u, "«$&");
-  const closing = after.replace(/^[\p{L}\p{Cs}\w]{0,30}/u, "$&»");
-  const mark = (line: string) =>
-    opening + shorten(excerpt(line, start, line.length - tail), MAX_PART) +
-    closing;
-  return [mark(one), mark(other)];
+  const before = shortenStart(expected.slice(0, head), MAX_PART)
+    .replace(WORD_AT_END, "«$&");
+  const after = shorten(expected.slice(expected.length - tail), MAX_PART)
+    .replace(WORD_AT_START, "$&»");
+  return [expected, found].map((line) => {
+    const differing = excerpt(line, head, line.length - tail);
+    return before + shorten(differing, MAX_PART) + after;
+  });
+}
+
+/** Returns the lengths of the common prefix and the common suffix, which don't overlap. */
+function measureCommonEnds(
+  a: string,
+  b: string,
+): { head: number; tail: number } {
+  const shorter = Math.min(a.length, b.length);
+  let head = 0;
+  while (head < shorter && a[head] === b[head]) head++;
+  let tail = 0;
+  while (head + tail < shorter && a.at(-1 - tail) === b.at(-1 - tail)) tail++;
+  return { head, tail };
 }

@@ -13,7 +13,7 @@ export interface SampleMessage {
 }
 
 export interface Request {
-  /** Its line in the input. It counts from 1. */
+  /** The number of its line in the input, from 1. */
   line: number;
   type: unknown;
   src: unknown;
@@ -28,8 +28,9 @@ export function readJson(line: string): unknown {
 
 /** Returns `undefined` for a line that is neither a message nor a body. */
 export function readMessage(line: string): SampleMessage | undefined {
-  // A failed parse is slow, and most text doesn't start like an object.
-  if (!line.trimStart().startsWith("{")) return undefined;
+  // A failed parse is slow, and most broken lines don't look like an object.
+  const text = line.trim();
+  if (!text.startsWith("{") || !text.endsWith("}")) return undefined;
   const value = readJson(line);
   if (!isObject(value)) return undefined;
   const { body } = value;
@@ -57,11 +58,13 @@ export function findReplies(
   for (const message of output.flatMap((line) => readMessage(line) ?? [])) {
     const { envelope, body: { in_reply_to: repliesTo } } = message;
     if (repliesTo === undefined) continue;
-    const candidates = waiting.get(canonical(repliesTo)) ?? [];
-    const index = candidates.findIndex(({ src }) =>
+    const candidates: Request[] = waiting.get(canonical(repliesTo)) ?? [];
+    const request = candidates.find(({ src }) =>
       src === undefined || envelope === undefined || src === envelope["dest"]
     );
-    if (index >= 0) replies.set(candidates.splice(index, 1)[0]!, message);
+    if (request === undefined) continue;
+    candidates.splice(candidates.indexOf(request), 1);
+    replies.set(request, message);
   }
   return replies;
 }

@@ -17,7 +17,7 @@ export interface Output {
   lines: string[];
   /** The last lines of stderr. */
   log: readonly string[];
-  /** It is missing if Gyre has ended the process. */
+  /** The process's own exit; missing if Gyre has ended it. */
   exit?: ProcessExit;
   /** Whether Gyre has ended the process because of the number of its lines. */
   isCut: boolean;
@@ -78,11 +78,11 @@ export async function pipeSample(
   const ending = await ended.promise;
   const { needed } = process;
   const isCut = lines.length === maxLines;
+  const lack = needed && lines.length < expected.length
+    ? { unsupported: describeLack(needed.name) }
+    : {};
   const output = {
-    ...needed && lines.length < expected.length && {
-      unsupported:
-        `needs ${needed.name}, which virtual time doesn't have. ${IN_REAL_TIME}`,
-    },
+    ...lack,
     ...ending,
     isCut,
     lines: isCut ? lines : withoutBlankEnd([...lines, process.unfinished]),
@@ -94,6 +94,10 @@ export async function pipeSample(
   await process.stop();
   signal.throwIfAborted();
   return output;
+}
+
+function describeLack(name: string): string {
+  return `needs ${name}, which virtual time doesn't have. ${IN_REAL_TIME}`;
 }
 
 function withoutBlankEnd(lines: readonly string[]): string[] {

@@ -3,12 +3,18 @@ import { exitText } from "../../process/machine.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
 import type { SampleResult } from "./check.ts";
+import type { Difference } from "./difference.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
 const LOG = { lines: 8, width: 200 };
+
+function differenceOf({ difference, sample }: SampleResult): Difference {
+  if (!difference) throw new Error(`${sample.name} has not failed`);
+  return difference;
+}
 
 /** Describes the difference of a sample that has failed. */
 export function failureText(result: SampleResult): string {
@@ -18,9 +24,12 @@ export function failureText(result: SampleResult): string {
 }
 
 function differenceText(
-  { sample, difference, exit, lines }: SampleResult,
+  result: SampleResult,
 ): string {
-  const { line, expected, found, allowsMessages, isOnlyMsgId } = difference!;
+  const { sample, exit, lines } = result;
+  const { line, expected, found, allowsMessages, isOnlyMsgId } = differenceOf(
+    result,
+  );
   if (isOnlyMsgId) {
     return `the output differs only in msg_id, first in line ${line}`;
   }
@@ -37,15 +46,16 @@ function differenceText(
 
 /** Shows the difference, the end of stderr, and any cause. */
 export function evidenceLines(result: SampleResult): string[] {
-  const { difference, log, losesAtEnd } = result;
-  const lines = [...markedLines(difference!), ...logLines(log)];
+  const { log, losesAtEnd } = result;
+  const difference = differenceOf(result);
+  const lines = [...markedLines(difference), ...logLines(log)];
   if (losesAtEnd) {
     lines.push(
       "Cause: the program exits at the end of its input, before it has printed all replies. With stdin left open, no line was missing.",
       "Fix: at the end of the input, wait until all handlers have ended and their output is written.",
     );
   }
-  if (difference!.isOnlyMsgId) lines.push(...msgIdAdvice(result));
+  if (difference.isOnlyMsgId) lines.push(...msgIdAdvice(result));
   return lines;
 }
 
@@ -56,7 +66,7 @@ export function logLines(log: readonly string[]): string[] {
   return ["The end of stderr:", ...end];
 }
 
-/** The marks show the rest: a sample may have no `msg_id`, or skip some. */
+/** Gives advice only for a sample whose ids count from 0. Others may have no `msg_id`, or skip some. */
 function msgIdAdvice(result: SampleResult): string[] {
   const countsFromZero = result.sample.expected.every((line, index) =>
     readMessage(line)?.body["msg_id"] === index

@@ -1,14 +1,18 @@
 /** Checks a workload's own samples before its test. */
-import { join } from "node:path";
 import { type Problem, toFindings } from "../../../testing/checkers/finding.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import type { TestOptions } from "../options.ts";
-import type { ProcessesContext } from "../processes.ts";
+import {
+  type LogOption,
+  type ProcessesContext,
+  toLogOption,
+} from "../processes.ts";
 import {
   checkSample,
   explainEarlyExit,
   type Pipe,
+  type SampleOptions,
   type SampleResult,
 } from "./check.ts";
 import { pipeSample } from "./pipe.ts";
@@ -26,18 +30,24 @@ export async function runWorkloadSamples(
   >,
   signal: AbortSignal,
 ): Promise<SampleResult[]> {
-  const pipeWith = (logFile?: string): Pipe => (piping) => {
-    const program = { file, env, isStalled, ...logFile && { logFile } };
+  const pipeWith = (log: LogOption): Pipe => (piping) => {
+    const program = { file, env, isStalled, ...log };
     return pipeSample(piping, program, machine, signal);
   };
-  // A search repeats the samples with each of its seeds.
-  const mode = script ? "once" : pace ? "virtual-time" : "real-time";
+  const mode = chooseMode({ script, pace });
   const results = await Promise.all(samples.map((sample, i) => {
-    const logFile = logDirectory && join(logDirectory, `sample-${i + 1}.log`);
-    return checkSample(sample, pipeWith(logFile), { mode, args });
+    const log = toLogOption(logDirectory, `sample-${i + 1}`);
+    return checkSample(sample, pipeWith(log), { mode, args });
   }));
-  await explainEarlyExit(results, pipeWith(), args);
+  await explainEarlyExit(results, pipeWith({}), args);
   return results;
+}
+
+function chooseMode(
+  { script, pace }: Pick<TestOptions, "script" | "pace">,
+): SampleOptions["mode"] {
+  if (script) return "once"; // a search repeats the samples with each of its seeds
+  return pace ? "virtual-time" : "real-time";
 }
 
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {

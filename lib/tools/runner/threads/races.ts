@@ -36,10 +36,10 @@ function placeKey({ frame }: Access): string {
  * the user's own code. If a line reads a list without a lock, it also races with the
  * function that has filled the list, such as `json.Unmarshal`.
  */
-export function withoutEchoes<One extends Pick<Race, "accesses">>(
-  races: readonly One[],
+export function withoutEchoes<T extends Pick<Race, "accesses">>(
+  races: readonly T[],
   others: readonly Pick<Race, "accesses">[] = [],
-): One[] {
+): T[] {
   const isDirect = ({ accesses }: Pick<Race, "accesses">) =>
     accesses.every(({ inside }) => inside === undefined);
   const directLines = new Set(
@@ -58,6 +58,7 @@ export function withoutEchoes<One extends Pick<Race, "accesses">>(
 /** The line before and after a report. */
 export const REPORT_BORDER = "==================";
 const FORMATS = all("races");
+/** Matches the heading of an access, such as "Previous write at 0x1" or "Read of size 8". */
 const ACCESS = /^\s*(?:previous )?(?:atomic )?(read|write) (?:at|of size) /i;
 /** The sections after the two accesses. */
 const FURTHER =
@@ -83,35 +84,45 @@ export class RaceReader {
     if (started) this.#report = { format: started, lines: [] };
     if (this.#report === undefined) return line === REPORT_BORDER;
     const { format, lines } = this.#report;
-    if (line !== REPORT_BORDER && lines.push(line) < MAX_LINES) return true;
+    if (line !== REPORT_BORDER) {
+      lines.push(line);
+      if (lines.length < MAX_LINES) return true;
+    }
     this.#report = undefined;
-    const race = raceIn(lines, format);
+    const race = parseReport(lines, format);
     if (race !== undefined) this.#onRace(race);
     return true;
   }
 }
 
-function raceIn(
+function parseReport(
   report: readonly string[],
-  { framesOf, forLines, libraryCall, lockAround }: RaceFormat,
+  format: RaceFormat,
 ): Report | undefined {
   const [later, earlier] = report.flatMap((line, i) => {
-    const [, verb] = ACCESS.exec(line) ?? [];
-    if (verb === undefined) return [];
-    const rest = report.slice(i + 1);
-    const end = rest.findIndex((one) => ACCESS.test(one) || FURTHER.test(one));
-    const lines = end === -1 ? rest : rest.slice(0, end);
-    const frames = framesOf(lines);
-    return [
-      frames && {
-        isWrite: /write/i.test(verb),
-        frame: frames.find(({ isOwn }) => isOwn),
-        inside: libraryCall?.(lines),
-        lock: lockAround?.(frames),
-      },
-    ];
+    const verb = ACCESS.exec(line)?.[1];
+    return verb ? [parseAccess(verb, report.slice(i + 1), format)] : [];
   });
   if (!later || !earlier) return undefined;
-  const hasLines = earlier.frame?.line || later.frame?.line;
-  return { accesses: [earlier, later], ...!hasLines && { forLines } };
+  const accesses = [earlier, later] as const;
+  const hasLines = accesses.some(({ frame }) => frame?.line);
+  return hasLines ? { accesses } : { accesses, forLines: format.forLines };
+}
+
+/** @param rest The lines of the report after the heading of the access. */
+function parseAccess(
+  verb: string,
+  rest: readonly string[],
+  { framesOf, libraryCall, lockAround }: RaceFormat,
+): Access | undefined {
+  const end = rest.findIndex((line) => ACCESS.test(line) || FURTHER.test(line));
+  const lines = end === -1 ? rest : rest.slice(0, end);
+  const frames = framesOf(lines);
+  if (!frames) return undefined;
+  return {
+    isWrite: verb.toLowerCase() === "write",
+    frame: frames.find(({ isOwn }) => isOwn),
+    inside: libraryCall?.(lines),
+    lock: lockAround?.(frames),
+  };
 }

@@ -5,7 +5,7 @@ import type { Place } from "../../languages/shared/place.ts";
 export interface ThreadSwitch {
   /** The runtime's word for a thread. */
   unit: string;
-  /** It is missing if no single place has sufficed. */
+  /** The place of the switch; missing if no single place has sufficed. */
   place?: {
     node: string;
     /** The user's calls that lead to the lock, innermost first. A program without symbols has none. */
