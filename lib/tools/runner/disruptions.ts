@@ -19,7 +19,7 @@ export interface Disruption {
 }
 
 /** Returns the faults, except for brief stalls, and for partitions in a run in which they cut no message. */
-export function disruptionsOf(run: FaultRecord): Disruption[] {
+export function findDisruptions(run: FaultRecord): Disruption[] {
   const { causedFaults, messages, messageCount } = run;
   const mayHaveCut = messages.length < messageCount ||
     messages.some(({ lost }) => lost === "partition");

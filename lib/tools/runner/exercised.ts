@@ -1,6 +1,6 @@
 /** Counts how far runs have put replication and partitions to the test. */
 import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
-import { disruptionsOf } from "./disruptions.ts";
+import { findDisruptions } from "./disruptions.ts";
 import type { TestResult } from "./result.ts";
 
 /** Nodes may replicate in batches, so they get this long after the first write and after each fault, in ms. */
@@ -34,7 +34,7 @@ export class Exercised {
   /** Adds a run that broke no check. */
   add(result: TestResult): this {
     const { history, causedFaults, messagesBetweenNodes } = result;
-    const disruptions = disruptionsOf(result);
+    const disruptions = findDisruptions(result);
     const isPartition = ({ kind }: { kind: string }) => kind === "partition";
     if (causedFaults.some(isPartition)) this.partitioned++;
     if (disruptions.some(isPartition)) this.cut++;

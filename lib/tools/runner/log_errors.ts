@@ -54,7 +54,7 @@ export class LogErrors {
   sentMs = -Infinity;
   readonly #entries = new Latest<Entry>(KEPT_ENTRIES);
   /** The entries from the first uncaught error of a thread on. */
-  #ofThread: Entry[] | undefined;
+  #threadEntries: Entry[] | undefined;
 
   /** Takes a line. Returns whether it announces the first uncaught error of a thread. */
   add(line: string, atMs = 0): boolean {
@@ -68,22 +68,22 @@ export class LogErrors {
     }
     const entry: Entry = { lines: [line], atMs };
     this.#entries.add(entry);
-    const isFirst = this.#ofThread === undefined && IN_THREAD.test(line);
-    if (isFirst) this.#ofThread = [];
-    if (this.#ofThread && this.#ofThread.length < THREAD_ENTRIES) {
-      this.#ofThread.push(entry);
+    const isFirst = this.#threadEntries === undefined && IN_THREAD.test(line);
+    if (isFirst) this.#threadEntries = [];
+    if (this.#threadEntries && this.#threadEntries.length < THREAD_ENTRIES) {
+      this.#threadEntries.push(entry);
     }
     return isFirst;
   }
 
   /** Returns the first uncaught error of a thread. */
-  ofThread(): LoggedError | undefined {
-    return errorsIn(linesOf(this.#ofThread ?? []))[0];
+  threadError(): LoggedError | undefined {
+    return errorsIn(linesOf(this.#threadEntries ?? []))[0];
   }
 
   /** Whether that error has certainly ended a thread. */
   get hasEndedThread(): boolean {
-    return ENDS_THREAD.test(this.#ofThread?.[0]?.lines[0] ?? "");
+    return ENDS_THREAD.test(this.#threadEntries?.[0]?.lines[0] ?? "");
   }
 
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */

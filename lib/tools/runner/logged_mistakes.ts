@@ -5,7 +5,7 @@ import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 const MAX_KEPT = 3;
 
 /** Matches such a warning on stderr, where it follows the name and the level. */
-const WARNING = RegExp(`\\bwarn: ${MISTAKE_PREFIX}(.+)`);
+const WARNING = RegExp(`\\bwarn: (${MISTAKE_PREFIX}.+)`);
 
 export interface LoggedMistake {
   node: string;
@@ -27,8 +27,14 @@ export class LoggedMistakes {
 
   /** Takes any line of a node's stderr. */
   add(node: string, line: string): void {
-    const text = WARNING.exec(line)?.[1];
-    if (text === undefined || this.#byKind.size === MAX_KEPT) return;
+    const warning = WARNING.exec(line)?.[1];
+    if (warning !== undefined) this.addWarning(node, warning);
+  }
+
+  /** Takes a warning that starts with {@linkcode MISTAKE_PREFIX}, and keeps its first line. */
+  addWarning(node: string, warning: string): void {
+    if (this.#byKind.size === MAX_KEPT) return;
+    const [text = ""] = warning.slice(MISTAKE_PREFIX.length).split("\n", 1);
     // Each node warns of the same mistake, but possibly with other numbers.
     const kind = text.replace(/\d+/g, "0");
     if (!this.#byKind.has(kind)) this.#byKind.set(kind, { node, text });

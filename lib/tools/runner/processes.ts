@@ -242,7 +242,7 @@ export class Processes {
   #threadError(): ThreadError | undefined {
     if (this.#withThreadError === undefined) return undefined;
     const { node, atMs, errors } = this.#withThreadError;
-    const error = errors.ofThread();
+    const error = errors.threadError();
     if (error === undefined) return undefined;
     const found = { node, atMs, text: error.text, stack: error.stack ?? [] };
     return errors.hasEndedThread ? { ...found, endsThread: true } : found;

@@ -16,7 +16,7 @@ import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import { canonical } from "../../util/canonical.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
-import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
+import { type FaultRecord, findDisruptions } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
 /** A loop runs at full speed for this many failures. */
@@ -199,7 +199,7 @@ export function isEndless(loop: RetryLoop, run: FaultRecord): boolean {
   const blocksClient = run.history.some((entry) =>
     isNeverAnswered(entry) && beganDuring(loop, entry)
   );
-  return blocksClient && disruptionsOf(run).length === 0;
+  return blocksClient && findDisruptions(run).length === 0;
 }
 
 /** Whether a loop began while a client waited for its node to answer a request. */

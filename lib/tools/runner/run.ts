@@ -26,8 +26,11 @@ import {
   provenFailures,
 } from "./conclusion.ts";
 import type { FaultRecord } from "./disruptions.ts";
-import { alwaysMalformed } from "./fail_fast/malformed.ts";
-import { type EarlyChecks, earlyChecks } from "./fail_fast/early_checks.ts";
+import { findAlwaysMalformed } from "./fail_fast/malformed.ts";
+import {
+  createEarlyChecks,
+  type EarlyChecks,
+} from "./fail_fast/early_checks.ts";
 import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -357,7 +360,7 @@ export class TestRun {
     }
     const proven = this.#proven();
     if (proven.length > 0) return proven;
-    const malformed = alwaysMalformed(
+    const malformed = findAlwaysMalformed(
       this.#workload,
       history,
       this.#rejections,
@@ -429,7 +432,7 @@ export class TestRun {
   }
 
   #createChecks(): EarlyChecks | undefined {
-    return earlyChecks(this.#options, {
+    return createEarlyChecks(this.#options, {
       time: this.#time,
       workload: this.#workload,
       history: this.#load.history,

@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
-import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
+import { type FaultRecord, findDisruptions } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
 /** A fault explains a missing reply if it is this close to the request, in ms. An election takes a few seconds. */
@@ -22,7 +22,7 @@ export interface Unanswered {
 export function unansweredOf(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;
   if (!history.some(isNeverAnswered)) return [];
-  const disruptions = disruptionsOf(run);
+  const disruptions = findDisruptions(run);
   const isCalm = ({ invokedAt: ms }: HistoryEntry) =>
     disruptions.every(({ fromMs, untilMs }) =>
       ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS

@@ -67,13 +67,14 @@ export async function beyondChallenge(
   if (!isCrowded && faults.length === 0) return {};
   const { passes } = await searchWithin(run, 1, context);
   if (passes === undefined) return {};
-  const extra = isCrowded ? [`${clients} clients on one node`] : [];
-  const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
-  const text = `This run has ${
-    joinWithAnd([...extra, ...faults.map((kind) => `the fault ${kind}`)])
-  }. Challenge ${id} has ${
-    joinWithAnd([...has, ...faults.map((kind) => `no ${kind}`)])
-  }, and ${passes} that way.`;
+  const inRun = faults.map((kind) => `the fault ${kind}`);
+  const inChallenge = faults.map((kind) => `no ${kind}`);
+  if (isCrowded) {
+    inRun.unshift(`${clients} clients on one node`);
+    inChallenge.unshift(`${plural(clientsPerNode, "client")} per node`);
+  }
+  const text = `This run has ${joinWithAnd(inRun)}. ` +
+    `Challenge ${id} has ${joinWithAnd(inChallenge)}, and ${passes} that way.`;
   if (faults.length === 0) return { remarks: [text] };
   const command = context.searchWith({ faults: undefined });
   return { opening: [text, `To search without added faults: ${command}`] };
@@ -99,10 +100,10 @@ export async function beyondPartitions(
   if (passes === undefined) return undefined;
   if (!await needsOtherFaults(run, context.engine)) return undefined;
   const faults = kinds.length === 1 ? "a fault" : "faults";
+  const list = kinds.join(", ");
   return {
-    condition: ` under ${faults} that Maelstrom's challenges don't have (${
-      kinds.join(", ")
-    })`,
+    condition:
+      ` under ${faults} that Maelstrom's challenges don't have (${list})`,
     opening: [
       `With only partitions, ${passes}: ${context.searchWith(PARTITIONS)}`,
     ],
@@ -115,10 +116,9 @@ export function partitionsHint(
   { searchWith }: ComparisonContext,
 ): string[] {
   if (otherFaultsOf(run).length === 0) return [];
+  const command = searchWith(PARTITIONS);
   return [
-    `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${
-      searchWith(PARTITIONS)
-    }`,
+    `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${command}`,
   ];
 }
 
@@ -190,12 +190,10 @@ function mostAtOnce(
   const waitsAt = (ms: number, { invokedAt, completedAt }: HistoryEntry) =>
     invokedAt <= ms &&
     ms < Math.min(completedAt, invokedAt + CLIENT_TIMEOUT_MS - 1);
-  const open = entries.reduce((most, { node, invokedAt }) =>
-    Math.max(
-      most,
-      entries.filter((one) => one.node === node && waitsAt(invokedAt, one))
-        .length,
-    ), 0);
+  const countWaiting = ({ node, invokedAt }: HistoryEntry) =>
+    entries.filter((other) => other.node === node && waitsAt(invokedAt, other))
+      .length;
+  const open = entries.map(countWaiting).reduce((a, b) => Math.max(a, b), 0);
   // An operation with an unknown outcome stays open, although its client goes on.
   return Math.min(open, Math.ceil(concurrency / nodeIds.length));
 }

@@ -5,20 +5,23 @@ import {
   LOCK_COVERAGES,
 } from "../languages/runtime.ts";
 import { RUNTIMES } from "../languages/runtimes.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 
 /** Returns the coverage of several runs or nodes together. */
 export function joinCoverage(
   all: readonly (Coverage | undefined)[],
 ): Coverage | undefined {
-  const known = all.filter((one) => one !== undefined);
-  return known[0] && {
-    ...known[0],
+  const known = all.filter((coverage) => coverage !== undefined);
+  if (!isNonEmpty(known)) return undefined;
+  const [first] = known;
+  const withPauses = known.find(({ pauses }) => pauses !== "none");
+  const rank = ({ locks }: Coverage) => LOCK_COVERAGES.indexOf(locks);
+  const withBestLocks = known.reduce((a, b) => rank(b) > rank(a) ? b : a);
+  return {
+    ...first,
     hasThreads: known.some(({ hasThreads }) => hasThreads),
-    pauses: known.find(({ pauses }) => pauses !== "none")?.pauses ??
-      known[0].pauses,
-    locks: LOCK_COVERAGES.findLast((best) =>
-      known.some(({ locks }) => locks === best)
-    )!,
+    pauses: withPauses?.pauses ?? first.pauses,
+    locks: withBestLocks.locks,
   };
 }
 
@@ -54,30 +57,32 @@ export function blindSpotsOf(
   { forNative, forDetector }: Advice = {},
   unchecked: readonly string[] = [],
 ): string[] {
-  const how = forNative ? `: ${forNative}` : "";
-  const native = `search with a native build${how}`;
   const pauses = search.pauses ?? "none";
+  const inRuntime = spotsOfRuntime({ ...search, pauses }).map((spot) =>
+    spot.kind === "data-races" && forDetector
+      ? { ...spot, step: forDetector }
+      : spot
+  );
   const spots = [
-    ...search.machine === "wasm"
-      ? [{
-        bugs: search.locks === "stopped"
-          ? "thread switches in libraries and at system calls"
-          : "thread switches in WebAssembly",
-        step: native,
-      }]
-      : [],
-    ...search.machine === "real"
-      ? [{
-        bugs: "rare timings and thread switches",
-        step: `search in virtual time${how}`,
-      }]
-      : [],
-    ...spotsOfRuntime({ ...search, pauses }).map((spot) =>
-      spot.kind === "data-races" && forDetector
-        ? { ...spot, step: forDetector }
-        : spot
-    ),
+    ...spotsOfMachine(search, forNative),
+    ...inRuntime,
     { bugs: "leaks", step: "use gyre leaks" },
   ];
   return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];
+}
+
+function spotsOfMachine(
+  { machine, locks }: Coverage,
+  forNative: string | undefined,
+): Pick<BlindSpot, "bugs" | "step">[] {
+  const how = forNative ? `: ${forNative}` : "";
+  if (machine === "real") {
+    const bugs = "rare timings and thread switches";
+    return [{ bugs, step: `search in virtual time${how}` }];
+  }
+  if (machine !== "wasm") return [];
+  const bugs = locks === "stopped"
+    ? "thread switches in libraries and at system calls"
+    : "thread switches in WebAssembly";
+  return [{ bugs, step: `search with a native build${how}` }];
 }

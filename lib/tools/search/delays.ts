@@ -4,7 +4,7 @@ import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { disruptionsOf } from "../runner/disruptions.ts";
+import { findDisruptions } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
@@ -17,9 +17,8 @@ const SLOW_REQUEST_MS = 1000;
 /** A node that answers all its requests also gets to repeat a message within this time, in ms. */
 const AMPLE_RECOVERY_MS = 10_000;
 
-/** The kinds of problems that no delay excuses, and the check for polls that skip a message. */
-const PROBLEMS: readonly (FindingKind | "skipped")[] = [
-  "skipped",
+/** The kinds of problems that no delay excuses. */
+const CERTAIN_KINDS: readonly (FindingKind | undefined)[] = [
   "wrong-order",
   "data-race",
   "duplicate",
@@ -30,6 +29,11 @@ const PROBLEMS: readonly (FindingKind | "skipped")[] = [
   "not-linearizable",
   "malformed-result",
   "malformed-reply",
+];
+/** The checks that no delay excuses. "skipped" finds polls that skip a message. */
+const CERTAIN_CHECKS: readonly (string | undefined)[] = [
+  "skipped",
+  ...CERTAIN_KINDS,
 ];
 
 /** Whether a run has evidence of a delay, and none of a mistake that is independent of delays. */
@@ -45,7 +49,7 @@ function showsDelay(result: TestResult): boolean {
   if (longestLagMs >= LATE_TIMER_MS) return true;
   // The node's own error explains its missing replies, and a fault explains those during it.
   if (nodeErrorOf(result)) return false;
-  const disruptions = disruptionsOf(result);
+  const disruptions = findDisruptions(result);
   const isDisrupted = ({ invokedAt: ms }: HistoryEntry) =>
     disruptions.some(({ fromMs, untilMs }) =>
       ms + SLOW_REQUEST_MS > fromMs && ms < untilMs
@@ -66,23 +70,28 @@ function provesMistake(
   { recoveryMs }: Pick<TestOptions, "recoveryMs">,
 ): boolean {
   const { outcome, hints, rejections, history } = result;
+  const hasWrongOutput = rejections.some(({ kind, goneClient }) =>
+    kind === "invalid-output" && !goneClient
+  );
+  if (hasWrongOutput) return true;
+
   // A valid run fails only with --strict, for its hints. Its causes are hints, too.
   const isValid = outcome === "valid";
+  const problems = isValid ? hints : problemsOf(result);
+  if ([...problems, ...rejections].some(isCertain)) return true;
+
   const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
     !history.some(({ unanswered }) => unanswered);
-  const problems = [...isValid ? hints : problemsOf(result), ...rejections];
-  return rejections.some((one) =>
-    one.kind === "invalid-output" && !one.goneClient
-  ) ||
-    problems.some((one) =>
-      PROBLEMS.some((name) =>
-        name === one.kind || "check" in one && name === one.check
-      )
-    ) ||
-    causesOf(result).some(({ kind, isUnrelated }) => {
-      const { label, holdsDespiteDelays } = ALL_RULES[kind];
-      return isValid && label === "Hint" ||
-        holdsDespiteDelays === "always" && !isUnrelated ||
-        holdsDespiteDelays === "after-recovery" && hadTime;
-    });
+  return causesOf(result).some(({ kind, isUnrelated }) => {
+    const { label, holdsDespiteDelays } = ALL_RULES[kind];
+    if (isValid && label === "Hint") return true;
+    if (holdsDespiteDelays === "always") return !isUnrelated;
+    return holdsDespiteDelays === "after-recovery" && hadTime;
+  });
+}
+
+function isCertain(
+  { kind, check }: { kind?: FindingKind | undefined; check?: string },
+): boolean {
+  return CERTAIN_KINDS.includes(kind) || CERTAIN_CHECKS.includes(check);
 }

@@ -1,7 +1,11 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
 import { checkFinalErrors } from "../../testing/checkers/final_errors.ts";
 import { problem } from "../../testing/checkers/finding.ts";
-import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import {
+  type Finding,
+  type HistoryEntry,
+  requestTypeOf,
+} from "../../testing/checkers/history.ts";
 import { provenCause } from "../diagnosis/case.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceText } from "../diagnosis/stacks/data_race.ts";
@@ -23,16 +27,7 @@ export interface Demands {
  * or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
-  if (demands.onlyRaces) {
-    const rest = {
-      failure: undefined,
-      rejections: [],
-      findings: [],
-      history: [],
-    };
-    const { history } = result;
-    return { ...judged({ ...result, ...rest }, { strict: false }), history };
-  }
+  if (demands.onlyRaces) return judgeOnlyRaces(result);
   if (result.failure !== undefined) return { ...result, isShort: true };
   const isRejected = result.rejections.some(({ kind }) =>
     kind === "invalid-output"
@@ -50,6 +45,19 @@ export function judged(result: TestResult, demands: Demands): TestResult {
     findings: [...races, ...findings],
     hints: result.hints.filter((hint) => counts(hint, demands)),
   };
+}
+
+/** Judges a run as if it had no problems besides its data races. */
+function judgeOnlyRaces(result: TestResult): TestResult {
+  const withoutProblems = {
+    ...result,
+    failure: undefined,
+    rejections: [],
+    findings: [],
+    history: [],
+  };
+  const { history } = result;
+  return { ...judged(withoutProblems, { strict: false }), history };
 }
 
 /** Returns the findings of a history that hold for a run of any length. */
@@ -91,12 +99,12 @@ function dataRaces({ races = [] }: TestResult): Finding[] {
 function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
   const stuck = history.find(({ final, unanswered }) => final && unanswered);
   if (stuck === undefined) return [];
-  const { node, request } = stuck;
-  const text = `${node} is stuck: it did not answer its final "${
-    request!.type
-  }"`;
+  const { node } = stuck;
+  const type = requestTypeOf(stuck);
+  const text = `${node} is stuck: it did not answer its final "${type}"`;
   // The node's first unanswered request shows where it got stuck.
-  const first = history.find((one) => one.node === node && one.unanswered)!;
+  const first =
+    history.find((entry) => entry.node === node && entry.unanswered) ?? stuck;
   return [{
     check: "progress",
     outcome: "fail",

@@ -47,21 +47,21 @@ export interface Pass
   blindSpots: readonly string[];
 }
 
-export function passOf(search: PassedSearch): Pass {
+export function describePass(search: PassedSearch): Pass {
   const { last, seeds, elapsedMs } = search;
   const { passed, requests, exercised } = seeds;
-  const hints = hintsOf(seeds);
-  const facts = factsOf(search, hints.length);
+  const hints = collectHints(seeds);
+  const facts = collectFacts(search, hints.length);
   const reservations = reservationsOf(facts);
-  const blindSpots = uncheckedOf(search);
+  const blindSpots = listBlindSpots(search);
 
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   const size = sizeQualifier(reservations);
   const time = `${(elapsedMs / 1000).toFixed(1)} s`;
   const share = `${requests.ok} of ${plural(requests.sent, "request")}`;
-  const verdict = `${who} passed${size} in ${time}${
-    mainQualifier(reservations)
-  }. ${share} succeeded`;
+  const qualifier = mainQualifier(reservations);
+  const verdict =
+    `${who} passed${size} in ${time}${qualifier}. ${share} succeeded`;
 
   const opening: Statement[] = shortfallNotes(facts, true).map(({ text }) =>
     text
@@ -78,13 +78,14 @@ export function passOf(search: PassedSearch): Pass {
   return { verdict, opening, reservations, blindSpots };
 }
 
-function factsOf(
+function collectFacts(
   { last: { options }, seeds, plan }: PassedSearch,
   hints: number,
 ): PassFacts {
   const { splits, passed } = seeds;
   // The user of a watch knows that its search is short.
   const isTimed = plan.maxMs !== Infinity && !plan.precedesTest;
+  const lacksSplit = splits.has("unsplit") && !splits.has("split");
   return {
     workload: options.workload,
     challenge: plan.challenge,
@@ -95,25 +96,24 @@ function factsOf(
     missingReplies: onlyMissing(seeds.replyCounts),
     hints,
     hasMistake: seeds.hasMistake,
-    lacksSplit: splits.has("unsplit") && !splits.has("split") || undefined,
+    lacksSplit: lacksSplit ? true : undefined,
     lacksRaceDetector: hasBlindSpot(seeds.coverage, "data-races"),
     hasFewSeeds: isTimed && passed < ENOUGH_SEEDS,
   };
 }
 
-function hintsOf({ hints, exercised }: Seeds): Note[] {
-  const ofSeeds = [...hints.values()].sort((a, b) => a.seed - b.seed).map((
-    { seed, text, rows = [] },
-  ) => [`in seed ${seed}, ${text}${rows.length > 0 ? "" : "."}`, ...rows]);
-  return [
-    ...ofSeeds.flatMap((lines) => hint("search", lines)),
-    ...replicationHints(exercised).flatMap((text) =>
-      hint("replication", [`${text}.`])
-    ),
-  ];
+function collectHints({ hints, exercised }: Seeds): Note[] {
+  const bySeed = [...hints.values()].sort((a, b) => a.seed - b.seed);
+  const inSeeds = bySeed.flatMap(({ seed, text, rows = [] }) => {
+    const end = rows.length > 0 ? "" : ".";
+    return hint("search", [`in seed ${seed}, ${text}${end}`, ...rows]);
+  });
+  const onReplication = replicationHints(exercised)
+    .flatMap((text) => hint("replication", [`${text}.`]));
+  return [...inSeeds, ...onReplication];
 }
 
-function uncheckedOf(
+function listBlindSpots(
   { last: { options }, seeds: { coverage }, plan, forDetector }: PassedSearch,
 ): string[] {
   if (coverage === undefined) return [];
@@ -123,9 +123,8 @@ function uncheckedOf(
 }
 
 function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {
-  return `In seed ${seed}, the final state of ${
-    joinWithAnd(gap.nodes)
-  } was not checked.`;
+  const nodes = joinWithAnd(gap.nodes);
+  return `In seed ${seed}, the final state of ${nodes} was not checked.`;
 }
 
 function fewSeedsText(passed: number, elapsedMs: number): string {

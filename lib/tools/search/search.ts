@@ -10,7 +10,7 @@ import {
   warningsOf,
 } from "../diagnosis/analysis/reservations.ts";
 import { hasBlindSpot } from "./blind_spots.ts";
-import { type Pass, passOf } from "./pass.ts";
+import { describePass, type Pass } from "./pass.ts";
 import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
@@ -140,7 +140,7 @@ export class Search {
     const found = first?.result.outcome === "valid"
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
-    if (found === undefined || engine.isRealTime && signal.aborted) {
+    if (found === undefined || (engine.isRealTime && signal.aborted)) {
       const summary = `Interrupted after ${
         plural(seeds.passed, "passed seed")
       }.`;
@@ -149,7 +149,7 @@ export class Search {
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
     const { outcome } = found.result;
     if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {
-      const pass = await this.#passOf(found);
+      const pass = await this.#describePass(found);
       return statistics
         ? withStatistics(statistics, pass, found)
         : this.#passed(found, pass);
@@ -185,13 +185,13 @@ export class Search {
     return found;
   }
 
-  async #passOf(last: Played): Promise<Pass> {
+  async #describePass(last: Played): Promise<Pass> {
     const [seeds, plan] = [this.#seeds, this.#plan];
     const elapsedMs = this.#elapsedMs();
     const forDetector = hasBlindSpot(seeds.coverage, "data-races")
       ? await this.#context.adviseOnRaces?.()
       : undefined;
-    return passOf({ last, seeds, plan, elapsedMs, forDetector });
+    return describePass({ last, seeds, plan, elapsedMs, forDetector });
   }
 
   #passed(run: Played, { blindSpots, ...words }: Pass): Told | Shown {
@@ -226,24 +226,34 @@ export class Search {
   }
 
   async #failed(found: Played): Promise<Shown> {
-    const { cut, shrinkMs } = this.#plan;
     this.#progress(`Seed ${found.seed} fails. Playing it again`);
     const second = await this.#again(found);
-    const shrinks = !cut && shrinkMs > 0 &&
-      (this.#context.engine.isRealTime || found.isSlow ||
-        second !== undefined &&
-          failureKind(second) === failureKind(found.result));
-    const { small, isCutShort } = shrinks && await this.#shrink(found) ||
-      { small: found, isCutShort: false };
+    const shrinks = this.#mayShrink(found, second);
+    const smallest = shrinks ? await this.#shrink(found) : undefined;
+    const { small = found, isCutShort = false } = smallest ?? {};
+
     const again = small === found ? second : await this.#again(small);
-    const allowsExperiments = this.#context.engine.isRealTime ||
-      again !== undefined && isSameRun(small.result, again);
-    const shown = allowsExperiments && await this.#findSwitch(small) || small;
-    const beyond = shrinks && await this.#beyondChallenge(small) ||
-      { remarks: this.#partitionsHint(small) };
+    const isRepeatable = again !== undefined && isSameRun(small.result, again);
+    const withSwitch = this.#context.engine.isRealTime || isRepeatable
+      ? await this.#findSwitch(small)
+      : undefined;
+    const shown = withSwitch ?? small;
+
+    const compared = shrinks ? await this.#beyondChallenge(small) : undefined;
+    const beyond = compared ?? { remarks: this.#partitionsHint(small) };
     const failure = { found, small, shown, isCutShort, again, beyond };
     const words = failureWords(failure, this.#seeds, this.#plan);
     return { verdict: found.result.outcome, run: shown, words };
+  }
+
+  /** @param second The result of playing the run again, if that was done. */
+  #mayShrink(found: Played, second: TestResult | undefined): boolean {
+    const { cut, shrinkMs } = this.#plan;
+    if (cut || shrinkMs <= 0) return false;
+    // These runs aren't played again.
+    if (this.#context.engine.isRealTime || found.isSlow) return true;
+    return second !== undefined &&
+      failureKind(second) === failureKind(found.result);
   }
 
   /** Plays a run a second time, unless it hangs, is slow, differs anyway, or the user has interrupted. */
@@ -286,7 +296,7 @@ export class Search {
     const { engine, signal } = this.#context;
     const { races = [], crash } = run.result;
     const hasLines = hasOnlyRaces(run.result) ||
-      races.length > 0 && crash?.stack?.length;
+      (races.length > 0 && crash?.stack?.length);
     if (!engine.findSwitch || hasLines) return undefined;
     this.#progress(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
@@ -297,9 +307,8 @@ export class Search {
   async #beyondChallenge(run: Played): Promise<Beyond | undefined> {
     const context = this.#context;
     const { challenge, drawsAllFaults } = this.#plan;
-    if (context.signal.aborted || !challenge && !drawsAllFaults) {
-      return undefined;
-    }
+    if (context.signal.aborted) return undefined;
+    if (!challenge && !drawsAllFaults) return undefined;
     const other = challenge ? "the challenge" : "runs with only partitions";
     this.#progress(`Seed ${run.seed} fails. Comparing it with ${other}`);
     const comparing = challenge

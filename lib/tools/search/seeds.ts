@@ -17,6 +17,8 @@ import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { joinCoverage } from "./blind_spots.ts";
 import { problemText } from "./short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
+import type { TestResult } from "../runner/result.ts";
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import { deferred } from "../../util/deferred.ts";
@@ -111,17 +113,12 @@ export class Seeds {
   ): Promise<Played | undefined> {
     const { firstSeed, seeds, maxMs, playsAll, step = 1 } = this.#plan;
     const untilMs = performance.now() + maxMs;
-    let found: Played | undefined;
-    let raced: Played | undefined;
-    let last: Played | undefined;
+    const notable = new NotableRuns({ playsAll });
     let next = firstSeed;
     let endSeed = firstSeed + seeds * step;
     const isWanted = (seed: number, hasStarted: boolean) =>
       !stop?.aborted && seed < endSeed &&
       (hasStarted || seed === firstSeed || performance.now() < untilMs);
-    // Among all seeds, a failure matters more than a missing verdict.
-    const rank = ({ result }: Played) =>
-      Number(playsAll && result.outcome === "unknown");
     const successes = this.#successes(width);
     const firstPlayed = deferred<void>();
     await Promise.all(Array.from({ length: width }, async (_, lane) => {
@@ -140,30 +137,20 @@ export class Seeds {
         );
         firstPlayed.resolve();
         if (played === undefined) return;
-        if (played.seed > (last?.seed ?? -Infinity)) last = played;
+        notable.add(played);
+        this.#add(played);
         const { result } = played;
-        this.#noteRaces(played);
-        if (result.outcome === "valid") this.passed++;
-        else this.failed.push(played.seed);
-        if (result.outcome === "valid") this.#count(played);
-        else if (hasOnlyRaces(result)) {
-          this.#count(played);
-          this.onlyRaced++;
-          if (played.seed < (raced?.seed ?? Infinity)) raced = played;
-        } else {
-          [found] = [played, found ?? played]
-            .sort((a, b) => rank(a) - rank(b) || a.seed - b.seed);
-          if (!playsAll || result.failure !== undefined) {
-            // In virtual time, lower seeds go on, so that every machine reports the same one.
-            endSeed = Math.min(endSeed, isRealTime ? firstSeed : seed);
-          }
+        const endsSearch = breaksCheck(result) &&
+          (!playsAll || result.failure !== undefined);
+        // In virtual time, lower seeds go on, so that every machine reports the same one.
+        if (endsSearch) {
+          endSeed = Math.min(endSeed, isRealTime ? firstSeed : seed);
         }
         onEnded();
       }
     }));
     this.failed.sort((a, b) => a - b);
-    if (found?.result.outcome === "unknown") return raced ?? found;
-    return found ?? raced ?? last;
+    return notable.choose();
   }
 
   /** Counts seeds as failed, after all have passed in an engine without a race detector. */
@@ -177,10 +164,18 @@ export class Seeds {
     this.failed.push(...raced);
   }
 
-  #noteRaces({ seed, result: { races = [] } }: Played): void {
-    for (const race of races) {
+  #add(played: Played): void {
+    const { seed, result } = played;
+    for (const race of result.races ?? []) {
       keepLowest(this.races, raceKey(race), { ...race, seed });
     }
+    if (result.outcome === "valid") this.passed++;
+    else this.failed.push(seed);
+    if (breaksCheck(result)) return;
+    if (result.outcome !== "valid") this.onlyRaced++;
+    this.#collectHints(played);
+    this.#count(played);
+    this.#noteGaps(played);
   }
 
   #successes(width: number): Successes {
@@ -202,8 +197,7 @@ export class Seeds {
   ): Promise<Played> {
     const played = await this.#playWhenServed(seed, isWanted);
     const { result, cut, demands } = played;
-    const isBroken = result.outcome !== "valid" && !hasOnlyRaces(result);
-    if (isBroken || !needsSuccesses(this.#plan)) return played;
+    if (breaksCheck(result) || !needsSuccesses(this.#plan)) return played;
     const mustSucceed = await successes.findHopeless(played);
     return mustSucceed === undefined ? played : this.#play(
       { seed, cut, demands: { ...demands, mustSucceed } },
@@ -216,7 +210,8 @@ export class Seeds {
     const { cut, demands, firstSeed } = this.#plan;
     const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
     const isFirst = seed === firstSeed;
-    if (cut || !isFirst && seed % EARLY_EVERY === 0) return play(cut ?? {});
+    const testsStart = !isFirst && seed % EARLY_EVERY === 0;
+    if (cut || testsStart) return play(cut ?? {});
     if (this.#waitMs) return play({ waitMs: this.#waitMs });
     const played = await play({});
     const { outcome, history } = played.result;
@@ -232,7 +227,9 @@ export class Seeds {
   }
 
   async #warmUp(): Promise<WarmUp | undefined> {
-    return this.warmUp = await (this.#warmingUp ??= this.#engine.warmUp?.());
+    this.#warmingUp ??= this.#engine.warmUp?.();
+    this.warmUp = await this.#warmingUp;
+    return this.warmUp;
   }
 
   async #play(trial: Trial, isWanted?: IsWanted): Promise<Played> {
@@ -247,25 +244,25 @@ export class Seeds {
     }
   }
 
-  #count({ seed, result, options, unconfirmed }: Played): void {
+  #collectHints({ seed, result, unconfirmed }: Played): void {
     if (unconfirmed) {
+      const problem = problemText(unconfirmed);
       const text =
-        `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
-          problemText(unconfirmed)
-        }`;
+        `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${problem}`;
       this.hints.set(`unconfirmed ${seed}`, { seed, text });
     }
-    this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
-    this.exercised.add(result);
     const strict = checkHints(result, ". That fails only with --strict");
     this.hasMistake ||= strict.length > 0;
     for (const note of [...strict, ...cautionsOf(result)]) {
       keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
-    const { history } = result;
-    const ok = history.filter(({ status }) => status === "ok").length;
-    this.requests.sent += history.length;
-    this.requests.ok += ok;
+  }
+
+  #count({ result, options }: Played): void {
+    this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
+    this.exercised.add(result);
+    this.requests.sent += result.history.length;
+    this.requests.ok += result.history.filter(isOk).length;
     this.errorReplies = joinErrorReplies([
       ...this.errorReplies,
       ...errorRepliesOf(result),
@@ -275,6 +272,10 @@ export class Seeds {
       ...replyCountsOf(result),
     ]);
     this.splits.add(splitOf(result, options));
+  }
+
+  /** Notes whether a seed had no final read, or no write. */
+  #noteGaps({ seed, result: { history }, options }: Played): void {
     // Without a challenge, the simulator makes this check itself, and returns no history.
     if (history.length === 0) return;
     const workload = WORKLOADS[options.workload]?.create(options);
@@ -282,9 +283,57 @@ export class Seeds {
     const isLowest = seed < (this.unread?.seed ?? Infinity);
     if (gap?.kind === "no-final-read" && isLowest) this.unread = { seed, gap };
     if (!needsSuccesses(this.#plan)) return;
-    const missing = workload?.missingEvidence?.(history);
-    if (ok === 0 || missing === "no-write") this.withoutWrites++;
+    // A gap in the final reads may hide that evidence is missing, too.
+    const missing = gap?.kind === "no-final-read"
+      ? workload?.missingEvidence?.(history)
+      : gap?.kind;
+    if (missing === "no-write" || !history.some(isOk)) this.withoutWrites++;
   }
+}
+
+/** Keeps the runs among which a search chooses the one to show. */
+class NotableRuns {
+  readonly #playsAll: boolean;
+  #broken: Played | undefined;
+  #raced: Played | undefined;
+  #last: Played | undefined;
+
+  constructor({ playsAll }: Pick<SeedPlan, "playsAll">) {
+    this.#playsAll = playsAll;
+  }
+
+  add(run: Played): void {
+    if (!this.#last || run.seed > this.#last.seed) this.#last = run;
+    if (breaksCheck(run.result)) {
+      if (!this.#broken || this.#compare(run, this.#broken) <= 0) {
+        this.#broken = run;
+      }
+    } else if (run.result.outcome !== "valid") {
+      if (!this.#raced || run.seed < this.#raced.seed) this.#raced = run;
+    }
+  }
+
+  choose(): Played | undefined {
+    const hasNoVerdict = this.#broken?.result.outcome === "unknown";
+    if (hasNoVerdict) return this.#raced ?? this.#broken;
+    return this.#broken ?? this.#raced ?? this.#last;
+  }
+
+  #compare(a: Played, b: Played): number {
+    // Among all seeds, a failure matters more than a missing verdict.
+    const rank = ({ result }: Played) =>
+      Number(this.#playsAll && result.outcome === "unknown");
+    return rank(a) - rank(b) || a.seed - b.seed;
+  }
+}
+
+/** Whether a run has not passed, for a reason other than a data race. */
+function breaksCheck(result: TestResult): boolean {
+  return result.outcome !== "valid" && !hasOnlyRaces(result);
+}
+
+function isOk({ status }: HistoryEntry): boolean {
+  return status === "ok";
 }
 
 /** A part of a run may have only reads, or only requests that must fail. */

@@ -4,6 +4,7 @@ import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
 import { problemWords } from "../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../runner/options.ts";
+import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import type { LogLine } from "../diagnosis/words/event_words.ts";
@@ -15,9 +16,7 @@ export interface ShortRun {
   options: TestOptions;
   result: TestResult;
   logs: readonly LogLine[];
-  /**
-   * Extra lines that the engine adds to the verdict, such as a playground link.
-   */
+  /** Extra lines that the engine adds to the verdict, such as a playground link. */
   notes?: readonly string[];
 }
 
@@ -39,10 +38,10 @@ export function isWorthShowing(result: TestResult): boolean {
 
 /** Returns a note if shrinking has changed the way in which the run fails. */
 export function changeLines(first: TestResult, small: TestResult): string[] {
-  return natureOf(first) === natureOf(small) ? [] : [
-    `Before shrinking, this seed failed in another way, which may be a second bug: ${
-      problemText(first)
-    }.`,
+  if (natureOf(first) === natureOf(small)) return [];
+  const problem = problemText(first);
+  return [
+    `Before shrinking, this seed failed in another way, which may be a second bug: ${problem}.`,
   ];
 }
 
@@ -67,27 +66,32 @@ export function differenceLines(
   second: TestResult,
 ): string[] {
   if (isSameRun(first, second)) return [];
-  const runs = [first.messages, second.messages] as const;
-  const index = firstDifference(first, second);
   const outcome = second.outcome === "valid"
     ? "passed"
     : `ended with "${problemText(second)}"`;
-  const messages = runs.map(({ [index]: message }, i) =>
-    `  ${["first run: ", "second run:"][i]} ${
-      message === undefined
-        ? "no further message"
-        : `${(message.sentUs / 1e6).toFixed(6)} s  ${
-          excerpt(message.line, 0, MAX_QUOTED_LINE_LENGTH)
-        }`
-    }`
-  );
-  return [
+  const lines = [
     `This run is not repeatable: a second run differed, and ${outcome}.`,
-    ...index < 0 || runs[1].length === 0
-      ? []
-      : [`Message ${index + 1} is the first that differs:`, ...messages],
-    `The node may depend on something that Gyre doesn't control, such as ${
-      first.causes ? "Date.now(), Math.random() or a global variable" : "a file"
-    }.`,
   ];
+  const index = firstDifference(first, second);
+  if (index >= 0 && second.messages.length > 0) {
+    lines.push(
+      `Message ${index + 1} is the first that differs:`,
+      `  first run:  ${quoteMessage(first.messages[index])}`,
+      `  second run: ${quoteMessage(second.messages[index])}`,
+    );
+  }
+  const isSimulated = first.causes !== undefined;
+  const example = isSimulated
+    ? "Date.now(), Math.random() or a global variable"
+    : "a file";
+  lines.push(
+    `The node may depend on something that Gyre doesn't control, such as ${example}.`,
+  );
+  return lines;
+}
+
+function quoteMessage(message: SentMessage | undefined): string {
+  if (message === undefined) return "no further message";
+  const seconds = (message.sentUs / 1e6).toFixed(6);
+  return `${seconds} s  ${excerpt(message.line, 0, MAX_QUOTED_LINE_LENGTH)}`;
 }

@@ -3,10 +3,13 @@
  * nothing, so fixed control seeds decide, however many seeds the user has asked for.
  */
 import { isServed } from "../../testing/checkers/final_errors.ts";
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import {
+  type HistoryEntry,
+  requestTypeOf,
+} from "../../testing/checkers/history.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { type IsWanted, type Played, unlessDropped } from "./engine.ts";
-import { typeOf } from "./programs/warm_up.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 
 /** The control ends after this many seeds, or this many requests of the type. */
 const CONTROL = { seeds: 40, requests: 300 };
@@ -38,19 +41,23 @@ export class Successes {
   async findHopeless(
     { result: { history }, options }: Played,
   ): Promise<string | undefined> {
-    const { optionalRequestTypes = [] } =
-      WORKLOADS[options.workload]?.create(options) ??
-        {};
+    const workload = WORKLOADS[options.workload]?.create(options);
+    const optionalRequestTypes = workload?.optionalRequestTypes ?? [];
     this.#note(history);
     // Refused types come first, because reads find no key if all writes are refused.
-    const served = new Set(history.filter(isServed).map(typeOf));
-    const refused = history.map(typeOf).filter((type) => !served.has(type));
+    const served = new Set(history.filter(isServed).map(requestTypeOf));
+    const refused = history.map(requestTypeOf).filter((type) =>
+      !served.has(type)
+    );
     for (const type of new Set([...refused, ...served])) {
       if (optionalRequestTypes.includes(type) || this.#succeeded.has(type)) {
         continue;
       }
-      const control = this.#controls.get(type) ?? this.#isHopeless(type);
-      this.#controls.set(type, control);
+      const control = getOrInsert(
+        this.#controls,
+        type,
+        () => this.#isHopeless(type),
+      );
       if (await control) return type;
     }
     return undefined;
@@ -73,7 +80,9 @@ export class Successes {
         isCutShort ||= result === undefined || result.failure !== undefined;
         const history = result?.history ?? [];
         this.#note(history);
-        sent.push(...history.filter((entry) => typeOf(entry) === type));
+        for (const entry of history) {
+          if (requestTypeOf(entry) === type) sent.push(entry);
+        }
       }
     }));
     const isRefused = !isCutShort && sent.length > 0 && !sent.some(isServed);
@@ -83,7 +92,7 @@ export class Successes {
 
   #note(history: readonly HistoryEntry[]): void {
     for (const entry of history) {
-      if (entry.status === "ok") this.#succeeded.add(typeOf(entry));
+      if (entry.status === "ok") this.#succeeded.add(requestTypeOf(entry));
     }
   }
 }

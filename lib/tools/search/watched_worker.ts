@@ -27,6 +27,11 @@ export class WorkerError extends Error {
   }
 }
 
+/** Whether an error says that a worker has made no progress. */
+export function isStall(error: unknown): boolean {
+  return error instanceof WorkerError && error.kind === "stalled";
+}
+
 /**
  * A worker that is terminated when it makes no progress. This is the only way to
  * notice and end an endless loop in a node's code.
@@ -57,7 +62,7 @@ export class WatchedWorker<Task> {
    * @throws {WorkerError} The task failed or stalled.
    */
   ask<T>(
-    ask: Task,
+    task: Task,
     hear: (answer: Answer) => void = () => {},
     stallSeconds: number = this.stallSeconds,
   ): Promise<T> {
@@ -95,7 +100,7 @@ export class WatchedWorker<Task> {
         wait();
         hear(data);
       };
-      worker.postMessage(ask);
+      worker.postMessage(task);
     });
   }
 

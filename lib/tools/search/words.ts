@@ -43,11 +43,10 @@ export function stepText(
   slow: RunProgress | undefined,
 ): string {
   const seconds = `${Math.floor(elapsedMs / 1000)} s`;
-  return slow
-    ? `${step} (${seconds}; seed ${slow.seed} is at ${
-      (slow.nowMs / 1000).toFixed(1)
-    } s, ${plural(slow.messages, "message")})`
-    : `${step} (${seconds})`;
+  if (!slow) return `${step} (${seconds})`;
+  const time = `${(slow.nowMs / 1000).toFixed(1)} s`;
+  const messages = plural(slow.messages, "message");
+  return `${step} (${seconds}; seed ${slow.seed} is at ${time}, ${messages})`;
 }
 
 export function noWriteText({ passed }: Seeds): string {
@@ -98,25 +97,25 @@ function failureRemarks(
   { found, small, isCutShort, again, beyond }: Failure,
   seeds: Seeds,
 ): string[] {
-  const { passed, onlyRaced } = seeds;
-  const { repeats } = small;
-  return [
-    ...hasOnlyRaces(small.result) && passed + onlyRaced > 1
-      ? [`No other check failed in ${passed + onlyRaced} seeds.`]
-      : [],
+  const lines: string[] = [];
+  const unbroken = seeds.passed + seeds.onlyRaced;
+  if (hasOnlyRaces(small.result) && unbroken > 1) {
+    lines.push(`No other check failed in ${unbroken} seeds.`);
+  }
+  lines.push(
     ...askedAgainLines(small, seeds),
     ...changeLines(found.result, small.result),
     ...beyond.remarks ?? [],
-    ...isCutShort
-      ? ["A smaller run may exist: --shrink-seconds allows more time."]
-      : [],
-    ...again ? differenceLines(small.result, again) : [],
-    ...repeats
-      ? [
-        `This run failed again in ${repeats.failed} of ${repeats.of} attempts.`,
-      ]
-      : [],
-  ];
+  );
+  if (isCutShort) {
+    lines.push("A smaller run may exist: --shrink-seconds allows more time.");
+  }
+  if (again) lines.push(...differenceLines(small.result, again));
+  if (small.repeats) {
+    const { failed, of } = small.repeats;
+    lines.push(`This run failed again in ${failed} of ${of} attempts.`);
+  }
+  return lines;
 }
 
 /** Rules out a slow election as the reason why no request of a type has succeeded. */
@@ -127,7 +126,7 @@ function askedAgainLines(
   const { periodMs = 0, succeeded = [] } = seeds.warmUp ?? {};
   const seconds = Math.round(periodMs / 1000);
   const isRefused = problemsOf(result)[0]?.kind === "none-succeeded" &&
-    !succeeded.includes(mustSucceed!);
+    !succeeded.some((type) => type === mustSucceed);
   return isRefused && seconds > 0
     ? [
       `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
@@ -152,7 +151,6 @@ function ofTotal({ seeds, maxMs }: SearchPlan): string {
 export function realTimeLine(
   commandWith: (flags: Record<string, string | undefined>) => string,
 ): string {
-  return `To search in real time: ${
-    commandWith({ date: undefined, "real-time": "" })
-  }`;
+  const command = commandWith({ date: undefined, "real-time": "" });
+  return `To search in real time: ${command}`;
 }

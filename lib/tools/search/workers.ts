@@ -5,14 +5,18 @@ import { WatchedWorker } from "./watched_worker.ts";
 /** A use of one worker. `core` is the worker's number, from 0. */
 type Job<Task, T> = (worker: WatchedWorker<Task>, core: number) => Promise<T>;
 
+interface Slot<Task> {
+  worker: WatchedWorker<Task>;
+  core: number;
+}
+
 /** The workers. Each starts with its first task. */
 export class Workers<Task> {
   /** The number of jobs that run at once. Further ones wait. */
   readonly size: number = usableCores();
-  readonly #workers: WatchedWorker<Task>[];
-  /** The numbers of the idle workers. */
-  readonly #idle: number[];
-  readonly #waiting: ((core: number) => void)[] = [];
+  readonly #all: Slot<Task>[];
+  readonly #idle: Slot<Task>[];
+  readonly #waiting: ((slot: Slot<Task>) => void)[] = [];
   /** The functions that reject the jobs in progress. */
   readonly #rejects = new Set<(error: Error) => void>();
 
@@ -21,11 +25,10 @@ export class Workers<Task> {
    * @param stallSeconds The time without progress after which a task is stopped, in s.
    */
   constructor(module: string, stallSeconds: number) {
-    this.#workers = Array.from(
-      { length: this.size },
-      () => new WatchedWorker(module, stallSeconds),
-    );
-    this.#idle = [...this.#workers.keys()].reverse();
+    this.#all = Array.from({ length: this.size }, (_, core) => (
+      { worker: new WatchedWorker(module, stallSeconds), core }
+    ));
+    this.#idle = [...this.#all].reverse();
   }
 
   /** Runs a job as soon as a worker is idle. */
@@ -38,14 +41,14 @@ export class Workers<Task> {
   }
 
   async #use<T>(job: Job<Task, T>): Promise<T> {
-    const core = this.#idle.pop() ??
-      await new Promise<number>((resolve) => this.#waiting.push(resolve));
+    const slot = this.#idle.pop() ??
+      await new Promise<Slot<Task>>((resolve) => this.#waiting.push(resolve));
     try {
-      return await job(this.#workers[core]!, core);
+      return await job(slot.worker, slot.core);
     } finally {
       const next = this.#waiting.shift();
-      if (next) next(core);
-      else this.#idle.push(core);
+      if (next) next(slot);
+      else this.#idle.push(slot);
     }
   }
 
@@ -53,6 +56,6 @@ export class Workers<Task> {
   end(): void {
     for (const reject of this.#rejects) reject(new Error("interrupted"));
     this.#waiting.length = 0;
-    for (const worker of this.#workers) worker.end();
+    for (const { worker } of this.#all) worker.end();
   }
 }

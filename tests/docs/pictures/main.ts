@@ -4,6 +4,7 @@ import {
   type DiagramOptions,
   type Fault,
   partitionDrops,
+  Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
 import type { ReplicaOptions } from "../../../lib/protocols/raft/replica.ts";
@@ -11,7 +12,7 @@ import { oneOf } from "../../../lib/util/usage.ts";
 import { readTask } from "../../../scripts/options.ts";
 import { describe, KINDS, roles } from "./raft.ts";
 import { createReplicaSetUp } from "../../../lib/testing/sim/scenarios/replicas.ts";
-import { plan, runPlanned } from "../../../lib/tools/search/nodes/plan.ts";
+import { plan } from "../../../lib/tools/search/nodes/plan.ts";
 
 /** A run to draw. */
 interface Run {
@@ -122,11 +123,10 @@ async function play(
     faults,
     ...raft && raftOptions(workload, raft, trace),
   };
-  const { outcome, history } = await runPlanned(
-    { ...planned, options },
-    choices,
-    { onTrace: (line) => trace.push(line) },
-  );
+  const { outcome, history } = await new Simulation({
+    ...options,
+    onTrace: (line) => trace.push(line),
+  }).run();
   if (outcome !== "pass") throw new Error(`${name}: ${outcome}`);
   const { fromMs = 0, toMs = UNTIL_MS } = drawn ?? {};
   const clients = history.filter(({ invokedAt }) =>

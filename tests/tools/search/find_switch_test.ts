@@ -1,14 +1,11 @@
 /** The limits of the experiments. `threads.system.ts` and `python_races.system.ts` have real programs. */
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import type { Played } from "../../../lib/tools/search/engine.ts";
 import type { ScriptedRun } from "../../../lib/tools/search/programs/draw_run.ts";
-import {
-  Experiments,
-  NoSwitch,
-} from "../../../lib/tools/search/programs/experiments.ts";
+import { Experiments } from "../../../lib/tools/search/programs/experiments.ts";
 import { findSwitch } from "../../../lib/tools/search/programs/find_switch.ts";
 
-function findWithoutTime(result: object): Promise<Played> {
+function findWithoutTime(result: object) {
   const failing = { result, notes: ["An earlier note."] } as unknown as Played;
   const play = () => Promise.reject(new Error("no run may start"));
   const budget = { width: 3, maxMs: -1 };
@@ -17,7 +14,7 @@ function findWithoutTime(result: object): Promise<Played> {
 }
 
 Deno.test("experiments that run out of time say so, and name no switch", async () => {
-  const { notes, result } = await findWithoutTime({ hasPauses: true });
+  const { notes, result } = (await findWithoutTime({ hasPauses: true }))!;
   assertEquals(notes, [
     "An earlier note.",
     "Gyre ran out of time while it tested whether the failure needs a thread switch.",
@@ -27,5 +24,5 @@ Deno.test("experiments that run out of time say so, and name no switch", async (
 
 Deno.test("a program with one thread gets no experiments", async () => {
   const coverage = [{ machine: "traced", hasThreads: false }];
-  await assertRejects(() => findWithoutTime({ coverage }), NoSwitch);
+  assertEquals(await findWithoutTime({ coverage }), undefined);
 });

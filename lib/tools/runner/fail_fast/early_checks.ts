@@ -5,7 +5,7 @@ import type { TestTime } from "../../process/machine.ts";
 import { isCertainFailure } from "../conclusion.ts";
 import type { Rejection } from "../network.ts";
 import type { TestOptions } from "../options.ts";
-import { alwaysMalformed } from "./malformed.ts";
+import { findAlwaysMalformed } from "./malformed.ts";
 import { type Checker, inOtherThread } from "./other_thread.ts";
 
 /** The shortest time between two checks, in ms. */
@@ -33,7 +33,7 @@ export interface EarlyChecks {
  * Returns `undefined` if a test can't fail early. Call this before the set-up,
  * because the start of a thread would delay the first requests.
  */
-export function earlyChecks(
+export function createEarlyChecks(
   options: TestOptions,
   test: RunningTest,
 ): EarlyChecks | undefined {
@@ -41,7 +41,8 @@ export function earlyChecks(
   const checker = chooseChecker(options, test);
   if (!checker && !options.stopsIfMalformed) return undefined;
   const isHopeless = () =>
-    options.stopsIfMalformed && alwaysMalformed(workload, history, rejections);
+    options.stopsIfMalformed &&
+    findAlwaysMalformed(workload, history, rejections);
   const mayStop = () => checker?.hasProof() || isHopeless();
   return {
     async untilCertain() {

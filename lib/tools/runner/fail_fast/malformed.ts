@@ -16,7 +16,7 @@ const ENOUGH = { replies: 20, ms: 1000 };
  * Finds a type of request with many malformed replies and no success. The finding
  * gives no verdict, because one later success would satisfy Maelstrom.
  */
-export function alwaysMalformed(
+export function findAlwaysMalformed(
   { optionalRequestTypes = [] }: TestWorkload,
   history: readonly HistoryEntry[],
   rejections: readonly Rejection[],

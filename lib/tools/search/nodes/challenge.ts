@@ -12,7 +12,7 @@ import {
   Random,
   type SimulationOptions,
 } from "../../../testing/sim/mod.ts";
-import { SCENARIOS } from "../../../testing/sim/scenarios/scenarios.ts";
+import { scenarioNamed } from "./scenario_named.ts";
 import { type Demands, judgedFindings } from "../judge.ts";
 
 /** The options of a challenge, after the user's changes. */
@@ -35,7 +35,11 @@ export function challengeOptions(
   seed: number,
   added: readonly FaultKind[],
   demands: Demands,
-): Omit<SimulationOptions, "setUp"> & { faults: FaultKind[] } {
+): Omit<SimulationOptions, "setUp"> & {
+  nodes: number;
+  operations: number;
+  faults: FaultKind[];
+} {
   const random = new Random(seed, "challenge");
   const own = test.nemesis.map((kind) => kind === "kill" ? "crash" : kind);
   const kinds = [...new Set([...own, ...added])];
@@ -57,14 +61,14 @@ export function challengeOptions(
     network: { latency: test.latency.meanMs > 0 ? test.latency : jitter },
     topology: test.topology,
     faults: kinds.filter(() => random.chance(FAULT_CHANCE)),
-    workload: workloadOf(checked, demands),
+    workload: withMaelstromChecks(checked, demands),
   };
 }
 
 /** Returns the simulator's requests with Maelstrom's checks. Maelstrom probes no node. */
-function workloadOf(test: TestOptions, demands: Demands): Workload {
-  const { probe: _, checkStored: __, final, ...requests } =
-    SCENARIOS[test.workload]!.workload;
+function withMaelstromChecks(test: TestOptions, demands: Demands): Workload {
+  const { probe: _probe, checkStored: _checkStored, final, ...requests } =
+    scenarioNamed(test.workload).workload;
   const hasFinal = createWorkload(test.workload, test).final !== undefined;
   const check = (history: readonly HistoryEntry[]): Finding[] => {
     const workload = createWorkload(test.workload, test);
@@ -72,10 +76,6 @@ function workloadOf(test: TestOptions, demands: Demands): Workload {
     const hints = demands.strict ? findHints(workload, history) : [];
     return judgedFindings({ history, findings, hints }, demands);
   };
-  return {
-    ...requests,
-    ...hasFinal && final && { final },
-    repeatsFinal: true,
-    check,
-  };
+  const workload = { ...requests, repeatsFinal: true, check };
+  return hasFinal && final ? { ...workload, final } : workload;
 }

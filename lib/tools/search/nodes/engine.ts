@@ -20,10 +20,10 @@ import {
   type Statistics,
   type Trial,
 } from "../engine.ts";
-import type { WatchedWorker, WorkerError } from "../watched_worker.ts";
+import { isStall, type WatchedWorker, WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
-import { urlOf, usageText } from "./load.ts";
-import type { Choices } from "./plan.ts";
+import { toModuleUrl, usageText } from "./load.ts";
+import { type Choices, CUSTOM } from "./plan.ts";
 import { Tables } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
 import { EMPTY_RESULT } from "./test_result.ts";
@@ -63,35 +63,47 @@ export class NodeEngine implements Engine {
   }
 
   async play(trial: Trial, isWanted: IsWanted = () => true): Promise<Played> {
-    const { isSingle, logLevel, test } = this.#settings;
+    const { isSingle, logLevel } = this.#settings;
     const choices = this.#choicesOf(trial);
     const isFirst = isSingle && this.#tables.isEmpty;
-    const task = { task: "run", choices, inFull: isFirst } as const;
+    const task: Task = {
+      task: "run",
+      choices,
+      inFull: isFirst,
+      logLevel: isFirst ? logLevel : undefined,
+    };
     const ran = await this.#useWhile(
       isWanted,
       (worker) =>
-        worker.ask<Ran>({ ...task, logLevel: isFirst ? logLevel : undefined })
-          .catch((error: WorkerError) => follow(worker, choices, error)),
+        worker.ask<Ran>(task).catch((error) =>
+          describeHang(worker, choices, error)
+        ),
     );
-    const { cut, demands } = trial;
-    const { seed } = typeof ran === "string" ? trial : ran; // a link has its own
-    const optionsOf = (length: number, workload: string): TestOptions => {
-      const nodeIds = Array.from({ length }, (_, i) => `n${i}`);
-      const bin = choices.node ? pathOf(urlOf(choices.node)) : "";
-      return { ...test, bin, seed, workload, nodeIds };
-    };
-    if (typeof ran === "string") {
-      this.#tables.addHanging();
-      const result = { ...EMPTY_RESULT, failure: ran };
-      const options = optionsOf(0, choices.workload ?? "custom");
-      return { seed, cut, demands, result, logs: [], options, hangs: true };
-    }
-    const { result, logs, notes, nodes, clientsPerNode, counted, trace } = ran;
+    if (typeof ran === "string") return this.#hangingRun(trial, ran);
+
+    // A link has its own seed, which replaces that of the trial.
+    const { seed, result, logs, notes, nodes, clientsPerNode, counted } = ran;
     this.#tables.add(counted);
-    if (isFirst) this.#write(trace);
-    const options = optionsOf(nodes, counted.workload);
+    if (isFirst) this.#write(ran.trace);
+    const options = this.#testOptions(seed, counted.workload, nodes);
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
+    const { cut, demands } = trial;
     return { seed, cut, demands, result, logs, options, notes };
+  }
+
+  #hangingRun({ seed, cut, demands }: Trial, failure: string): Played {
+    this.#tables.addHanging();
+    const { workload = CUSTOM } = this.#settings.choices;
+    const result = { ...EMPTY_RESULT, failure };
+    const options = this.#testOptions(seed, workload, 0);
+    return { seed, cut, demands, result, logs: [], options, hangs: true };
+  }
+
+  #testOptions(seed: number, workload: string, nodeCount: number): TestOptions {
+    const { test, choices: { node } } = this.#settings;
+    const nodeIds = Array.from({ length: nodeCount }, (_, i) => `n${i}`);
+    const bin = node ? pathOf(toModuleUrl(node)) : "";
+    return { ...test, bin, seed, workload, nodeIds };
   }
 
   async shrink(
@@ -104,9 +116,9 @@ export class NodeEngine implements Engine {
         { task: "shrink", choices, maxMs, cause },
         (answer) => "left" in answer && onAttempt(answer.left),
       )
-    ).catch((error: WorkerError): Shrank => {
+    ).catch((error): Shrank => {
       // A smaller run that stalls is no reason to lose the failure.
-      if (error.kind !== "stalled") throw error;
+      if (!isStall(error)) throw error;
       return { cut: undefined, isCutShort: false };
     });
     const small = cut && await this.play({ ...found, cut });
@@ -131,16 +143,20 @@ export class NodeEngine implements Engine {
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {
     const { nodes, requests, faults } = cut;
-    const { replay, challenge: { clientsPerNode } = {} } =
-      this.#settings.choices;
-    return {
-      ...replay !== undefined && { seed: undefined },
-      ...clientsPerNode && { concurrency: `${clientsPerNode}n` },
-      ...nodes && { "node-count": undefined, nodes: String(nodes.length) },
-      "only-nodes": undefined,
-      "only-faults": faults && rangesText(faults),
-      "only-ops": requests && rangesText(requests),
-    };
+    const { replay, challenge } = this.#settings.choices;
+    const flags: Record<string, string | undefined> = {};
+    if (replay !== undefined) flags["seed"] = undefined;
+    if (challenge?.clientsPerNode) {
+      flags["concurrency"] = `${challenge.clientsPerNode}n`;
+    }
+    if (nodes) {
+      flags["node-count"] = undefined;
+      flags["nodes"] = String(nodes.length);
+    }
+    flags["only-nodes"] = undefined;
+    flags["only-faults"] = faults && rangesText(faults);
+    flags["only-ops"] = requests && rangesText(requests);
+    return flags;
   }
 
   withinChallenge(): Engine {
@@ -162,8 +178,12 @@ export class NodeEngine implements Engine {
     const tables = this.#tables;
     const missing = countsRareEvents ? tables.missing() : [];
     const lines = isSingle
-      ? tables.ofOne(countsRareEvents)
-      : tables.ofMany(countsRareEvents, seconds, choices.twice ?? false);
+      ? tables.describeOnlySeed({ countsRareEvents })
+      : tables.describeSeeds({
+        countsRareEvents,
+        seconds,
+        twice: choices.twice,
+      });
     return {
       lines: [...this.#pages, ...lines, ...missing],
       passes: missing.length === 0,
@@ -221,11 +241,12 @@ export class NodeEngine implements Engine {
 }
 
 /** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */
-async function follow(
+async function describeHang(
   worker: WatchedWorker<Task>,
   choices: Choices,
-  error: WorkerError,
+  error: unknown,
 ): Promise<string> {
+  if (!(error instanceof WorkerError)) throw error;
   if (error.kind === "forbidden") error.message = `the node ${error.message}`;
   if (error.kind !== "stalled") throw error;
   let last = "none: no node had started";
@@ -236,8 +257,8 @@ async function follow(
     }, seconds);
     last =
       "unknown, as it did not hang again. Two runs of the seed differ: see --twice";
-  } catch (error) {
-    if ((error as WorkerError).kind !== "stalled") throw error;
+  } catch (secondError) {
+    if (!isStall(secondError)) throw secondError;
   }
   return `${error.message}. Last step: ${last}`;
 }

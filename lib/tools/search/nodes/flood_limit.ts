@@ -9,7 +9,11 @@ export const FLOOD = "flood";
 /** Each node may take this many steps in a simulated second, and more for each request and peer. */
 const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
 
-/** @param share The part of the usual limit that applies. */
+/**
+ * Adds a check that ends a simulation at a flood, or at an endless loop of retries.
+ *
+ * @param share The part of the usual limit that applies.
+ */
 export function withFloodLimit(
   options: SimulationOptions,
   share = 1,
@@ -21,21 +25,22 @@ export function withFloodLimit(
       (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),
   );
   const limit = (): Check => {
-    let [steps, sinceMs] = [0, 0];
+    let steps = 0;
+    let sinceMs = 0;
     return {
       name: FLOOD,
       check(_, nowMs) {
         if (retries?.endless) return endlessText(retries.endless);
-        if (nowMs >= sinceMs + 1000) [steps, sinceMs] = [0, nowMs];
+        if (nowMs >= sinceMs + 1000) {
+          steps = 0;
+          sinceMs = nowMs;
+        }
         return ++steps > maxSteps
           ? `the nodes handled more than ${maxSteps} messages and timers within a second, too many to simulate`
           : undefined;
       },
     };
   };
-  return {
-    ...options,
-    checks:
-      () => [...typeof checks === "function" ? checks() : checks, limit()],
-  };
+  const ownChecks = typeof checks === "function" ? checks : () => checks;
+  return { ...options, checks: () => [...ownChecks(), limit()] };
 }

@@ -9,7 +9,7 @@ import type {
 } from "../../../core/node/options.ts";
 import type { Handler, SendBody } from "../../../core/node/handler.ts";
 import type { Body } from "../../../core/rpc/message.ts";
-import { ownCalls } from "./load.ts";
+import { ownCalls } from "./own_frames.ts";
 
 /** The number of messages and delayed functions between two reports. */
 const BEAT = 1000;
@@ -21,12 +21,8 @@ class QuietNode extends Node {
   }
 }
 
-/**
- * Creates a class of nodes that report regularly that they make progress.
- *
- * @param alive Called for each report.
- */
-export function beating(
+/** Creates a class of nodes that call `alive` regularly while they make progress. */
+export function createBeatingClass(
   alive: () => void,
 ): new (options?: NodeOptions) => AnyNode {
   let beats = 0;
@@ -49,10 +45,10 @@ export function beating(
  * Creates a class of nodes that describe each step before they start it, with the
  * request that caused it.
  *
- * @param begins Called with each description.
+ * @param onStep Called with each description.
  */
-export function followed(
-  begins: (what: string) => void,
+export function createFollowedClass(
+  onStep: (description: string) => void,
 ): new (options?: NodeOptions) => AnyNode {
   /** The message that caused the current step. */
   const origin = new AsyncLocalStorage<string>();
@@ -62,18 +58,17 @@ export function followed(
     /** The description of its latest input. */
     #step = "";
 
-    #begins(what: string, from: string | undefined): void {
-      const of = from === undefined ? "" : `, for the request ${from}`;
-      begins(
-        `at ${this.now()} ms, ${idOf(this) ?? "a node"} was ${what}${of}`,
-      );
+    #announce(step: string, cause?: string): void {
+      const node = idOf(this) ?? "a node";
+      const request = cause === undefined ? "" : `, for the request ${cause}`;
+      onStep(`at ${this.now()} ms, ${node} was ${step}${request}`);
     }
 
     override receive(line: string, readableAt?: number): void {
       const id = Number(/"in_reply_to":(\d+)/.exec(line)?.[1]);
       const from = this.#origins.get(id);
       this.#step = `handling ${line}`;
-      this.#begins(this.#step, from);
+      this.#announce(this.#step, from);
       origin.run(from ?? line, () => super.receive(line, readableAt));
     }
 
@@ -84,7 +79,7 @@ export function followed(
     ): void {
       const place = placeText();
       super.on<B>(type, (request, limits) => {
-        this.#begins(`${this.#step}, in the handler${place}`, undefined);
+        this.#announce(`${this.#step}, in the handler${place}`);
         return handler(request, limits);
       }, options);
     }
@@ -98,7 +93,7 @@ export function followed(
     override every(ms: number, fn: () => unknown): () => void {
       const place = placeText();
       return super.every(ms, () => {
-        this.#begins(`running a task of every ${ms} ms${place}`, undefined);
+        this.#announce(`running a task of every ${ms} ms${place}`);
         return fn();
       });
     }
@@ -107,7 +102,10 @@ export function followed(
       const from = origin.getStore();
       const place = placeText();
       return super.after(ms, () => {
-        this.#begins(`running a task scheduled ${ms} ms before${place}`, from);
+        this.#announce(
+          `running a task scheduled ${ms} ms before${place}`,
+          from,
+        );
         return fn();
       });
     }

@@ -1,12 +1,12 @@
 /** Loads a user's module for `--node`. */
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { stripVTControlCharacters } from "node:util";
-import { isOwnFile, pathOf } from "../../languages/shared/own_files.ts";
-import type { Place } from "../../languages/shared/place.ts";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
 import { currentProcess } from "../../../core/stdio/current_process.ts";
 import { OptionError } from "../../../util/option_error.ts";
+
+/** Matches the scheme of a URL. A single letter would be a drive on Windows. */
+const SCHEME = /^[a-z]{2,}:/;
 
 /** The exports of a node's module. */
 export interface NodeModule {
@@ -18,8 +18,8 @@ export interface NodeModule {
 }
 
 /** Returns the URL for the value of `--node`, which is a path or a URL. */
-export function urlOf(node: string): string {
-  return /^[a-z]{2,}:/.test(node) ? node : pathToFileURL(node).href;
+export function toModuleUrl(node: string): string {
+  return SCHEME.test(node) ? node : pathToFileURL(node).href;
 }
 
 /**
@@ -63,62 +63,6 @@ export async function forbidProcess(
     readable: { get: reads },
   });
 }
-
-/** Formats an error. Its stack contains only the frames in the user's modules. */
-export function errorText(error: unknown): string {
-  const { stack } = error as { stack?: unknown };
-  if (typeof stack !== "string") return String(error);
-  const text = stack.split("\n").filter((line) => !FRAME.test(line));
-  const shown = [...text, ...framesOf(stack)].join("\n");
-  return stripVTControlCharacters(shown).replace(UNPARSED, "SyntaxError: ")
-    .replace(NO_NAME, "");
-}
-
-/** Returns the frames of a stack that are in the user's modules. */
-export function framesOf(stack: string): string[] {
-  return stack.split("\n").filter((line) =>
-    FRAME.test(line) && placeAt(line).length > 0
-  ).map(inOriginal);
-}
-
-/** Returns the place in a frame of a stack, if that is in the user's modules. */
-export function placeAt(frame: string): Place[] {
-  const [, url, line] = PLACE.exec(inOriginal(frame)) ?? [];
-  return url && isOwnFile(url) ? [{ file: pathOf(url), line: +line! }] : [];
-}
-
-/** Replaces the URL of a translated module. Its path has no colon after a drive's letter. */
-function inOriginal(frame: string): string {
-  return frame.replace(
-    IN_COPY,
-    (_, path: string) =>
-      `file://${
-        process.platform === "win32" ? path.replace(/^\/\w/, "$&:") : path
-      }`,
-  );
-}
-
-/** Returns the user's present calls, innermost first. */
-export function ownCalls(): Place[] {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_CALLS;
-  const { stack } = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  return String(stack).split("\n").flatMap(placeAt);
-}
-
-/** The start of syntax errors in Deno before 2.9. */
-const UNPARSED = /^TypeError: The module's source code could not be parsed: /;
-/** Error names that help nobody. Deno throws a TypeError if it can't load a module. */
-const NO_NAME =
-  /^Error: |^TypeError: (?=SyntaxError: |Module not found|Import )/;
-/** The prefix of the temporary directory with translated modules. */
-export const COPIES = "gyre-sim-";
-/** Matches the URL of a translated module, which ends with the path of the original. */
-const IN_COPY = RegExp(`file://.*?/${COPIES}\\w+(/.+)\\.mjs(?=:\\d)`);
-const FRAME = /^\s+at /;
-const PLACE = /(file:\/\/.+?):(\d+):\d+\)?$/;
-const MAX_CALLS = 40;
 
 /** The flags of options that only the library can check, because they depend on the seed or the trace. */
 const FLAGS: Readonly<Record<string, string>> = {

@@ -7,7 +7,8 @@ import {
   type Report,
   type Stack,
 } from "../../languages/shared/observer.ts";
-import { ownCalls } from "./load.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { ownCalls } from "./own_frames.ts";
 
 export class SimulationObserver implements Watcher<Stack> {
   startedBy: Stack | undefined;
@@ -38,12 +39,11 @@ export class SimulationObserver implements Watcher<Stack> {
   sent(): void {
     const stack = ownCalls().concat(this.startedBy ?? []);
     const key = JSON.stringify(stack);
-    if (!this.#indices.has(key)) {
-      this.#indices.set(key, this.#stacks.push(stack) - 1);
-    }
-    this.#senders.push(this.#indices.get(key)!);
+    const addStack = () => this.#stacks.push(stack) - 1;
+    this.#senders.push(getOrInsert(this.#indices, key, addStack));
   }
 
+  /** Presents a simulation as a run of observed processes. */
   runOf(simulated: TestResult, nodes: number): ObservedRun {
     const processes = Array.from({ length: nodes }, (_, i) => {
       const node = `n${i}`;
@@ -52,19 +52,23 @@ export class SimulationObserver implements Watcher<Stack> {
     const printed: ObservedRun["printed"][number][] = [];
     const messages = simulated.messages.map((message) => {
       const process = processes.find(({ node }) => node === message.src);
-      const count = process && printed.push({ process, text: message.line });
-      return count ? { ...message, printed: count - 1 } : message;
+      if (!process) return message;
+      printed.push({ process, text: message.line });
+      return { ...message, printed: printed.length - 1 };
     });
     return { result: { ...simulated, messages }, processes, printed };
   }
 
   #reportOf(node: string, { messages }: TestResult): Report {
+    const writes = this.#senders.flatMap((stack, m) => {
+      const message = messages[m];
+      if (message?.src !== node) return [];
+      return [[stack, `${message.line}\n`] as const];
+    });
     return {
       runtime: "JavaScript",
       stacks: this.#stacks,
-      writes: messages.flatMap(({ src, line }, m) =>
-        src === node ? [[this.#senders[m]!, `${line}\n`] as const] : []
-      ),
+      writes,
       handlers: [...this.#handlers],
     };
   }

@@ -10,7 +10,6 @@ import {
   Random,
   Simulation,
   type SimulationOptions,
-  type SimulationResult,
   TOPOLOGY_SHAPES,
   type TopologyShape,
 } from "../../../testing/sim/mod.ts";
@@ -28,12 +27,16 @@ import {
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
-import { load, type NodeModule, urlOf } from "./load.ts";
+import { load, type NodeModule, toModuleUrl } from "./load.ts";
+import { scenarioNamed } from "./scenario_named.ts";
 
-/** The maximum length of a message in bytes, by workload. The default is 1,024. It is no field of a scenario, which users spread into a simulation's options. */
+/** The maximum length of a message in bytes, unless its workload has longer ones. */
+const USUAL_MESSAGE_BYTES = 1024;
+/** The longer maximums, by workload. They aren't fields of the scenarios, because users spread those into a simulation's options. */
 const LONG_MESSAGES: Readonly<Record<string, number>> = {
   "g-set": 16_384,
   broadcast: 16_384,
@@ -49,6 +52,21 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
 /** The fault that lowers `maxPending`. Only Gyre's own nodes get it without being asked. */
 export const LOW_LIMIT = "max-pending";
 const LOW_MAX_PENDING = 10;
+
+/** The probabilities of a seed's choices. */
+const CHANCES = {
+  crowded: 0.02,
+  /** This applies to each kind of fault. */
+  fault: 0.4,
+  bytes: 0.25,
+  bytesIfCrowded: 0.6,
+  sevenNodes: 0.1,
+  manyOperations: 0.1,
+  rareReaps: 0.2,
+  exactDeadlines: 0.5,
+  lowLimit: 0.2,
+};
+const CROWDED_CLIENTS = 200;
 
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
@@ -80,7 +98,7 @@ export interface Choices {
 }
 
 /** The name of a workload that the node's module defines. */
-const CUSTOM = "custom";
+export const CUSTOM = "custom";
 
 /** A planned simulation. */
 export interface Planned {
@@ -101,13 +119,13 @@ interface NamedScenario extends Pick<Scenario, "faults" | "checks"> {
  *
  * @throws {Error} The module exports no workload, or one that doesn't exist.
  */
-function scenarioOf(
+function chooseScenario(
   { seed, workload: named }: Choices,
   node: NodeModule | undefined,
   drawn: string,
 ): NamedScenario {
   const builtIn = (name: string) => {
-    const { workload, ...scenario } = SCENARIOS[name]!;
+    const { workload, ...scenario } = scenarioNamed(name);
     return { ...scenario, name, workload: withFewerKinds(workload, seed) };
   };
   if (named !== undefined || node === undefined) return builtIn(named ?? drawn);
@@ -126,7 +144,7 @@ function scenarioOf(
   try {
     new Simulation({ seed: 0, setUp, workload });
   } catch (error) {
-    throw new Error(`Invalid 'workload' export: ${(error as Error).message}`);
+    throw new Error(`Invalid 'workload' export: ${errorMessage(error)}`);
   }
   // A user's workload may have state, so it must not generate operations that are then left out.
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
@@ -154,18 +172,22 @@ export async function plan(choices: Choices): Promise<Planned> {
   if (choices.replay !== undefined) return await replayed(choices.replay);
   const node = choices.node === undefined
     ? undefined
-    : await load(choices.nodeUrl ?? urlOf(choices.node));
-  return choices.challenge
-    ? planChallenge(choices, node!)
-    : planScenario(choices, node);
+    : await load(choices.nodeUrl ?? toModuleUrl(choices.node));
+  if (!choices.challenge) return planScenario(choices, node);
+  if (!node) throw new Error("A challenge needs the module of a node");
+  return planChallenge(choices, choices.challenge, node);
 }
 
 function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   const { seed, needs } = choices;
   const random = new Random(seed, "scenario");
   const chosen = random.pick(Object.keys(SCENARIOS));
-  const isCrowded = random.chance(0.02);
-  const scenario = scenarioOf(choices, node, isCrowded ? "callbacks" : chosen);
+  const isCrowded = random.chance(CHANCES.crowded);
+  const scenario = chooseScenario(
+    choices,
+    node,
+    isCrowded ? "callbacks" : chosen,
+  );
   const workload = scenario.name;
   const isReplicated = RAFT_WORKLOADS.has(workload);
   const outline = { random, workload, isCrowded };
@@ -180,10 +202,12 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   // Users' nodes may not detect duplicate requests.
   const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
   const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
-    kinds.filter((kind) => random.chance(0.4) || isCrowded && kind === "busy");
+    drawFaultKinds(outline, kinds);
   const bytes = drawByteLimits(outline);
   // With seven nodes, a seed with bytes would take as long as thirty others.
-  const asBytes = random.chance(isCrowded ? 0.6 : 0.25) && nodes < 7;
+  const asBytes =
+    random.chance(isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes) &&
+    nodes < 7;
   const topology = random.pick(TOPOLOGY_SHAPES);
 
   const linked = {
@@ -192,7 +216,7 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
     network: { latency },
   };
   const { setUp, crashes } = node ??
-    (isReplicated ? seededReplicas(workload, linked) : SCENARIOS[workload]!);
+    (isReplicated ? seededReplicas(workload, linked) : scenarioNamed(workload));
   return {
     workload,
     faults,
@@ -201,10 +225,11 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
       setUp,
       workload: scenario.workload,
       nodes: choices.nodes ?? Math.max(nodes, needs ?? 1),
-      ...needs === undefined ? {} : { needs },
+      // The order of the fields is part of a link.
+      ...(needs === undefined ? {} : { needs }),
       burst,
-      ...isCrowded ? { clients: 200 } : {},
-      bytes: choices.bytes ?? asBytes ? bytes : undefined,
+      ...(isCrowded ? { clients: CROWDED_CLIENTS } : {}),
+      bytes: (choices.bytes ?? asBytes) ? bytes : undefined,
       faults,
       crashes,
       checks: scenario.checks,
@@ -216,16 +241,29 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   };
 }
 
-function drawSize({ random, workload, isCrowded }: Outline, seed: number) {
+function drawFaultKinds(
+  { random, isCrowded }: Outline,
+  kinds: readonly FaultKind[],
+): FaultKind[] {
+  return kinds.filter((kind) =>
+    random.chance(CHANCES.fault) || (isCrowded && kind === "busy")
+  );
+}
+
+function drawSize(
+  { random, workload, isCrowded }: Outline,
+  seed: number,
+): { nodes: number; operations: number; burst: number } {
   const nodes = 1 + random.int(5);
   const few = 20 + random.int(131);
   if (isCrowded) {
     return { nodes: Math.ceil(nodes / 3), operations: 3000, burst: 3000 };
   }
-  const mayHaveSeven = RAFT_WORKLOADS.has(workload);
+  const hasSeven = RAFT_WORKLOADS.has(workload) &&
+    new Random(seed, "seven").chance(CHANCES.sevenNodes);
   return {
-    nodes: mayHaveSeven && new Random(seed, "seven").chance(0.1) ? 7 : nodes,
-    operations: random.chance(0.1) ? 1000 : few,
+    nodes: hasSeven ? 7 : nodes,
+    operations: random.chance(CHANCES.manyOperations) ? 1000 : few,
     burst: random.pick([1, 1, 1, 30, 200]),
   };
 }
@@ -235,10 +273,11 @@ function drawTimeouts(
   { distribution, meanMs }: Latency,
 ): Pick<NodeOptions, "rpcTimeoutMs" | "reapIntervalMs" | "inputGraceMs"> {
   const patientMs = random.pick(isCrowded ? [100] : [100, 500, 2000, 2000.5]);
-  const reapIntervalMs = random.chance(0.2) ? 500 : undefined;
+  const reapIntervalMs = random.chance(CHANCES.rareReaps) ? 500 : undefined;
   const inputGraceMs = random.pick([2000, 2000, 20]);
   // With constant latencies and rare reaps, replies arrive exactly at their deadlines.
-  const isExact = random.chance(0.5) && reapIntervalMs !== undefined &&
+  const isExact = random.chance(CHANCES.exactDeadlines) &&
+    reapIntervalMs !== undefined &&
     distribution === "constant" && meanMs > 0;
   // With a shorter timeout, requests that need RPCs might never succeed.
   const leastMs = workload === "callbacks" ? 0 : 5 * meanMs;
@@ -250,7 +289,7 @@ function drawMaxPending(
   { random, workload, isCrowded }: Outline,
   { node, faults }: Choices,
 ): number {
-  const isLow = random.chance(0.2) && node === undefined ||
+  const isLow = (random.chance(CHANCES.lowLimit) && node === undefined) ||
     faults?.includes(LOW_LIMIT);
   // Many requests at once that each need an RPC would all be refused.
   const mayBeFull = !isCrowded || workload === "callbacks";
@@ -260,32 +299,35 @@ function drawMaxPending(
 function drawByteLimits(
   { random, workload, isCrowded }: Outline,
 ): BytesOptions {
-  // There must be room for replies to 200 clients at once. Otherwise some might never get one.
-  const tight = isCrowded ? 40_000 : 2 * (LONG_MESSAGES[workload] ?? 1024);
+  // There must be room for replies to all clients of a crowded run. Otherwise some might never get one.
+  const messageBytes = LONG_MESSAGES[workload] ?? USUAL_MESSAGE_BYTES;
+  const tight = isCrowded ? 40_000 : 2 * messageBytes;
   const maxOutputBytes = random.pick([tight, 524_288]);
   return { maxLineBytes: 70_000, maxOutputBytes };
 }
 
-function planChallenge(choices: Choices, node: NodeModule): Planned {
-  const { challenge, seed, faults = [], demands = { strict: false } } = choices;
+function planChallenge(
+  choices: Choices,
+  challenge: ChallengeChoices,
+  node: NodeModule,
+): Planned {
+  const { seed, faults = [], demands = { strict: false } } = choices;
   const kinds = faults.filter((kind) => kind !== LOW_LIMIT);
-  const chosen = challengeOptions(challenge!, seed, kinds, demands);
-  return {
-    workload: challenge!.test.workload,
-    faults: chosen.faults,
-    options: {
-      ...chosen,
-      ...faults.includes(LOW_LIMIT) &&
-        { nodeOptions: { maxPending: LOW_MAX_PENDING } },
-      setUp: node.setUp,
-      crashes: node.crashes,
-      nodes: choices.nodes ?? chosen.nodes!,
-      operations: choices.operations ?? chosen.operations!,
-      bytes: choices.bytes ? {} : undefined,
-      onlyFaults: choices.onlyFaults,
-      onlyOperations: choices.onlyOperations,
-    },
+  const chosen = challengeOptions(challenge, seed, kinds, demands);
+  const options: SimulationOptions = {
+    ...chosen,
+    setUp: node.setUp,
+    crashes: node.crashes,
+    nodes: choices.nodes ?? chosen.nodes,
+    operations: choices.operations ?? chosen.operations,
+    bytes: choices.bytes ? {} : undefined,
+    onlyFaults: choices.onlyFaults,
+    onlyOperations: choices.onlyOperations,
   };
+  if (faults.includes(LOW_LIMIT)) {
+    options.nodeOptions = { maxPending: LOW_MAX_PENDING };
+  }
+  return { workload: challenge.test.workload, faults: chosen.faults, options };
 }
 
 /** Names the settings of a simulation's nodes that differ from their defaults. */
@@ -339,52 +381,4 @@ export async function replayed(link: string): Promise<Planned> {
     typeof fault === "string" ? fault : fault.kind
   );
   return { workload: run.workload, faults: [...new Set(kinds)], options };
-}
-
-/**
- * Runs a planned simulation, with `twice` a second time.
- *
- * @param told Gets the trace and the log of the first run.
- */
-export async function runPlanned(
-  { options }: Planned,
-  { twice = false }: Choices,
-  told: Pick<SimulationOptions, "onTrace" | "onLog"> = {},
-): Promise<SimulationResult> {
-  const first: string[] = [];
-  const result = await new Simulation({
-    ...options,
-    ...told,
-    onTrace(line) {
-      if (twice) first.push(line);
-      told.onTrace?.(line);
-    },
-  }).run();
-  if (!twice) return result;
-  let event = 0;
-  let other: string | undefined;
-  const again = await new Simulation({
-    ...options,
-    onTrace(line) {
-      if (other !== undefined) return;
-      if (line === first[event]) event++;
-      else other = line;
-    },
-  }).run();
-  if (again.hash === result.hash) return result;
-  const one = first[event];
-  const violation = {
-    check: "repeatable",
-    text: `the traces of two runs differ from event ${event} on:\n  first  ${
-      one ?? "nothing more"
-    }\n  second ${other ?? "nothing more"}`,
-    event,
-    atMs: JSON.parse((one ?? other)!).t,
-  };
-  return {
-    ...result,
-    outcome: "fail",
-    reasons: [...result.reasons, `${violation.check}: ${violation.text}`],
-    violations: [...result.violations, violation],
-  };
 }

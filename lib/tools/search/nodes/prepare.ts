@@ -1,8 +1,9 @@
 /** Makes a user's module ready for the workers. */
 import { moduleUrl } from "../../../util/installation.ts";
-import type { WorkerError } from "../watched_worker.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
+import { WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
-import { urlOf } from "./load.ts";
+import { toModuleUrl } from "./load.ts";
 import type { Choices } from "./plan.ts";
 import type { Task } from "./tasks.ts";
 
@@ -24,19 +25,25 @@ export async function prepareNode(
     await workers.use((worker) => worker.ask({ task: "load", choices }));
     return choices;
   } catch (error) {
-    const { kind, message } = error as WorkerError;
-    const when = kind === "stalled" ? " while it was being loaded," : "";
-    throw new Error(
-      `${node}${kind === "forbidden" ? "" : ":"}${when} ${message}`,
-    );
+    throw new Error(describeLoadError(node, error));
   }
+}
+
+function describeLoadError(node: string, error: unknown): string {
+  const message = errorMessage(error);
+  const kind = error instanceof WorkerError ? error.kind : "error";
+  if (kind === "forbidden") return `${node} ${message}`; // such as "reads stdin"
+  if (kind === "stalled") {
+    return `${node}: while it was being loaded, ${message}`;
+  }
+  return `${node}: ${message}`;
 }
 
 async function loadableUrl(
   node: string,
   cleanUps: (() => void)[],
 ): Promise<string> {
-  const url = urlOf(node);
+  const url = toModuleUrl(node);
   const { Deno: deno } = globalThis as {
     Deno?: { build: { standalone: boolean } };
   };
@@ -47,5 +54,5 @@ async function loadableUrl(
   );
   const translation = new Translation();
   cleanUps.push(() => translation.remove());
-  return translation.of(url);
+  return translation.translate(url);
 }

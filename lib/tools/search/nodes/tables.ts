@@ -1,4 +1,5 @@
 /** The tables of simulations: counts, messages per operation, latencies and rare events. */
+import { requestTypeOf } from "../../../testing/checkers/history.ts";
 import {
   collectLatencies,
   summarize,
@@ -9,10 +10,12 @@ import {
   type FaultKind,
   type LatencySummary,
   type MessageCounts,
+  type SimulationOptions,
   type SimulationResult,
   SOMETIMES,
   type Sometimes,
 } from "../../../testing/sim/mod.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Planned } from "./plan.ts";
 import { alignColumns } from "../../../util/columns.ts";
@@ -40,12 +43,20 @@ const TITLES: Readonly<Partial<Record<typeof COLUMNS[number], string>>> = {
   unknown: "ops unknown",
 };
 type Row = Record<typeof COLUMNS[number], number>;
+/** The name of the row with the totals. */
+const ALL = "all";
+
+interface TableOptions {
+  /** Whether to add the table of rare events. */
+  countsRareEvents: boolean;
+}
 
 /** The measurements of a workload. */
 interface Measured {
   operations: number;
   messages: MessageCounts;
-  latencies: Record<string, number[]>;
+  /** The latencies by type of request, in ms. */
+  latencies: Map<string, number[]>;
 }
 
 /** The figures of a seed. */
@@ -62,32 +73,24 @@ export interface SeedResult
 }
 
 /** Returns the figures of a simulation. */
-export function seedResult(
+export function toSeedResult(
   { workload, faults, options }: Planned,
   result: SimulationResult,
 ): SeedResult {
   const { outcome, seed, hash, events, counts, sometimes, metrics } = result;
-  const { nodes = 3, operations = 100, onlyFaults } = options;
-  const named = result.history.map((entry) => ({
-    ...entry,
-    f: entry.request?.type ?? entry.f,
-  }));
+  const { nodes = 3, operations = 100 } = options;
+  const size = `${plural(nodes, "node")}, ${plural(operations, "operation")}`;
   return {
-    ...{ outcome, counts, sometimes, metrics, workload, faults },
-    latencies: {
-      ...collectLatencies(named),
-      ...options.workload &&
-        resolveWorkload(options.workload).latencies?.(result.history),
-    },
+    outcome,
+    counts,
+    sometimes,
+    metrics,
+    workload,
+    faults,
+    latencies: measureLatencies(result, options),
     above: [
-      `Seed ${seed}: workload ${workload}, ${plural(nodes, "node")}, ${
-        plural(operations, "operation")
-      }`,
-      ...result.faults.map((fault, i) =>
-        `  fault ${i}: ${fault.at} to ${fault.until} ms: ${
-          describeFault(fault)
-        }`
-      ).filter((_, i) => onlyFaults?.includes(i) ?? true),
+      `Seed ${seed}: workload ${workload}, ${size}`,
+      ...faultLines(result, options),
     ],
     below: [
       ...result.findings.filter(({ outcome }) => outcome === "pass")
@@ -95,6 +98,30 @@ export function seedResult(
       `${outcome}; ${events} events, hash ${hash}`,
     ],
   };
+}
+
+/** Returns the latencies by type of request, and those that the workload defines. */
+function measureLatencies(
+  { history }: SimulationResult,
+  { workload }: SimulationOptions,
+): Record<string, number[]> {
+  const byType = history.map((entry) => ({
+    ...entry,
+    f: requestTypeOf(entry),
+  }));
+  const custom = workload && resolveWorkload(workload).latencies?.(history);
+  return { ...collectLatencies(byType), ...custom };
+}
+
+function faultLines(
+  { faults }: SimulationResult,
+  { onlyFaults }: SimulationOptions,
+): string[] {
+  return faults.flatMap((fault, i) => {
+    if (onlyFaults && !onlyFaults.includes(i)) return [];
+    const period = `${fault.at} to ${fault.until} ms`;
+    return [`  fault ${i}: ${period}: ${describeFault(fault)}`];
+  });
 }
 
 /** Sums over simulations: by fault, by workload, and in total. */
@@ -122,10 +149,8 @@ export class Tables {
     const { workload, faults, counts, sometimes } = result;
     this.#seeds++;
     const kinds = faults.length === 0 ? ["(no fault)"] : [...faults];
-    for (const name of [`workload ${workload}`, ...kinds, "all"]) {
-      const row = this.#rows.get(name) ??
-        Object.fromEntries(COLUMNS.map((column) => [column, 0])) as Row;
-      this.#rows.set(name, row);
+    for (const name of [`workload ${workload}`, ...kinds, ALL]) {
+      const row = getOrInsert(this.#rows, name, createRow);
       for (const column of COLUMNS) {
         row[column] += column === "seeds" ? 1 : counts[column];
       }
@@ -138,109 +163,128 @@ export class Tables {
   }
 
   #measure({ workload, metrics, latencies }: SeedResult): void {
-    const measured = this.#measured.get(workload) ?? {
+    const measured = getOrInsert(this.#measured, workload, () => ({
       operations: 0,
       messages: { all: 0, betweenNodes: 0, withServices: 0 },
-      latencies: {},
-    };
-    this.#measured.set(workload, measured);
+      latencies: new Map(),
+    }));
     const { operations, messagesPerOperation } = metrics;
     measured.operations += operations;
     const { messages } = measured;
-    for (const kind of Object.keys(messages) as (keyof MessageCounts)[]) {
+    for (const kind of ["all", "betweenNodes", "withServices"] as const) {
       messages[kind] += (messagesPerOperation?.[kind] ?? 0) * operations;
     }
     for (const [name, list] of Object.entries(latencies)) {
-      const all = measured.latencies[name] ??= [];
+      const all = getOrInsert(measured.latencies, name, () => []);
       for (const ms of list) all.push(ms);
     }
   }
 
-  /** Returns the lines about the only seed. */
-  ofOne(withRareEvents: boolean): string[] {
+  describeOnlySeed(options: TableOptions): string[] {
     const { above = [], below = [] } = this.#last ?? {};
-    return [...above, ...this.#tables(withRareEvents), ...below];
+    return [...above, ...this.#tables(options), ...below];
   }
 
-  /** Returns the lines about several seeds. */
-  ofMany(withRareEvents: boolean, seconds: number, twice: boolean): string[] {
+  describeSeeds(
+    options: TableOptions & { seconds: number; twice?: boolean | undefined },
+  ): string[] {
     const { pass, fail, undecided } = this.#outcomes;
+    const seeds = plural(pass + fail + undecided, "seed");
+    const time = `${options.seconds.toFixed(1)} s`;
+    const twice = options.twice ? ", each twice" : "";
     return [
-      ...this.#tables(withRareEvents),
-      `${plural(pass + fail + undecided, "seed")} in ${seconds.toFixed(1)} s${
-        twice ? ", each twice" : ""
-      }: ${fail} failed, ${undecided} undecided`,
+      ...this.#tables(options),
+      `${seeds} in ${time}${twice}: ${fail} failed, ${undecided} undecided`,
     ];
   }
 
   /** Returns a line about the rare events that never happened, if there are any. */
   missing(): string[] {
     const names = [...this.#sometimes].filter(([, count]) => count === 0)
-      .map(([what]) => `${what} (${SOMETIMES[what]})`);
-    return names.length === 0 ? [] : [
-      `Rare events that never happened in ${plural(this.#seeds, "seed")}: ${
-        names.join("; ")
-      }`,
-    ];
+      .map(([event]) => `${event} (${SOMETIMES[event]})`);
+    if (names.length === 0) return [];
+    const seeds = plural(this.#seeds, "seed");
+    return [`Rare events that never happened in ${seeds}: ${names.join("; ")}`];
   }
 
-  #tables(withRareEvents: boolean): string[] {
+  #tables({ countsRareEvents }: TableOptions): string[] {
     if (this.isEmpty) return [];
-    const rare = table([
-      ["rare events", "count"],
-      ...[...this.#sometimes].map(([what, count]) => [what, String(count)]),
-    ]);
     const tables = [this.#counts(), this.#metrics()];
-    if (withRareEvents) tables.push(rare);
+    if (countsRareEvents) tables.push(this.#rareEvents());
     return `\n${tables.join("\n\n")}\n`.split("\n");
+  }
+
+  #rareEvents(): string {
+    return table([
+      ["rare events", "count"],
+      ...[...this.#sometimes].map(([event, count]) => [event, String(count)]),
+    ]);
   }
 
   /** Returns a table of the counts, with a row for each workload and fault, and the total. For a single seed, it has only the total. */
   #counts(): string {
-    const order = (name: string) =>
-      name === "all" ? 2 : name.startsWith("workload") ? 0 : 1;
-    const names = this.#seeds === 1
-      ? ["all"]
-      : [...this.#rows.keys()].sort((a, b) =>
-        order(a) - order(b) || (a < b ? -1 : 1)
-      );
-    const columns = COLUMNS.slice(this.#seeds === 1 ? 1 : 0);
-    return table([
-      [
-        this.#seeds === 1 ? "counted" : "",
-        ...columns.map((column) => TITLES[column] ?? column),
-      ],
-      ...names.map((name) => [
-        this.#seeds === 1 ? "" : name,
-        ...columns.map((column) => String(this.#rows.get(name)![column])),
-      ]),
-    ]);
+    const total = this.#rows.get(ALL);
+    if (this.#seeds === 1 && total) {
+      const columns = COLUMNS.filter((column) => column !== "seeds");
+      return countsTable("counted", columns, [["", total]]);
+    }
+    const rows = [...this.#rows].sort(([a], [b]) => compareRowNames(a, b));
+    return countsTable("", COLUMNS, rows);
   }
 
   /** Returns tables of the messages per operation and of the latencies. */
   #metrics(): string {
-    const names = [...this.#measured.keys()].sort();
-    const each = names.flatMap((workload) => {
-      const { operations, messages } = this.#measured.get(workload)!;
-      if (operations === 0) return [];
-      const { all, betweenNodes, withServices } = messages;
-      const counts = [all, betweenNodes, withServices];
-      const cells = counts.map((count) => (count / operations).toFixed(2));
-      return [[workload, String(operations), ...cells]];
-    });
-    const latencies = names.flatMap((workload) =>
-      Object.entries(this.#measured.get(workload)!.latencies)
-        .filter(([, list]) => list.length > 0)
+    const workloads = [...this.#measured].sort(([a], [b]) => a < b ? -1 : 1);
+    const messages = workloads.filter(([, { operations }]) => operations > 0)
+      .map(([workload, measured]) => messagesRow(workload, measured));
+    const latencies = workloads.flatMap(([workload, measured]) =>
+      [...measured.latencies].filter(([, list]) => list.length > 0)
         .map(([name, list]) =>
           latencyRow(`${workload} ${name}`, summarize(list))
         )
     );
     const perOperation = ["messages per operation", "operations", "all"];
     return [
-      [[...perOperation, "between nodes", "with services"], ...each],
+      [[...perOperation, "between nodes", "with services"], ...messages],
       [["latency in ms", "count", "median", "p99", "max"], ...latencies],
     ].filter(({ length }) => length > 1).map(table).join("\n\n");
   }
+}
+
+function createRow(): Row {
+  return Object.fromEntries(COLUMNS.map((column) => [column, 0])) as Row;
+}
+
+/** Sorts workloads first, then faults, and then the total. */
+function compareRowNames(a: string, b: string): number {
+  const rank = (name: string) => {
+    if (name === ALL) return 2;
+    return name.startsWith("workload") ? 0 : 1;
+  };
+  return rank(a) - rank(b) || (a < b ? -1 : 1);
+}
+
+function countsTable(
+  title: string,
+  columns: readonly (keyof Row)[],
+  rows: readonly (readonly [name: string, row: Row])[],
+): string {
+  return table([
+    [title, ...columns.map((column) => TITLES[column] ?? column)],
+    ...rows.map((
+      [name, row],
+    ) => [name, ...columns.map((column) => String(row[column]))]),
+  ]);
+}
+
+function messagesRow(
+  name: string,
+  { operations, messages }: Measured,
+): string[] {
+  const { all, betweenNodes, withServices } = messages;
+  const cells = [all, betweenNodes, withServices]
+    .map((count) => (count / operations).toFixed(2));
+  return [name, String(operations), ...cells];
 }
 
 function latencyRow(

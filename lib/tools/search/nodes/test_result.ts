@@ -11,20 +11,26 @@ import {
 } from "../../../testing/sim/mod.ts";
 import { rankViolations } from "../../../testing/sim/shrink.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
+import type { Fault } from "../../../testing/trace/fault.ts";
 import { FLOOD } from "./flood_limit.ts";
 
 /** The result of a run that ended before anything was recorded. */
 export const EMPTY_RESULT: TestResult = {
-  ...{ outcome: "failed", failure: undefined, isShort: true, warnings: {} },
-  ...{
-    findings: [],
-    hints: [],
-    rejections: [],
-    causedFaults: [],
-    pipeEvents: [],
-  },
-  ...{ history: [], messages: [], messageCount: 0, messagesBetweenNodes: 0 },
-  ...{ loadMs: 0, elapsedMs: 0 },
+  outcome: "failed",
+  failure: undefined,
+  isShort: true,
+  warnings: {},
+  findings: [],
+  hints: [],
+  rejections: [],
+  causedFaults: [],
+  pipeEvents: [],
+  history: [],
+  messages: [],
+  messageCount: 0,
+  messagesBetweenNodes: 0,
+  loadMs: 0,
+  elapsedMs: 0,
 };
 
 const OUTCOMES = {
@@ -34,7 +40,7 @@ const OUTCOMES = {
 } as const;
 
 /** @param trace The first lines of the trace, or all. */
-export function testResultOf(
+export function toTestResult(
   result: SimulationResult,
   { onlyFaults }: SimulationOptions,
   trace: readonly string[],
@@ -43,8 +49,8 @@ export function testResultOf(
   const events: TraceEvent[] = trace.map((line) => JSON.parse(line));
   const [first] = result.violations;
   const failure = first?.check === FLOOD ? first.text : undefined;
-  const findings = failure ? [] : findingsOf(result);
-  const messages = messagesOf(events);
+  const findings = failure ? [] : collectFindings(result);
+  const messages = collectMessages(events);
   const isTruncated = trace.length < result.events;
   const faults = result.faults.filter(({ at }, i) =>
     at <= simulatedMs && (onlyFaults?.includes(i) ?? true)
@@ -58,14 +64,7 @@ export function testResultOf(
     causes: outcome === "pass"
       ? []
       : explain({ findings, history, trace: events, isTruncated }),
-    causedFaults: faults.map((fault): CausedFault => ({
-      kind: fault.kind,
-      fromUs: fault.at * 1000,
-      untilUs: fault.until * 1000,
-      nodes: "node" in fault ? [fault.node] : [],
-      drops: fault.kind === "partition" && fault.drops || {},
-      scripted: fault,
-    })),
+    causedFaults: faults.map(toCausedFault),
     history,
     messages,
     messageCount: counts.messages,
@@ -75,41 +74,55 @@ export function testResultOf(
   };
 }
 
-/** Returns the failed checks of the workload, the other violations, and the remaining findings. */
-function findingsOf(result: SimulationResult): Finding[] {
-  // Without a kind, only the name of the check says what is wrong.
-  const found = result.findings.map((one) =>
-    one.kind || one.unlisted
-      ? one
-      : { ...one, text: `${one.check}: ${one.text}` }
-  );
-  const violated = rankViolations(result)
-    .filter(({ check }) => !found.some((one) => one.check === check))
-    .map(({ event, atMs, node, ...violation }): Finding => ({
-      ...violation,
-      outcome: "fail",
-      text: `${violation.check}: ${violation.text} (${
-        node === undefined ? "" : `${node}, `
-      }${atMs} ms, event ${event})`,
-    }));
-  const fails = ({ outcome }: Finding) => outcome === "fail";
-  const others = found.filter((one) => !fails(one));
-  return [...found.filter(fails), ...violated, ...others];
+function toCausedFault(fault: Fault): CausedFault {
+  return {
+    kind: fault.kind,
+    fromUs: fault.at * 1000,
+    untilUs: fault.until * 1000,
+    nodes: "node" in fault ? [fault.node] : [],
+    drops: fault.kind === "partition" ? fault.drops ?? {} : {},
+    scripted: fault,
+  };
 }
 
-function messagesOf(events: readonly TraceEvent[]): SentMessage[] {
+/** Returns the failed checks of the workload, the other violations, and the remaining findings. */
+function collectFindings(result: SimulationResult): Finding[] {
+  // Without a kind, only the name of the check says what is wrong.
+  const found = result.findings.map((finding) =>
+    finding.kind || finding.unlisted
+      ? finding
+      : { ...finding, text: `${finding.check}: ${finding.text}` }
+  );
+  const checks = new Set(found.map(({ check }) => check));
+  const violated = rankViolations(result)
+    .filter(({ check }) => !checks.has(check))
+    .map(({ event, atMs, node, ...violation }): Finding => {
+      const when = `${atMs} ms, event ${event}`;
+      const where = node === undefined ? when : `${node}, ${when}`;
+      const text = `${violation.check}: ${violation.text} (${where})`;
+      return { ...violation, outcome: "fail", text };
+    });
+  const failed = found.filter(({ outcome }) => outcome === "fail");
+  const others = found.filter(({ outcome }) => outcome !== "fail");
+  return [...failed, ...violated, ...others];
+}
+
+function collectMessages(events: readonly TraceEvent[]): SentMessage[] {
   const messages: SentMessage[] = [];
   let arrivals = 0;
   for (const { t, e, m, src = "", dest = "", body, why } of events) {
     const us = Math.round(t * 1000);
-    const message = messages[m!];
     if (e === "send") {
       const line = JSON.stringify({ src, dest, body });
       messages.push({ sentUs: us, src, dest, line });
-    } else if (e === "lost") message!.lost = why!;
-    else if (e === "recv") {
-      message![message!.arrivedUs === undefined ? "arrivedUs" : "againUs"] = us;
-      message!.turn ??= arrivals++;
+    }
+    const message = m === undefined ? undefined : messages[m];
+    if (message === undefined) continue;
+    if (e === "lost" && why !== undefined) message.lost = why;
+    if (e === "recv") {
+      if (message.arrivedUs === undefined) message.arrivedUs = us;
+      else message.againUs = us;
+      message.turn ??= arrivals++;
     }
   }
   return messages;

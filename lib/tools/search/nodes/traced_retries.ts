@@ -8,7 +8,7 @@ import type { Message } from "../../../core/rpc/message.ts";
 import { beganDuring, RetryLoops } from "../../runner/retry_loops.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 
-/** Parsing every line would slow a search down. */
+/** Matches losses, faults, and the messages of clients and stores. Parsing every line would slow a search down. */
 const RELEVANT = /"e":"(?:lost|fault)"|"(?:src|dest)":"(?:c\d+|\w+-kv)"/;
 
 export class TracedRetries {
@@ -21,10 +21,10 @@ export class TracedRetries {
 
   add(line: string): void {
     if (this.#isDisrupted || !RELEVANT.test(line)) return;
-    const { e, t, kind, src = "", dest = "", body }: TraceEvent = JSON.parse(
-      line,
-    );
-    this.#isDisrupted = e === "lost" || e === "fault" && kind !== "partition";
+    const event: TraceEvent = JSON.parse(line);
+    const { e, t, kind, src = "", dest = "", body } = event;
+    // A partition counts only once it has cut a message.
+    this.#isDisrupted = e === "lost" || (e === "fault" && kind !== "partition");
     if (e !== "send" || !body) return;
     if (isClient(src)) this.#loops.requested(dest);
     if (isClient(src) || isStore(dest)) {

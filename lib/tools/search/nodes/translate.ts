@@ -16,12 +16,16 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { ancestorsOf } from "../../languages/shared/folders.ts";
 import { EXPORTS, moduleUrl } from "../../../util/installation.ts";
-import { COPIES } from "./load.ts";
+import { COPIES } from "./own_frames.ts";
 import { stripTypes } from "./strip_types.ts";
 
 /** Matches the specifier of an import or of a re-export. */
 const SPECIFIER = /(\b(?:from|import)\s*\(?\s*)(["'])([^"'\n]+)\2/g;
 const PACKAGE = "@gyre/node";
+const SCRIPT_FILE = /\.m?[jt]s$/;
+/** Matches a specifier that names a file, such as "./a.ts", "/a.ts" or "file:///a.ts". */
+const FILE_SPECIFIER = /^(\.{0,2}\/|file:)/;
+const SHEBANG = /^#!.*/;
 
 /** JavaScript copies of a module and of the files that it imports, in a temporary directory. */
 export class Translation {
@@ -34,7 +38,7 @@ export class Translation {
    *
    * @throws {Error} The file is missing, or a module has a syntax error.
    */
-  of(url: string): string {
+  translate(url: string): string {
     const file = fileURLToPath(url);
     if (!existsSync(file)) throw new Error(`Module not found "${url}"`);
     const packages = ancestorsOf(dirname(file))
@@ -53,25 +57,30 @@ export class Translation {
     const known = this.#copies.get(file);
     if (known !== undefined) return known;
     const url = pathToFileURL(file).href;
-    if (!/\.m?[jt]s$/.test(file)) return url;
+    if (!SCRIPT_FILE.test(file)) return url;
     const copy = join(this.#directory, `${file.replace(":", "")}.mjs`);
-    this.#copies.set(file, pathToFileURL(copy).href);
-    const code = javaScriptOf(file).replace(/^#!.*/, "").replace(
-      SPECIFIER,
-      (all, before: string, quote: string, specifier: string) => {
-        const target = this.#resolve(specifier, url);
-        return target === undefined
-          ? all
-          : before + quote + target.replaceAll("'", "%27") + quote;
-      },
-    );
+    const copyUrl = pathToFileURL(copy).href;
+    this.#copies.set(file, copyUrl); // early, because imports may form a cycle
+    const source = readAsJavaScript(file).replace(SHEBANG, "");
+    const code = this.#rewriteImports(source, url);
     const meta = { url, filename: file, dirname: dirname(file) };
     const prelude = code.includes("import.meta")
       ? `Object.assign(import.meta, ${JSON.stringify(meta)});`
       : "";
     mkdirSync(dirname(copy), { recursive: true });
     writeFileSync(copy, prelude + code);
-    return this.#copies.get(file)!;
+    return copyUrl;
+  }
+
+  #rewriteImports(code: string, parent: string): string {
+    return code.replace(
+      SPECIFIER,
+      (all, before: string, quote: string, specifier: string) => {
+        const target = this.#resolve(specifier, parent);
+        if (target === undefined) return all;
+        return before + quote + target.replaceAll("'", "%27") + quote;
+      },
+    );
   }
 
   /** Returns the URL for a specifier; `undefined` leaves it to the runtime. */
@@ -81,7 +90,7 @@ export class Translation {
       const path = EXPORTS[specifier.slice(PACKAGE.length)];
       return path && moduleUrl(path);
     }
-    if (!/^(\.{0,2}\/|file:)/.test(specifier)) return undefined;
+    if (!FILE_SPECIFIER.test(specifier)) return undefined;
     const url = new URL(specifier, parent);
     const path = fileURLToPath(url);
     // In projects that tsc compiles, "./a.js" means a.ts.
@@ -90,7 +99,7 @@ export class Translation {
   }
 }
 
-function javaScriptOf(file: string): string {
+function readAsJavaScript(file: string): string {
   const source = readFileSync(file, "utf8");
   try {
     const stripped = stripTypes(source); // for JavaScript, too: its errors have a place

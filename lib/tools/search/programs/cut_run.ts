@@ -3,48 +3,49 @@ import type { Fault } from "../../../testing/trace/fault.ts";
 import { Random } from "../../../util/random.ts";
 import type { Cut } from "../engine.ts";
 import { MAX_BUSY_MS, type ScriptedRun } from "./draw_run.ts";
-import type { Script } from "../../runner/script.ts";
+import type { Script, ScriptedRequest } from "../../runner/script.ts";
 
 /** The load ends this long after the last request or fault, in ms. */
 const END_MS = 1;
 /** One of this many timings has the slowest nodes. */
 const SLOW_EVERY = 3;
 
+/** An item of a drawn run, with its position in that run. */
+interface Numbered<T> {
+  number: number;
+  item: T;
+}
+
+interface Remains {
+  /** The nodes, with their old ids. */
+  nodes: Numbered<string>[];
+  /** The requests, with their new clients. */
+  requests: Numbered<ScriptedRequest>[];
+  /** The faults, with the new ids of their nodes. */
+  faults: Numbered<Fault>[];
+}
+
 /** Returns the numbers of the nodes, requests and faults that a cut leaves. */
-export function partsOf(
+export function listKeptParts(
   run: ScriptedRun,
   cut: Cut,
-): Record<"nodes" | "requests" | "faults", number[]> {
-  const { nodeIds, script } = run;
-  const left = (list: readonly unknown[], only?: readonly number[]) =>
-    [...list.keys()].filter((i) => only?.includes(i) ?? true);
-  const nodes = left(nodeIds, cut.nodes);
-  const names = namesOf(nodeIds, nodes);
+): Record<keyof Remains, number[]> {
+  const { nodes, requests, faults } = findRemains(run, cut);
   return {
-    nodes,
-    requests: left(script.requests, cut.requests).filter((i) =>
-      nodes.includes(script.requests[i]!.client % nodeIds.length)
-    ),
-    faults: left(script.faults, cut.faults).filter((i) =>
-      renamed(script.faults[i]!, names) !== undefined
-    ),
+    nodes: nodes.map(({ number }) => number),
+    requests: requests.map(({ number }) => number),
+    faults: faults.map(({ number }) => number),
   };
 }
 
 /** Applies a cut. The time limit of the result is the end of its script. */
 export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
-  const { nodes, requests, faults } = partsOf(run, cut);
+  const { nodes, requests, faults } = findRemains(run, cut);
   const { timing = 0 } = cut;
   const count = run.nodeIds.length;
-  const names = namesOf(run.nodeIds, nodes);
-  const script = squeezed({
-    requests: requests.map((i) => {
-      const { client, ...request } = run.script.requests[i]!;
-      const turn = Math.floor(client / count);
-      const node = nodes.indexOf(client % count);
-      return { ...request, client: turn * nodes.length + node };
-    }),
-    faults: faults.map((i) => renamed(run.script.faults[i]!, names)!),
+  const script = shortenWaits({
+    requests: requests.map(({ item }) => item),
+    faults: faults.map(({ item }) => item),
   }, cut);
   const ends = script.faults.map(({ until }) => until);
   return {
@@ -53,11 +54,11 @@ export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
       ? new Random(run.seed, `timing ${timing}`).int(2 ** 32)
       : run.seed,
     // Slow nodes widen the window of a race.
-    pace: timing % SLOW_EVERY === 1
-      ? { ...run.pace!, busyMs: MAX_BUSY_MS }
+    pace: run.pace && timing % SLOW_EVERY === 1
+      ? { ...run.pace, busyMs: MAX_BUSY_MS }
       : run.pace,
     waitMs: cut.waitMs,
-    nodeIds: [...names.values()],
+    nodeIds: run.nodeIds.slice(0, nodes.length),
     concurrency: nodes.length === count
       ? run.concurrency
       : Math.ceil(run.concurrency / count) * nodes.length,
@@ -66,16 +67,44 @@ export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
   };
 }
 
-/** Returns the new id of each node that is left, by its old id. */
-function namesOf(
-  nodeIds: readonly string[],
-  nodes: readonly number[],
-): Map<string, string> {
-  return new Map(nodes.map((node, i) => [nodeIds[node]!, nodeIds[i]!]));
+/** Applies the lists of a cut. A request or a fault also goes if its node does. */
+function findRemains({ nodeIds, script }: ScriptedRun, cut: Cut): Remains {
+  const nodes = select(nodeIds, cut.nodes);
+  // The nodes that are left get the first ids.
+  const newIds = new Map(nodes.map(({ item }, i) => [item, nodeIds[i]!]));
+  const requests = select(script.requests, cut.requests).flatMap(
+    ({ number, item: { client, ...request } }) => {
+      const node = nodes.findIndex((left) =>
+        left.number === client % nodeIds.length
+      );
+      if (node === -1) return [];
+      const turn = Math.floor(client / nodeIds.length);
+      return {
+        number,
+        item: { ...request, client: turn * nodes.length + node },
+      };
+    },
+  );
+  const faults = select(script.faults, cut.faults).flatMap(
+    ({ number, item }) => {
+      const renamed = renameNodes(item, newIds);
+      return renamed ? { number, item: renamed } : [];
+    },
+  );
+  return { nodes, requests, faults };
+}
+
+/** Returns the items at some positions, or all items. */
+function select<T>(
+  items: readonly T[],
+  only: readonly number[] | undefined,
+): Numbered<T>[] {
+  return items.map((item, number) => ({ number, item }))
+    .filter(({ number }) => only?.includes(number) ?? true);
 }
 
 /** Returns a fault with the new ids; `undefined` if it affects no node that is left. */
-function renamed(
+function renameNodes(
   fault: Fault,
   names: ReadonlyMap<string, string>,
 ): Fault | undefined {
@@ -88,19 +117,17 @@ function renamed(
     return src && dest ? { ...fault, src, dest } : undefined;
   }
   if (fault.kind !== "partition") return fault;
-  const drops = [...names].map(([old, id]) =>
-    [
-      id,
-      fault.drops![old]?.flatMap((src) => names.get(src) ?? []) ?? [],
-    ] as const
-  ).filter(([, senders]) => senders.length > 0);
-  return drops.length === 0
-    ? undefined
-    : { ...fault, drops: Object.fromEntries(drops) };
+  const drops: Record<string, string[]> = {};
+  for (const [oldId, newId] of names) {
+    const senders = (fault.drops?.[oldId] ?? [])
+      .flatMap((sender) => names.get(sender) ?? []);
+    if (senders.length > 0) drops[newId] = senders;
+  }
+  return Object.keys(drops).length === 0 ? undefined : { ...fault, drops };
 }
 
 /** Shortens the waits between the events of a script, and keeps their order. */
-function squeezed(
+function shortenWaits(
   { requests, faults }: Script,
   { maxGapMs = Infinity, maxFaultMs = Infinity }: Cut,
 ): Script {
@@ -112,19 +139,24 @@ function squeezed(
     ...ends,
   ]);
   const moved = new Map<number, number>();
-  let [lastMs, savedMs] = [0, 0];
+  let lastMs = 0;
+  let savedMs = 0;
   for (const ms of [...times].sort((a, b) => a - b)) {
     const maxMs = ends.includes(ms) ? maxFaultMs : maxGapMs;
     savedMs += Math.max(0, ms - lastMs - maxMs);
     moved.set(ms, Math.round((ms - savedMs) * 1000) / 1000);
     lastMs = ms;
   }
+  const move = (ms: number) => moved.get(ms) ?? ms;
   return {
-    requests: requests.map((one) => ({ ...one, atMs: moved.get(one.atMs)! })),
+    requests: requests.map((request) => ({
+      ...request,
+      atMs: move(request.atMs),
+    })),
     faults: faults.map((fault) => ({
       ...fault,
-      at: moved.get(fault.at)!,
-      until: moved.get(fault.until)!,
+      at: move(fault.at),
+      until: move(fault.until),
     })),
   };
 }

@@ -1,6 +1,7 @@
 /** Draws a short run from a seed: its pace, clients, requests and faults. */
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { ExperimentPlan } from "../../process/lock_experiment.ts";
+import type { Pace } from "../../process/machine.ts";
 import { planFaults } from "../../../testing/sim/cluster/fault_plan.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { Random } from "../../../util/random.ts";
@@ -37,6 +38,9 @@ export interface ScriptedRun extends TestOptions {
   experiment?: ExperimentPlan;
   live?: LiveRun;
 }
+
+/** The options of a run that is being drawn. */
+type PacedOptions = TestOptions & { pace: Pace };
 
 /** A kind of run. The seed picks one value of each list. */
 interface Style {
@@ -95,8 +99,9 @@ export const MAX_BUSY_MS = 3;
 const BUSY_MS = [0.05, 0.2, 1, MAX_BUSY_MS];
 /** The period in which the requests of a burst are due, as a multiple of `busyMs`. */
 const SPREADS = [0, 1, 4, 16];
-/** A stall begins within the first number after its request, and lasts up to the second, as multiples of `busyMs`. */
+/** The latest start of a stall after its request, as a multiple of `busyMs`. */
 const STALL_START = 4;
+/** The longest duration of a stall, as a multiple of `busyMs`. */
 const STALL_LENGTH = 30;
 /** The probability that a run has a certain kind of fault. */
 const FAULT_CHANCE = 0.5;
@@ -118,7 +123,7 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   const busyMs = random.pick(BUSY_MS);
   // A share of failures means little in a short run, and a crashed node can't reply.
   const isTotal = test.availability === 1 && !faults.includes("crash");
-  const options: TestOptions = {
+  const options: PacedOptions = {
     ...test,
     seed,
     pace: { busyMs, interleaves: random.pick(style.interleaves) },
@@ -139,21 +144,23 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
       : drawFaults(options, kind, periodMs)
   );
   // A workload that refuses faults measures time.
-  const measuresTime = WORKLOADS[test.workload]!.refused?.includes("nemesis");
-  if (!measuresTime && !space.lacksPauses) {
-    drawn.push(...drawStalls(options, requests, style.stallShare));
-  }
-  return {
-    ...options,
-    ...!measuresTime && style.stallShare > 0 &&
-      { maxStallMs: STALL_LENGTH * MAX_BUSY_MS },
-    script: { requests, faults: drawn.sort((a, b) => a.at - b.at) },
+  const measuresTime = WORKLOADS[test.workload]?.refused?.includes("nemesis");
+  const mayStall = !measuresTime && style.stallShare > 0;
+  const stalls = mayStall && !space.lacksPauses
+    ? drawStalls(options, requests, style.stallShare)
+    : [];
+  const script = {
+    requests,
+    faults: [...drawn, ...stalls].sort((a, b) => a.at - b.at),
   };
+  return mayStall
+    ? { ...options, maxStallMs: STALL_LENGTH * MAX_BUSY_MS, script }
+    : { ...options, script };
 }
 
 /** Draws requests in bursts. Half of the bursts go to a single node. */
 function drawRequests(
-  { seed, concurrency, nodeIds, pace }: TestOptions,
+  { seed, concurrency, nodeIds, pace }: PacedOptions,
   count: number,
   periodMs: number,
   maxBurst: number,
@@ -164,10 +171,12 @@ function drawRequests(
   const requests: ScriptedRequest[] = [];
   while (requests.length < count) {
     const startMs = random.fraction() * periodMs;
-    const spreadMs = random.pick(SPREADS) * pace!.busyMs;
+    const spreadMs = random.pick(SPREADS) * pace.busyMs;
     const node = nodeOf(random.pick(all));
     const clients = random.shuffle(
-      random.chance(0.5) ? all : all.filter((one) => nodeOf(one) === node),
+      random.chance(0.5)
+        ? all
+        : all.filter((client) => nodeOf(client) === node),
     );
     const size = Math.min(1 + random.int(maxBurst), count - requests.length);
     for (let i = 0; i < size; i++) {
@@ -183,12 +192,12 @@ function drawRequests(
 
 /** Draws pauses as short as those that a garbage collector or a busy machine causes. */
 function drawStalls(
-  { seed, nodeIds, pace }: TestOptions,
+  { seed, nodeIds, pace }: PacedOptions,
   requests: readonly ScriptedRequest[],
   share: number,
 ): Fault[] {
   const random = new Random(seed, "stalls");
-  const upTo = (factor: number) => random.fraction() * factor * pace!.busyMs;
+  const upTo = (factor: number) => random.fraction() * factor * pace.busyMs;
   // A stall of the only node changes no order.
   if (nodeIds.length === 1) return [];
   return requests.filter(() => random.chance(share)).map(({ atMs, client }) => {
@@ -223,7 +232,7 @@ function neverAhead(fault: Fault): Fault {
 
 /** Draws partitions that Maelstrom could cause, too. Most begin while a request is in progress. */
 function drawPartitions(
-  options: TestOptions,
+  options: PacedOptions,
   requests: readonly ScriptedRequest[],
   share: number,
 ): Fault[] {
@@ -231,7 +240,7 @@ function drawPartitions(
   if (nodeIds.length === 1 || share === 0) return [];
   const random = new Random(options.seed, "partition");
   const longestMs = 2 * nemesisIntervalMs * share;
-  const roundTripMs = 2 * (pace!.busyMs + latency.meanMs);
+  const roundTripMs = 2 * (pace.busyMs + latency.meanMs);
   const startAfter = (ms: number) => {
     const later = requests.filter(({ atMs }) => atMs > ms);
     if (later.length === 0) return Infinity;

@@ -16,10 +16,10 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import { type Demands, failureKind, keepsCause } from "../judge.ts";
-import { WorkerError } from "../watched_worker.ts";
-import { cutRun, partsOf } from "./cut_run.ts";
+import { isStall, WorkerError } from "../watched_worker.ts";
+import { cutRun, listKeptParts } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
-import { Experiments, NoSwitch } from "./experiments.ts";
+import { Experiments } from "./experiments.ts";
 import { type BuildWithLines, findSwitch } from "./find_switch.ts";
 import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
@@ -58,10 +58,14 @@ export class ProgramEngine implements Engine {
     this.#play = play;
   }
 
-  async play(
+  play(trial: Trial, isWanted: IsWanted = () => true): Promise<ProgramRun> {
+    return this.#playTrial(trial, isWanted, { skipsStacks: false });
+  }
+
+  async #playTrial(
     { seed, cut, demands }: Trial,
-    isWanted: IsWanted = () => true,
-    skipsStacks = false,
+    isWanted: IsWanted,
+    { skipsStacks }: { skipsStacks: boolean },
   ): Promise<ProgramRun> {
     const options = cutRun(drawRun(this.#space, seed), cut);
     const played = await this.#playWhile(
@@ -121,31 +125,32 @@ export class ProgramEngine implements Engine {
       keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
-    const run = async (cut: Cut, skipsStacks = true) => {
-      const isWanted = () => !skipsStacks || !isLate();
-      const played = await unlessDropped(
-        this.play({ ...found, cut }, isWanted, skipsStacks),
-      )
-        .catch((error: WorkerError) => {
-          // A smaller run that stalls is no reason to lose the failure.
-          if (error.kind !== "stalled" && !signal.aborted) throw error;
-        });
+    const attempt = async (cut: Cut, options: { skipsStacks: boolean }) => {
+      const isWanted = () => !options.skipsStacks || !isLate();
+      const playing = this.#playTrial({ ...found, cut }, isWanted, options);
+      const played = await unlessDropped(playing).catch((error) => {
+        // A smaller run that stalls is no reason to lose the failure.
+        if (!isStall(error) && !signal.aborted) throw error;
+      });
       return played && isAlike(played.result) ? played : undefined;
     };
     const best = await shrinkRun(whole, found, {
-      run,
+      run: (cut) => attempt(cut, { skipsStacks: true }),
       isOver: () => isLate() || signal.aborted,
       onAttempt(cut) {
-        const { nodes, requests, faults } = partsOf(whole, cut);
+        const { nodes, requests, faults } = listKeptParts(whole, cut);
         onAttempt(sizeText(nodes.length, requests.length, faults.length));
       },
     });
     // Only the smallest run gets the stacks of its stuck nodes.
-    const full =
-      best !== found && found.result.stacks?.length && !signal.aborted
-        ? await run(best.cut, false)
-        : undefined;
-    const small = { ...full ?? best, cut: shortest(whole, best.cut) };
+    const lacksStacks = best !== found && found.result.stacks?.length;
+    const full = lacksStacks && !signal.aborted
+      ? await attempt(best.cut, { skipsStacks: false })
+      : undefined;
+    const small = {
+      ...full ?? best,
+      cut: withoutStaleNumbers(whole, best.cut),
+    };
     return { small, isCutShort: isLate() };
   }
 
@@ -161,9 +166,7 @@ export class ProgramEngine implements Engine {
     return findSwitch(failing, experiments, this.#buildWithLines).catch(
       (error) => {
         // An experiment that stalls is no reason to lose the failure.
-        if (error instanceof NoSwitch || error instanceof WorkerError) {
-          return undefined;
-        }
+        if (error instanceof WorkerError) return undefined;
         throw error;
       },
     );
@@ -203,8 +206,8 @@ export function faultsOf(
 }
 
 /** Returns the same cut, without the numbers of requests and faults whose nodes are gone. */
-export function shortest(run: ScriptedRun, cut: Cut): Cut {
-  const { requests, faults } = partsOf(run, cut);
+export function withoutStaleNumbers(run: ScriptedRun, cut: Cut): Cut {
+  const { requests, faults } = listKeptParts(run, cut);
   return {
     ...cut,
     requests: cut.requests && requests,

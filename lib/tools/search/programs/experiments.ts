@@ -90,9 +90,8 @@ export class Experiments {
     for (let i = 0; i < variants.length; i += this.width) {
       if (this.#spentMs > this.#maxMs) throw new OutOfTime();
       const startMs = performance.now();
-      const batch = variants.slice(i, i + this.width).map((one) =>
-        this.#playOne(one)
-      );
+      const batch = variants.slice(i, i + this.width)
+        .map((variant) => this.#playOne(variant));
       await Promise.allSettled(batch); // no run may outlive the search
       outcomes.push(...await Promise.all(batch));
       this.#spentMs += performance.now() - startMs;
@@ -102,7 +101,9 @@ export class Experiments {
 
   /** @throws {NoSwitch} */
   async play(variant: Variant): Promise<Outcome> {
-    return (await this.playAll([variant]))[0]!;
+    const [outcome] = await this.playAll([variant]);
+    if (!outcome) throw new Error("An experiment has no outcome");
+    return outcome;
   }
 
   /** @throws {NoSwitch} The run has failed although no thread was held up. */
@@ -113,16 +114,19 @@ export class Experiments {
       ...cut,
       timing: (cut.timing ?? 0) + timing,
       waitMs: original.hasPauses ? shiftedWait(cut, timing) : cut.waitMs,
-      ...isCrowded && { maxGapMs: 0 },
+      maxGapMs: isCrowded ? 0 : cut.maxGapMs,
     });
     const isEverywhere = plan.action !== undefined && !plan.place;
     const meanMs = isEverywhere
       ? EVERYWHERE_MS
       : MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
+    const scripted = hasSlowNetwork
+      ? withSlowNetwork(options, meanMs)
+      : options;
     const { result, logs, record } = await this.#play({
-      ...hasSlowNetwork ? withSlowNetwork(options, meanMs) : options,
+      ...scripted,
       bin: this.bin,
-      pace: { ...options.pace!, interleaves: true },
+      pace: options.pace && { ...options.pace, interleaves: true },
       skipsStacks: !wantsStacks,
       experiment: { ...plan, meanMs },
     }, demands);

@@ -25,8 +25,9 @@ import type { Place } from "../../languages/shared/place.ts";
 
 /** The number of timings that must not fail without any switch. */
 const CONTROLS = 12;
-/** Each place is tried with this many timings, or with more if all places together need fewer runs than the second number. */
+/** Each place is tried with at least this many timings. */
 const MIN_ROUNDS = 10;
+/** Few places get more timings, so that all together get about this many runs. */
 const MIN_TRIALS = 150;
 /** This many further timings must fail with the switch. If it made no difference, a control would fail first in 127 of 128 cases. */
 const CONFIRMATIONS = 7;
@@ -50,18 +51,18 @@ interface Survey {
 }
 
 /**
- * Returns the run to show for a failure. If one switch suffices, that run has no other.
- *
- * @throws {NoSwitch}
+ * Returns the run to show for a failure, or `undefined` if it needs no switch. If
+ * one switch suffices, that run has no other.
  */
 export async function findSwitch(
   failing: Played,
   experiments: Experiments,
   buildWithLines?: BuildWithLines,
-): Promise<Played> {
+): Promise<Played | undefined> {
   try {
     return await isolateSwitch(failing, experiments, buildWithLines);
   } catch (error) {
+    if (error instanceof NoSwitch) return undefined;
     if (!(error instanceof OutOfTime)) throw error;
     return { ...failing, notes: [...failing.notes ?? [], OUT_OF_TIME] };
   }
@@ -72,18 +73,7 @@ async function isolateSwitch(
   experiments: Experiments,
   buildWithLines: BuildWithLines | undefined,
 ): Promise<Played> {
-  const { coverage, hasPauses } = failing.result;
-  if (!hasPauses && coverage?.every(cannotSwitch)) throw new NoSwitch();
-  const { record } = await experiments.play({ sites: [], timing: 0 });
-  if (record.siteCount === 0) throw new NoSwitch();
-  await experiments.playAll(
-    range(CONTROLS).map((i) => ({
-      sites: [],
-      timing: i + 1,
-      isCrowded: i % 2 === 0,
-      hasSlowNetwork: i % 4 >= 2,
-    })),
-  );
+  await ruleOutOtherCauses(failing, experiments);
   experiments.bin = await buildWithLines?.() ?? experiments.bin;
   const survey = await surveyPlaces(experiments);
   const unit = survey.stacks?.unit ?? "thread";
@@ -92,22 +82,36 @@ async function isolateSwitch(
   const others = survey.places.filter(({ isChosen }) => !isChosen);
   const place = await sufficientPlace(experiments, chosen) ??
     await sufficientPlace(experiments, others);
-  const sites = [...new Set(survey.places.map(({ site }) => site))];
-  const confirmed = await confirm(experiments, (timing) => {
-    if (place) return holdAt(place, timing);
-    const shuffled = new Random(timing, "sites").shuffle(sites);
-    return {
-      sites: shuffled.slice(0, DEBUG_REGISTERS.count),
-      action: "hold",
-      timing,
-      isCrowded: timing % 2 === 0,
-    };
-  });
-  const shown = place && await inOneNode(experiments, confirmed);
+  const confirmed = await confirm(
+    experiments,
+    (timing) =>
+      place ? holdAt(place, timing) : holdAtRandomSites(survey, timing),
+  );
+  if (!place) return withSwitch(failing, { unit });
+  const shown = await inOneNode(experiments, confirmed);
   if (!shown) return withSwitch(failing, { unit });
-  const frames = place.frame ? [place.frame] : survey.frames.get(place) ??
-    await printedFrames(experiments, shown.variant);
-  return withSwitch(shown.run, { unit, place: describe(shown, frames) });
+  const knownFrames = place.frame ? [place.frame] : survey.frames.get(place);
+  const frames = knownFrames ?? await printedFrames(experiments, shown.variant);
+  return withSwitch(shown.run, { unit, place: describePlace(shown, frames) });
+}
+
+/** @throws {NoSwitch} No thread can be held up, or a run fails without a switch. */
+async function ruleOutOtherCauses(
+  { result: { coverage, hasPauses } }: Played,
+  experiments: Experiments,
+): Promise<void> {
+  if (!hasPauses && coverage?.every(cannotSwitch)) throw new NoSwitch();
+  const { record } = await experiments.play({ sites: [], timing: 0 });
+  if (record.siteCount === 0) throw new NoSwitch();
+  // The controls take turns between all four combinations of the two flags.
+  await experiments.playAll(
+    range(CONTROLS).map((i) => ({
+      sites: [],
+      timing: i + 1,
+      isCrowded: i % 2 === 0,
+      hasSlowNetwork: i % 4 >= 2,
+    })),
+  );
 }
 
 function cannotSwitch(coverage: Coverage | undefined): boolean {
@@ -168,7 +172,7 @@ async function sufficientPlace(
     const outcomes = await experiments.playAll(
       places.map((place) => holdAt(place, timing)),
     );
-    const [first, ...others] = places.filter((_, i) => outcomes[i]!.fails);
+    const [first, ...others] = places.filter((_, i) => outcomes[i]?.fails);
     if (first === undefined) continue;
     // Any lock between a read and its use suffices, such as that of a logger. The last one is the use.
     let last = first;
@@ -219,7 +223,7 @@ function withControls(variant: Variant): Variant[] {
 async function inOneNode(
   experiments: Experiments,
   confirmed: readonly Outcome[],
-): Promise<Outcome | undefined> {
+): Promise<(Outcome & { node: string }) | undefined> {
   for (const { variant, record } of confirmed) {
     const control = await experiments.play({ ...variant, action: undefined });
     if (!control.passes) continue;
@@ -229,7 +233,7 @@ async function inOneNode(
         node,
         wantsStacks: true,
       });
-      if (held.fails) return held;
+      if (held.fails) return { ...held, node };
     }
   }
   return undefined;
@@ -253,21 +257,16 @@ async function printedFrames(
   return stacksIn(node, lines.map(({ text }) => text))?.threads[0] ?? [];
 }
 
-function describe(
-  { variant, run, record }: Outcome,
+function describePlace(
+  { node, run, record }: Outcome & { node: string },
   frames: readonly Place[],
 ): NonNullable<ThreadSwitch["place"]> {
   const sinceStart = (ms: number) =>
     Math.round((ms - startMsOf(run)) * 1000) / 1000;
-  // A closure may be called from its own line, through other functions that add nothing.
-  const first = frames.findLastIndex(({ file, line }, i) =>
-    i === 0 || line && file === frames[0]!.file && line === frames[0]!.line
-  );
+  const shown = withoutClosureCalls(frames).slice(0, MAX_FRAMES);
   return {
-    node: variant.node!,
-    frames: frames.slice(first, first + MAX_FRAMES).map((
-      { name, file, line },
-    ) => (
+    node,
+    frames: shown.map(({ name, file, line }) => (
       { name, file, line, code: sourceLine(file, line) }
     )),
     waits: record.waits.map(({ fromMs, untilMs }) => (
@@ -276,8 +275,30 @@ function describe(
   };
 }
 
+/** A closure may be called from its own line, through other functions that add nothing. */
+function withoutClosureCalls(frames: readonly Place[]): readonly Place[] {
+  const [innermost] = frames;
+  if (!innermost?.line) return frames;
+  const outermostCall = frames.findLastIndex(({ file, line }) =>
+    file === innermost.file && line === innermost.line
+  );
+  return frames.slice(outermostCall);
+}
+
 function holdAt(place: LockPlace, timing: number): Variant {
   return { sites: [place.site], action: "hold", place, timing };
+}
+
+/** Holds threads up at as many sites as one run can watch. */
+function holdAtRandomSites({ places }: Survey, timing: number): Variant {
+  const sites = [...new Set(places.map(({ site }) => site))];
+  const shuffled = new Random(timing, "sites").shuffle(sites);
+  return {
+    sites: shuffled.slice(0, DEBUG_REGISTERS.count),
+    action: "hold",
+    timing,
+    isCrowded: timing % 2 === 0,
+  };
 }
 
 function withSwitch(run: Played, threadSwitch: ThreadSwitch): Played {

@@ -11,12 +11,11 @@ import { TestRun } from "../../runner/run.ts";
 import { tooManyText } from "../../runner/flood.ts";
 import type { LogLine } from "../../diagnosis/words/event_words.ts";
 
-/** A run ends without a verdict if each node sends more messages than this, plus the second number per second. */
-const MAX_MESSAGES = 5000;
-const MAX_MESSAGES_PER_SECOND = 2000;
+/** A run ends without a verdict if its nodes send more than these messages each, besides those of a full mesh. */
+const MAX_MESSAGES = { base: 5000, perSecond: 2000 };
 /** The interval of that check, in µs. */
 const CHECK_US = 50_000;
-/** A run may take this many times as long as a stall, or else this many ms of real time. */
+/** A run may take `factor` times as much real time as a stall, and at least `leastMs`. */
 const TIME_LIMIT = { factor: 10, leastMs: 300_000 };
 /** The number of log lines that are kept for each node, at least. */
 const KEPT_LINES = 10_000;
@@ -52,10 +51,7 @@ export async function playRun(
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
   const resends = !demands.onlyRaces;
-  const maxMs = Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * stallMs);
-  let checkedMs = performance.now();
-  /** The real time from the first request to the last check. */
-  let spentMs = 0;
+  const watch = new RealTimeWatch(stallMs);
   let overtime: string | undefined;
   const report = () => {
     onProgress(test);
@@ -76,7 +72,7 @@ export async function playRun(
     // The whole run counts, because loops in many nodes let virtual time creep on for minutes.
     isStalled() {
       report();
-      return spentMs + performance.now() - checkedMs > stallMs;
+      return watch.isStalled;
     },
     onLog(node, text, isDump) {
       if (isDump) onProgress(test); // stacks are printed after time has stopped
@@ -87,20 +83,14 @@ export async function playRun(
   const check = () => {
     const { messages, requests } = test.progress;
     const seconds = time.nowUs() / 1e6;
-    // In a mesh, a node sends each peer each value, and a reply.
-    const inMesh = 2 * run.nodeIds.length * requests;
-    const perNode = inMesh + MAX_MESSAGES + MAX_MESSAGES_PER_SECOND * seconds;
-    if (messages > perNode * run.nodeIds.length) {
+    if (messages > maxMessages(run.nodeIds.length, requests, seconds)) {
       return test.cutShort(tooManyText(messages, seconds * 1000));
     }
-    // A longer gap means that the whole process was stopped, as by Ctrl-Z.
-    const gapMs = performance.now() - checkedMs;
-    if (requests > 0 && gapMs < stallMs) spentMs += gapMs;
-    checkedMs += gapMs;
-    if (spentMs > maxMs) {
-      overtime = `the run had not ended after ${
-        maxMs / 1000
-      } s of real time. Look for a loop that never ends. If the nodes are only slow, raise --stall-seconds`;
+    watch.check({ hasRequests: requests > 0 });
+    if (watch.isOverdue) {
+      const limit = `${watch.maxMs / 1000} s of real time`;
+      overtime =
+        `the run had not ended after ${limit}. Look for a loop that never ends. If the nodes are only slow, raise --stall-seconds`;
       return test.cutShort(overtime);
     }
     report();
@@ -119,6 +109,43 @@ export async function playRun(
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
   return { result, logs, suspects, record: pauses?.record };
+}
+
+/** Measures the real time that a run takes from its first request on. */
+class RealTimeWatch {
+  readonly maxMs: number;
+  readonly #stallMs: number;
+  #checkedAtMs = performance.now();
+  /** The time up to the last check. */
+  #spentMs = 0;
+
+  constructor(stallMs: number) {
+    this.#stallMs = stallMs;
+    this.maxMs = Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * stallMs);
+  }
+
+  get isStalled(): boolean {
+    return this.#spentMs + performance.now() - this.#checkedAtMs >
+      this.#stallMs;
+  }
+
+  get isOverdue(): boolean {
+    return this.#spentMs > this.maxMs;
+  }
+
+  check({ hasRequests }: { hasRequests: boolean }): void {
+    const gapMs = performance.now() - this.#checkedAtMs;
+    // A longer gap means that the whole process was stopped, as by Ctrl-Z.
+    if (hasRequests && gapMs < this.#stallMs) this.#spentMs += gapMs;
+    this.#checkedAtMs += gapMs;
+  }
+}
+
+function maxMessages(nodes: number, requests: number, seconds: number): number {
+  // In a mesh, a node sends each peer each value, and a reply.
+  const inMesh = 2 * nodes * requests;
+  return (inMesh + MAX_MESSAGES.base + MAX_MESSAGES.perSecond * seconds) *
+    nodes;
 }
 
 /** Returns the operations of the first problem, and the one that added a missing value. */

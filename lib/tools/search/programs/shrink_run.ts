@@ -1,7 +1,7 @@
 /** Reduces a failing run of a program to a smaller one. */
 import { reduceList } from "../../../testing/sim/shrink.ts";
 import type { Cut, Played } from "../engine.ts";
-import { cutRun, partsOf } from "./cut_run.ts";
+import { cutRun, listKeptParts } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";
 
@@ -44,21 +44,24 @@ export async function shrinkRun(
     await shrinker.fewer("nodes");
   }
   // Most bugs don't need faults, and a run without them is easiest to read.
-  await shrinker.first([{ faults: [] }]);
+  await shrinker.tryInOrder([{ faults: [] }]);
   const isRace = first.suspects.length > 1;
   await shrinker.nearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
   await shrinker.fewer("nodes"); // early, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
     const isNearer = shrinker.variesTiming &&
       await shrinker.nearSuspects(RACE_TIMINGS);
-    idle = await shrinker.fewer("requests") || isNearer ? 0 : idle + 1;
+    const hasFewer = await shrinker.fewer("requests");
+    idle = hasFewer || isNearer ? 0 : idle + 1;
     await shrinker.fewer("faults");
     await shrinker.fewer("nodes");
-    await shrinker.first(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
+    await shrinker.tryInOrder(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
     if (shrinker.left("requests").length <= FEW_REQUESTS) break;
     shrinker.variesTiming = true;
   }
-  await shrinker.first(MAX_FAULTS_MS.map((maxFaultMs) => ({ maxFaultMs })));
+  await shrinker.tryInOrder(
+    MAX_FAULTS_MS.map((maxFaultMs) => ({ maxFaultMs })),
+  );
   return shrinker.best;
 }
 
@@ -81,14 +84,14 @@ class RunShrinker {
   }
 
   left(part: Part): number[] {
-    return partsOf(this.#run, this.best.cut)[part];
+    return listKeptParts(this.#run, this.best.cut)[part];
   }
 
   /** Removes nodes, requests or faults. Returns whether it could. */
   fewer(part: Part): Promise<boolean> {
     return reduceList(
       this.left(part),
-      (rests) => this.first(rests.map((rest) => ({ [part]: rest }))),
+      (rests) => this.tryInOrder(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,
       WIDTH,
     );
@@ -103,22 +106,22 @@ class RunShrinker {
     const changes = Array.from({ length: count }, (_, i): Cut => {
       const size = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
       const kept = nearest.slice(0, size);
-      const requests = left.filter((_, i) => kept.includes(i));
+      const requests = left.filter((_, position) => kept.includes(position));
       return i < NEIGHBOURS.length
         ? { requests }
         : { requests, timing: ++this.#timings };
     });
-    return await this.first(changes) >= 0;
+    return await this.tryInOrder(changes) >= 0;
   }
 
   /** Keeps the first change with which the run still fails. Returns its index, or -1. */
-  async first(changes: readonly Cut[]): Promise<number> {
+  async tryInOrder(changes: readonly Cut[]): Promise<number> {
     const { isOver, onAttempt } = this.#context;
     for (let start = 0; start < changes.length && !isOver(); start += WIDTH) {
       const failing = await Promise.all(
         changes.slice(start, start + WIDTH).map((change) => this.#try(change)),
       );
-      const i = failing.findIndex((one) => one !== undefined);
+      const i = failing.findIndex((run) => run !== undefined);
       this.best = failing[i] ?? this.best;
       onAttempt(this.best.cut);
       if (i >= 0) return start + i;
@@ -143,11 +146,16 @@ class RunShrinker {
 /** Returns the positions of a run's requests: the suspects, and then the others by their distance in time. */
 export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
   const times = run.script.requests.map(({ atMs }) => atMs);
-  const distance = (i: number) =>
-    suspects.includes(i)
-      ? -1
-      : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
-  return [...times.keys()].sort((a, b) => distance(a) - distance(b));
+  const suspectTimes = times.filter((_, position) =>
+    suspects.includes(position)
+  );
+  const distances = times.map((ms, position) => {
+    if (suspects.includes(position)) return { position, distance: -1 };
+    const gaps = suspectTimes.map((suspectMs) => Math.abs(suspectMs - ms));
+    return { position, distance: Math.min(...gaps) };
+  });
+  return distances.sort((a, b) => a.distance - b.distance)
+    .map(({ position }) => position);
 }
 
 /** Returns a number that falls with each node, request or fault that is cut, and else with the duration. */

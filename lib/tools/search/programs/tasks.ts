@@ -27,13 +27,13 @@ export function playIn(workers: Workers<Task>): Play {
       const stallMs = worker.stallSeconds * 1000;
       const task = { run, demands, core, folder, stallMs };
       const played = await worker.ask<PlayedRun>(task);
-      return withValues(played, (text) => parseExact(text as string));
+      return withValues(played, (text) => parseExact(String(text)));
     }).finally(() => folder && removeRunFolder(folder));
   };
 }
 
 /** Prepares a run for another thread. A structured clone would lose numbers such as `1.0`. */
-export function packed(played: PlayedRun): PlayedRun {
+export function packForParent(played: PlayedRun): PlayedRun {
   return withValues(played, stringifyExact);
 }
 

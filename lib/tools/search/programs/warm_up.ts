@@ -1,7 +1,11 @@
 /** Finds out how long nodes need before they serve, as when they must elect a leader. */
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import {
+  type HistoryEntry,
+  requestTypeOf,
+} from "../../../testing/checkers/history.ts";
 import { isServed } from "../../../testing/checkers/final_errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import type { WarmUp } from "../engine.ts";
 import type { RunSpace, ScriptedRun } from "./draw_run.ts";
 import type { Play } from "./play_run.ts";
@@ -19,7 +23,7 @@ const MARGIN = 2;
 
 /** Whether the first request of some type was refused, or got no reply. */
 export function mayBeTooEarly(history: readonly HistoryEntry[]): boolean {
-  return byType(history).some(([first]) => !isServed(first!));
+  return byType(history).some(([first]) => !isServed(first));
 }
 
 /**
@@ -29,17 +33,17 @@ export function mayBeTooEarly(history: readonly HistoryEntry[]): boolean {
 export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
   let history: readonly HistoryEntry[] = [];
   for (const attempt of ATTEMPTS) {
-    const { result } = await play(runOf(space, attempt), { strict: false });
+    const { result } = await play(toRun(space, attempt), { strict: false });
     const { failure } = result;
-    if (failure !== undefined) return { ...warmUpOf(history), failure };
+    if (failure !== undefined) return { ...measure(history), failure };
     history = result.history.filter(({ final }) => !final);
     const isIgnored = result.rejections.length > 0;
     if (isIgnored || byType(history).every((all) => all.some(isServed))) break;
   }
-  return warmUpOf(history);
+  return measure(history);
 }
 
-function runOf(
+function toRun(
   { test }: RunSpace,
   { periodMs, requests: length }: typeof ATTEMPTS[number],
 ): ScriptedRun {
@@ -61,23 +65,19 @@ function runOf(
   };
 }
 
-function warmUpOf(history: readonly HistoryEntry[]): WarmUp {
+function measure(history: readonly HistoryEntry[]): WarmUp {
   // A type whose first request was served needs no wait.
   const times = byType(history).map((all) =>
-    isServed(all[0]!) ? 0 : all.find(isServed)?.invokedAt ?? 0
+    isServed(all[0]) ? 0 : all.find(isServed)?.invokedAt ?? 0
   );
   const succeeded = history.filter(({ status }) => status === "ok");
   return {
     waitMs: Math.ceil(MARGIN * Math.max(0, ...times) / 1000) * 1000,
-    succeeded: [...new Set(succeeded.map(typeOf))],
+    succeeded: [...new Set(succeeded.map(requestTypeOf))],
     periodMs: history.at(-1)?.invokedAt ?? 0,
   };
 }
 
-function byType(history: readonly HistoryEntry[]): HistoryEntry[][] {
-  return [...groupBy(history, typeOf).values()];
-}
-
-export function typeOf({ request }: HistoryEntry): string {
-  return request!.type;
+function byType(history: readonly HistoryEntry[]): NonEmpty<HistoryEntry>[] {
+  return [...groupBy(history, requestTypeOf).values()];
 }

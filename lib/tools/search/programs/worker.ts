@@ -5,7 +5,7 @@ import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
 import { playRun } from "./play_run.ts";
 import type { Answer } from "../watched_worker.ts";
 import { joinParent } from "../../process/worker_thread.ts";
-import { packed, type Task } from "./tasks.ts";
+import { packForParent, type Task } from "./tasks.ts";
 
 /** The shortest time between two signs of life, in ms. */
 const ALIVE_MS = 50;
@@ -19,7 +19,7 @@ const say = joinParent<Task, Answer>(async (task) => {
     const machine = await openMachine({ ...run, core, folder, experiment });
     const played = await playRun(run, demands, machine, showLife, stallMs);
     const record = played.record ?? experiment?.record;
-    say({ done: packed({ ...played, record }) });
+    say({ done: packForParent({ ...played, record }) });
   } catch (error) {
     say({ failed: "error", text: unexpectedText(error) });
   }

@@ -1,5 +1,6 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
 import { system } from "../../system/system.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { mayBeDelay } from "../delays.ts";
 import {
   type Engine,
@@ -12,15 +13,15 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import { failureKind, hasOnlyRaces, judged, keepsCause } from "../judge.ts";
-import { cutRun, partsOf } from "../programs/cut_run.ts";
+import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
-import { cutFlags, shortest } from "../programs/engine.ts";
+import { cutFlags, withoutStaleNumbers } from "../programs/engine.ts";
 import type { ProgramRun } from "../programs/shrink_run.ts";
 import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
 import { sizeText } from "../../diagnosis/words/remarks.ts";
-import { Experiments, NoSwitch } from "../programs/experiments.ts";
+import { Experiments } from "../programs/experiments.ts";
 import { findSwitch } from "../programs/find_switch.ts";
 
 /** The faults that real processes can't get. Windows has no signal that stops one. */
@@ -69,7 +70,7 @@ export class RealTimeEngine implements Engine {
         );
         if (!needsRepeat(run)) return run;
         if (!isCurrent()) continue;
-        const checked = this.#checked(run);
+        const checked = this.#confirm(run);
         this.#check = checked.catch(() => {});
         return checked;
       } catch (error) {
@@ -85,24 +86,22 @@ export class RealTimeEngine implements Engine {
     );
   }
 
-  async #checked(run: ProgramRun): Promise<ProgramRun> {
+  /** Repeats a failing run. If it doesn't fail again, the search goes on with fewer nodes at once. */
+  async #confirm(run: ProgramRun): Promise<ProgramRun> {
     const { nodes } = this.#runs;
     const again = await this.#repeat(run);
     const failed = again.find(({ result }) =>
       result.outcome !== "valid" && !hasOnlyRaces(result)
     );
-    if (failed) return counted(again.find(failsLike(run)) ?? failed, again);
+    if (failed) return withRepeats(again.find(failsLike(run)) ?? failed, again);
     const fewer = Math.max(nodes / 2, FEW_NODES);
     this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewer);
     // No delay explains a data race.
     const raced = [...again, run].find(({ result }) => result.races?.length);
-    const result = raced &&
-      judged(raced.result, { strict: false, onlyRaces: true });
-    return {
-      ...raced ?? again[0]!,
-      ...result && { result },
-      unconfirmed: run.result,
-    };
+    const unconfirmed = run.result;
+    if (!raced) return { ...again[0], unconfirmed };
+    const result = judged(raced.result, { strict: false, onlyRaces: true });
+    return { ...raced, result, unconfirmed };
   }
 
   async shrink(
@@ -115,22 +114,26 @@ export class RealTimeEngine implements Engine {
     const { seed, demands } = found;
     const isAlike = (run: Played) =>
       failsLike(found)(run) && keepsCause(run.result, cause);
-    const best = await shrinkAtOnce(whole, found, isOver, async (cut, is) => {
-      const playing = this.#play({ seed, cut, demands }, is, true);
-      const run = await unlessDropped(playing);
-      return run && isAlike(run) ? run : undefined;
-    }, ({ cut }) => {
-      const { nodes, requests, faults } = partsOf(whole, cut);
-      onAttempt(sizeText(nodes.length, requests.length, faults.length));
+    const best = await shrinkAtOnce(whole, found, {
+      isOver,
+      attempt: async (cut, isWanted) => {
+        const playing = this.#play({ seed, cut, demands }, isWanted, ATTEMPT);
+        const run = await unlessDropped(playing);
+        return run && isAlike(run) ? run : undefined;
+      },
+      onAttempt(cut) {
+        const { nodes, requests, faults } = listKeptParts(whole, cut);
+        onAttempt(sizeText(nodes.length, requests.length, faults.length));
+      },
     });
     const isCutShort = isOver();
     if (best.repeats) return { small: best, isCutShort };
-    const small = { ...best, cut: shortest(whole, best.cut) };
+    const small = { ...best, cut: withoutStaleNumbers(whole, best.cut) };
     const again = await unlessDropped(this.#repeat(small));
     const recurs = again?.some(failsLike(found));
     // The load of the other attempts may have made it fail.
     if (!recurs && needsRepeat(small)) return { small: found, isCutShort };
-    const shown = again && counted(again.find(isAlike) ?? small, again);
+    const shown = again && withRepeats(again.find(isAlike) ?? small, again);
     return { small: shown ?? small, isCutShort };
   }
 
@@ -143,13 +146,9 @@ export class RealTimeEngine implements Engine {
       (run, demands) => this.#runs.play(run, demands, () => true),
       EXPERIMENTS,
     );
-    try {
-      const shown = await findSwitch(failing, experiments);
-      return { ...shown, options: { ...shown.options, pace: undefined } };
-    } catch (error) {
-      if (error instanceof NoSwitch) return undefined;
-      throw error;
-    }
+    const shown = await findSwitch(failing, experiments);
+    if (!shown) return undefined;
+    return { ...shown, options: { ...shown.options, pace: undefined } };
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {
@@ -158,13 +157,13 @@ export class RealTimeEngine implements Engine {
 
   async #repeat(
     { seed, cut, demands, options }: Played,
-  ): Promise<ProgramRun[]> {
+  ): Promise<NonEmpty<ProgramRun>> {
     const atOnce = Math.floor(FEW_NODES / options.nodeIds.length);
     const length = Math.min(Math.max(atOnce, MIN_REPEATS), MAX_REPEATS);
     const { maxNodes } = this.#runs;
     this.#runs.maxNodes = Math.min(maxNodes, FEW_NODES);
     const play = () => this.#play({ seed, cut, demands }, () => true);
-    const runs = Array.from({ length }, play);
+    const runs = [play(), ...Array.from({ length: length - 1 }, play)] as const;
     await Promise.allSettled(runs); // no process may outlive an interruption
     this.#runs.maxNodes = maxNodes;
     return Promise.all(runs);
@@ -173,11 +172,11 @@ export class RealTimeEngine implements Engine {
   async #play(
     trial: Trial,
     isWanted: IsWanted,
-    isAttempt = false,
+    overrides: Partial<typeof ATTEMPT> = {},
   ): Promise<ProgramRun> {
     const drawn = cutRun(drawRun(this.#space, trial.seed), trial.cut);
     const played = await this.#runs.play(
-      { ...drawn, ...isAttempt && ATTEMPT },
+      { ...drawn, ...overrides },
       trial.demands,
       isWanted,
     );
@@ -196,7 +195,7 @@ function failsLike({ result }: Played): (other: Played) => boolean {
     failureKind(other.result) === failureKind(result);
 }
 
-function counted(run: ProgramRun, again: readonly Played[]): ProgramRun {
+function withRepeats(run: ProgramRun, again: readonly Played[]): ProgramRun {
   const failed = again.filter(failsLike(run)).length;
   return { ...run, repeats: { failed, of: again.length } };
 }

@@ -50,18 +50,22 @@ export class Runs {
     isWanted: IsWanted,
   ): Promise<PlayedRun> {
     const { length } = run.nodeIds;
-    const [previous, setUp] = [this.#latest, deferred<void>()];
+    const previous = this.#latest;
+    const setUp = deferred<void>();
     this.#latest = setUp.promise;
     const goesOn = (hasStarted: boolean) =>
       !this.#signal.aborted && isWanted(hasStarted);
     try {
       await previous;
-      while (goesOn(false) && !await this.#hasRoom(length));
+      while (goesOn(false)) {
+        if (await this.#hasRoom(length)) break;
+      }
       if (!goesOn(false)) throw new Dropped();
       const startMs = performance.now();
-      setUp.promise.then(() =>
-        this.#restsUntilMs = 2 * performance.now() - startMs
-      );
+      setUp.promise.then(() => {
+        const nowMs = performance.now();
+        this.#restsUntilMs = nowMs + (nowMs - startMs);
+      });
       this.#nodes += length;
       let isDropped = false;
       const played = await playRun(
@@ -81,6 +85,7 @@ export class Runs {
     }
   }
 
+  /** Measuring the load takes a moment, so a caller may ask in a loop. */
   async #hasRoom(nodes: number): Promise<boolean> {
     if (this.#nodes === 0) return true;
     const load = await this.#capacity.load();
@@ -92,8 +97,9 @@ export class Runs {
 /** Returns a function that draws the time for which a node's new input is held back, in ms. */
 export function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
   const random = new Random(seed, "holds");
+  const busyMs = pace?.busyMs ?? 0;
   return () =>
     maxStallMs && random.chance(STALL_CHANCE)
       ? random.fraction() * maxStallMs
-      : random.exponential() * pace!.busyMs;
+      : random.exponential() * busyMs;
 }

@@ -1,31 +1,44 @@
 /** Shrinks a run in real time. An attempt takes seconds there, so many random cuts are tried at once. */
 import { Random } from "../../../util/random.ts";
 import type { Cut, IsWanted } from "../engine.ts";
-import { cutRun, partsOf } from "../programs/cut_run.ts";
+import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
 import {
   byDistance,
   MAX_GAPS_MS,
   type ProgramRun,
+  type ShrinkContext,
   sizeOf,
 } from "../programs/shrink_run.ts";
 
+/** The number of cuts that are tried at once. */
 const WIDTH = 32;
 /** Shrinking ends after this many cuts in a row that don't fail. */
 const MAX_MISSES = 48;
+/** The probabilities of the choices for a cut. */
+const CHANCES = {
+  fewerRequests: 0.8,
+  keepsAskedNode: 0.9,
+  keepsOtherNode: 0.5,
+  newMaxGap: 0.3,
+};
+/** A cut keeps one of these shares of the faults. */
+const FAULT_SHARES = [0, 0.5, 1, 1];
 
-/**
- * Returns the smallest failure that it finds.
- *
- * @param attempt Plays a cut. Returns its failure if that is of the original kind.
- */
+/** The environment of {@linkcode shrinkAtOnce}. */
+export interface ShrinkAtOnceContext
+  extends Pick<ShrinkContext, "isOver" | "onAttempt"> {
+  /** Plays a cut. Returns its failure if that is of the original kind. */
+  attempt(cut: Cut, isWanted: IsWanted): Promise<ProgramRun | undefined>;
+}
+
+/** Returns the smallest failure that it finds. */
 export async function shrinkAtOnce(
   run: ScriptedRun,
-  best: ProgramRun,
-  isOver: () => boolean,
-  attempt: (cut: Cut, isWanted: IsWanted) => Promise<ProgramRun | undefined>,
-  onAttempt: (best: ProgramRun) => void,
+  first: ProgramRun,
+  { isOver, attempt, onAttempt }: ShrinkAtOnceContext,
 ): Promise<ProgramRun> {
+  let best = first;
   const random = new Random(run.seed, "shrink");
   let bestSize = sizeOf(cutRun(run, best.cut));
   let misses = 0;
@@ -37,43 +50,55 @@ export async function shrinkAtOnce(
       const size = sizeOf(smaller);
       const isWanted = () => size < bestSize && goesOn();
       if (smaller.script.requests.length === 0 || !isWanted()) {
-        misses += 1 / MAX_MISSES; // the smallest run has no smaller cut
+        // Such a cut costs nothing, but must count a little: the smallest run has no other cuts.
+        misses += 1 / MAX_MISSES;
         continue;
       }
       const failure = await attempt(cut, isWanted);
       if (failure && size < bestSize) {
-        [best, bestSize, misses] = [failure, size, 0];
-      } else if (size < bestSize) misses++;
-      onAttempt(best);
+        best = failure;
+        bestSize = size;
+        misses = 0;
+      } else if (size < bestSize) {
+        misses++;
+      }
+      onAttempt(best.cut);
     }
   }));
   return best;
 }
 
 function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
-  const { nodes, requests, faults } = partsOf(run, best.cut);
+  const { nodes, requests, faults } = listKeptParts(run, best.cut);
   // Each order of magnitude is as likely as the others.
-  const some = (list: number[]) =>
+  const takeStart = (list: number[]) =>
     list.slice(0, Math.floor((list.length + 1) ** random.fraction()))
       .sort((a, b) => a - b);
   const nearest = byDistance(cutRun(run, best.cut), best.suspects);
   const ordered = random.pick([
     requests,
     random.shuffle(requests),
-    nearest.map((i) => requests[i]!),
+    nearest.flatMap((position) => requests[position] ?? []),
   ]);
-  const kept = random.chance(0.8) ? some(ordered) : requests;
-  const asked = kept.map((i) =>
-    run.script.requests[i]!.client % run.nodeIds.length
-  );
-  const share = random.pick([0, 0.5, 1, 1]);
+  const kept = random.chance(CHANCES.fewerRequests)
+    ? takeStart(ordered)
+    : requests;
+  const askedNodes = run.script.requests.filter((_, i) => kept.includes(i))
+    .map(({ client }) => client % run.nodeIds.length);
+  const keepsNode = (node: number) =>
+    random.chance(
+      askedNodes.includes(node)
+        ? CHANCES.keepsAskedNode
+        : CHANCES.keepsOtherNode,
+    );
+  const faultShare = random.pick(FAULT_SHARES);
   return {
     waitMs: best.cut.waitMs,
     requests: kept,
-    nodes: nodes.filter((node) =>
-      random.chance(asked.includes(node) ? 0.9 : 0.5)
-    ),
-    faults: faults.filter(() => random.chance(share)),
-    maxGapMs: random.chance(0.3) ? random.pick(MAX_GAPS_MS) : best.cut.maxGapMs,
+    nodes: nodes.filter(keepsNode),
+    faults: faults.filter(() => random.chance(faultShare)),
+    maxGapMs: random.chance(CHANCES.newMaxGap)
+      ? random.pick(MAX_GAPS_MS)
+      : best.cut.maxGapMs,
   };
 }

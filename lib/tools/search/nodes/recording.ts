@@ -1,0 +1,78 @@
+/** Records the trace and the log of a running simulation. */
+import { LOG_LEVELS } from "../../../core/node/options.ts";
+import type { LogEntry, LogLevel } from "../../../testing/sim/mod.ts";
+import type { LogLine } from "../../diagnosis/words/event_words.ts";
+import type { ThreadError } from "../../runner/log_errors.ts";
+import { LoggedMistakes } from "../../runner/logged_mistakes.ts";
+import type { SimulationObserver } from "./observer.ts";
+import { ownFrames, ownPlace } from "./own_frames.ts";
+
+/** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
+export const MAX_EXPLAINED = 500_000;
+const HAS_FRAME = /\n\s+at /;
+
+export interface RecordingOptions {
+  /** Whether to keep the whole trace, however long it is. */
+  inFull: boolean;
+  /** The most detailed level of the log entries that are also printed. */
+  logLevel: LogLevel | undefined;
+  /** Gets notice of each message that is kept. */
+  observer: SimulationObserver | undefined;
+}
+
+export class Recording {
+  readonly trace: string[] = [];
+  readonly logs: LogLine[] = [];
+  readonly mistakes: LoggedMistakes = new LoggedMistakes();
+  /** The first unhandled rejection, or other error with a line of the user's code. */
+  threadError: ThreadError | undefined;
+  readonly #options: RecordingOptions;
+  #messageCount = 0;
+
+  constructor(options: RecordingOptions) {
+    this.#options = options;
+  }
+
+  addEvent(line: string): void {
+    const { inFull, observer } = this.#options;
+    const hasRoom = this.trace.length < MAX_EXPLAINED;
+    if (line.includes('"e":"send"')) {
+      this.#messageCount++;
+      if (hasRoom) observer?.sent();
+    }
+    if (inFull || hasRoom) this.trace.push(line);
+  }
+
+  addLogEntry(entry: LogEntry): void {
+    const { atMs, node, level, text, kind } = entry;
+    if (this.#prints(level)) {
+      console.error(`${atMs} ms ${node} ${level}: ${text}`);
+    }
+    if (kind === "mistake") this.mistakes.addWarning(node, text);
+    this.threadError ??= toThreadError(entry);
+    if (this.logs.length >= MAX_EXPLAINED) return;
+    for (const line of splitIntoLines(entry)) {
+      this.logs.push({ atMs, node, text: line, sent: this.#messageCount });
+    }
+  }
+
+  #prints(level: LogLevel): boolean {
+    const { logLevel } = this.#options;
+    return logLevel !== undefined &&
+      LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel);
+  }
+}
+
+function toThreadError(
+  { atMs, node, text, kind, place: frame = "" }: LogEntry,
+): ThreadError | undefined {
+  const place = ownPlace(frame);
+  if (place) return { atMs, node, text, stack: [place] };
+  return kind === "rejection" ? { atMs, node, text, stack: [] } : undefined;
+}
+
+/** Returns the lines of a log entry. A stack keeps only the user's frames. */
+function splitIntoLines({ level, text }: LogEntry): string[] {
+  const isStack = level === "debug" && HAS_FRAME.test(text);
+  return isStack ? ownFrames(text) : text.split("\n");
+}

@@ -1,0 +1,197 @@
+/** Carries out the tasks of the simulator's workers. */
+import {
+  shrink,
+  type ShrinkOptions,
+  Simulation,
+  type SimulationOptions,
+  type SimulationResult,
+} from "../../../testing/sim/mod.ts";
+import { nextEventLoopTurn } from "../../../testing/unit/macrotask.ts";
+import { errorMessage } from "../../../util/describe_error.ts";
+import { provenCause } from "../../diagnosis/case.ts";
+import { requestCount, sizeText } from "../../diagnosis/words/remarks.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { ObservedRun } from "../../source_lines/observed_run.ts";
+import { type Answer, WorkerError } from "../watched_worker.ts";
+import { FLOOD, withFloodLimit } from "./flood_limit.ts";
+import { createBeatingClass, createFollowedClass } from "./followed_node.ts";
+import { usageText } from "./load.ts";
+import { SimulationObserver } from "./observer.ts";
+import {
+  type Choices,
+  linkOf,
+  plan,
+  type Planned,
+  settingsLines,
+} from "./plan.ts";
+import { MAX_EXPLAINED, Recording } from "./recording.ts";
+import { type Listeners, runTwice } from "./run_twice.ts";
+import { toSeedResult } from "./tables.ts";
+import type { Ran, Shrank, Task } from "./tasks.ts";
+import { EMPTY_RESULT, toTestResult } from "./test_result.ts";
+import { TracedRetries } from "./traced_retries.ts";
+
+/** Reports the progress of a task. */
+type Say = (answer: Answer) => void;
+
+/** Returns the result of a task. */
+export async function runTask(task: Task, say: Say): Promise<unknown> {
+  switch (task.task) {
+    case "load":
+      await plan(task.choices);
+      return await nextEventLoopTurn(); // a module may go on after it has been loaded
+    case "run":
+      return await run(task, say);
+    case "follow":
+      await simulate(await planWatched(task, say), task.choices, {});
+      return undefined;
+    case "observe":
+      return await observe(task.choices, say);
+    case "shrink":
+      return await findSmaller(task, say);
+  }
+}
+
+/** Plans a seed's run, with nodes that report their progress. */
+async function planWatched(
+  { choices, task }: Task,
+  say: Say,
+  retries?: TracedRetries,
+): Promise<Planned> {
+  const { options, ...planned } = await plan(choices);
+  const nodeClass = task === "follow"
+    ? createFollowedClass((step) => say({ alive: step }))
+    : createBeatingClass(() => say({ alive: undefined }));
+  const limited = choices.node === undefined
+    ? options
+    : withFloodLimit(options, choices.floodShare, retries);
+  return { ...planned, options: { ...limited, nodeClass } };
+}
+
+/** @throws {WorkerError} The library refuses the options. */
+function checkOptions(options: SimulationOptions): void {
+  try {
+    new Simulation(options);
+  } catch (error) {
+    const usage = usageText(error);
+    if (usage) throw new WorkerError("usage", usage);
+    throw new WorkerError("error", errorMessage(error));
+  }
+}
+
+function simulate(
+  { options }: Planned,
+  { twice }: Choices,
+  listeners: Listeners,
+): Promise<SimulationResult> {
+  if (twice) return runTwice(options, listeners);
+  return new Simulation({ ...options, ...listeners }).run();
+}
+
+async function run(
+  task: Task & { task: "run" },
+  say: Say,
+  observer?: SimulationObserver,
+): Promise<Ran> {
+  const { choices, inFull, logLevel } = task;
+  const retries = new TracedRetries();
+  const planned = await planWatched(task, say, retries);
+  const { workload, options } = planned;
+  checkOptions(options);
+  const recording = new Recording({ inFull, logLevel, observer });
+  const simulated = await simulate(planned, choices, {
+    onLog: (entry) => recording.addLogEntry(entry),
+    onTrace(line) {
+      if (choices.node !== undefined) retries.add(line);
+      recording.addEvent(line);
+    },
+  });
+  const result = { ...simulated, outcome: judge(simulated, choices) };
+  const passes = result.outcome === "pass";
+  const isChallenge = choices.challenge !== undefined;
+
+  const notes = settingsLines(options);
+  const hasOwnNodes = choices.node === undefined &&
+    choices.replay === undefined;
+  if (!passes && hasOwnNodes) {
+    notes.push(`Its link: #${await linkOf(workload, options)}`);
+  }
+  const describeRun = (): TestResult => ({
+    ...toTestResult(result, options, recording.trace.slice(0, MAX_EXPLAINED)),
+    mistakes: recording.mistakes.first,
+    threadError: recording.threadError,
+    endlessLoop: retries.endless,
+  });
+  const isShown = !passes || (inFull && isChallenge);
+  return {
+    // A challenge's hints need the faults and messages of the runs that pass, too.
+    result: passes && !isChallenge
+      ? { ...EMPTY_RESULT, outcome: "valid" }
+      : describeRun(),
+    logs: isShown ? recording.logs : [],
+    seed: options.seed,
+    nodes: options.nodes ?? 3,
+    clientsPerNode: options.clientsPerNode,
+    notes,
+    counted: toSeedResult(planned, result),
+    trace: inFull ? recording.trace : [],
+  };
+}
+
+function judge(
+  { outcome, violations }: SimulationResult,
+  { challenge }: Choices,
+): SimulationResult["outcome"] {
+  if (violations[0]?.check === FLOOD) return "undecided";
+  // A challenge's run passes even if it had nothing to check.
+  return challenge && outcome === "undecided" ? "pass" : outcome;
+}
+
+async function observe(choices: Choices, say: Say): Promise<ObservedRun> {
+  const observer = new SimulationObserver();
+  const { result, nodes } = await observer.during(() =>
+    run({ task: "run", choices, inFull: false }, say, observer)
+  );
+  return observer.runOf(result, nodes);
+}
+
+async function findCause(
+  options: SimulationOptions,
+): Promise<string | undefined> {
+  const trace: string[] = [];
+  const result = await new Simulation({
+    ...options,
+    onTrace(line) {
+      if (trace.length < MAX_EXPLAINED) trace.push(line);
+    },
+  }).run();
+  return provenCause(toTestResult(result, options, trace));
+}
+
+async function findSmaller(
+  task: Task & { task: "shrink" },
+  say: Say,
+): Promise<Shrank> {
+  const { options } = await planWatched(task, say);
+  const { cause, maxMs } = task;
+  const limits: ShrinkOptions = {
+    maxMs,
+    onRun({ options: { nodes = 3, onlyFaults }, result: { faults, history } }) {
+      const faultCount = (onlyFaults ?? faults).length;
+      say({ left: sizeText(nodes, requestCount(history), faultCount) });
+    },
+  };
+  if (cause) {
+    limits.accepts = async (smaller) => await findCause(smaller) === cause;
+  }
+  // It rejects if the seed doesn't fail again.
+  const small = await shrink(options, limits).catch(() => undefined);
+  if (!small) return { cut: undefined, isCutShort: false };
+  const { nodes, onlyFaults, onlyOperations } = small.options;
+  const cut = {
+    nodes: [...Array(nodes).keys()],
+    faults: onlyFaults,
+    requests: onlyOperations,
+  };
+  return { cut, isCutShort: small.cutShort !== undefined };
+}
