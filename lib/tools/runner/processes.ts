@@ -146,7 +146,9 @@ export class Processes {
         this.mistakes.add(node, line);
         onLog?.(node, line, isDump);
       },
-    }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
+    }).catch((error) => {
+      failed(`${bin} can't be started: ${error.message}`);
+    });
     if (!process) return;
     this.#processes.set(node, process);
     if (this.#isOver) return void process.stop();

@@ -3,6 +3,7 @@ import type {
   ClockFault,
   Machine,
   NodeProcess,
+  ProcessExit,
   ProcessOptions,
 } from "../../../lib/tools/process/machine.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
@@ -34,6 +35,8 @@ export interface FakeNode {
   onEnd?(): void;
   /** Ends the program, after an error in its log. */
   crash(error: string): void;
+  /** Ends the program with an exit code. */
+  exit(code: number): void;
 }
 
 /** Starts a node. Returns its handler, which returns the fields of the reply. */
@@ -56,7 +59,7 @@ function start(
   time: VirtualTime,
 ): NodeProcess {
   const killed = { code: null, signal: "SIGKILL" };
-  const exit = deferred<typeof killed>();
+  const exit = deferred<ProcessExit>();
   const calls: ((body: Fields) => void)[] = [];
   let paused: Deferred<void> | undefined;
   let isOver = false;
@@ -82,6 +85,11 @@ function start(
       options.onLog?.(error);
       isOver = true;
       options.onExit?.({ code: 1, signal: null });
+    },
+    exit(code) {
+      isOver = true;
+      exit.resolve({ code, signal: null });
+      options.onExit?.({ code, signal: null });
     },
     sleep: (ms) => time.sleep(ms),
   };

@@ -1,6 +1,10 @@
 /** The early end of a repeat whose first run had a flood. */
 import { assertEquals } from "@std/assert";
-import { findKnownFlood, isHeavy } from "../../../lib/tools/runner/flood.ts";
+import {
+  findKnownFlood,
+  isHeavy,
+  tooManyText,
+} from "../../../lib/tools/runner/flood.ts";
 import { STORM_PER_REQUEST } from "../../../lib/testing/explain/detectors/storm.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 
@@ -12,4 +16,15 @@ Deno.test("flood: the repeat of a heavy run ends once it has many messages, in t
   assertEquals(findKnownFlood(messages, 100), "too-many");
   assertEquals(findKnownFlood(messages, 101), undefined);
   assertEquals(findKnownFlood(Array(1000), 1), undefined);
+});
+
+Deno.test("flood: its duration has more digits below 100 ms", () => {
+  assertEquals(
+    tooManyText(9, 99),
+    "the nodes sent 9 messages in 0.099 s, too many to simulate",
+  );
+  assertEquals(
+    tooManyText(9, 100, "errors"),
+    "the nodes sent 9 messages in 0.10 s, in a flood of errors that would never end",
+  );
 });

@@ -1,8 +1,14 @@
 /** Endless retries end a test in virtual time. Contention that resolves doesn't. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { toRetryPatterns } from "../../../lib/testing/explain/messages/retry_loop.ts";
-import { RetryLoops } from "../../../lib/tools/runner/retry_loops.ts";
+import {
+  type RetryLoop,
+  toRetryPatterns,
+} from "../../../lib/testing/explain/messages/retry_loop.ts";
+import {
+  beganDuring,
+  RetryLoops,
+} from "../../../lib/tools/runner/retry_loops.ts";
 import { NEVER } from "../report/advice_nodes.ts";
 import type { FakeNode, FakeProgram } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
@@ -150,4 +156,117 @@ Deno.test("retries: requests from before a loop don't excuse its failures", () =
     loops.add(read, { type: "error" }, turn * 100);
   }
   assertEquals(loops.slowed?.node, "n0");
+});
+
+/** Returns a store whose replies are counted by `RetryLoops`. Its time passes only when a test sets it. */
+function countingStore() {
+  const long: RetryLoop[] = [];
+  const loops = new RetryLoops((loop) => long.push(loop));
+  const reply = (
+    type: string,
+    fields: object = {},
+    src = "n0",
+    dest = "lin-kv",
+  ) => {
+    const body = { type: "cas", key: "k", from: 1, ...fields };
+    return loops.add({ src, dest, body }, { type }, store.nowUs);
+  };
+  const store = {
+    loops,
+    long,
+    reply,
+    nowUs: 0,
+    useFreeTries(fields = {}) {
+      for (let i = 0; i < 1000; i++) assertEquals(reply("error", fields), 0);
+      return store;
+    },
+  };
+  return store;
+}
+
+Deno.test("retries: after 1,000 failures, each error waits 20 ms, unless the node pauses for 5 ms", () => {
+  const store = countingStore().useFreeTries();
+  assertEquals(store.reply("error"), 20_000);
+  store.nowUs = 24_999;
+  assertEquals(store.reply("error"), 20_000);
+  store.nowUs += 25_000;
+  assertEquals(store.reply("error"), 0);
+});
+
+Deno.test("retries: a loop belongs to one node, store, type and key", () => {
+  const { reply } = countingStore().useFreeTries({ key: [1] });
+  assertEquals(reply("error", { key: [1] }, "n1"), 0);
+  assertEquals(reply("error", { key: [1] }, "n0", "seq-kv"), 0);
+  assertEquals(reply("error", { key: [1], type: "read" }), 0);
+  for (const key of ["[1]", "[[1]]", 1]) {
+    assertEquals(reply("error", { key }), 0);
+  }
+  assertEquals(reply("error", { key: [1] }), 20_000);
+});
+
+Deno.test("retries: a node's own success ends its loop of changing requests, and any success ends one of equal requests", () => {
+  const waitAfterSuccess = (src: string, from: number, nextFrom: number) => {
+    const { reply } = countingStore().useFreeTries();
+    reply("cas_ok", { from }, src);
+    return reply("error", { from: nextFrom });
+  };
+  assertEquals(waitAfterSuccess("n0", 2, 3), 0);
+  assertEquals(waitAfterSuccess("n1", 2, 3), 20_000);
+  assertEquals(waitAfterSuccess("n0", 2, 1), 20_000);
+  assertEquals(waitAfterSuccess("n1", 1, 1), 0);
+});
+
+Deno.test("retries: more than 100 requests restart the count, unless the loop is already slowed", () => {
+  const waitAfter = (requests: number, isSlowed: boolean) => {
+    const { loops, reply } = countingStore().useFreeTries();
+    if (isSlowed) reply("error");
+    for (let i = 0; i < requests; i++) loops.requested("n0");
+    return reply("error");
+  };
+  assertEquals([
+    waitAfter(100, false),
+    waitAfter(101, false),
+    waitAfter(101, true),
+  ], [20_000, 0, 20_000]);
+});
+
+Deno.test("retries: a loop is forgotten after more than a second without a try, and so is a success", () => {
+  const waitAfter = (idleUs: number) => {
+    const store = countingStore();
+    store.reply("cas_ok", { from: 2 }, "n1");
+    store.nowUs = 10;
+    store.useFreeTries().nowUs += idleUs;
+    store.reply("error", { from: 2 });
+    return [store.reply("error", { from: 2 }), store.reply("error")];
+  };
+  assertEquals(waitAfter(1_000_000), [20_000, 20_000]);
+  assertEquals(waitAfter(1_000_001), [0, 0]);
+});
+
+Deno.test("retries: a loop is reported once, when it outlasts a client's timeout", () => {
+  const store = countingStore().useFreeTries({ from: undefined });
+  const retryUntil = (us: number) => {
+    while (store.nowUs <= us) {
+      store.nowUs += store.reply("error", { from: null });
+    }
+    return store.long.map(({ pattern }) => pattern);
+  };
+  assertEquals(retryUntil(5_000_000), []);
+  assertEquals(retryUntil(5_100_000), [
+    '["lin-kv","cas","k"][null]',
+    '["lin-kv","cas","k"]',
+  ]);
+});
+
+Deno.test("retries: a loop blocks a request to its node that was sent less than 5 s before it", () => {
+  const loop = { node: "n0", firstUs: 6_000_000 } as RetryLoop;
+  const blocks = (invokedAt: number) =>
+    beganDuring(loop, { node: "n0", invokedAt });
+  assertEquals([1000, 1001, 6000, 6001].map(blocks), [
+    false,
+    true,
+    true,
+    false,
+  ]);
+  assertEquals(beganDuring(loop, { node: "n1", invokedAt: 6000 }), false);
 });
