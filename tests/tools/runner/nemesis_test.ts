@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { drawPartition, Nemesis } from "../../../lib/tools/runner/nemesis.ts";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
-import { Random } from "../../../lib/util/random.ts";
+import type { Random } from "../../../lib/util/random.ts";
 import { optionsOf } from "./records.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];

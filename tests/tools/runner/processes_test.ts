@@ -77,7 +77,7 @@ Deno.test("a program that can't start, or can't be simulated, is named", async (
     new Error("no such file"),
   );
   program.onUnsupported("forks");
-  program.onLogError(new Error("disk full"));
+  program.onLogError!(new Error("disk full"));
   assertEquals(calls, [
     "a.out can't be started: no such file",
     "n0 forks",
@@ -155,11 +155,11 @@ Deno.test("the end of a killed node is no crash, and nothing counts once stacks 
 Deno.test("a node has a request from a client's message until its next line, and gets peers' messages only then", async () => {
   const { program, processes, write, calls } = await start();
   write('{"id":1}', "n1");
-  assertEquals(program.hasRequest(), false);
+  assertEquals(program.hasRequest!(), false);
   write("init", "c1");
-  assertEquals(program.hasRequest(), true);
+  assertEquals(program.hasRequest!(), true);
   program.onLine(REPLY);
-  assertEquals(program.hasRequest(), false);
+  assertEquals(program.hasRequest!(), false);
   assertEquals(calls, ["send init", 'send {"id":1}', "to n1"]);
   assertEquals<unknown>(processes.heldBack, { id: 1 });
 });

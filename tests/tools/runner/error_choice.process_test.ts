@@ -1,6 +1,7 @@
 /** The choice of an error in a log. `log_errors.process_test.ts` has the formats of the languages. */
 import { assertEquals } from "@std/assert";
 import { LogErrors } from "../../../lib/tools/runner/log_errors.ts";
+import { test } from "../../support/permissions.ts";
 import { times } from "./records.ts";
 
 const THREAD = "Exception in thread Thread-1:";
@@ -20,18 +21,18 @@ function logOf(lines: string[], sentMs = -Infinity) {
 const reasonIn = (lines: string[], sentMs?: number) =>
   logOf(lines, sentMs).ofCrash()?.text;
 
-Deno.test("without an error, the last line explains a crash, unless the node sent a message 100 ms later", () => {
+test("without an error, the last line explains a crash, unless the node sent a message 100 ms later", () => {
   assertEquals(reasonIn(["a", "b ", ""], 99), "b");
   assertEquals(reasonIn(["a", "b"], 100), undefined);
 });
 
-Deno.test("a usage explains a crash only before the first message", () => {
+test("a usage explains a crash only before the first message", () => {
   const lines = ["12:00 Usage: node X", ...TRACEBACK];
   assertEquals(reasonIn(lines), "12:00 Usage: node X");
   assertEquals(reasonIn(lines, 0), "KeyError: 1 (/a.py:3)");
 });
 
-Deno.test("an error without a stack counts among the last four entries, even after one with a stack", () => {
+test("an error without a stack counts among the last four entries, even after one with a stack", () => {
   assertEquals(
     reasonIn(["TypeError [E_X]: a", ...times(3, "b")]),
     "TypeError [E_X]: a",
@@ -43,7 +44,7 @@ Deno.test("an error without a stack counts among the last four entries, even aft
   );
 });
 
-Deno.test("a warning is the first error of the last 100 entries, or else the last line that warns", () => {
+test("a warning is the first error of the last 100 entries, or else the last line that warns", () => {
   const warningIn = (...lines: string[]) => logOf(lines).warning()?.text;
   assertEquals(
     warningIn("WARN a", "no reply to b ", "errors: 0"),
@@ -54,7 +55,7 @@ Deno.test("a warning is the first error of the last 100 entries, or else the las
   assertEquals(warningIn(...TRACEBACK, "warn: a"), "KeyError: 1 (/a.py:3)");
 });
 
-Deno.test("only the first error of a thread is announced, and it must follow within 50 entries", () => {
+test("only the first error of a thread is announced, and it must follow within 50 entries", () => {
   const errors = new LogErrors();
   assertEquals(["a", THREAD, THREAD].map((line) => errors.add(line)), [
     false,
@@ -71,7 +72,7 @@ Deno.test("only the first error of a thread is announced, and it must follow wit
   assertEquals(errorAfter(49), undefined);
 });
 
-Deno.test("a long stack loses 200 lines from its middle", () => {
+test("a long stack loses 200 lines from its middle", () => {
   const depthOf = (frames: number) =>
     logOf([TRACEBACK[0]!, ...times(frames, TRACEBACK[1]!), TRACEBACK[2]!])
       .ofCrash()?.stack?.length;

@@ -1,0 +1,68 @@
+import { assertEquals } from "@std/assert";
+import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
+import {
+  blindSpotsOf,
+  hasBlindSpot,
+  joinCoverage,
+} from "../../../lib/tools/search/blind_spots.ts";
+
+const TRACED: Coverage = {
+  runtime: undefined,
+  machine: "traced",
+  detectsRaces: false,
+  hasThreads: false,
+  locks: "none-found",
+  pauses: "none",
+};
+const GO: Coverage = { ...TRACED, runtime: "Go", locks: "stopped" };
+
+Deno.test("several runs together cover what the best one covers", () => {
+  const best = {
+    ...TRACED,
+    hasThreads: true,
+    locks: "stopped",
+    pauses: "at-calls",
+  } as const;
+  assertEquals(joinCoverage([undefined, TRACED, best, TRACED]), best);
+  assertEquals(joinCoverage([TRACED]), TRACED);
+  assertEquals(joinCoverage([undefined]), undefined);
+});
+
+Deno.test("each machine has its own blind spots, and leaks come last", () => {
+  assertEquals(blindSpotsOf(TRACED, {}, ["latency"]), [
+    "latency",
+    "leaks (use gyre leaks)",
+  ]);
+  assertEquals(
+    blindSpotsOf({ ...TRACED, machine: "real" }, { forNative: "use Linux" })[0],
+    "rare timings and thread switches (search in virtual time: use Linux)",
+  );
+  assertEquals(
+    blindSpotsOf({ ...TRACED, machine: "wasm" })[0],
+    "thread switches in WebAssembly (search with a native build)",
+  );
+  assertEquals(
+    blindSpotsOf({ ...TRACED, machine: "wasm", locks: "stopped" })[0],
+    "thread switches in libraries and at system calls (search with a native build)",
+  );
+});
+
+Deno.test("data races are a blind spot without a detector, and advice replaces the usual step", () => {
+  const searches = [GO, { ...GO, detectsRaces: true }, undefined];
+  assertEquals(searches.map((search) => hasBlindSpot(search, "data-races")), [
+    true,
+    false,
+    false,
+  ]);
+  assertEquals(blindSpotsOf(GO)[0], "data races (build with go build -race)");
+  assertEquals(
+    blindSpotsOf({ ...GO, hasThreads: true, locks: "none-found" }, {
+      forDetector: "install gcc",
+    }),
+    [
+      "data races (install gcc)",
+      "thread switches at locks (Gyre has found no lock in your code)",
+      "leaks (use gyre leaks)",
+    ],
+  );
+});

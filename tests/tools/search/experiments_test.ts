@@ -1,0 +1,220 @@
+/** The experiments that find a thread switch, on a made-up program. */
+import { assert, assertEquals } from "@std/assert";
+import {
+  keyOfPlace,
+  type LockPlace,
+} from "../../../lib/tools/process/lock_experiment.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import {
+  drawRun,
+  type ScriptedRun,
+} from "../../../lib/tools/search/programs/draw_run.ts";
+import {
+  Experiments,
+  type Variant,
+} from "../../../lib/tools/search/programs/experiments.ts";
+import { findSwitch } from "../../../lib/tools/search/programs/find_switch.ts";
+import { resultOf } from "../runner/records.ts";
+import { FAILS, playedOf, spaceOf } from "./made_up_runs.ts";
+
+const WHOLE = drawRun(spaceOf("3b", [], 2), 3);
+type Experiment = ScriptedRun & Required<Pick<ScriptedRun, "experiment">>;
+
+/** Five locks, one more than a run can watch. The lock with site 0 is in line 10. */
+const PLACES: LockPlace[] = [0, 1, 2, 3, 4].map((site) => (
+  {
+    file: "a",
+    site,
+    stack: [site],
+    frame: { name: "f", file: "a.go", line: 10 + site },
+  }
+));
+
+function experimentsOn(
+  fails: (run: Experiment) => boolean,
+  places = PLACES,
+  failing: Partial<TestResult> = {},
+) {
+  const runs: Experiment[] = [];
+  const original = playedOf({ ...FAILS, ...failing });
+  const experiments = new Experiments(WHOLE, original, (scripted) => {
+    const run = scripted as Experiment;
+    runs.push(run);
+    const { sites, action, node } = run.experiment;
+    const reached = places.filter(({ site }) => sites.includes(site));
+    const waiting = action
+      ? ["n0", "n1"].filter((id) => id === (node ?? id))
+      : [];
+    return Promise.resolve({
+      result: resultOf({ startUs: 1000, ...fails(run) ? FAILS : {} }),
+      logs: [],
+      suspects: [],
+      record: {
+        siteCount: places.length,
+        places: new Map(reached.map((place) => [keyOfPlace(place), place])),
+        waits: waiting.map((node) => ({ node, fromMs: 3, untilMs: 4.5 })),
+      },
+    });
+  });
+  const find = async () =>
+    (await findSwitch(
+      original,
+      experiments,
+      () => Promise.resolve("with-lines"),
+    ))?.result.threadSwitch;
+  return { experiments, runs, find };
+}
+
+/** Whether a run holds threads of n1 up at one of some sites. */
+const holdsAt =
+  (...sites: number[]) =>
+  ({ experiment: { action, place, node = "n1" } }: Experiment) =>
+    action === "hold" && node === "n1" && place !== undefined &&
+    sites.includes(place.site);
+
+Deno.test("a switch has the line and the node at which holding a thread up makes the run fail", async () => {
+  const { find, runs } = experimentsOn(holdsAt(4));
+  assertEquals(await find(), {
+    unit: "thread",
+    place: {
+      node: "n1",
+      frames: [{ name: "f", file: "a.go", line: 14, code: undefined }],
+      waits: [{ fromMs: 2, untilMs: 3.5 }],
+    },
+  });
+  assertEquals(runs.map(({ bin }) => bin).indexOf("with-lines"), 13);
+  assertEquals(
+    runs.filter(({ experiment }) => experiment.action === "stall").length,
+    8,
+  );
+  assertEquals(
+    runs.filter(({ skipsStacks }) => !skipsStacks).map(({ experiment }) =>
+      experiment.node
+    ),
+    ["n0", "n1"],
+  );
+});
+
+Deno.test("the last of several sufficient locks is named, unless the failing run has paused at another", async () => {
+  const lineOf = async (places: LockPlace[]) =>
+    (await experimentsOn(holdsAt(1, 2), places).find())?.place?.frames[0]?.line;
+  assertEquals(await lineOf(PLACES), 12);
+  assertEquals(
+    await lineOf(
+      PLACES.map((place) => ({ ...place, isChosen: place.site === 1 })),
+    ),
+    11,
+  );
+});
+
+Deno.test("a switch has no place if it needs several locks, or several nodes", async () => {
+  const atSeveral = experimentsOn(({ experiment: { action, sites } }) =>
+    action === "hold" && sites.length === 4
+  );
+  assertEquals(await atSeveral.find(), { unit: "thread" });
+  assertEquals(
+    atSeveral.runs.filter(({ experiment }) => experiment.place).length,
+    150,
+  );
+  const inAll = experimentsOn((run) => holdsAt(0)(run) && !run.experiment.node);
+  assertEquals(await inAll.find(), { unit: "thread" });
+});
+
+Deno.test("a failure needs no switch if it also comes with a slow network or a stalled node", async () => {
+  const others = [
+    (run: Experiment) => run.latency.meanMs > 0,
+    (run: Experiment) =>
+      run.latency.meanMs > 0 && run.experiment.place !== undefined,
+    (run: Experiment) => run.experiment.action === "stall",
+  ];
+  for (const alsoFails of others) {
+    assertEquals(
+      await experimentsOn((run) => holdsAt(0)(run) || alsoFails(run)).find(),
+      undefined,
+    );
+  }
+});
+
+Deno.test("a switch needs seven further failures, with at most 60 timings between them", async () => {
+  const failsOnly = (count: number) =>
+    experimentsOn((run) => holdsAt(0)(run) && count-- > 0);
+  const { find, runs } = failsOnly(7);
+  assertEquals(await find(), undefined);
+  assertEquals(
+    runs.filter(({ experiment }) => experiment.action === "stall").length,
+    66,
+  );
+  assertEquals(await failsOnly(8).find(), { unit: "thread" });
+});
+
+Deno.test("a program without locks gets one experiment, and only pauses make up for locks that weren't found", async () => {
+  const runCount = async (failing: Partial<TestResult>) => {
+    const { find, runs } = experimentsOn(() => false, [], failing);
+    assertEquals(await find(), undefined);
+    return runs.length;
+  };
+  const node = {
+    runtime: "",
+    machine: "traced",
+    detectsRaces: false,
+    hasThreads: true,
+    locks: "none-found",
+  } as const;
+  assertEquals(await runCount({ coverage: [node] }), 0);
+  assertEquals(await runCount({ coverage: [node], hasPauses: true }), 1);
+  assertEquals(
+    await runCount({ coverage: [node, { ...node, locks: "stopped" }] }),
+    1,
+  );
+  assertEquals(await runCount({ coverage: [{ ...node, machine: "wasm" }] }), 1);
+});
+
+async function runOf(
+  variant: Partial<Variant>,
+  failing: Partial<TestResult> = {},
+) {
+  const { experiments, runs } = experimentsOn(() => false, PLACES, failing);
+  await experiments.play({ sites: [], timing: 0, ...variant });
+  return runs[0]!;
+}
+
+Deno.test("the timings take turns between mean waits, but waits at all locks are short", async () => {
+  const runs = await Promise.all(
+    [0, 1, 2, 3, 4].map((timing) =>
+      runOf({ timing, action: "hold", place: PLACES[0] })
+    ),
+  );
+  assertEquals(runs.map(({ experiment }) => experiment.meanMs), [
+    20,
+    5,
+    20,
+    100,
+    20,
+  ]);
+  assertEquals(new Set(runs.map(({ seed }) => seed)).size, 5);
+  assert(runs.every(({ pace }) => pace?.interleaves));
+  assertEquals((await runOf({ action: "hold" })).experiment.meanMs, 2);
+});
+
+Deno.test("an experiment can crowd the requests, reorder messages, and move the requests of a run with pauses", async () => {
+  const { script, latency, timeLimitMs } = await runOf({
+    isCrowded: true,
+    hasSlowNetwork: true,
+  });
+  assertEquals([
+    script.requests.map(({ atMs }) => atMs),
+    script.faults,
+    latency,
+    timeLimitMs,
+  ], [[0, 0], [{ kind: "reordering", probability: 0.5, at: 0, until: 1001 }], {
+    distribution: "exponential",
+    meanMs: 20,
+  }, 1001]);
+  const waitOf = async (timing: number, hasPauses: boolean) =>
+    (await runOf({ timing }, { hasPauses })).waitMs;
+  assertEquals([
+    await waitOf(1, true),
+    await waitOf(2, true),
+    await waitOf(1, false),
+  ], [299, undefined, undefined]);
+});

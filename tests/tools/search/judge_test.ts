@@ -1,0 +1,156 @@
+import { assertEquals } from "@std/assert";
+import type { Rejection } from "../../../lib/tools/runner/network.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import {
+  type Demands,
+  failureKind,
+  judged,
+} from "../../../lib/tools/search/judge.ts";
+import {
+  changeLines,
+  differenceLines,
+  isSameRun,
+} from "../../../lib/tools/search/short_run.ts";
+import { historyOf, messageOf, resultOf, SILENT } from "../runner/records.ts";
+import { FAILS, raceAt, WRONG } from "./made_up_runs.ts";
+
+const REJECTED: Rejection = {
+  kind: "invalid-output",
+  nodes: ["n0"],
+  text: "",
+  line: "",
+};
+const STUCK = historyOf({ ...SILENT, node: "n1" }, {}, SILENT, {
+  ...SILENT,
+  final: true,
+});
+
+const judge = (result: Partial<TestResult>, demands: Partial<Demands> = {}) =>
+  judged(resultOf(result), { strict: false, ...demands });
+const kindOf = (result: Partial<TestResult>, demands?: Partial<Demands>) =>
+  failureKind(judge(result, demands));
+
+Deno.test("a short run needs no verdict of each check, and a success only of the demanded type", () => {
+  const findings = [{ ...WRONG, outcome: "unknown" }, {
+    ...WRONG,
+    kind: "none-succeeded",
+    type: "add",
+  }] as const;
+  const { outcome, isShort, hints } = judge({
+    outcome: "invalid",
+    findings,
+    hints: findings,
+  });
+  assertEquals([outcome, isShort, hints], ["valid", true, []]);
+  assertEquals(
+    kindOf({ findings }, { mustSucceed: "add" }),
+    "echo/none-succeeded",
+  );
+});
+
+Deno.test("hints fail a short run only if it is strict", () => {
+  assertEquals(kindOf({ hints: [WRONG] }), undefined);
+  assertEquals(
+    kindOf({ hints: [WRONG] }, { strict: true }),
+    "echo/wrong-value",
+  );
+});
+
+Deno.test("a node is stuck if it misses a final request, unless its output is ignored", () => {
+  assertEquals(judge({ history: STUCK }).findings[0], {
+    check: "progress",
+    outcome: "fail",
+    text: 'n0 is stuck: it did not answer its final "read"',
+    kind: "no-progress",
+    nodes: ["n0"],
+    operations: [2, 3],
+  });
+  const ignored = judge({ history: STUCK, rejections: [REJECTED] });
+  assertEquals([ignored.outcome, ignored.findings], ["invalid", []]);
+  assertEquals(kindOf({ history: STUCK.slice(0, 3) }), undefined);
+});
+
+Deno.test("the first data race fails a run that breaks no check, or in which only races count", () => {
+  const races = [raceAt(1), raceAt(2)];
+  assertEquals(judge({ races }).findings, [{
+    check: "threads",
+    outcome: "fail",
+    kind: "data-race",
+    nodes: ["n0"],
+    text: "n0 has a data race at a.go:1",
+  }]);
+  assertEquals(kindOf({ ...FAILS, races }), "echo/wrong-value");
+  const broken = {
+    ...FAILS,
+    history: STUCK,
+    failure: "crashed",
+    rejections: [REJECTED],
+  };
+  assertEquals(
+    kindOf({ ...broken, races }, { onlyRaces: true }),
+    "threads/data-race",
+  );
+  const { outcome, history } = judge(broken, { onlyRaces: true });
+  assertEquals([outcome, history], ["valid", STUCK]);
+});
+
+Deno.test("failures differ in kind by their output, and by whether a request was sent", () => {
+  assertEquals(kindOf({ rejections: [REJECTED] }), "invalid-output");
+  assertEquals(
+    kindOf({ rejections: [{ ...REJECTED, goneClient: "c1" }] }),
+    "overdue-reply",
+  );
+  assertEquals(
+    kindOf({ rejections: [{ ...REJECTED, kind: "misread-output" }] }),
+    undefined,
+  );
+  assertEquals(kindOf({ outcome: "failed", failure: "" }), "set-up");
+  assertEquals(
+    kindOf({ outcome: "failed", failure: "", history: STUCK }),
+    "crash",
+  );
+  assertEquals(kindOf({ outcome: "unknown", failure: "" }), undefined);
+});
+
+Deno.test("a second run differs in its outcome, or in the text or the time of a message", () => {
+  const message = messageOf("n0", "n1");
+  const first = resultOf({ ...FAILS, messages: [message] });
+  const lines = (changes: Partial<TestResult>) =>
+    differenceLines(first, { ...first, ...changes });
+  assertEquals(lines({}), []);
+  assertEquals(lines({ outcome: "valid" }), [
+    "This run is not repeatable: a second run differed, and passed.",
+    "The node may depend on something that Gyre doesn't control, such as a file.",
+  ]);
+  assertEquals(lines({ messages: [] }).length, 2);
+  assertEquals(
+    lines({ messages: [message, { ...message, sentUs: 1500 }] }),
+    [
+      'This run is not repeatable: a second run differed, and ended with "wrong".',
+      "Message 2 is the first that differs:",
+      "  first run:  no further message",
+      '  second run: 0.001500 s  {"src":"n0","dest":"n1","body":{"type":"a"}}',
+      "The node may depend on something that Gyre doesn't control, such as a file.",
+    ],
+  );
+  assertEquals(
+    isSameRun(first, { ...first, messages: [{ ...message, sentUs: 1 }] }),
+    false,
+  );
+  assertEquals(
+    isSameRun(first, { ...first, messages: [{ ...message, line: "" }] }),
+    false,
+  );
+  assertEquals(
+    differenceLines({ ...first, causes: [] }, resultOf()).at(-1),
+    "The node may depend on something that Gyre doesn't control, such as Date.now(), Math.random() or a global variable.",
+  );
+});
+
+Deno.test("a failure that shrinking has changed gets a note", () => {
+  const crashed = resultOf({ outcome: "failed", failure: "n0 crashed" });
+  assertEquals(changeLines(crashed, crashed), []);
+  assertEquals(changeLines(crashed, resultOf(FAILS)), [
+    "Before shrinking, this seed failed in another way, which may be a second bug: n0 crashed.",
+  ]);
+});

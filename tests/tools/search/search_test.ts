@@ -1,0 +1,364 @@
+/** The steps of a search, with made-up engines. */
+import { assert, assertEquals } from "@std/assert";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import {
+  beyondChallenge,
+  beyondPartitions,
+  crowdLines,
+  type SearchedChallenge,
+} from "../../../lib/tools/search/beyond_challenge.ts";
+import { Dropped, type Engine } from "../../../lib/tools/search/engine.ts";
+import type { SearchPlan } from "../../../lib/tools/search/plan.ts";
+import {
+  Search,
+  type SearchContext,
+} from "../../../lib/tools/search/search.ts";
+import { stepText } from "../../../lib/tools/search/words.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
+import { faultOf, historyOf, optionsOf, times } from "../runner/records.ts";
+import {
+  engineOf,
+  FAILS,
+  PASSES,
+  planOf,
+  playedOf,
+  raceAt,
+  RACES,
+  UNKNOWN,
+} from "./made_up_runs.ts";
+
+const commandWith = (flags: object) =>
+  Object.entries(flags).map((flag) => flag.join("=")).join(" ");
+const CHALLENGE = {
+  id: "1",
+  changed: [],
+  clientsPerNode: 1,
+  addedFaults: ["loss", "slow"],
+} as unknown as SearchedChallenge;
+const LOSS = faultOf("loss", 0, 1, {
+  scripted: { kind: "loss", probability: 1, at: 0, until: 1 },
+});
+const GO = {
+  runtime: "Go",
+  machine: "traced",
+  detectsRaces: false,
+  hasThreads: true,
+  locks: "stopped",
+} as const;
+
+/** Returns the progress lines, the grade, and all sentences of the result. */
+async function search(
+  engine: Engine,
+  plan: Partial<SearchPlan> = {},
+  context: Partial<SearchContext> = {},
+  msPerStep = 0,
+) {
+  using clock = stopClock();
+  const steps: string[] = [];
+  const end = await new Search(planOf({ seeds: 2, ...plan }), {
+    engine,
+    width: 1,
+    commandWith,
+    searchWith: commandWith,
+    signal: new AbortController().signal,
+    progress: (text) => {
+      steps.push(text.replace(" (0 s)", ""));
+      clock.skip(msPerStep);
+    },
+    ...context,
+  }).run();
+  if (!("played" in end)) {
+    return { steps, grade: end.ending.grade, lines: statementLines(end.lines) };
+  }
+  const {
+    words: { verdict, title, opening = [], remarks = [] },
+    searched: { facts, grade },
+  } = end;
+  const lines = [
+    ...facts.preface,
+    verdict,
+    ...statementLines(opening),
+    title,
+    ...remarks.map(({ text }) => text),
+  ];
+  return { steps, grade, lines };
+}
+
+const findsNoSwitch = { findSwitch: () => Promise.resolve(undefined) };
+
+Deno.test("a failure is played again, shrunk, tested for a switch, and compared with its challenge", async () => {
+  const engine = engineOf(
+    ({ seed }) => seed === 2 ? FAILS : PASSES,
+    findsNoSwitch,
+  );
+  assertEquals(await search(engine, { challenge: CHALLENGE }), {
+    steps: [
+      "0 of 2 seeds passed",
+      "1 of 2 seeds passed",
+      "1 of 2 seeds passed, 1 did not",
+      "Seed 2 fails. Playing it again",
+      "Seed 2 fails. Shrinking",
+      "Seed 2 fails. Testing whether it needs a thread switch",
+      "Seed 2 fails. Comparing it with the challenge",
+    ],
+    grade: "invalid",
+    lines: ["Seed 2 of 2 fails", "Smallest failing run"],
+  });
+  assertEquals(engine.trials.map(({ seed, cut }) => [seed, cut]), [
+    [1, {}],
+    [2, {}],
+    [2, {}],
+    [2, { requests: [0] }],
+  ]);
+});
+
+Deno.test("a failure isn't shrunk if the user has cut it, allows no time, or it doesn't repeat", async () => {
+  const failing = engineOf(() => FAILS);
+  assertEquals((await search(failing, { cut: {} })).lines, [
+    "Seed 1 of 2 fails",
+    "The run",
+  ]);
+  assertEquals((await search(failing, { shrinkMs: 0, firstSeed: 2 })).lines, [
+    "Seed 2 fails",
+    "The run",
+  ]);
+  let runs = 0;
+  const { steps } = await search(
+    engineOf(() => runs++ === 0 ? FAILS : PASSES, findsNoSwitch),
+  );
+  assertEquals(steps.at(-1), "Seed 1 fails. Playing it again");
+});
+
+Deno.test("a failure's remarks have the other seeds, their races, and the limits of shrinking", async () => {
+  const engine = engineOf(({ seed }) => ({ ...RACES, races: [raceAt(seed)] }), {
+    ...findsNoSwitch,
+    shrink: (found) =>
+      Promise.resolve({
+        small: { ...found, repeats: { failed: 1, of: 3 } },
+        isCutShort: true,
+      }),
+  });
+  const { lines, steps } = await search(engine, { playsAll: true });
+  assertEquals(lines, [
+    "Other seeds that did not pass: 2",
+    "Seed 1 of 2 fails",
+    "The run",
+    "Two accesses in n0 are a data race, in seed 2:",
+    "  a.go:2  f  write",
+    "  a.go:2  f  write",
+    "No other check failed in 2 seeds.",
+    "A smaller run may exist: --shrink-seconds allows more time.",
+    "This run failed again in 1 of 3 attempts.",
+  ]);
+  assertEquals(steps.at(-1), "Seed 1 fails. Shrinking");
+});
+
+Deno.test("a run without a verdict is shown, unless Gyre has refused it", async () => {
+  const plan = {
+    drawsAllFaults: true,
+    offersRealTime: true,
+    noVerdictGrade: "failed",
+  } as const;
+  const shown = await search(
+    engineOf(() => ({ ...UNKNOWN, causedFaults: [LOSS] })),
+    plan,
+  );
+  assertEquals([shown.grade, shown.lines], ["failed", [
+    "No verdict for seed 1",
+    "The run",
+    "Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: faults=partition",
+  ]]);
+  const refused = engineOf(() => ({ ...UNKNOWN, failure: "n0 forks" }));
+  assertEquals((await search(refused, plan)).lines, [
+    "No verdict for seed 1: n0 forks.",
+    "To search in real time: date= real-time=",
+  ]);
+  assertEquals((await search(refused)).lines.length, 1);
+});
+
+Deno.test("statistics replace a plain pass, can fail a search, and precede a failure", async () => {
+  const withStatistics = (result: Partial<TestResult>, passes: boolean) =>
+    engineOf(() => result, {
+      statistics: () => ({ lines: ["table"], passes }),
+    });
+  const summary = async (...args: Parameters<typeof search>) => {
+    const { grade, lines } = await search(...args);
+    return [grade, ...lines];
+  };
+  assertEquals(await summary(withStatistics(PASSES, true)), ["valid", "table"]);
+  assertEquals(await summary(withStatistics(PASSES, false)), [
+    "invalid",
+    "table",
+  ]);
+  assertEquals(
+    await summary(withStatistics(PASSES, true), { maxMs: 9000 }, {}, 1000),
+    [
+      "valid",
+      "All 2 seeds passed in 3.0 s, but rare bugs need more seeds. 2 of 2 requests succeeded.",
+      "Rare bugs can need 100 seeds or more. For 100, add --minutes 3.",
+      "table",
+    ],
+  );
+  assertEquals(await summary(withStatistics(FAILS, true)), [
+    "invalid",
+    "table",
+    "",
+    "Seed 1 of 2 fails",
+    "Smallest failing run",
+  ]);
+});
+
+Deno.test("a pass names its blind spots, with advice on a missing race detector", async () => {
+  const engine = engineOf(() => ({ coverage: [GO] }));
+  const adviseOnRaces = () => Promise.resolve("install gcc");
+  assertEquals(
+    (await search(engine, { seeds: 1 }, { adviseOnRaces })).lines,
+    [
+      "Seed 1 passed in 0.0 s, with no race detector. 1 of 1 request succeeded",
+      "Not checked: data races (install gcc) and leaks (use gyre leaks).",
+      undefined,
+    ],
+  );
+});
+
+Deno.test("after a pass, crowded seeds run with a race detector", async () => {
+  const plain = engineOf(() => ({ coverage: [GO] }));
+  const searchRaces = async (result: Partial<TestResult>) => {
+    const detector = engineOf(({ seed }) => {
+      if (seed > 2) throw new Dropped();
+      return { coverage: [{ ...GO, detectsRaces: true }], ...result };
+    });
+    const play = detector.play;
+    detector.play = (trial) => Promise.resolve(trial).then(play);
+    const { lines } = await search(plain, {}, {
+      forRaces: () => Promise.resolve(detector),
+    });
+    assertEquals(
+      detector.trials.slice(0, 2).map((
+        { seed, demands },
+      ) => [seed, demands.onlyRaces]),
+      [[2, true], [5, true]],
+    );
+    return lines;
+  };
+  assertEquals(await searchRaces(PASSES), [
+    "All 2 seeds passed in 0.0 s. 2 of 2 requests succeeded.",
+    "Not checked: leaks (use gyre leaks).",
+  ]);
+  assertEquals(await searchRaces(RACES), [
+    "Seed 2 fails",
+    "Smallest failing run",
+    "No other check failed in 2 seeds.",
+  ]);
+});
+
+Deno.test("the progress line follows a slow run", () => {
+  assertEquals(
+    stepText("Step", 1999, { seed: 3, nowMs: 1240, messages: 2 }),
+    "Step (1 s; seed 3 is at 1.2 s, 2 messages)",
+  );
+});
+
+/** Returns a context whose seeds within the challenge have these results, from seed 1 on, and otherwise pass. */
+function within(results: Partial<TestResult>[], withoutFaults = PASSES) {
+  const withinChallenge = () =>
+    engineOf(({ seed }) => results[seed - 1] ?? PASSES);
+  return {
+    engine: engineOf(() => withoutFaults, { withinChallenge }),
+    width: 1,
+    searchWith: commandWith,
+  };
+}
+
+const CROWDED = playedOf({
+  ...FAILS,
+  history: historyOf(...times(3, {}), { node: "n1" }, { final: true }, {
+    invokedAt: 1,
+  }),
+}, { options: optionsOf("1", { concurrency: 4 }) });
+
+Deno.test("a failure beyond the challenge says so if 60 seeds within it break no check", async () => {
+  using _clock = stopClock();
+  const lossy = {
+    ...CROWDED,
+    result: { ...CROWDED.result, causedFaults: [LOSS] },
+  };
+  assertEquals(
+    await beyondChallenge(CROWDED, CHALLENGE, within([RACES])),
+    {
+      remarks: [
+        "This run has 3 clients on one node. Challenge 1 has 1 client per node, and 1 of 60 seeds had a data race that way.",
+      ],
+    },
+  );
+  assertEquals(await beyondChallenge(lossy, CHALLENGE, within([])), {
+    opening: [
+      "This run has 3 clients on one node and the fault loss. Challenge 1 has 1 client per node and no loss, and 60 seeds passed that way.",
+      "To search without added faults: faults=",
+    ],
+  });
+  assertEquals(
+    await beyondChallenge(lossy, CHALLENGE, within([PASSES, FAILS])),
+    {},
+  );
+  assertEquals(
+    await beyondChallenge(
+      CROWDED,
+      { ...CHALLENGE, clientsPerNode: 3 },
+      within([]),
+    ),
+    {},
+  );
+  assertEquals(
+    await beyondChallenge(CROWDED, {
+      ...CHALLENGE,
+      changed: ["rate", "latency"],
+    }, within([])),
+    {
+      remarks: [
+        "This run differs from the official challenge in --rate and --latency.",
+      ],
+    },
+  );
+});
+
+Deno.test("other faults get the blame only if both the seeds and the run itself pass with only partitions", async () => {
+  using _clock = stopClock();
+  const run = playedOf({
+    ...FAILS,
+    causedFaults: [LOSS, faultOf("partition", 0, 1), faultOf("kill", 0, 1)],
+  }, { cut: { faults: [3, 5, 7] } });
+  const context = within([]);
+  assertEquals(await beyondPartitions(run, context), {
+    condition:
+      " under faults that Maelstrom's challenges don't have (loss, kill)",
+    opening: ["With only partitions, 60 seeds passed: faults=partition"],
+  });
+  assertEquals(context.engine.trials[0]?.cut, { faults: [5] });
+  assertEquals(await beyondPartitions(run, within([PASSES, FAILS])), {
+    remarks: [
+      "The node also fails with only partitions: faults=partition seed=2",
+    ],
+  });
+  assertEquals(await beyondPartitions(run, within([UNKNOWN])), undefined);
+  assertEquals(await beyondPartitions(run, within([], FAILS)), undefined);
+  assertEquals(
+    await beyondPartitions(run, within([], { ...UNKNOWN, failure: "a flood" })),
+    undefined,
+  );
+  assertEquals(await beyondPartitions(playedOf(FAILS), within([])), undefined);
+});
+
+Deno.test("a run with more clients at once than its test says so, unless it has only a data race", () => {
+  assertEquals(crowdLines(CROWDED, CHALLENGE), [
+    "Here, a node serves up to 3 clients at once. In the test, it serves 1.",
+  ]);
+  assertEquals(crowdLines(CROWDED, { ...CHALLENGE, clientsPerNode: 3 }), []);
+  assert(
+    crowdLines(
+      { ...CROWDED, result: { ...CROWDED.result, ...RACES } },
+      CHALLENGE,
+    ).length === 0,
+  );
+});
