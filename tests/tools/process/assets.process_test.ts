@@ -82,3 +82,24 @@ test("the package is built after its outdated parts, and each step is announced 
     total: 3,
   });
 });
+
+test("the package is outdated after a change to any of its files", () => {
+  const isCurrentWith = (times: Record<string, number>) => {
+    using _ = checkoutWith({ "dist/package.json.gz": 5, ...times });
+    return isCurrent("package.json.gz");
+  };
+  for (
+    const path of [
+      "package.json",
+      "LICENSE",
+      "CONTRIBUTING.md",
+      "templates/a",
+      "bench/README.md",
+      "bench/results/a",
+      "dist/npm/a",
+      "tests/fixtures/verdicts/README.md",
+    ]
+  ) {
+    assertEquals(isCurrentWith({ [path]: 6 }), false, path);
+  }
+});

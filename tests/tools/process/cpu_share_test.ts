@@ -52,3 +52,10 @@ Deno.test("a cgroup without a quota limits nothing", () => {
   });
   assertEquals(quota, undefined);
 });
+
+Deno.test("all cores count if a container numbers them anew", () => {
+  let idle = [0, 0];
+  const spareCores = watchCores({ cores: [6, 7] }, () => idle);
+  idle = [100, 50];
+  assertEquals(spareCores(100), 1.5);
+});

@@ -179,7 +179,7 @@ test("only a runtime that understands it gets a signal, and its stacks go to the
   const { node, child, events } = run;
   node.askProbe();
   const dumped = node.dumpStacks();
-  while (!run.timers.has(2000)) await setImmediate();
+  await setImmediate();
   child.stdout.write("stack\n");
   await setImmediate();
   run.fire(2000);

@@ -155,3 +155,20 @@ posixTest(
     ], Array(5).fill(undefined));
   },
 );
+
+posixTest("a program for Linux runs on the processor with its number", () => {
+  const processors = {
+    ia32: 3,
+    ppc64: 21,
+    s390x: 22,
+    arm: 40,
+    x64: 62,
+    arm64: 183,
+    riscv64: 243,
+  };
+  for (const [arch, number] of Object.entries(processors)) {
+    using _ = replaced<object>(process, { platform: "linux", arch });
+    const header = Buffer.concat([Buffer.from("\x7fELF")], 19).fill(number, 18);
+    assertEquals(problemWithFormat("/", header), undefined);
+  }
+});

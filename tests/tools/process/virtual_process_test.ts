@@ -7,13 +7,17 @@ import {
   IN_REAL_TIME,
   Unsupported,
 } from "../../../lib/tools/process/guest.ts";
+import { LockExperiment } from "../../../lib/tools/process/lock_experiment.ts";
 import type { ProcessOptions } from "../../../lib/tools/process/machine.ts";
 import { VirtualProcess } from "../../../lib/tools/process/virtual_process.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
+import { Random } from "../../../lib/util/random.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 
 function start(
   guestOf: (host: GuestHost) => Partial<Guest>,
   options: Partial<ProcessOptions> = {},
+  experiment?: LockExperiment,
 ) {
   const time = new VirtualTime();
   const idle = { write() {}, endInput() {}, run: () => Infinity, kill() {} };
@@ -28,6 +32,7 @@ function start(
     startMs: 0,
     index: 0,
     busyMs: 5,
+    experiment,
   });
   return { time, process };
 }
@@ -290,4 +295,91 @@ Deno.test("a node that spins at the end of a test is reported with its stacks", 
     return loops;
   };
   assertEquals([await loopsAfter(300), await loopsAfter(900)], [0, 1]);
+});
+
+Deno.test("the seed decides when a node starts and how long it is busy, and input doesn't delay a timer", async () => {
+  const pace = new Random(1, "pace 0");
+  const startUs = pace.int(2000);
+  const inputUs = Math.ceil(5000 * pace.exponential());
+  const timesOf = async (sendMs: number) => {
+    const runs: [us: number, hadInput: boolean][] = [];
+    const { time, process } = start(({ clock }) => ({
+      run: () =>
+        runs.length === 0 ? clock.ns + 10e6 - clock.ns % 1000 : Infinity,
+    }), { onRun: (_, hadInput) => runs.push([time.nowUs(), hadInput]) });
+    await time.sleep(sendMs);
+    process.send("a");
+    process.send("b");
+    await time.sleep(100);
+    return runs;
+  };
+  const timerUs = startUs + 10_000;
+  assertEquals(await timesOf(50), [[startUs, false], [timerUs, false], [
+    50_000 + inputUs,
+    true,
+  ]]);
+  assertEquals(await timesOf((timerUs - 1) / 1000), [[startUs, false], [
+    timerUs,
+    false,
+  ], [timerUs - 1 + inputUs, true]]);
+});
+
+Deno.test("a node gets all its calls again after a wait, and runs at most once in a µs", async () => {
+  const slices: number[] = [];
+  const timesUs: number[] = [];
+  const { time, process } = start(() => ({
+    run(calls) {
+      timesUs.push(time.nowUs());
+      return slices.push(calls) === 3 ? 0 : undefined;
+    },
+  }));
+  await time.sleep(10);
+  await process.stop();
+  assertEquals(slices.slice(0, 5), [256, 128, 64, 256, 128]);
+  assertEquals(timesUs.slice(0, 4).map((us) => us - timesUs[0]!), [
+    0,
+    1000,
+    2000,
+    2001,
+  ]);
+});
+
+Deno.test("an experiment sees the node's name, its own random numbers, and its clock", async () => {
+  const experiment = new LockExperiment({
+    sites: [],
+    meanMs: 1,
+    action: "hold",
+    place: { file: "", site: 0, stack: [] },
+  });
+  const { time } = start(
+    (host) => {
+      host.clock.ns += 7e6;
+      host.experiment!.atLock({ file: "", site: 0, stack: [] }, undefined);
+      assertEquals(host.random("x").int(1e9), new Random(1, "x 0").int(1e9));
+      return {};
+    },
+    { node: "n3" },
+    experiment,
+  );
+  await time.sleep(10);
+  const random = new Random(1, "experiment 0");
+  random.int(1);
+  const holdMs = Math.ceil(1e6 * random.exponential()) / 1e6;
+  assertEquals(experiment.record.waits, [{
+    node: "n3",
+    fromMs: 7,
+    untilMs: 7 + holdMs,
+  }]);
+});
+
+Deno.test("a loop gets few calls at a time for its stacks, and at most 5 s of real time", async () => {
+  using clock = stopClock();
+  const slices: number[] = [];
+  const { process } = start(() => ({
+    askForStacks: () => true,
+    run: (calls) => void (slices.push(calls), clock.skip(2500)),
+  }));
+  process.dumpStacks(true);
+  await process.stop();
+  assertEquals(slices, [16, 16, 16]);
 });

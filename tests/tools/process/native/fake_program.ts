@@ -38,6 +38,8 @@ export class FakeProgram extends Kernel {
   clock = new NodeClock(0);
   program: TracedProgram;
   filter: Uint8Array | undefined;
+  /** The purposes for which it has asked for random numbers. */
+  purposes: string[] = [];
 
   constructor(
     script: (task: Task, node: FakeProgram) => Script,
@@ -52,9 +54,13 @@ export class FakeProgram extends Kernel {
       const [count, at] = this.longs(headerAt!, 2);
       this.filter = Uint8Array.from(this.memory.subarray(at, at! + 8 * count!));
     };
+    const random = (purpose: string) => {
+      this.purposes.push(purpose);
+      return new Random(1, purpose);
+    };
     this.program = new TracedProgram(
       ["/bin/node"],
-      hostFor(this.events, this.clock),
+      { ...hostFor(this.events, this.clock), random },
       {
         env: {},
         cwd: "/",

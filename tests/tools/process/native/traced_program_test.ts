@@ -19,7 +19,16 @@ import {
   stop,
   type Task,
 } from "./fake_kernel.ts";
-import { A, B, CODE_AT, exec, ID, START_NS, statLine } from "./fake_node.ts";
+import {
+  A,
+  B,
+  CODE_AT,
+  exec,
+  firstRandomBytes,
+  ID,
+  START_NS,
+  statLine,
+} from "./fake_node.ts";
 import { FakeProgram, FOREVER } from "./fake_program.ts";
 
 const INTERLEAVING = { pace: { busyMs: 0, interleaves: true } };
@@ -410,6 +419,7 @@ Deno.test("tracer: a loop with system calls is preempted between two, and held u
   node.task(PID).signals.ignored = signalSet(SIGQUIT);
   node.program.askForStacks(true);
   assertEquals([node.log, node.events], [[`tgkill 100 100 ${SIGQUIT}`], []]);
+  assertEquals(node.task(200).get("rip"), CODE_AT + 2);
   assertEquals(node.run()! - node.clock.ns, 500_000);
 });
 
@@ -431,4 +441,15 @@ Deno.test("tracer: Gyre waits for that preemption for at most 2 s of virtual or 
   };
   assertEquals(calls((task) => task.call("nanosleep", [A])), 2);
   assertEquals(calls((task) => (clock.skip(500), task.call("getpid"))), 4);
+});
+
+Deno.test("tracer: the order of threads and the random bytes come from separate streams of the seed", () => {
+  using node = new FakeProgram(function* (task) {
+    yield* task.call("getrandom", [A, 4]);
+  });
+  node.run();
+  assertEquals([node.purposes, node.memory.subarray(A, A + 4)], [[
+    "threads",
+    "entropy",
+  ], firstRandomBytes(4)]);
 });

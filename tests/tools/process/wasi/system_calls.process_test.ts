@@ -332,3 +332,8 @@ test("wasi disk: only the files that still exist count against its limit", () =>
     "stores more than 256 MiB in files",
   );
 });
+
+test("wasi disk: a copy of the machine has its own empty /proc, /sys and working directory", () => {
+  const { contents } = new Disk({ copiesHost: true }).root.dir;
+  assertEquals([...contents.keys()].sort(), ["gyre-run", "proc", "sys", "tmp"]);
+});
