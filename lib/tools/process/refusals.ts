@@ -8,7 +8,7 @@ const ERRORS: Readonly<Record<Refusal["kind"], RegExp>> = {
   call: /function not implemented|ENOSYS/i,
 };
 
-/** The refusals of line node. */
+/** The refusals of one node. */
 export class Refusals {
   /** The names of those without which it has gone on. */
   readonly #needless = new Set<string>();

@@ -1,5 +1,7 @@
 /** `assets.slow.ts` has the real builds. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
+import { join } from "node:path";
+import process from "node:process";
 import { fileURLToPath } from "node:url";
 import {
   assetPath,
@@ -9,6 +11,7 @@ import {
 import { test } from "../../support/permissions.ts";
 import { replaced } from "../../support/replaced.ts";
 import { root } from "../../support/root.ts";
+import { folderWith, posixTest } from "../languages/fakes.ts";
 
 /** Pretends that the checkout has only some files, with their times. */
 function checkoutWith(times: Record<string, number>) {
@@ -103,3 +106,27 @@ test("the package is outdated after a change to any of its files", () => {
     assertEquals(isCurrentWith({ [path]: 6 }), false, path);
   }
 });
+
+posixTest(
+  "a build that fails is reported with the first line of its error",
+  () => {
+    const script =
+      '#!/bin/sh\necho noise; printf "\\n  error: $1 $2 $3 ${4##*/} $5 $NO_COLOR\\nmore" >&2; exit 1';
+    const { execPath } = process;
+    const runner = join(folderWith({ runner: script }), "runner");
+    using _ = checkoutWith({ "lib/a.ts": 6 });
+    process.execPath = runner;
+    try {
+      const { message } = assertThrows(
+        () => readAsset("player.txt", () => {}),
+        Error,
+      );
+      assertEquals(
+        message,
+        "can't build dist/player.txt: run --quiet -A assets.ts player.txt 1",
+      );
+    } finally {
+      process.execPath = execPath;
+    }
+  },
+);

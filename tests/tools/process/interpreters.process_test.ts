@@ -18,7 +18,7 @@ import { folderWith, posixTest, withVariables } from "../languages/fakes.ts";
 const TOY: Scripts = { files: /\.toy$/, interpreter: ["toy", "-q"] };
 const TOOLS = {
   toy: "#!/bin/sh\nread path; printf '\\n%s' $path",
-  broken: "#!/bin/sh\nexit 1",
+  broken: "#!/bin/sh\nprintf /wrong; exit 1",
 };
 
 /** Returns the way to start a script, without the name of its folder. */

@@ -69,3 +69,19 @@ test("a long log keeps its start and its end, and counts the rest across restart
   assertEquals(`${start}\n${end}`.replaceAll(line, ""), "start 1\nend\n");
   assertEquals(encode(start! + end).length + Number(count), total);
 });
+
+test("a cut leaves a short log alone, and a log that can't be opened is reported", () => {
+  const path = join(temporaryFolder(), "n0.log");
+  const errors: Error[] = [];
+  for (const name of [path, join(path, "below a file")]) {
+    const file = new LogFile(name, {
+      isBatched: true,
+      onError: (error) => errors.push(error),
+    });
+    file.write(Uint8Array.of(65, 10));
+    file.cut();
+    assertEquals(Deno.readTextFileSync(path), "A\n");
+    file.close();
+  }
+  assertEquals(errors.length, 1);
+});

@@ -383,3 +383,12 @@ Deno.test("a loop gets few calls at a time for its stacks, and at most 5 s of re
   await process.stop();
   assertEquals(slices, [16, 16, 16]);
 });
+
+Deno.test("virtual time goes on after it has run out of events", async () => {
+  const time = new VirtualTime();
+  await time.sleep(1);
+  await setImmediate();
+  await setImmediate();
+  await time.sleep(1);
+  assertEquals(time.nowUs(), 2000);
+});

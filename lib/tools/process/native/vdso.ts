@@ -11,7 +11,9 @@ import { clockCode, ELF_MACHINE, PAGE_SIZE } from "./x86_64.ts";
 /** The library's page, and then that of the variables. */
 export const VDSO_SIZE: number = 2 * PAGE_SIZE;
 /** The offsets of the variables in their page. */
-const [NS, WALL_OFFSET_NS, READINGS_LEFT] = [0, 8, 16];
+const NS = 0;
+const WALL_OFFSET_NS = 8;
+const READINGS_LEFT = 16;
 /** After this many readings, a thread stops, so that a loop that polls the clock lets time pass. */
 const READINGS_PER_STOP = 200;
 const MFD_CLOEXEC = 1;
@@ -24,21 +26,36 @@ const AT = {
 };
 const FUNCTION = "__vdso_clock_gettime";
 /** The version that programs ask for, and its ELF hash. */
-const [VERSION, VERSION_HASH] = ["LINUX_2.6", 0x3ae75f6];
+const VERSION = "LINUX_2.6";
+const VERSION_HASH = 0x3ae75f6;
+/** The size of `Elf64_Sym`. */
+const SYMBOL_SIZE = 24;
 
-/** Returns the smallest ELF library that exports the function. */
+function shorts(...values: readonly number[]): Uint8Array {
+  return new Uint8Array(Uint16Array.from(values).buffer);
+}
+
+/** Returns an `Elf64_Phdr` for a part of the file that is loaded at its own offset. */
+function segment(
+  type: number,
+  flags: number,
+  from: number,
+  size: number,
+): number[] {
+  const alignment = 8;
+  return [
+    ...ints(type, flags),
+    ...longs(from, from, from, size, size, alignment),
+  ];
+}
+
+/** Returns the smallest ELF library that exports the function. See elf(5) for its structures. */
 function buildLibrary(): Uint8Array {
   const names = cString(`\0${FUNCTION}\0${VERSION}`);
-  const shorts = (...all: number[]) =>
-    new Uint8Array(Uint16Array.from(all).buffer);
-  const segment = (type: number, flags: number, from: number, size: number) => [
-    ...ints(type, flags),
-    ...longs(from, from, from, size, size, 8),
-  ];
   // deno-fmt-ignore
   const dynamic = longs(
     4, AT.hash, 5, AT.names, 6, AT.symbols,          // DT_HASH, DT_STRTAB, DT_SYMTAB
-    10, names.length, 11, 24,                        // DT_STRSZ, DT_SYMENT
+    10, names.length, 11, SYMBOL_SIZE,               // DT_STRSZ, DT_SYMENT
     0x6ffffff0, AT.symbolVersions,                   // DT_VERSYM
     0x6ffffffc, AT.version, 0, 0,                    // DT_VERDEF, the end
   );
@@ -55,13 +72,17 @@ function buildLibrary(): Uint8Array {
   image.set(dynamic, AT.dynamic);
   image.set(ints(1, 2, 1, 0, 0), AT.hash); // one bucket, with symbol 1
   // Symbol 1 is a global function in section 1, and has version 2.
-  image.set([...ints(1), 0x12, 0, 1, 0, ...longs(AT.code, 1)], AT.symbols + 24);
-  image.set(shorts(0, 2), AT.symbolVersions);
-  const versionName = ints(FUNCTION.length + 2, 0);
   image.set(
-    [...shorts(1, 0, 2, 1), ...ints(VERSION_HASH, 20, 0), ...versionName],
-    AT.version,
+    [...ints(1), 0x12, 0, 1, 0, ...longs(AT.code, 1)],
+    AT.symbols + SYMBOL_SIZE,
   );
+  image.set(shorts(0, 2), AT.symbolVersions);
+  // deno-fmt-ignore
+  image.set([
+    ...shorts(1, 0, 2, 1),                           // Elf64_Verdef: version 2, with one name
+    ...ints(VERSION_HASH, 20, 0),                    // that name follows after these 20 bytes
+    ...ints(FUNCTION.length + 2, 0),                 // Elf64_Verdaux: its offset in `names`
+  ], AT.version);
   image.set(names, AT.names);
   image.set(codeFor(READING_NS), AT.code);
   return image;

@@ -203,3 +203,11 @@ Deno.test("scheduler: the experiment or the seed chooses the locks, and each gro
   assertEquals(scheduler.chooseSites(sites), [10, 24, 23, 22]);
   assert(scheduler.chooseSites(sites.slice(1)).includes(21));
 });
+
+Deno.test("scheduler: the seed isn't asked if only one thread can run", () => {
+  using node = new FakeNode();
+  const scheduler = new Scheduler(node.node, INTERLEAVING);
+  const { ranges } = loadDice(node);
+  node.node.order.pick = (items) => (ranges.push(items.length), items[0]!);
+  assertEquals([scheduler.next(undefined)?.tid, ranges], [100, []]);
+});

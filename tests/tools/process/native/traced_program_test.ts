@@ -8,6 +8,7 @@ import {
   EndlessLoop,
   Unsupported,
 } from "../../../../lib/tools/process/guest.ts";
+import type { Refusal } from "../../../../lib/tools/process/machine.ts";
 import { stopClock } from "../../../support/stopped_clock.ts";
 import { stops } from "./fake_filter.ts";
 import {
@@ -452,4 +453,15 @@ Deno.test("tracer: the order of threads and the random bytes come from separate 
     "threads",
     "entropy",
   ], firstRandomBytes(4)]);
+});
+
+Deno.test("tracer: a refused call counts as a probe once the program has made 50 more", () => {
+  using node = new FakeProgram(function* (task) {
+    yield* task.call("io_uring_setup");
+    yield* busy(task);
+  });
+  const isProbeAfter = (
+    calls: number,
+  ) => (node.run(calls), (node.events[0] as Refusal).isProbe);
+  assertEquals([isProbeAfter(52), isProbeAfter(1)], [false, true]);
 });

@@ -23,6 +23,7 @@ import {
   Scheduler,
 } from "../../../../lib/tools/process/wasi/scheduler.ts";
 import { File, OpenFile } from "../../../../lib/tools/process/wasi/shim.ts";
+import { Input } from "../../../../lib/tools/process/wasi/streams.ts";
 import { runProgram } from "../../../../lib/tools/process/wasi/system_calls.ts";
 import { test } from "../../../support/permissions.ts";
 import { replaced } from "../../../support/replaced.ts";
@@ -336,4 +337,24 @@ test("wasi disk: only the files that still exist count against its limit", () =>
 test("wasi disk: a copy of the machine has its own empty /proc, /sys and working directory", () => {
   const { contents } = new Disk({ copiesHost: true }).root.dir;
   assertEquals([...contents.keys()].sort(), ["gyre-run", "proc", "sys", "tmp"]);
+});
+
+test("wasi disk: writes count against the limit", () => {
+  const fd = new Disk({ copiesHost: false }).adopt(
+    new OpenFile(new File([])),
+    0,
+  );
+  const end = 2n ** 28n;
+  fd.fd_seek(end, 0);
+  assertThrows(() => fd.fd_write(Uint8Array.of(1)), Unsupported);
+  assertThrows(() => fd.fd_pwrite(Uint8Array.of(1), end), Unsupported);
+});
+
+test("wasi calls: a stream accepts flags", () => {
+  const stdin = new Input(new Scheduler(new Channel()));
+  assertEquals([
+    stdin.fd_fdstat_set_flags(4),
+    stdin.fd_fdstat_get().ret,
+    stdin.awaitInput(),
+  ], [0, 0, false]);
 });
