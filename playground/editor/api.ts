@@ -12,123 +12,133 @@ import { hoverTooltip } from "@codemirror/view";
 import type { ApiName } from "../../scripts/playground/api_name.ts";
 import { CompletionKeys } from "./completion_keys.ts";
 
+/** The names of the API, which the build adds to the script. */
 const { gyreApi = [] } = globalThis as { gyreApi?: readonly ApiName[] };
 /** The object before a dot, and the start of a name. */
 const MEMBER = /([\w$]+)\.([\w$]*)$/;
 /** The syntax nodes that contain text instead of code. */
 const TEXT = /String|Comment|RegExp|Escape/;
-/** Variables that usually hold an object of the API. */
-const OBJECTS: Readonly<Record<string, RegExp>> = {
-  node: /^node$/i,
-  kv: /kv$|^(store|counter|database)$/i,
-  process: /^process$/,
-};
+/** A list of completions stays valid while the user types these characters. */
+const WORD = /^\w*$/;
+/** The minimum length of a name that is completed without being asked. */
+const MIN_TYPED = 2;
+/** The objects of the API, and the names of variables that usually hold them. */
+const OBJECTS = [
+  { object: "node", variables: /^node$/i },
+  { object: "kv", variables: /kv$|^(store|counter|database)$/i },
+  { object: "process", variables: /^process$/ },
+];
 
-function membersOf(variable: string): readonly ApiName[] {
-  const object = Object.keys(OBJECTS).find((name) =>
-    OBJECTS[name]!.test(variable)
-  );
+/** Opens the documentation of a name. */
+type Explain = (name: string) => void;
+
+/** Returns the members of the object that a variable probably holds, or else the names that belong to no object. */
+function namesAfter(variable: string | undefined): readonly ApiName[] {
+  const object = variable === undefined
+    ? ""
+    : OBJECTS.find(({ variables }) => variables.test(variable))?.object;
   return gyreApi.filter(({ of }) => of === object);
 }
 
-/** Turns text between backticks into code. */
-function withCode(text: string): (string | HTMLElement)[] {
-  return text.split("`").map((part, i) => {
-    if (i % 2 === 0) return part;
-    const code = document.createElement("code");
-    code.textContent = part;
-    return code;
-  });
+function codeElement(text: string): HTMLElement {
+  const code = document.createElement("code");
+  code.textContent = text;
+  return code;
 }
 
-/** Shows the help of a name. `onMore` opens the documentation. */
-function help(
+/** Creates the help of a name, with a button that opens its documentation. */
+function helpElement(
   { name, of, parameters, text }: ApiName,
-  onMore: (name: string) => void,
+  explain: Explain,
 ): HTMLElement {
-  const element = document.createElement("div");
-  element.className = "api-help";
-  const code = document.createElement("code");
-  code.textContent = `${of && `${of}.`}${name}${parameters}`;
+  const fullName = of === "" ? name : `${of}.${name}`;
+  // Every second part is between backticks.
+  const description = text.split("`").map((part, index) =>
+    index % 2 === 0 ? part : codeElement(part)
+  );
   const more = document.createElement("button");
   more.type = "button";
   more.textContent = "Documentation";
   more.onmousedown = (event) => {
     event.preventDefault(); // keep the focus
-    onMore(`${of && `${of}.`}${name}`);
+    explain(fullName);
   };
-  element.append(code, ...withCode(text), " ", more);
-  return element;
+  const help = document.createElement("div");
+  help.className = "api-help";
+  help.append(codeElement(fullName + parameters), ...description, " ", more);
+  return help;
 }
 
-/**
- * Completes names of the API and of the code itself, and shows help for the name under
- * the pointer.
- *
- * @param onMore Opens the documentation of a name.
- */
-export function apiHelp(onMore: (name: string) => void): Extension {
-  const option = (one: ApiName): Completion => ({
-    label: one.name,
-    detail: one.parameters,
-    type: one.kind,
-    info: () => help(one, onMore),
-  });
+/** Completes names of the API and of the code itself. */
+export function complete(
+  context: CompletionContext,
+  explain: Explain,
+): CompletionResult | null {
+  const apiOptions = (variable: string | undefined) =>
+    namesAfter(variable).map((api): Completion => ({
+      label: api.name,
+      detail: api.parameters,
+      type: api.kind,
+      info: () => helpElement(api, explain),
+    }));
+  const syntax = syntaxTree(context.state).resolveInner(context.pos, -1);
+  if (TEXT.test(syntax.name)) return null;
+  const member = context.matchBefore(MEMBER);
+  if (member !== null) {
+    const [variable, typed = ""] = member.text.split(".");
+    const options = apiOptions(variable);
+    if (options.length === 0) return null;
+    return { from: member.to - typed.length, options, validFor: WORD };
+  }
+  const word = context.matchBefore(/\w+/);
+  if (word === null) return null;
+  if (word.text.length < MIN_TYPED && !context.explicit) return null;
+  // There are no local names where the code defines a new one.
+  const local = localCompletionSource(context);
+  if (local === null && syntax.parent?.name !== "ImportGroup") return null;
+  const all = [...apiOptions(undefined), ...local?.options ?? []];
+  const options = all.filter(({ label }, index) =>
+    all.findIndex((other) => other.label === label) === index
+  );
+  return { from: word.from, options, validFor: WORD };
+}
+
+/** Returns the name of the API at a column of a line, with the columns of its start and its end. */
+export function apiNameAt(
+  line: string,
+  column: number,
+): { api: ApiName; start: number; end: number } | undefined {
+  const start = line.slice(0, column).search(/[\w$]*$/);
+  const end = column + line.slice(column).search(/[^\w$]|$/);
+  const variable = /([\w$]+)\.$/.exec(line.slice(0, start))?.[1];
+  const api = namesAfter(variable).find(({ name }) =>
+    name === line.slice(start, end)
+  );
+  return api && { api, start, end };
+}
+
+/** Completes names, and shows help for the name under the pointer. */
+export function apiHelp(explain: Explain): Extension {
   const keys = new CompletionKeys();
-  const complete = (context: CompletionContext): CompletionResult | null => {
-    keys.isAsked = context.explicit;
-    const { name, parent } = syntaxTree(context.state)
-      .resolveInner(context.pos, -1);
-    if (TEXT.test(name)) return null;
-    const member = context.matchBefore(MEMBER);
-    if (member !== null) {
-      const [, variable, start] = MEMBER.exec(member.text)!;
-      const options = membersOf(variable!).map(option);
-      const from = member.to - start!.length;
-      return options.length === 0 ? null : { from, options, validFor: /^\w*$/ };
-    }
-    const word = context.matchBefore(/\w+/);
-    if (word === null || (word.text.length < 2 && !context.explicit)) {
-      return null;
-    }
-    // There are no local names where the code defines a new one.
-    const local = localCompletionSource(context);
-    if (local === null && parent?.name !== "ImportGroup") return null;
-    const options = gyreApi.filter(({ of }) => of === "").map(option);
-    const known = new Set(options.map(({ label }) => label));
-    for (const one of local?.options ?? []) {
-      if (known.has(one.label)) continue;
-      known.add(one.label);
-      options.push(one);
-    }
-    return { from: word.from, options, validFor: /^\w*$/ };
-  };
-  return [
-    autocompletion({
-      override: [complete],
-      icons: false,
-      defaultKeymap: false,
-      interactionDelay: 0, // only keys that choose an entry complete
-    }),
-    keys.extension,
-    hoverTooltip((view, at) => {
-      const { from, text } = view.state.doc.lineAt(at);
-      const column = at - from;
-      const start = column - /[\w$]*$/.exec(text.slice(0, column))![0].length;
-      const end = column + /^[\w$]*/.exec(text.slice(column))![0].length;
-      const name = text.slice(start, end);
-      const before = /([\w$]+)\.$/.exec(text.slice(0, start))?.[1];
-      const known = before === undefined
-        ? gyreApi.filter(({ of }) => of === "")
-        : membersOf(before);
-      const found = known.find((one) => one.name === name);
-      if (found === undefined) return null;
-      return {
-        pos: from + start,
-        end: from + end,
-        above: true,
-        create: () => ({ dom: help(found, onMore) }),
-      };
-    }),
-  ];
+  const completion = autocompletion({
+    override: [(context) => {
+      keys.isAsked = context.explicit;
+      return complete(context, explain);
+    }],
+    icons: false,
+    defaultKeymap: false,
+    interactionDelay: 0, // only keys that choose an entry complete
+  });
+  const tooltip = hoverTooltip((view, position) => {
+    const line = view.state.doc.lineAt(position);
+    const found = apiNameAt(line.text, position - line.from);
+    if (found === undefined) return null;
+    return {
+      pos: line.from + found.start,
+      end: line.from + found.end,
+      above: true,
+      create: () => ({ dom: helpElement(found.api, explain) }),
+    };
+  });
+  return [completion, keys.extension, tooltip];
 }

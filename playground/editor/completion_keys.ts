@@ -6,7 +6,12 @@ import {
   selectedCompletion,
 } from "@codemirror/autocomplete";
 import { type Extension, Prec } from "@codemirror/state";
-import { type Command, keymap } from "@codemirror/view";
+import {
+  type Command,
+  type EditorView,
+  type KeyBinding,
+  keymap,
+} from "@codemirror/view";
 
 /**
  * The list opens while the user types, so Enter completes only what the user has
@@ -19,28 +24,32 @@ export class CompletionKeys {
   #chosen: Completion | null = null;
 
   readonly extension: Extension = Prec.highest(keymap.of([
-    ...completionKeymap.map((binding) => {
-      const { key, run } = binding;
-      if (key === "Enter") return { key, run: this.#acceptChosen };
-      if (!/^(Arrow|Page)/.test(key ?? "")) return binding;
-      return { key: key!, run: this.#choosing(run!) };
-    }),
+    ...completionKeymap.map((binding) => this.#adapt(binding)),
     { key: "Tab", run: acceptCompletion },
   ]));
 
-  get #acceptChosen(): Command {
-    return (view) => {
-      const selected = selectedCompletion(view.state);
-      const isChosen = this.isAsked || selected === this.#chosen;
-      return selected !== null && isChosen && acceptCompletion(view);
-    };
+  #adapt(binding: KeyBinding): KeyBinding {
+    const { key = "", run } = binding;
+    if (key === "Enter") {
+      return {
+        key,
+        run: (view) => this.#acceptChosen(view),
+      };
+    }
+    const movesInList = key.startsWith("Arrow") || key.startsWith("Page");
+    if (!movesInList || run === undefined) return binding;
+    return { key, run: (view) => this.#moveAndChoose(view, run) };
   }
 
-  #choosing(move: Command): Command {
-    return (view) => {
-      const hasMoved = move(view);
-      if (hasMoved) this.#chosen = selectedCompletion(view.state);
-      return hasMoved;
-    };
+  #acceptChosen(view: EditorView): boolean {
+    const selected = selectedCompletion(view.state);
+    const isChosen = this.isAsked || selected === this.#chosen;
+    return selected !== null && isChosen && acceptCompletion(view);
+  }
+
+  #moveAndChoose(view: EditorView, move: Command): boolean {
+    const hasMoved = move(view);
+    if (hasMoved) this.#chosen = selectedCompletion(view.state);
+    return hasMoved;
   }
 }

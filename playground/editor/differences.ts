@@ -1,6 +1,6 @@
 /** Highlights the lines that differ from an earlier version. */
 import {
-  EditorState,
+  type EditorState,
   type Extension,
   RangeSetBuilder,
   StateEffect,
@@ -12,50 +12,9 @@ import {
   EditorView,
   WidgetType,
 } from "@codemirror/view";
+import { changesBetween } from "./line_changes.ts";
 
-/** A group of lines that differ. */
-export interface Change {
-  /** The number of the first new line, from 0. */
-  at: number;
-  /** The number of new lines. */
-  added: number;
-  /** The lines that are gone. */
-  removed: readonly string[];
-}
-
-/** Compares two texts line by line. */
-function changesBetween(before: string, after: string): Change[] {
-  const [a, b] = [before.split("\n"), after.split("\n")];
-  /** The length of the longest common subsequence from each pair of lines on. */
-  const common = Array.from(a, () => new Uint16Array(b.length + 1));
-  common.push(new Uint16Array(b.length + 1));
-  for (let i = a.length - 1; i >= 0; i--) {
-    for (let j = b.length - 1; j >= 0; j--) {
-      common[i]![j] = a[i] === b[j]
-        ? common[i + 1]![j + 1]! + 1
-        : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
-    }
-  }
-  const changes: Change[] = [];
-  let [i, j] = [0, 0];
-  while (i < a.length || j < b.length) {
-    const removed: string[] = [];
-    const at = j;
-    while ((i < a.length || j < b.length) && !(i < a.length && a[i] === b[j])) {
-      const isRemoved = i < a.length &&
-        (j === b.length || common[i + 1]![j]! >= common[i]![j + 1]!);
-      if (isRemoved) removed.push(a[i++]!);
-      else j++;
-    }
-    if (removed.length > 0 || j > at) {
-      changes.push({ at, added: j - at, removed });
-    }
-    i++;
-    j++;
-  }
-  return changes;
-}
-
+/** Shows lines that are gone. */
 class Removed extends WidgetType {
   readonly #lines: readonly string[];
 
@@ -103,8 +62,8 @@ function decorate(state: EditorState, before: string): DecorationSet {
       const side = isEnd ? 1 : -1;
       builder.add(from, from, Decoration.widget({ widget, side, block: true }));
     }
-    for (let i = at; i < at + added; i++) {
-      const { from } = doc.line(i + 1);
+    for (let line = at + 1; line <= at + added; line++) {
+      const { from } = doc.line(line);
       builder.add(from, from, Decoration.line({ class: "cm-added" }));
     }
   }

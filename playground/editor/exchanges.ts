@@ -145,11 +145,11 @@ export const EXCHANGES: Readonly<Record<string, readonly Exchange[]>> = {
 };
 
 /** Formats a value like code. */
-export function codeOf(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(codeOf).join(", ")}]`;
+export function formatAsCode(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(formatAsCode).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const fields = Object.entries(value).map(([name, one]) =>
-    `${name}: ${codeOf(one)}`
+  const fields = Object.entries(value).map(([name, field]) =>
+    `${name}: ${formatAsCode(field)}`
   );
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 }

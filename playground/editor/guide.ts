@@ -1,5 +1,5 @@
 /** The first part of the help: how to write a node, and the requests that it gets. */
-import { codeOf, EXCHANGES } from "./exchanges.ts";
+import { EXCHANGES, formatAsCode } from "./exchanges.ts";
 
 const NODE = `<h1>Your node</h1>
 <pre>export function setUp(node, { show }) {
@@ -37,27 +37,29 @@ await kv.createIfNotExists("key", 0);
 await kv.cas("key", 0, 1); // throws unless it is 0
 await kv.update("key", (now = 0) => now + 1);</pre>`;
 
-/** Returns the guide as HTML. */
+const END =
+  "<p>The rest is the documentation of nodes and stores. Its parts on processes and tests are for projects outside this page.</p>";
+
+/** Returns the guide as HTML. It starts with the requests of a workload, and ends with those of the others. */
 export function guideFor(workload: string): string {
-  const isOpen = (name: string) => name === workload;
-  const requests = Object.entries(EXCHANGES)
-    .sort(([a], [b]) => Number(isOpen(b)) - Number(isOpen(a)))
-    .map(([name, exchanges]) => {
-      const items = exchanges.map(({ request, reply, task }) =>
-        `<div><dt><code>${
-          codeOf(request)
-        }</code></dt><dd>${task} Reply: <code>${
-          codeOf(reply)
-        }</code></dd></div>`
-      );
-      return `<details${
-        isOpen(name) ? " open" : ""
-      }><summary>${name}</summary><dl>${items.join("")}</dl></details>`;
-    });
-  const [own, ...others] = requests;
-  return `<h1>Requests to answer</h1>${own}${
-    HAS_ELEMENTS.includes(workload) ? ELEMENTS : ""
-  }${NODE}${OTHERS}<h2>Other workloads</h2>${
-    others.join("")
-  }<p>The rest is the documentation of nodes and stores. Its parts on processes and tests are for projects outside this page.</p>`;
+  const others = Object.keys(EXCHANGES).filter((name) => name !== workload);
+  return [
+    "<h1>Requests to answer</h1>",
+    `<details open>${describeRequests(workload)}</details>`,
+    HAS_ELEMENTS.includes(workload) ? ELEMENTS : "",
+    NODE,
+    OTHERS,
+    "<h2>Other workloads</h2>",
+    ...others.map((name) => `<details>${describeRequests(name)}</details>`),
+    END,
+  ].join("");
+}
+
+function describeRequests(workload: string): string {
+  const items = (EXCHANGES[workload] ?? []).map(({ request, reply, task }) => {
+    const term = `<dt><code>${formatAsCode(request)}</code></dt>`;
+    const answer = `Reply: <code>${formatAsCode(reply)}</code>`;
+    return `<div>${term}<dd>${task} ${answer}</dd></div>`;
+  });
+  return `<summary>${workload}</summary><dl>${items.join("")}</dl>`;
 }

@@ -1,5 +1,6 @@
 /** Turns TypeScript into JavaScript. */
 import { transform } from "sucrase";
+import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Failure } from "../failure.ts";
 import { firstSyntaxError, guardLoops, type Place } from "./syntax.ts";
 
@@ -25,10 +26,11 @@ const ERROR = /^(.*?) \((\d+):(\d+)\)$/s;
  * @param guard The name of a function that each loop calls with its line.
  */
 export function strip(code: string, guard?: string): Stripped {
-  const wrong = firstSyntaxError(code);
+  const suspect = firstSyntaxError(code);
+  const canGuard = guard !== undefined && suspect === undefined;
   try {
     const { code: script } = transform(
-      wrong || guard === undefined ? code : guardLoops(code, guard),
+      canGuard ? guardLoops(code, guard) : code,
       {
         transforms: ["typescript", "imports"],
         disableESTransforms: true,
@@ -36,15 +38,16 @@ export function strip(code: string, guard?: string): Stripped {
         filePath: "node.ts",
       },
     );
-    return { script, suspect: wrong };
+    return { script, suspect };
   } catch (error) {
-    const message = (error as Error).message.replace(START, "");
-    const [, text = message, line, column] = ERROR.exec(message) ?? [];
-    // sucrase reports an error in an arrow function at the function's start.
-    if (wrong !== undefined) return { failure: { message: text, ...wrong } };
-    if (line === undefined) return { failure: { message } };
-    return {
-      failure: { message: text, line: Number(line), column: Number(column) },
-    };
+    // Our own place wins: sucrase reports an error in an arrow function at the function's start.
+    return { failure: { ...parseSucraseError(error), ...suspect } };
   }
+}
+
+function parseSucraseError(error: unknown): Failure {
+  const text = errorMessage(error).replace(START, "");
+  const [, message, line, column] = ERROR.exec(text) ?? [];
+  if (message === undefined) return { message: text };
+  return { message, line: Number(line), column: Number(column) };
 }

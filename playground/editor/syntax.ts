@@ -36,24 +36,38 @@ export interface Place {
 export function firstSyntaxError(code: string): Place | undefined {
   let first: SyntaxNode | undefined;
   typescript.parse(code).iterate({
-    enter({ type, from, to, node }) {
-      const isWrong = type.isError ||
-        type.name === "String" && !STRING.test(code.slice(from, to)) ||
-        type.name === "TemplateString" && lacksEnd(node) ||
-        type.name === "AwaitExpression" && functionOf(node)?.isAsync === false;
-      if (isWrong && from < (first?.from ?? Infinity)) first = node;
+    enter({ node }) {
+      const isEarlier = node.from < (first?.from ?? Infinity);
+      if (isEarlier && isMistake(node, code)) first = node;
     },
   });
   if (first === undefined) return undefined;
   // A missing token is reported after the white space that follows.
   const place = placeAt(code, first.from);
-  const message = missingIn(code, first);
+  const message = describeMistake(first, code);
   return message === undefined ? place : { ...place, message };
 }
 
-function placeAt(code: string, at: number): Place {
-  const lines = code.slice(0, at).split("\n");
-  return { line: lines.length, column: lines.at(-1)!.length + 1 };
+/** Whether a node is an error. The parser accepts some that browsers refuse. */
+function isMistake(node: SyntaxNode, code: string): boolean {
+  switch (node.name) {
+    case "String":
+      return !STRING.test(code.slice(node.from, node.to));
+    case "TemplateString":
+      return lacksEnd(node);
+    case "AwaitExpression":
+      return functionOf(node)?.isAsync === false;
+    default:
+      return node.type.isError;
+  }
+}
+
+function placeAt(code: string, offset: number): Place {
+  const before = code.slice(0, offset);
+  return {
+    line: before.split("\n").length,
+    column: offset - before.lastIndexOf("\n"),
+  };
 }
 
 /** Whether a template has no closing backtick. The error may also be inside its last `${…}`. */
@@ -74,29 +88,44 @@ function functionOf(
   };
 }
 
-/** Describes the quote, bracket or keyword whose lack is an error. */
-function missingIn(code: string, wrong: SyntaxNode): string | undefined {
-  if (wrong.name === "AwaitExpression") {
-    const { line } = placeAt(code, functionOf(wrong)!.from);
-    return `“await” only works in an async function: write “async” before the function in line ${line}`;
+/** Names the quote, bracket or keyword that is missing, if that is certain. */
+function describeMistake(
+  mistake: SyntaxNode,
+  code: string,
+): string | undefined {
+  if (mistake.type.isError) return describeMissingBracket(mistake, code);
+  if (mistake.name !== "AwaitExpression") {
+    return "This string has no closing quote";
   }
-  if (!wrong.type.isError) return "This string has no closing quote";
-  const opening = wrong.parent?.firstChild;
+  const { line } = placeAt(code, functionOf(mistake)?.from ?? mistake.from);
+  return `“await” only works in an async function: write “async” before the function in line ${line}`;
+}
+
+function describeMissingBracket(
+  error: SyntaxNode,
+  code: string,
+): string | undefined {
+  const opening = error.parent?.firstChild;
   const closing = CLOSING[opening?.name ?? ""];
   if (!opening || closing === undefined) return undefined;
-  const [before, after] = [code.slice(0, wrong.from), code.slice(wrong.from)];
-  const next = after.trimStart();
-  // A new statement can't be inside brackets. Otherwise, a comma or an operator may be missing.
-  const isStatement = closing === ")" &&
-    /\n\s*$/.test(before + after.slice(0, -next.length)) &&
-    (before.trimEnd().endsWith("}") || STATEMENT.test(next));
-  if (wrong.nextSibling && !isStatement) return undefined;
-  const isCertain = isStatement || ")]}".includes(next.slice(0, 1)) ||
-    (closing === ")" && next.startsWith(";"));
-  if (!isCertain) return undefined;
+  if (!mustClose(closing, error, code)) return undefined;
   const bracket = code.slice(opening.from, opening.to);
   const { line } = placeAt(code, opening.from);
   return `“${closing}” is missing for the “${bracket}” in line ${line}`;
+}
+
+/** Whether only a closing bracket can be missing at an error. Otherwise, it may be a comma or an operator. */
+function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
+  const previous = code.slice(0, error.from).trimEnd();
+  const next = code.slice(error.from).trimStart();
+  const gap = code.slice(previous.length, code.length - next.length);
+  // A new statement can't be inside parentheses.
+  const startsStatement = gap.includes("\n") &&
+    (previous.endsWith("}") || STATEMENT.test(next));
+  if (closing === ")" && startsStatement) return true;
+  if (error.nextSibling) return false;
+  return /^(?:[)\]}]|$)/.test(next) ||
+    (closing === ")" && next.startsWith(";"));
 }
 
 /**
@@ -115,7 +144,7 @@ export function guardLoops(code: string, name: string): string {
         ? node.firstChild?.nextSibling
         : node.lastChild;
       if (!body) return;
-      const line = code.slice(0, from).split("\n").length;
+      const { line } = placeAt(code, from);
       if (body.name === "Block") {
         added.push({ at: body.from + 1, text: `${name}(${line});` });
       } else {

@@ -1,5 +1,7 @@
 /** The layout of a recording, which may have more nodes and services than the playground. */
-import { type Layout, layOut, type Things } from "../views/layout.ts";
+import { distanceBetween, pairs, type Point } from "../views/geometry.ts";
+import { type Layout, layOut } from "../views/layout.ts";
+import type { Things } from "../views/things.ts";
 
 /** The height of the row of services, in px. */
 const ROW = 30;
@@ -9,6 +11,8 @@ const SERVICES_APART = 120;
 const CLIENT = { x: 19, y: 12 };
 /** The radius of a node that has room for a name in small letters, in px. */
 const READABLE = 13;
+/** The space that stays free around such a node, in px. */
+const NODE_MARGIN = 2;
 
 /** Puts the services in a row below the nodes. It leaves out the clients if they would cover something, or hide a partition. */
 export function layOutRecording(
@@ -25,28 +29,30 @@ export function layOutRecording(
     ? withClients([])
     : full;
   const places = new Map(layout.places);
-  const apart = Math.min(SERVICES_APART, width / services.length);
-  services.forEach((id, i) =>
-    places.set(id, {
-      x: width / 2 + apart * (i - (services.length - 1) / 2),
-      y: height - ROW / 2,
-    })
-  );
+  const pitch = Math.min(SERVICES_APART, width / services.length);
+  for (const [index, id] of services.entries()) {
+    const fromMiddle = index - (services.length - 1) / 2;
+    places.set(id, { x: width / 2 + pitch * fromMiddle, y: height - ROW / 2 });
+  }
   // The nodes of a recording have no rings, so small ones can use that room.
-  const centres = nodes.map((id) => places.get(id)!);
-  const nearest = centres.reduce(
-    (least, a, i) =>
-      Math.min(
-        least,
-        ...centres.slice(i + 1).map((b) => Math.hypot(a.x - b.x, a.y - b.y)),
-      ),
-    Infinity,
-  );
+  const largestRadius = smallestDistance(nodes, layout) / 2 - NODE_MARGIN;
   const nodeRadius = Math.max(
     layout.nodeRadius,
-    Math.min(READABLE, nearest / 2 - 2),
+    Math.min(READABLE, largestRadius),
   );
   return { ...layout, height, places, nodeRadius };
+}
+
+/** Returns the smallest distance between the centres of two nodes. */
+function smallestDistance(
+  nodes: readonly string[],
+  { places }: Layout,
+): number {
+  const centres = nodes.flatMap((id) => places.get(id) ?? []);
+  return pairs(centres).reduce(
+    (least, [a, b]) => Math.min(least, distanceBetween(a, b)),
+    Infinity,
+  );
 }
 
 /** Whether a client's box touches a node or another box. */
@@ -55,12 +61,15 @@ function isCrowded(
   { clients }: Things,
 ): boolean {
   const radius = Math.max(READABLE, nodeRadius);
-  return clients.some((client) => {
-    const box = places.get(client);
-    return box && [...places].some(([id, { x, y }]) => {
-      const other = clients.includes(id) ? CLIENT : { x: radius, y: radius };
-      return id !== client && Math.abs(x - box.x) < CLIENT.x + other.x &&
-        Math.abs(y - box.y) < CLIENT.y + other.y;
-    });
-  });
+  const halfSize = (id: string) =>
+    clients.includes(id) ? CLIENT : { x: radius, y: radius };
+  const touches = (client: string, box: Point) =>
+    [...places].some(([id, other]) =>
+      id !== client &&
+      Math.abs(other.x - box.x) < CLIENT.x + halfSize(id).x &&
+      Math.abs(other.y - box.y) < CLIENT.y + halfSize(id).y
+    );
+  return [...places].some(([id, box]) =>
+    clients.includes(id) && touches(id, box)
+  );
 }

@@ -1,50 +1,47 @@
 /** The legend of a recording. It explains only what the picture can show. */
-import { joinWithAnd } from "../../lib/util/join_with_and.ts";
-import { panels, recorded, words } from "../page/model.ts";
-import { theme } from "../page/theme.ts";
-import { DARK, LIGHT } from "../views/colours.ts";
-import { dot, TypeEntries, useSeen } from "../views/legend.tsx";
+import type { VNode } from "preact";
+import { recorded, words } from "../page/model.ts";
+import {
+  ClientEntry,
+  Dot,
+  FailureEntries,
+  PartitionEntry,
+  TypeEntries,
+} from "../views/legend.tsx";
 import { linksOf } from "../views/links.ts";
+import { palette } from "../views/palette.ts";
 import { layout } from "../views/stage.ts";
 
-export function Legend() {
-  const palette = theme.value === "dark" ? DARK : LIGHT;
-  const { nodes = [], cuts = [], clients = [], services = [], flying = [] } =
-    words.value ?? {};
+export function Legend(): VNode {
+  const { nodes = [], cuts = [], clients = [] } = words.value ?? {};
   const { places, areas } = layout.value;
-  const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
-  const has = (state: string) => nodes.some((node) => node.state === state);
+  const { cut, disc } = palette.value;
+  const states = new Set(nodes.map(({ state }) => state));
+  const hasClients = clients.some((id) => places.has(id));
   const isApart = areas.length > 0;
   const hasCutLine = linksOf({ nodes, cuts }, isApart)
-    .some(({ cut }) => cut.includes(true));
+    .some((link) => link.cut.includes(true));
   return (
     <ul class="legend" aria-label="Legend">
-      {recorded.value?.hasPeers && <TypeEntries palette={palette} />}
-      {clients.some((id) => places.has(id)) && (
+      {recorded.value?.hasPeers && <TypeEntries />}
+      {hasClients && <ClientEntry text="client ↔ node" />}
+      <FailureEntries />
+      {states.has("down") && (
         <li>
-          {dot(palette.soft, "square")}
-          {dot(palette.soft, "square reply")} client ↔ node
+          <Dot colour={cut} kind="reply dashed" /> down
         </li>
       )}
-      {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
-      {panels.value?.hasLosses && (
+      {states.has("paused") && (
         <li>
-          <b class="error">✕</b> lost
+          <Dot colour={disc.paused} /> paused
         </li>
       )}
-      {has("down") && <li>{dot(palette.cut, "reply dashed")} down</li>}
-      {has("paused") && <li>{dot(palette.disc.paused)} paused</li>}
       {hasCutLine && (
         <li>
           <b class="error">┃</b> cut by a partition
         </li>
       )}
-      {isApart && (
-        <li>
-          <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
-          still reach all nodes
-        </li>
-      )}
+      {isApart && <PartitionEntry />}
       {cuts.length > 0 && !hasCutLine && !isApart && (
         <li class="error">partition: some nodes can’t reach others</li>
       )}

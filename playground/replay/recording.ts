@@ -23,12 +23,13 @@ export interface StoredRecording extends Omit<Recording, "trace"> {
     readonly (Omit<CausedFault, "untilUs"> & { untilUs: number | null })[];
 }
 
+/** Turns the messages and faults of a stored recording into a trace. */
 export function withTrace(
   { messages, faults, ...rest }: StoredRecording,
 ): Recording {
-  const ended = faults.map((one) => ({
-    ...one,
-    untilUs: one.untilUs ?? Infinity,
+  const ended = faults.map((fault) => ({
+    ...fault,
+    untilUs: fault.untilUs ?? Infinity,
   }));
   return { ...rest, trace: traceOf(messages, ended) };
 }

@@ -1,21 +1,18 @@
 /** Plays a recorded run: the session of a worker without a simulation. */
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
-import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import type { Flying, Frame, NodeView } from "../frame.ts";
+import type { Frame, NodeState, NodeView } from "../frame.ts";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { draw } from "../worker/diagram.ts";
-import { errorOf } from "../worker/error_of.ts";
-import { countsOf, termOf } from "../worker/frame_of.ts";
+import { countsOf } from "../worker/frame_of.ts";
 import { Recorder, ROWS } from "../worker/recorder.ts";
-import type { TraceEvent } from "../worker/trace_event.ts";
+import { ClientBoxes } from "./client_boxes.ts";
 import type { Recording } from "./recording.ts";
+import { MIN_FLIGHT_MS, Timeline } from "./timeline.ts";
 
-/** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */
-const MIN_FLIGHT_MS = 40;
 /** The largest number of clients in the diagram. */
 const MAX_CLIENTS = 20;
 /** The diagram of a cluster with more nodes has only the lanes involved in the problem. */
@@ -23,106 +20,39 @@ const MAX_LANES = 8;
 /** The width of a letter in the name of a lane, in px. */
 const LETTER = 9;
 
-/** A message in the picture. */
-interface ShownMessage extends Flying {
-  /** The time at which it disappears, in ms. A lost message disappears halfway. */
-  untilMs: number;
-}
-
-/** A fault, with the time at which it ended. */
-interface PastFault extends TraceEvent {
-  untilMs: number;
-}
-
 const NO_COUNTS = countsOf(undefined);
 
 /** A session that shows a recording. Nothing can be done to it. */
 export class RecordedSession implements Session {
   readonly #recording: Recording;
   readonly #recorder: Recorder;
-  readonly #times: readonly number[];
-  readonly #messages: ShownMessage[] = [];
-  readonly #faults: PastFault[] = [];
+  readonly #timeline: Timeline;
+  readonly #boxes = new ClientBoxes();
   readonly #clients: readonly string[];
   readonly #services: readonly string[];
   readonly #hasPeers: boolean;
-  /** The node of each box of clients, by the box's id: that of its first client. */
-  readonly #homes: Record<string, string> = {};
-  /** The id of each client's box. */
-  readonly #boxes: Map<string, string> = new Map();
-  /** The requests from each box, in the order of time. */
-  readonly #requests: Map<string, ShownMessage[]> = new Map();
-  #longestMs = MIN_FLIGHT_MS;
   #step = 0;
   #nowMs = 0;
-  /** The number of trace lines of the last frame. */
-  #since = 0;
+  /** The step of the previous frame. The next one shows the messages that were lost since. */
+  #previousStep = 0;
 
   constructor(recording: Recording) {
     this.#recording = recording;
     const { nodes, trace } = recording;
     this.#recorder = new Recorder(trace);
-    this.#times = trace.map((line) => this.#read(JSON.parse(line)));
+    this.#timeline = new Timeline(trace);
+    for (const message of this.#timeline.messages) {
+      const isRequest = isClient(message.src) && !isSetUpClient(message.src);
+      if (isRequest) this.#boxes.addRequest(message);
+    }
     const others = [...this.#recorder.ends(trace.length)]
       .filter((id) => !nodes.includes(id) && !isSetUpClient(id));
     this.#clients = others.filter(isClient)
       .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
       .slice(0, MAX_CLIENTS);
     this.#services = others.filter((id) => !isClient(id)).sort();
-    this.#hasPeers = this.#messages
+    this.#hasPeers = this.#timeline.messages
       .some(({ src, dest }) => !isClient(src) && !isClient(dest));
-  }
-
-  /** Adds a client's request to its box. A test replaces a client after each timeout, so a box for each would crowd the picture. */
-  #addRequest(request: ShownMessage): void {
-    const { src, dest } = request;
-    const box = this.#boxes.get(src) ??
-      Object.keys(this.#homes).find((id) => this.#homes[id] === dest) ?? src;
-    this.#boxes.set(src, box);
-    this.#homes[box] ??= dest;
-    if (!this.#requests.has(box)) this.#requests.set(box, []);
-    this.#requests.get(box)!.push(request);
-  }
-
-  /** Returns a message that starts or ends at the box of its client. */
-  #boxed<T extends Pick<Flying, "src" | "dest">>(message: T): T {
-    const [src, dest] = [message.src, message.dest]
-      .map((id) => this.#boxes.get(id) ?? id);
-    return { ...message, src, dest };
-  }
-
-  /** Takes in an event, and returns its time. */
-  #read(event: TraceEvent): number {
-    const { t, e, m, src, dest, body, fault } = event;
-    if (e === "send") {
-      this.#messages[m!] = {
-        m: m!,
-        src: src!,
-        dest: dest!,
-        type: body!.type,
-        sentMs: t,
-        arrivesMs: t + MIN_FLIGHT_MS,
-        untilMs: t + MIN_FLIGHT_MS,
-        isReply: looksLikeReply(body!),
-        error: errorOf(body!),
-        term: termOf(body!),
-      };
-      if (isClient(src!) && !isSetUpClient(src!)) {
-        this.#addRequest(this.#messages[m!]!);
-      }
-    } else if (e === "recv") {
-      const message = this.#messages[m!]!;
-      message.arrivesMs = message.untilMs = Math.max(t, message.arrivesMs);
-      const tookMs = message.arrivesMs - message.sentMs;
-      this.#longestMs = Math.max(this.#longestMs, tookMs);
-    } else if (e === "lost") {
-      this.#messages[m!]!.arrivesMs += MIN_FLIGHT_MS;
-    } else if (e === "fault") {
-      this.#faults.push({ ...event, untilMs: Infinity });
-    } else if (e === "heal") {
-      this.#faults.find((one) => one.fault === fault)!.untilMs = t;
-    }
-    return t;
   }
 
   load(): Promise<Frame> {
@@ -138,10 +68,10 @@ export class RecordedSession implements Session {
   }
 
   seek(to: Point): Promise<Frame> {
-    const times = this.#times;
+    const { times } = this.#timeline;
     if ("atMs" in to) {
       this.#nowMs = Math.min(to.atMs, this.#endMs);
-      this.#step = countUntil(times, this.#nowMs);
+      this.#step = this.#timeline.countUntil(this.#nowMs);
     } else {
       this.#step = Math.min(to.step, times.length);
       this.#nowMs = times[this.#step - 1] ?? 0;
@@ -186,6 +116,8 @@ export class RecordedSession implements Session {
   }
 
   panels({ messages, drawing, log }: PanelQuery): Promise<Panels> {
+    // The legend and the colours are those of the whole recording.
+    const lastStep = this.#timeline.times.length;
     return Promise.resolve({
       messages: messages === undefined
         ? undefined
@@ -199,9 +131,9 @@ export class RecordedSession implements Session {
       isCheckDue: false,
       breaks: false,
       diagram: drawing && this.#diagram(drawing),
-      types: this.#recorder.types(this.#times.length),
-      nodeTypes: this.#recorder.nodeTypes(this.#times.length),
-      hasLosses: this.#recorder.hasLosses(this.#times.length),
+      types: this.#recorder.types(lastStep),
+      nodeTypes: this.#recorder.nodeTypes(lastStep),
+      hasLosses: this.#recorder.hasLosses(lastStep),
       interventions: [],
       changed: [],
       asked: [],
@@ -214,71 +146,60 @@ export class RecordedSession implements Session {
     const { logs = [] } = this.#recording;
     return logs.filter(({ atMs }) => atMs <= this.#nowMs)
       .slice(-MOST_LOG_LINES)
-      .map((one) => ({ ...one, level: "info", isOwn: true, line: undefined }));
+      .map((entry) => ({
+        ...entry,
+        level: "info",
+        isOwn: true,
+        line: undefined,
+      }));
   }
 
   /** The time at which the last message disappears, and the last line has been logged. */
   get #endMs(): number {
     const loggedMs = this.#recording.logs?.at(-1)?.atMs ?? 0;
-    return Math.max((this.#times.at(-1) ?? 0) + MIN_FLIGHT_MS, loggedMs);
+    return Math.max(
+      (this.#timeline.times.at(-1) ?? 0) + MIN_FLIGHT_MS,
+      loggedMs,
+    );
   }
 
   #frame(): Frame {
     const nowMs = this.#nowMs;
-    const since = Math.min(this.#since, this.#step);
-    this.#since = this.#step;
-    const active = this.#faults.filter(({ t, untilMs }) =>
-      t <= nowMs && nowMs < untilMs
+    const lost = this.#recorder.lost(
+      Math.min(this.#previousStep, this.#step),
+      this.#step,
+      nowMs,
     );
+    this.#previousStep = this.#step;
     return {
       nowMs,
       step: this.#step,
       events: this.#step,
       endMs: this.#endMs,
-      nextMs: this.#times[this.#step],
+      nextMs: this.#timeline.times[this.#step],
       ended: nowMs >= this.#endMs,
-      nodes: this.#recording.nodes.map((id) => viewOf(id, active)),
-      clients: Object.keys(this.#homes),
-      homes: this.#homes,
+      nodes: this.#recording.nodes.map((id) =>
+        nodeView(id, this.#timeline.stateAt(id, nowMs))
+      ),
+      clients: Object.keys(this.#boxes.homes),
+      homes: this.#boxes.homes,
       recorded: {
         hasLog: (this.#recording.logs?.length ?? 0) > 0,
         hasPeers: this.#hasPeers,
-        senders: Object.fromEntries(
-          Array.from(this.#requests, ([box, requests]) => [
-            box,
-            requests.findLast(({ sentMs }) => sentMs <= nowMs)?.src,
-          ]),
-        ),
+        senders: this.#boxes.sendersAt(nowMs),
       },
       waitingClients: [],
       unanswered: [],
       services: this.#services,
-      flying: this.#flying(),
-      lost: this.#recorder.lost(since, this.#step, nowMs).map((one) =>
-        this.#boxed(one)
+      flying: this.#timeline.flyingAt(nowMs).map((message) =>
+        this.#boxes.redirect(message)
       ),
+      lost: lost.map((message) => this.#boxes.redirect(message)),
       callbacksEnded: [],
-      cuts: active.flatMap(({ drops = {} }) =>
-        Object.entries(drops).flatMap(([dest, senders]) =>
-          senders.map((src) => ({ src, dest }))
-        )
-      ),
+      cuts: this.#timeline.cutsAt(nowMs),
       broken: [],
       hasError: false,
     };
-  }
-
-  /** The messages on their way. */
-  #flying(): Flying[] {
-    const nowMs = this.#nowMs;
-    const flying: Flying[] = [];
-    const last = this.#messages.findLastIndex(({ sentMs }) => sentMs <= nowMs);
-    for (let m = last; m >= 0; m--) {
-      const message = this.#messages[m]!;
-      if (message.sentMs < nowMs - this.#longestMs) break;
-      if (nowMs < message.untilMs) flying.push(this.#boxed(message));
-    }
-    return flying;
   }
 
   /** Returns all lanes. In a large cluster, they are those involved, and their clients. */
@@ -287,7 +208,7 @@ export class RecordedSession implements Session {
     if (nodes.length <= MAX_LANES || involved.length < 2) {
       return [...this.#clients, ...nodes, ...this.#services];
     }
-    const clients = this.#messages
+    const clients = this.#timeline.messages
       .filter(({ src, dest }) => isClient(src) && involved.includes(dest))
       .map(({ src }) => src);
     return [...new Set([...involved, ...clients])];
@@ -301,7 +222,7 @@ export class RecordedSession implements Session {
     const lanes = this.#lanes()
       .filter((id) => seen.has(id) && (clients || !isClient(id)));
     if (lanes.length === 0) return "";
-    const types = this.#recorder.types(this.#times.length);
+    const types = this.#recorder.types(this.#timeline.times.length);
     // The diagram orders the nodes by number if their processes have a start.
     const starts = this.#recording.nodes
       .map((node) => JSON.stringify({ t: 0, e: "start", node }));
@@ -313,28 +234,11 @@ export class RecordedSession implements Session {
   }
 }
 
-/** Counts the sorted times up to a time. */
-function countUntil(times: readonly number[], until: number): number {
-  let [from, to] = [0, times.length];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if (times[middle]! <= until) from = middle + 1;
-    else to = middle;
-  }
-  return from;
-}
-
-function viewOf(id: string, faults: readonly PastFault[]): NodeView {
-  const kinds = faults.filter(({ node }) => node === id).map(({ kind }) =>
-    kind
-  );
+/** Returns the view of a node. A recording knows nothing of its clocks and callbacks. */
+function nodeView(id: string, state: NodeState): NodeView {
   return {
     id,
-    state: kinds.includes("crash")
-      ? "down"
-      : kinds.includes("pause")
-      ? "paused"
-      : "up",
+    state,
     rate: 1,
     wallAheadMs: 0,
     waiting: [],

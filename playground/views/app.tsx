@@ -1,8 +1,10 @@
 /** The layout of the page: everything fits into the window. */
+import type { VNode } from "preact";
 import { explained } from "../page/documentation.ts";
 import { attempt } from "../page/lesson.ts";
 import { drawer, lesson, menuOpen, type PanelTab, tab } from "../page/model.ts";
 import { Documentation } from "./documentation.tsx";
+import { classNames } from "./elements.ts";
 import { LessonPanel } from "./lesson.tsx";
 import { Lessons } from "./lessons.tsx";
 import { Network } from "./network.tsx";
@@ -15,28 +17,24 @@ import { Top } from "./top.tsx";
 /** The tabs whose tables need room on a projector. */
 const TABLES: readonly PanelTab[] = ["logs", "messages"];
 
-export function App() {
-  const isCode = tab.value === "code";
-  const side = isCode && explained.value !== undefined
-    ? <Documentation name={explained.value} />
-    : lesson.value && <LessonPanel lesson={lesson.value} key={attempt.value} />;
+export function App(): VNode {
+  const side = sidePanel();
   return (
     <div
-      class={`page${side ? " with-side" : ""}${isCode ? " with-code" : ""}${
-        isCode || tab.value === "diagram" ? " with-wide" : ""
-      }${TABLES.includes(tab.value) ? " with-table" : ""}${
-        lesson.value ? " with-lesson" : ""
-      }`}
-      onPointerDown={({ target }) => {
-        const isInside = (target as Element).closest(".drawer, .top") !== null;
-        if (!isInside) drawer.value = undefined;
+      class={classNames({
+        page: true,
+        "with-side": side !== undefined,
+        "with-code": tab.value === "code",
+        "with-wide": tab.value === "code" || tab.value === "diagram",
+        "with-table": TABLES.includes(tab.value),
+        "with-lesson": lesson.value !== undefined,
+      })}
+      onPointerDown={(event) => {
+        if (!isInside(event, ".drawer, .top")) drawer.value = undefined;
       }}
       onClick={(event) => {
-        // These open menus. The clicked entry of a menu may have gone.
-        const isInside = event.composedPath().some((one) =>
-          one instanceof Element && one.matches(".stage, .messages")
-        );
-        if (!isInside) menuOpen.value = false;
+        // Clicks in these parts open menus.
+        if (!isInside(event, ".stage, .messages")) menuOpen.value = false;
       }}
     >
       <Top />
@@ -53,4 +51,20 @@ export function App() {
       <Player />
     </div>
   );
+}
+
+/** Returns the documentation while the user reads it, and otherwise the lesson. */
+function sidePanel(): VNode | undefined {
+  if (tab.value === "code" && explained.value !== undefined) {
+    return <Documentation name={explained.value} />;
+  }
+  return lesson.value && (
+    <LessonPanel lesson={lesson.value} key={attempt.value} />
+  );
+}
+
+/** Whether an event happened inside certain elements. Its target may have gone since, like the entry of a menu. */
+function isInside(event: Event, selector: string): boolean {
+  return event.composedPath()
+    .some((target) => target instanceof Element && target.matches(selector));
 }

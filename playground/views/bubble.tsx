@@ -1,26 +1,35 @@
 /** The body of the message under the pointer. */
-import { layout } from "./stage.ts";
+import type { CSSProperties, VNode } from "preact";
+import type { Point, Size } from "./geometry.ts";
 import { pointed, pointedAt } from "./pointed.ts";
+import { layout } from "./stage.ts";
 import { spaced } from "./unbroken.ts";
 
-export function Bubble() {
-  const at = pointedAt.value;
+/** The horizontal distance between the pointer and the bubble, in px. */
+const OFFSET = 14;
+
+export function Bubble(): VNode | null {
   const message = pointed.value;
-  if (at?.at === undefined || message?.m !== at.m) return null;
-  const { width, height } = layout.value;
-  const { x, y } = at.at;
-  const isLeft = x > width / 2;
-  const isAbove = y > height / 2;
+  const pointer = pointedAt.value;
+  if (pointer?.at === undefined || message?.m !== pointer.m) return null;
   return (
-    <div
-      class="bubble"
-      style={{
-        [isLeft ? "right" : "left"]: `${(isLeft ? width - x : x) + 14}px`,
-        [isAbove ? "bottom" : "top"]: `${isAbove ? height - y : y}px`,
-      }}
-    >
+    <div class="bubble" style={towardsMiddle(pointer.at, layout.value)}>
       <strong>{message.type}</strong> {message.src} → {message.dest}
       <code>{spaced(message.body)}</code>
     </div>
   );
+}
+
+/** Returns a position beside the pointer from which the bubble grows towards the middle of the picture. */
+function towardsMiddle(
+  { x, y }: Point,
+  { width, height }: Size,
+): CSSProperties {
+  const horizontal = x > width / 2
+    ? { right: `${width - x + OFFSET}px` }
+    : { left: `${x + OFFSET}px` };
+  const vertical = y > height / 2
+    ? { bottom: `${height - y}px` }
+    : { top: `${y}px` };
+  return { ...horizontal, ...vertical };
 }

@@ -1,11 +1,8 @@
 /** The list of the user's changes to the run, which can be edited. */
 import { useSignal } from "@preact/signals";
-import type {
-  ClockIntervention,
-  Intervention,
-  InterventionOutcome,
-  Operation,
-} from "../../lib/testing/sim/mod.ts";
+import type { VNode } from "preact";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
+import { changeInterventions, undo } from "../page/intervene.ts";
 import {
   busy,
   earlier,
@@ -17,20 +14,18 @@ import {
   withoutChange,
   words,
 } from "../page/model.ts";
-import { changeInterventions, undo } from "../page/intervene.ts";
-import { seek, wholeHash } from "../page/run.ts";
+import { seek } from "../page/run.ts";
 import { activeUntil } from "../runs.ts";
+import { describeChange, describeMoment } from "./change_text.ts";
 import { EditChange } from "./edit_change.tsx";
+import { classNames } from "./elements.ts";
 import { unbroken } from "./unbroken.ts";
 
-export function Changes() {
-  const list = interventions.value;
-  const outcomes = panels.value?.interventions ?? [];
-  const asked = panels.value?.asked ?? [];
-  if (list.length === 0 && earlier.value.length === 0) return null;
-  const endMs = activeUntil(recipe.value.options);
-  const nowMs = words.value?.nowMs ?? 0;
-  const isOver = nowMs > endMs;
+export function Changes(): VNode | null {
+  const changes = interventions.value;
+  if (changes.length === 0 && earlier.value.length === 0) return null;
+  const faultsEndMs = activeUntil(recipe.value.options);
+  const areFaultsOver = (words.value?.nowMs ?? 0) > faultsEndMs;
   return (
     <section class="stack" aria-labelledby="changes-title">
       <header class="row">
@@ -41,9 +36,9 @@ export function Changes() {
           disabled={busy}
           onClick={undo}
         >
-          {list.length > 0 ? "Undo the last" : "Bring them back"}
+          {changes.length > 0 ? "Undo the last" : "Bring them back"}
         </button>
-        {list.length > 0 && (
+        {changes.length > 0 && (
           <button
             type="button"
             class="button small quiet"
@@ -55,22 +50,19 @@ export function Changes() {
         )}
       </header>
       <ol class="list" aria-label="Changes">
-        {list.map((one, i) => (
-          <Line
-            key={`${i} ${JSON.stringify(one)}`}
-            one={one}
-            number={i}
-            outcome={outcomes[i]}
-            message={panels.value?.changed[i]}
-            answer={asked.find(({ number }) => number === i)?.text}
+        {changes.map((change, index) => (
+          <Item
+            key={`${index} ${JSON.stringify(change)}`}
+            change={change}
+            index={index}
           />
         ))}
       </ol>
-      {isOver && (
+      {areFaultsOver && (
         <p class="soft">
           At{" "}
-          {ms(endMs)}, the time for faults was over: all nodes were started and
-          connected again.
+          {ms(faultsEndMs)}, the time for faults was over: all nodes were
+          started and connected again.
         </p>
       )}
     </section>
@@ -78,188 +70,89 @@ export function Changes() {
 }
 
 /** Goes to the moment of an intervention. */
-export function goTo({ atMs, step = 0 }: Intervention): Promise<void> {
+export function goToChange({ atMs, step = 0 }: Intervention): Promise<void> {
   return seek(atMs === undefined ? { step } : { atMs });
 }
 
-/** Formats the moment of an intervention. */
-export function timeOf({ atMs, step = 0 }: Intervention): string {
-  return atMs === undefined ? `step ${step}` : ms(atMs);
+/** A change, and its position in the list. */
+interface Listed {
+  change: Intervention;
+  index: number;
 }
 
-/** Describes an intervention, and the message that it changes. */
-export function textOf(one: Intervention, message: string | undefined): string {
-  switch (one.kind) {
-    case "drop":
-    case "deliver":
-    case "delay":
-    case "duplicate": {
-      const by = one.kind === "delay" ? ` by ${one.ms ?? 0} ms` : "";
-      return `${one.kind} ${message ?? `message ${one.message}`}${by}`;
-    }
-    case "cut":
-    case "mend":
-      return `${one.kind} ${one.src} ${one.oneWay ? "→" : "–"} ${one.dest}`;
-    case "partition":
-      return partitionText(one.groups);
-    case "slow":
-      return one.messageMs === 0
-        ? `${one.node} at full speed`
-        : `slow ${one.node}: ${one.messageMs} ms per message`;
-    case "clock":
-      return clocksText(one);
-    case "send":
-      return `${one.src} sends ${one.dest} ${JSON.stringify(one.body)}`;
-    case "ask":
-      return `${one.client} asks ${one.node}: ${operationText(one.operation)}`;
-    default:
-      return `${one.kind} ${one.node}`;
-  }
-}
-
-/** Describes a partition. Nodes in no group form another one. */
-function partitionText(groups: readonly (readonly string[])[]): string {
-  const others = (words.value?.nodes ?? []).map(({ id }) => id)
-    .filter((id) => !groups.flat().includes(id));
-  const all = others.length === 0 ? groups : [...groups, others];
-  return all.length === 1
-    ? "connect all nodes"
-    : `partition: ${all.map((group) => group.join(",\u00a0")).join(" | ")}`;
-}
-
-/** Describes a request of a client. */
-function operationText({ f, key, value }: Operation): string {
-  const parts = [
-    key === undefined ? "" : `key ${JSON.stringify(key)}`,
-    value === undefined ? "" : JSON.stringify(value),
-  ].filter((text) => text !== "");
-  return `${f} ${parts.join(", ")}`.trim();
-}
-
-/** Describes a change of a node's clocks. */
-function clocksText(
-  { node, rate = 1, wallOffsetMs = 0 }: ClockIntervention,
-): string {
-  const seconds = Math.abs(wallOffsetMs) / 1000;
-  const said = [
-    rate === 1 ? "" : `clock rate of ${node}: × ${rate}`,
-    wallOffsetMs === 0
-      ? ""
-      : `wall clock of ${node}: ${seconds} s ${
-        wallOffsetMs > 0 ? "ahead" : "behind"
-      }`,
-  ].filter((text) => text !== "");
-  return said.join(", ") || `clocks of ${node}: right`;
-}
-
-function Line(
-  { one, number, outcome, message, answer }: {
-    one: Intervention;
-    number: number;
-    outcome: InterventionOutcome | undefined;
-    /** The message that it changes. */
-    message: string | undefined;
-    /** The outcome of a request. */
-    answer: string | undefined;
-  },
-) {
+function Item({ change, index }: Listed): VNode {
   const isEdited = useSignal(false);
-  const text = textOf(one, message);
+  const outcome = panels.value?.interventions[index]?.outcome;
   return (
     <li
-      hidden={isReplaced(one, interventions.value[number + 1])}
-      class={outcome?.outcome === "without effect"
-        ? "none"
-        : outcome?.outcome === "done"
-        ? "done"
-        : ""}
+      hidden={isReplaced(change, interventions.value[index + 1])}
+      class={classNames({
+        none: outcome === "without effect",
+        done: outcome === "done",
+      })}
     >
-      {!isEdited.value
+      {isEdited.value
         ? (
-          <>
-            <span>
-              <button
-                type="button"
-                class="do"
-                title="Go to this moment"
-                onClick={() => goTo(one)}
-              >
-                {timeOf(one)}
-              </button>{" "}
-              {unbroken(text)}
-              {outcome?.outcome === "to come" && (
-                <span class="soft">, not yet</span>
-              )}
-              {answer && <span class="soft">, {answer}</span>}
-              {outcome?.why && (
-                <span class="error">, without effect: {outcome.why}</span>
-              )}
-            </span>
-            <span class="row">
-              <button
-                type="button"
-                class="button small quiet"
-                aria-label={`Edit: ${text}`}
-                onClick={() => isEdited.value = true}
-              >
-                Edit
-              </button>
-              <button
-                type="button"
-                class="button small quiet"
-                aria-label={`Remove: ${text}`}
-                disabled={busy}
-                onClick={() =>
-                  changeInterventions(
-                    withoutChange(interventions.value, number),
-                  )}
-              >
-                Remove
-              </button>
-            </span>
-          </>
+          <EditChange
+            change={change}
+            index={index}
+            close={() => isEdited.value = false}
+          />
         )
         : (
-          <EditChange
-            number={number}
-            close={() => isEdited.value = false}
+          <Summary
+            change={change}
+            index={index}
+            edit={() => isEdited.value = true}
           />
         )}
     </li>
   );
 }
 
-/** The hash of the whole run, which the command line prints as well. */
-export function Hash() {
-  const hash = useSignal<string | undefined>(undefined);
-  const of = useSignal("");
-  const now = JSON.stringify([recipe.value, interventions.value]);
+function Summary(
+  { change, index, edit }: Listed & { edit: () => void },
+): VNode {
+  const text = describeChange(change, panels.value?.changed[index]);
+  const { outcome, why } = panels.value?.interventions[index] ?? {};
+  const answer = panels.value?.asked.find(({ number }) => number === index);
+  const remove = () =>
+    changeInterventions(withoutChange(interventions.value, index));
   return (
-    <div class="row">
-      <button
-        type="button"
-        class="button small"
-        onClick={async () => {
-          hash.value = "…";
-          const found = await wholeHash();
-          of.value = now;
-          hash.value = found;
-        }}
-      >
-        Trace hash
-      </button>
-      {hash.value !== undefined && (of.value === now || hash.value === "…") && (
-        <code data-testid="hash">{hash}</code>
-      )}
-      <span class="soft">
-        {recipe.value.source === undefined
-          ? (
-            <>
-              <code>deno task sim --replay LINK</code> prints the same hash.
-            </>
-          )
-          : "The command line doesn’t run code from links."}
+    <>
+      <span>
+        <button
+          type="button"
+          class="do"
+          title="Go to this moment"
+          onClick={() => goToChange(change)}
+        >
+          {describeMoment(change)}
+        </button>{" "}
+        {unbroken(text)}
+        {outcome === "to come" && <span class="soft">, not yet</span>}
+        {answer?.text && <span class="soft">, {answer.text}</span>}
+        {why && <span class="error">, without effect: {why}</span>}
       </span>
-    </div>
+      <span class="row">
+        <button
+          type="button"
+          class="button small quiet"
+          aria-label={`Edit: ${text}`}
+          onClick={edit}
+        >
+          Edit
+        </button>
+        <button
+          type="button"
+          class="button small quiet"
+          aria-label={`Remove: ${text}`}
+          disabled={busy}
+          onClick={remove}
+        >
+          Remove
+        </button>
+      </span>
+    </>
   );
 }

@@ -1,86 +1,85 @@
 /** The number of pending requests over time. */
-import type { Frame } from "../frame.ts";
-import type { Chart as ChartData, Curve } from "../panels.ts";
+import type { VNode } from "preact";
 import { ms } from "../page/model.ts";
-import { theme } from "../page/theme.ts";
+import type { Chart as ChartData, Curve } from "../panels.ts";
 import { termColours } from "./colours.ts";
+import { mix } from "./geometry.ts";
+import { palette } from "./palette.ts";
 
-const SIZE = {
-  width: 320,
-  height: 120,
-  digit: 8,
-  right: 6,
-  top: 8,
-  bottom: 18,
-};
-
-/** The distance between lines that are equal. */
+/** The size of the drawing, and its margins, in its own units. */
+const WIDTH = 320;
+const HEIGHT = 120;
+const MARGINS = { top: 8, right: 6, bottom: 18, left: 12 };
+/** The left margin grows by this for each digit of the scale. */
+const DIGIT_WIDTH = 8;
+/** The scale goes at least up to this number. */
+const MIN_SCALE = 4;
+/** The distance between curves that are equal. */
 const SHIFT = 1.5;
 
 export function Chart(
-  { chart: { curves, most }, at: { nowMs } }: {
-    chart: ChartData;
-    at: Frame;
-  },
-) {
-  const { width, height, digit, right, top, bottom } = SIZE;
-  const high = Math.max(4, most);
-  const left = 12 + digit * Math.max(2, String(high).length);
-  const x = (atMs: number) =>
-    left + (width - left - right) * atMs / Math.max(1, nowMs);
-  const y = (count: number) =>
-    height - bottom - (height - top - bottom) * count / high;
-  const lineOf = ({ points }: Curve) =>
-    points.map(([atMs, count], i) =>
-      i === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
+  { chart: { curves, most }, nowMs }: { chart: ChartData; nowMs: number },
+): VNode {
+  const highest = Math.max(MIN_SCALE, most);
+  const left = MARGINS.left + DIGIT_WIDTH * Math.max(2, String(highest).length);
+  const right = WIDTH - MARGINS.right;
+  const bottom = HEIGHT - MARGINS.bottom;
+  const x = (atMs: number) => mix(left, right, atMs / Math.max(1, nowMs));
+  const y = (count: number) => mix(bottom, MARGINS.top, count / highest);
+  const stairs = ({ points }: Curve) =>
+    points.map(([atMs, count], index) =>
+      index === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
     ).join("");
-  const textOf = ({ points, node = "all nodes" }: Curve) =>
-    `${points.at(-1)![1]}\u00a0at\u00a0${node}`;
-  // A node has the same colour in each run.
-  const colourOf = ({ node = "n0" }: Curve) =>
-    termColours(Number(node.slice(1)) + 1, theme.value === "dark").strong;
   return (
     <figure class="chart">
       <figcaption>
         Waiting requests:{" "}
-        {curves.map((curve, i) => (
-          <span key={i} style={{ color: colourOf(curve) }}>
-            {i > 0 && ", "}
-            {textOf(curve)}
+        {curves.map((curve, index) => (
+          <span key={index} style={{ color: curveColour(curve) }}>
+            {index > 0 && ", "}
+            {describeLatest(curve)}
           </span>
         ))}
       </figcaption>
       <svg
-        viewBox={`0 0 ${width} ${height}`}
+        viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
         role="img"
         aria-label={`${most} at most`}
       >
-        {[0, high].map((count) => (
+        {[0, highest].map((count) => (
           <g key={count}>
             <line
               class="grid"
               x1={left}
-              x2={width - right}
+              x2={right}
               y1={y(count)}
               y2={y(count)}
             />
             <text x={left - 5} y={y(count) + 4} text-anchor="end">{count}</text>
           </g>
         ))}
-        {curves.map((curve, i) => (
+        {curves.map((curve, index) => (
           <path
-            key={i}
+            key={index}
             class="curve"
-            transform={`translate(0 ${-SHIFT * i})`}
-            stroke={colourOf(curve)}
-            d={lineOf(curve)}
+            transform={`translate(0 ${-SHIFT * index})`}
+            stroke={curveColour(curve)}
+            d={stairs(curve)}
           />
         ))}
-        <text x={left} y={height - 4}>0</text>
-        <text x={width - right} y={height - 4} text-anchor="end">
-          {ms(nowMs)}
-        </text>
+        <text x={left} y={HEIGHT - 4}>0</text>
+        <text x={right} y={HEIGHT - 4} text-anchor="end">{ms(nowMs)}</text>
       </svg>
     </figure>
   );
+}
+
+function describeLatest({ points, node = "all nodes" }: Curve): string {
+  const [, count = 0] = points.at(-1) ?? [];
+  return `${count}\u00a0at\u00a0${node}`;
+}
+
+/** A node has the same colour in each run. */
+function curveColour({ node = "n0" }: Curve): string {
+  return termColours(Number(node.slice(1)) + 1, palette.value).strong;
 }

@@ -1,79 +1,80 @@
-/** Moves the groups of a partition up or down, so that no node lies on the line between two others. */
+/** Moves two groups of a partition up or down, so that no node lies on the line between two others. */
 import { distance, type Point } from "./geometry.ts";
 
-/** The parts of the free height that may be above a group. */
+/** The parts of the free height that may be above a group, best first. */
 const SHIFTS = [0.5, 0.35, 0.65, 0.2, 0.8, 0, 1];
-/** The heights of a pair of nodes, relative to the one that it could take. */
-const HEIGHTS = [1, 0.8, 0.65, 0.5];
-/** The maximum number of nodes and groups for which this is worth the time. */
-const MOST_NODES = 9;
-const MOST_GROUPS = 2;
+/** The factors by which the height of a pair of nodes may shrink, best first. */
+const PAIR_SCALES = [1, 0.8, 0.65, 0.5];
+/** The maximum number of nodes for which the search is worth its time. */
+const MAX_NODES = 9;
 
-/** The space for the centres of nodes. */
+/** The centres of a group's nodes. */
+type Group = readonly Point[];
+
+/** The space for the centres of nodes, in px. */
 interface Space {
   top: number;
   bottom: number;
-  /** The distance between a node and a line that is enough, in px. */
+  /** The distance between a node and a line at which the search stops. */
   enough: number;
-  /** The least distance between two nodes above each other, in px. */
+  /** The minimum distance between two nodes above each other. */
   apart: number;
 }
 
-/** Returns the groups with their nodes' final places. */
+/** Returns the groups with their nodes' final places. Only two groups are moved. */
 export function clearLines(
-  groups: readonly (readonly Point[])[],
+  groups: readonly Group[],
   space: Space,
-): readonly (readonly Point[])[] {
-  const count = groups.reduce((sum, { length }) => sum + length, 0);
-  if (groups.length !== MOST_GROUPS || count > MOST_NODES) return groups;
-  const { enough } = space;
-  const [left, right] = groups.map((group) => placesFor(group, space));
-  let best = groups;
-  let most = clearance(groups, enough);
-  for (const one of left!) {
-    for (const other of right!) {
-      if (most >= enough) return best;
-      const next = clearance([one, other], enough);
-      if (next > most) [best, most] = [[one, other], next];
+): readonly Group[] {
+  const [left, right] = groups;
+  if (left === undefined || right === undefined) return groups;
+  if (groups.length > 2 || left.length + right.length > MAX_NODES) {
+    return groups;
+  }
+  let best = { groups, clearance: clearance(left, right) };
+  const rightChoices = possiblePlaces(right, space);
+  for (const movedLeft of possiblePlaces(left, space)) {
+    for (const movedRight of rightChoices) {
+      if (best.clearance >= space.enough) return best.groups;
+      const next = clearance(movedLeft, movedRight);
+      if (next > best.clearance) {
+        best = { groups: [movedLeft, movedRight], clearance: next };
+      }
     }
   }
-  return best;
+  return best.groups;
 }
 
-/** Returns the places that a group may have. Only a pair may be lower than before. */
-function placesFor(
-  group: readonly Point[],
-  { top, bottom, apart }: Space,
-): (readonly Point[])[] {
+/** Returns the places that a group may have. Only a pair may become flatter. */
+function possiblePlaces(group: Group, { top, bottom, apart }: Space): Group[] {
   const ys = group.map(({ y }) => y);
-  const first = Math.min(...ys);
-  const height = Math.max(...ys) - first;
-  return (group.length === 2 ? HEIGHTS : [1]).flatMap((part) => {
-    const scale = Math.max(part, Math.min(1, apart / height));
-    const room = bottom - top - height * scale;
+  const groupTop = Math.min(...ys);
+  const height = Math.max(...ys) - groupTop;
+  const minScale = Math.min(1, apart / height);
+  const scales = group.length === 2 ? PAIR_SCALES : [1];
+  return scales.flatMap((wantedScale) => {
+    const scale = Math.max(wantedScale, minScale);
+    const freeHeight = bottom - top - height * scale;
     return SHIFTS.map((shift) =>
       group.map(({ x, y }) => ({
         x,
-        y: top + room * shift + (y - first) * scale,
+        y: top + freeHeight * shift + (y - groupTop) * scale,
       }))
     );
   });
 }
 
-/** Returns the least distance between a node and a line between the groups, up to a limit. */
-function clearance(
-  groups: readonly (readonly Point[])[],
-  limit: number,
-): number {
-  const all = groups.flat();
-  let least = limit;
-  for (const from of groups[0]!) {
-    for (const to of groups[1]!) {
-      for (const node of all) {
+/** Returns the smallest distance between a node and a line from one group to the other. */
+function clearance(left: Group, right: Group): number {
+  const nodes = [...left, ...right];
+  let smallest = Infinity;
+  for (const from of left) {
+    for (const to of right) {
+      for (const node of nodes) {
         if (node === from || node === to) continue;
-        least = Math.min(least, distance(node, from, to));
+        smallest = Math.min(smallest, distance(node, from, to));
       }
     }
   }
-  return least;
+  return smallest;
 }

@@ -3,7 +3,9 @@ import {
   baseType,
   COLOURS,
 } from "../../lib/testing/diagram/message_colours.ts";
+import type { NonEmpty } from "../../lib/util/non_empty.ts";
 import type { Flying, How, NodeState } from "../frame.ts";
+import { mix } from "./geometry.ts";
 
 /** The colours of a theme. */
 export interface Palette {
@@ -63,10 +65,14 @@ export const DARK: Palette = {
   isDark: true,
 };
 
-/** The colours of terms: strong for a leader and its messages, pale for its followers. Orange and red have other meanings. */
-const TERMS: Readonly<
-  Record<"light" | "dark", readonly { strong: string; pale: string }[]>
-> = {
+/** The colours of a term: strong for a leader and its messages, pale for its followers. */
+export interface TermColours {
+  strong: string;
+  pale: string;
+}
+
+/** The colours that terms take in turn. Orange and red have other meanings. */
+const TERMS: Readonly<Record<"light" | "dark", NonEmpty<TermColours>>> = {
   light: [
     { strong: "#2f55d4", pale: "#dbe4ff" },
     { strong: "#0b7a5e", pale: "#cdf0e4" },
@@ -88,12 +94,9 @@ const TERMS: Readonly<
 };
 
 /** Returns the colours of a term. */
-export function termColours(
-  term: number,
-  isDark: boolean,
-): { strong: string; pale: string } {
+export function termColours(term: number, { isDark }: Palette): TermColours {
   const colours = TERMS[isDark ? "dark" : "light"];
-  return colours[Math.max(0, term - 1) % colours.length]!;
+  return colours[Math.max(0, term - 1) % colours.length] ?? colours[0];
 }
 
 /** The types of messages, in the order of their colours. */
@@ -108,25 +111,23 @@ export function colourOf(
   types: Types,
   palette: Palette,
 ): string {
-  if (term !== undefined) return termColours(term, palette.isDark).strong;
-  const plain =
-    COLOURS[Math.max(0, types.indexOf(baseType(type))) % COLOURS.length]!;
-  return palette.isDark ? lighter(plain) : plain;
+  if (term !== undefined) return termColours(term, palette).strong;
+  const index = Math.max(0, types.indexOf(baseType(type)));
+  const colours = palette.isDark ? LIGHTENED : COLOURS;
+  return colours[index % colours.length] ?? palette.soft;
 }
 
 /** The share of white in colours for dark backgrounds. With more, they would look alike. */
 const WHITE = 0.36;
 
-/** Returns a lighter colour for dark backgrounds. */
-function lighter(colour: string): string {
-  const known = lightened.get(colour);
-  if (known !== undefined) return known;
-  const light = "#" +
-    [1, 3, 5].map((i) => {
-      const part = parseInt(colour.slice(i, i + 2), 16);
-      return Math.round(part + WHITE * (255 - part)).toString(16);
-    }).join("");
-  lightened.set(colour, light);
-  return light;
+/** The colours of types on dark backgrounds. */
+const LIGHTENED = COLOURS.map(lighten);
+
+/** Mixes white into a colour of the form `#rrggbb`. */
+function lighten(colour: string): string {
+  return colour.replace(
+    /[\da-f]{2}/gi,
+    (channel) =>
+      Math.round(mix(parseInt(channel, 16), 255, WHITE)).toString(16),
+  );
 }
-const lightened = new Map<string, string>();

@@ -1,31 +1,30 @@
 /** The help beside the editor: how to write a node, and the documentation of the API. */
 import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { explained, explanationIn } from "../page/documentation.ts";
 import { editorModule } from "../page/editor_module.ts";
 import { file } from "../page/files.ts";
 import { baseOf } from "../runs.ts";
+import { elementOf, removeClass } from "./elements.ts";
 
-export function Documentation({ name }: { name: string }) {
+/** Scrolls to the explanation of `name`. With an empty name, it starts at the guide. */
+export function Documentation({ name }: { name: string }): VNode {
   const box = useRef<HTMLDivElement>(null);
   const html = useSignal("");
   const { workload } = file.value;
   useEffect(() => {
-    // The requests of this workload come first.
-    editorModule().then(({ guideFor, reference }) =>
-      html.value = `<div class="guide">${
-        guideFor(baseOf(workload))
-      }</div><div>${reference}</div>`
-    );
+    editorModule().then(({ guideFor, reference }) => {
+      // Both are built from Gyre's own texts, so they are safe as HTML.
+      const guide = guideFor(baseOf(workload));
+      html.value = `<div class="guide">${guide}</div><div>${reference}</div>`;
+    });
   }, [workload]);
   useEffect(() => {
-    const reference = box.current!.lastElementChild;
-    const found = name === "" || reference === null
-      ? undefined
-      : explanationIn(reference, name);
-    for (const old of box.current!.querySelectorAll(".found")) {
-      old.classList.remove("found");
-    }
+    removeClass(elementOf(box), "found");
+    const reference = elementOf(box).lastElementChild;
+    if (name === "" || reference === null) return;
+    const found = explanationIn(reference, name);
     found?.classList.add("found");
     found?.scrollIntoView({ block: "center" });
   }, [name, html.value]);

@@ -1,14 +1,15 @@
 /** The areas where a dragged node can be dropped. */
-import { GROUP_NAMES, groupOf } from "./groups.ts";
+import type { VNode } from "preact";
+import type { Area } from "./around_nodes.ts";
 import type { Point } from "./geometry.ts";
-import type { Area } from "./layout.ts";
+import { GROUP_NAMES, groupOf } from "./groups.ts";
 import { dragged, layout, things } from "./stage.ts";
 
-/** The part of the picture where a node leaves the others, if there are no groups yet. */
+/** The part of the picture in which a dropped node leaves the others, if there are no groups yet. */
 const OUTSIDE = 0.22;
 
-/** Returns the areas, by the numbers of their groups. */
-function areas(): readonly Area[] {
+/** Returns the areas in the order of their groups. */
+function dropAreas(): readonly Area[] {
   const { areas, width } = layout.value;
   if (areas.length > 0) return areas;
   const outside = width * OUTSIDE;
@@ -22,32 +23,33 @@ function areas(): readonly Area[] {
 export function areaAt({ x }: Point): number | undefined {
   const id = dragged.value?.id;
   if (id === undefined || things.value.nodes.length < 2) return undefined;
-  const found = areas().findIndex((area) => x < area.x + area.width);
-  const at = found === -1 ? areas().length - 1 : found;
-  const now = groupOf(id) ?? GROUP_NAMES[0];
-  return GROUP_NAMES[at] === now ? undefined : at;
+  const areas = dropAreas();
+  const found = areas.findIndex((area) => x < area.x + area.width);
+  const target = found === -1 ? areas.length - 1 : found;
+  const currentGroup = groupOf(id) ?? GROUP_NAMES[0];
+  return GROUP_NAMES[target] === currentGroup ? undefined : target;
 }
 
-export function DropAreas() {
+export function DropAreas(): VNode | null {
   const node = dragged.value;
   if (node === undefined) return null;
-  const over = areaAt(node.at);
-  const isNew = layout.value.areas.length === 0;
+  const target = areaAt(node.at);
   return (
     <div class="areas" aria-hidden="true">
-      {areas().map(({ x, width }, i) => (
+      {dropAreas().map(({ x, width }, index) => (
         <div
-          key={i}
-          class={over === i ? "over" : ""}
+          key={index}
+          class={index === target ? "over" : ""}
           style={{ left: `${x}px`, width: `${width}px` }}
         >
-          {isNew && i === 0
-            ? ""
-            : isNew
-            ? `Drop here to cut ${node.id} off`
-            : `Group ${GROUP_NAMES[i]}`}
+          {areaLabel(index, node.id)}
         </div>
       ))}
     </div>
   );
+}
+
+function areaLabel(index: number, draggedId: string): string {
+  if (layout.value.areas.length > 0) return `Group ${GROUP_NAMES[index]}`;
+  return index === 0 ? "" : `Drop here to cut ${draggedId} off`;
 }

@@ -1,54 +1,53 @@
 /** The form for a change that the user made: its time, and what it does. */
 import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
-import { interventions } from "../page/model.ts";
+import { errorMessage } from "../../lib/util/describe_error.ts";
 import { changeInterventions } from "../page/intervene.ts";
+import { interventions } from "../page/model.ts";
+import { submitting } from "./elements.ts";
 
-/** Returns the interventions with another one instead of one of them, in the order of their times. */
-function replaced(number: number, next: Intervention): Intervention[] {
-  const others = interventions.value.toSpliced(number, 1);
-  const { atMs } = next;
-  const old = interventions.value[number]!;
-  if (atMs === undefined || atMs === old.atMs) {
-    return others.toSpliced(number, 0, next);
+/** Replaces a change in a list. If its time is new, it moves behind the changes up to that time. */
+export function replaceChange(
+  changes: readonly Intervention[],
+  index: number,
+  replacement: Intervention,
+): Intervention[] {
+  const { atMs } = replacement;
+  if (atMs === undefined || atMs === changes[index]?.atMs) {
+    return changes.with(index, replacement);
   }
-  const later = others.findIndex((one) => (one.atMs ?? 0) > atMs);
-  return others.toSpliced(later === -1 ? others.length : later, 0, next);
+  const others = changes.toSpliced(index, 1);
+  const later = others.findIndex((other) => (other.atMs ?? 0) > atMs);
+  return others.toSpliced(later === -1 ? others.length : later, 0, replacement);
 }
 
-export function EditChange({ number, close }: {
-  /** The number of the change in the list. */
-  number: number;
+export function EditChange({ change, index, close }: {
+  change: Intervention;
+  /** The position of the change in the list. */
+  index: number;
   close: () => void;
-}) {
-  const { step, atMs, ...action } = interventions.value[number]!;
+}): VNode {
+  const { step, atMs, ...action } = change;
   const time = useSignal(atMs === undefined ? "" : String(atMs));
   const text = useSignal(JSON.stringify(action));
-  const wrong = useSignal("");
+  const problem = useSignal("");
   const save = async () => {
-    wrong.value = "";
+    problem.value = "";
     const isMoved = time.value !== "" && Number(time.value) !== atMs;
-    let next: Intervention;
+    const moment = isMoved ? { atMs: Number(time.value) } : { step, atMs };
+    let edited: Intervention;
     try {
-      next = {
-        ...(isMoved ? { atMs: Number(time.value) } : { step, atMs }),
-        ...JSON.parse(text.value),
-      };
+      edited = { ...moment, ...JSON.parse(text.value) };
     } catch (error) {
-      wrong.value = `This is not JSON: ${(error as Error).message}`;
+      problem.value = `This is not JSON: ${errorMessage(error)}`;
       return;
     }
-    if (await changeInterventions(replaced(number, next))) close();
+    const changes = replaceChange(interventions.value, index, edited);
+    if (await changeInterventions(changes)) close();
   };
   return (
-    <form
-      class="stack wide"
-      style={{ flex: 1 }}
-      onSubmit={(event) => {
-        event.preventDefault();
-        save();
-      }}
-    >
+    <form class="stack wide" style={{ flex: 1 }} onSubmit={submitting(save)}>
       <label class="stacked">
         Time, ms
         <input
@@ -56,7 +55,8 @@ export function EditChange({ number, close }: {
           min={0}
           step="any"
           value={time}
-          onInput={(event) => time.value = event.currentTarget.value}
+          onInput={(event) =>
+            time.value = event.currentTarget.value}
         />
       </label>
       <label class="stacked">
@@ -64,10 +64,11 @@ export function EditChange({ number, close }: {
         <textarea
           rows={3}
           value={text}
-          onInput={(event) => text.value = event.currentTarget.value}
+          onInput={(event) =>
+            text.value = event.currentTarget.value}
         />
       </label>
-      {wrong.value && <p class="error" role="alert">{wrong}</p>}
+      {problem.value && <p class="error" role="alert">{problem}</p>}
       <span class="row">
         <button type="submit" class="button small primary">Save</button>
         <button type="button" class="button small" onClick={close}>

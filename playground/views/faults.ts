@@ -3,7 +3,7 @@ import type { LinkedOptions } from "../../lib/testing/sim/mod.ts";
 import type { FaultKind } from "../../lib/testing/trace/fault.ts";
 
 /** Returns the kinds of a run's faults. A run that was continued lists each single fault. */
-export function kindsOf({ faults = [] }: LinkedOptions): FaultKind[] {
+export function faultKinds({ faults = [] }: LinkedOptions): FaultKind[] {
   const kinds = faults.map((fault) =>
     typeof fault === "string" ? fault : fault.kind
   );

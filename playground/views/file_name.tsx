@@ -1,7 +1,8 @@
 /** Renames, saves or deletes the user's file in the editor. */
+import type { VNode } from "preact";
 import { file, isOwn, remove, rename } from "../page/files.ts";
 
-export function FileName() {
+export function FileName(): VNode | null {
   if (!isOwn.value) return null;
   const { id, name, code } = file.value;
   return (

@@ -1,18 +1,17 @@
 /** The keyboard's focus in parts of the page that open and close. */
 import { useEffect, useRef } from "preact/hooks";
+import { elementOf } from "./elements.ts";
 
 /** Moves the focus to the first control of an element when it appears, and back when it disappears. */
 export function useFocusInside<E extends HTMLElement>(): { current: E | null } {
   const element = useRef<E>(null);
   useEffect(() => {
     const before = document.activeElement;
-    element.current!.querySelector<HTMLElement>("button, select")
+    elementOf(element).querySelector<HTMLElement>("button, select")
       ?.focus({ preventScroll: true });
     return () => {
-      if (
-        before instanceof HTMLElement &&
-        document.activeElement === document.body
-      ) {
+      const hasLostFocus = document.activeElement === document.body;
+      if (hasLostFocus && before instanceof HTMLElement) {
         before.focus({ preventScroll: true });
       }
     };

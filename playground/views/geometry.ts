@@ -1,4 +1,4 @@
-/** Points, and what lies between them. */
+/** Points, and the lines between them. */
 
 /** A position, in px. */
 export interface Point {
@@ -6,54 +6,92 @@ export interface Point {
   y: number;
 }
 
-/** Returns a point of an ellipse, clockwise from its top. */
-export function around({ x, y }: Point, half: Point, turn: number): Point {
-  return {
-    x: x + half.x * Math.sin(2 * Math.PI * turn),
-    y: y - half.y * Math.cos(2 * Math.PI * turn),
-  };
+/** A width and a height, in px. */
+export interface Size {
+  width: number;
+  height: number;
 }
 
-/** Returns the point at a distance from one point towards another. */
-export function towards(from: Point, to: Point, distance: number): Point {
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const part = length === 0 ? 0 : Math.min(0.5, distance / length);
-  return {
-    x: from.x + (to.x - from.x) * part,
-    y: from.y + (to.y - from.y) * part,
-  };
-}
+/** A full circle, in radians. */
+export const FULL_TURN = 2 * Math.PI;
 
 /** The distance of messages from the line between two objects, in px. */
-const BESIDE = 5;
+const LANE_OFFSET = 5;
 
-/** Returns the position of a message after a part of its way, from 0 to 1. The two directions of a link are on different sides of its line. */
-export function onTheWay(from: Point, to: Point, part: number): Point {
-  if (from === to) {
-    const turn = 2 * Math.PI * part;
-    return {
-      x: from.x + 26 * Math.sin(turn),
-      y: from.y - 26 * (1 - Math.cos(turn)),
-    };
-  }
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const beside = BESIDE / Math.max(1, Math.hypot(dx, dy));
+/** The radius of the loop of a message to its own sender, in px. */
+const LOOP_RADIUS = 26;
+
+/** Limits a number to a range. If the range is empty, `min` wins. */
+export function clamp(value: number, min: number, max: number): number {
+  return Math.max(min, Math.min(max, value));
+}
+
+/** Returns the number that is `part` of the way from one number to another. */
+export function mix(from: number, to: number, part: number): number {
+  return from + (to - from) * part;
+}
+
+/** Returns the point that is `part` of the way from one point to another. */
+export function along(from: Point, to: Point, part: number): Point {
+  return { x: mix(from.x, to.x, part), y: mix(from.y, to.y, part) };
+}
+
+export function distanceBetween(a: Point, b: Point): number {
+  return Math.hypot(a.x - b.x, a.y - b.y);
+}
+
+/**
+ * Returns a point of an ellipse.
+ *
+ * @param turn The part of a full turn, clockwise from the top.
+ */
+export function around(centre: Point, halfAxes: Point, turn: number): Point {
   return {
-    x: from.x + dx * part - dy * beside,
-    y: from.y + dy * part + dx * beside,
+    x: centre.x + halfAxes.x * Math.sin(FULL_TURN * turn),
+    y: centre.y - halfAxes.y * Math.cos(FULL_TURN * turn),
   };
 }
 
-/** Returns the distance of a point from a line between two others, in px. */
-export function distance(place: Point, from: Point, to: Point): number {
+/** Moves from one point towards another by some pixels, but at most halfway. */
+export function towards(from: Point, to: Point, pixels: number): Point {
+  const length = distanceBetween(from, to);
+  return along(from, to, length === 0 ? 0 : Math.min(0.5, pixels / length));
+}
+
+/**
+ * Returns the position of a message after a part of its way, from 0 to 1. The two
+ * directions of a link are on different sides of its line. If `from` and `to` are the
+ * same object, the way is a loop above it.
+ */
+export function onTheWay(from: Point, to: Point, part: number): Point {
+  if (from === to) {
+    const angle = FULL_TURN * part;
+    return {
+      x: from.x + LOOP_RADIUS * Math.sin(angle),
+      y: from.y - LOOP_RADIUS * (1 - Math.cos(angle)),
+    };
+  }
+  const { x, y } = along(from, to, part);
+  const sideways = LANE_OFFSET / Math.max(1, distanceBetween(from, to));
+  return {
+    x: x - (to.y - from.y) * sideways,
+    y: y + (to.x - from.x) * sideways,
+  };
+}
+
+/** Returns the distance of a point from the line that runs between two others, in px. */
+export function distance(point: Point, from: Point, to: Point): number {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const squared = dx * dx + dy * dy;
-  const part = squared === 0 ? 0 : Math.max(
-    0,
-    Math.min(1, ((place.x - from.x) * dx + (place.y - from.y) * dy) / squared),
-  );
-  return Math.hypot(
-    place.x - from.x - dx * part,
-    place.y - from.y - dy * part,
+  const squaredLength = dx * dx + dy * dy;
+  if (squaredLength === 0) return distanceBetween(point, from);
+  const projection = (point.x - from.x) * dx + (point.y - from.y) * dy;
+  const nearest = along(from, to, clamp(projection / squaredLength, 0, 1));
+  return distanceBetween(point, nearest);
+}
+
+/** Returns each pair of items once, in the order of the list. */
+export function pairs<T>(items: readonly T[]): [T, T][] {
+  return items.flatMap((first, index) =>
+    items.slice(index + 1).map((second): [T, T] => [first, second])
   );
 }

@@ -1,7 +1,8 @@
 /** The groups of nodes in a partition. */
-import { computed } from "@preact/signals";
+import { computed, type ReadonlySignal } from "@preact/signals";
 import { words } from "../page/model.ts";
 import { partitionOf } from "./links.ts";
+import type { Things } from "./things.ts";
 
 /** The maximum number of groups that are drawn apart. */
 export const MOST_GROUPS = 4;
@@ -9,14 +10,14 @@ export const MOST_GROUPS = 4;
 export const GROUP_NAMES = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** The groups in the order of their names. Empty if there is no partition. */
-export const groups = computed(() =>
+export const groups: ReadonlySignal<Things["groups"]> = computed(() =>
   words.value === undefined ? [] : partitionOf(words.value)
 );
 
 /** Returns the name of a node's group; `undefined` if there is no partition. */
 export function groupOf(id: string): string | undefined {
-  const at = groups.value.findIndex((group) => group.includes(id));
-  return at === -1 ? undefined : GROUP_NAMES[at];
+  const index = groups.value.findIndex((group) => group.includes(id));
+  return GROUP_NAMES[index];
 }
 
 /**
@@ -26,11 +27,12 @@ export function groupOf(id: string): string | undefined {
  */
 export function moved(node: string, to: number): string[][] {
   const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
-  const now = groups.value.length === 0 ? [nodes] : groups.value;
-  const next = now.map((group) => group.filter((id) => id !== node));
-  if (to >= next.length) next.push([]);
-  next[Math.min(to, next.length - 1)]!.push(node);
-  return next.map((group) => group.toSorted()).filter(({ length }) =>
-    length > 0
-  );
+  const before = groups.value.length === 0 ? [nodes] : groups.value;
+  const after = before.map((group) => group.filter((id) => id !== node));
+  const target = after[to];
+  if (target === undefined) after.push([node]);
+  else target.push(node);
+  return after
+    .filter((group) => group.length > 0)
+    .map((group) => group.toSorted());
 }

@@ -1,6 +1,7 @@
 /** Icons for buttons. The buttons have names for screen readers. */
+import type { VNode } from "preact";
 
-function icon(path: string) {
+function icon(path: string): VNode {
   return (
     <svg viewBox="0 0 16 16" aria-hidden="true" focusable="false">
       <path d={path} />

@@ -1,102 +1,146 @@
 /** The legend below the network. It explains only what the picture has contained. */
+import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import type { NodeView } from "../frame.ts";
 import { busy, panels, recipe, types, words } from "../page/model.ts";
-import { theme } from "../page/theme.ts";
-import { colourOf, DARK, LIGHT, type Palette, termColours } from "./colours.ts";
+import { colourOf, termColours } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
+import { palette } from "./palette.ts";
 import { waitsLong } from "./waiting_client.ts";
 
 /** Explains types whose names are abbreviations. */
-const MEANINGS: Readonly<Record<string, string>> = {
-  cas: "cas (compare and set)",
-};
+const MEANINGS = new Map([["cas", "cas (compare and set)"]]);
 /** The maximum number of message types. */
-const MOST_TYPES = 5;
+const MAX_TYPES = 5;
 
 /** Whether a condition has held at some time in this run. Entries that come and go would be hard to read. */
-export function useSeen(holds: boolean): boolean {
+function useSeen(holds: boolean): boolean {
   const run = useRef<unknown>(undefined);
   if (holds && !busy.value) run.current = recipe.value;
   return run.current === recipe.value;
 }
 
-/** Returns the symbol of a message, or of a node. */
-export function dot(colour: string, kind: string = "") {
+/** The symbol of a message, or of a node. */
+export function Dot(
+  { colour, kind = "" }: { colour: string; kind?: string },
+): VNode {
   return <span class={`dot ${kind}`} style={{ "--of": colour }} />;
 }
 
-/** The entries for the messages that nodes send. */
+function Ring({ colour }: { colour: string }): VNode {
+  return <span class="ring" style={{ "--of": colour }} />;
+}
+
+/** The entries for the messages that nodes send. Where terms have colours, types have none. */
 export function TypeEntries(
-  { palette, hasTerms }: { palette: Palette; hasTerms?: boolean },
-) {
+  { hasTerms = false }: { hasTerms?: boolean },
+): VNode {
   const { nodeTypes = [] } = panels.value ?? {};
+  const { soft } = palette.value;
   const colour = (type: string) =>
-    colourOf({ type, term: undefined }, types.value, palette);
+    colourOf({ type, term: undefined }, types.value, palette.value);
   return (
     <>
       {hasTerms || nodeTypes.length === 0
-        ? <li>{dot(palette.soft)} message</li>
-        : nodeTypes.slice(0, MOST_TYPES).map((type) => (
-          <li key={type}>{dot(colour(type))} {MEANINGS[type] ?? type}</li>
+        ? (
+          <li>
+            <Dot colour={soft} /> message
+          </li>
+        )
+        : nodeTypes.slice(0, MAX_TYPES).map((type) => (
+          <li key={type}>
+            <Dot colour={colour(type)} /> {MEANINGS.get(type) ?? type}
+          </li>
         ))}
-      <li>{dot(palette.soft, "reply")} reply</li>
+      <li>
+        <Dot colour={soft} kind="reply" /> reply
+      </li>
     </>
   );
 }
 
-export function Legend() {
-  const palette = theme.value === "dark" ? DARK : LIGHT;
-  const at = words.value;
-  const { nodes = [], cuts = [], clients = [], services = [], flying = [] } =
-    at ?? {};
-  const { hasLosses = false } = panels.value ?? {};
-  const hasTerms = nodes.some(({ term }) => term !== undefined);
-  const hasTimers = nodes.some(({ timers }) => timers !== undefined);
-  const hasLimits = useSeen(
-    nodes.some(({ timers }) => timers?.some(({ isRequest }) => isRequest)),
-  );
-  const hasCallbacks = !hasTimers &&
-    nodes.some(({ counts }) => counts.pending + counts.replied > 0);
-  const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
-  const hasWaited = useSeen(
-    clients.length > 1 && clients.some((id) => waitsLong(id, at!)),
-  );
-  const hasGivenUp = useSeen((at?.unanswered.length ?? 0) > 0);
-  const hasTrial = nodes.some(({ role }) => role?.endsWith("candidate"));
-  const isLineCut = cuts.some(({ src, dest }) =>
-    groupOf(src) === groupOf(dest)
-  );
-  const ring = (colour: string) => (
-    <span class="ring" style={{ "--of": colour }} />
-  );
+/** The entry for the requests of clients, and their replies. */
+export function ClientEntry({ text }: { text: string }): VNode {
+  const { soft } = palette.value;
   return (
-    <ul class="legend" aria-label="Legend">
-      <TypeEntries palette={palette} hasTerms={hasTerms} />
-      {clients.length > 0 && (
+    <li>
+      <Dot colour={soft} kind="square" />
+      <Dot colour={soft} kind="square reply" /> {text}
+    </li>
+  );
+}
+
+/** The entries for error replies and lost messages. */
+export function FailureEntries(): VNode {
+  const { flying = [] } = words.value ?? {};
+  const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
+  return (
+    <>
+      {hasErrors && (
         <li>
-          {dot(palette.soft, "square")}
-          {dot(palette.soft, "square reply")} client ↔ any node
+          <Dot colour={palette.value.cut} kind="reply" /> error
         </li>
       )}
-      {hasErrors && <li>{dot(palette.cut, "reply")} error</li>}
-      {hasLosses && (
+      {panels.value?.hasLosses && (
         <li>
           <b class="error">✕</b> lost
         </li>
       )}
-      {cuts.length > 0 && <li>{dot(palette.soft, "pale")} will be lost</li>}
+    </>
+  );
+}
+
+/** The entry for the border between groups. */
+export function PartitionEntry(): VNode {
+  const { services = [] } = words.value ?? {};
+  return (
+    <li>
+      <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
+      still reach all nodes
+    </li>
+  );
+}
+
+export function Legend(): VNode {
+  const { nodes = [], cuts = [], clients = [] } = words.value ?? {};
+  const hasTerms = nodes.some(({ term }) => term !== undefined);
+  const isLineCut = cuts.some(({ src, dest }) =>
+    groupOf(src) === groupOf(dest)
+  );
+  return (
+    <ul class="legend" aria-label="Legend">
+      <TypeEntries hasTerms={hasTerms} />
+      {clients.length > 0 && <ClientEntry text="client ↔ any node" />}
+      <FailureEntries />
+      {cuts.length > 0 && (
+        <li>
+          <Dot colour={palette.value.soft} kind="pale" /> will be lost
+        </li>
+      )}
       {isLineCut && (
         <li>
           <b class="error">┃</b> cut line: a partition between two nodes
         </li>
       )}
-      {groups.value.length > 1 && (
-        <li>
-          <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
-          still reach all nodes
-        </li>
-      )}
+      {groups.value.length > 1 && <PartitionEntry />}
+      <WaitingEntries />
+      <NodeEntries nodes={nodes} hasTerms={hasTerms} />
+    </ul>
+  );
+}
+
+/** The entries for clients that wait, or have given up. */
+function WaitingEntries(): VNode {
+  const frame = words.value;
+  // The box of an only client says itself that it waits.
+  const hasWaited = useSeen(
+    frame !== undefined && frame.clients.length > 1 &&
+      frame.clients.some((id) => waitsLong(id, frame)),
+  );
+  const hasGivenUp = useSeen((frame?.unanswered.length ?? 0) > 0);
+  return (
+    <>
       {hasWaited && (
         <li>
           <span class="client waits">c1</span> a client waits
@@ -110,35 +154,56 @@ export function Legend() {
           got no reply
         </li>
       )}
+    </>
+  );
+}
+
+/** The entries for the colours and rings of nodes. */
+function NodeEntries(
+  { nodes, hasTerms }: { nodes: readonly NodeView[]; hasTerms: boolean },
+): VNode {
+  const { soft, waiting, timer, how } = palette.value;
+  const hasTimers = nodes.some(({ timers }) => timers !== undefined);
+  const areTimersRequests = useSeen(
+    nodes.some(({ timers }) => timers?.some(({ isRequest }) => isRequest)),
+  );
+  const timerMeaning = hasTerms ? "time until an election" : "timer";
+  const hasCandidate = nodes.some(({ role }) => role?.endsWith("candidate"));
+  const hasCallbacks = !hasTimers &&
+    nodes.some(({ counts }) => counts.pending + counts.replied > 0);
+  return (
+    <>
       {hasTerms && (
         <li>
-          {[1, 2].map((term) => dot(termColours(term, palette.isDark).strong))}
-          {" "}
+          <Dot colour={termColours(1, palette.value).strong} />
+          <Dot colour={termColours(2, palette.value).strong} />{" "}
           one colour per term
         </li>
       )}
       {hasTimers && (
         <li>
-          {ring(hasLimits ? palette.waiting : palette.timer)}
-          {hasLimits
-            ? "request waiting"
-            : hasTerms
-            ? "time until an election"
-            : "timer"}
+          <Ring colour={areTimersRequests ? waiting : timer} />
+          {areTimersRequests ? "request waiting" : timerMeaning}
         </li>
       )}
-      {hasTrial && (
+      {hasCandidate && (
         <li>
-          {dot(palette.soft, "reply dashed")} wants to lead
+          <Dot colour={soft} kind="reply dashed" /> wants to lead
         </li>
       )}
       {hasCallbacks && (
         <>
-          <li>{ring(palette.waiting)} request waiting</li>
-          <li>{ring(palette.how.replied)} answered</li>
-          <li>{ring(palette.how.reaped)} timed out</li>
+          <li>
+            <Ring colour={waiting} /> request waiting
+          </li>
+          <li>
+            <Ring colour={how.replied} /> answered
+          </li>
+          <li>
+            <Ring colour={how.reaped} /> timed out
+          </li>
         </>
       )}
-    </ul>
+    </>
   );
 }

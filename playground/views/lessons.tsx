@@ -1,11 +1,12 @@
 /** The list of lessons. */
+import type { VNode } from "preact";
 import { LESSONS } from "../lessons/mod.ts";
 import { beginLesson, lessonsDone } from "../page/lesson.ts";
 import { lesson as current } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 
-export function Lessons() {
+export function Lessons(): VNode {
   return (
     <section
       class="drawer"
@@ -14,14 +15,14 @@ export function Lessons() {
     >
       <h2 id="lessons-title">Lessons</h2>
       <ol class="lessons">
-        {LESSONS.map((lesson, i) => (
+        {LESSONS.map((lesson, index) => (
           <li key={lesson.id}>
             <button
               type="button"
               aria-current={current.value === lesson}
               onClick={() => beginLesson(lesson)}
             >
-              <span class="soft">{i + 1}</span> {lesson.title}
+              <span class="soft">{index + 1}</span> {lesson.title}
               {isReplicated(lesson.run) && <small class="soft">Raft</small>}
               {lessonsDone.value.has(lesson.id) && (
                 <span class="done" role="img" aria-label="done">✓</span>

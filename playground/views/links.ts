@@ -1,5 +1,6 @@
-/** The links of the network. */
+/** The links of the network, and the groups into which cut links divide it. */
 import type { Cut, Frame } from "../frame.ts";
+import { pairs } from "./geometry.ts";
 
 /** The maximum number of nodes with lines between them. More lines would hide everything. */
 export const MOST_LINKED = 9;
@@ -12,53 +13,57 @@ export interface Link {
   cut: readonly [there: boolean, back: boolean];
 }
 
+type Network = Pick<Frame, "nodes" | "cuts">;
+type Groups = readonly (readonly string[])[];
+
+/** Returns a function that says whether messages from one node to another are lost. */
+export function cutTest(
+  cuts: readonly Cut[],
+): (src: string, dest: string) => boolean {
+  const keys = new Set(cuts.map(({ src, dest }) => `${src} ${dest}`));
+  return (src, dest) => keys.has(`${src} ${dest}`);
+}
+
 /**
  * Returns one line for each pair of nodes.
  *
  * @param isApart Whether the groups of a partition are apart. There are no lines between them.
  */
-export function linksOf(
-  { nodes, cuts }: Pick<Frame, "nodes" | "cuts">,
-  isApart: boolean,
-): Link[] {
-  if (nodes.length > MOST_LINKED) return [];
-  const groups = isApart ? groupsOf({ nodes, cuts }) : [];
-  const key = ({ src, dest }: Cut) => `${src} ${dest}`;
-  const cut = new Set(cuts.map(key));
-  return nodes.flatMap(({ id: a }, i) =>
-    nodes.slice(i + 1).map(({ id: b }): Link => ({
-      a,
-      b,
-      cut: [
-        cut.has(key({ src: a, dest: b })),
-        cut.has(key({ src: b, dest: a })),
-      ],
-    }))
-  ).filter(({ a, b }) =>
-    groups.length === 0 ||
-    groups.some((group) => group.includes(a) && group.includes(b))
-  );
+export function linksOf(network: Network, isApart: boolean): Link[] {
+  if (network.nodes.length > MOST_LINKED) return [];
+  const isCut = cutTest(network.cuts);
+  const links = pairs(network.nodes.map(({ id }) => id))
+    .map(([a, b]): Link => ({ a, b, cut: [isCut(a, b), isCut(b, a)] }));
+  const groups = isApart ? groupsOf(network) : [];
+  if (groups.length === 0) return links;
+  return links.filter(({ a, b }) => areInOneGroup(groups, a, b));
 }
 
-/** Returns the nodes that can reach each other, also through others. */
-export function groupsOf(
-  { nodes, cuts }: Pick<Frame, "nodes" | "cuts">,
-): string[][] {
+export function areInOneGroup(groups: Groups, a: string, b: string): boolean {
+  return groups.some((group) => group.includes(a) && group.includes(b));
+}
+
+/**
+ * Returns the groups of nodes that can reach each other, also through others or in one
+ * direction. They are in the order of the nodes. Empty if no link is cut.
+ */
+export function groupsOf({ nodes, cuts }: Network): string[][] {
   if (cuts.length === 0) return [];
-  const cut = new Set(cuts.map(({ src, dest }) => `${src} ${dest}`));
-  let groups: string[][] = [];
-  for (const { id } of nodes) {
-    const isNear = (group: string[]) =>
-      group.some((one) => !cut.has(`${one} ${id}`) || !cut.has(`${id} ${one}`));
-    const near = groups.filter(isNear);
-    groups = groups.filter((group) => !near.includes(group));
-    groups.push([...near.flat(), id]);
+  const isCut = cutTest(cuts);
+  const ids = nodes.map(({ id }) => id);
+  const groups: string[][] = [];
+  for (const first of ids) {
+    if (groups.some((group) => group.includes(first))) continue;
+    // The loop also visits the members that it adds.
+    const members = new Set([first]);
+    for (const member of members) {
+      for (const id of ids) {
+        if (!isCut(member, id) || !isCut(id, member)) members.add(id);
+      }
+    }
+    groups.push(ids.filter((id) => members.has(id)));
   }
-  const order = nodes.map(({ id }) => id);
-  const first = ([id]: string[]) => order.indexOf(id!);
-  return groups
-    .map((group) => order.filter((id) => group.includes(id)))
-    .sort((a, b) => first(a) - first(b));
+  return groups;
 }
 
 /**
@@ -68,13 +73,13 @@ export function groupsOf(
  *
  * @param frame The nodes, the cut links and the latest partition.
  */
-export function partitionOf(
-  frame: Pick<Frame, "nodes" | "cuts" | "partition">,
-): readonly (readonly string[])[] {
+export function partitionOf(frame: Network & Pick<Frame, "partition">): Groups {
   const found = groupsOf(frame);
   if (found.length < 2) return [];
-  const key = (groups: readonly (readonly string[])[]) =>
-    groups.map((group) => [...group].sort().join()).sort().join(" ");
   const { partition: made = [] } = frame;
-  return key(made) === key(found) ? made : found;
+  return orderlessKey(made) === orderlessKey(found) ? made : found;
+}
+
+function orderlessKey(groups: Groups): string {
+  return groups.map((group) => group.toSorted().join()).sort().join(" ");
 }

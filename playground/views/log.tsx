@@ -1,15 +1,17 @@
 /** The log of the nodes, and the output of the user's code. */
+import type { VNode } from "preact";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
 import { ms } from "../page/model.ts";
 
-/** @param isOwn Whether to show only the output of the user's code. */
-export function Log({ all, isOwn: isOwnOnly = false }: {
-  all: readonly LogLine[] | undefined;
-  isOwn?: boolean;
-}) {
-  const lines = isOwnOnly ? all?.filter(({ isOwn }) => isOwn) : all;
+export function Log({ lines, isOwnOnly = false }: {
+  /** `undefined` while they are loading. */
+  lines: readonly LogLine[] | undefined;
+  /** Whether to show only the output of the user's code. */
+  isOwnOnly?: boolean;
+}): VNode | null {
   if (lines === undefined) return null;
-  if (lines.length === 0) {
+  const shown = isOwnOnly ? lines.filter(({ isOwn }) => isOwn) : lines;
+  if (shown.length === 0) {
     return (
       <p class="empty">
         Nothing yet. <code>console.log</code>{" "}
@@ -20,13 +22,13 @@ export function Log({ all, isOwn: isOwnOnly = false }: {
   return (
     <div class="lines">
       <ol class="log" aria-label="Log" tabIndex={0}>
-        {all!.length === MOST_LOG_LINES && (
+        {lines.length === MOST_LOG_LINES && (
           <li class="soft">
             Only the latest lines are here. Go back in time to see earlier ones.
           </li>
         )}
-        {lines.map(({ atMs, node, level, text, isOwn, line }, i) => (
-          <li key={i} class={`${level}${isOwn ? " own" : ""}`}>
+        {shown.map(({ atMs, node, level, text, isOwn, line }, index) => (
+          <li key={index} class={isOwn ? `${level} own` : level}>
             <span class="soft">{ms(atMs)}</span> <b>{node}</b>{" "}
             {line !== undefined && `line ${line}: `}
             {isOwn ? text : <span class="library">Gyre: {text}</span>}

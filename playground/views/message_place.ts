@@ -1,12 +1,22 @@
 /** The positions of messages in the picture. */
 import type { Flying, Frame } from "../frame.ts";
-import { onTheWay, type Point, towards } from "./geometry.ts";
-import { GAP, type Layout } from "./layout.ts";
+import { GAP } from "./around_nodes.ts";
+import {
+  clamp,
+  distanceBetween,
+  mix,
+  onTheWay,
+  type Point,
+  towards,
+} from "./geometry.ts";
+import type { Layout } from "./layout.ts";
 
 /** The radius of a message's dot, in px. */
 export const DOT = 5.5;
-/** Half the size of a client or service. */
+/** Half the size of a client or service, in px. */
 const BOX = 11;
+/** The moments at which earlier places of a message are tried, as parts of the time to look back. */
+const LOOKS_BACK = [0, 0.25, 0.5, 0.75, 1];
 
 /** Returns the position of a message. */
 export function messagePosition(
@@ -14,21 +24,21 @@ export function messagePosition(
   shownMs: number,
   { places, nodeRadius, areas }: Layout,
 ): Point | undefined {
-  const centre = places.get(src);
-  const end = places.get(dest);
-  if (centre === undefined || end === undefined) return undefined;
+  const sender = places.get(src);
+  const receiver = places.get(dest);
+  if (sender === undefined || receiver === undefined) return undefined;
   // From edge to edge, so that it doesn't cover names.
-  const away = (id: string) => (/^n\d/.test(id) ? nodeRadius : BOX) + DOT;
-  const from = src === dest ? centre : towards(centre, end, away(src));
-  const to = src === dest ? from : towards(end, centre, away(dest));
+  const radius = (id: string) => (/^n\d/.test(id) ? nodeRadius : BOX) + DOT;
+  const from = src === dest ? sender : towards(sender, receiver, radius(src));
+  const to = src === dest ? from : towards(receiver, sender, radius(dest));
   // A delayed message goes on from where it was.
-  const { atMs, part: start } = delayed ?? { atMs: sentMs, part: 0 };
-  const length = arrivesMs - atMs;
-  const part = length <= 0 ? 1 : (shownMs - atMs) / length;
-  const covered = start + (1 - start) * Math.max(0, Math.min(1, part));
+  const start = delayed ?? { atMs: sentMs, part: 0 };
+  const durationMs = arrivesMs - start.atMs;
+  const elapsed = durationMs <= 0 ? 1 : (shownMs - start.atMs) / durationMs;
+  const covered = mix(start.part, 1, clamp(elapsed, 0, 1));
   // One that will be lost gets no farther than the border of its group.
-  const last = isCut ? borderOn(from, to, areas) ?? 1 : 1;
-  return onTheWay(from, to, covered * last);
+  const farthest = isCut ? borderOn(from, to, areas) ?? 1 : 1;
+  return onTheWay(from, to, covered * farthest);
 }
 
 /** Returns the part of a way at which it first leaves a group; `undefined` if it doesn't. */
@@ -56,16 +66,15 @@ export function messageAt(
     shownMs: number;
     layout: Layout;
   },
-  agoMs = 0,
+  agoMs: number = 0,
 ): Flying | undefined {
   let nearest: Flying | undefined;
-  let least = reach;
+  let nearestDistance = reach;
   for (const message of frame.flying) {
-    for (const part of agoMs > 0 ? [0, 0.25, 0.5, 0.75, 1] : [0]) {
-      const at = messagePosition(message, shownMs - part * agoMs, layout);
-      if (at === undefined) continue;
-      const away = Math.hypot(at.x - place.x, at.y - place.y);
-      if (away < least) [nearest, least] = [message, away];
+    for (const part of agoMs > 0 ? LOOKS_BACK : [0]) {
+      const position = messagePosition(message, shownMs - part * agoMs, layout);
+      const away = position ? distanceBetween(position, place) : Infinity;
+      if (away < nearestDistance) [nearest, nearestDistance] = [message, away];
     }
   }
   return nearest;

@@ -1,4 +1,5 @@
 /** The table of messages, and the selected message. */
+import type { VNode } from "preact";
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { goToMessage } from "../page/causes.ts";
@@ -9,27 +10,35 @@ import {
   panels,
   recorded,
   select,
-  selected,
   types,
   words,
 } from "../page/model.ts";
 import { lookUpSelected, refreshPanels } from "../page/run.ts";
-import type { MessageRow } from "../panels.ts";
+import type { MessageDetails, MessageRow, Panels } from "../panels.ts";
 import { RaftMessages } from "./raft_messages.tsx";
+import { selectedMessage } from "./selection.ts";
 
-export function Messages() {
-  const found = panels.value?.messages;
+/** The number of rows that are visible without scrolling. */
+const ROWS_IN_VIEW = 12;
+
+/** A long type. A narrow column breaks it before its last part, such as "Reply". */
+const LONG_TYPE = /^(.{9,})([A-Z_].*)$/;
+
+/** A JSON array without arrays or objects inside it. */
+const FLAT_ARRAY = /\[[^[\]{}]*\]/g;
+
+export function Messages(): VNode {
+  const messages = panels.value?.messages;
+  const example = recorded.value ? types.value[0] ?? "init" : "n1 lost";
   return (
     <div class="fill">
       <RaftMessages />
-      <Selected />
+      {details.value && <SelectedMessage message={details.value} />}
       <label class="stacked">
         Filter
         <input
           type="search"
-          placeholder={`Words to find, such as: ${
-            recorded.value ? types.value[0] ?? "init" : "n1 lost"
-          }`}
+          placeholder={`Words to find, such as: ${example}`}
           value={filter}
           onInput={(event) => {
             filter.value = event.currentTarget.value;
@@ -37,66 +46,67 @@ export function Messages() {
           }}
         />
       </label>
-      {found !== undefined && (found.rows.length === 0
-        ? (
-          <p class="empty">
-            {found.all === 0
-              ? "No messages yet."
-              : "No message contains all of these words."}
-          </p>
-        )
-        : (
-          <>
-            <div class="table messages" tabIndex={0}>
-              <table>
-                <caption class="hidden">Messages, newest first</caption>
-                <thead>
-                  <tr>
-                    <th scope="col">sent</th>
-                    <th scope="col">from → to</th>
-                    <th scope="col">type</th>
-                    <th scope="col">state</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {found.rows.map((row) => <Row key={row.m} row={row} />)}
-                </tbody>
-              </table>
-            </div>
-            <p class="soft">
-              {found.found < found.all && `${found.found} of `}
-              {plural(found.all, "message")}
-              {!recorded.value && found.rows.slice(0, 12).some(isHidden) &&
-                ". Clients that aren’t in the picture only start the nodes and test them at the end."}
-            </p>
-          </>
-        ))}
+      {messages && <Table {...messages} />}
     </div>
   );
 }
 
+function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
+  if (rows.length === 0) {
+    return (
+      <p class="empty">
+        {all === 0
+          ? "No messages yet."
+          : "No message contains all of these words."}
+      </p>
+    );
+  }
+  const showsHiddenClient = !recorded.value &&
+    rows.slice(0, ROWS_IN_VIEW).some(hasHiddenClient);
+  return (
+    <>
+      <div class="table messages" tabIndex={0}>
+        <table>
+          <caption class="hidden">Messages, newest first</caption>
+          <thead>
+            <tr>
+              <th scope="col">sent</th>
+              <th scope="col">from → to</th>
+              <th scope="col">type</th>
+              <th scope="col">state</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row) => <Row key={row.m} row={row} />)}
+          </tbody>
+        </table>
+      </div>
+      <p class="soft">
+        {found < all && `${found} of `}
+        {plural(all, "message")}
+        {showsHiddenClient &&
+          ". Clients that aren’t in the picture only start the nodes and test them at the end."}
+      </p>
+    </>
+  );
+}
+
 /** Whether a message belongs to a client that the simulator has added. */
-function isHidden({ src, dest }: MessageRow): boolean {
+function hasHiddenClient({ src, dest }: MessageRow): boolean {
   return [src, dest].some((id) =>
     isClient(id) && !words.value?.clients.includes(id)
   );
 }
 
-/** Describes the state of a message. */
-function stateOf({ fate, why }: Pick<MessageRow, "fate" | "why">): string {
+function describeFate({ fate, why }: MessageRow): string {
   return why ? `${fate} (${why})` : fate;
 }
 
-/** A long type. A narrow column breaks it before its last part, such as "Reply". */
-const LONG = /^(.{9,})([A-Z_].*)$/;
-
-function Row({ row }: { row: MessageRow }) {
+function Row({ row }: { row: MessageRow }): VNode {
   const { m, atMs, src, dest, type, fate } = row;
-  const [, start = type, end] = LONG.exec(type) ?? [];
-  const isSelected = selected.value?.kind === "message" &&
-    selected.value.m === m;
+  const [, typeStart = type, typeEnd] = LONG_TYPE.exec(type) ?? [];
   return (
-    <tr class={isSelected ? "selected" : ""}>
+    <tr class={selectedMessage() === m ? "selected" : ""}>
       <td class="number">{ms(atMs)}</td>
       <td>{src} → {dest}</td>
       <td>
@@ -109,30 +119,27 @@ function Row({ row }: { row: MessageRow }) {
             lookUpSelected();
           }}
         >
-          {start}
+          {typeStart}
           <wbr />
-          {end}
+          {typeEnd}
         </button>
       </td>
       <td class={fate === "lost" || fate === "garbled" ? "error" : "soft"}>
-        {stateOf(row)}
+        {describeFate(row)}
       </td>
     </tr>
   );
 }
 
-/** The selected message with its body. */
-function Selected() {
-  const message = details.value;
-  if (message === undefined) return null;
-  const { type, src, dest, atMs, body } = message;
+function SelectedMessage({ message }: { message: MessageDetails }): VNode {
+  const { type, src, dest, atMs, endedMs = Infinity, body } = message;
+  const hasEnded = endedMs < (words.value?.nowMs ?? 0);
   return (
     <section class="selected-message" aria-label="Message">
       <p>
         <strong>{type}</strong> {src} → {dest}{" "}
-        <span class="soft">{ms(atMs)}, {stateOf(message)}</span>{" "}
-        {message.endedMs !== undefined &&
-          message.endedMs < words.value!.nowMs && (
+        <span class="soft">{ms(atMs)}, {describeFate(message)}</span>{" "}
+        {hasEnded && (
           <button
             type="button"
             class="link"
@@ -142,16 +149,16 @@ function Selected() {
           </button>
         )}
       </p>
-      <pre tabIndex={0}>{pretty(body)}</pre>
+      <pre tabIndex={0}>{indent(body)}</pre>
     </section>
   );
 }
 
-function pretty(body: string): string {
+/** Indents JSON, with each flat array on one line. A garbled body stays as it is. */
+function indent(body: string): string {
   try {
-    // Short lists stay on one line.
     return JSON.stringify(JSON.parse(body), null, 2)
-      .replace(/\[[^[\]{}]*\]/g, (list) => list.replace(/\s+/g, " "));
+      .replace(FLAT_ARRAY, (array) => array.replace(/\s+/g, " "));
   } catch {
     return body;
   }

@@ -1,8 +1,9 @@
 /** The network: a canvas with moving parts, and buttons above it. */
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import type { VNode } from "preact";
+import { useRef } from "preact/hooks";
+import type { WaitingClient } from "../frame.ts";
 import {
-  frame,
   interventions,
   isOff,
   isReplaced,
@@ -11,27 +12,27 @@ import {
   playing,
   recorded,
   select,
+  type Selected,
   selected,
-  speed,
   words,
 } from "../page/model.ts";
-import { hasFinger } from "../page/pointer.ts";
 import { lookUpSelected } from "../page/run.ts";
 import { Bubble } from "./bubble.tsx";
 import { Canvas } from "./canvas.tsx";
-import { textOf } from "./changes.tsx";
+import { describeChange } from "./change_text.ts";
 import { DropAreas } from "./drop_areas.tsx";
-import { distance, type Point } from "./geometry.ts";
+import { classNames, elementOf, useResize } from "./elements.ts";
+import type { Point } from "./geometry.ts";
+import { objectAt } from "./hit_test.ts";
 import { Legend } from "./legend.tsx";
 import { Menu } from "./menu.tsx";
 import { NodeButton } from "./node_button.tsx";
-import { MOST_LINKED } from "./links.ts";
-import { messageAt } from "./message_place.ts";
 import { pointedAt } from "./pointed.ts";
-import { layout, pictureMs, size, things } from "./stage.ts";
+import { layout, size, things } from "./stage.ts";
+import { onlyClient } from "./things.ts";
 import { waitsLong } from "./waiting_client.ts";
 
-export function Network() {
+export function Network(): VNode {
   return (
     <section class="network" aria-label="Network">
       <Stage />
@@ -44,162 +45,131 @@ export function Network() {
 }
 
 /** Says what happened in a single step, and what the user changed after it. */
-function StepText() {
+function StepText(): VNode | null {
   const { stepText, decision, step } = words.value ?? {};
   if (stepText === undefined) return null;
-  const changes = interventions.value.flatMap((one, i) =>
-    one.step === step && !isReplaced(one, interventions.value[i + 1])
-      ? textOf(one, panels.value?.changed[i])
-      : []
-  );
+  const changes = interventions.value;
+  const sentences = [stepText];
+  for (const [index, change] of changes.entries()) {
+    if (change.step !== step || isReplaced(change, changes[index + 1])) {
+      continue;
+    }
+    const message = panels.value?.changed[index];
+    sentences.push(`Then: ${describeChange(change, message)}.`);
+  }
   return (
     <>
-      <b>{decision}</b>{" "}
-      {[stepText, ...changes.map((text) => `Then: ${text}.`)].join(" ")}
+      <b>{decision}</b> {sentences.join(" ")}
     </>
   );
 }
 
-export function Stage() {
+export function Stage(): VNode {
   const stage = useRef<HTMLDivElement>(null);
-  const over = useSignal<"link" | "message" | undefined>(undefined);
+  const isOverObject = useSignal(false);
   /** The object below the pointer when it was pressed. Until the click, a message moves on. */
-  const pressed = useRef<ReturnType<typeof objectAt>>(undefined);
+  const pressed = useRef<Selected | undefined>(undefined);
+  useResize(stage, (next) => size.value = next);
 
-  useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => {
-      const { width, height } = entry!.contentRect;
-      size.value = { width: Math.round(width), height: Math.round(height) };
-    });
-    observer.observe(stage.current!);
-    return () => observer.disconnect();
-  }, []);
-
-  const placeOn = (event: PointerEvent | MouseEvent): Point => {
-    const { left, top } = stage.current!.getBoundingClientRect();
-    return { x: event.clientX - left, y: event.clientY - top };
+  const placeOf = ({ clientX, clientY }: MouseEvent): Point => {
+    const { left, top } = elementOf(stage).getBoundingClientRect();
+    return { x: clientX - left, y: clientY - top };
+  };
+  const onPointerMove = (event: PointerEvent) => {
+    const place = placeOf(event);
+    const object = isOnCanvas(event) ? objectAt(place) : undefined;
+    isOverObject.value = object !== undefined;
+    pointedAt.value = object?.kind === "message" && !menuOpen.value
+      ? { m: object.m, at: place }
+      : undefined;
+  };
+  const onPointerLeave = () => {
+    isOverObject.value = false;
+    pointedAt.value = undefined;
+  };
+  const onClick = (event: MouseEvent) => {
+    if (!isOnCanvas(event)) return;
+    pointedAt.value = undefined;
+    select(pressed.current, true);
+    lookUpSelected();
   };
   return (
     <div
-      class={isOff.value ? "stage off" : "stage"}
+      class={classNames({ stage: true, off: isOff.value })}
       ref={stage}
-      style={{ cursor: over.value ? "pointer" : "default" }}
-      onPointerMove={(event) => {
-        const place = placeOn(event);
-        const isFree = (event.target as HTMLElement).tagName === "CANVAS";
-        const what = isFree ? objectAt(place) : undefined;
-        over.value = what?.kind;
-        pointedAt.value = what?.kind === "message" && !menuOpen.value
-          ? { m: what.m, at: place }
-          : undefined;
-      }}
-      onPointerLeave={() => {
-        over.value = undefined;
-        pointedAt.value = undefined;
-      }}
-      onPointerDown={(event) => pressed.current = objectAt(placeOn(event))}
-      onClick={(event) => {
-        if ((event.target as HTMLElement).tagName !== "CANVAS") return;
-        pointedAt.value = undefined;
-        select(pressed.current, true);
-        lookUpSelected();
-      }}
+      style={{ cursor: isOverObject.value ? "pointer" : "default" }}
+      onPointerMove={onPointerMove}
+      onPointerLeave={onPointerLeave}
+      onPointerDown={(event) => pressed.current = objectAt(placeOf(event))}
+      onClick={onClick}
     >
       <Canvas />
-      <Things />
+      <NodesAndBoxes />
       <DropAreas />
       <Bubble />
       {menuOpen.value && selected.value && (
-        <Menu what={selected.value} key={JSON.stringify(selected.value)} />
+        <Menu target={selected.value} key={JSON.stringify(selected.value)} />
       )}
     </div>
   );
 }
 
-/** The distance from which a pointer hits a message, in px. A finger is less exact. */
-const REACH = 12;
-const FINGER_REACH = 20;
-/** The time that passes between aiming at a moving message and hitting it, in ms. */
-const AIM_MS = 300;
-/** Hit radius of a link, in px. Messages are smaller, and they move. */
-const LINE_REACH = 9;
-
-/** Returns the message or link at a position. */
-function objectAt(place: Point) {
-  const at = frame.value;
-  if (at === undefined) return undefined;
-  const shown = { frame: at, shownMs: pictureMs(), layout: layout.value };
-  const message = messageAt(
-    place,
-    hasFinger() ? FINGER_REACH : REACH,
-    shown,
-    playing.value && speed.value < Infinity ? AIM_MS * speed.value : 0,
-  );
-  if (message) return { kind: "message", m: message.m } as const;
-  const link = linkAt(place);
-  return link && { kind: "link", ...link } as const;
+/** Whether an event hit the canvas, and not a button or a menu above it. */
+function isOnCanvas({ target }: Event): boolean {
+  return target instanceof HTMLCanvasElement;
 }
 
-/** Returns the nearest link to a position, if one is less than {@linkcode LINE_REACH} away. */
-function linkAt(
-  place: Point,
-): { src: string; dest: string } | undefined {
-  const { nodes } = things.value;
-  if (nodes.length > MOST_LINKED || recorded.value) return undefined;
+/** The buttons for nodes, and the boxes of clients and services. */
+function NodesAndBoxes(): VNode {
+  const { clients, services } = things.value;
   const { places } = layout.value;
-  let nearest: { src: string; dest: string } | undefined;
-  let least = LINE_REACH;
-  for (const [i, src] of nodes.entries()) {
-    for (const dest of nodes.slice(i + 1)) {
-      const away = distance(place, places.get(src)!, places.get(dest)!);
-      if (away < least) [nearest, least] = [{ src, dest }, away];
-    }
-  }
-  return nearest;
-}
-
-/** The buttons for nodes, and the names of clients and services. */
-function Things() {
-  const { clients, services, homes = {} } = things.value;
-  const own = clients.filter((id) => !(id in homes));
-  const { places } = layout.value;
-  const at = words.value;
   return (
     <>
-      {at?.nodes.map((node) =>
-        places.has(node.id) && <NodeButton key={node.id} node={node} />
-      )}
+      {words.value?.nodes.map((node) => {
+        const place = places.get(node.id);
+        return place && <NodeButton key={node.id} node={node} place={place} />;
+      })}
       {[...clients, ...services].map((id) => {
         const place = places.get(id);
-        // The user watches a client that they have made ask.
-        const isWatched = interventions.value.some((one) =>
-          one.kind === "ask" && one.client === id
-        );
-        const waits = at && waitsLong(id, at, isWatched ? 0 : undefined);
-        const isOnly = own.length === 1 && own[0] === id;
-        const gaveUp = at?.unanswered.includes(id) === true;
-        return place && (
-          <span
-            key={id}
-            class={`thing ${services.includes(id) ? "service" : "client"}${
-              waits ? " waits" : gaveUp ? " silent" : ""
-            }`}
-            style={{ left: `${place.x}px`, top: `${place.y}px` }}
-          >
-            {isOnly ? `client ${id}` : recorded.value?.senders[id] ?? id}
-            {at?.stored?.store === id && (
-              <small>
-                {at.stored.key} = <b>{at.stored.value}</b>
-              </small>
-            )}
-            {waits && (isOnly || isWatched) &&
-              (waits.isLost
-                ? ` waits for ${waits.node}, which has restarted`
-                : ` waits for ${waits.node}`)}
-            {gaveUp && <sup>✗</sup>}
-          </span>
-        );
+        return place && <Box key={id} id={id} place={place} />;
       })}
     </>
   );
+}
+
+/** The box of a client or a service. */
+function Box({ id, place }: { id: string; place: Point }): VNode {
+  const shown = words.value;
+  const isService = things.value.services.includes(id);
+  const isOnlyClient = onlyClient(things.value) === id;
+  // The user watches a client that they have made ask.
+  const isWatched = interventions.value
+    .some((change) => change.kind === "ask" && change.client === id);
+  const request = shown && waitsLong(id, shown, isWatched ? 0 : undefined);
+  const gaveUp = shown?.unanswered.includes(id) === true;
+  return (
+    <span
+      class={classNames({
+        thing: true,
+        service: isService,
+        client: !isService,
+        waits: request !== undefined,
+        silent: request === undefined && gaveUp,
+      })}
+      style={{ left: `${place.x}px`, top: `${place.y}px` }}
+    >
+      {isOnlyClient ? `client ${id}` : recorded.value?.senders[id] ?? id}
+      {shown?.stored?.store === id && (
+        <small>
+          {shown.stored.key} = <b>{shown.stored.value}</b>
+        </small>
+      )}
+      {request && (isOnlyClient || isWatched) && describeWait(request)}
+      {gaveUp && <sup>✗</sup>}
+    </span>
+  );
+}
+
+function describeWait({ node, isLost }: WaitingClient): string {
+  return ` waits for ${node}${isLost ? ", which has restarted" : ""}`;
 }

@@ -1,73 +1,67 @@
-/** A node in the network: a button with labels, which can be dragged. */
+/** A node in the network: a button with labels below it. */
 import { useComputed } from "@preact/signals";
-import { useRef } from "preact/hooks";
+import type { VNode } from "preact";
 import type { NodeView } from "../frame.ts";
 import { warnings } from "../page/lesson.ts";
-import { frame, menuOpen, recorded, select, selected } from "../page/model.ts";
-import { regroup } from "../page/regroup.ts";
-import { theme } from "../page/theme.ts";
+import { frame, recorded } from "../page/model.ts";
 import { termColours } from "./colours.ts";
-import { areaAt } from "./drop_areas.tsx";
+import { classNames } from "./elements.ts";
+import { clamp, type Point } from "./geometry.ts";
 import { groupOf } from "./groups.ts";
+import { useDrag } from "./node_drag.ts";
+import { type Label, labelsOf } from "./node_labels.ts";
 import { FINGER } from "./node_size.ts";
-import { CROWN, PITCH, TIMER } from "./paint.ts";
-import { dragged, layout } from "./stage.ts";
+import { CALLBACK_PITCH, CROWN, TIMER_PITCH } from "./paint/nodes.ts";
+import { palette } from "./palette.ts";
+import { selectedNode } from "./selection.ts";
+import { layout } from "./stage.ts";
 
-/** The maximum number of nodes with labels. */
-const MOST_LABELLED = 9;
-/** The number of lines for which there is room below the lowest node, and the longest text that saves one. */
-const MOST_LINES = 2;
-const MOST_JOINED = 18;
-/** The space of a node that has room for its term beside its role, and its distance to the border, in px. */
-const TERM_ROOM = 60;
-const TERM_BORDER = 80;
-/** The width of the picture on a phone is smaller, in px. */
-const PHONE = 400;
-/** The number of rings for which labels leave room at once. */
-const RINGS = 2;
-/** The distance from which a movement is a drag, in px. */
-const DRAG = 8;
+/** Labels leave room for rings in steps of this many, so that they rarely move. */
+const RINGS_PER_STEP = 2;
+/** A node with a smaller radius has its name in small letters, in px. */
+const TINY_RADIUS = 14;
+/** The gap between a node's rings and its labels, in px. */
+const LABEL_GAP = 5;
 
-export function NodeButton({ node }: { node: NodeView }) {
-  const { id, state, term, role, timers } = node;
-  const { places, nodeRadius, ringRoom, width } = layout.value;
-  const place = places.get(id)!;
-  const labels = labelsOf(node);
-  const isLeader = role === "leader" && state !== "down";
-  const callbacks = useRings(node);
-  const rings = Math.max(
-    isLeader || timers !== undefined ? TIMER : 0,
-    (isLeader ? CROWN : 0) +
-      (timers !== undefined
-        ? TIMER * timers.length
-        : Math.min(ringRoom, PITCH * callbacks)),
-  );
-  const diameter = `${2 * nodeRadius}px`;
-  const drag = useDrag(id);
-  const look = {
-    class: `thing node${nodeRadius < 14 ? " tiny" : ""}${
-      isLeader ? " leader" : ""
-    }`,
-    "aria-label": [...new Set([id, state, ...labels.map(({ text }) => text)])]
-      .join(", "),
+export function NodeButton(
+  { node, place }: { node: NodeView; place: Point },
+): VNode {
+  const { id, state } = node;
+  const { nodeRadius, ringRoom, width } = layout.value;
+  const labels = labelsOf(node, {
+    layout: layout.value,
+    place,
+    group: groupOf(id),
+    isWrong: warnings.value.some((warning) => warning.id === id),
+  });
+  const ringsWidth = useRingsWidth(node);
+  const handlers = useDrag(id, place);
+  const spoken = new Set([id, state, ...labels.map(({ text }) => text)]);
+  const attributes = {
+    class: classNames({
+      "thing node": true,
+      tiny: nodeRadius < TINY_RADIUS,
+      leader: isLeader(node),
+    }),
+    "aria-label": [...spoken].join(", "),
     style: {
       left: `${place.x}px`,
       top: `${place.y}px`,
-      width: diameter,
-      height: diameter,
-      "--reach": `${Math.max(0, Math.min(ringRoom, FINGER - nodeRadius))}px`,
+      width: `${2 * nodeRadius}px`,
+      height: `${2 * nodeRadius}px`,
+      // A finger also hits a small node on its rings.
+      "--reach": `${clamp(FINGER - nodeRadius, 0, ringRoom)}px`,
     },
   };
   return (
     <>
-      {recorded.value ? <span role="img" {...look}>{id}</span> : (
+      {recorded.value ? <span role="img" {...attributes}>{id}</span> : (
         <button
           type="button"
-          aria-pressed={selected.value?.kind === "node" &&
-            selected.value.id === id}
+          aria-pressed={selectedNode() === id}
           aria-haspopup="menu"
-          {...look}
-          {...drag}
+          {...attributes}
+          {...handlers}
         >
           {id}
         </button>
@@ -78,22 +72,12 @@ export function NodeButton({ node }: { node: NodeView }) {
           aria-hidden="true"
           style={{
             left: `${place.x}px`,
-            top: `${place.y + nodeRadius + rings + 5}px`,
+            top: `${place.y + nodeRadius + ringsWidth + LABEL_GAP}px`,
             maxWidth: `${2 * Math.min(place.x, width - place.x)}px`,
           }}
         >
-          {labels.map(({ text, kind }) => (
-            <span
-              key={text}
-              class={kind}
-              style={kind === "term"
-                ? {
-                  color: termColours(term ?? 1, theme.value === "dark").strong,
-                }
-                : undefined}
-            >
-              {text}
-            </span>
+          {labels.map((label) => (
+            <LabelLine key={label.text} label={label} term={node.term ?? 1} />
           ))}
         </span>
       )}
@@ -101,104 +85,35 @@ export function NodeButton({ node }: { node: NodeView }) {
   );
 }
 
-/** Returns the number of rings above the labels. It rarely changes, so that they rarely move. */
-function useRings({ id, counts: { replied, reaped } }: NodeView): number {
-  const rows = useComputed(() => {
-    const node = frame.value?.nodes.find((one) => one.id === id);
-    return Math.ceil((node?.pending ?? 0) / RINGS);
+function LabelLine(
+  { label: { text, kind }, term }: { label: Label; term: number },
+): VNode {
+  const color = termColours(term, palette.value).strong;
+  return (
+    <span class={kind} style={kind === "term" ? { color } : undefined}>
+      {text}
+    </span>
+  );
+}
+
+function isLeader({ role, state }: NodeView): boolean {
+  return role === "leader" && state !== "down";
+}
+
+/** Returns the width of the rings between a node and its labels, in px. */
+function useRingsWidth(node: NodeView): number {
+  const { id, timers, counts: { replied, reaped } } = node;
+  // It follows each frame, but renders the node only when the number changes.
+  const steps = useComputed(() => {
+    const latest = frame.value?.nodes.find((other) => other.id === id);
+    return Math.ceil((latest?.pending ?? 0) / RINGS_PER_STEP);
   });
-  return RINGS * Math.max(rows.value, Math.min(1, replied + reaped));
-}
-
-interface Label {
-  text: string;
-  kind: "plain" | "term" | "bad" | "group";
-}
-
-/** Returns the texts below a node. */
-function labelsOf(node: NodeView): Label[] {
-  const { id, state, rate, wallAheadMs, role, term, shown, unread = 0 } = node;
-  const isWrong = warnings.value.some((one) => one.id === id);
-  const labels: Label[] = [];
-  const add = (text: string, kind: Label["kind"] = "plain") =>
-    labels.push({ text, kind });
-  if (state === "down") add("down", "bad");
-  else if (state !== "up") {
-    add(unread > 0 ? `${state}: ${unread} unread` : state);
-  }
-  const { nodeRadius, ringRoom, places, width } = layout.value;
-  const { x } = places.get(id)!;
-  const isNarrow = nodeRadius + ringRoom < TERM_ROOM;
-  // Their colours and rings show what they are. Phones have no room for terms, either.
-  const isPlain = isNarrow &&
-    (role === "follower" || role === "pre-candidate");
-  const isSilent = isPlain && width < PHONE;
-  if (state !== "down" && !isSilent) {
-    const isOneLine = !isNarrow && Math.min(x, width - x) > TERM_BORDER;
-    const parts = [
-      ...role === undefined || isPlain ? [] : [role],
-      ...term === undefined || isNarrow && width < PHONE
-        ? []
-        : [`term ${term}`],
-    ];
-    const lines = isOneLine && parts.length > 0 ? [parts.join(" · ")] : parts;
-    for (const line of lines) add(line, "term");
-  }
-  if (layout.value.places.size > 2 * MOST_LABELLED + 1) return labels;
-  if (shown !== undefined) add(shown, isWrong ? "bad" : "plain");
-  if (rate !== 1) add(`clock × ${rate}`);
-  if (wallAheadMs !== 0) {
-    const seconds = Math.abs(wallAheadMs / 1000);
-    add(`wall clock ${wallAheadMs > 0 ? "+" : "−"}${seconds} s`);
-  }
-  const group = groupOf(id);
-  if (group === undefined) return labels;
-  const last = labels.at(-1);
-  const joined = `${last?.text} · group ${group}`;
-  const isShort = joined.length <= MOST_JOINED && !isNarrow;
-  if (labels.length >= MOST_LINES && last!.kind === "plain" && isShort) {
-    last!.text = joined;
-  } else add(`group ${group}`, "group");
-  return labels;
-}
-
-/** Returns event handlers that open the menu, or drag the node into another group. */
-function useDrag(id: string) {
-  const wasDragged = useRef(false);
-  return {
-    onClick() {
-      if (wasDragged.current) return;
-      const isOpen = menuOpen.value && selected.value?.kind === "node" &&
-        selected.value.id === id;
-      select(isOpen ? undefined : { kind: "node", id }, true);
-    },
-    onPointerDown(event: PointerEvent) {
-      wasDragged.current = false;
-      if (event.button !== 0) return;
-      const button = event.currentTarget as HTMLElement;
-      const from = { x: event.clientX, y: event.clientY };
-      const start = layout.value.places.get(id)!;
-      button.setPointerCapture(event.pointerId);
-      const move = ({ clientX, clientY }: PointerEvent) => {
-        const [dx, dy] = [clientX - from.x, clientY - from.y];
-        if (!wasDragged.current && Math.hypot(dx, dy) < DRAG) return;
-        wasDragged.current = true;
-        menuOpen.value = false;
-        dragged.value = { id, at: { x: start.x + dx, y: start.y + dy } };
-      };
-      const end = ({ type }: PointerEvent) => {
-        button.removeEventListener("pointermove", move);
-        button.removeEventListener("pointerup", end);
-        button.removeEventListener("pointercancel", end);
-        const dropped = dragged.value;
-        const area = dropped && areaAt(dropped.at);
-        dragged.value = undefined;
-        if (type !== "pointerup" || area === undefined) return;
-        regroup(id, area);
-      };
-      button.addEventListener("pointermove", move);
-      button.addEventListener("pointerup", end);
-      button.addEventListener("pointercancel", end);
-    },
-  };
+  // After its first RPC, a node keeps the room for one step.
+  const minSteps = replied + reaped > 0 ? 1 : 0;
+  const rings = RINGS_PER_STEP * Math.max(steps.value, minSteps);
+  const width = timers === undefined
+    ? Math.min(layout.value.ringRoom, CALLBACK_PITCH * rings)
+    : TIMER_PITCH * timers.length;
+  if (isLeader(node)) return Math.max(TIMER_PITCH, CROWN + width);
+  return timers === undefined ? width : Math.max(TIMER_PITCH, width);
 }

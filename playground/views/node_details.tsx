@@ -1,17 +1,21 @@
 /** The details of the selected node, its clocks, and a form for requests. */
+import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import type { Frame, NodeView } from "../frame.ts";
-import { ms, recipe, select } from "../page/model.ts";
 import { intervene } from "../page/intervene.ts";
+import { ms, recipe, select } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
+import { elementOf, submitting } from "./elements.ts";
 import { Followers, ReplicaFacts } from "./replica_facts.tsx";
 import { SendForm } from "./send_form.tsx";
 
 /** The maximum number of pending requests to list. */
-const MOST = 6;
+const MAX_LISTED = 6;
 
-export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
-  const { id, state, pending, shown, counts, waiting } = node;
+export function NodeDetails(
+  { node, frame }: { node: NodeView; frame: Frame },
+): VNode {
+  const { id, shown, counts, waiting } = node;
   return (
     <section class="stack" aria-labelledby="node-title">
       <div class="row">
@@ -36,15 +40,7 @@ export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
         {!isReplicated(recipe.value) && (
           <>
             <dt>Requests to nodes</dt>
-            <dd>
-              {state === "down" ? "–" : (
-                <>
-                  {counts.replied} answered, {counts.reaped} timed out,{" "}
-                  {counts.cancelled > 0 && `${counts.cancelled} given up, `}
-                  {pending} waiting
-                </>
-              )}
-            </dd>
+            <dd>{describeRequests(node)}</dd>
           </>
         )}
         {counts.late + counts.duplicate > 0 && (
@@ -59,31 +55,39 @@ export function NodeDetails({ node, at }: { node: NodeView; at: Frame }) {
       {/* Last, because its length changes while time runs. */}
       <dl class="facts">
         <Followers node={node} />
-        {waiting.slice(0, MOST).flatMap(({ id, dest, untilMs }) => [
+        {waiting.slice(0, MAX_LISTED).flatMap(({ id, dest, untilMs }) => [
           <dt key={`to ${id}`}>Request to {dest}</dt>,
-          <dd key={id}>times out in {ms(Math.max(0, untilMs - at.nowMs))}</dd>,
+          <dd key={id}>
+            times out in {ms(Math.max(0, untilMs - frame.nowMs))}
+          </dd>,
         ])}
       </dl>
     </section>
   );
 }
 
-function Clocks({ node: { id, rate, wallAheadMs } }: { node: NodeView }) {
+function describeRequests({ state, counts, pending }: NodeView): string {
+  if (state === "down") return "–";
+  const parts = [`${counts.replied} answered`, `${counts.reaped} timed out`];
+  if (counts.cancelled > 0) parts.push(`${counts.cancelled} given up`);
+  return [...parts, `${pending} waiting`].join(", ");
+}
+
+function Clocks(
+  { node: { id, rate, wallAheadMs } }: { node: NodeView },
+): VNode {
   // Firefox removes a leading minus if the value is set while the user types.
   const rateField = useRef<HTMLInputElement>(null);
   const aheadField = useRef<HTMLInputElement>(null);
+  const setClocks = () =>
+    intervene({
+      kind: "clock",
+      node: id,
+      rate: elementOf(rateField).valueAsNumber,
+      wallOffsetMs: elementOf(aheadField).valueAsNumber * 1000,
+    });
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        intervene({
-          kind: "clock",
-          node: id,
-          rate: rateField.current!.valueAsNumber,
-          wallOffsetMs: aheadField.current!.valueAsNumber * 1000,
-        });
-      }}
-    >
+    <form onSubmit={submitting(setClocks)}>
       <fieldset class="row end">
         <legend>Clocks of {id}</legend>
         <label class="stacked">

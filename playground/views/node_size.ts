@@ -1,12 +1,14 @@
 /** The size of nodes: the largest that leaves space for rings, labels and clients. */
+import { clamp, FULL_TURN, pairs, type Point } from "./geometry.ts";
 
-/** The margins of the picture, in px. There are labels below nodes. */
+/** The margin above the picture, in px. */
 export const MARGIN = 10;
+/** The height of the labels below a node, in px. */
 export const LABEL = 30;
 /** The least width of a group, in px: that of its labels. */
 const LABEL_WIDTH = 60;
 /** The maximum size of a group that has space for a label between two nodes. */
-const MOST_ABOVE = 6;
+const MAX_STACKED = 6;
 /** The height up to which pictures have no space for such labels, in px. */
 const LOW = 240;
 /** The largest space for a node and its rings, as a radius in px. */
@@ -19,12 +21,18 @@ const RING = 12;
 const APART = 1.2;
 /** The space for a client or a service in the middle, as a radius in px. */
 const MIDDLE = 22;
-/** The least distance of a client's centre from the edge of its node, and half of its size, in px. */
+/** The minimum distance of a client's centre from the edge of its node, in px. */
 const CLIENT = 30;
+/** Half the size of a client's box, in px. */
 const CLIENT_SIZE = { x: 14, y: 11 };
+/** The range of a node's radius, in px. */
+const MIN_RADIUS = 9;
+const MAX_RADIUS = 36;
+/** The part of its room that a large node takes. The rest is for its rings. */
+const NODE_SHARE = 0.56;
 
 /** The picture that the nodes have to fit into. */
-interface Picture {
+export interface Setting {
   width: number;
   height: number;
   /** Whether nodes have clients beside them. */
@@ -41,30 +49,28 @@ export interface Form {
   width: number;
 }
 
-/**
- * Returns the largest space for each node, as a radius in px, and the forms of the
- * groups.
- */
-export function largest(
-  counts: readonly number[],
-  picture: Picture,
-): { room: number; forms: Form[] } {
-  const formsFor = (room: number) =>
-    counts.map((count) => formOf(count, room, picture));
+/** Returns the largest room for each node, as a radius in px, at which groups of these sizes fit side by side. */
+export function largestRoom(
+  groupSizes: readonly number[],
+  setting: Setting,
+): number {
   let [room, tooMuch] = [1, MAX_ROOM + 1];
   while (tooMuch - room > 0.5) {
-    const next = (room + tooMuch) / 2;
-    const needed = formsFor(next).reduce((sum, { width }) => sum + width, 0);
-    if (needed <= picture.width) room = next;
-    else tooMuch = next;
+    const middle = (room + tooMuch) / 2;
+    const needed = groupSizes.reduce(
+      (sum, count) => sum + formOf(count, middle, setting).width,
+      0,
+    );
+    if (needed <= setting.width) room = middle;
+    else tooMuch = middle;
   }
-  return { room, forms: formsFor(room) };
+  return room;
 }
 
-/** Returns the radius of a node in a space for it and its rings. */
+/** Returns the radius of a node, given the room for it and its rings. */
 export function radiusOf(room: number): number {
-  const radius = Math.max(room * 0.56, Math.min(FINGER, room - RING));
-  return Math.max(9, Math.min(36, radius));
+  const radius = Math.max(room * NODE_SHARE, Math.min(FINGER, room - RING));
+  return clamp(radius, MIN_RADIUS, MAX_RADIUS);
 }
 
 /** Returns the distance of a client's centre from that of its node, in px: beside the rings. */
@@ -73,9 +79,8 @@ export function clientDistance(room: number): number {
 }
 
 /** Returns the position of the first node's centre, in px from the top. */
-export function topOf(room: number, hasClients: boolean): number {
-  return MARGIN +
-    (hasClients ? clientDistance(room) + CLIENT_SIZE.y : room);
+export function topOf(room: number, { hasClients }: Setting): number {
+  return MARGIN + (hasClients ? clientDistance(room) + CLIENT_SIZE.y : room);
 }
 
 /** Returns the height of a group, relative to half of its ellipse. */
@@ -84,46 +89,35 @@ export function spanOf(count: number): number {
 }
 
 /** Returns the form of a group whose nodes have some room each. */
-function formOf(
-  count: number,
-  room: number,
-  { height, hasClients, hasMiddle }: Picture,
-): Form {
-  const side = hasClients && count > 1
-    ? clientDistance(room) + CLIENT_SIZE.x
-    : room;
-  if (count < 2) return { x: 0, y: 0, width: Math.max(2 * side, LABEL_WIDTH) };
-  const high = Math.max(
-    LABEL,
-    height - LABEL - room - topOf(room, hasClients),
+export function formOf(count: number, room: number, setting: Setting): Form {
+  const { height, hasClients, hasMiddle } = setting;
+  if (count < 2) return { x: 0, y: 0, width: Math.max(2 * room, LABEL_WIDTH) };
+  const freeHeight = height - LABEL - room - topOf(room, setting);
+  const y = Math.min(
+    Math.max(LABEL, freeHeight) / spanOf(count),
+    count * room + 2 * LABEL,
   );
   // This must not depend on the room, or a larger one might need less width.
-  const hasLabels = count <= MOST_ABOVE && height > LOW;
-  const label = hasLabels ? LABEL : 0;
-  const y = Math.min(high / spanOf(count), count * room + 2 * LABEL);
-  const turns = Array.from(
-    { length: count },
-    (_, i) => 2 * Math.PI * i / count,
-  );
-  let x = 0;
-  /** Widens the ellipse until two of its points, relative to it, are apart. */
-  const part = (dx: number, dy: number, distance: number) => {
-    const above = Math.max(0, Math.abs(dy) * y - label);
-    if (above >= distance) return;
-    x = Math.max(x, Math.sqrt(distance ** 2 - above ** 2) / Math.abs(dx));
+  const labelHeight = count <= MAX_STACKED && height > LOW ? LABEL : 0;
+  /** Returns the horizontal half axis at which two points of the unit circle are far enough apart. */
+  const halfAxisFor = (a: Point, b: Point, wanted: number): number => {
+    const vertical = Math.max(0, Math.abs(a.y - b.y) * y - labelHeight);
+    if (vertical >= wanted) return 0;
+    return Math.sqrt(wanted ** 2 - vertical ** 2) / Math.abs(a.x - b.x);
   };
-  turns.forEach((one, i) => {
-    if (hasMiddle) {
-      part(Math.sin(one), Math.cos(one), room + Math.min(MIDDLE, y / 2));
-    }
-    for (const other of turns.slice(i + 1)) {
-      part(
-        Math.sin(one) - Math.sin(other),
-        Math.cos(one) - Math.cos(other),
-        2 * room * APART,
-      );
-    }
+  const centre = { x: 0, y: 0 };
+  const points = Array.from({ length: count }, (_, index) => {
+    const angle = FULL_TURN * index / count;
+    return { x: Math.sin(angle), y: Math.cos(angle) };
   });
-  const widest = Math.max(...turns.map(Math.sin));
-  return { x, y, width: 2 * (x * widest + side) };
+  const halfAxes = pairs(points)
+    .map(([a, b]) => halfAxisFor(a, b, 2 * room * APART));
+  if (hasMiddle) {
+    const wanted = room + Math.min(MIDDLE, y / 2);
+    halfAxes.push(...points.map((point) => halfAxisFor(point, centre, wanted)));
+  }
+  const x = halfAxes.reduce((a, b) => Math.max(a, b));
+  const rightmost = Math.max(...points.map((point) => point.x));
+  const side = hasClients ? clientDistance(room) + CLIENT_SIZE.x : room;
+  return { x, y, width: 2 * (x * rightmost + side) };
 }

@@ -1,42 +1,40 @@
 /** The result so far, the nodes, and the selected node. */
-import type { Frame, NodeView } from "../frame.ts";
-import { panels, recipe, select, selected } from "../page/model.ts";
+import type { VNode } from "preact";
+import type { Frame } from "../frame.ts";
+import { panels, recipe } from "../page/model.ts";
 import { isOpening } from "../page/opening.ts";
-import { regroup } from "../page/regroup.ts";
 import { isReplicated } from "../runs.ts";
 import { Changes } from "./changes.tsx";
 import { Chart } from "./chart.tsx";
-import { GROUP_NAMES, groupOf, groups } from "./groups.ts";
 import { NodeDetails } from "./node_details.tsx";
+import { NodeTable } from "./node_table.tsx";
 import { RaftRules } from "./raft_rules.tsx";
 import { Result } from "./result.tsx";
+import { selectedNode } from "./selection.ts";
 
 /** With fewer waiting requests, the chart says no more than the table. */
-const LEAST_CHARTED = 3;
+const MIN_CHARTED = 3;
 
-export function Overview({ at }: { at: Frame }) {
-  const chosen = selected.value;
-  const node = chosen?.kind === "node"
-    ? at.nodes.find(({ id }) => id === chosen.id)
-    : undefined;
+export function Overview({ frame }: { frame: Frame }): VNode {
+  const node = frame.nodes.find(({ id }) => id === selectedNode());
   const chart = isReplicated(recipe.value) ? undefined : panels.value?.chart;
   return (
     <div class="stack">
-      <Result at={at} />
-      <Nodes at={at} />
-      {node && <NodeDetails node={node} at={at} key={node.id} />}
+      <Result frame={frame} />
+      <NodeTable nodes={frame.nodes} />
+      {node && <NodeDetails node={node} frame={frame} key={node.id} />}
       <Changes />
       <RaftRules />
       {!node && isOpening.value && <About />}
-      {!node && chart && chart.most >= LEAST_CHARTED && (
-        <Chart chart={chart} at={at} />
+      {!node && chart && chart.most >= MIN_CHARTED && (
+        <Chart chart={chart} nowMs={frame.nowMs} />
       )}
     </div>
   );
 }
 
 /** Tells a first visitor what the page is. */
-function About() {
+function About(): VNode {
   return (
     <section class="about" aria-labelledby="about-title">
       <h2 id="about-title">What is this?</h2>
@@ -57,116 +55,5 @@ function About() {
         exercises.
       </p>
     </section>
-  );
-}
-
-/** Describes the state of a node in a few words. */
-function stateOf({ state, role, term }: NodeView): string {
-  if (state !== "up" || role === undefined) return state;
-  return term === undefined ? role : `${role} · term ${term}`;
-}
-
-function Nodes({ at: { nodes } }: { at: Frame }) {
-  const hasRequests = !isReplicated(recipe.value);
-  const hasCancelled = nodes.some(({ counts }) => counts.cancelled > 0);
-  const count = Math.max(4, groups.value.length);
-  const names = GROUP_NAMES.slice(0, Math.min(count, nodes.length));
-  return (
-    <div class="table nodes" tabIndex={0}>
-      <table>
-        <caption class="hidden">
-          Nodes and their requests to other nodes
-        </caption>
-        <thead>
-          <tr>
-            <th scope="col">node</th>
-            <th scope="col">state</th>
-            {hasRequests && (
-              <>
-                <th
-                  scope="col"
-                  class="number"
-                  title="Requests without a reply yet"
-                >
-                  waiting
-                </th>
-                <th
-                  scope="col"
-                  class="number"
-                  title="Requests without a reply in time"
-                >
-                  timed out
-                </th>
-                {hasCancelled && (
-                  <th
-                    scope="col"
-                    class="number"
-                    title="Requests that the node itself gave up"
-                  >
-                    gave up
-                  </th>
-                )}
-              </>
-            )}
-            {nodes.length > 1 && (
-              <th
-                scope="col"
-                title="Nodes in different groups can’t reach each other"
-              >
-                group
-              </th>
-            )}
-          </tr>
-        </thead>
-        <tbody>
-          {nodes.map((node) => {
-            const { id, state, counts } = node;
-            const isSelected = selected.value?.kind === "node" &&
-              selected.value.id === id;
-            const count = (count: number) => state === "down" ? "–" : count;
-            return (
-              <tr key={id} class={isSelected ? "selected" : ""}>
-                <th scope="row">
-                  <button
-                    type="button"
-                    class="link"
-                    aria-label={`Details of ${id}`}
-                    onClick={() =>
-                      select(isSelected ? undefined : { kind: "node", id })}
-                  >
-                    {id}
-                  </button>
-                </th>
-                <td>{stateOf(node)}</td>
-                {hasRequests && (
-                  <>
-                    <td class="number">{count(counts.pending)}</td>
-                    <td class="number">{count(counts.reaped)}</td>
-                    {hasCancelled && (
-                      <td class="number">{count(counts.cancelled)}</td>
-                    )}
-                  </>
-                )}
-                {nodes.length > 1 && (
-                  <td>
-                    <select
-                      aria-label={`Group of ${id}`}
-                      value={groupOf(id) ?? "A"}
-                      onChange={({ currentTarget: { value } }) => {
-                        regroup(id, GROUP_NAMES.indexOf(value));
-                      }}
-                    >
-                      {[...names].map((name) => (
-                        <option key={name}>{name}</option>
-                      ))}
-                    </select>
-                  </td>
-                )}
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
   );
 }

@@ -1,5 +1,5 @@
 /** The panel beside the network. Its size doesn't depend on its contents. */
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 import {
   codeError,
   panels,
@@ -8,7 +8,6 @@ import {
   tab,
   words,
 } from "../page/model.ts";
-import { refreshPanels } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { Code } from "./code.tsx";
 import { Diagram } from "./diagram.tsx";
@@ -16,6 +15,7 @@ import { Log } from "./log.tsx";
 import { Messages } from "./messages.tsx";
 import { Overview } from "./overview.tsx";
 import { RaftLogs } from "./raft_logs.tsx";
+import { chooseTab } from "./selection.ts";
 import { Tabs } from "./tabs.tsx";
 
 const TABS: readonly (readonly [PanelTab, string])[] = [
@@ -27,35 +27,31 @@ const TABS: readonly (readonly [PanelTab, string])[] = [
   ["code", "Code"],
 ];
 
-export function Panel() {
-  const choose = (next: PanelTab) => {
-    tab.value = next;
-    refreshPanels();
-  };
+export function Panel(): VNode {
   // Next to Raft's logs, the nodes' output would be mistaken for them.
   const unused = isReplicated(recipe.value) ? "log" : "logs";
   const tabs = TABS.filter(([id]) => id !== unused || id === tab.value);
   return (
     <section class="panel" aria-label="Details">
-      <Tabs name="Details" tabs={tabs} chosen={tab.value} choose={choose}>
-        {pageOf(tab.value)}
+      <Tabs name="Details" tabs={tabs} chosen={tab.value} choose={chooseTab}>
+        {tabContents(tab.value)}
       </Tabs>
     </section>
   );
 }
 
-function pageOf(chosen: PanelTab): ComponentChildren {
+function tabContents(chosen: PanelTab): ComponentChildren {
   if (chosen === "code") return <Code />;
   if (words.value === undefined) return <p class="empty">…</p>;
   switch (chosen) {
     case "nodes":
-      return <Overview at={words.value} />;
+      return <Overview frame={words.value} />;
     case "messages":
       return <Messages />;
     case "diagram":
       return <Diagram />;
     case "log":
-      return <Log all={codeError.value?.printed ?? panels.value?.log} />;
+      return <Log lines={codeError.value?.printed ?? panels.value?.log} />;
     case "logs":
       return panels.value?.logs && <RaftLogs logs={panels.value.logs} />;
   }

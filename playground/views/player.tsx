@@ -1,4 +1,6 @@
 /** The time controls: play, steps, speed and the clock. */
+import type { VNode } from "preact";
+import { writeAddressSoon } from "../page/links.ts";
 import {
   busy,
   frame,
@@ -13,7 +15,6 @@ import {
   SPEEDS,
   words,
 } from "../page/model.ts";
-import { writeAddressSoon } from "../page/links.ts";
 import {
   back,
   backToDecision,
@@ -26,8 +27,7 @@ import { isReplicated } from "../runs.ts";
 import { BACK, PAUSE, PLAY, START, STEP } from "./icons.tsx";
 import { TimeLine } from "./time_line.tsx";
 
-/** Formats a speed. */
-function speedText(factor: number): string {
+function describeSpeed(factor: number): string {
   if (factor === Infinity) return "full speed";
   if (factor === 1) return "real time";
   return factor > 1
@@ -35,110 +35,124 @@ function speedText(factor: number): string {
     : `${Math.round(1 / factor)} × slower`;
 }
 
-export function Player() {
-  const at = words.value;
-  const atStart = at === undefined || at.step === 0 || isOff.value;
+export function Player(): VNode {
   return (
     <section class="player" aria-label="Time">
-      <div class="buttons">
-        <button
-          type="button"
-          class="button"
-          aria-label="To the start"
-          title="To the start"
-          disabled={atStart}
-          onClick={() => seek({ step: 0 })}
-        >
-          {START}
-        </button>
-        <button
-          type="button"
-          class="button"
-          aria-label="One step back"
-          title="One step back (←)"
-          disabled={atStart}
-          onClick={back}
-        >
-          {BACK}
-        </button>
-        <button
-          type="button"
-          class="button primary play"
-          disabled={at === undefined || isOff.value}
-          title="Space"
-          onClick={togglePlay}
-        >
-          {playing.value ? PAUSE : PLAY}
-          {playing.value ? "Pause" : "Play"}
-        </button>
-        <button
-          type="button"
-          class="button"
-          aria-label="One step"
-          title="One step (→)"
-          disabled={at === undefined || at.ended || isOff.value}
-          onClick={step}
-        >
-          {STEP}
-        </button>
-        {isReplicated(recipe.value) && (
-          <>
-            <button
-              type="button"
-              class="button decision previous"
-              title="Goes back to the last timeout, vote or change of a log (Shift+←)"
-              disabled={atStart}
-              onClick={backToDecision}
-            >
-              Previous decision
-            </button>
-            <button
-              type="button"
-              class="button decision"
-              title="Skips to the next timeout, vote or change of a log (Shift+→)"
-              disabled={at === undefined || at.ended}
-              onClick={stepToDecision}
-            >
-              Next decision
-            </button>
-          </>
-        )}
-      </div>
-      <select
-        aria-label="Speed"
-        value={String(speed.value)}
-        onChange={(event) => {
-          speed.value = Number(event.currentTarget.value);
-          writeAddressSoon(interventions.value);
-        }}
-      >
-        {SPEEDS.map((factor) => (
-          <option key={factor} value={String(factor)}>
-            {speedText(factor)}
-          </option>
-        ))}
-      </select>
+      <Buttons />
+      <SpeedChoice />
       <TimeLine />
       <Clock />
     </section>
   );
 }
 
+function Buttons(): VNode {
+  const shown = words.value;
+  const hasRun = shown !== undefined && !isOff.value;
+  const atStart = !hasRun || shown.step === 0;
+  const atEnd = shown === undefined || shown.ended;
+  return (
+    <div class="buttons">
+      <button
+        type="button"
+        class="button"
+        aria-label="To the start"
+        title="To the start"
+        disabled={atStart}
+        onClick={() => seek({ step: 0 })}
+      >
+        {START}
+      </button>
+      <button
+        type="button"
+        class="button"
+        aria-label="One step back"
+        title="One step back (←)"
+        disabled={atStart}
+        onClick={back}
+      >
+        {BACK}
+      </button>
+      <button
+        type="button"
+        class="button primary play"
+        disabled={!hasRun}
+        title="Space"
+        onClick={togglePlay}
+      >
+        {playing.value ? PAUSE : PLAY}
+        {playing.value ? "Pause" : "Play"}
+      </button>
+      <button
+        type="button"
+        class="button"
+        aria-label="One step"
+        title="One step (→)"
+        disabled={!hasRun || atEnd}
+        onClick={step}
+      >
+        {STEP}
+      </button>
+      {isReplicated(recipe.value) && (
+        <>
+          <button
+            type="button"
+            class="button decision previous"
+            title="Goes back to the last timeout, vote or change of a log (Shift+←)"
+            disabled={atStart}
+            onClick={backToDecision}
+          >
+            Previous decision
+          </button>
+          <button
+            type="button"
+            class="button decision"
+            title="Skips to the next timeout, vote or change of a log (Shift+→)"
+            disabled={atEnd}
+            onClick={stepToDecision}
+          >
+            Next decision
+          </button>
+        </>
+      )}
+    </div>
+  );
+}
+
+function SpeedChoice(): VNode {
+  return (
+    <select
+      aria-label="Speed"
+      value={String(speed.value)}
+      onChange={(event) => {
+        speed.value = Number(event.currentTarget.value);
+        writeAddressSoon(interventions.value);
+      }}
+    >
+      {SPEEDS.map((factor) => (
+        <option key={factor} value={String(factor)}>
+          {describeSpeed(factor)}
+        </option>
+      ))}
+    </select>
+  );
+}
+
 /** The simulated time. It changes slowly enough to be readable. */
-function Clock() {
-  const at = words.value;
-  const isBusy = busy.value && frame.value !== undefined ||
+function Clock(): VNode {
+  const { nowMs = 0, step = 0 } = words.value ?? {};
+  const isBusy = (busy.value && frame.value !== undefined) ||
     soughtMs.value !== undefined;
   return (
     <div class="clock">
-      <strong>{ms(at?.nowMs ?? 0)}</strong>{" "}
+      <strong>{ms(nowMs)}</strong>{" "}
       <span
         class="soft"
         title={recorded.value
           ? undefined
           : "One step skips those in which nothing can be seen"}
       >
-        step {(at?.step ?? 0).toLocaleString("en")}
+        step {step.toLocaleString("en")}
         {isBusy ? " …" : ""}
       </span>
     </div>

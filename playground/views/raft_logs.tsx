@@ -1,20 +1,27 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
+import type { VNode } from "preact";
 import { MAX_SNAPSHOT_ENTRIES } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
-import { selected } from "../page/model.ts";
-import { theme } from "../page/theme.ts";
 import { termColours } from "./colours.ts";
+import { classNames } from "./elements.ts";
+import { palette } from "./palette.ts";
+import { selectedNode } from "./selection.ts";
 import { SendForm } from "./send_form.tsx";
 
 /** The number of entries that fit into a narrow panel. */
 const IN_VIEW = 9;
 
-export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
+export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
   const last = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
   if (last === 0) return <p class="empty">The logs are still empty.</p>;
   const first = Math.max(1, last - MAX_SNAPSHOT_ENTRIES + 1);
-  const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  const indexes = Array.from(
+    { length: last - first + 1 },
+    (_, offset) => first + offset,
+  );
+  const hasSnapshot = logs.some(({ snapshotIndex }) => snapshotIndex > 0);
+  const node = selectedNode();
   return (
     <div
       class="stack"
@@ -51,25 +58,21 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }) {
         <li>
           <Entry term={1} /> not known to be committed
         </li>
-        {logs.some(({ snapshotIndex }) =>
-          snapshotIndex > 0
-        ) && (
+        {hasSnapshot && (
           <li>
             <span class="compacted"></span> replaced by a snapshot
           </li>
         )}
       </ul>
       <Entries logs={logs} first={first} />
-      {selected.value?.kind === "node" && (
-        <SendForm node={selected.value.id} key={selected.value.id} />
-      )}
+      {node !== undefined && <SendForm node={node} key={node} />}
     </div>
   );
 }
 
 function Row(
   { log, indexes }: { log: NodeLog; indexes: readonly number[] },
-) {
+): VNode {
   const { node, role, term, commitIndex, lastIndex, snapshotIndex } = log;
   const entries = new Map(log.entries.map((entry) => [entry.index, entry]));
   return (
@@ -108,11 +111,11 @@ function Row(
 
 function Entry(
   { term, isCommitted = false }: { term: number; isCommitted?: boolean },
-) {
-  const { strong, pale } = termColours(term, theme.value === "dark");
+): VNode {
+  const { strong, pale } = termColours(term, palette.value);
   return (
     <span
-      class={`entry${isCommitted ? " committed" : ""}`}
+      class={classNames({ entry: true, committed: isCommitted })}
       style={{ "--rim": strong, "--tint": pale }}
     >
       {term}
@@ -121,37 +124,50 @@ function Entry(
   );
 }
 
-/** Lists the entries, newest first. If logs differ, an index has several entries, and these come before all others. */
-function Entries(
-  { logs, first }: { logs: readonly NodeLog[]; first: number },
-) {
-  const all = new Map<
-    string,
-    LogEntry & { isCommitted: boolean; nodes: string[] }
-  >();
+/** An entry that one or more logs have. */
+interface SharedEntry extends LogEntry {
+  /** Whether one of the nodes knows that it is committed. */
+  isCommitted: boolean;
+  nodes: string[];
+  /** Whether another log has another entry at its index. */
+  conflicts: boolean;
+}
+
+/** Returns the different entries from an index on: conflicts first, and then the newest. */
+function mergeEntries(logs: readonly NodeLog[], first: number): SharedEntry[] {
+  const merged = new Map<string, Omit<SharedEntry, "conflicts">>();
   for (const { node, entries, commitIndex } of logs) {
     for (const entry of entries.filter(({ index }) => index >= first)) {
       const key = `${entry.index} ${entry.term}`;
-      const isCommitted = entry.index <= commitIndex ||
-        (all.get(key)?.isCommitted ?? false);
-      all.set(key, {
+      const { isCommitted = false, nodes = [] } = merged.get(key) ?? {};
+      merged.set(key, {
         ...entry,
-        isCommitted,
-        nodes: [...all.get(key)?.nodes ?? [], node],
+        isCommitted: isCommitted || entry.index <= commitIndex,
+        nodes: [...nodes, node],
       });
     }
   }
-  const byIndex = Map.groupBy(all.values(), ({ index }) => index);
-  const differs = ({ index }: { index: number }) =>
-    byIndex.get(index)!.length > 1;
-  const inOrder = [...all.values()].sort((a, b) =>
-    Number(differs(b)) - Number(differs(a)) || b.index - a.index ||
-    b.term - a.term
-  );
+  const byIndex = Map.groupBy(merged.values(), ({ index }) => index);
+  return [...byIndex.values()]
+    .flatMap((rivals) =>
+      rivals.map((entry) => ({ ...entry, conflicts: rivals.length > 1 }))
+    )
+    .sort((a, b) =>
+      Number(b.conflicts) - Number(a.conflicts) || b.index - a.index ||
+      b.term - a.term
+    );
+}
+
+/** Lists the contents of the entries. */
+function Entries(
+  { logs, first }: { logs: readonly NodeLog[]; first: number },
+): VNode {
+  const entries = mergeEntries(logs, first);
+  const hasConflicts = entries.some(({ conflicts }) => conflicts);
   return (
     <div class="table entries" tabIndex={0}>
       <table>
-        <caption class={inOrder.some(differs) ? "soft" : "hidden"}>
+        <caption class={hasConflicts ? "soft" : "hidden"}>
           What the entries say, conflicts first
         </caption>
         <thead>
@@ -162,7 +178,9 @@ function Entries(
           </tr>
         </thead>
         <tbody>
-          {inOrder.map(({ index, term, text, isAgain, isCommitted, nodes }) => (
+          {entries.map((
+            { index, term, text, isAgain, isCommitted, nodes, conflicts },
+          ) => (
             <tr key={`${index} ${term}`}>
               <td class="number">{index}</td>
               <td>
@@ -170,9 +188,7 @@ function Entries(
               </td>
               <td class="body">
                 {text}
-                {differs({ index }) && (
-                  <small>in the log of {joinWithAnd(nodes)}</small>
-                )}
+                {conflicts && <small>in the log of {joinWithAnd(nodes)}</small>}
                 {isAgain && <small>sent again, and counts only once</small>}
               </td>
             </tr>

@@ -1,4 +1,5 @@
 /** Explains the types of Raft's messages. */
+import type { VNode } from "preact";
 import { recipe } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 
@@ -10,7 +11,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   raft_request: "A node passes a client’s request on to the leader.",
 };
 
-export function RaftMessages() {
+export function RaftMessages(): VNode | null {
   if (!isReplicated(recipe.value)) return null;
   return (
     <details>

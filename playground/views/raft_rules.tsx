@@ -1,18 +1,23 @@
 /** The choice between Gyre's elections and those of Raft's paper. */
-import { frame, interventions, playing, recipe } from "../page/model.ts";
+import type { VNode } from "preact";
 import { addEntry, withInterventions } from "../page/links.ts";
+import { frame, interventions, playing, recipe } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
+import { repeatableChanges } from "./run_code.ts";
 
-export function RaftRules() {
+export function RaftRules(): VNode | null {
   const { isCalm, hasPlainElections = false } = recipe.value;
   if (!isReplicated(recipe.value) || !isCalm) return null;
   return (
     <details
       class="rules"
       open={hasPlainElections || undefined}
-      onToggle={({ currentTarget }) =>
-        hasPlainElections || currentTarget.scrollIntoView({ block: "nearest" })}
+      onToggle={({ currentTarget }) => {
+        // With the paper's rules, it has opened without a click.
+        if (hasPlainElections) return;
+        currentTarget.scrollIntoView({ block: "nearest" });
+      }}
     >
       <summary>For those who know Raft: the rules of elections</summary>
       <p class="soft">
@@ -24,7 +29,8 @@ export function RaftRules() {
         <input
           type="checkbox"
           checked={hasPlainElections}
-          onChange={({ currentTarget }) => choose(currentTarget.checked)}
+          onChange={({ currentTarget }) =>
+            repeatWithRules(currentTarget.checked)}
         />{" "}
         Without them, as in Raft’s paper (repeats the run)
       </label>
@@ -32,9 +38,9 @@ export function RaftRules() {
   );
 }
 
-/** Repeats the run up to now with other rules. Single messages would be others, so changes to them are left out. */
-async function choose(isPlain: boolean): Promise<void> {
-  const kept = interventions.value.filter((one) => !("message" in one));
+/** Repeats the run up to now with other rules. */
+async function repeatWithRules(isPlain: boolean): Promise<void> {
+  const kept = repeatableChanges(interventions.value);
   const { hasPlainElections: _, ...run } = withInterventions(kept);
   const wasPlaying = playing.value;
   addEntry();

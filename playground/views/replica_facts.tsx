@@ -1,9 +1,10 @@
 /** The state of one of Gyre's Raft replicas, as rows of a list of facts. */
+import type { VNode } from "preact";
 import type { NodeView } from "../frame.ts";
 
 export function ReplicaFacts(
   { node: { id, term, replica } }: { node: NodeView },
-) {
+): VNode | null {
   if (replica === undefined) return null;
   const { votedFor = "nobody", lastIndex, commitIndex } = replica;
   return (
@@ -17,7 +18,7 @@ export function ReplicaFacts(
 }
 
 /** A leader's replication progress. */
-export function Followers({ node: { replica } }: { node: NodeView }) {
+export function Followers({ node: { replica } }: { node: NodeView }): VNode {
   return (
     <>
       {replica?.followers?.flatMap(({ node, nextIndex, matchIndex }) => [

@@ -40,7 +40,12 @@ const text = (name: string, value: string): Field => ({
   value,
 });
 
-const read: RequestForm = {
+const ECHO: RequestForm = {
+  f: "echo",
+  fields: [text("echo", "hello")],
+  operation: ({ echo }) => ({ f: "echo", value: echo }),
+};
+const READ: RequestForm = {
   f: "read",
   fields: [],
   operation: () => ({ f: "read" }),
@@ -52,7 +57,7 @@ const add = (field: Field): RequestForm => ({
 });
 
 /** The maximum number of values that a client writes per operation. */
-const MOST_VALUES = 4;
+const MAX_VALUES = 4;
 
 /**
  * Returns a value that was not written yet. Checkers need a different value for each
@@ -64,7 +69,8 @@ export function newValue(
   operations: number,
   interventions: readonly InterventionAction[],
 ): string {
-  const digits = String(MOST_VALUES * operations).length;
+  // It has more digits than any value that the clients write by themselves.
+  const digits = String(MAX_VALUES * operations).length;
   const first = 10 ** Math.max(3, digits) + 1;
   const asked = interventions.filter(({ kind }) => kind === "ask");
   const used = JSON.stringify(asked).match(/\d+/g) ?? [];
@@ -93,31 +99,23 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
         value: { target, payload: { type, echo: "by hand" } },
       }),
     },
-    {
-      f: "echo",
-      fields: [text("echo", "hello")],
-      operation: ({ echo }) => ({ f: "echo", value: echo }),
-    },
+    ECHO,
     {
       f: "pending",
       fields: [],
       operation: () => ({ f: "pending", key: "pending" }),
     },
   ],
-  echo: [{
-    f: "echo",
-    fields: [text("echo", "hello")],
-    operation: ({ echo }) => ({ f: "echo", value: echo }),
-  }],
+  echo: [ECHO],
   "unique-ids": [{
     f: "generate",
     fields: [],
     operation: () => ({ f: "generate" }),
   }],
-  broadcast: [add(unique("message")), read],
-  "g-set": [add(unique("element")), read],
-  "g-counter": [add(number("delta", 1)), read],
-  "pn-counter": [add(number("delta", 1)), read],
+  broadcast: [add(unique("message")), READ],
+  "g-set": [add(unique("element")), READ],
+  "g-counter": [add(number("delta", 1)), READ],
+  "pn-counter": [add(number("delta", 1)), READ],
   "lin-kv": [
     {
       f: "read",
@@ -178,17 +176,17 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
     {
       f: "poll",
       fields: [text("key", "mine"), number("from", 0)],
-      operation: ({ key, from }) => ({
+      operation: ({ key = "", from }) => ({
         f: "poll",
-        value: { [key!]: Number(from) },
+        value: { [key]: Number(from) },
       }),
     },
     {
       f: "commit",
       fields: [text("key", "mine"), number("offset", 0)],
-      operation: ({ key, offset }) => ({
+      operation: ({ key = "", offset }) => ({
         f: "commit",
-        value: { [key!]: Number(offset) },
+        value: { [key]: Number(offset) },
       }),
     },
     {

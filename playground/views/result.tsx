@@ -1,85 +1,115 @@
 /** The result of the exercise so far, and the checks behind it. */
+import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
 import { votersIn } from "../page/leadership.ts";
 import { mistake } from "../page/lesson.ts";
 import { codeError, ms, panels, recipe, violations } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
-import { Hash } from "./changes.tsx";
+import { TraceHash } from "./trace_hash.tsx";
 
-/** The maximum number of nodes in a warning. */
-const MOST_WARNINGS = 3;
+/** The maximum number of warnings in the sentence. */
+const MAX_WARNINGS = 3;
+
+/** The result in one sentence. */
+interface Summary {
+  kind: "holds" | "warning" | "broken";
+  text: string;
+}
+
+const SUMMARY_SIGNS: Record<Summary["kind"], string> = {
+  holds: "✓",
+  warning: "!",
+  broken: "✗",
+};
 
 /** The result of the exercise in one sentence. The library's own checks are folded away. */
-export function Result({ at }: { at: Frame }) {
-  const { ended, nowMs, nodes } = at;
+export function Result({ frame }: { frame: Frame }): VNode {
   const verdicts = panels.value?.verdicts ?? [];
-  const broken = verdicts.find(({ outcome }) => outcome === "broken");
-  const hasRequests = !isReplicated(recipe.value);
-  const warned = mistake.value
-    ? [mistake.value.text]
-    : nodes.filter(({ alert }) => alert).map(({ id, shown }) =>
-      `${id}: ${shown}`
-    );
-  const reaped = nodes.reduce((sum, { counts }) => sum + counts.reaped, 0);
-  const voters = votersIn(at);
-  const haveStarted = nodes.every(({ state }) => state !== "starting");
-  if (!hasRequests && haveStarted && voters <= nodes.length / 2) {
-    warned.unshift(
-      `Only ${voters} of ${plural(nodes.length, "node")} can vote`,
-    );
-  }
-  if (warned.length > MOST_WARNINGS) {
-    warned.splice(MOST_WARNINGS, Infinity, "…");
-  }
-  const warning = warned.join("; ");
-  const later = violations.value.find(({ atMs }) => atMs >= nowMs);
-  const [kind, sign, sentence] = codeError.value
-    ? ["broken", "✗", codeError.value.message]
-    : broken
-    ? ["broken", "✗", broken.said]
-    : later
-    ? ["warning", "!", `At ${ms(later.atMs)}: ${later.said}`]
-    : ended
-    ? ["holds", "✓", `All checks passed.${warning && ` ${warning}.`}`]
-    : warning
-    ? ["warning", "!", warning]
-    : ["holds", "✓", "No check has failed so far."];
-  const hasClients = at.clients.length > 0;
-  // Some checks have a result for each key.
-  const own = verdicts.filter(({ isOwn, name, outcome }, i) =>
-    isOwn && (outcome === "broken" || hasClients) &&
-    (outcome === "broken" || !(name in DEMANDS) ||
-      verdicts.findIndex((one) =>
-          one.name === name && one.outcome === outcome
-        ) === i)
+  const { kind, text } = summarize(frame, verdicts);
+  const hasClients = frame.clients.length > 0;
+  const timeouts = frame.nodes.reduce(
+    (sum, { counts }) => sum + counts.reaped,
+    0,
   );
-  const others = verdicts.filter(({ isOwn }) => !isOwn);
+  const explainsTimeouts = kind === "holds" && timeouts > 0 &&
+    !isReplicated(recipe.value);
+  const ofExercise = withoutRepeats(verdicts)
+    .filter(({ isOwn, outcome }) =>
+      isOwn && (hasClients || outcome === "broken")
+    );
+  const ofGyre = verdicts.filter(({ isOwn }) => !isOwn);
   return (
-    <section
-      class={`result ${kind}`}
-      aria-label="Result"
-    >
+    <section class={`result ${kind}`} aria-label="Result">
       <p>
-        <strong>{sign}</strong> {sentence}
+        <strong>{SUMMARY_SIGNS[kind]}</strong> {text}
       </p>
-      {kind === "holds" && hasRequests && reaped > 0 && (
+      {explainsTimeouts && (
         <div class="soft">
-          The nodes had {plural(reaped, "timeout")}. {hasClients &&
+          The nodes had {plural(timeouts, "timeout")}. {hasClients &&
             "That is normal with faults: the checks only judge the answers to clients."}
         </div>
       )}
       <details>
         <summary>Checks</summary>
-        {own.length > 0 && <Verdicts verdicts={own} />}
+        {ofExercise.length > 0 && <Verdicts verdicts={ofExercise} />}
         <details>
-          <summary>{plural(others.length, "check")} of Gyre itself</summary>
-          <Verdicts verdicts={others} />
-          <Hash />
+          <summary>{plural(ofGyre.length, "check")} of Gyre itself</summary>
+          <Verdicts verdicts={ofGyre} />
+          <TraceHash />
         </details>
       </details>
     </section>
   );
+}
+
+/** Returns the most serious thing to say about the run. */
+function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
+  if (codeError.value) return { kind: "broken", text: codeError.value.message };
+  const broken = verdicts.find(({ outcome }) => outcome === "broken");
+  if (broken) return { kind: "broken", text: broken.said };
+  const coming = violations.value.find(({ atMs }) => atMs >= frame.nowMs);
+  if (coming) {
+    return { kind: "warning", text: `At ${ms(coming.atMs)}: ${coming.said}` };
+  }
+  const warning = describeWarnings(frame);
+  if (frame.ended) {
+    const text = warning
+      ? `All checks passed. ${warning}.`
+      : "All checks passed.";
+    return { kind: "holds", text };
+  }
+  if (warning) return { kind: "warning", text: warning };
+  return { kind: "holds", text: "No check has failed so far." };
+}
+
+/** Names a lost majority, and a lesson's mistake or the nodes' own alerts. Empty if there are none. */
+function describeWarnings(frame: Frame): string {
+  const { nodes } = frame;
+  const warnings: string[] = [];
+  const voters = votersIn(frame);
+  const haveStarted = nodes.every(({ state }) => state !== "starting");
+  if (isReplicated(recipe.value) && haveStarted && voters <= nodes.length / 2) {
+    warnings.push(`Only ${voters} of ${plural(nodes.length, "node")} can vote`);
+  }
+  const alerts = nodes.filter(({ alert }) => alert).map(({ id, shown }) =>
+    `${id}: ${shown}`
+  );
+  warnings.push(...mistake.value ? [mistake.value.text] : alerts);
+  const named = warnings.slice(0, MAX_WARNINGS).join("; ");
+  return warnings.length > MAX_WARNINGS ? `${named}; …` : named;
+}
+
+/** Some checks have a verdict for each key. Where these would read the same, it keeps the first. */
+function withoutRepeats(verdicts: readonly Verdict[]): Verdict[] {
+  return verdicts.filter((verdict) => {
+    const { name, outcome } = verdict;
+    if (outcome === "broken" || !DEMANDS.has(name)) return true;
+    return verdict ===
+      verdicts.find((other) =>
+        other.name === name && other.outcome === outcome
+      );
+  });
 }
 
 const SIGNS: Record<Verdict["outcome"], string> = {
@@ -87,32 +117,33 @@ const SIGNS: Record<Verdict["outcome"], string> = {
   broken: "✗",
   unknown: "?",
 };
-const SAID: Record<Verdict["outcome"], string> = {
+const SPOKEN: Record<Verdict["outcome"], string> = {
   holds: "passes so far",
   broken: "failed",
   unknown: "not decided yet",
 };
 
 /** The demands of the exercises' checks, by name. */
-const DEMANDS: Readonly<Record<string, string>> = {
-  linearizable: "each read gets the latest value",
-  succeeded: "each kind of request works at least once",
-  set: "in the end, each node has all values",
-  counter: "in the end, each node has the right sum",
-  "unique-ids": "no id is handed out twice",
-  echo: "each reply repeats its request",
-};
+const DEMANDS = new Map([
+  ["linearizable", "each read gets the latest value"],
+  ["succeeded", "each kind of request works at least once"],
+  ["set", "in the end, each node has all values"],
+  ["counter", "in the end, each node has the right sum"],
+  ["unique-ids", "no id is handed out twice"],
+  ["echo", "each reply repeats its request"],
+]);
 
-function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }) {
+function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }): VNode {
   return (
     <ul class="verdicts">
-      {verdicts.map(({ name, outcome, text }, i) => (
-        <li key={`${name} ${i}`} class={outcome}>
-          <span class="sign" role="img" aria-label={SAID[outcome]}>
+      {verdicts.map(({ name, outcome, text }, index) => (
+        <li key={`${name} ${index}`} class={outcome}>
+          <span class="sign" role="img" aria-label={SPOKEN[outcome]}>
             {SIGNS[outcome]}
           </span>
           <span>
-            <b>{name}</b>: {outcome === "broken" ? text : DEMANDS[name] ?? text}
+            <b>{name}</b>:{" "}
+            {outcome === "broken" ? text : DEMANDS.get(name) ?? text}
             {outcome === "unknown" && (
               <span class="soft">: not decided at this time</span>
             )}

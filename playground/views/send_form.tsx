@@ -1,79 +1,76 @@
 /** A form that sends a client's request to a node. */
 import { signal, useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Frame } from "../frame.ts";
 import { newClient } from "../lessons/lesson.ts";
-import {
-  frame,
-  interventions,
-  panels,
-  playing,
-  recipe,
-  words,
-} from "../page/model.ts";
 import { intervene } from "../page/intervene.ts";
-import { togglePlay } from "../page/run.ts";
-import { Do } from "./do.tsx";
-import { homeOf } from "./layout.ts";
-import { type Field, newValue, requestsOf } from "./requests.ts";
+import { frame, interventions, panels, recipe, words } from "../page/model.ts";
+import { Play } from "./do.tsx";
+import { submitting } from "./elements.ts";
+import {
+  type Field,
+  newValue,
+  type RequestForm,
+  requestsOf,
+} from "./requests.ts";
 import { things } from "./stage.ts";
+import { homeOf, onlyClient, type Things } from "./things.ts";
+
+/** The name of the choice for a request that the user types as JSON. */
+const FREE_FORM = "JSON";
 
 /** The kind of request that the user chose last, for all nodes. */
-const latest = signal<string | undefined>(undefined);
+const lastChoice = signal<string | undefined>(undefined);
 
-export function SendForm({ node }: { node: string }) {
-  const at = words.value!;
+export function SendForm({ node }: { node: string }): VNode {
   const forms = requestsOf(recipe.value.workload);
-  const names = [...forms.map(({ f }) => f), "JSON"];
-  const chosen = names.find((name) => name === latest.value) ??
-    names.find((name) => name === "write") ?? names[0]; // a read would find nothing yet
-  const asked = panels.value?.asked.findLast((one) => one.node === node);
+  const choices = [...forms.map(({ f }) => f), FREE_FORM];
+  // A write comes before a read, which would find nothing yet.
+  const choice =
+    [lastChoice.value, "write"].find((name) =>
+      name && choices.includes(name)
+    ) ?? choices[0];
+  const form = forms.find(({ f }) => f === choice);
+  /** The chosen client. Empty for any that is free. */
   const client = useSignal("");
-  const values = useSignal<Readonly<Record<string, string>>>({});
+  /** The values that the user has entered, by field. */
+  const entered = useSignal<Readonly<Record<string, string>>>({});
   const json = useSignal('{ "type": "echo", "echo": "hello" }');
-  const wrong = useSignal("");
-  const form = forms.find(({ f }) => f === chosen);
+  const problem = useSignal("");
   const { operations = 100 } = recipe.value.options;
-  const unused = newValue(operations, interventions.value);
-  const shown = ({ name, value }: Field) =>
-    values.value[name] ?? value ?? unused;
-  const send = () => {
-    wrong.value = "";
-    const src = client.value || freeClient(node, frame.value!);
-    if (form !== undefined) {
-      const filled = Object.fromEntries(
-        form.fields.map((field) => [field.name, shown(field)]),
-      );
-      // The next operation gets a new value, even if the user typed one for this one.
-      const isKept = (name: string) =>
-        form.fields.every((field) =>
-          field.name !== name || field.value !== undefined
-        );
-      values.value = Object.fromEntries(
-        Object.entries(values.value).filter(([name]) => isKept(name)),
-      );
-      return intervene({
-        kind: "ask",
-        client: src,
-        node,
-        operation: form.operation(filled),
-      });
-    }
-    let body;
+  const unusedValue = newValue(operations, interventions.value);
+  const valueOf = ({ name, value }: Field) =>
+    entered.value[name] ?? value ?? unusedValue;
+
+  const sendOperation = (src: string, { fields, operation }: RequestForm) => {
+    const values = Object.fromEntries(
+      fields.map((field) => [field.name, valueOf(field)]),
+    );
+    entered.value = withoutUniqueValues(entered.value, fields);
+    intervene({ kind: "ask", client: src, node, operation: operation(values) });
+  };
+  const sendJson = (src: string) => {
     try {
-      body = JSON.parse(json.value);
+      intervene({
+        kind: "send",
+        src,
+        dest: node,
+        body: JSON.parse(json.value),
+      });
     } catch (error) {
-      wrong.value = `This is no JSON: ${(error as Error).message}`;
-      return;
+      problem.value = `This is no JSON: ${errorMessage(error)}`;
     }
-    return intervene({ kind: "send", src, dest: node, body });
+  };
+  const send = () => {
+    if (frame.value === undefined) return;
+    problem.value = "";
+    const src = client.value || freeClient(node, frame.value, things.value);
+    if (form === undefined) sendJson(src);
+    else sendOperation(src, form);
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        send();
-      }}
-    >
+    <form onSubmit={submitting(send)}>
       <fieldset class="stack">
         <legend>Send {node} a request</legend>
         <div class="row end">
@@ -84,55 +81,30 @@ export function SendForm({ node }: { node: string }) {
               onChange={(event) => client.value = event.currentTarget.value}
             >
               <option value="">a free client</option>
-              {at.clients.map((id) => <option key={id}>{id}</option>)}
+              {words.value?.clients.map((id) => <option key={id}>{id}</option>)}
             </select>
           </label>
           <label class="stacked">
             Request
             <select
-              value={chosen}
-              onChange={(event) => latest.value = event.currentTarget.value}
+              value={choice}
+              onChange={(event) => lastChoice.value = event.currentTarget.value}
             >
-              {names.map((name) => <option key={name}>{name}</option>)}
+              {choices.map((name) => <option key={name}>{name}</option>)}
             </select>
           </label>
           {form?.fields.map((field) => (
             <label key={field.name} class="stacked">
               {field.name}
-              {field.kind === "node"
-                ? (
-                  <select
-                    value={shown(field)}
-                    onChange={(event) =>
-                      values.value = {
-                        ...values.value,
-                        [field.name]: event.currentTarget.value,
-                      }}
-                  >
-                    {[...at.nodes.map(({ id }) => id), "nobody"].map((id) => (
-                      <option key={id}>{id}</option>
-                    ))}
-                  </select>
-                )
-                : (
-                  <input
-                    type="text"
-                    inputMode={field.kind === "number" ? "decimal" : "text"}
-                    size={8}
-                    required
-                    value={shown(field)}
-                    onInput={(event) =>
-                      values.value = {
-                        ...values.value,
-                        [field.name]: event.currentTarget.value,
-                      }}
-                  />
-                )}
+              <FieldInput
+                kind={field.kind}
+                value={valueOf(field)}
+                change={(value) =>
+                  entered.value = { ...entered.value, [field.name]: value }}
+              />
             </label>
           ))}
-          <button type="submit" class="button small">
-            Send
-          </button>
+          <button type="submit" class="button small">Send</button>
         </div>
         {form === undefined && (
           <label class="stacked">
@@ -144,31 +116,76 @@ export function SendForm({ node }: { node: string }) {
             />
           </label>
         )}
-        {wrong.value && <p class="error" role="alert">{wrong}</p>}
-        {asked && (
-          <p role="status">
-            {asked.client} asked {node}: {asked.f}, {asked.text}{" "}
-            {asked.outcome === "waits" && !playing.value && (
-              <Do act={togglePlay}>Play</Do>
-            )}
-          </p>
-        )}
+        {problem.value && <p class="error" role="alert">{problem}</p>}
+        <LastRequest node={node} />
       </fieldset>
     </form>
   );
 }
 
-/** Returns a client that waits for no reply, so that it sends a request at once: one beside the node, or a new one. */
-function freeClient(
-  node: string,
-  { nodes, clients, waitingClients }: Frame,
-): string {
-  const { homes = {} } = things.value;
-  const ids = nodes.map(({ id }) => id);
-  const isOnly = clients.filter((id) => !(id in homes)).length === 1;
-  const free = clients.find((id) =>
-    waitingClients.every((one) => one.id !== id) &&
-    (homeOf(id, ids, homes) === node || isOnly && !(id in homes))
+/** Forgets the values of fields that need a new one for each operation, even if the user typed them. */
+function withoutUniqueValues(
+  entered: Readonly<Record<string, string>>,
+  fields: readonly Field[],
+): Record<string, string> {
+  const kept = { ...entered };
+  for (const { name, value } of fields) {
+    if (value === undefined) delete kept[name];
+  }
+  return kept;
+}
+
+function FieldInput({ kind, value, change }: {
+  kind: Field["kind"];
+  value: string;
+  change: (value: string) => void;
+}): VNode {
+  if (kind === "node") {
+    const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
+    return (
+      <select
+        value={value}
+        onChange={(event) => change(event.currentTarget.value)}
+      >
+        {[...nodes, "nobody"].map((id) => <option key={id}>{id}</option>)}
+      </select>
+    );
+  }
+  return (
+    <input
+      type="text"
+      inputMode={kind === "number" ? "decimal" : "text"}
+      size={8}
+      required
+      value={value}
+      onInput={(event) => change(event.currentTarget.value)}
+    />
   );
+}
+
+/** Says what has become of the user's last request to a node. */
+function LastRequest({ node }: { node: string }): VNode | null {
+  const asked = panels.value?.asked.findLast((request) =>
+    request.node === node
+  );
+  if (asked === undefined) return null;
+  return (
+    <p role="status">
+      {asked.client} asked {node}: {asked.f}, {asked.text}{" "}
+      {asked.outcome === "waits" && <Play />}
+    </p>
+  );
+}
+
+/** Returns a client that waits for no reply, so that it sends a request at once: one beside the node, or a new one. */
+export function freeClient(
+  node: string,
+  { clients, waitingClients }: Frame,
+  { nodes, homes = {} }: Things,
+): string {
+  const only = onlyClient({ clients, homes });
+  const free = clients
+    .filter((id) => id === only || homeOf(id, nodes, homes) === node)
+    .find((id) => waitingClients.every((waiting) => waiting.id !== id));
   return free ?? newClient({ clients });
 }

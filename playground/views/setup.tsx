@@ -1,7 +1,7 @@
 /** The drawer with the settings of a new run. */
 import { useSignal } from "@preact/signals";
-import type { Latency, LinkedOptions } from "../../lib/testing/sim/mod.ts";
-import { FAULT_KINDS, type FaultKind } from "../../lib/testing/trace/fault.ts";
+import type { VNode } from "preact";
+import type { LinkedOptions, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import {
   allFiles,
   file,
@@ -14,7 +14,6 @@ import {
 import { showLesson } from "../page/lesson.ts";
 import { addEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
-import { kindsOf } from "./faults.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import {
   baseOf,
@@ -25,83 +24,37 @@ import {
   titleOf,
   WORKLOADS,
 } from "../runs.ts";
+import { submitting } from "./elements.ts";
 import { useFocusInside } from "./focus.ts";
+import { FaultFields, LoadFields, TimingFields } from "./setup_fields.tsx";
 
-const DISTRIBUTIONS: readonly Latency["distribution"][] = [
-  "constant",
-  "uniform",
-  "exponential",
-];
+/** Random seeds are below this number, so that they are easy to pass on. */
+const SEED_LIMIT = 1e6;
 
-/** The simulator's default latency. */
-const USUAL: Latency = { distribution: "exponential", meanMs: 5 };
-const USUAL_TO_CLIENTS: Latency = { distribution: "constant", meanMs: 0 };
-
-/** The effects of the random faults. */
-const EFFECTS: Readonly<Record<FaultKind, string>> = {
-  loss: "messages get lost",
-  duplication: "messages arrive twice",
-  reordering: "messages overtake each other",
-  corruption: "nodes receive broken messages",
-  stray: "a reply arrives again, from the wrong node",
-  refusal: "nodes fail to send requests",
-  slow: "messages from one node to another take longer",
-  partition: "some nodes can’t reach others",
-  crash: "nodes lose their memory, and restart",
-  wipe: "nodes lose their disks, and restart",
-  pause: "nodes stop for a while",
-  drift: "a node’s clock is too fast or too slow",
-  "wall-clock": "a node’s date and time jump",
-  busy: "a node computes slowly",
-  throw: "callbacks of RPCs throw errors",
-};
-
-export function SetupDrawer() {
+export function SetupDrawer(): VNode {
   const workload = useSignal(settings.value.workload);
+  const options = useSignal<LinkedOptions>(settings.value.options);
+  const runsOwnFile = settings.value.source !== undefined &&
+    ownLesson.value === undefined;
   /** The id of the chosen file; `undefined` for Gyre's own node. */
-  const chosen = useSignal(
-    settings.value.source === undefined || ownLesson.value !== undefined
-      ? undefined
-      : file.value.id,
-  );
-  const draft = useSignal<LinkedOptions>(settings.value.options);
-  const set = (change: Partial<LinkedOptions>) =>
-    draft.value = { ...draft.value, ...change };
-  const options = draft.value;
-  const latency = options.network?.latency ?? USUAL;
-  const toClients = options.network?.clientLatency ?? USUAL_TO_CLIENTS;
-  const faults = kindsOf(options);
-  const setLatency = (change: Partial<Latency>) =>
-    set({
-      network: { ...options.network, latency: { ...latency, ...change } },
-    });
-  const isSame = baseOf(file.value.workload) === baseOf(workload.value);
-  const usual = fileFor(workload.value);
-  const first = isSame || isOwn.value ? [file.value] : [];
-  if (!isSame && usual.id !== file.value.id) first.push(usual);
-  const others = allFiles.value.filter(({ id }) =>
-    isStored(id) && first.every((one) => one.id !== id)
-  );
-  const mine = [...first, ...others];
-  const node = chosen.value === undefined
+  const fileId = useSignal(runsOwnFile ? file.value.id : undefined);
+  const files = offeredFiles(workload.value);
+  const chosenFile = fileId.value === undefined
     ? undefined
-    : mine.find(({ id }) => id === chosen.value) ?? mine[0];
-  const run = async () => {
-    addEntry();
-    drawer.value = undefined;
-    showLesson(undefined);
-    const next = { workload: workload.value, options: draft.value };
-    if (node === undefined) openFile(isSame ? file.value : usual);
-    else openFor(node, next.workload);
-    // The user has yet to write it.
-    if (node !== undefined && !isStored(node.id)) tab.value = "code";
-    const whole = {
-      ...next,
-      ...node === undefined ? TEXTBOOK : { source: node.code },
-    };
-    const isPlain = isReplicated(whole) && settings.value.hasPlainElections;
-    await begin(isPlain ? { ...whole, hasPlainElections: true } : whole);
-    togglePlay();
+    : files.find(({ id }) => id === fileId.value) ?? files[0];
+
+  const change = (changes: Partial<LinkedOptions>) =>
+    options.value = { ...options.value, ...changes };
+  const chooseWorkload = (name: string) => {
+    workload.value = name;
+    // The first run has only one client.
+    if (options.value === OPENING.options) options.value = runOf(name).options;
+  };
+  const start = () =>
+    startRun({ workload: workload.value, options: options.value }, chosenFile);
+  const startWithAnotherSeed = () => {
+    change({ seed: Math.floor(Math.random() * SEED_LIMIT) });
+    start();
   };
   return (
     <section
@@ -110,156 +63,37 @@ export function SetupDrawer() {
       ref={useFocusInside<HTMLElement>()}
     >
       <h2 id="setup-title">New run</h2>
-      <form
-        class="setup"
-        onSubmit={(event) => {
-          event.preventDefault();
-          run();
-        }}
-      >
+      <form class="setup" onSubmit={submitting(start)}>
         <label class="stacked double">
           Workload
           <select
             value={workload}
-            onChange={({ currentTarget: { value } }) => {
-              workload.value = value;
-              // The first run has only one client.
-              if (draft.value === OPENING.options) {
-                draft.value = runOf(value).options;
-              }
-            }}
+            onChange={(event) => chooseWorkload(event.currentTarget.value)}
           >
             {WORKLOADS.map((name) => (
-              <option key={name} value={name}>
-                {titleOf(name)}
-              </option>
+              <option key={name} value={name}>{titleOf(name)}</option>
             ))}
           </select>
         </label>
         <label class="stacked double">
           Node
           <select
-            value={node?.id ?? ""}
+            value={chosenFile?.id ?? ""}
             onChange={(event) =>
-              chosen.value = event.currentTarget.value || undefined}
+              fileId.value = event.currentTarget.value || undefined}
           >
             <option value="">Gyre’s own code</option>
-            {mine.map(({ id, name }) => (
+            {files.map(({ id, name }) => (
               <option key={id} value={id}>{name}</option>
             ))}
           </select>
         </label>
-        <NumberField
-          label="Nodes"
-          value={options.nodes ?? 3}
-          max={25}
-          change={(nodes) => set({ nodes })}
-        />
-        <NumberField
-          label="Seed"
-          value={options.seed}
-          min={0}
-          max={Number.MAX_SAFE_INTEGER}
-          change={(seed) => set({ seed })}
-        />
-        <NumberField
-          label="Clients"
-          value={options.clients ?? options.nodes ?? 3}
-          max={50}
-          change={(clients) => set({ clients })}
-        />
-        <NumberField
-          label="Number of requests"
-          value={options.operations ?? 100}
-          min={0}
-          max={20_000}
-          change={(operations) => set({ operations })}
-        />
-        <NumberField
-          label="Seconds of requests"
-          value={(options.durationMs ?? 10_000) / 1000}
-          max={600}
-          change={(s) => set({ durationMs: s * 1000 })}
-        />
-        <label class="stacked">
-          Latency
-          <select
-            value={latency.distribution}
-            onChange={(event) =>
-              setLatency({
-                distribution: event.currentTarget
-                  .value as Latency["distribution"],
-              })}
-          >
-            {DISTRIBUTIONS.map((name) => <option key={name}>{name}</option>)}
-          </select>
-        </label>
-        <NumberField
-          label="Mean latency, ms"
-          value={latency.meanMs}
-          min={0}
-          max={5000}
-          change={(meanMs) => setLatency({ meanMs })}
-        />
-        <NumberField
-          label="Client latency, ms"
-          value={toClients.meanMs}
-          min={0}
-          max={5000}
-          change={(meanMs) =>
-            set({
-              network: {
-                ...options.network,
-                clientLatency: { ...toClients, meanMs },
-              },
-            })}
-        />
-        <NumberField
-          label="RPC timeout, ms"
-          value={options.nodeOptions?.rpcTimeoutMs ?? 2000}
-          max={60_000}
-          change={(rpcTimeoutMs) =>
-            set({ nodeOptions: { ...options.nodeOptions, rpcTimeoutMs } })}
-        />
-        <fieldset class="wide">
-          <legend>Random faults</legend>
-          <div class="checks">
-            {FAULT_KINDS.map((kind) => (
-              <label key={kind} title={EFFECTS[kind]}>
-                <input
-                  type="checkbox"
-                  checked={faults.includes(kind)}
-                  onChange={(event) =>
-                    set({
-                      faults: withOrWithout(
-                        faults,
-                        kind,
-                        event.currentTarget.checked,
-                      ),
-                    })}
-                />
-                {kind}
-              </label>
-            ))}
-          </div>
-          <ul class="soft effects">
-            {faults.map((kind) =>
-              kind in EFFECTS && (
-                <li key={kind}>{kind}: {EFFECTS[kind as FaultKind]}</li>
-              )
-            )}
-          </ul>
-        </fieldset>
+        <LoadFields options={options.value} change={change} />
+        <TimingFields options={options.value} change={change} />
+        <FaultFields options={options.value} change={change} />
         <div class="row wide">
           <button type="submit" class="button primary">Start</button>
-          <button
-            type="button"
-            class="button"
-            onClick={() => {
-              set({ seed: Math.floor(Math.random() * 1e6) });
-              run();
-            }}
-          >
+          <button type="button" class="button" onClick={startWithAnotherSeed}>
             Start with another seed
           </button>
           <button
@@ -275,41 +109,42 @@ export function SetupDrawer() {
   );
 }
 
-function NumberField(
-  { label, value, min = 1, max, change }: {
-    label: string;
-    value: number;
-    min?: number;
-    max: number;
-    change: (value: number) => void;
-  },
-) {
-  return (
-    <label class="stacked">
-      {label}
-      <input
-        type="number"
-        required
-        step={Number.isInteger(value) ? 1 : "any"}
-        min={min}
-        max={max}
-        value={value}
-        onInput={(event) => {
-          const { valueAsNumber } = event.currentTarget;
-          if (!Number.isNaN(valueAsNumber)) change(valueAsNumber);
-        }}
-      />
-    </label>
+type CodeFile = typeof file.value;
+
+/** Returns the open file if it is for this workload, and otherwise the workload's usual file. */
+function fittingFile(workload: string): CodeFile {
+  const fits = baseOf(file.value.workload) === baseOf(workload);
+  return fits ? file.value : fileFor(workload);
+}
+
+/** Returns the files to choose from: the user's open file, the one for the workload, and all stored ones. */
+function offeredFiles(workload: string): CodeFile[] {
+  const open = isOwn.value ? [file.value] : [];
+  const stored = allFiles.value.filter(({ id }) => isStored(id));
+  const files = [...open, fittingFile(workload), ...stored];
+  return files.filter(({ id }, index) =>
+    files.findIndex((other) => other.id === id) === index
   );
 }
 
-/** Adds or removes an item, and keeps the order of the list, so that equal settings give the same link. */
-function withOrWithout(
-  faults: readonly FaultKind[],
-  kind: FaultKind,
-  wanted: boolean,
-): FaultKind[] {
-  return FAULT_KINDS.filter((one) =>
-    one === kind ? wanted : faults.includes(one)
-  );
+/** Closes the drawer, and plays a run of a file, or else of Gyre's own node. */
+async function startRun(
+  chosen: LinkedRun,
+  code: CodeFile | undefined,
+): Promise<void> {
+  addEntry();
+  drawer.value = undefined;
+  showLesson(undefined);
+  let run: LinkedRun;
+  if (code === undefined) {
+    openFile(fittingFile(chosen.workload));
+    run = { ...chosen, ...TEXTBOOK };
+  } else {
+    openFor(code, chosen.workload);
+    if (!isStored(code.id)) tab.value = "code"; // the user has yet to write it
+    run = { ...chosen, source: code.code };
+  }
+  const keepsRules = isReplicated(run) && settings.value.hasPlainElections;
+  await begin(keepsRules ? { ...run, hasPlainElections: true } : run);
+  togglePlay();
 }

@@ -10,9 +10,10 @@ import {
   words,
 } from "../page/model.ts";
 import { reducesMotion } from "../page/theme.ts";
+import { clamp, type Point } from "./geometry.ts";
 import { groups, MOST_GROUPS } from "./groups.ts";
-import type { Point } from "./geometry.ts";
-import { between, type Layout, layOut, type Things } from "./layout.ts";
+import { between, type Layout, layOut } from "./layout.ts";
+import type { Things } from "./things.ts";
 
 /** The duration of a movement, in ms. */
 const MOVE_MS = 400;
@@ -30,13 +31,13 @@ export const things = signal<Things>({
   groups: [],
 });
 effect(() => {
-  const at = words.value;
-  if (at === undefined) return;
+  const shown = words.value;
+  if (shown === undefined) return;
   const next: Things = {
-    nodes: at.nodes.map(({ id }) => id),
-    clients: at.clients,
-    homes: at.homes ?? homesOf(at),
-    services: at.services,
+    nodes: shown.nodes.map(({ id }) => id),
+    clients: shown.clients,
+    homes: shown.homes ?? homesOfAddedClients(shown),
+    services: shown.services,
     groups: groups.value.length > MOST_GROUPS ? [] : groups.value,
   };
   if (JSON.stringify(next) !== JSON.stringify(things.peek())) {
@@ -44,57 +45,63 @@ effect(() => {
   }
 });
 
-/** Returns the nodes that clients were added for, by client. */
-function homesOf({ nodes }: Frame): Record<string, string> {
-  const { clients = nodes.length } = recipe.value.options;
+/** Returns the node to which each client that the user has added sent its first request. */
+function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
+  const { clients: workloadClients = nodes.length } = recipe.value.options;
   const homes: Record<string, string> = {};
-  for (const one of interventions.value) {
-    const [client, node] = one.kind === "ask"
-      ? [one.client, one.node]
-      : one.kind === "send"
-      ? [one.src, one.dest]
-      : [];
-    const isAdded = client !== undefined && Number(client.slice(1)) > clients;
-    if (isAdded && node !== undefined) homes[client] ??= node;
+  const add = (client: string, node: string) => {
+    if (Number(client.slice(1)) > workloadClients) homes[client] ??= node;
+  };
+  for (const change of interventions.value) {
+    if (change.kind === "ask") add(change.client, change.node);
+    if (change.kind === "send") add(change.src, change.dest);
   }
   return homes;
 }
 
 /** The function that lays out the picture. The player has its own. */
 export const arrange = signal(layOut);
-const moving = signal<Layout>(layOut(600, 460, things.value));
-let movement = 0;
+
+/** The layout on its way from the previous places to the new ones. */
+const moving = signal(
+  layOut(size.value.width, size.value.height, things.value),
+);
+/** The layout at which the latest movement ends. An earlier movement stops. */
+let destination = moving.value;
+
 effect(() => {
   const { width, height } = size.value;
-  const to = arrange.value(width, height, things.value);
   const from = moving.peek();
-  const mine = ++movement;
+  const to = destination = arrange.value(width, height, things.value);
   const isResized = from.width !== width || from.height !== height;
-  const isNew = [...to.places.keys()].some((id) => !from.places.has(id));
-  if (isResized || isNew || reducesMotion()) return void (moving.value = to);
+  const hasNewThings = [...to.places.keys()].some((id) => !from.places.has(id));
+  if (isResized || hasNewThings || reducesMotion()) moving.value = to;
+  else glide(from, to);
+});
+
+/** Moves from one layout to another, slowly at both ends. */
+function glide(from: Layout, to: Layout): void {
   const began = performance.now();
   const move = (now: number) => {
-    if (mine !== movement) return;
-    const part = Math.max(0, Math.min(1, (now - began) / MOVE_MS));
-    moving.value = part === 1
-      ? to
-      : between(from, to, part * part * (3 - 2 * part));
+    if (destination !== to) return;
+    const part = clamp((now - began) / MOVE_MS, 0, 1);
+    const eased = part * part * (3 - 2 * part);
+    moving.value = part === 1 ? to : between(from, to, eased);
     if (part < 1) requestAnimationFrame(move);
   };
   requestAnimationFrame(move);
-});
+}
 
-/** The current layout. */
+/** The current layout, with a dragged node under the pointer. */
 export const layout = computed((): Layout => {
-  const { value } = dragged;
-  if (value === undefined) return moving.value;
-  const places = new Map(moving.value.places).set(value.id, value.at);
+  const node = dragged.value;
+  if (node === undefined) return moving.value;
+  const places = new Map(moving.value.places).set(node.id, node.at);
   return { ...moving.value, places };
 });
 
 /** Returns the simulated time that the picture shows. */
 export function pictureMs(): number {
-  const at = frame.value;
-  if (at === undefined) return 0;
-  return playing.value ? Math.max(shownMs.value, 0) : at.nowMs;
+  if (frame.value === undefined) return 0;
+  return playing.value ? Math.max(shownMs.value, 0) : frame.value.nowMs;
 }

@@ -1,5 +1,5 @@
 /** Tabs that follow the ARIA practices: the arrow keys move between them. */
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 
 export function Tabs<T extends string>(
   { name, tabs, chosen, choose, children }: {
@@ -10,18 +10,19 @@ export function Tabs<T extends string>(
     choose: (id: T) => void;
     children: ComponentChildren;
   },
-) {
+): VNode {
   const move = (event: KeyboardEvent) => {
-    const at = tabs.findIndex(([id]) => id === chosen);
-    const to = {
-      ArrowLeft: at - 1,
-      ArrowRight: at + 1,
+    const current = tabs.findIndex(([id]) => id === chosen);
+    const index = {
+      ArrowLeft: current - 1,
+      ArrowRight: current + 1,
       Home: 0,
-      End: tabs.length - 1,
+      End: -1,
     }[event.key];
-    if (to === undefined) return;
+    if (index === undefined) return;
+    const next = tabs.at(index % tabs.length)?.[0];
+    if (next === undefined) return;
     event.preventDefault();
-    const [next] = tabs[(to + tabs.length) % tabs.length]!;
     choose(next);
     document.getElementById(`tab-${next}`)?.focus();
   };

@@ -1,96 +1,22 @@
-/** The time line, with marks for changes, faults and violations. */
-import {
-  interventions,
-  ms,
-  panels,
-  reachedMs,
-  soughtMs,
-  violations,
-  words,
-} from "../page/model.ts";
-import { goToViolation } from "../page/causes.ts";
+/** The time line: a slider with a scale, and marks for changes, faults and violations. */
+import type { VNode } from "preact";
+import { ms, reachedMs, soughtMs, words } from "../page/model.ts";
 import { seek } from "../page/run.ts";
-import { goTo, textOf, timeOf } from "./changes.tsx";
+import { listMarks, placeLabels, type Scale } from "./time_marks.ts";
 
-/** A moment that the time line marks. */
-interface Mark {
-  kind: "fault" | "change" | "violation";
-  atMs: number;
-  untilMs: number;
-  text: string;
-  /** The words on a fault's bar. */
-  label?: string;
-  go: () => void;
-}
-
-/** Returns the marks, in the order of their times. */
-function marks(): Mark[] {
-  const { faults = [], changed = [] } = panels.value ?? {};
-  return [
-    ...interventions.value.map((one, i): Mark => {
-      const { atMs = 0 } = one;
-      return {
-        kind: "change",
-        atMs,
-        untilMs: atMs,
-        text: `${textOf(one, changed[i])} at ${timeOf(one)}`,
-        go: () => goTo(one),
-      };
-    }),
-    ...faults.filter(({ fromMs }) => fromMs <= reachedMs.value).map((
-      { text, fromMs: atMs, untilMs },
-    ): Mark => ({
-      kind: "fault",
-      atMs,
-      untilMs: Math.min(untilMs, reachedMs.value),
-      label: text,
-      text: `${text} from ${ms(atMs)}${
-        untilMs === Infinity ? "" : ` to ${ms(untilMs)}`
-      }`,
-      go: () => seek({ atMs }),
-    })),
-    ...violations.value.slice(0, 1).map(({ event, atMs, said }): Mark => ({
-      kind: "violation",
-      atMs,
-      untilMs: atMs,
-      text: `the violation: ${said}`,
-      go: () => goToViolation(event),
-    })),
-  ].sort((a, b) => a.atMs - b.atMs);
-}
-
-/** The part of the time line that a letter of a label needs, in %. */
-const LETTER = 1;
 /** The times that the scale names, in s. */
 const TICKS = [1, 5, 20, 60, 300];
+/** The range in which they are clear of the start and of the last time, in %. */
+const TICK_RANGE = { from: 8, to: 85 };
+/** The width of a mark's button, if its neighbours leave room, in px. */
+const BUTTON_WIDTH = 26;
 
-export function TimeLine() {
-  const at = words.value;
-  const nowMs = at?.nowMs ?? 0;
-  const marked = marks();
-  const moments = marked.filter(({ atMs }, i) => marked[i + 1]?.atMs !== atMs);
-  const endMs = Math.max(at?.endMs ?? 1, reachedMs.value);
-  // Places grow with the root of the time: the first seconds, which people watch, get more room.
-  const part = (atMs: number) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
-  /** The labels of the faults. Those that would overlap are joined. */
-  const labels: { left: number; texts: Set<string> }[] = [];
-  for (const { label, atMs } of marked) {
-    if (label === undefined) continue;
-    const left = Math.min(part(atMs), 100 - LETTER * label.length);
-    const last = labels.at(-1);
-    if (
-      last !== undefined &&
-      left < last.left + LETTER * ([...last.texts].join(", ").length + 2)
-    ) {
-      last.texts.add(label);
-    } else labels.push({ left, texts: new Set([label]) });
-  }
-  /** The border between two moments. A click goes to the nearer one. */
-  const middle = (i: number) => {
-    const [before, after] = [moments[i - 1], moments[i]];
-    return ((before ? part(before.atMs) : -100) +
-      (after ? part(after.atMs) : 200)) / 2;
-  };
+export function TimeLine(): VNode {
+  const shown = words.value;
+  const nowMs = shown?.nowMs ?? 0;
+  const endMs = Math.max(shown?.endMs ?? 1, reachedMs.value);
+  // Positions grow with the root of the time: the first seconds, which people watch, get more room.
+  const scale: Scale = (atMs) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
   return (
     <div class="time-line">
       <input
@@ -101,60 +27,93 @@ export function TimeLine() {
         max={Math.sqrt(endMs)}
         step="any"
         value={Math.sqrt(soughtMs.value ?? nowMs)}
-        disabled={at === undefined}
+        disabled={shown === undefined}
         onInput={(event) =>
           seek({ atMs: Math.round(event.currentTarget.valueAsNumber ** 2) })}
       />
       <div class="scale" aria-hidden="true">
-        {at && [
-          ...TICKS.filter((s) => part(s * 1000) > 8 && part(s * 1000) < 85),
-          endMs / 1000,
-        ].map((s) => (
-          <small key={s} style={{ left: `${part(s * 1000)}%` }}>
-            {s < 1 ? ms(s * 1000) : `${Math.round(s)} s`}
-          </small>
-        ))}
+        {shown && <Ticks endMs={endMs} scale={scale} />}
       </div>
-      <div class="marks">
-        {marked.map(({ kind, atMs, untilMs, text, go }, i) => (
-          <span
-            key={i}
-            class={kind}
-            title={text}
-            style={{ left: `${part(atMs)}%`, right: `${100 - part(untilMs)}%` }}
-            onClick={go}
-          />
-        ))}
-        {labels.map(({ left, texts }) => (
-          <small key={left} style={{ left: `${left}%` }}>
-            {[...texts].join(", ")}
-          </small>
-        ))}
-        {moments.map(({ atMs, text, go }, i) => {
-          const [left, before, after] = [part(atMs), middle(i), middle(i + 1)];
-          return (
-            <button
-              key={i}
-              type="button"
-              aria-label={`Go to ${text}`}
-              title={text}
-              style={{
-                left: edge(left, before, after),
-                right: edge(100 - left, 100 - after, 100 - before),
-              }}
-              onClick={go}
-            />
-          );
-        })}
-      </div>
+      <Marks scale={scale} />
+    </div>
+  );
+}
+
+function Ticks({ endMs, scale }: { endMs: number; scale: Scale }): VNode {
+  const inner = TICKS.map((seconds) => seconds * 1000)
+    .filter((atMs) =>
+      TICK_RANGE.from < scale(atMs) && scale(atMs) < TICK_RANGE.to
+    );
+  return (
+    <>
+      {[...inner, endMs].map((atMs) => (
+        <small key={atMs} style={{ left: `${scale(atMs)}%` }}>
+          {atMs < 1000 ? ms(atMs) : `${Math.round(atMs / 1000)} s`}
+        </small>
+      ))}
+    </>
+  );
+}
+
+function Marks({ scale }: { scale: Scale }): VNode {
+  const marks = listMarks();
+  // Of several marks at one time, the last gets the button.
+  const moments = marks.filter(({ atMs }, index) =>
+    marks[index + 1]?.atMs !== atMs
+  );
+  const positions = moments.map(({ atMs }) => scale(atMs));
+  return (
+    <div class="marks">
+      {marks.map(({ kind, atMs, untilMs, text, go }, index) => (
+        <span
+          key={index}
+          class={kind}
+          title={text}
+          style={{ left: `${scale(atMs)}%`, right: `${100 - scale(untilMs)}%` }}
+          onClick={go}
+        />
+      ))}
+      {placeLabels(marks, scale).map(({ left, text }) => (
+        <small key={left} style={{ left: `${left}%` }}>{text}</small>
+      ))}
+      {moments.map(({ atMs, text, go }, index) => (
+        <button
+          key={index}
+          type="button"
+          aria-label={`Go to ${text}`}
+          title={text}
+          style={buttonEdges(
+            scale(atMs),
+            positions[index - 1],
+            positions[index + 1],
+          )}
+          onClick={go}
+        />
+      ))}
     </div>
   );
 }
 
 /**
- * Returns one edge of a mark's button, which is 26 px wide if its neighbours leave room.
- * All places are in % from that side.
+ * Returns the edges of a mark's button. It reaches at most halfway to its neighbours,
+ * so a click goes to the nearer mark. Positions are in % from the left, and a missing
+ * neighbour is far outside.
  */
+function buttonEdges(
+  mark: number,
+  previous: number = -100,
+  next: number = 200,
+): { left: string; right: string } {
+  const leftLimit = (previous + mark) / 2;
+  const rightLimit = (mark + next) / 2;
+  return {
+    left: edge(mark, leftLimit, rightLimit),
+    right: edge(100 - mark, 100 - rightLimit, 100 - leftLimit),
+  };
+}
+
+/** Returns one edge as CSS. If the far limit is close, the button moves towards the near one. All are in % from that side. */
 function edge(mark: number, near: number, far: number): string {
-  return `max(min(${mark}% - 13px, ${far}% - 26px), ${near}%)`;
+  const centred = `${mark}% - ${BUTTON_WIDTH / 2}px`;
+  return `max(min(${centred}, ${far}% - ${BUTTON_WIDTH}px), ${near}%)`;
 }

@@ -1,5 +1,8 @@
 /** Decides where texts may be broken into lines. */
 
+const NO_BREAK_SPACE = "\u00a0";
+const WORD_JOINER = "\u2060";
+
 /** Lets JSON be broken between its fields, instead of inside words. */
 export function spaced(json: string): string {
   return json.replaceAll(',"', ', "');
@@ -7,8 +10,7 @@ export function spaced(json: string): string {
 
 /** Keeps each time in a text on one line with its unit, and the name of each store in one piece. */
 export function unbroken(text: string): string {
-  return text.replace(/(\d) (?=m?s\b)/g, "$1\u00a0").replaceAll(
-    "-kv",
-    "-\u2060kv",
-  );
+  return text
+    .replace(/(\d) (?=m?s\b)/g, `$1${NO_BREAK_SPACE}`)
+    .replaceAll("-kv", `-${WORD_JOINER}kv`);
 }

@@ -10,7 +10,6 @@ export function waitsLong(
   { waitingClients, nowMs }: Frame,
   longMs: number = WAITS_MS,
 ): WaitingClient | undefined {
-  return waitingClients.find((one) =>
-    one.id === id && nowMs - one.sinceMs >= longMs
-  );
+  return waitingClients
+    .find((client) => client.id === id && nowMs - client.sinceMs >= longMs);
 }

@@ -3,7 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { CausedFault } from "../../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
 import { traceOf } from "../../../lib/tools/runner/trace.ts";
-import { homeOf } from "../../../playground/views/layout.ts";
+import { homeOf } from "../../../playground/views/things.ts";
 import { RecordedSession } from "../../../playground/replay/session.ts";
 
 function message(

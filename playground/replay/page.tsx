@@ -1,0 +1,82 @@
+/** The layout of the player: the network, the tabs and the time controls. */
+import type { VNode } from "preact";
+import {
+  notice,
+  panels,
+  type PanelTab,
+  recorded,
+  tab,
+  words,
+} from "../page/model.ts";
+import { Diagram } from "../views/diagram.tsx";
+import { Log } from "../views/log.tsx";
+import { Messages } from "../views/messages.tsx";
+import { Stage } from "../views/network.tsx";
+import { Player } from "../views/player.tsx";
+import { chooseTab } from "../views/selection.ts";
+import { layout } from "../views/stage.ts";
+import { Tabs } from "../views/tabs.tsx";
+import { Legend } from "./legend.tsx";
+
+/** The smallest radius of a node that has room for a label, in px. */
+const LABELLED = 20;
+
+/** Returns the tabs that have something to show in this recording. */
+function tabs(): [PanelTab, string][] {
+  const { hasPeers, hasLog } = recorded.value ?? {};
+  const shown: [PanelTab, string][] = [["messages", "Messages"]];
+  if (hasPeers || words.value?.clients.length) {
+    shown.push(["diagram", "Diagram"]);
+  }
+  if (hasLog) shown.push(["log", "Log"]);
+  return shown;
+}
+
+function Network(): VNode {
+  const { ended, tone, text } = notice.value ?? {};
+  const isCrowded = layout.value.nodeRadius < LABELLED;
+  return (
+    <section
+      class={isCrowded ? "network crowded" : "network"}
+      aria-label="Network"
+    >
+      <Stage />
+      <p class={tone === "bad" ? "step error" : "step"} role="status">
+        {ended ? "This is the end of the recording." : text}
+      </p>
+      <Legend />
+    </section>
+  );
+}
+
+function Details(): VNode {
+  if (tab.value === "messages") return <Messages />;
+  if (tab.value === "diagram") return <Diagram />;
+  const lines = panels.value?.log;
+  return lines?.length === 0
+    ? <p class="empty">Nothing yet. The nodes' stderr appears here.</p>
+    : <Log lines={lines} />;
+}
+
+export function Replay(): VNode {
+  return (
+    <div class="page replay">
+      <main>
+        <div class="middle">
+          <Network />
+        </div>
+        <section class="panel" aria-label="Details">
+          <Tabs
+            name="Details"
+            tabs={tabs()}
+            chosen={tab.value}
+            choose={chooseTab}
+          >
+            <Details />
+          </Tabs>
+        </section>
+      </main>
+      <Player />
+    </div>
+  );
+}

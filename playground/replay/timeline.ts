@@ -1,0 +1,106 @@
+/** The messages and faults of a recording, by time. */
+import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
+import type { TraceEvent } from "../../lib/testing/trace/event.ts";
+import type { Cut, Flying, NodeState } from "../frame.ts";
+import { errorOf } from "../worker/error_of.ts";
+import { termOf } from "../worker/frame_of.ts";
+
+/** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */
+export const MIN_FLIGHT_MS = 40;
+
+/** A message in the picture. */
+interface ShownMessage extends Flying {
+  /** The time at which it disappears, in ms. A lost message disappears halfway. */
+  untilMs: number;
+}
+
+/** A fault, with the time at which it ended. */
+interface TimedFault extends TraceEvent {
+  untilMs: number;
+}
+
+export class Timeline {
+  /** The time of each event, in ms. */
+  readonly times: number[] = [];
+  /** The messages by number, which is also the order in which they were sent. */
+  readonly messages: ShownMessage[] = [];
+  readonly #faults: TimedFault[] = [];
+  #longestFlightMs = MIN_FLIGHT_MS;
+
+  constructor(trace: readonly string[]) {
+    for (const line of trace) this.#add(JSON.parse(line));
+  }
+
+  #add(event: TraceEvent): void {
+    const { t, e: kind, m, src, dest, body } = event;
+    this.times.push(t);
+    const message = m === undefined ? undefined : this.messages[m];
+    if (kind === "send" && m !== undefined && src && dest && body) {
+      this.messages[m] = {
+        m,
+        src,
+        dest,
+        type: body.type,
+        sentMs: t,
+        arrivesMs: t + MIN_FLIGHT_MS,
+        untilMs: t + MIN_FLIGHT_MS,
+        isReply: looksLikeReply(body),
+        error: errorOf(body),
+        term: termOf(body),
+      };
+    } else if (kind === "recv" && message) {
+      message.arrivesMs = message.untilMs = Math.max(t, message.arrivesMs);
+      const flightMs = message.arrivesMs - message.sentMs;
+      this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
+    } else if (kind === "lost" && message) {
+      message.arrivesMs += MIN_FLIGHT_MS;
+    } else if (kind === "fault") {
+      this.#faults.push({ ...event, untilMs: Infinity });
+    } else if (kind === "heal") {
+      const healed = this.#faults.find(({ fault }) => fault === event.fault);
+      if (healed) healed.untilMs = t;
+    }
+  }
+
+  /** Counts the events up to a time. */
+  countUntil(nowMs: number): number {
+    let [low, high] = [0, this.times.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.times[middle] ?? Infinity) <= nowMs) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns the messages that are on their way, newest first. */
+  flyingAt(nowMs: number): Flying[] {
+    const flying: Flying[] = [];
+    const newest = this.messages.findLastIndex(({ sentMs }) => sentMs <= nowMs);
+    for (let m = newest; m >= 0; m--) {
+      const message = this.messages[m];
+      if (!message || message.sentMs < nowMs - this.#longestFlightMs) break;
+      if (nowMs < message.untilMs) flying.push(message);
+    }
+    return flying;
+  }
+
+  stateAt(node: string, nowMs: number): NodeState {
+    const kinds = this.#faultsAt(nowMs).filter((fault) => fault.node === node)
+      .map(({ kind }) => kind);
+    if (kinds.includes("crash")) return "down";
+    return kinds.includes("pause") ? "paused" : "up";
+  }
+
+  cutsAt(nowMs: number): Cut[] {
+    return this.#faultsAt(nowMs)
+      .flatMap(({ drops = {} }) => Object.entries(drops))
+      .flatMap(([dest, senders]) => senders.map((src) => ({ src, dest })));
+  }
+
+  #faultsAt(nowMs: number): TimedFault[] {
+    return this.#faults.filter(({ t, untilMs }) =>
+      t <= nowMs && nowMs < untilMs
+    );
+  }
+}

@@ -1,0 +1,169 @@
+/** Places clients and services around the nodes. */
+import {
+  around,
+  clamp,
+  distanceBetween,
+  FULL_TURN,
+  type Point,
+  type Size,
+} from "./geometry.ts";
+import { clientDistance, LABEL, MARGIN } from "./node_size.ts";
+import { centralClient, homeOf, type Things } from "./things.ts";
+
+/** The area of a group. */
+export interface Area {
+  x: number;
+  width: number;
+}
+
+/** The nodes of a group, which are on an ellipse. */
+export interface Circle {
+  area: Area;
+  /** Half the height of the ellipse, in px. */
+  halfHeight: number;
+  /** The nodes, clockwise from the top. */
+  nodes: readonly { id: string; place: Point }[];
+}
+
+/** The nodes in their places. Clients and services are placed around them. */
+export interface PlacedNodes extends Size {
+  circles: readonly Circle[];
+  /** The space for a node and its rings, as a radius in px. */
+  room: number;
+}
+
+/** The distance between two groups, in px. */
+export const GAP = 20;
+/** The maximum number of clients beside a node. */
+const MAX_BESIDE = 3;
+/** The distance between two clients of a node, in a row and in a column, in px. */
+const CLIENT_PITCH: Point = { x: 36, y: 26 };
+/** The minimum distance of a client's centre from the border of its group, in px. */
+const CLIENT_INSET = 18;
+/** A client's minimum height above its node, relative to their distance. At the same height, its messages to a third node would pass behind its own. */
+const MIN_RISE = 0.5;
+/** The maximum number of nodes with a label below them. */
+const MAX_LABELLED = 12;
+/** The height of the box of a service or client, in px. */
+const BOX_HEIGHT = 22;
+/** The highest centre of such a box, in px from the top. */
+const BOX_TOP = MARGIN + BOX_HEIGHT / 2;
+/** The radius of the ring of several services, relative to that of the nodes. */
+const SERVICE_RING = 0.4;
+
+/** Returns the centres of all nodes, clients and services. */
+export function placeAroundNodes(
+  things: Things,
+  placed: PlacedNodes,
+): Map<string, Point> {
+  const { clients, services, nodes } = things;
+  const { width, height, circles } = placed;
+  const places = placeNodesAndTheirClients(things, placed);
+  const middle = { x: width / 2, y: (height - LABEL) / 2 + 4 };
+  const onRing = (radius: number, turn: number) =>
+    around(middle, { x: radius, y: radius }, turn);
+
+  // The remaining clients share a ring around everything.
+  const central = centralClient(things);
+  const remaining = clients.filter((id) => !places.has(id));
+  const outerRadius = Math.min(width, height - LABEL) / 2 - 6;
+  for (const [index, id] of remaining.entries()) {
+    const place = id === central
+      ? centralPlace(middle, placed, places)
+      : onRing(outerRadius, index / remaining.length);
+    places.set(id, place);
+  }
+
+  const isServiceCentral = services.length === 1 && nodes.length > 1;
+  const innerRadius = (circles[0]?.halfHeight ?? 0) * SERVICE_RING;
+  for (const [index, id] of services.entries()) {
+    const place = isServiceCentral
+      ? centralPlace(middle, placed, places)
+      : onRing(innerRadius, (index + 0.5) / services.length);
+    places.set(id, place);
+  }
+  return places;
+}
+
+/** Returns the centres of the nodes, and of the clients that fit beside them. */
+function placeNodesAndTheirClients(
+  things: Things,
+  { circles, room }: PlacedNodes,
+): Map<string, Point> {
+  const { nodes, homes = {} } = things;
+  const central = centralClient(things);
+  const outside = things.clients.filter((id) => id !== central);
+  const beside = outside.length > MAX_BESIDE * nodes.length ? [] : outside;
+  const minRise = nodes.length <= MAX_LABELLED ? MIN_RISE : -1;
+  const places = new Map<string, Point>();
+  for (const circle of circles) {
+    for (const [index, { id, place }] of circle.nodes.entries()) {
+      places.set(id, place);
+      const turn = index / circle.nodes.length;
+      const first = besideNode(place, clientDistance(room), turn, minRise);
+      const clients = beside
+        .filter((client) => homeOf(client, nodes, homes) === id)
+        .slice(0, MAX_BESIDE);
+      for (const [rank, client] of clients.entries()) {
+        places.set(client, lineUp(first, rank, place, circle.area));
+      }
+    }
+  }
+  return places;
+}
+
+/** Returns the place of a node's first client: outside the circle, but never on the node's label. */
+function besideNode(
+  node: Point,
+  away: number,
+  turn: number,
+  minRise: number,
+): Point {
+  const rise = Math.max(minRise, Math.cos(FULL_TURN * turn));
+  const side = turn <= 0.5 ? 1 : -1;
+  return {
+    x: node.x + side * away * Math.sqrt(1 - rise * rise),
+    y: node.y - away * rise,
+  };
+}
+
+/** Returns the place of one of a node's clients. Those straight above it form a row, and others a column. */
+function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
+  const right = area.x + area.width - CLIENT_INSET;
+  const x = clamp(first.x, area.x + CLIENT_INSET, right);
+  const y = Math.max(BOX_TOP, first.y);
+  const xInRow = x + rank * CLIENT_PITCH.x;
+  return x === node.x && xInRow <= right
+    ? { x: xInRow, y }
+    : { x, y: y - rank * CLIENT_PITCH.y };
+}
+
+/** Returns the place of the only client or service: inside the circle, or between two groups. */
+function centralPlace(
+  middle: Point,
+  { circles: [first, second], height, room }: PlacedNodes,
+  taken: ReadonlyMap<string, Point>,
+): Point {
+  if (second !== undefined) {
+    return freestPlace(second.area.x - GAP / 2, height, [...taken.values()]);
+  }
+  // The label of the first node, which is at the top, stays visible.
+  const topNodeY = first?.nodes[0]?.place.y ?? 0;
+  const belowLabel = topNodeY + room + LABEL + BOX_HEIGHT / 2;
+  return { x: middle.x, y: Math.max(middle.y, belowLabel) };
+}
+
+/** Returns the place on a border that is farthest from all others: at the top, in the middle or at the bottom. */
+function freestPlace(
+  x: number,
+  height: number,
+  taken: readonly Point[],
+): Point {
+  // With its label, a node reaches farther down than up.
+  const lowered = taken.map((place) => ({ x: place.x, y: place.y + 10 }));
+  const freedom = (place: Point) =>
+    Math.min(...lowered.map((other) => distanceBetween(other, place)));
+  return [BOX_TOP, height / 2, height - BOX_HEIGHT]
+    .map((y) => ({ x, y }))
+    .reduce((best, place) => freedom(place) > freedom(best) ? place : best);
+}

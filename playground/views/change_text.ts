@@ -1,0 +1,85 @@
+/** Describes the user's changes to a run. */
+import type {
+  ClockIntervention,
+  Intervention,
+  Operation,
+} from "../../lib/testing/sim/mod.ts";
+import { ms, words } from "../page/model.ts";
+
+/** Formats the moment of an intervention. */
+export function describeMoment({ atMs, step = 0 }: Intervention): string {
+  return atMs === undefined ? `step ${step}` : ms(atMs);
+}
+
+/**
+ * Describes an intervention.
+ *
+ * @param message A description of the message that it changes, once that is known.
+ */
+export function describeChange(
+  change: Intervention,
+  message: string | undefined,
+): string {
+  switch (change.kind) {
+    case "drop":
+    case "deliver":
+    case "delay":
+    case "duplicate": {
+      const subject = message ?? `message ${change.message}`;
+      const delay = change.kind === "delay" ? ` by ${change.ms ?? 0} ms` : "";
+      return `${change.kind} ${subject}${delay}`;
+    }
+    case "cut":
+    case "mend": {
+      const line = change.oneWay ? "→" : "–";
+      return `${change.kind} ${change.src} ${line} ${change.dest}`;
+    }
+    case "partition":
+      return describePartition(change.groups);
+    case "slow":
+      return change.messageMs === 0
+        ? `${change.node} at full speed`
+        : `slow ${change.node}: ${change.messageMs} ms per message`;
+    case "clock":
+      return describeClocks(change);
+    case "send":
+      return `${change.src} sends ${change.dest} ${
+        JSON.stringify(change.body)
+      }`;
+    case "ask": {
+      const request = describeOperation(change.operation);
+      return `${change.client} asks ${change.node}: ${request}`;
+    }
+    default:
+      return `${change.kind} ${change.node}`;
+  }
+}
+
+/** Describes a partition. Nodes in no group form another one. */
+function describePartition(groups: readonly (readonly string[])[]): string {
+  const others = (words.value?.nodes ?? []).map(({ id }) => id)
+    .filter((id) => !groups.flat().includes(id));
+  const all = others.length === 0 ? groups : [...groups, others];
+  if (all.length === 1) return "connect all nodes";
+  return `partition: ${all.map((group) => group.join(",\u00a0")).join(" | ")}`;
+}
+
+function describeOperation({ f, key, value }: Operation): string {
+  const parts: string[] = [];
+  if (key !== undefined) parts.push(`key ${JSON.stringify(key)}`);
+  if (value !== undefined) parts.push(JSON.stringify(value));
+  return `${f} ${parts.join(", ")}`.trim();
+}
+
+function describeClocks(
+  { node, rate = 1, wallOffsetMs = 0 }: ClockIntervention,
+): string {
+  const parts: string[] = [];
+  if (rate !== 1) parts.push(`clock rate of ${node}: × ${rate}`);
+  if (wallOffsetMs !== 0) {
+    const seconds = Math.abs(wallOffsetMs) / 1000;
+    const direction = wallOffsetMs > 0 ? "ahead" : "behind";
+    parts.push(`wall clock of ${node}: ${seconds} s ${direction}`);
+  }
+  return parts.join(", ") || `clocks of ${node}: right`;
+}

@@ -1,0 +1,98 @@
+/** Puts the worker's SVG diagram on the page, and finds and marks its arrows. */
+import { drawingOf } from "../page/drawing.ts";
+import type { Selected } from "../page/model.ts";
+import { removeClass } from "./elements.ts";
+
+/** The height of the lanes' names, which cover the top of the diagram, in px. */
+const HEADINGS_HEIGHT = 30;
+/** The maximum length of a name that is centred on its lane. */
+const MAX_CENTRED_LENGTH = 3;
+/** The distances from the pointer at which an arrow is looked for, in px. */
+const REACHES = [0, 2, 4, 7];
+const DIRECTIONS = [[0, -1], [0, 1], [-1, 0], [1, 0]] as const;
+
+/** The elements that show a diagram. `lanes` and `legend` stay visible while `box` is scrolled. */
+export interface DiagramParts {
+  box: HTMLElement;
+  lanes: HTMLElement;
+  drawing: HTMLElement;
+  legend: HTMLElement;
+}
+
+/** Shows a diagram, and scrolls to its latest events. */
+export function showDiagram(
+  { box, lanes, drawing, legend }: DiagramParts,
+  svg: string,
+): void {
+  const image = drawingOf(svg);
+  drawing.replaceChildren(image ?? "");
+  lanes.replaceChildren(...extractHeadings(drawing));
+  // The background of the names must be as wide as the diagram.
+  lanes.style.width = `${image?.getAttribute("width") ?? 0}px`;
+  const imageLegend = image?.querySelector("[data-legend]");
+  legend.replaceChildren(imageLegend ?? "");
+  // The legend leaves no gap at the top.
+  const legendHeight = imageLegend?.getAttribute("height") ?? 0;
+  if (image) image.style.marginTop = `-${legendHeight}px`;
+  box.scrollTop = box.scrollHeight;
+}
+
+/** Removes the lanes' names from a diagram, and returns them as HTML elements. */
+function extractHeadings(drawing: Element): Element[] {
+  const headings = new Map<string, Element>();
+  for (const text of drawing.querySelectorAll("[data-lane]")) {
+    const name = text.getAttribute("data-lane") ?? "";
+    const heading = document.createElement("span");
+    heading.textContent = name;
+    heading.style.left = `${text.getAttribute("x")}px`;
+    // A long name begins at its lane, where it doesn't cover the one before.
+    if (name.length > MAX_CENTRED_LENGTH) heading.className = "long";
+    headings.set(name, heading);
+    text.remove();
+  }
+  return [...headings.values()];
+}
+
+/** Marks the lane of the selected node, or the arrow of the selected message. */
+export function markSelected(
+  { box, lanes }: DiagramParts,
+  target: Selected | undefined,
+): void {
+  removeClass(box, "selected");
+  if (target?.kind === "node") {
+    const heading = [...lanes.children].find(({ textContent }) =>
+      textContent === target.id
+    );
+    heading?.classList.add("selected");
+  } else if (target?.kind === "message") {
+    for (const arrow of box.querySelectorAll(`[data-m="${target.m}"]`)) {
+      arrow.classList.add("selected");
+      scrollToMiddle(box, arrow);
+    }
+  }
+}
+
+/** Scrolls to an arrow, unless all of it is visible. */
+function scrollToMiddle(box: HTMLElement, arrow: Element): void {
+  const { top, bottom } = arrow.getBoundingClientRect();
+  const view = box.getBoundingClientRect();
+  const isVisible = top >= view.top + HEADINGS_HEIGHT && bottom <= view.bottom;
+  if (!isVisible) box.scrollTop += top - view.top - view.height / 2;
+}
+
+/** Returns the number of the message whose arrow is at the pointer, or near it: arrows are thin. */
+export function messageNear(
+  { clientX, clientY }: MouseEvent,
+): number | undefined {
+  for (const reach of REACHES) {
+    for (const [dx, dy] of DIRECTIONS) {
+      const element = document.elementFromPoint(
+        clientX + dx * reach,
+        clientY + dy * reach,
+      );
+      const arrow = element?.closest("[data-m]");
+      if (arrow) return Number(arrow.getAttribute("data-m"));
+    }
+  }
+  return undefined;
+}

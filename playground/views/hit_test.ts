@@ -1,0 +1,54 @@
+/** Finds the message or link under the pointer. */
+import {
+  frame,
+  playing,
+  recorded,
+  type Selected,
+  speed,
+} from "../page/model.ts";
+import { hasFinger } from "../page/pointer.ts";
+import { distance, pairs, type Point } from "./geometry.ts";
+import { MOST_LINKED } from "./links.ts";
+import { messageAt } from "./message_place.ts";
+import { layout, pictureMs, things } from "./stage.ts";
+
+/** The distance from which a mouse hits a message, in px. */
+const MOUSE_REACH = 12;
+/** The same for a finger, which is less exact. */
+const FINGER_REACH = 20;
+/** The distance from which a pointer hits a link, in px. Messages get more, because they move. */
+const LINK_REACH = 9;
+/** The real time between aiming at a moving message and hitting it, in ms. */
+const AIM_MS = 300;
+
+/** Returns the message or link at a position. A message wins over its link. */
+export function objectAt(place: Point): Selected | undefined {
+  if (frame.value === undefined) return undefined;
+  const shown = {
+    frame: frame.value,
+    shownMs: pictureMs(),
+    layout: layout.value,
+  };
+  const reach = hasFinger() ? FINGER_REACH : MOUSE_REACH;
+  const isMoving = playing.value && speed.value < Infinity;
+  const agoMs = isMoving ? AIM_MS * speed.value : 0;
+  const message = messageAt(place, reach, shown, agoMs);
+  return message ? { kind: "message", m: message.m } : linkAt(place);
+}
+
+/** Returns the nearest link within reach. The links of a recording can't be changed. */
+function linkAt(place: Point): Selected | undefined {
+  const { nodes } = things.value;
+  if (nodes.length > MOST_LINKED || recorded.value) return undefined;
+  const { places } = layout.value;
+  let nearest: Selected | undefined;
+  let nearestDistance = LINK_REACH;
+  for (const [src, dest] of pairs(nodes)) {
+    const [from, to] = [places.get(src), places.get(dest)];
+    const away = from && to ? distance(place, from, to) : Infinity;
+    if (away >= nearestDistance) continue;
+    nearest = { kind: "link", src, dest };
+    nearestDistance = away;
+  }
+  return nearest;
+}

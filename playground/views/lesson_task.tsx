@@ -1,0 +1,146 @@
+/** The task of a lesson: a text with controls that change the run. */
+import { type Signal, useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
+import type { Frame } from "../frame.ts";
+import type { Control, Lesson } from "../lessons/lesson.ts";
+import { changeInterventions, intervene } from "../page/intervene.ts";
+import { isDone, repeated } from "../page/lesson.ts";
+import {
+  changesUntil,
+  frame,
+  interventions,
+  playing,
+  recipe,
+  select,
+} from "../page/model.ts";
+import { pause, seek, togglePlay } from "../page/run.ts";
+import { activeUntil } from "../runs.ts";
+import { areInOneGroup } from "./links.ts";
+import { unbroken } from "./unbroken.ts";
+
+/** A punctuation mark at the start of a text. It stays on one line with the control before it. */
+const LEADING_MARK = /^[.,]/;
+
+export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
+  const firstControl = task.findIndex((part) => typeof part !== "string");
+  return (
+    <p class="task">
+      <b>{isDone.value ? "✓" : "Find out:"}</b> {task.map((part, index) => {
+        if (typeof part === "string") {
+          return unbroken(part.replace(LEADING_MARK, ""));
+        }
+        const next = task[index + 1];
+        return (
+          <span class="kept" key={`${id} ${index}`}>
+            <ControlButton control={part} isFirst={index === firstControl} />
+            {typeof next === "string" && LEADING_MARK.exec(next)?.[0]}
+          </span>
+        );
+      })}
+    </p>
+  );
+}
+
+/** After a click, a control waits until its action is possible, acts, and is done. */
+type ControlState = "ready" | "waits" | "acts" | "done";
+
+/**
+ * A control inside the text. If the action of the first one is not possible yet, the
+ * run plays until it is. The others follow from it, so they are disabled until then.
+ */
+function ControlButton(
+  { control, isFirst }: { control: Control; isFirst: boolean },
+): VNode {
+  const state = useSignal<ControlState>("ready");
+  const now = frame.value;
+  const action = now && control.act(now);
+  // It stays enabled: a click would be lost if the action was impossible for a moment.
+  const wasPossible = useRef(false);
+  wasPossible.current ||= action !== undefined;
+  useEffect(() => {
+    if (control.isAwaited && wasPossible.current && state.value === "ready") {
+      pause();
+    }
+  }, [wasPossible.current]);
+  useEffect(() => {
+    if (repeated.value > 0) state.value = "waits";
+  }, [repeated.value]);
+  useEffect(() => {
+    if (state.value !== "waits" || now === undefined) return;
+    if (action === undefined) playUntilPossible(now);
+    else perform(action, control, state);
+  }, [now, state.value]);
+
+  const isDisabled = (): boolean => {
+    if (now && control.isOver?.(now)) return true;
+    if (state.value === "waits" || state.value === "acts") return false;
+    if (isDone.value) return true;
+    if (now && action && isInEffect(action, now)) return true;
+    if (isFirst) return false;
+    return state.value === "ready"
+      ? !wasPossible.current
+      : action === undefined;
+  };
+  const onClick = async ({ detail }: MouseEvent) => {
+    if (detail === 2) return; // a double click
+    // After going back, it would otherwise happen twice.
+    const past = changesUntil(now?.nowMs ?? 0);
+    if (past.length < interventions.value.length) {
+      state.value = "acts";
+      await changeInterventions(past);
+    }
+    state.value = "waits";
+  };
+  return (
+    <button
+      type="button"
+      class={`do ${state.value}`}
+      disabled={isDisabled()}
+      onClick={onClick}
+    >
+      {control.text}
+    </button>
+  );
+}
+
+function playUntilPossible({ nowMs }: Frame): void {
+  // Clients send no more requests, so it goes back to those that they have sent.
+  if (nowMs >= activeUntil(recipe.value.options)) seek({ step: 0 });
+  else if (!playing.value) togglePlay();
+}
+
+/** Makes a control's intervention. If the moment has passed, the control waits for the next one. */
+async function perform(
+  action: InterventionAction,
+  { pauses }: Control,
+  state: Signal<ControlState>,
+): Promise<void> {
+  state.value = "acts";
+  const isMade = await intervene(action, true);
+  // Marks the message, so that the user can follow it.
+  if (isMade && "message" in action) {
+    select({ kind: "message", m: action.message });
+  }
+  state.value = isMade ? "done" : "waits";
+  if (isMade && pauses) pause();
+  else if (!playing.value) togglePlay();
+}
+
+/** Whether an action would change nothing: the node is slow already, or exactly this partition exists. */
+export function isInEffect(
+  action: InterventionAction,
+  { nodes, cuts }: Frame,
+): boolean {
+  if (action.kind === "slow") {
+    return nodes.some(({ id, state }) =>
+      id === action.node && state === "slow"
+    );
+  }
+  if (action.kind !== "partition" || action.groups.length < 2) return false;
+  const cutsNeeded = action.groups
+    .reduce((sum, { length }) => sum + length * (nodes.length - length), 0);
+  return cuts.length === cutsNeeded &&
+    cuts.every(({ src, dest }) => !areInOneGroup(action.groups, src, dest));
+}

@@ -1,0 +1,94 @@
+/** The texts below a node. */
+import type { NodeView } from "../frame.ts";
+import type { Point } from "./geometry.ts";
+import type { Layout } from "./layout.ts";
+
+/** The maximum number of nodes, clients and services at which nodes have all their labels. */
+const MAX_THINGS = 19;
+/** The number of lines for which there is room below the lowest node. */
+const MAX_LINES = 2;
+/** The maximum length of a label that is joined with the group's name to save a line. */
+const MAX_JOINED_LENGTH = 18;
+/** The space that a node needs for its term beside its role, as a radius in px. */
+const TERM_ROOM = 60;
+/** The distance from the border that such a node needs, in px. */
+const TERM_BORDER = 80;
+/** A narrower picture is on a phone, in px. */
+const PHONE_WIDTH = 400;
+
+export interface Label {
+  text: string;
+  kind: "plain" | "term" | "bad" | "group";
+}
+
+/** What the page knows about a node, apart from its frame. */
+export interface LabelContext {
+  layout: Layout;
+  place: Point;
+  /** The name of its group in a partition. */
+  group: string | undefined;
+  /** Whether what the node shows is a mistake that the lesson is about. */
+  isWrong: boolean;
+}
+
+export function labelsOf(node: NodeView, context: LabelContext): Label[] {
+  const { layout, group, isWrong } = context;
+  const labels = [...stateLabels(node), ...roleLabels(node, context)];
+  if (layout.places.size > MAX_THINGS) return labels;
+  if (node.shown !== undefined) {
+    labels.push({ text: node.shown, kind: isWrong ? "bad" : "plain" });
+  }
+  labels.push(...clockLabels(node));
+  return group === undefined ? labels : withGroup(labels, group, layout);
+}
+
+function isNarrow({ nodeRadius, ringRoom }: Layout): boolean {
+  return nodeRadius + ringRoom < TERM_ROOM;
+}
+
+function stateLabels({ state, unread = 0 }: NodeView): Label[] {
+  if (state === "up") return [];
+  if (state === "down") return [{ text: "down", kind: "bad" }];
+  const text = unread > 0 ? `${state}: ${unread} unread` : state;
+  return [{ text, kind: "plain" }];
+}
+
+function roleLabels(
+  { state, role, term }: NodeView,
+  { layout, place }: LabelContext,
+): Label[] {
+  if (state === "down") return [];
+  const narrow = isNarrow(layout);
+  const parts: string[] = [];
+  // Colours and rings are enough to show these roles.
+  const isUsualRole = role === "follower" || role === "pre-candidate";
+  if (role !== undefined && !(narrow && isUsualRole)) parts.push(role);
+  const hasRoomForTerm = !narrow || layout.width >= PHONE_WIDTH;
+  if (term !== undefined && hasRoomForTerm) parts.push(`term ${term}`);
+  const toBorder = Math.min(place.x, layout.width - place.x);
+  const isOneLine = parts.length > 1 && !narrow && toBorder > TERM_BORDER;
+  const lines = isOneLine ? [parts.join(" · ")] : parts;
+  return lines.map((text) => ({ text, kind: "term" }));
+}
+
+function clockLabels({ rate, wallAheadMs }: NodeView): Label[] {
+  const texts: string[] = [];
+  if (rate !== 1) texts.push(`clock × ${rate}`);
+  if (wallAheadMs !== 0) {
+    const sign = wallAheadMs > 0 ? "+" : "−";
+    texts.push(`wall clock ${sign}${Math.abs(wallAheadMs / 1000)} s`);
+  }
+  return texts.map((text) => ({ text, kind: "plain" }));
+}
+
+/** Adds the group's name: to the last label if the lines are used up and it fits, and otherwise below it. */
+function withGroup(labels: Label[], group: string, layout: Layout): Label[] {
+  const name = `group ${group}`;
+  const last = labels.at(-1);
+  if (labels.length >= MAX_LINES && last?.kind === "plain") {
+    const text = `${last.text} · ${name}`;
+    const fits = text.length <= MAX_JOINED_LENGTH && !isNarrow(layout);
+    if (fits) return labels.with(-1, { text, kind: "plain" });
+  }
+  return [...labels, { text: name, kind: "group" }];
+}

@@ -1,0 +1,119 @@
+/** Paints the messages that are on their way. */
+import { getOrInsert } from "../../../lib/util/get_or_insert.ts";
+import type { Flying } from "../../frame.ts";
+import { colourOf, termColours } from "../colours.ts";
+import { clamp, distanceBetween, FULL_TURN, type Point } from "../geometry.ts";
+import { DOT, messagePosition } from "../message_place.ts";
+import { type Context, type Picture, setPen, strokeCircle } from "./picture.ts";
+
+/** The distance from the centre of a dot's image to its edge, in px. It has room for an outline. */
+const IMAGE_RADIUS = DOT + 2;
+
+/** A message with its position. */
+interface PlacedMessage {
+  message: Flying;
+  at: Point;
+}
+
+/** The look of a message. */
+interface Dot {
+  colour: string;
+  /** The colour inside a reply, which is hollow. `undefined` for a request. */
+  inside: string | undefined;
+  /** Messages of clients are square, like their boxes, so that they don't seem to come from a node on their way. */
+  isSquare: boolean;
+}
+
+/** Returns the messages' positions. Those that pass a third node are behind it, so that its name stays readable. */
+export function placeMessages(
+  { frame, shownMs, layout }: Picture,
+): { behindNodes: PlacedMessage[]; inFront: PlacedMessage[] } {
+  const behindNodes: PlacedMessage[] = [];
+  const inFront: PlacedMessage[] = [];
+  for (const message of frame.flying) {
+    const at = messagePosition(message, shownMs, layout);
+    if (at === undefined) continue;
+    const passesNode = frame.nodes.some(({ id }) => {
+      if (id === message.src || id === message.dest) return false;
+      const node = layout.places.get(id);
+      return node && distanceBetween(node, at) < layout.nodeRadius + DOT;
+    });
+    (passesNode ? behindNodes : inFront).push({ message, at });
+  }
+  return { behindNodes, inFront };
+}
+
+export function paintMessages(
+  ctx: Context,
+  picture: Picture,
+  messages: readonly PlacedMessage[],
+): void {
+  const { frame, scale, palette, marked, shownMs } = picture;
+  // Copying an image to whole pixels is twice as fast.
+  const corner = (px: number) =>
+    Math.round((px - IMAGE_RADIUS) * scale) / scale;
+  const hasTerms = frame.nodes.some(({ term }) => term !== undefined);
+  for (const { message, at } of messages) {
+    const isSquare = frame.clients.includes(message.src) ||
+      frame.clients.includes(message.dest);
+    const colour = dotColour(message, picture, { isSquare, hasTerms });
+    const inside = message.isReply ? palette.ground : undefined;
+    const image = dotImage({ colour, inside, isSquare }, scale);
+    const size = image.width / scale;
+    ctx.globalAlpha = message.isCut ? doomedOpacity(message, shownMs) : 1;
+    ctx.drawImage(image, corner(at.x), corner(at.y), size, size);
+    ctx.globalAlpha = 1;
+    if (message.m === marked) {
+      strokeCircle(ctx, at, DOT + 5, { colour: palette.mark, width: 2.5 });
+    }
+  }
+}
+
+/** Returns a message's colour. Where terms have colours, types have none. */
+function dotColour(
+  { type, term, src, error }: Flying,
+  { frame, palette, types }: Picture,
+  { isSquare, hasTerms }: { isSquare: boolean; hasTerms: boolean },
+): string {
+  if (error) return palette.cut;
+  if (isSquare) return palette.soft;
+  if (!hasTerms) return colourOf({ type, term }, types, palette);
+  const shownTerm = term ?? frame.nodes.find(({ id }) => id === src)?.term;
+  if (shownTerm === undefined) return palette.soft;
+  return termColours(shownTerm, palette).strong;
+}
+
+/** Returns the opacity of a message that will be lost. It fades, so it never seems to arrive. */
+function doomedOpacity({ sentMs, arrivesMs }: Flying, nowMs: number): number {
+  const part = (nowMs - sentMs) / Math.max(1, arrivesMs - sentMs);
+  return 0.5 - 0.4 * clamp(part, 0, 1);
+}
+
+/** Images of dots. Copying an image is much faster than drawing a circle. */
+const images = new Map<string, ImageBitmap>();
+
+function dotImage(dot: Dot, scale: number): ImageBitmap {
+  const key = `${dot.colour} ${dot.inside} ${dot.isSquare} ${scale}`;
+  return getOrInsert(images, key, () => drawDot(dot, scale));
+}
+
+function drawDot(
+  { colour, inside, isSquare }: Dot,
+  scale: number,
+): ImageBitmap {
+  const size = Math.ceil(2 * IMAGE_RADIUS * scale);
+  const canvas = new OffscreenCanvas(size, size);
+  const ctx = canvas.getContext("2d");
+  if (ctx === null) throw new Error("The browser can't paint on a canvas");
+  ctx.scale(scale, scale);
+  ctx.beginPath();
+  if (isSquare) ctx.rect(3, 3, 2 * DOT - 2, 2 * DOT - 2);
+  else ctx.arc(IMAGE_RADIUS, IMAGE_RADIUS, DOT, 0, FULL_TURN);
+  ctx.fillStyle = inside ?? colour;
+  ctx.fill();
+  if (inside !== undefined) {
+    setPen(ctx, { colour, width: 2 });
+    ctx.stroke();
+  }
+  return canvas.transferToImageBitmap();
+}

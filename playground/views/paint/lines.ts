@@ -1,0 +1,73 @@
+/** Paints the links between nodes, and the borders between groups. */
+import { GAP } from "../around_nodes.ts";
+import { along, distanceBetween } from "../geometry.ts";
+import type { Layout } from "../layout.ts";
+import { type Link, linksOf } from "../links.ts";
+import {
+  type Context,
+  type Line,
+  type Picture,
+  strokeLines,
+} from "./picture.ts";
+
+/** The width of a link's line, in px. */
+const LINK_WIDTH = 1.25;
+/** The distance of a border from the top and the bottom of the picture, in px. */
+const BORDER_INSET = 8;
+/** Half the length of the bar across a cut link, in px. */
+const BAR = 8;
+/** The part of its way at which a link that is cut in one direction has its bar: near the receiver. */
+const ONE_WAY_BAR = 0.72;
+
+export function paintLinks(ctx: Context, picture: Picture): void {
+  const { frame, layout, palette, link: selected } = picture;
+  const lineBetween = (a: string, b: string): Line[] => {
+    const [from, to] = [layout.places.get(a), layout.places.get(b)];
+    return from && to ? [[from, to]] : [];
+  };
+  if (selected !== undefined) {
+    const lines = lineBetween(selected.src, selected.dest);
+    strokeLines(ctx, lines, { colour: palette.mark, width: 4 });
+  }
+  const borderPen = { colour: palette.soft, width: 2, dashes: [4, 8] };
+  strokeLines(ctx, borders(layout), borderPen);
+
+  // A client or a service has a line only while a message is on its way.
+  const pen = { colour: palette.line, width: LINK_WIDTH };
+  const outsiders = new Set([...frame.clients, ...frame.services]);
+  const temporary = frame.flying
+    .filter(({ src, dest }) => outsiders.has(src) || outsiders.has(dest))
+    .flatMap(({ src, dest }) => lineBetween(src, dest));
+  strokeLines(ctx, temporary, { ...pen, dashes: [2, 5] });
+
+  // A link that is cut in only one direction stays a solid line.
+  const solid: Line[] = [];
+  const broken: Line[] = [];
+  const bars: Line[] = [];
+  for (const { a, b, cut } of linksOf(frame, layout.areas.length > 0)) {
+    const [there, back] = cut;
+    const lines = lineBetween(a, b);
+    (there && back ? broken : solid).push(...lines);
+    if (there || back) bars.push(...lines.map((line) => barAcross(line, cut)));
+  }
+  strokeLines(ctx, solid, pen);
+  strokeLines(ctx, broken, { ...pen, colour: palette.cut, dashes: [2, 6] });
+  strokeLines(ctx, bars, { colour: palette.cut, width: 3 });
+}
+
+/** Returns the vertical lines between the groups. */
+function borders({ areas, height }: Layout): Line[] {
+  return areas.slice(1).map((area) => {
+    const x = area.x - GAP / 2;
+    return [{ x, y: BORDER_INSET }, { x, y: height - BORDER_INSET }];
+  });
+}
+
+/** Returns the bar that marks a link as cut. */
+function barAcross([from, to]: Line, [there, back]: Link["cut"]): Line {
+  const oneWayPart = there ? ONE_WAY_BAR : 1 - ONE_WAY_BAR;
+  const { x, y } = along(from, to, there && back ? 0.5 : oneWayPart);
+  const scale = BAR / distanceBetween(from, to);
+  const [dx, dy] = [(to.x - from.x) * scale, (to.y - from.y) * scale];
+  return [{ x: x - dy, y: y + dx }, { x: x + dy, y: y - dx }];
+}

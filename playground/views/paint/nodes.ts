@@ -1,0 +1,155 @@
+/** Paints a node with the rings of its timers, or of its pending callbacks. */
+import type { NodeView, Timer, Waiting } from "../../frame.ts";
+import { type Palette, termColours } from "../colours.ts";
+import { clamp, FULL_TURN, type Point } from "../geometry.ts";
+import { MIN_RING_ROOM } from "../layout.ts";
+import {
+  type Context,
+  fillCircle,
+  type Pen,
+  type Picture,
+  setPen,
+  strokeCircle,
+} from "./picture.ts";
+
+/** The maximum distance between the rings of callbacks, in px. */
+export const CALLBACK_PITCH = 4.5;
+/** The maximum distance between the rings of timers, in px. */
+export const TIMER_PITCH = 8;
+/** The space of the ring that marks a leader, in px. Other rings are around it. */
+export const CROWN = 5;
+/** The gap between a node and its first ring, in px. */
+const RING_GAP = 3;
+/** The space that stays empty around the last ring, in px. */
+const OUTER_GAP = 2;
+/** The angle of the top of a circle, at which rings start. */
+const TOP = -Math.PI / 2;
+/** The part of its sector that a bar of a histogram fills. */
+const BAR_SHARE = 0.82;
+
+/** The band around a node in which its rings are painted. */
+interface Band {
+  centre: Point;
+  innerRadius: number;
+  width: number;
+}
+
+export function paintNode(
+  ctx: Context,
+  picture: Picture,
+  node: NodeView,
+): void {
+  const { layout: { places, nodeRadius, ringRoom }, palette } = picture;
+  const centre = places.get(node.id);
+  if (centre === undefined) return;
+  const { fill, pen, hasCrown } = nodeStyle(node, palette);
+  const crown = hasCrown ? CROWN : 0;
+  const band = {
+    centre,
+    innerRadius: nodeRadius + crown + RING_GAP,
+    width: Math.max(MIN_RING_ROOM, ringRoom - crown),
+  };
+  // Cover the lines behind its rings.
+  const usedWidth = node.timers === undefined
+    ? Math.min(ringRoom, CALLBACK_PITCH * node.pending)
+    : TIMER_PITCH * node.timers.length + OUTER_GAP;
+  fillCircle(ctx, centre, band.innerRadius + usedWidth, palette.ground);
+  fillCircle(ctx, centre, nodeRadius, fill);
+  strokeCircle(ctx, centre, nodeRadius, pen);
+  if (hasCrown) {
+    strokeCircle(ctx, centre, nodeRadius + CROWN, { colour: fill, width: 2 });
+  }
+  if (node.timers) paintTimers(ctx, picture, band, node.timers);
+  else if (node.left) paintHistogram(ctx, palette, band, node.left);
+  else paintCallbacks(ctx, picture, band, node.waiting);
+}
+
+/** Returns the look of a node's disc. A node that runs, and has a role or a term, has its term's colours. */
+function nodeStyle(
+  { state, term, role }: NodeView,
+  palette: Palette,
+): { fill: string; pen: Pen; hasCrown: boolean } {
+  const isOff = state === "down" || state === "starting" || state === "joining";
+  const dashes = isOff || role?.endsWith("candidate") ? [4, 4] : [];
+  const plainFill = palette.disc[state];
+  if (isOff || (term === undefined && role === undefined)) {
+    const colour = state === "down" ? palette.cut : palette.soft;
+    const pen = { colour, width: 1.5, dashes };
+    return { fill: plainFill, pen, hasCrown: false };
+  }
+  const { strong, pale } = termColours(term ?? 1, palette);
+  if (role === "leader") {
+    return { fill: strong, pen: { colour: strong, width: 3 }, hasCrown: true };
+  }
+  const pen = { colour: strong, width: 1.5, dashes };
+  return { fill: state === "up" ? pale : plainFill, pen, hasCrown: false };
+}
+
+/** Returns the angle at which a ring ends. It shrinks towards the top as its time runs out. */
+function endAngle({ sinceMs, untilMs }: Timer, nowMs: number): number {
+  const durationMs = untilMs - sinceMs;
+  const left = durationMs <= 0 ? 0 : (untilMs - nowMs) / durationMs;
+  return TOP + FULL_TURN * clamp(left, 0, 1);
+}
+
+/** Paints a thick ring on a grey track for each timer. */
+function paintTimers(
+  ctx: Context,
+  { palette, shownMs }: Picture,
+  { centre, innerRadius, width: bandWidth }: Band,
+  timers: readonly Timer[],
+): void {
+  const pitch = Math.min(TIMER_PITCH, bandWidth / timers.length);
+  const width = pitch * 0.7;
+  for (const [index, timer] of timers.entries()) {
+    const radius = innerRadius + pitch * (index + 0.5);
+    strokeCircle(ctx, centre, radius, { colour: palette.line, width });
+    ctx.strokeStyle = timer.isRequest ? palette.waiting : palette.timer;
+    ctx.beginPath();
+    ctx.arc(centre.x, centre.y, radius, TOP, endAngle(timer, shownMs));
+    ctx.stroke();
+  }
+}
+
+/** Paints a thin ring for each pending callback. */
+function paintCallbacks(
+  ctx: Context,
+  { palette, shownMs }: Picture,
+  { centre: { x, y }, innerRadius, width }: Band,
+  callbacks: readonly Waiting[],
+): void {
+  const pitch = Math.min(
+    CALLBACK_PITCH,
+    (width - OUTER_GAP) / callbacks.length,
+  );
+  setPen(ctx, { colour: palette.waiting, width: Math.max(0.4, pitch * 0.66) });
+  ctx.beginPath();
+  for (const [index, callback] of callbacks.entries()) {
+    const radius = innerRadius + pitch * (index + 0.5);
+    ctx.moveTo(x, y - radius);
+    ctx.arc(x, y, radius, TOP, endAngle(callback, shownMs));
+  }
+  ctx.stroke();
+}
+
+/** Paints bars around a node with too many callbacks for rings. `counts` groups them by their remaining time. */
+function paintHistogram(
+  ctx: Context,
+  palette: Palette,
+  { centre: { x, y }, innerRadius, width }: Band,
+  counts: readonly number[],
+): void {
+  const largest = Math.max(1, ...counts);
+  const sector = FULL_TURN / counts.length;
+  ctx.fillStyle = palette.waiting;
+  for (const [index, count] of counts.entries()) {
+    if (count === 0) continue;
+    const from = TOP + sector * index;
+    const to = from + sector * BAR_SHARE;
+    const length = Math.max(1.5, (width - OUTER_GAP) * count / largest);
+    ctx.beginPath();
+    ctx.arc(x, y, innerRadius + length, from, to);
+    ctx.arc(x, y, innerRadius, to, from, true);
+    ctx.fill();
+  }
+}

@@ -1,0 +1,89 @@
+/** The data of a picture, and the shapes that it consists of. */
+import type { Cut, Ended, Frame } from "../../frame.ts";
+import type { Palette, Types } from "../colours.ts";
+import { FULL_TURN, type Point } from "../geometry.ts";
+import type { Layout } from "../layout.ts";
+
+/** Everything that the canvas shows at one moment. */
+export interface Picture {
+  frame: Frame;
+  /** The simulated time, in ms, at most that of the frame's next event. */
+  shownMs: number;
+  layout: Layout;
+  /** The number of device pixels per px. */
+  scale: number;
+  palette: Palette;
+  types: Types;
+  /** The selected or hovered message. */
+  marked: number | undefined;
+  /** The selected link. */
+  link: Cut | undefined;
+  /** Callbacks that ended recently. `left` falls from 1 to 0 while they fade. */
+  flashes: readonly { ended: Ended; left: number }[];
+  /** Messages that were lost recently. */
+  lost: readonly { at: Point; left: number }[];
+}
+
+export type Context = OffscreenCanvasRenderingContext2D;
+
+/** The style of a line. Without dashes, it is solid. */
+export interface Pen {
+  colour: string;
+  width: number;
+  dashes?: number[];
+}
+
+/** The two ends of a straight line. */
+export type Line = readonly [Point, Point];
+
+export function setPen(
+  ctx: Context,
+  { colour, width, dashes = [] }: Pen,
+): void {
+  ctx.strokeStyle = colour;
+  ctx.lineWidth = width;
+  ctx.setLineDash(dashes);
+}
+
+export function strokeLines(
+  ctx: Context,
+  lines: readonly Line[],
+  pen: Pen,
+): void {
+  setPen(ctx, pen);
+  ctx.beginPath();
+  for (const [from, to] of lines) {
+    ctx.moveTo(from.x, from.y);
+    ctx.lineTo(to.x, to.y);
+  }
+  ctx.stroke();
+}
+
+export function strokeCircle(
+  ctx: Context,
+  { x, y }: Point,
+  radius: number,
+  pen: Pen,
+): void {
+  setPen(ctx, pen);
+  ctx.beginPath();
+  ctx.arc(x, y, radius, 0, FULL_TURN);
+  ctx.stroke();
+}
+
+export function fillCircle(
+  ctx: Context,
+  { x, y }: Point,
+  radius: number,
+  colour: string,
+): void {
+  ctx.fillStyle = colour;
+  ctx.beginPath();
+  ctx.arc(x, y, radius, 0, FULL_TURN);
+  ctx.fill();
+}
+
+/** Returns the opacity of something that fades. It stays opaque for the first third of its time. */
+export function fadingOpacity(left: number): number {
+  return Math.min(1, left * 1.5);
+}

@@ -1,0 +1,148 @@
+/** Says what the user can do next, while there is no notice. */
+import type { VNode } from "preact";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
+import { plural } from "../../lib/util/plural.ts";
+import { file, lastFile, openFile, runState } from "../page/files.ts";
+import { ownLesson } from "../page/links.ts";
+import {
+  busy,
+  changesUntil,
+  interventions,
+  ms,
+  panels,
+  recipe,
+  soughtMs,
+  speed,
+  tab,
+  words,
+} from "../page/model.ts";
+import { opening } from "../page/opening.ts";
+import { hasFinger } from "../page/pointer.ts";
+import { runToEnd } from "../page/run.ts";
+import { describeChange, describeMoment } from "./change_text.ts";
+import { Do, NextLesson, nextLesson } from "./do.tsx";
+import { faultKinds } from "./faults.ts";
+import { groups } from "./groups.ts";
+import { RaftStory } from "./raft_story.tsx";
+
+/** The workloads in which Gyre's nodes exchange their data through one of them, the hub. */
+const WORKLOADS_WITH_HUB = ["broadcast", "g-set", "g-counter", "pn-counter"];
+
+/** The time after which another node has usually replaced a hub, in ms. */
+const HUB_REPLACED_MS = 12_000;
+
+export function Prompt(): VNode {
+  const situation = opening.value;
+  const targetMs = soughtMs.value;
+  if (busy.value && targetMs !== undefined) {
+    return <p class="soft">Going to {ms(targetMs)}…</p>;
+  }
+  if (busy.value && situation === undefined) {
+    return <p class="soft">Loading…</p>;
+  }
+  const showsIdleCode = tab.value === "code" &&
+    runState.value === "not running" && file.value.lesson === undefined;
+  if (showsIdleCode) {
+    return (
+      <p>
+        Press “Run” to watch “{file.value.name}”, or “Test” for its result.
+        Until then, the picture shows other code.
+      </p>
+    );
+  }
+  if (isHubUnreachable()) {
+    return (
+      <p class="soft">
+        These nodes send all news through n0. Those that can’t reach it need ten
+        seconds or more until another node replaces it.
+      </p>
+    );
+  }
+  if (situation === undefined || words.value === undefined) {
+    return (
+      <p class="soft">
+        {generalHint()} <WaysOn />
+      </p>
+    );
+  }
+  const [next] = comingChanges();
+  return (
+    <div class="told">
+      <RaftStory situation={situation} frame={words.value} />
+      {next && situation.step !== "crash" && (
+        <small>
+          Your next change follows at {describeMoment(next)}:{" "}
+          {describeChange(next, undefined)}
+        </small>
+      )}
+    </div>
+  );
+}
+
+/** Returns the user's changes after the current moment. */
+function comingChanges(): Intervention[] {
+  const past = changesUntil(words.value?.nowMs ?? 0);
+  return interventions.value.slice(past.length);
+}
+
+/** Whether a recent change keeps some of Gyre's nodes from their hub, which is the first node. */
+function isHubUnreachable(): boolean {
+  const { source, workload } = recipe.value;
+  if (source !== undefined || !WORKLOADS_WITH_HUB.includes(workload)) {
+    return false;
+  }
+  const { nodes = [], nowMs = 0 } = words.value ?? {};
+  const changedMs = changesUntil(nowMs).at(-1)?.atMs ?? -Infinity;
+  // Two nodes need no hub.
+  if (nodes.length <= 2 || nowMs - changedMs >= HUB_REPLACED_MS) return false;
+  return nodes[0]?.state === "down" || groups.value.length > 1;
+}
+
+function generalHint(): string {
+  const joining = words.value?.nodes.find(({ state }) => state === "joining");
+  if (joining !== undefined) {
+    return `${joining.id} keeps nothing on disk, so it has lost its memory, and joins the others as a new member.`;
+  }
+  const coming = comingChanges().length;
+  if (coming > 0) {
+    return `${plural(coming, "more change")} will follow as the run goes on.`;
+  }
+  const hasRandomFaults = faultKinds(recipe.value.options).length > 0;
+  if (hasRandomFaults && panels.value?.faults.length === 0) {
+    return "Random faults will come later. At a higher speed, you see them sooner.";
+  }
+  const isOpenLesson = ownLesson.value !== undefined &&
+    ownLesson.value === nextLesson.value;
+  if (isOpenLesson && interventions.value.length === 0) {
+    return "This run belongs to a lesson.";
+  }
+  const verb = hasFinger() ? "Tap" : "Click";
+  return `${verb} a node, a line or a message to change something.`;
+}
+
+/** The links after the hint: to a lesson, to the user's node, or to the result. */
+function WaysOn(): VNode | null {
+  if (ownLesson.value !== undefined) {
+    return (
+      <>
+        <NextLesson />
+        {nextLesson.value && " · "}
+        <WayBack />
+      </>
+    );
+  }
+  if (recipe.value.source === undefined) return <NextLesson />;
+  if (speed.value === Infinity || words.value?.ended) return null;
+  return <Do act={runToEnd}>Run to the end</Do>;
+}
+
+/** Leads from the run of a lesson to the file that the user has edited last. */
+function WayBack(): VNode {
+  const last = lastFile.value;
+  if (!last) return <a class="do" href="#">To the start page</a>;
+  const open = () => {
+    openFile(last);
+    tab.value = "code";
+  };
+  return <Do act={open}>Back to your node</Do>;
+}

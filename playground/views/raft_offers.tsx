@@ -1,0 +1,143 @@
+/** The links in the story of a Raft run, which make the next change. */
+import type { ComponentChildren, VNode } from "preact";
+import type {
+  Intervention,
+  InterventionAction,
+  InterventionOutcome,
+} from "../../lib/testing/sim/mod.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import type { Frame } from "../frame.ts";
+import { newClient } from "../lessons/lesson.ts";
+import { fileFor, openFile } from "../page/files.ts";
+import { changeInterventions, intervene } from "../page/intervene.ts";
+import type { Loss } from "../page/leadership.ts";
+import {
+  interventions,
+  panels,
+  playing,
+  recipe,
+  tab,
+  words,
+} from "../page/model.ts";
+import { closedFor, firstLeader } from "../page/opening.ts";
+import { seek, togglePlay } from "../page/run.ts";
+import { Do, NextLesson, nextLesson } from "./do.tsx";
+import { newValue } from "./requests.ts";
+
+/** Makes interventions, and plays, so that their effect is visible. Logs would change too soon to be seen. */
+async function changeAndPlay(...actions: InterventionAction[]): Promise<void> {
+  for (const action of actions) {
+    if (!await intervene(action)) return;
+  }
+  if (!playing.value && tab.value !== "logs") togglePlay();
+}
+
+export function Crash(
+  { node, children }: { node: string; children: ComponentChildren },
+): VNode {
+  return <Do act={() => changeAndPlay({ kind: "crash", node })}>{children}</Do>;
+}
+
+/** Leads on to the crash of the first leader, or else to the lessons. */
+export function Next(): VNode {
+  const leader = firstLeader.value;
+  return leader
+    ? <Crash node={leader}>Crash the leader.</Crash>
+    : <NextLesson />;
+}
+
+export function Connect(): VNode {
+  const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
+  return (
+    <Do act={() => changeAndPlay({ kind: "partition", groups: [nodes] })}>
+      Connect all nodes
+    </Do>
+  );
+}
+
+/** Brings nodes back that are cut off, down, paused or slow. */
+export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
+  if (lost[0]?.how === "cut off") return <Connect />;
+  const remedies = lost.map(remedyFor);
+  const verbs = new Set(remedies.map(({ verb }) => verb));
+  const [verb] = verbs.size === 1 ? verbs : ["Bring back"];
+  return (
+    <Do act={() => changeAndPlay(...remedies.map(({ action }) => action))}>
+      {verb} {joinWithAnd(lost.map(({ node }) => node))}
+    </Do>
+  );
+}
+
+function remedyFor(
+  { node, how }: Loss,
+): { verb: string; action: InterventionAction } {
+  if (how === "down") {
+    return { verb: "Restart", action: { kind: "restart", node } };
+  }
+  if (how === "slow") {
+    return { verb: "Speed up", action: { kind: "slow", node, messageMs: 0 } };
+  }
+  return { verb: "Resume", action: { kind: "resume", node } };
+}
+
+/** The ways to go on after an election. */
+export function AfterElection({ lost }: { lost: Loss }): VNode {
+  const openEditor = () => {
+    closedFor.value = recipe.value;
+    openFile(fileFor("echo"));
+    tab.value = "code";
+  };
+  return (
+    <>
+      <Mend lost={[lost]} />
+      {nextLesson.value && ", "}
+      <NextLesson isInside />
+      {" or "}
+      <span class="kept">
+        <Do act={openEditor}>write your own node</Do>.
+      </span>
+    </>
+  );
+}
+
+/** Removes the last crash that has happened. Until the panels have arrived, none is known. */
+export function UndoCrash(): VNode {
+  const undo = () => {
+    const outcomes = panels.value?.interventions ?? [];
+    const changes = withoutLastCrash(interventions.value, outcomes);
+    if (changes !== undefined) changeInterventions(changes);
+  };
+  return <Do act={undo}>Undo the last crash</Do>;
+}
+
+/** Returns the changes without the last crash that has happened, and the restarts of its node after it. */
+export function withoutLastCrash(
+  changes: readonly Intervention[],
+  outcomes: readonly InterventionOutcome[],
+): Intervention[] | undefined {
+  const position = changes.findLastIndex(({ kind }, index) =>
+    kind === "crash" && outcomes[index]?.outcome === "done"
+  );
+  const crash = changes[position];
+  if (crash?.kind !== "crash") return undefined;
+  const later = changes.slice(position + 1)
+    .filter((change) =>
+      change.kind !== "restart" || change.node !== crash.node
+    );
+  return [...changes.slice(0, position), ...later];
+}
+
+/** Goes back to just after a leader was cut off, and sends it a write. Later, it would refuse the write. */
+export async function rewindAndWrite(
+  node: string,
+  cutMs: number,
+  frame: Frame,
+): Promise<void> {
+  const { operations = 100 } = recipe.value.options;
+  const value = Number(newValue(operations, interventions.value));
+  const operation = { f: "write", key: 0, value };
+  const client = newClient(frame);
+  tab.value = "logs";
+  await seek({ atMs: cutMs + 1 });
+  if (await intervene({ kind: "ask", client, node, operation })) togglePlay();
+}

@@ -1,0 +1,112 @@
+/** The sentences about elections and healed partitions in a run of Gyre's Raft. */
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
+import type { Frame } from "../frame.ts";
+import { type Loss, votesNeeded } from "../page/leadership.ts";
+import { changesUntil, panels } from "../page/model.ts";
+import type { Opening } from "../page/opening.ts";
+
+/** The situation of a certain kind. */
+export type Step<Name extends Opening["step"]> = Opening & { step: Name };
+
+/** The time within which nodes that are back have usually caught up, in ms. */
+const CATCH_UP_MS = 2000;
+
+const NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven"];
+
+/** Writes a small number as a word. */
+export function inWords(count: number): string {
+  return NUMBERS[count] ?? String(count);
+}
+
+export function votesInWords(count: number): string {
+  return `${inWords(count)} ${count === 1 ? "vote" : "votes"}`;
+}
+
+/** Returns the client whose write to a node is the user's last change. */
+export function lastWriter(node: string, { nowMs }: Frame): string | undefined {
+  const last = changesUntil(nowMs).at(-1);
+  if (last?.kind !== "ask" || last.node !== node) return undefined;
+  return last.operation.f === "write" ? last.client : undefined;
+}
+
+export function describeElection(
+  { candidates, preCandidates, lost }: Step<"election">,
+  frame: Frame,
+): string {
+  if (candidates.length > 0) {
+    const needed = inWords(votesNeeded(frame));
+    const text = `${
+      nodesAsk(candidates)
+    } the others for their votes. A leader needs ${needed}.`;
+    return candidates.length > 1
+      ? `${text} If the votes are split, they try again.`
+      : text;
+  }
+  if (preCandidates.length > 0) {
+    const whom = preCandidates.length === 1 ? "it" : "them";
+    return `${
+      nodesAsk(preCandidates)
+    } whether the others would vote for ${whom}.`;
+  }
+  return describeSilence(lost, frame);
+}
+
+function nodesAsk(nodes: readonly string[]): string {
+  return `${joinWithAnd(nodes)} ${nodes.length === 1 ? "asks" : "ask"}`;
+}
+
+/** Describes the time before an election, in which nobody hears from a leader. */
+function describeSilence(lost: Loss | undefined, frame: Frame): string {
+  const question = "The orange rings run out. Whose is the first to end?";
+  if (lost === undefined) return `Nobody leads. ${question}`;
+  const { node, how } = lost;
+  if (how === "slow") {
+    return `${node} is slow, so its messages come late. If an orange ring runs out before one arrives, there is an election.`;
+  }
+  if (how !== "cut off") return `${node} is ${how}. ${question}`;
+  const writer = lastWriter(node, frame);
+  if (writer === undefined) return `The leader is cut off. ${question}`;
+  return `A client, ${writer}, sends ${node} a write. But ${node} can’t reach most nodes.`;
+}
+
+/** Whether the user's last change is so recent that nodes may still be catching up. */
+export function isCatchingUp({ nowMs }: Frame): boolean {
+  const changedMs = changesUntil(nowMs).at(-1)?.atMs ?? -Infinity;
+  return nowMs - changedMs < CATCH_UP_MS;
+}
+
+/** Describes the time after all nodes were connected again. */
+export function describeHealing(
+  { leader, term, isNew, old }: Step<"healed">,
+  frame: Frame,
+): string {
+  if (old !== undefined) {
+    return `${old} still believes that it leads, until any message tells it of term ${term}, in which ${leader} leads.`;
+  }
+  const fateOfWrite = isNew ? describeStrandedWrite(leader, frame) : undefined;
+  if (fateOfWrite !== undefined) return fateOfWrite;
+  if (!isCatchingUp(frame)) {
+    return `${leader} leads, and has brought the others up to date.`;
+  }
+  return isNew
+    ? `${leader} leads now, and its log replaces what differs in the others’.`
+    : `${leader} still leads, and sends the others what they have missed.`;
+}
+
+/** Says what has become of the user's write to another node than the new leader, once that is known. */
+function describeStrandedWrite(
+  leader: string,
+  frame: Frame,
+): string | undefined {
+  const write = panels.value?.asked.findLast(({ f, node }) =>
+    f === "write" && node !== leader
+  );
+  if (write === undefined) return undefined;
+  const isAnswered = write.outcome === "answered";
+  if (write.isPassedOn) {
+    const moral = isAnswered ? "" : ": no answer doesn’t mean no";
+    return `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${leader}. So it happens after all${moral}.`;
+  }
+  if (isAnswered || isCatchingUp(frame)) return undefined;
+  return `The write of ${write.client} was never committed, and is lost.`;
+}

@@ -1,0 +1,69 @@
+/** Runs the code in the editor. */
+import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import { file } from "../page/files.ts";
+import { isDone, isRepeating, repeated, showLesson } from "../page/lesson.ts";
+import {
+  codeError,
+  interventions,
+  lesson,
+  notice,
+  settings,
+} from "../page/model.ts";
+import { settingsFor } from "../page/own_settings.ts";
+import { begin, runToEnd, togglePlay } from "../page/run.ts";
+import { baseOf, ownRun } from "../runs.ts";
+
+/** Plays the code from its start. */
+export async function playCode(): Promise<void> {
+  const played = file.value;
+  if (!await loadCode()) return;
+  await togglePlay();
+  const current = lesson.value;
+  // The lesson's own code repeats nothing: the user can do that.
+  const isChangedLesson = played.lesson === current?.id &&
+    played.code !== current?.run.source;
+  if (!isDone.value || !isChangedLesson) return;
+  const isBetterCode = played.before !== undefined;
+  repeated.value++;
+  isRepeating.value = isBetterCode;
+  const whose = isBetterCode ? "better" : "your";
+  notice.value = { tone: "plain", text: `The same again, with ${whose} code.` };
+}
+
+/** Runs the code to its result at once. */
+export async function testCode(): Promise<void> {
+  if (await loadCode()) await runToEnd();
+}
+
+/** Starts a run of the code. Returns whether the code has loaded without an error. */
+async function loadCode(): Promise<boolean> {
+  const { workload, code, lesson: lessonId } = file.value;
+  isRepeating.value = false;
+  const lessonWorkload = lesson.value?.run.workload;
+  if (lessonWorkload && baseOf(lessonWorkload) !== baseOf(workload)) {
+    showLesson(undefined);
+  }
+  const previous = settingsFor(workload, lessonId);
+  const { options, leavesOut } = previous ?? ownRun(workload);
+  const run: LinkedRun = { workload, options, source: code };
+  if (leavesOut) run.leavesOut = leavesOut;
+  // Changed code is tried with the same changes to the run.
+  const kept = repeatableChanges(interventions.value);
+  const isSameRun = previous === settings.value && lesson.value === undefined;
+  if (isSameRun && kept.length > 0) {
+    run.options = { ...options, interventions: kept };
+  }
+  // The code of a lesson starts where the lesson does.
+  const fromMs = lessonId === lesson.value?.id
+    ? lesson.value?.fromMs
+    : undefined;
+  await begin(run, fromMs === undefined ? { step: 0 } : { atMs: fromMs });
+  return codeError.value === undefined;
+}
+
+/** Returns the changes that also apply to a run with other code or rules, in which messages have other numbers. */
+export function repeatableChanges(
+  changes: readonly Intervention[],
+): Intervention[] {
+  return changes.filter((change) => !("message" in change));
+}

@@ -1,0 +1,81 @@
+/** The button that copies the link to the run. */
+import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { file, isOwn, runState } from "../page/files.ts";
+import { writeAddress } from "../page/links.ts";
+import { address, interventions, notice, tab } from "../page/model.ts";
+import { hasFinger } from "../page/pointer.ts";
+import { SHARE } from "./icons.tsx";
+
+/** Whether the page comes from this computer. */
+const IS_LOCAL = /^(localhost|127\.)/.test(location.hostname);
+
+/** The time for which the button confirms a copy, in ms. */
+const CONFIRMATION_MS = 5000;
+
+/** Returns what the user may expect in the link, although it has not run. */
+function missingInLink(): string | undefined {
+  if (runState.value === "changed") return "your last changes";
+  const isOther = runState.value === "not running" && isOwn.value &&
+    tab.value === "code";
+  return isOther ? `“${file.value.name}”, which isn’t running` : undefined;
+}
+
+/** Shows a notice if the link lacks code, or if the button has no room for its confirmation, as on a phone. */
+function announceCopy(): void {
+  const missing = missingInLink();
+  if (missing !== undefined) {
+    notice.value = {
+      tone: "plain",
+      text: `The link lacks ${missing}.`,
+      details: ["Run the code to share it as it is now."],
+    };
+  } else if (hasFinger()) {
+    notice.value ??= { tone: "plain", text: "Link copied." };
+  }
+}
+
+/** Copies the link to the run and its current time, or shows it if copying is impossible. */
+export function Share(): VNode {
+  const isCopied = useSignal(false);
+  const showsLink = useSignal(false);
+  const copy = async () => {
+    try {
+      await writeAddress(interventions.value);
+      await navigator.clipboard.writeText(address.value);
+    } catch {
+      showsLink.value = true;
+      return;
+    }
+    isCopied.value = true;
+    setTimeout(() => isCopied.value = false, CONFIRMATION_MS);
+    announceCopy();
+  };
+  const text = isCopied.value ? "Link copied" : "Share";
+  return (
+    <>
+      <button
+        type="button"
+        class="button"
+        aria-label={text}
+        title={IS_LOCAL
+          ? "Copy the link to this moment. It opens on this computer only"
+          : "Copy the link to this moment"}
+        onClick={copy}
+      >
+        {isCopied.value ? "✓" : SHARE}
+        <span>{text}</span>
+      </button>
+      {showsLink.value && (
+        <label>
+          <span class="hidden">Link to this run</span>
+          <input
+            readOnly
+            value={address}
+            onFocus={(event) => event.currentTarget.select()}
+          />
+        </label>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,96 @@
+/** The marks on the time line: changes, faults and the first violation. */
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
+import type { Broken } from "../frame.ts";
+import { goToViolation } from "../page/causes.ts";
+import {
+  interventions,
+  ms,
+  panels,
+  reachedMs,
+  violations,
+} from "../page/model.ts";
+import { seek } from "../page/run.ts";
+import type { PastFault } from "../panels.ts";
+import { describeChange, describeMoment } from "./change_text.ts";
+import { goToChange } from "./changes.tsx";
+
+/** The part of the time line that a letter of a label needs, in %. */
+const LETTER_WIDTH = 1;
+
+/** A moment or a period that the time line marks. */
+export interface Mark {
+  kind: "fault" | "change" | "violation";
+  atMs: number;
+  untilMs: number;
+  text: string;
+  /** The words on a fault's bar. */
+  label?: string;
+  go: () => void;
+}
+
+/** Returns the position of a time on the time line, in % from the left. */
+export type Scale = (atMs: number) => number;
+
+/** Returns the marks, in the order of their times. Faults appear once the run has reached them. */
+export function listMarks(): Mark[] {
+  const faults = panels.value?.faults ?? [];
+  return [
+    ...interventions.value.map(markChange),
+    ...faults.filter(({ fromMs }) => fromMs <= reachedMs.value).map(markFault),
+    ...violations.value.slice(0, 1).map(markViolation),
+  ].sort((a, b) => a.atMs - b.atMs);
+}
+
+function markChange(change: Intervention, index: number): Mark {
+  const { atMs = 0 } = change;
+  const description = describeChange(change, panels.value?.changed[index]);
+  return {
+    kind: "change",
+    atMs,
+    untilMs: atMs,
+    text: `${description} at ${describeMoment(change)}`,
+    go: () => goToChange(change),
+  };
+}
+
+function markFault({ text, fromMs, untilMs }: PastFault): Mark {
+  const end = untilMs === Infinity ? "" : ` to ${ms(untilMs)}`;
+  return {
+    kind: "fault",
+    atMs: fromMs,
+    untilMs: Math.min(untilMs, reachedMs.value),
+    label: text,
+    text: `${text} from ${ms(fromMs)}${end}`,
+    go: () => seek({ atMs: fromMs }),
+  };
+}
+
+function markViolation({ event, atMs, said }: Broken): Mark {
+  return {
+    kind: "violation",
+    atMs,
+    untilMs: atMs,
+    text: `the violation: ${said}`,
+    go: () => goToViolation(event),
+  };
+}
+
+/** Places the labels of the faults. Those that would overlap are joined. */
+export function placeLabels(
+  marks: readonly Mark[],
+  scale: Scale,
+): { left: number; text: string }[] {
+  const labels: { left: number; words: Set<string> }[] = [];
+  const join = (words: Set<string>) => [...words].join(", ");
+  for (const { label, atMs } of marks) {
+    if (label === undefined) continue;
+    const left = Math.min(scale(atMs), 100 - LETTER_WIDTH * label.length);
+    const last = labels.at(-1);
+    // Two letters stay free after a label.
+    const overlaps = last !== undefined &&
+      left < last.left + LETTER_WIDTH * (join(last.words).length + 2);
+    if (overlaps) last.words.add(label);
+    else labels.push({ left, words: new Set([label]) });
+  }
+  return labels.map(({ left, words }) => ({ left, text: join(words) }));
+}
