@@ -6,7 +6,7 @@
  */
 import { join } from "node:path";
 import type { SourceMark } from "../lib/tools/diagnosis/story/story.ts";
-import { Excerpts } from "../lib/tools/report/pages/excerpts.ts";
+import { ExcerptRenderer } from "../lib/tools/report/pages/excerpt_renderer.ts";
 import { sourceRows } from "../lib/tools/report/story/source_rows.ts";
 import { BRIEF } from "../lib/tools/report/story/style.ts";
 import { readSources } from "../lib/tools/source/own_source.ts";
@@ -86,7 +86,8 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   const program = { bin: file, startedMs: Infinity };
   const read = readSources(places, program);
   sourceRows({ places, functions }, read, { room: 200 }, BRIEF);
-  await new Excerpts(program).show(places, 200, functions);
+  const quoted = readSources([...places, ...functions], program);
+  await new ExcerptRenderer(quoted).render(places, 200, functions);
 }
 
 async function measure(

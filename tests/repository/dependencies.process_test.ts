@@ -185,7 +185,7 @@ test("the analysis of a run imports no wording", () => {
 
 /** The files that lay a diagnosis out for the terminal, a table and the first screen of a report. */
 const RENDERERS =
-  /\/tools\/source\/|\/report\/(story|evidence|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|story_panes|first_screen|selection|excerpts|excerpt_renderer|figures_pane))\b|\/shared\/table\/table\.ts/;
+  /\/tools\/source\/|\/report\/(story|evidence|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|story_panes|first_screen|selection|excerpt_renderer|figures_pane))\b|\/shared\/table\/(table|row|details)\.ts/;
 
 test("the renderers of a diagnosis neither name nor load anything that reads a run", () => {
   const reading = /\/runner\/|\/diagnosis\/(stacks\/|trail\/|examine|case)/;
@@ -204,7 +204,7 @@ test("the renderers of a diagnosis neither name nor load anything that reads a r
 
 /** Each of these reads the source of a failure, and passes it to a renderer. */
 const READ_AND_RENDER =
-  /\/report\/(story\/story|pages\/(story_screen|excerpts)|terminal\/result_text)\.ts$/;
+  /\/report\/(story\/story|pages\/story_screen|terminal\/result_text)\.ts$/;
 
 test("the renderers load neither the file system nor the languages", () => {
   const renderers = [...importsByFile("lib/tools/report").keys()]

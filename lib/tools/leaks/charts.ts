@@ -1,166 +1,107 @@
 /** The charts of a node's growth. */
-import type { Usage } from "../process/machine.ts";
-import { escape, Html } from "../../util/html.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { rounded } from "./amounts.ts";
+import type { Html } from "../../util/html.ts";
 import { idOf } from "./by_line/probes.ts";
-import { levelOf, type LineSample } from "./by_line/samples.ts";
+import type { Question } from "./by_line/questions.ts";
+import { isLineSample, levelOf, type LineSample } from "./by_line/samples.ts";
+import { TOPICS } from "./by_line/words/facts.ts";
 import {
   MAX_SITES,
   siteLocation,
   withoutRepeats,
-} from "./by_line/site_words.ts";
-import { TOPICS } from "./by_line/words.ts";
+} from "./by_line/words/sites.ts";
+import { drawChart, type Point } from "./line_chart.ts";
 import type { Sample } from "./sample.ts";
-import type { ByLine, LeakResult } from "./verdict.ts";
+import type { GrownSite, Leak, LeakResult, Verdict } from "./verdict.ts";
 
-/**
- * An axis of a chart: the field to plot, its title, and the divisor that
- * converts it to the title's unit.
- */
-type Axis = readonly [name: keyof Sample, title: string, unit: number];
-
-type Point = readonly [x: number, y: number];
-
-interface Curve {
-  label: string;
-  points: readonly Point[];
+interface Axis {
+  field: keyof Sample;
+  title: string;
+  /** The divisor that converts the field to the title's unit. */
+  unit: number;
 }
 
-const [WIDTH, HEIGHT] = [560, 280];
-const [LEFT, RIGHT, TOP, BOTTOM] = [50, 540, 15, 230];
-const RESOURCES: Readonly<Record<keyof Usage, Axis>> = {
-  bytes: ["bytes", "Memory in MB", 1e6],
-  threads: ["threads", "Threads", 1],
-  files: ["files", "Open files", 1],
-};
-/** One for each of the `MAX_SITES` curves. */
-const COLOURS = ["accent", "mark", "good", "bad", "soft"]
-  .map((name) => `var(--${name})`);
+const AXES = {
+  bytes: { field: "bytes", title: "Memory in MB", unit: 1e6 },
+  threads: { field: "threads", title: "Threads", unit: 1 },
+  files: { field: "files", title: "Open files", unit: 1 },
+  requests: { field: "requests", title: "requests", unit: 1 },
+  messages: { field: "unanswered", title: "unanswered messages", unit: 1 },
+  time: { field: "ms", title: "virtual minutes", unit: 60_000 },
+} as const satisfies Record<string, Axis>;
 
 /** Returns no chart if the run has too few samples. */
-export function chartsOf(result: LeakResult): Html[] {
-  const { samples, byLine } = result;
+export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
   if (samples.length < 2) return [];
-  const charts = byLine
-    ? lineCharts(samples as LineSample[], byLine)
-    : sizeCharts(result);
-  return charts.map((text) => new Html(text));
+  if (!byLine) return sizeCharts(verdict, samples);
+  const lineSamples = samples.filter(isLineSample);
+  const { question, sites } = byLine;
+  if (!question || sites.length === 0) return [totalsChart(lineSamples)];
+  return [sitesChart(lineSamples, question, sites)];
 }
 
-function sizeCharts(result: LeakResult): string[] {
-  const { verdict, samples } = result;
-  const leaked = verdict.verdict === "leak" ? verdict.resource : "bytes";
-  const [across, title, size] = horizontalOf(result);
-  return [...new Set([leaked, "bytes"] as const)].map((resource) => {
-    const [name, up, unit] = RESOURCES[resource];
+/** Shows the resource that leaks, and the memory. */
+function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
+  const leak = verdict.verdict === "leak" ? verdict : undefined;
+  const x = chooseXAxis(leak?.per, samples);
+  const yAxes = new Set([AXES[leak?.resource ?? "bytes"], AXES.bytes]);
+  return [...yAxes].map((y) => {
     const points = samples.map((
-      one,
-    ): Point => [one[across] / size, one[name] / unit]);
-    return chart(up, title, [{ label: "", points }]);
+      sample,
+    ): Point => [sample[x.field] / x.unit, sample[y.field] / y.unit]);
+    return drawChart(y.title, x.title, [{ label: "", points }]);
   });
 }
 
-/** Shows the growing sites, or else all live memory in each question. */
-function lineCharts(
-  samples: readonly LineSample[],
-  { question, sites }: ByLine,
-): string[] {
-  const curve = (
-    label: string,
-    of: unknown,
-    bytes: (sample: LineSample) => number,
-  ): Curve => ({
+/** Messages make an axis only if the node was still sending some in the second half of the samples. */
+function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
+  if (per === "request") return AXES.requests;
+  const secondHalf = samples.slice(Math.floor(samples.length / 2));
+  const counts = new Set(secondHalf.map(({ unanswered }) => unanswered));
+  return per !== "hour" && counts.size > 1 ? AXES.messages : AXES.time;
+}
+
+/** Shows all live memory, with a curve for each question. */
+function totalsChart(samples: readonly LineSample[]): Html {
+  const curves = Object.entries(TOPICS).map(([question, label]) => ({
     label,
-    points: samples.filter((one) => one.question === of && !one.isQuiet)
-      .map((one) => [one.rounds, Math.max(0, bytes(one)) / 1000]),
+    points: plot(samples, question, ({ bytes }) => bytes),
+  }));
+  return drawChart("Live memory in kB", "rounds", curves);
+}
+
+/** Shows the growing sites. Those with the same label share a curve. */
+function sitesChart(
+  samples: readonly LineSample[],
+  question: Question,
+  sites: readonly GrownSite[],
+): Html {
+  const groups = [...groupBy(withoutRepeats(sites), curveLabel)];
+  const curves = groups.slice(0, MAX_SITES).map(([label, group]) => {
+    const bytesIn = (sample: LineSample) =>
+      group.reduce((sum, site) => sum + levelOf(idOf(site), sample), 0);
+    return { label, points: plot(samples, question, bytesIn) };
   });
-  if (sites.length === 0) {
-    const curves = Object.entries(TOPICS).map(([of, label]) =>
-      curve(label, of, ({ bytes }) => bytes)
-    );
-    return [chart("Live memory in kB", "rounds", curves)];
-  }
-  const groups = groupBy(
-    withoutRepeats(sites),
-    (site) =>
-      `${siteLocation(site)} ${
-        site.unit ?? site.variable ?? (site.dependency ? "in a library" : "")
-      }`,
+  return drawChart(
+    "Growing memory in kB",
+    `rounds with ${TOPICS[question]}`,
+    curves,
   );
-  const curves = [...groups].slice(0, MAX_SITES).map(([label, group]) =>
-    curve(
-      label,
-      question,
-      (one) => group.reduce((sum, site) => sum + levelOf(idOf(site), one), 0),
-    )
-  );
-  return [
-    chart(
-      "Growing memory in kB",
-      `rounds with ${TOPICS[question!]}`,
-      curves,
-    ),
-  ];
 }
 
-function horizontalOf({ verdict, samples }: LeakResult): Axis {
-  const per = verdict.verdict === "leak" ? verdict.per : undefined;
-  const sends =
-    samples.at(-1)!.unanswered > samples.at(samples.length >> 1)!.unanswered;
-  if (per === "request") return ["requests", "requests", 1];
-  return per !== "hour" && sends
-    ? ["unanswered", "unanswered messages", 1]
-    : ["ms", "virtual minutes", 60e3];
+function curveLabel(site: GrownSite): string {
+  const place = site.dependency ? "in a library" : "";
+  return `${siteLocation(site)} ${site.unit ?? site.variable ?? place}`;
 }
 
-function chart(up: string, across: string, curves: readonly Curve[]): string {
-  const all = curves.flatMap(({ points }) => points);
-  const x = scaleOf(all.map(([x]) => x), LEFT, RIGHT);
-  const y = scaleOf(all.map(([, y]) => y), BOTTOM, TOP);
-  const lines = curves.filter(({ points }) => points.length > 0).map((
-    { label, points },
-    i,
-  ) =>
-    `<polyline points="${
-      points.map(([a, b]) => `${x.at(a)},${y.at(b)}`).join(" ")
-    }" fill="none" stroke="${COLOURS[i]}" stroke-width="2"/><text x="${
-      LEFT + 12
-    }" y="${TOP + 18 * (i + 1)}" text-anchor="start" fill="${COLOURS[i]}">${
-      escape(label)
-    }</text>`
-  );
-  const labels = [
-    ...y.ticks.map(([at, text]) =>
-      `<path d="M${LEFT} ${at}H${RIGHT}" stroke="var(--line)"/><text x="${
-        LEFT - 8
-      }" y="${at}" dy="4" text-anchor="end">${text}</text>`
-    ),
-    ...x.ticks.map(([at, text]) =>
-      `<text x="${at}" y="${BOTTOM + 20}">${text}</text>`
-    ),
-  ];
-  return `<h3>${up}</h3>
-<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${up} against ${across}" font-size="13" text-anchor="middle">
-${labels.join("")}<text x="${(LEFT + RIGHT) / 2}" y="${
-    HEIGHT - 6
-  }">${across}</text>
-${lines.join("\n")}</svg>`;
-}
-
-/** Maps values to pixels, from zero to a round number. */
-function scaleOf(values: readonly number[], start: number, end: number) {
-  const most = Math.max(1, ...values);
-  const power = 10 ** Math.floor(Math.log10(most / 7));
-  const step = [1, 2, 5, 10].find((n) => n * power * 7 >= most)! * power;
-  const steps = Math.ceil(most / step);
-  const pixel = (value: number) =>
-    (start + (end - start) * value / step / steps).toFixed(1);
-  return {
-    at: pixel,
-    ticks: Array.from(
-      { length: steps + 1 },
-      (_, i) => [pixel(i * step), rounded(i * step)],
-    ),
-  };
+/** Returns a point in kB for each sample of a question that had requests. */
+function plot(
+  samples: readonly LineSample[],
+  question: string,
+  bytesIn: (sample: LineSample) => number,
+): Point[] {
+  return samples.filter((sample) =>
+    sample.question === question && !sample.isQuiet
+  )
+    .map((sample) => [sample.rounds, Math.max(0, bytesIn(sample)) / 1000]);
 }

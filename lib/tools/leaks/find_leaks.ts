@@ -3,7 +3,7 @@ import type { Deferred } from "../../util/deferred.ts";
 import { LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
 import type { LeakOptions } from "./sample.ts";
-import type { ByLine, LeakResult, NoVerdict } from "./verdict.ts";
+import type { ByLine, LeakResult, LineResult, NoVerdict } from "./verdict.ts";
 
 /**
  * The number of nodes to start with. More nodes are slower, so the full cluster
@@ -25,43 +25,53 @@ export async function findLeaks(
   hasFixedSize: boolean,
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
-  const runOf = (nodeIds: readonly string[]) =>
-    new LineRun({ ...options, nodeIds }, abandoned.promise);
   const { nodeIds, pace, source } = options;
-  const [few, all] = [runOf(nodeIds.slice(0, FEW_NODES)), runOf(nodeIds)];
-  const result = hasFixedSize || nodeIds.length <= FEW_NODES
+  const createRun = (nodeIds: readonly string[]) =>
+    new LineRun({ ...options, nodeIds }, abandoned.promise);
+  const few = createRun(nodeIds.slice(0, FEW_NODES));
+  const all = createRun(nodeIds);
+  const byLine = hasFixedSize || nodeIds.length <= FEW_NODES
     ? await all.run()
     : await startWithFew(few, all, nodeIds.length);
-  if (result.verdict.verdict === "no-leak" && callsServices(result)) {
-    const ids = nodeIds.slice(0, result.byLine!.nodes);
-    const silent = { ...options, nodeIds: ids, silencesServices: true };
-    const other = await new LineRun(silent, abandoned.promise).run();
-    return { ...withSilentServices(result, other), source };
+  if (byLine.verdict.verdict === "no-leak" && callsServices(byLine)) {
+    const checked = await checkSilentServices(
+      byLine,
+      options,
+      abandoned.promise,
+    );
+    return { ...checked, source };
   }
-  const reason = reasonOf(result);
+
+  const reason = reasonOf(byLine);
   // If the program didn't start, the probe may be at fault, so try without it.
-  const cannotStart = reason === "failed" && !few.hasStarted && !all.hasStarted;
-  if (pace === undefined || reason !== "no-probe" && !cannotStart) {
-    return { ...result, source };
-  }
-  const early = { ...options, pace: { ...pace, collectsEarly: true } };
-  const bySize = await new SizeRun(early, abandoned).run();
-  return cannotStart && reasonOf(bySize) === "failed"
-    ? result
-    : { ...bySize, source, probeFailure: probeFailureOf(result) };
+  const hasNotStarted = reason === "failed" && !few.hasStarted &&
+    !all.hasStarted;
+  const needsSize = reason === "no-probe" || hasNotStarted;
+  // Only virtual time can measure a node's size.
+  if (!needsSize || pace === undefined) return { ...byLine, source };
+  const sizeOptions = { ...options, pace: { ...pace, collectsEarly: true } };
+  const bySize = await new SizeRun(sizeOptions, abandoned).run();
+  if (hasNotStarted && reasonOf(bySize) === "failed") return byLine;
+  return { ...bySize, source, probeFailure: probeFailureOf(byLine) };
 }
 
 function callsServices({ samples }: LeakResult): boolean {
   return samples.some(({ serviceCalls }) => serviceCalls > 0);
 }
 
-/** Combines a pass with a run whose services didn't answer. Only a leak in that run replaces the pass. */
-function withSilentServices(passed: LeakResult, other: LeakResult): LeakResult {
-  const { verdict, samples, byLine } = other;
-  if (verdict.verdict === "leak") return other;
+/** Runs the nodes of a pass again, with services that don't answer. Only a leak in that run replaces the pass. */
+async function checkSilentServices(
+  passed: LineResult,
+  options: LeakOptions,
+  abandoned: Promise<NoVerdict>,
+): Promise<LineResult> {
+  const nodeIds = options.nodeIds.slice(0, passed.byLine.nodes);
+  const silent = { ...options, nodeIds, silencesServices: true };
+  const result = await new LineRun(silent, abandoned).run();
+  const { verdict, samples, byLine: { lingering, lateReplies } } = result;
+  if (verdict.verdict === "leak") return result;
   const lost = samples.at(-1)?.unanswered ?? 0;
-  const { lingering, lateReplies } = byLine!;
-  return noting(passed, {
+  return withFacts(passed, {
     withSilentServices: { verdict, lost, lingering, lateReplies },
   });
 }
@@ -71,8 +81,8 @@ function probeFailureOf({ verdict }: LeakResult): string | undefined {
   return "failure" in verdict ? verdict.failure : undefined;
 }
 
-function reasonOf({ verdict }: LeakResult): string | undefined {
-  return "reason" in verdict ? verdict.reason : undefined;
+function reasonOf({ verdict }: LeakResult): NoVerdict["reason"] | undefined {
+  return verdict.verdict === "unknown" ? verdict.reason : undefined;
 }
 
 /**
@@ -83,20 +93,20 @@ async function startWithFew(
   few: LineRun,
   all: LineRun,
   nodes: number,
-): Promise<LeakResult> {
+): Promise<LineResult> {
   const first = await few.run();
   const { verdict } = first;
   if ("failure" in verdict && !verdict.needsRealTime) return await all.run();
-  if (!few.leaking) return noting(first, { allNodes: { nodes } });
+  if (!few.leaking) return withFacts(first, { allNodes: { nodes } });
   const second = await all.run(few.leaking);
   if (all.hasConfirmed) {
-    return noting(first, { allNodes: { nodes, outcome: "confirmed" } });
+    return withFacts(first, { allNodes: { nodes, outcome: "confirmed" } });
   }
   return second.verdict.verdict === "unknown"
-    ? noting(first, { allNodes: { nodes, outcome: second.verdict } })
-    : noting(second, { leakedWith: FEW_NODES });
+    ? withFacts(first, { allNodes: { nodes, outcome: second.verdict } })
+    : withFacts(second, { leakedWith: FEW_NODES });
 }
 
-function noting(result: LeakResult, facts: Partial<ByLine>): LeakResult {
-  return { ...result, byLine: { ...result.byLine!, ...facts } };
+function withFacts(result: LineResult, facts: Partial<ByLine>): LineResult {
+  return { ...result, byLine: { ...result.byLine, ...facts } };
 }

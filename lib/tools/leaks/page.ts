@@ -1,5 +1,12 @@
 /** The report of `gyre leaks`. */
-import { Excerpts } from "../report/pages/excerpts.ts";
+import { type Content, Html, markup } from "../../util/html.ts";
+import { shadeOf } from "../diagnosis/analysis/ending.ts";
+import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
+import type { RunProgram, SourceMark } from "../diagnosis/story/story.ts";
+import { withWarning } from "../diagnosis/words/ending_words.ts";
+import { statementLines } from "../diagnosis/words/note.ts";
+import type { Site } from "../languages/runtime.ts";
+import { ExcerptRenderer } from "../report/pages/excerpt_renderer.ts";
 import {
   folded,
   type Invocation,
@@ -10,23 +17,16 @@ import {
   roomBelow,
   uncheckedPane,
 } from "../report/pages/first_screen.ts";
-import { type Content, Html, markup } from "../../util/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { shadeOf } from "../diagnosis/analysis/ending.ts";
-import { withWarning } from "../diagnosis/words/ending_words.ts";
 import { leakEnding, type StoredLeaks } from "../report/store/store.ts";
 import type { TestOptions } from "../runner/options.ts";
-import { MAX_SITES, siteRows } from "./by_line/site_words.ts";
-import { chartsOf } from "./charts.ts";
+import { isForeign, readSources } from "../source/own_source.ts";
+import { MAX_SITES, siteRows } from "./by_line/words/sites.ts";
+import { growthCharts } from "./charts.ts";
 import type { LeakOptions } from "./sample.ts";
-import type { SiteList } from "./statement.ts";
-import type { GrownSite, LeakResult } from "./verdict.ts";
-import { statementsOf, verdictLines } from "./words.ts";
-import type { Site } from "../languages/runtime.ts";
-import { isForeign } from "../source/own_source.ts";
-import { statementLines } from "../diagnosis/words/note.ts";
-import type { SourceMark } from "../diagnosis/story/story.ts";
-import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
+import type { LeakStatement, SiteList } from "./statement.ts";
+import type { GrownSite, LeakResult, Verdict } from "./verdict.ts";
+import { describeResult, verdictLines } from "./words.ts";
 
 export interface EndedExperiment {
   stored: StoredLeaks;
@@ -41,45 +41,40 @@ export interface EndedExperiment {
 
 const FIX_TITLE = "The fix";
 
+/** The statements below a verdict, sorted by their places on the page. */
+interface Parts {
+  sentences: string[];
+  notes: PageNote[];
+  lists: SiteList[];
+  unchecked: string[];
+}
+
 export async function leaksPage(run: EndedExperiment): Promise<string> {
   const { stored, result, options, invocation, shown, repeat } = run;
   const { verdict, log, library } = result;
-  const [first, ...statements] = statementsOf(
+  const { headline, statements } = describeResult(
     result,
     options,
     `“${FIX_TITLE}”, below`,
   );
-  const sentences: string[] = [];
-  const notes: PageNote[] = [];
-  const lists: SiteList[] = [];
-  const unchecked: string[] = [];
-  for (const one of statements) {
-    if (typeof one === "string") sentences.push(one);
-    else if ("text" in one) notes.push(one);
-    else if ("sites" in one) lists.push(one);
-    else unchecked.push(...one.unchecked);
-  }
-  // Without a verdict, the evidence has tables, which need their line breaks.
-  const evidence: PageNote = verdict.verdict === "unknown"
-    ? { text: "", rows: sentences }
-    : { text: sentences.join(" ") };
+  const parts = sortStatements(statements);
   const ending = leakEnding(stored);
   const top = {
     shade: shadeOf(ending),
-    headline: withWarning(first as string, ending),
-    notes: sentences.length > 0 ? [...notes, evidence] : notes,
+    headline: withWarning(headline, ending),
+    notes: notesWithEvidence(parts, verdict),
   };
+
   const program = { ...options, ...invocation };
-  const excerpts = new Excerpts(program);
   const isOwn = (site: Site) =>
     !isInDependency(site) && !isForeign(site, program);
   const text = statementLines(verdictLines(result, options, shown, isOwn));
-  const code = await codeOf(lists, result, excerpts, roomBelow(top));
-  const charts = chartsOf(result);
-  const growth = charts.length > 0 &&
+  const code = await showCode(parts.lists, result, program, roomBelow(top));
+  const codePane = code && pane("code", markup`<h2>Your code</h2>`, code);
+  const charts = growthCharts(result);
+  const growthPane = charts.length > 0 &&
     pane("growth", markup`<h2>Growth</h2>`, charts);
   const isPass = verdict.verdict === "no-leak";
-  const where = code && pane("code", markup`<h2>Your code</h2>`, code);
   return reportHtml({
     ...top,
     invocation,
@@ -88,14 +83,13 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
       "gyre leaks",
       `seed ${stored.seed}`,
     ],
-    panes: isPass ? [growth, uncheckedPane(unchecked)] : [where, growth],
+    panes: isPass
+      ? [growthPane, uncheckedPane(parts.unchecked)]
+      : [codePane, growthPane],
     commands: { "Repeat this run": repeat },
     sections: {
       "Memory that is no leak": isPass && code,
-      [FIX_TITLE]: library &&
-        markup`<div class="prose">${new Html(
-          (await loadFormatter()).formatted(library.details),
-        )}</div>`,
+      [FIX_TITLE]: library && await showFix(library.details),
       "Text and logs": [
         folded("The verdict", text.join("\n")),
         folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
@@ -104,40 +98,76 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   });
 }
 
-/** Shows the source of a crash, and of each list of sites. */
-async function codeOf(
+function sortStatements(statements: readonly LeakStatement[]): Parts {
+  const parts: Parts = { sentences: [], notes: [], lists: [], unchecked: [] };
+  for (const statement of statements) {
+    if (typeof statement === "string") parts.sentences.push(statement);
+    else if ("text" in statement) parts.notes.push(statement);
+    else if ("sites" in statement) parts.lists.push(statement);
+    else parts.unchecked.push(...statement.unchecked);
+  }
+  return parts;
+}
+
+function notesWithEvidence(
+  { notes, sentences }: Parts,
+  { verdict }: Verdict,
+): PageNote[] {
+  if (sentences.length === 0) return notes;
+  // Without a verdict, the evidence has tables, which need their line breaks.
+  if (verdict === "unknown") return [...notes, { text: "", rows: sentences }];
+  return [...notes, { text: sentences.join(" ") }];
+}
+
+async function showFix(markdown: string): Promise<Html> {
+  const formatter = await loadFormatter();
+  const prose = new Html(formatter.formatted(markdown));
+  return markup`<div class="prose">${prose}</div>`;
+}
+
+/**
+ * Shows the source of each list of sites, and of a crash.
+ *
+ * @param room The rows that are left on the first screen.
+ */
+async function showCode(
   lists: readonly SiteList[],
-  result: LeakResult,
-  excerpts: Excerpts,
+  { verdict, errors }: LeakResult,
+  program: RunProgram,
   room: number,
 ): Promise<Content> {
-  const { crash, threadError } = result.errors ?? {};
-  const isLeak = result.verdict.verdict === "leak";
+  const show = (marks: readonly SourceMark[], rows: number) =>
+    new ExcerptRenderer(readSources(marks, program)).render(marks, rows, []);
   const parts: Html[] = [];
-  for (const { intro, sites, after } of lists) {
-    const marks = siteRows(sites, after).slice(0, MAX_SITES).map((
-      { site, growth },
-      i,
-    ): SourceMark => ({
-      ...site,
-      kind: "growth",
-      tone: isLeak && i === 0 ? "blamed" : "related",
-      label: labelOf(site),
-      text: site.variable ? `${site.variable}: ${growth}` : growth,
-      lack: isInDependency(site) ? "foreign" : undefined,
-    }));
-    parts.push(
-      markup`${intro && markup`<p>${intro}</p>`}${await excerpts.show(
-        marks,
-        room / lists.length,
-      )}`,
-    );
+  for (const list of lists) {
+    const intro = list.intro && markup`<p>${list.intro}</p>`;
+    const excerpt = await show(markSites(list, verdict), room / lists.length);
+    parts.push(markup`${intro}${excerpt}`);
   }
   // Gyre itself ends a node that it can't simulate, as in an endless loop.
-  const own = "needsRealTime" in result.verdict ? undefined : crash;
-  const errors = [...crashMarks(own), ...errorMarks(threadError, own)];
-  if (errors.length > 0) parts.push(await excerpts.show(errors, room));
+  const crash = "needsRealTime" in verdict ? undefined : errors?.crash;
+  const marks = [
+    ...crashMarks(crash),
+    ...errorMarks(errors?.threadError, crash),
+  ];
+  if (marks.length > 0) parts.push(await show(marks, room));
   return parts.length > 0 && markup`<div class="view failure">${parts}</div>`;
+}
+
+/** Only the first site of a leak is blamed. */
+function markSites(
+  { sites, after }: SiteList,
+  { verdict }: Verdict,
+): SourceMark[] {
+  const rows = siteRows(sites, after).slice(0, MAX_SITES);
+  return rows.map(({ site, growth }, index) => ({
+    ...site,
+    kind: "growth",
+    tone: verdict === "leak" && index === 0 ? "blamed" : "related",
+    label: labelOf(site),
+    text: site.variable ? `${site.variable}: ${growth}` : growth,
+    lack: isInDependency(site) ? "foreign" : undefined,
+  }));
 }
 
 /** Without a call from the user's code, a site's line is the dependency's own. */

@@ -1,15 +1,15 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
-import { causeNotes } from "../diagnosis/notes.ts";
-import { statementLines } from "../diagnosis/words/note.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
+import { excerpt } from "../../util/shorten.ts";
+import { causeNotes } from "../diagnosis/notes.ts";
+import { statementLines } from "../diagnosis/words/note.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
-import { excerpt } from "../../util/shorten.ts";
 
 const MAX_FLOWS = 4;
 const MAX_DIRECTIONS = 4;
-const MAX_TYPE = 40;
+const MAX_TYPE_LENGTH = 40;
 
 const REASONS = {
   "interrupted": "interrupted",
@@ -22,6 +22,11 @@ const REASONS = {
     "in real time, Gyre can measure only programs in which a probe runs",
 };
 
+export function noVerdictHeadline(verdict: NoVerdict): string {
+  return `No verdict: ${reasonText(verdict)}.`;
+}
+
+/** Returns a clause without a full stop. */
 export function reasonText(verdict: NoVerdict): string {
   if (verdict.reason === "failed") return verdict.failure;
   if (verdict.reason === "no-probe" && verdict.probeFailure) {
@@ -36,24 +41,22 @@ export function stormLines({ loses, flows, cause }: Storm): string[] {
   const network = loses
     ? "all messages between nodes were getting lost"
     : "the network was delivering all messages";
+  const causeLines = cause ? statementLines(causeNotes(cause)) : [];
   return [
-    ...cause ? statementLines(causeNotes(cause)) : [],
+    ...causeLines,
     `At the end, ${network}. The last ones were:`,
     ...indentedTable(flows.slice(0, MAX_FLOWS).map(flowRow)),
   ];
 }
 
 function flowRow({ type, share, directions }: Flow): string[] {
-  const rest = directions.length - MAX_DIRECTIONS;
-  return [
-    `${rounded(100 * share, 2)} %`,
-    JSON.stringify(excerpt(type, 0, MAX_TYPE)).replace(/\p{Cc}/gu, " "),
-    joinWithAnd([
-      ...directions.slice(0, MAX_DIRECTIONS)
-        .map(({ src, dest }) => `${src} → ${dest}`),
-      ...rest > 0 ? [counted(rest, "other direction")] : [],
-    ]),
-  ];
+  const names = directions.slice(0, MAX_DIRECTIONS)
+    .map(({ src, dest }) => `${src} → ${dest}`);
+  const rest = directions.length - names.length;
+  if (rest > 0) names.push(counted(rest, "other direction"));
+  const quotedType = JSON.stringify(excerpt(type, 0, MAX_TYPE_LENGTH))
+    .replace(/\p{Cc}/gu, " ");
+  return [`${rounded(100 * share, 2)} %`, quotedType, joinWithAnd(names)];
 }
 
 /**
@@ -61,28 +64,25 @@ function flowRow({ type, share, directions }: Flow): string[] {
  * measured only for runs in virtual time.
  */
 export function effortLines(effort: Effort): string[] {
-  const { ms, wakeUps, nodeSeconds, messages, bytes } = effort;
-  const rate = counted(Math.round(wakeUps / nodeSeconds), "time");
-  const parts: [number, string][] = [
-    [ms.start, "starting"],
-    [
-      ms.timers,
-      nodeSeconds > 0
-        ? `timers: each node woke up ${rate} a second without input`
-        : "timers",
-    ],
-    [
-      ms.messages,
-      `input: the cluster passed ${counted(messages, "message")}, with ${
-        amount("bytes", bytes)
-      }`,
-    ],
-    [ms.reports, "the reports of the probes"],
+  const { ms, messages, bytes } = effort;
+  const size = amount("bytes", bytes);
+  const traffic = `${counted(messages, "message")}, with ${size}`;
+  const items = [
+    { ms: ms.start, text: "starting" },
+    { ms: ms.timers, text: describeTimers(effort) },
+    { ms: ms.messages, text: `input: the cluster passed ${traffic}` },
+    { ms: ms.reports, text: "the reports of the probes" },
   ];
-  const rows = parts.sort(([x], [y]) => y - x)
-    .filter(([ms]) => Math.round(ms / 1000) > 0)
-    .map(([ms, text]) => [`${Math.round(ms / 1000)} s`, text]);
-  return rows.length > 0
-    ? ["The nodes spent their time on:", ...indentedTable(rows)]
-    : [];
+  const rows = items.sort((a, b) => b.ms - a.ms).flatMap(({ ms, text }) => {
+    const seconds = Math.round(ms / 1000);
+    return seconds > 0 ? [[`${seconds} s`, text]] : [];
+  });
+  if (rows.length === 0) return [];
+  return ["The nodes spent their time on:", ...indentedTable(rows)];
+}
+
+function describeTimers({ wakeUps, nodeSeconds }: Effort): string {
+  if (nodeSeconds === 0) return "timers";
+  const rate = counted(Math.round(wakeUps / nodeSeconds), "time");
+  return `timers: each node woke up ${rate} a second without input`;
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../util/exact_json.ts";
-import type { LineSample } from "./by_line/samples.ts";
+import { isLineSample, type LineSample } from "./by_line/samples.ts";
 import { type EndedExperiment, leaksPage } from "./page.ts";
 import type { Sample } from "./sample.ts";
 import { FIX_FILE } from "./words.ts";
@@ -18,7 +18,7 @@ export async function saveLeaks(
   // The messages of a flood may have bigints.
   const plain: unknown = JSON.parse(stringifyExact(stored));
   write("results.json", [JSON.stringify(plain, undefined, 2)]);
-  write("samples.jsonl", result.samples.map(lineOf));
+  write("samples.jsonl", result.samples.map(formatSample));
   write(`node-logs/${options.nodeIds[0]}.log`, result.log);
   if (result.library) write(FIX_FILE, [result.library.details]);
   write("index.html", [await leaksPage(run)]);
@@ -28,8 +28,8 @@ export async function saveLeaks(
  * Formats a sample as a line of `samples.jsonl`, with its sites as arrays
  * instead of maps.
  */
-function lineOf(sample: Sample | LineSample): string {
-  if (!("live" in sample)) return JSON.stringify(sample);
+function formatSample(sample: Sample | LineSample): string {
+  if (!isLineSample(sample)) return JSON.stringify(sample);
   const { live, control } = sample;
   return JSON.stringify({
     ...sample,

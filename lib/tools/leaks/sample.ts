@@ -3,9 +3,9 @@ import type {
   LeakLoad,
   TestWorkload,
 } from "../../testing/maelstrom/test_workload.ts";
+import type { Source } from "../languages/runtime.ts";
 import type { Machine, Usage } from "../process/machine.ts";
 import type { TestOptions } from "../runner/options.ts";
-import type { Source } from "../languages/runtime.ts";
 
 export interface LeakOptions extends TestOptions {
   /** The test's workload, which must have a `leakLoad`. */
@@ -22,7 +22,7 @@ export interface LeakOptions extends TestOptions {
   tableLimit: number;
   /** Returns the share of the time limit that has passed. */
   spent(): number;
-  /** Prepares the machine for a cluster with probes. */
+  /** Prepares the machine for one cluster. */
   openMachine(options: LeakOptions): Promise<Machine>;
   onSample(sample: Sample): void;
 }
@@ -48,15 +48,16 @@ export interface Sample extends Usage, Counts {
 /** A run is aborted if it uses more than this, to protect the machine. */
 const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
 
-export function isTooLarge(usage: Usage): boolean {
-  const resources = Object.keys(MAX_USAGE) as (keyof Usage)[];
-  return resources.some((name) => usage[name] > MAX_USAGE[name]);
+export function isTooLarge({ bytes, threads, files }: Usage): boolean {
+  return bytes > MAX_USAGE.bytes || threads > MAX_USAGE.threads ||
+    files > MAX_USAGE.files;
 }
 
 export function noCounts(): Counts {
   return { unanswered: 0, rpcs: 0, serviceCalls: 0, requests: 0, replies: 0 };
 }
 
+/** Whether a message has a `msg_id` other than `null`. Parsing each message would take too long. */
 export function asksForReply(line: string): boolean {
   return /"msg_id":[^n]/.test(line);
 }

@@ -1,8 +1,8 @@
 /** The parts of a verdict of `gyre leaks`. The terminal and the report lay them out differently. */
-import type { GrownSite } from "./verdict.ts";
 import type { Statement } from "../diagnosis/words/note.ts";
+import type { GrownSite } from "./verdict.ts";
 
-/** A string is a sentence, or a row of a table. The first statement is always the verdict's sentence. */
+/** A string is a sentence, or a row of a table. */
 export type LeakStatement =
   | Statement
   | SiteList
@@ -14,4 +14,10 @@ export interface SiteList {
   sites: readonly GrownSite[];
   /** The events during which they have grown, such as "224 lost RPCs", if that is known. */
   after?: string;
+}
+
+/** A verdict's sentence, and the evidence below it. */
+export interface LeakText {
+  headline: string;
+  statements: LeakStatement[];
 }

@@ -1,10 +1,12 @@
 /** The verdicts of `gyre leaks`. */
 import type { Cause } from "../../testing/explain/detectors/cause.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
+import type { LeakyLibrary, Site, Source } from "../languages/runtime.ts";
 import type { Usage } from "../process/machine.ts";
 import type { NodeErrors } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
-import type { LeakyLibrary, Site, Source } from "../languages/runtime.ts";
-import type { LineSample, Question } from "./by_line/samples.ts";
+import type { Question } from "./by_line/questions.ts";
+import type { LineSample } from "./by_line/samples.ts";
 import type { Sample } from "./sample.ts";
 
 export interface Leak {
@@ -47,7 +49,7 @@ export interface GrownSite extends Site {
  */
 export interface Lingering {
   /** The sites, each with its excess over the run without loss. */
-  sites: readonly GrownSite[];
+  sites: Readonly<NonEmpty<GrownSite>>;
   /** The approximate time from a loss until its memory is freed. */
   stayMs: number;
 }
@@ -56,7 +58,7 @@ export interface Lingering {
 export interface LateReplies {
   /** The number of such replies in the trial. */
   count: number;
-  /** Whether memory grew with those replies, and no scenario has explained that. */
+  /** Whether memory grew with those replies, and no question has explained that. */
   hasGrown?: boolean;
   /** The reason why the check has no result. */
   unchecked?: NoVerdict | undefined;
@@ -64,10 +66,10 @@ export interface LateReplies {
 
 /** The findings of a run with probes. */
 export interface ByLine {
-  /** The scenarios that found no leak. */
+  /** The questions that found no leak. */
   cleared: readonly Question[];
   /**
-   * The scenario that found a leak, or that is undecided. `sites` has its
+   * The question that found a leak, or that is undecided. `sites` has its
    * growing sites.
    */
   question?: Question;
@@ -187,4 +189,10 @@ export interface LeakResult {
   stacks?: Stacks | undefined;
   /** The last lines of the first node's stderr. */
   log: readonly string[];
+}
+
+/** A finished run of a program that has a probe. */
+export interface LineResult extends LeakResult {
+  samples: readonly LineSample[];
+  byLine: ByLine;
 }

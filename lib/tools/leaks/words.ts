@@ -1,22 +1,23 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
+import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
 import {
   noteText,
   type Statement,
   uncheckedNote,
 } from "../diagnosis/words/note.ts";
 import { loopLines, stackLines } from "../diagnosis/words/thread_lines.ts";
-import { amount, counted, duration } from "./amounts.ts";
-import { isAboutReplies, type LineSample } from "./by_line/samples.ts";
-import { siteTable } from "./by_line/site_words.ts";
-import { lineWords, TOPICS } from "./by_line/words.ts";
-import { sizeWords } from "./by_size/words.ts";
-import { reasonText } from "./reasons.ts";
-import type { LeakOptions, Sample } from "./sample.ts";
-import type { LeakStatement } from "./statement.ts";
-import type { LeakResult } from "./verdict.ts";
-import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
 import type { Site } from "../languages/runtime.ts";
+import { amount, counted, duration } from "./amounts.ts";
+import { isAboutReplies } from "./by_line/questions.ts";
+import { isLineSample, type LineSample } from "./by_line/samples.ts";
+import { TOPICS } from "./by_line/words/facts.ts";
+import { siteTable } from "./by_line/words/sites.ts";
+import { describeByLine } from "./by_line/words/verdict.ts";
+import { describeBySize } from "./by_size/words.ts";
+import type { LeakOptions, Sample } from "./sample.ts";
+import type { LeakStatement, LeakText } from "./statement.ts";
+import type { LeakResult, NoVerdict } from "./verdict.ts";
 
 /** The file in a stored run that explains how to fix a leaky library. */
 export const FIX_FILE = "fix.md";
@@ -33,46 +34,72 @@ export function verdictLines(
   store: string,
   mayQuote?: (site: Site) => boolean,
 ): Statement[] {
-  const statements = statementsOf(result, options, join(store, FIX_FILE));
-  return statements.flatMap((one): Statement | Statement[] => {
-    if (typeof one === "string") return one;
-    if ("unchecked" in one) return uncheckedNote(one.unchecked.join("; "));
-    // Unlike that of a test, this fix is not indented.
-    if ("text" in one) return one.label === "Fix" ? noteText(one) : one;
-    return [
-      ...one.intro ? [one.intro] : [],
-      ...siteTable(one.sites, one.after, mayQuote),
-    ];
-  });
+  const fixFile = join(store, FIX_FILE);
+  const { headline, statements } = describeResult(result, options, fixFile);
+  return [
+    headline,
+    ...statements.flatMap((statement) => layOut(statement, mayQuote)),
+  ];
 }
 
-/**
- * Returns the verdict, and then the evidence.
- *
- * @param fixFile The place that has the fix for a leaky library.
- */
-export function statementsOf(
+function layOut(
+  statement: LeakStatement,
+  mayQuote: ((site: Site) => boolean) | undefined,
+): Statement[] {
+  if (typeof statement === "string") return [statement];
+  if ("unchecked" in statement) {
+    return [uncheckedNote(statement.unchecked.join("; "))];
+  }
+  if ("text" in statement) {
+    // Unlike that of a test, this fix is not indented.
+    return [statement.label === "Fix" ? noteText(statement) : statement];
+  }
+  const { intro, sites, after } = statement;
+  const table = siteTable(sites, after, mayQuote);
+  return intro ? [intro, ...table] : table;
+}
+
+/** @param fixFile The place that has the fix for a leaky library. */
+export function describeResult(
   result: LeakResult,
-  { nodeIds: [node], load }: Pick<LeakOptions, "nodeIds" | "load">,
+  { nodeIds: [node = ""], load }: Pick<LeakOptions, "nodeIds" | "load">,
+  fixFile: string,
+): LeakText {
+  const { verdict, byLine } = result;
+  const { headline, statements } = byLine
+    ? describeByLine(result, byLine, load)
+    : describeBySize(result, node);
+  const closing = verdict.verdict === "unknown"
+    ? describeStuckNode(verdict, result)
+    : describeLibrary(result, fixFile);
+  return {
+    headline,
+    statements: [...statements, ...describeErrors(result, load), ...closing],
+  };
+}
+
+/** Shows where a node was when it looped or flooded the network. */
+function describeStuckNode(
+  verdict: NoVerdict,
+  { stacks }: LeakResult,
+): LeakStatement[] {
+  const show = verdict.reason === "storm" ? stackLines : loopLines;
+  const lines: LeakStatement[] = stacks ? [...show(stacks)] : [];
+  if ("needsRealTime" in verdict) {
+    lines.push("To look for leaks in real time, add --real-time.");
+  }
+  return lines;
+}
+
+/** Only a probe proves that a leaky library is the cause. */
+function describeLibrary(
+  { library, byLine }: LeakResult,
   fixFile: string,
 ): LeakStatement[] {
-  const { verdict, byLine, library, stacks } = result;
-  const lines = [
-    ...byLine ? lineWords(result, byLine, load) : sizeWords(result, node!),
-    ...errorLines(result, load),
-  ];
-  if (verdict.verdict === "unknown") {
-    const step = "needsRealTime" in verdict
-      ? ["To look for leaks in real time, add --real-time."]
-      : [];
-    const show = verdict.reason === "storm" ? stackLines : loopLines;
-    if (stacks) lines.push(...show(stacks));
-    return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
-  }
-  if (library === undefined) return lines;
+  if (library === undefined) return [];
   const kind = "leaky-library";
   if (byLine === undefined) {
-    return [...lines, {
+    return [{
       label: "Seen",
       kind,
       text:
@@ -83,38 +110,39 @@ export function statementsOf(
     library.calls.exec(calls)?.[1] ?? []
   );
   return [
-    ...lines,
     { label: "Cause", kind, text: `${library.cause(call)}.` },
     { label: "Fix", kind, text: `${library.fix}. The code is in ${fixFile}.` },
   ];
 }
 
-function errorLines(
+function describeErrors(
   { verdict, errors }: LeakResult,
-  load: LeakOptions["load"],
+  { leakLoad }: LeakOptions["load"],
 ): LeakStatement[] {
   if (!errors) return [];
-  const lines = threadErrorNotes(errors, false);
-  const hasReaper = load.leakLoad.maxCallbackLifetimeMs !== undefined &&
-    verdict.verdict === "leak";
-  return lines.length > 0 && hasReaper
-    ? [
-      ...lines,
-      "If that thread is the reaper, then reaping has stopped there.",
-    ]
-    : lines;
+  const notes = threadErrorNotes(errors, false);
+  const needsReaper = leakLoad.maxCallbackLifetimeMs !== undefined;
+  if (notes.length === 0 || !needsReaper || verdict.verdict !== "leak") {
+    return notes;
+  }
+  return [
+    ...notes,
+    "If that thread is the reaper, then reaping has stopped there.",
+  ];
 }
 
 /** Describes the state of a run. */
 export function progressText(sample: Sample | LineSample): string {
-  const { ms, unanswered, bytes } = sample;
-  const faults = "question" in sample && isAboutReplies(sample.question)
-    ? counted(sample.released, "delayed message")
-    : counted(unanswered, "lost message");
-  const size = `${faults}, at ${amount("bytes", bytes)}`;
-  return "question" in sample
-    ? `${counted(sample.nodes, "node")}, ${TOPICS[sample.question]}: ${
-      counted(sample.rounds, "round")
-    }, ${size}`
-    : `${duration(ms)}, ${size}`;
+  const size = amount("bytes", sample.bytes);
+  const lost = counted(sample.unanswered, "lost message");
+  if (!isLineSample(sample)) {
+    return `${duration(sample.ms)}, ${lost}, at ${size}`;
+  }
+  const { question, released } = sample;
+  const faults = isAboutReplies(question)
+    ? counted(released, "delayed message")
+    : lost;
+  const nodes = counted(sample.nodes, "node");
+  const rounds = counted(sample.rounds, "round");
+  return `${nodes}, ${TOPICS[question]}: ${rounds}, ${faults}, at ${size}`;
 }

@@ -1,10 +1,10 @@
 /** The rule of `gyre leaks`, with the shapes that real heaps have. */
 import { assert, assertEquals } from "@std/assert";
-import type { Sample } from "../../../lib/tools/leaks/sample.ts";
 import {
-  lastingGrowth,
-  plateauOf,
+  findLastingGrowth,
+  findPlateau,
 } from "../../../lib/tools/leaks/by_size/growth.ts";
+import type { Sample } from "../../../lib/tools/leaks/sample.ts";
 
 const MB = 1e6;
 const MESSAGES_PER_MS = 0.1;
@@ -39,8 +39,8 @@ const LEAKS: Record<string, Shape> = {
 for (const [name, shape] of Object.entries(LEAKS)) {
   Deno.test(`growth: ${name} is a leak, and no plateau claims otherwise`, () => {
     for (const samples of runs(shape)) {
-      if (lastingGrowth(samples)) return;
-      const { from, to, visibleBytes } = plateauOf(samples) ?? {};
+      if (findLastingGrowth(samples)) return;
+      const { from, to, visibleBytes } = findPlateau(samples) ?? {};
       assert(!from || visibleBytes! / (to!.unanswered - from.unanswered) > 64);
     }
     throw new Error("it was not found");
@@ -65,8 +65,8 @@ for (const [name, shape] of Object.entries(CORRECT)) {
   Deno.test(`growth: ${name} is no leak, and ends in a plateau`, () => {
     let hasPlateau = false;
     for (const samples of runs(shape)) {
-      assertEquals(lastingGrowth(samples), undefined);
-      hasPlateau ||= plateauOf(samples) !== undefined;
+      assertEquals(findLastingGrowth(samples), undefined);
+      hasPlateau ||= findPlateau(samples) !== undefined;
     }
     assert(hasPlateau);
   });
@@ -75,13 +75,13 @@ for (const [name, shape] of Object.entries(CORRECT)) {
 Deno.test("growth: there is no plateau while threads or files grow", () => {
   for (const resource of ["threads", "files"]) {
     for (const samples of runs((n) => ({ [resource]: Math.floor(n / 1000) }))) {
-      assertEquals(plateauOf(samples), undefined);
+      assertEquals(findPlateau(samples), undefined);
     }
   }
 });
 
 Deno.test("growth: garbage is no leak, however much of it there is", () => {
   for (const samples of runs((n) => ({ bytes: 5 * MB + 1e5 * (n % 700) }))) {
-    assertEquals(lastingGrowth(samples), undefined);
+    assertEquals(findLastingGrowth(samples), undefined);
   }
 });

@@ -1,10 +1,9 @@
 /** The sites that the probes report for dependencies, and the users' settings that they must not disturb. */
-import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findProgram } from "../../../lib/tools/process/find_program.ts";
+import { assertEquals } from "@std/assert";
 import { go } from "../../../lib/tools/languages/go/go.ts";
 import { javascript } from "../../../lib/tools/languages/javascript/javascript.ts";
 import { jvm } from "../../../lib/tools/languages/jvm/jvm.ts";
@@ -15,10 +14,11 @@ import type {
 } from "../../../lib/tools/languages/runtime.ts";
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { probeLineOf } from "../../../lib/tools/languages/shared/probe.ts";
+import { siteTable } from "../../../lib/tools/leaks/by_line/words/sites.ts";
+import { findProgram } from "../../../lib/tools/process/find_program.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { sitesOf, withProbe } from "../languages/probed.ts";
-import { siteTable } from "../../../lib/tools/leaks/by_line/site_words.ts";
 
 function write(project: Project, files: Record<string, string>): void {
   for (const [path, text] of Object.entries(files)) {

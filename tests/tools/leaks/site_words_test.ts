@@ -1,9 +1,9 @@
-import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { assertEquals } from "@std/assert";
 import {
   nextStep,
   siteTable,
-} from "../../../lib/tools/leaks/by_line/site_words.ts";
+} from "../../../lib/tools/leaks/by_line/words/sites.ts";
 
 const LINE = { file: "/missing/main.go", line: 7, objects: 4, bytes: 64 };
 

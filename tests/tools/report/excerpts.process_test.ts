@@ -3,18 +3,21 @@ import { doesNotMatch, match } from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { Excerpts } from "../../../lib/tools/report/pages/excerpts.ts";
-import { formatted } from "../../../lib/tools/report/pages/formatter.ts";
-import { readOwnSource } from "../../../lib/tools/source/own_source.ts";
-import { verdictLines } from "../../support/verdict_lines.ts";
-import { leakyLibrary } from "../../../lib/tools/languages/go/leaky_library.ts";
-import { temporaryFolder, test } from "../../support/permissions.ts";
-import { root } from "../../support/root.ts";
-import { lostValue, reportOf, SOURCE, withLines } from "./reports.ts";
 import type {
   RunProgram,
   SourceMark,
 } from "../../../lib/tools/diagnosis/story/story.ts";
+import { leakyLibrary } from "../../../lib/tools/languages/go/leaky_library.ts";
+import { ExcerptRenderer } from "../../../lib/tools/report/pages/excerpt_renderer.ts";
+import { formatted } from "../../../lib/tools/report/pages/formatter.ts";
+import {
+  readOwnSource,
+  readSources,
+} from "../../../lib/tools/source/own_source.ts";
+import { temporaryFolder, test } from "../../support/permissions.ts";
+import { root } from "../../support/root.ts";
+import { verdictLines } from "../../support/verdict_lines.ts";
+import { lostValue, reportOf, SOURCE, withLines } from "./reports.ts";
 
 const folder = temporaryFolder();
 const HOUR_MS = 3_600_000;
@@ -39,7 +42,8 @@ async function show(file: string, lines: number[], room = 30): Promise<string> {
   const marks = lines.map((line): SourceMark => (
     { file, line, kind: "sent", tone: "blamed", label: "Here" }
   ));
-  return (await new Excerpts(SCRIPT).show(marks, room)).text;
+  const renderer = new ExcerptRenderer(readSources(marks, SCRIPT));
+  return (await renderer.render(marks, room, [])).text;
 }
 
 /** Returns the first and the last line of each excerpt. */

@@ -2,21 +2,22 @@
  * Runs a cluster through rounds of requests, and measures its memory with a
  * probe in each node.
  */
+import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import { maelstromServices } from "../../../testing/maelstrom/services.ts";
-import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { topology } from "../../../testing/maelstrom/topology.ts";
-import type { Machine, NodeProcess } from "../../process/machine.ts";
-import type { Message } from "../../../core/rpc/message.ts";
+import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { stringifyExact } from "../../../util/exact_json.ts";
+import { Random } from "../../../util/random.ts";
+import { PROBE_POLL_MS } from "../../languages/shared/probe.ts";
+import type { Machine } from "../../process/machine.ts";
 import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
-import { PROBE_POLL_MS } from "../../languages/shared/probe.ts";
-import { stringifyExact } from "../../../util/exact_json.ts";
-import { Random } from "../../../util/random.ts";
+import { cycle } from "../cycle.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type NoVerdict } from "../verdict.ts";
 import { HeldReplies } from "./held_replies.ts";
@@ -25,7 +26,7 @@ import { Probes } from "./probes.ts";
 import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
 import type { LineSample } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
-import { Traffic } from "./traffic.ts";
+import { type MessageKind, Traffic } from "./traffic.ts";
 
 export type Measurement = Omit<
   LineSample,
@@ -45,6 +46,11 @@ const READS_AT_ONCE = 4;
 const REPORT_MS = 10_000;
 const CHECK_MS = PROBE_POLL_MS + 100;
 
+interface Connection {
+  node: string;
+  client: string;
+}
+
 export class Cluster {
   readonly held: HeldReplies;
   readonly #options: LeakOptions;
@@ -58,18 +64,22 @@ export class Cluster {
    */
   readonly #allIds: readonly string[];
   readonly #serviceIds: readonly string[];
-  readonly #clients = new Map<string, string>();
+  /** Each node has a client of its own. */
+  readonly #connections: Connection[] = [];
   readonly #traffic: Traffic;
   readonly #meter: Meter;
   #activity: Activity = "start";
   /** The node that has caused a storm. */
   #flooding: string | undefined;
+  /** The faults of the current phase, and the number of replies that they may still hit. */
   #loses = false;
   #replies: Phase["replies"];
   #repliesLeft = 0;
   #lastLossUs = 0;
+  /** The number of new values so far. */
   #written = 0;
   #pausedMs = 0;
+  /** Lets the frozen time advance again. */
   #release: (() => void) | undefined;
 
   /** @param ended Called if a node crashes, prints a wrong line, or can't be simulated. */
@@ -88,17 +98,14 @@ export class Cluster {
     this.#probes = new Probes(options);
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
     this.#serviceIds = Object.keys(services);
-    this.#traffic = new Traffic(
-      nodeIds.length,
-      (storm) => {
-        this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
-        ended({
-          verdict: "unknown",
-          reason: "storm",
-          storm: { ...storm, loses: this.#loses },
-        });
-      },
-    );
+    this.#traffic = new Traffic(nodeIds.length, (storm) => {
+      this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
+      ended({
+        verdict: "unknown",
+        reason: "storm",
+        storm: { ...storm, loses: this.#loses },
+      });
+    });
     const network = this.#network = new TestNetwork(nodeIds, {
       time: machine.time,
       random: new Random(seed, "latency"),
@@ -108,8 +115,9 @@ export class Cluster {
       delaysUs: (message) => this.#route(message),
       onSend: (message) => this.#count(message),
       keepsClients: true,
-      onRejection: ({ kind, text }) =>
-        kind === "invalid-output" && failed(text),
+      onRejection({ kind, text }) {
+        if (kind === "invalid-output") failed(text);
+      },
     });
     this.held = new HeldReplies(
       machine.time,
@@ -127,13 +135,14 @@ export class Cluster {
       unsupported: (failure) =>
         ended({ ...failureOf(failure), needsRealTime: true }),
       onRun: (ms, hadInput) => meter.add(this.#activity, ms, hadInput),
-      probeOf: (node) => this.#probes.of(node),
+      probeOf: (node) => this.#probes.optionsFor(node),
     });
   }
 
   /** The last lines of the first node's log. */
   get log(): readonly string[] {
-    return this.#processes.get(this.#options.nodeIds[0]!)?.log ?? [];
+    const [first = ""] = this.#options.nodeIds;
+    return this.#processes.get(first)?.log ?? [];
   }
 
   /** The time since the last lost message, including pauses. */
@@ -155,9 +164,9 @@ export class Cluster {
    * the time is frozen, so that the cluster doesn't run on while another one is
    * in use.
    */
-  async use<T>(steps: (cluster: Cluster) => Promise<T>): Promise<T> {
+  async use<T>(steps: () => Promise<T>): Promise<T> {
     this.#release?.();
-    const result = await steps(this);
+    const result = await steps();
     this.#release = this.#machine.time.hold?.();
     return result;
   }
@@ -181,10 +190,10 @@ export class Cluster {
       await each((node) => askOnce(this.#network, time, node, request));
     }
     for (const node of nodeIds) {
-      this.#clients.set(
-        node,
-        this.#network.connect(() => this.#traffic.counts.replies++),
+      const client = this.#network.connect(() =>
+        this.#traffic.counts.replies++
       );
+      this.#connections.push({ node, client });
     }
   }
 
@@ -228,28 +237,16 @@ export class Cluster {
   async measure(): Promise<Measurement | undefined> {
     const { time } = this.#machine;
     const probes = this.#probes;
-    const nodes = this.#options.nodeIds
-      .map((node): [string, NodeProcess] => [node, this.#processes.get(node)!]);
-    // A node may be a wrapper script that starts the real program, and the
-    // wrapper's probe can't see that program's memory. So wait for the probe of
-    // the program's runtime. If Gyre doesn't know the runtime, accept any
-    // probe.
-    const hasReported = ([node, process]: [string, NodeProcess]) => {
-      // A program that Gyre built from source can't be a wrapper.
-      const named = this.#options.source
-        ? undefined
-        : process.coverage?.()?.runtime;
-      return probes.reported.get(node)
-        ?.some((runtime) => named === undefined || runtime === named);
-    };
+    const { nodeIds } = this.#options;
     this.#activity = "reports";
     probes.ask();
-    for (const [, process] of nodes) process.askProbe?.();
+    for (const node of nodeIds) this.#processes.get(node)?.askProbe?.();
     let waitedMs = 0;
     do {
-      if ((waitedMs += CHECK_MS) > REPORT_MS) return undefined;
+      waitedMs += CHECK_MS;
+      if (waitedMs > REPORT_MS) return undefined;
       await time.sleep(CHECK_MS);
-    } while (!nodes.every(hasReported));
+    } while (!nodeIds.every((node) => this.#hasReported(node)));
     const { threads, files } = this.#handles();
     const bytes = Object.values(probes.live)
       .reduce((sum, held) => sum + held.bytes, 0);
@@ -265,6 +262,22 @@ export class Cluster {
       released: this.held.released,
       live: structuredClone(probes.live),
     };
+  }
+
+  /**
+   * A node may be a wrapper script that starts the real program, and the
+   * wrapper's probe can't see that program's memory. So this waits for the probe
+   * of the program's runtime. If Gyre doesn't know the runtime, any probe will do.
+   */
+  #hasReported(node: string): boolean {
+    const runtimes = this.#probes.reported.get(node) ?? [];
+    // A program that Gyre built from source can't be a wrapper.
+    const wanted = this.#options.source
+      ? undefined
+      : this.#processes.get(node)?.coverage?.()?.runtime;
+    return wanted === undefined
+      ? runtimes.length > 0
+      : runtimes.includes(wanted);
   }
 
   /** Returns the stacks of a node that is in an endless loop, or has caused a storm. The cluster can't go on afterwards. */
@@ -288,9 +301,11 @@ export class Cluster {
     const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
     for (let i = 0; i < values; i++) {
       const operation = leakLoad.createUpdate(this.#written++);
-      const nodes = writesToAll ? nodeIds : [nodeIds[i % nodeIds.length]!];
-      for (const node of nodes) this.#ask(node, operation);
-      this.#traffic.counts.writes += nodes.length;
+      const targets = writesToAll
+        ? this.#connections
+        : [cycle(this.#connections, i)];
+      for (const connection of targets) this.#ask(connection, operation);
+      this.#traffic.counts.writes += targets.length;
       await this.#machine.time.sleep(PHASE_MS.busy / (values + 1));
     }
   }
@@ -303,8 +318,8 @@ export class Cluster {
       if (i > 0 && i % READS_AT_ONCE === 0) {
         await this.#machine.time.sleep(gapMs);
       }
-      for (const node of nodeIds) {
-        this.#ask(node, repeated[i % repeated.length]!);
+      for (const connection of this.#connections) {
+        this.#ask(connection, cycle(repeated, i));
       }
     }
   }
@@ -322,16 +337,16 @@ export class Cluster {
 
   #handles(): { threads: number; files: number } {
     const usages = this.#options.nodeIds
-      .flatMap((node) => this.#processes.get(node)!.usage?.() ?? []);
+      .flatMap((node) => this.#processes.get(node)?.usage?.() ?? []);
     const sum = (name: "threads" | "files") =>
       usages.reduce((sum, usage) => sum + usage[name], 0);
     return { threads: sum("threads"), files: sum("files") };
   }
 
-  #ask(dest: string, operation: Operation): void {
+  #ask({ node, client }: Connection, operation: Operation): void {
     const msg_id = ++this.#traffic.counts.requests;
     const body = { ...this.#options.load.request(operation), msg_id };
-    this.#network.send({ src: this.#clients.get(dest)!, dest, body });
+    this.#network.send({ src: client, dest: node, body });
   }
 
   #answerAsPeer({ src, dest, body: { msg_id, ...body } }: Message): void {
@@ -347,7 +362,8 @@ export class Cluster {
     const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
     if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
     this.#traffic.counts.answers++;
-    const fate = this.#repliesLeft-- > 0 ? this.#replies : undefined;
+    const fate = this.#repliesLeft > 0 ? this.#replies : undefined;
+    this.#repliesLeft--;
     if (fate === "late" || fate === "repeated") this.held.add(message);
     return fate === "late" || fate === "lost" ? [] : delays;
   }
@@ -369,16 +385,15 @@ export class Cluster {
   }
 
   #count(message: SentMessage): void {
-    const { src, dest, line } = message;
-    this.#meter.sent(line.length);
-    if (this.#isLost(src, dest)) {
-      this.#lastLossUs = message.sentUs;
-      return this.#traffic.count(message, "lost");
-    }
-    const other = this.#serviceIds.includes(dest) ? "service" : "other";
-    this.#traffic.count(
-      message,
-      this.#arePeers(src, dest) ? "delivered" : other,
-    );
+    const kind = this.#classify(message);
+    if (kind === "lost") this.#lastLossUs = message.sentUs;
+    this.#meter.sent(message.line.length);
+    this.#traffic.count(message, kind);
+  }
+
+  #classify({ src, dest }: SentMessage): MessageKind {
+    if (this.#isLost(src, dest)) return "lost";
+    if (this.#arePeers(src, dest)) return "delivered";
+    return this.#serviceIds.includes(dest) ? "service" : "other";
   }
 }

@@ -1,11 +1,11 @@
 /** Keeps replies, in order to deliver them late or a second time. */
-import type { TestTime } from "../../process/machine.ts";
 import type { Message } from "../../../core/rpc/message.ts";
+import type { TestTime } from "../../process/machine.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 /** Replies arrive in small batches, because one burst would enlarge a node's queues. */
 const BATCH = { replies: 16, ms: 2 };
-/** Nodes often take turns, so this is no multiple of their usual numbers. */
+/** "Some" replies are one in this many. Nodes often take turns, so it is no multiple of their usual numbers. */
 const SOME_ONE_IN = 7;
 /** No node reaches this id in a run, and it still fits into 32 bits. */
 const FIRST_UNUSED_ID = 1e9;
@@ -39,28 +39,26 @@ export class HeldReplies {
     const isDue = ({ dueUs }: { dueUs: number }, i: number) =>
       dueUs <= nowUs && (share === "all" || i % SOME_ONE_IN === 0);
     const due = this.#held.filter(isDue);
-    this.#held = this.#held.filter((one, i) => !isDue(one, i));
+    this.#held = this.#held.filter((held, i) => !isDue(held, i));
     this.#lastReleased = due.at(-1)?.reply ?? this.#lastReleased;
     this.released += due.length;
-    await this.#inBatches(due.length, (i) => due[i]!.reply);
+    await this.#deliverInBatches(due.map(({ reply }) => reply));
   }
 
   /** Delivers copies of the last released reply, each with an id that no RPC has had. */
   async imitate(count: number): Promise<void> {
     const model = this.#lastReleased;
     if (model === undefined) return;
-    await this.#inBatches(count, () => (
+    const copies = Array.from({ length: count }, () => (
       { ...model, body: { ...model.body, in_reply_to: this.#unusedId++ } }
     ));
+    await this.#deliverInBatches(copies);
   }
 
-  async #inBatches(
-    count: number,
-    replyAt: (index: number) => Message,
-  ): Promise<void> {
-    for (let i = 0; i < count; i++) {
-      if (i % BATCH.replies === 0) await this.#time.sleep(BATCH.ms);
-      this.#deliver(replyAt(i));
+  async #deliverInBatches(replies: readonly Message[]): Promise<void> {
+    for (const [index, reply] of replies.entries()) {
+      if (index % BATCH.replies === 0) await this.#time.sleep(BATCH.ms);
+      this.#deliver(reply);
     }
   }
 }

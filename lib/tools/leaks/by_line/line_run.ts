@@ -1,36 +1,34 @@
 /**
- * Checks a program that has a probe, by running each scenario of `QUESTIONS` on
- * fresh clusters, and then the check of late replies.
+ * Checks a program that has a probe. It asks each of `QUESTIONS` on fresh
+ * clusters, and then checks late replies.
  */
-import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
+import { errorNote } from "../../diagnosis/stacks/errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
-import { type Deferred, deferred } from "../../../util/deferred.ts";
 import type { LeakOptions } from "../sample.ts";
 import {
   failureOf,
   type LateReplies,
   type LeakResult,
+  type LineResult,
   type NoVerdict,
 } from "../verdict.ts";
-import { Cluster } from "./cluster.ts";
-import { resultOf } from "./conclusion.ts";
-import { Inquiry } from "./inquiry.ts";
-import { checkLateReplies, doubtOf, type Steps } from "./late_replies.ts";
+import { ClusterGroup, type Evidence } from "./cluster_group.ts";
+import { conclude, type Conclusion } from "./conclusion.ts";
+import { checkLateReplies, findDoubt, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
-import { type Question, QUESTIONS } from "./samples.ts";
-import { errorNote } from "../../diagnosis/stacks/errors.ts";
-
-type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
+import { QuestionRun } from "./question_run.ts";
+import { type Question, QUESTIONS } from "./questions.ts";
+import { Stop } from "./stop.ts";
 
 export class LineRun {
   /** Whether the nodes of a cluster have answered the requests that set them up. */
   hasStarted = false;
   readonly #options: LeakOptions;
   readonly #abandoned: Promise<NoVerdict>;
-  /** Resolves when the run can't go on, or when a leak makes the other questions needless. */
-  readonly #ended: Deferred<NoVerdict | undefined> = deferred();
-  readonly #inquiries: Inquiry[] = [];
+  /** Stops when the run can't go on, or when a leak makes the other questions needless. */
+  readonly #end: Stop = new Stop();
+  readonly #questionRuns: QuestionRun[] = [];
   readonly #meter: Meter = new Meter();
   #log: readonly string[] = [];
   /** The node errors of the latest cluster that had any. */
@@ -43,140 +41,142 @@ export class LineRun {
   }
 
   /** The question that has found a leak, if one has. */
-  get leaking(): Inquiry | undefined {
-    return this.#inquiries.find(({ judgement }) => judgement.state === "leak");
+  get leaking(): QuestionRun | undefined {
+    return this.#questionRuns.find(({ judgement }) =>
+      judgement.state === "leak"
+    );
   }
 
   /** Whether this run has reproduced the leak passed to {@linkcode run}. */
   get hasConfirmed(): boolean {
-    return this.#inquiries.some(({ hasConfirmed }) => hasConfirmed);
+    return this.#questionRuns.some(({ hasConfirmed }) => hasConfirmed);
   }
 
   /**
-   * Runs the scenarios, and stops all nodes before returning.
+   * Asks the questions, and stops all nodes before returning.
    *
    * @param suspect A leak found with fewer nodes. The run ends as soon as it
    * reproduces that leak.
    * @throws {MachineError}
    */
-  async run(suspect?: Inquiry): Promise<LeakResult> {
-    const { pace } = this.#options;
-    const { promise, resolve } = this.#ended;
-    let isEnded = false;
-    this.#abandoned.then(resolve);
-    promise.then(() => isEnded = true);
-    // In real time, the nodes are mostly idle, so the scenarios run
-    // concurrently.
-    const late = pace ? undefined : this.#checkLateReplies();
-    const asked: Promise<void>[] = [];
-    for (const question of this.#questions(suspect?.question)) {
-      if (isEnded) break;
-      const inquiry = new Inquiry(question, this.#options, suspect?.bounded);
-      this.#inquiries.push(inquiry);
-      asked.push(this.#ask(inquiry, suspect?.judgement.sites ?? []));
-      // A leak ends the run only after the earlier scenarios have finished,
-      // because a leak in one of those would explain more.
-      const turn = Promise.all(asked).then(() => {
-        const { judgement, hasConfirmed } = inquiry;
-        if (judgement.state === "leak" || hasConfirmed) resolve(undefined);
-      });
-      asked.push(turn);
-      if (pace) await turn;
-    }
-    await Promise.all(asked);
-    const ended = isEnded ? await promise : undefined;
-    let result = resultOf(this.#inquiries, ended, this.#options);
+  async run(suspect?: QuestionRun): Promise<LineResult> {
+    this.#abandoned.then((reason) => this.#end.stop(reason));
+    // In real time, the nodes are mostly idle, so all checks run at once.
+    const isRealTime = !this.#options.pace;
+    const runningCheck = isRealTime ? this.#checkLateReplies() : undefined;
+    if (isRealTime) await this.#askAtOnce(suspect);
+    else await this.#askInTurn(suspect);
+
+    let result = conclude(this.#questionRuns, this.#end.reason, this.#options);
     if (result.verdict.verdict === "no-leak") {
-      const found = await (late ?? this.#checkLateReplies());
-      if (found instanceof Inquiry) {
-        this.#inquiries.push(found);
-        result = resultOf(this.#inquiries, undefined, this.#options);
-      } else if (found) {
-        result.byLine!.lateReplies = found;
-        result.verdict = doubtOf(found) ?? result.verdict;
-      }
+      const found = await (runningCheck ?? this.#checkLateReplies());
+      if (found) result = this.#withLateReplies(result, found);
     }
-    resolve(undefined);
-    await late;
+    this.#end.stop();
+    await runningCheck;
     const { effort } = this.#meter;
     const stacks = this.#stacks;
     return { ...result, log: this.#log, errors: this.#errors, stacks, effort };
   }
 
-  #questions(first: Question | undefined): Set<Question> {
+  async #askInTurn(suspect: QuestionRun | undefined): Promise<void> {
+    for (const question of this.#questions(suspect?.question)) {
+      const run = await this.#ask(question, suspect);
+      this.#stopIfLeaking(run);
+      if (this.#end.isStopped) return;
+    }
+  }
+
+  /** A leak ends the run only after the earlier questions have their answers, because a leak in one of those would explain more. */
+  async #askAtOnce(suspect: QuestionRun | undefined): Promise<void> {
+    const answers = this.#questions(suspect?.question)
+      .map((question) => this.#ask(question, suspect));
+    const stopAtFirstLeak = async () => {
+      for (const answer of answers) this.#stopIfLeaking(await answer);
+    };
+    await Promise.all([...answers, stopAtFirstLeak()]);
+  }
+
+  #stopIfLeaking({ judgement, hasConfirmed }: QuestionRun): void {
+    if (judgement.state === "leak" || hasConfirmed) this.#end.stop();
+  }
+
+  #questions(first?: Question): Question[] {
     const { nodeIds, load: { peer }, silencesServices } = this.#options;
-    if (silencesServices) return new Set(["lost"]);
-    if (nodeIds.length === 1 && !peer) return new Set(["healthy"]);
-    return new Set(first ? [first, ...QUESTIONS] : QUESTIONS);
+    if (silencesServices) return ["lost"];
+    if (nodeIds.length === 1 && !peer) return ["healthy"];
+    return [...new Set(first ? [first, ...QUESTIONS] : QUESTIONS)];
   }
 
-  /** A node that fails in this check keeps the verdict of the other scenarios. */
-  async #checkLateReplies(): Promise<Inquiry | LateReplies | undefined> {
-    if (!this.#questions(undefined).has("lost")) return undefined;
-    const { samples = [] } =
-      this.#inquiries.find(({ question }) => question === "lost") ?? {};
-    return await checkLateReplies(this.#options, samples, async (steps) => {
-      const ended = deferred<NoVerdict | undefined>();
-      this.#ended.promise.then(ended.resolve);
-      const { errors } = await this.#play(steps, ended);
-      // A node whose reader has died keeps nothing, but that is no pass.
-      const error = errors?.threadError;
-      ended.resolve(error && failureOf(errorNote(error, error.atMs).text));
-      return await ended.promise;
-    });
-  }
-
-  async #ask(inquiry: Inquiry, suspects: readonly string[]): Promise<void> {
+  async #ask(
+    question: Question,
+    suspect: QuestionRun | undefined,
+  ): Promise<QuestionRun> {
+    const run = new QuestionRun(question, this.#options, suspect?.bounded);
+    this.#questionRuns.push(run);
+    const knownLeaks = suspect?.judgement.sites;
     const { log, errors, stacks } = await this.#play(
-      (open) => inquiry.run(open, suspects),
-      this.#ended,
+      (open) => run.run(open, knownLeaks),
+      this.#end,
     );
     this.#log = log;
     this.#errors = errors ?? this.#errors;
     this.#stacks ??= stacks;
+    return run;
   }
 
-  /** Runs steps until they are done or `ended` resolves. A failure resolves it. */
-  async #play(
-    steps: Steps,
-    { promise, resolve }: Deferred<NoVerdict | undefined>,
-  ): Promise<Evidence> {
-    const evidence: Evidence = { log: [] };
-    const clusters: Cluster[] = [];
-    let opening: Promise<Cluster> | undefined;
+  /** A node that fails in this check keeps the verdict of the other questions. */
+  async #checkLateReplies(): Promise<QuestionRun | LateReplies | undefined> {
+    if (!this.#questions().includes("lost")) return undefined;
+    const withLoss = this.#questionRuns.find(({ question }) =>
+      question === "lost"
+    );
+    return await checkLateReplies(
+      this.#options,
+      withLoss?.samples ?? [],
+      async (steps) => {
+        const end = new Stop();
+        this.#end.stopped.then(() => end.stop(this.#end.reason));
+        const { errors } = await this.#play(steps, end);
+        // A node whose reader has died keeps nothing, but that is no pass.
+        const error = errors?.threadError;
+        if (error) end.stop(failureOf(errorNote(error, error.atMs).text));
+        return end.reason;
+      },
+    );
+  }
+
+  #withLateReplies(
+    pass: Conclusion,
+    found: QuestionRun | LateReplies,
+  ): Conclusion {
+    if (found instanceof QuestionRun) {
+      this.#questionRuns.push(found);
+      return conclude(this.#questionRuns, undefined, this.#options);
+    }
+    const verdict = findDoubt(found) ?? pass.verdict;
+    return { ...pass, verdict, byLine: { ...pass.byLine, lateReplies: found } };
+  }
+
+  /** Runs steps until they are done or `end` stops, and closes their clusters. A failure stops `end`. */
+  async #play(steps: Steps, end: Stop): Promise<Evidence> {
+    const clusters = new ClusterGroup(this.#options, this.#meter, end);
     const open = async () => {
-      opening = this.#options.openMachine(this.#options).then((machine) => {
-        const cluster = new Cluster(
-          this.#options,
-          machine,
-          this.#meter,
-          resolve,
-        );
-        clusters.push(cluster);
-        return cluster;
-      });
-      const cluster = await opening;
-      await cluster.use((one) => one.start());
+      const cluster = await clusters.open();
+      await cluster.use(() => cluster.start());
       this.hasStarted = true;
       return cluster;
     };
     try {
-      const ended = await Promise.race([promise, steps(open)]);
-      if (ended) resolve(ended);
+      const reason = await Promise.race([end.stopped, steps(open)]);
+      if (reason) end.stop(reason);
     } catch (error) {
-      if (!(error instanceof SetUpFailure)) throw error;
-      resolve(failureOf(error.message));
-    } finally {
-      // Wait for a cluster that is still opening, so that it gets closed too.
-      await opening?.catch(() => {});
-      evidence.log = clusters[0]?.log ?? [];
-      evidence.errors = clusters.map(({ errors }) => errors).find(nodeErrorOf);
-      for (const cluster of clusters.reverse()) {
-        const stacks = await cluster.takeStacks();
-        evidence.stacks ??= stacks;
-        await cluster.close();
+      if (!(error instanceof SetUpFailure)) {
+        await clusters.close();
+        throw error;
       }
+      end.stop(failureOf(error.message));
     }
-    return evidence;
+    return await clusters.close();
   }
 }

@@ -3,13 +3,24 @@
  * timeout, memory stops growing and so isn't a leak, but the user should still
  * hear about it.
  */
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
 import { noCounts } from "../sample.ts";
 import type { GrownSite, Lingering } from "../verdict.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Live } from "./probes.ts";
 import { lengthOf, PHASE_MS, type Round } from "./rounds.ts";
-import { floorOf } from "./rule.ts";
-import { changeOf, type LineSample, lostOf } from "./samples.ts";
+import {
+  changeOf,
+  countLost,
+  type LineSample,
+  type Quantity,
+  spanOf,
+} from "./samples.ts";
+import { visibleBytes } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 const DEADLINE_MS = THRESHOLDS.deadlineMs.virtual;
@@ -25,6 +36,20 @@ const STEP = 0.05;
  */
 const NEARLY_GONE = 0.25;
 
+/** A site that holds more than in the run without loss. */
+interface Suspect {
+  id: string;
+  excess: GrownSite;
+  /** The quantity in which it is measured, and the amount below which it doesn't count. */
+  quantity: Quantity;
+  threshold: number;
+}
+
+interface Freed extends Suspect {
+  /** The fraction of its excess that is left. */
+  shareLeft: number;
+}
+
 /**
  * Waits in virtual time until the memory for lost messages is freed, but at
  * most about as long as it took to collect the samples.
@@ -37,56 +62,77 @@ export async function findLingering(
   samples: readonly LineSample[],
   round: Round,
 ): Promise<Lingering | undefined> {
-  const last = samples.at(-1)!;
-  const busy = samples.findLast(({ isQuiet }) => !isQuiet)!;
-  const lost = Math.min(lostOf(busy, noCounts()).count, busy.writes);
-  const least = {
-    objects: Math.max(1, THRESHOLDS.most * lost / busy.rounds),
-    bytes: 2 * floorOf(samples),
-  };
-  const excessOf = (id: string, live: Live) => changeOf(id, last.control, live);
-  // A sampling probe reports only bytes, not numbers of objects.
-  const quantityOf = (id: string) =>
-    last.live[id]!.objects > 0 ? "objects" : "bytes";
-  const amountOf = (id: string, live: Live) =>
-    excessOf(id, live)[quantityOf(id)];
-  let left = Object.keys(last.live)
-    .filter((id) =>
-      lost > 0 && amountOf(id, last.live) >= least[quantityOf(id)]
+  if (!isNonEmpty(samples)) return undefined;
+  const last = lastItem(samples);
+  let waiting = findSuspects(samples);
+
+  /** Lets time pass. Returns the suspects that were freed meanwhile, and removes them from those that wait. */
+  async function wait(phases: number, pauseMs: number): Promise<Freed[]> {
+    const idle = [{ loses: false, pauseMs }];
+    const measured = await cluster.use(() =>
+      cluster.measureAfter(phases, idle)
     );
-  /**
-   * Lets time pass. Returns the sites whose memory was freed meanwhile, each
-   * with the fraction that is left.
-   */
-  const wait = async (phases: number, pauseMs: number) => {
-    const { live = last.live } =
-      await cluster.use((one) =>
-        one.measureAfter(phases, [{ loses: false, pauseMs }])
-      ) ?? {};
-    const gone = left.map((id) => (
-      { id, share: Math.max(0, amountOf(id, live)) / amountOf(id, last.live) }
-    )).filter(({ id, share }) =>
-      share < NEARLY_GONE && amountOf(id, live) < least[quantityOf(id)]
+    const live = measured?.live ?? last.live;
+    const freed = waiting.flatMap((suspect) =>
+      checkFreed(suspect, last, live) ?? []
     );
-    left = left.filter((id) => !gone.some((one) => one.id === id));
-    return gone;
-  };
+    waiting = waiting.filter((suspect) =>
+      !freed.some(({ id }) => id === suspect.id)
+    );
+    return freed;
+  }
+
   // First let the nodes run without pauses. A backlog doesn't drain while they
   // are suspended, and a timeout that counts ticks doesn't expire.
-  if (left.length > 0) await wait(DEADLINE_MS / RUNNING_MS, 0);
+  if (waiting.length > 0) await wait(DEADLINE_MS / RUNNING_MS, 0);
   const roundMs = lengthOf(round) + round.length * DEADLINE_MS;
+  const patienceMs = (last.rounds + 1) * roundMs;
   const sites: GrownSite[] = [];
   let stayMs = 0;
-  while (left.length > 0 && cluster.sinceLossMs < (last.rounds + 1) * roundMs) {
-    const { sinceLossMs: fromMs } = cluster;
+  while (waiting.length > 0 && cluster.sinceLossMs < patienceMs) {
+    const fromMs = cluster.sinceLossMs;
     const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
-    for (const { id, share } of await wait(1, pauseMs)) {
-      sites.push({ ...last.live[id]!.site, ...excessOf(id, last.live) });
+    for (const { excess, shareLeft } of await wait(1, pauseMs)) {
+      sites.push(excess);
       // Entries expire at a constant rate, so extrapolate to the time when the
       // remaining ones will be gone.
-      stayMs = (fromMs + cluster.sinceLossMs) / 2 / (1 - share);
+      stayMs = (fromMs + cluster.sinceLossMs) / 2 / (1 - shareLeft);
     }
   }
   sites.sort((a, b) => b.bytes - a.bytes);
-  return sites.length > 0 ? { sites, stayMs } : undefined;
+  return isNonEmpty(sites) ? { sites, stayMs } : undefined;
+}
+
+/** Returns the sites whose excess is about one object for each message that one round loses, or more. */
+function findSuspects(samples: Readonly<NonEmpty<LineSample>>): Suspect[] {
+  const last = lastItem(samples);
+  const busy = spanOf(samples)?.to ?? last;
+  const { count } = countLost({ from: noCounts(), to: busy });
+  const lost = Math.min(count, busy.writes);
+  if (lost === 0) return [];
+  const thresholds = {
+    objects: Math.max(1, THRESHOLDS.most * lost / busy.rounds),
+    bytes: visibleBytes(samples),
+  };
+  return Object.entries(last.live).flatMap(([id, { site, objects }]) => {
+    // A sampling probe reports only bytes, not numbers of objects.
+    const quantity = objects > 0 ? "objects" : "bytes";
+    const threshold = thresholds[quantity];
+    const excess = { ...site, ...changeOf(id, last.control, last.live) };
+    return excess[quantity] >= threshold
+      ? { id, excess, quantity, threshold }
+      : [];
+  });
+}
+
+function checkFreed(
+  suspect: Suspect,
+  last: LineSample,
+  live: Live,
+): Freed | undefined {
+  const { id, excess, quantity, threshold } = suspect;
+  const left = changeOf(id, last.control, live)[quantity];
+  const shareLeft = Math.max(0, left) / excess[quantity];
+  const isFreed = shareLeft < NEARLY_GONE && left < threshold;
+  return isFreed ? { ...suspect, shareLeft } : undefined;
 }

@@ -12,11 +12,12 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ProcessOptions } from "../../process/machine.ts";
+import { addToGroup } from "../../../util/group_by.ts";
 import type {
   LeakyLibrary,
   NodeCommand,
   ProbedProgram,
+  ProbeLine,
   Site,
   Variables,
 } from "../../languages/runtime.ts";
@@ -26,6 +27,7 @@ import {
   PROBE_VARIABLE,
   probeLineOf,
 } from "../../languages/shared/probe.ts";
+import type { ProcessOptions } from "../../process/machine.ts";
 
 /**
  * The live memory of one site, summed over all nodes. `objects` is 0 if the
@@ -40,11 +42,14 @@ export interface Held {
 /** The live memory of all nodes, by the id of its site. */
 export type Live = Readonly<Record<string, Held>>;
 
-const LEAKY = all("probe").flatMap((probe) => probe.leakyLibrary ?? []);
+/** The libraries that are known to keep callbacks forever. */
+export const LEAKY_LIBRARIES: readonly LeakyLibrary[] = all("probe").flatMap((
+  probe,
+) => probe.leakyLibrary ?? []);
 
 /** Returns the library whose leaking function a site has called, if any. */
 export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
-  return LEAKY.find((library) => library.calls.test(calls));
+  return LEAKY_LIBRARIES.find((library) => library.calls.test(calls));
 }
 
 export function idOf(site: Site): string {
@@ -78,36 +83,38 @@ export class Probes {
     writeFileSync(this.#requests, "");
     this.#loaders = all("probe")
       .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
-    this.command =
-      all("probe").flatMap((probe) =>
-        probe.wrap?.(this.#folder, program) ?? []
-      )[0] ?? program;
+    const [wrapped = program] = all("probe")
+      .flatMap((probe) => probe.wrap?.(this.#folder, program) ?? []);
+    this.command = wrapped;
   }
 
   /** Returns the options for a node's process. */
-  of(node: string): ProcessOptions["probe"] {
+  optionsFor(node: string): ProcessOptions["probe"] {
     const readers = [
       probeLineOf,
       ...all("probe").flatMap((probe) => probe.reader?.() ?? []),
     ];
     return {
-      variables: (env) =>
-        this.#loaders.reduce((env, load) => load(env), {
-          ...env,
-          [PROBE_VARIABLE]: this.#requests,
-        } as Variables),
+      variables: (env) => this.#addVariables(env),
       takes: (text) => {
+        // Each reader must see each line, because a report may span several.
         const [line] = readers.flatMap((read) => read(text) ?? []);
-        if (line && "site" in line) {
-          this.add(line.site, line.objects, line.bytes);
-        }
-        if (line && "end" in line) {
-          this.reported.set(node, [...this.reported.get(node) ?? [], line.end]);
-        }
-        if (line && "failed" in line) this.failure = line.failed;
+        if (line) this.#record(node, line);
         return line !== undefined;
       },
     };
+  }
+
+  #addVariables(userEnv: Variables): Variables {
+    let env: Variables = { ...userEnv, [PROBE_VARIABLE]: this.#requests };
+    for (const load of this.#loaders) env = load(env);
+    return env;
+  }
+
+  #record(node: string, line: ProbeLine): void {
+    if ("site" in line) this.add(line.site, line.objects, line.bytes);
+    if ("end" in line) addToGroup(this.reported, node, line.end);
+    if ("failed" in line) this.failure = line.failed;
   }
 
   /**

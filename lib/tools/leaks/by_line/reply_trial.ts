@@ -1,15 +1,15 @@
 /**
  * A short trial with late and repeated replies. It measures one cluster before
  * and after they arrive. Most nodes keep nothing, and so need none of the slow
- * scenarios of `REPLY_QUESTIONS`. Only those can prove a leak.
+ * questions of `REPLY_QUESTIONS`. Only those can prove a leak.
  */
 import type { LeakOptions } from "../sample.ts";
 import type { NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
-import { probeSilence } from "./inquiry.ts";
+import { probeSilence } from "./question_run.ts";
 import { busyPhaseOf, type Phase } from "./rounds.ts";
-import { sampledFloorOf } from "./rule.ts";
 import { changeOf, type LineSample } from "./samples.ts";
+import { faultsToBeatNoise, samplingNoise } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 const QUIET: Phase = { loses: false };
@@ -24,7 +24,7 @@ export class ReplyTrial {
   readonly #options: LeakOptions;
   readonly #withLoss: readonly LineSample[];
 
-  /** @param withLoss The samples of the scenario "lost", if that has ended. They set the trial's length. */
+  /** @param withLoss The samples of the question "lost", if that has ended. They set the trial's length. */
   constructor(options: LeakOptions, withLoss: readonly LineSample[]) {
     this.#options = options;
     this.#withLoss = withLoss;
@@ -34,38 +34,34 @@ export class ReplyTrial {
     await this.#collectReplies(cluster);
     // In the quiet phase, retries succeed and new data stops spreading. A few
     // replies run their code for the first time, which may allocate memory once.
-    const before = await cluster.measureAfter(1, [{
-      ...QUIET,
-      releases: "some",
-    }]);
-    const after = await cluster.measureAfter(1, [{
-      ...QUIET,
-      releases: "all",
-    }]);
+    const measureAfter = (releases: "some" | "all") =>
+      cluster.measureAfter(1, [{ ...QUIET, releases }]);
+    const before = await measureAfter("some");
+    const after = await measureAfter("all");
     if (!before || !after) return probeSilence(cluster);
     this.replies = after.released;
     if (this.replies === 0) return undefined;
     const floor = Math.max(
       THRESHOLDS.bytesPerEvent * this.replies / 2,
-      sampledFloorOf([before]),
+      samplingNoise(before),
     );
     for (const id of Object.keys(after.live)) {
       if (growthOf(id, before, after) >= floor) this.suspects.add(id);
     }
     await this.#findLimits(cluster, after, floor);
+    return undefined;
   }
 
   async #collectReplies(cluster: Cluster): Promise<void> {
-    const { late, lost } = THRESHOLDS;
-    const last = this.#withLoss.at(-1);
-    const noise = last ? sampledFloorOf(this.#withLoss) : 0;
-    const wanted = Math.max(late.replies, 2 * noise / lost.bytesEach);
+    const { late } = THRESHOLDS;
+    const [first] = this.#withLoss;
+    const wanted = Math.max(late.replies, first ? faultsToBeatNoise(first) : 0);
     const busy = {
       ...busyPhaseOf(this.#options.load.leakLoad),
       maxReplies: wanted,
     };
     await cluster.play([{ ...busy, replies: "repeated" }]);
-    let phasesLeft = last?.rounds ?? late.realTimePhases;
+    let phasesLeft = this.#withLoss.at(-1)?.rounds ?? late.realTimePhases;
     do {
       await cluster.play([{ ...busy, replies: "late" }]);
     } while (--phasesLeft > 0 && cluster.held.size < wanted);
@@ -84,9 +80,10 @@ export class ReplyTrial {
     // A thread for each of those replies could exhaust the machine.
     if ([...this.suspects].some((id) => start.live[id]?.site.unit)) return;
     // The real replies may be too few for a sampling probe, so all its sites get the first step.
-    const isSampled = sampledFloorOf([start]) > 0;
+    const isSampled = samplingNoise(start) > 0;
     let growing = isSampled ? Object.keys(start.live) : [...this.suspects];
-    let [sent, previous] = [0, start];
+    let sent = 0;
+    let previous = start;
     const { late, little } = THRESHOLDS;
     const most = late.imitationsPerEntry * this.#options.tableLimit;
     while (growing.length > 0 && sent < most) {
@@ -95,9 +92,10 @@ export class ReplyTrial {
       await cluster.held.imitate(count);
       const now = await cluster.measureAfter(1, [QUIET]);
       if (!now) return;
+      const threshold = (id: string) =>
+        sent === 0 ? floor : little * growthOf(id, start, previous);
       const goesOn = (id: string) =>
-        growthOf(id, previous, now) >=
-          (sent === 0 ? floor : little * growthOf(id, start, previous));
+        growthOf(id, previous, now) >= threshold(id);
       // A site that ignores the first step shows nothing about its limit.
       const full = sent > 0 ? growing.filter((id) => !goesOn(id)) : [];
       for (const id of full) {

@@ -1,10 +1,10 @@
-/** Defines the requests and message loss in one round of each scenario. */
+/** Defines the requests and message loss in one round of each question. */
 import type { LeakLoad } from "../../../testing/maelstrom/test_workload.ts";
 import {
   isAboutReplies,
   type Question,
   type ReplyQuestion,
-} from "./samples.ts";
+} from "./questions.ts";
 
 /** A part of a round. Its request counts are totals for the whole cluster. */
 export interface Phase {
@@ -48,29 +48,37 @@ export type Round = readonly Phase[];
  */
 export const PHASE_MS = { busy: 2000, idle: 1000 } as const;
 
+/** The numbers of requests in each kind of phase. */
+const REQUESTS = {
+  busy: { writes: 36, reads: 12 },
+  /** A few values must still arrive from peers, so that the code for those runs. */
+  healed: { writes: 3 },
+  readOnly: { reads: 144 },
+  first: { writes: 12 },
+} as const;
+
 export function roundOf(question: Question, load: LeakLoad): Round {
   const busy = busyPhaseOf(load);
-  // A few values must still arrive from peers, so that the code for those runs.
-  const healed = { loses: false, writes: 3 };
+  const healed = { loses: false, ...REQUESTS.healed };
   if (question === "lost") return [{ ...busy, loses: true }, healed];
   if (isAboutReplies(question)) {
     return [{ ...busy, replies: question }, { ...healed, releases: "all" }];
   }
-  return [{ loses: question === "outage", reads: 144 }];
+  return [{ loses: question === "outage", ...REQUESTS.readOnly }];
 }
 
 /** Returns a phase with new data, and without faults. */
 export function busyPhaseOf({ isIdempotent = false }: LeakLoad): Phase {
   // If all nodes get each value from a client, they have the same data with and without faults.
-  return { loses: false, writes: 36, writesToAll: isIdempotent, reads: 12 };
+  return { loses: false, writesToAll: isIdempotent, ...REQUESTS.busy };
 }
 
 /** Gives the nodes some data before a question that has only reads. */
 export function firstRoundOf(question: Question): Round {
-  return [{ loses: question === "outage", writes: 12 }];
+  return [{ loses: question === "outage", ...REQUESTS.first }];
 }
 
-/** Returns the round of each control cluster that a scenario needs. */
+/** Returns the round of each control cluster that a question needs. */
 export function controlsOf(question: Question, round: Round): Round[] {
   if (question === "healthy" || question === "outage") return [];
   if (question !== "late") return [withoutFaults(round)];

@@ -2,28 +2,7 @@
 import type { Site } from "../../languages/runtime.ts";
 import type { Counts, Sample } from "../sample.ts";
 import { leakyLibraryOf, type Live } from "./probes.ts";
-
-/**
- * The three scenarios in which Gyre looks for leaks. Each asks a question.
- * "healthy": does memory grow without faults or new data? "lost": do lost
- * messages leave memory behind? "outage": does memory grow while the network
- * stays down?
- */
-export const QUESTIONS = ["healthy", "lost", "outage"] as const;
-/**
- * The scenarios that follow if a `ReplyTrial` has seen growth. "late": does a
- * reply leave memory behind if it comes after its timeout? "repeated": does a
- * second copy of a reply?
- */
-export const REPLY_QUESTIONS = ["late", "repeated"] as const;
-export type ReplyQuestion = typeof REPLY_QUESTIONS[number];
-export type Question = typeof QUESTIONS[number] | ReplyQuestion;
-
-export function isAboutReplies(
-  question: Question | undefined,
-): question is ReplyQuestion {
-  return REPLY_QUESTIONS.some((one) => one === question);
-}
+import { isAboutReplies, type Question } from "./questions.ts";
 
 export interface LineSample extends Sample {
   question: Question;
@@ -42,9 +21,37 @@ export interface LineSample extends Sample {
   live: Live;
   /**
    * The memory of a control cluster, which gets the same requests without the
-   * scenario's fault. With several of them, each site has its largest size.
+   * question's fault. With several of them, each site has its largest size.
    */
   control?: Live;
+}
+
+export function isLineSample(sample: Sample): sample is LineSample {
+  return "live" in sample;
+}
+
+/** The samples between which a question's growth is reported. */
+export interface Span {
+  from: LineSample;
+  to: LineSample;
+}
+
+/** Returns the first sample, and the last one that had requests. */
+export function spanOf(samples: readonly LineSample[]): Span | undefined {
+  const [from] = samples;
+  const to = samples.findLast(({ isQuiet }) => !isQuiet);
+  return from && to && { from, to };
+}
+
+export function lastTwo<T>(items: readonly T[]): [T, T] | undefined {
+  const [a, b] = items.slice(-2);
+  return a === undefined || b === undefined ? undefined : [a, b];
+}
+
+export function lastThree<T>(items: readonly T[]): [T, T, T] | undefined {
+  const first = items.at(-3);
+  const others = lastTwo(items);
+  return first === undefined || !others ? undefined : [first, ...others];
 }
 
 export type Quantity = "objects" | "bytes";
@@ -56,6 +63,17 @@ export function isNeverData(site: Site): boolean {
 
 export function siteOf(id: string, sample: LineSample): Site | undefined {
   return (sample.live[id] ?? sample.control?.[id])?.site;
+}
+
+/** Whether the growth of a site could be data that the nodes need. */
+export function mayBeData(id: string, sample: LineSample): boolean {
+  const site = siteOf(id, sample);
+  return site === undefined || !isNeverData(site);
+}
+
+export function isInLeakyLibrary(id: string, sample: LineSample): boolean {
+  const site = siteOf(id, sample);
+  return site !== undefined && leakyLibraryOf(site) !== undefined;
 }
 
 /**
@@ -115,17 +133,16 @@ export function gainOf(
   );
 }
 
-/** Counts the lost RPCs since a sample, or all lost messages if none has asked for a reply. */
-export function lostOf(
-  to: Counts,
-  from: Counts,
+/** Counts the lost RPCs in a span, or all lost messages if none has asked for a reply. */
+export function countLost(
+  { from, to }: { from: Counts; to: Counts },
 ): { count: number; areRpcs: boolean } {
   const rpcs = to.rpcs - from.rpcs;
   return { count: rpcs || to.unanswered - from.unanswered, areRpcs: rpcs > 0 };
 }
 
-/** Counts the requests with new data since a sample, or all requests if there were only reads. */
-export function requestsOf(to: LineSample, from: LineSample): number {
+/** Counts the requests with new data in a span, or all requests if there were only reads. */
+export function countRequests({ from, to }: Span): number {
   return to.writes - from.writes || to.requests - from.requests;
 }
 
@@ -135,9 +152,9 @@ export function hasLostMessages(samples: readonly LineSample[]): boolean {
 
 /**
  * Counts the events so far that could each have leaked something: the lost
- * messages or the replies that the scenario is about, and otherwise requests.
+ * messages or the replies that the question is about, and otherwise requests.
  */
-export function eventsOf(sample: LineSample): number {
+export function countEvents(sample: LineSample): number {
   const { question, unanswered, released, requests } = sample;
   return (question === "lost" ? unanswered : released) || requests;
 }

@@ -16,7 +16,7 @@ export const THRESHOLDS = {
    */
   tableLimit: 10_000,
   /**
-   * The fraction of the remaining time that a scenario may spend on reaching
+   * The fraction of the remaining time that a question may spend on reaching
    * `tableLimit`. The rest is needed for the rounds without requests, and for
    * confirming the leak with all nodes.
    */
@@ -50,7 +50,7 @@ export const THRESHOLDS = {
     replies: 100,
     /** Further replies of a phase come in time, or eager retries would become a storm. */
     mostReplies: 1000,
-    /** With this many phases of late replies, a trial in real time ends before the other scenarios. */
+    /** With this many phases of late replies, a trial in real time ends before the other questions. */
     realTimePhases: 3,
     /** The first number of made-up replies. It makes even a table of bare ids grow visibly. */
     firstImitations: 1000,

@@ -4,16 +4,20 @@
  */
 import { findProgramFlood } from "../../../testing/explain/detectors/storm.ts";
 import { createSubject } from "../../../testing/explain/messages/subject.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import { tableOf } from "../../runner/trace.ts";
-import { groupBy } from "../../../util/group_by.ts";
 import { asksForReply, type Counts, noCounts } from "../sample.ts";
 import type { Flow, Storm } from "../verdict.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 /** The description of a storm is based on this many of its last messages. */
 const LAST_MESSAGES = 1000;
+
+/** "delivered" is for messages between nodes that arrive. */
+export type MessageKind = "lost" | "delivered" | "service" | "other";
 
 export class Traffic {
   readonly counts: Counts & Record<"delivered" | "writes" | "answers", number> =
@@ -38,10 +42,7 @@ export class Traffic {
     this.#last = [];
   }
 
-  count(
-    message: SentMessage,
-    kind: "lost" | "delivered" | "service" | "other",
-  ): void {
+  count(message: SentMessage, kind: MessageKind): void {
     const { counts } = this;
     if (kind === "service") counts.serviceCalls++;
     if (kind === "delivered") counts.delivered++;
@@ -53,7 +54,7 @@ export class Traffic {
     if (left !== 0) return;
     this.#onStorm({
       messages: this.#limit,
-      flows: flowsOf(this.#last),
+      flows: groupIntoFlows(this.#last),
       cause: findProgramFlood(
         createSubject(tableOf({ messages: this.#round.kept })),
       ),
@@ -62,23 +63,23 @@ export class Traffic {
 }
 
 /** Groups messages by their type, and then by their direction. The most frequent come first. */
-function flowsOf(messages: readonly SentMessage[]): Flow[] {
-  const types = groupsOf(
+function groupIntoFlows(messages: readonly SentMessage[]): Flow[] {
+  const types = largestGroupsFirst(
     messages,
     ({ line }) => `${JSON.parse(line).body.type}`,
   );
   return types.map(([type, ofType]) => ({
     type,
     share: ofType.length / messages.length,
-    directions: groupsOf(ofType, ({ src, dest }) => `${src} ${dest}`)
-      .map(([, [first]]) => ({ src: first!.src, dest: first!.dest })),
+    directions: largestGroupsFirst(ofType, ({ src, dest }) => `${src} ${dest}`)
+      .map(([, [{ src, dest }]]) => ({ src, dest })),
   }));
 }
 
-function groupsOf(
+function largestGroupsFirst(
   messages: readonly SentMessage[],
   keyOf: (message: SentMessage) => string,
-): [string, SentMessage[]][] {
+): [string, NonEmpty<SentMessage>][] {
   return [...groupBy(messages, keyOf)].sort(([, x], [, y]) =>
     y.length - x.length
   );

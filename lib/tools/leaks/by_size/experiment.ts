@@ -2,16 +2,18 @@
  * Runs a single node whose peers never answer, and samples its size.
  * Maelstrom's services do answer.
  */
-import { maelstromServices } from "../../../testing/maelstrom/services.ts";
-import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
-import { topology } from "../../../testing/maelstrom/topology.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
-import type { Machine, NodeProcess } from "../../process/machine.ts";
+import { maelstromServices } from "../../../testing/maelstrom/services.ts";
+import { topology } from "../../../testing/maelstrom/topology.ts";
+import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { isNonEmpty } from "../../../util/non_empty.ts";
+import { Random } from "../../../util/random.ts";
+import type { Machine } from "../../process/machine.ts";
 import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
-import { Random } from "../../../util/random.ts";
+import { cycle } from "../cycle.ts";
 import {
   asksForReply,
   type Counts,
@@ -67,9 +69,12 @@ export class Experiment {
     failed: (text: string) => void,
   ) {
     const { nodeIds, load: { peer }, seed, latency } = options;
+    if (!isNonEmpty(nodeIds)) {
+      throw new RangeError("an experiment needs a node");
+    }
     this.#options = options;
     this.#machine = machine;
-    this.#node = nodeIds[0]!;
+    this.#node = nodeIds[0];
     this.#nodeIds = peer ? [...nodeIds, peer.id] : nodeIds;
     const services = maelstromServices(new Random(seed, "services"));
     const network = this.#network = new TestNetwork(this.#nodeIds, {
@@ -79,8 +84,9 @@ export class Experiment {
       isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
       onSend: (message) => this.#count(message, message.dest in services),
-      onRejection: ({ kind, text }) =>
-        kind === "invalid-output" && failed(text),
+      onRejection({ kind, text }) {
+        if (kind === "invalid-output") failed(text);
+      },
     });
     const context = { machine, network, failed, unsupported: failed };
     this.#processes = new Processes(options, context);
@@ -91,17 +97,23 @@ export class Experiment {
     return this.#processes.errors();
   }
 
-  get process(): NodeProcess | undefined {
-    return this.#processes.get(this.#node);
+  /** The last lines of the node's log. */
+  get log(): readonly string[] {
+    return this.#processes.get(this.#node)?.log ?? [];
+  }
+
+  /** Reads the executables of the node's processes, if it is traced. */
+  executables(): Uint8Array[] {
+    return this.#processes.get(this.#node)?.executables?.() ?? [];
   }
 
   /**
    * Starts the node, and sends its first requests.
    *
-   * @param repeats Whether further requests follow.
+   * @param options.keepsAsking Whether further requests follow.
    * @throws {SetUpFailure}
    */
-  async start(repeats: boolean): Promise<void> {
+  async start({ keepsAsking }: { keepsAsking: boolean }): Promise<void> {
     const { load, topology: shape } = this.#options;
     const { time } = this.#machine;
     const [node_id, node_ids] = [this.#node, this.#nodeIds];
@@ -113,14 +125,18 @@ export class Experiment {
     for (let i = 0; i < FIRST_REQUESTS; i++) {
       this.#ask(load.leakLoad.createUpdate(i));
     }
-    load.leakLoad.repeated.forEach((operation) => this.#ask(operation));
-    if (repeats) this.#repeat();
+    for (const operation of load.leakLoad.repeated) this.#ask(operation);
+    if (keepsAsking) this.#keepAsking();
   }
 
   /** Lets the node run for a moment, and measures it. */
   async step(ms = Math.max(MIN_STEP_MS, this.#ms * STEP)): Promise<Sample> {
     await this.#machine.time.sleep(ms);
-    const sample = { ms: this.#ms, ...this.process!.usage!(), ...this.#counts };
+    const usage = this.#processes.get(this.#node)?.usage?.();
+    if (!usage) {
+      throw new Error("only a started node in virtual time has a size");
+    }
+    const sample = { ms: this.#ms, ...usage, ...this.#counts };
     this.samples.push(sample);
     return sample;
   }
@@ -131,9 +147,9 @@ export class Experiment {
    */
   async pause(ms: number): Promise<void> {
     this.#isPaused = true;
-    this.process!.signal("SIGSTOP");
+    this.#processes.get(this.#node)?.signal("SIGSTOP");
     await this.#machine.time.sleep(ms);
-    this.process!.signal("SIGCONT");
+    this.#processes.get(this.#node)?.signal("SIGCONT");
     this.#isPaused = false;
     this.#pausedMs += ms;
   }
@@ -149,21 +165,17 @@ export class Experiment {
   }
 
   /** Sends requests at a constant rate, whether or not the node replies. */
-  async #repeat(): Promise<void> {
+  async #keepAsking(): Promise<void> {
     const { time } = this.#machine;
     const { repeated } = this.#options.load.leakLoad;
     await time.sleep(QUIET_MS / 2);
     const before = this.#counts.unanswered;
     await time.sleep(QUIET_MS / 2);
-    const sent = this.#counts.unanswered - before;
-    const evenMs = MESSAGES_PER_REQUEST * QUIET_MS / 2 / sent;
-    const gapMs = sent === 0
-      ? IDLE_GAP_MS
-      : Math.min(Math.max(evenMs, GAP_MS.least), GAP_MS.most);
+    const gapMs = chooseGap(this.#counts.unanswered - before);
     const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
       for (let i = 0; i < burst && !this.#isPaused; i++) {
-        this.#ask(repeated[this.#counts.requests % repeated.length]!);
+        this.#ask(cycle(repeated, this.#counts.requests));
       }
       await time.sleep(burst * gapMs);
     }
@@ -176,12 +188,19 @@ export class Experiment {
   }
 
   #count({ src, dest, line }: SentMessage, isToService: boolean): void {
+    const isToPeer = src === this.#node && dest !== src &&
+      this.#nodeIds.includes(dest);
     if (isToService) this.#counts.serviceCalls++;
-    else if (
-      src === this.#node && dest !== src && this.#nodeIds.includes(dest)
-    ) {
+    else if (isToPeer) {
       this.#counts.unanswered++;
       if (asksForReply(line)) this.#counts.rpcs++;
     }
   }
+}
+
+/** Returns the mean time between requests in ms, for a node that sent some messages in half of the quiet period. */
+function chooseGap(messages: number): number {
+  if (messages === 0) return IDLE_GAP_MS;
+  const gapMs = MESSAGES_PER_REQUEST * QUIET_MS / 2 / messages;
+  return Math.min(Math.max(gapMs, GAP_MS.least), GAP_MS.most);
 }

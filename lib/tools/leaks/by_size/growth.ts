@@ -1,4 +1,10 @@
 /** Decides from a run's samples whether a node's memory keeps growing. The rule is the same for all languages. */
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
+import type { Usage } from "../../process/machine.ts";
 import type { Sample } from "../sample.ts";
 
 /** Three samples, each of which uses more of a resource than the one before. */
@@ -43,43 +49,71 @@ const SPARE_THREADS = 2;
  * of the run's length.
  */
 const WINDOWS = 4;
+/** In a leak, one doubling of the run adds at most this many times as much as the one before. */
+const MAX_SPEED_UP = 8;
+/** A plateau may rise by this share of the heap's free space. */
+const FLAT_SHARE = 1 / 4;
+
+type Samples = Readonly<NonEmpty<Sample>>;
 
 /** Finds growth that has continued, without slowing down much, while the run became four times as long. */
-export function lastingGrowth(samples: readonly Sample[]): Growth | undefined {
-  if (samples.at(-1)!.ms < MIN_MS) return undefined;
-  const ago = (doublings: number) => floorOf(samples, doublings * WINDOWS);
-  const [a, b, c] = [ago(2), ago(1), ago(0)];
-  const [before, last] = [b.bytes - a.bytes, c.bytes - b.bytes];
-  const isLarge = c.bytes >= WARM_UP * samples[0]!.bytes && last >= MIN_LEAKED;
+export function findLastingGrowth(
+  samples: readonly Sample[],
+): Growth | undefined {
+  if (!isLongEnough(samples)) return undefined;
+  const quarter = lowestInWindow(samples, 2 * WINDOWS);
+  const half = lowestInWindow(samples, WINDOWS);
+  const end = lowestInWindow(samples, 0);
+  const earlierGain = half.bytes - quarter.bytes;
+  const lastGain = end.bytes - half.bytes;
+  const isLarge = end.bytes >= WARM_UP * samples[0].bytes &&
+    lastGain >= MIN_LEAKED;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
-  const continues = before <= last && before >= last / 8;
+  const continues = earlierGain <= lastGain &&
+    earlierGain >= lastGain / MAX_SPEED_UP;
   // Uncollected garbage rises and falls. Only a leak lifts even the latest
   // minimum above all early peaks.
-  const isNew = samples.every(({ ms, bytes }) => ms > a.ms || bytes < c.bytes);
-  return isLarge && continues && isNew ? [a, b, c] : undefined;
+  const exceedsEarlyPeaks = samples.every(({ ms, bytes }) =>
+    ms > quarter.ms || bytes < end.bytes
+  );
+  return isLarge && continues && exceedsEarlyPeaks
+    ? [quarter, half, end]
+    : undefined;
 }
 
 /**
  * Finds a plateau at the end of the run. It must cover more than the second
  * half, because a steadily growing table resizes at least once in that time.
  */
-export function plateauOf(samples: readonly Sample[]): Plateau | undefined {
-  if (samples.at(-1)!.ms < MIN_MS) return undefined;
-  const floors = Array.from(
-    { length: WINDOWS + 2 },
-    (_, back) => floorOf(samples, back),
-  ).reverse();
-  const rise = (resource: "bytes" | "threads" | "files") =>
-    Math.max(
-      ...floors.flatMap((early, i) =>
-        floors.slice(i).map((late) => late[resource] - early[resource])
-      ),
-    );
-  const [from, to] = [floors[0]!, floors.at(-1)!];
-  const free = Math.max(MIN_FREE, to.bytes * FREE_SHARE);
-  const isFlat = rise("bytes") <= free / 4 &&
-    rise("threads") <= SPARE_THREADS && rise("files") === 0;
-  return isFlat ? { from, to, visibleBytes: rise("bytes") + free } : undefined;
+export function findPlateau(samples: readonly Sample[]): Plateau | undefined {
+  if (!isLongEnough(samples)) return undefined;
+  const lows: NonEmpty<Sample> = [lowestInWindow(samples, 0)];
+  for (let back = 1; back <= WINDOWS + 1; back++) {
+    lows.unshift(lowestInWindow(samples, back));
+  }
+  const to = lastItem(lows);
+  const freeBytes = Math.max(MIN_FREE, to.bytes * FREE_SHARE);
+  const risenBytes = largestRise(lows, "bytes");
+  const isFlat = risenBytes <= freeBytes * FLAT_SHARE &&
+    largestRise(lows, "threads") <= SPARE_THREADS &&
+    largestRise(lows, "files") === 0;
+  if (!isFlat) return undefined;
+  return { from: lows[0], to, visibleBytes: risenBytes + freeBytes };
+}
+
+function isLongEnough(samples: readonly Sample[]): samples is Samples {
+  return isNonEmpty(samples) && lastItem(samples).ms >= MIN_MS;
+}
+
+/** Returns the largest increase from any sample to a later one. */
+function largestRise(samples: Samples, resource: keyof Usage): number {
+  let lowest = Infinity;
+  let rise = 0;
+  for (const sample of samples) {
+    lowest = Math.min(lowest, sample[resource]);
+    rise = Math.max(rise, sample[resource] - lowest);
+  }
+  return rise;
 }
 
 /**
@@ -88,17 +122,19 @@ export function plateauOf(samples: readonly Sample[]): Plateau | undefined {
  *
  * @param back The number of windows between this one and the end of the run.
  */
-function floorOf(
-  samples: readonly Sample[],
-  back: number,
-): Sample {
-  const endMs = samples.at(-1)!.ms / 2 ** (back / WINDOWS);
-  const start = samples.findIndex(({ ms }) => ms >= endMs / 2 ** (1 / WINDOWS));
-  const window = samples.slice(start).filter(({ ms }, i) => ms <= endMs || !i);
+function lowestInWindow(samples: Samples, back: number): Sample {
+  const last = lastItem(samples);
+  const endMs = last.ms / 2 ** (back / WINDOWS);
+  const startMs = endMs / 2 ** (1 / WINDOWS);
+  // A window between two samples gets the later one.
+  const [first = last, ...later] = samples.filter(({ ms }) => ms >= startMs);
+  const window = [first, ...later.filter(({ ms }) => ms <= endMs)];
+  const lowest = (resource: keyof Usage) =>
+    Math.min(...window.map((sample) => sample[resource]));
   return {
-    ...window[0]!,
-    bytes: Math.min(...window.map(({ bytes }) => bytes)),
-    threads: Math.min(...window.map(({ threads }) => threads)),
-    files: Math.min(...window.map(({ files }) => files)),
+    ...first,
+    bytes: lowest("bytes"),
+    threads: lowest("threads"),
+    files: lowest("files"),
   };
 }

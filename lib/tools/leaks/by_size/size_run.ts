@@ -1,14 +1,13 @@
 /** Watches the size of a node without a probe until it is clear whether it leaks, and finds what the leak grows with. */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
-import type { Usage } from "../../process/machine.ts";
-import { openMachine } from "../../process/open_machine.ts";
-import { SetUpFailure } from "../../runner/set_up.ts";
-import { all } from "../../languages/runtimes.ts";
 import type { Deferred } from "../../../util/deferred.ts";
+import type { LeakyLibrary } from "../../languages/runtime.ts";
+import type { Usage } from "../../process/machine.ts";
+import { SetUpFailure } from "../../runner/set_up.ts";
+import { HOUR_MS } from "../amounts.ts";
+import { LEAKY_LIBRARIES } from "../by_line/probes.ts";
 import { isTooLarge, type LeakOptions, type Sample } from "../sample.ts";
-import { Experiment } from "./experiment.ts";
-import { type Growth, lastingGrowth, plateauOf } from "./growth.ts";
 import {
   failureOf,
   type Leak,
@@ -16,22 +15,12 @@ import {
   type NoLeak,
   type NoVerdict,
 } from "../verdict.ts";
+import { Experiment } from "./experiment.ts";
+import { findLastingGrowth, type Growth } from "./growth.ts";
+import { HandleWatch } from "./handle_watch.ts";
+import { type Comparison, findDriver, judgePlateau } from "./rules.ts";
 
-/** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
-const MAX_HIDDEN = 64;
-/**
- * A node counts as silent if it sends its peers less than one RPC per this many
- * requests.
- */
-const MAX_REQUESTS_PER_MESSAGE = 10;
-/** The longest time for which a silent node is watched. */
-const MAX_SILENT_MS = 3.6e6;
-/**
- * A node could run out of threads or files before its timeouts release them. So
- * once it has gained this many, Gyre suspends it until the timeouts have
- * expired.
- */
-const MORE_HANDLES = 600;
+/** A pause lets all timeouts of a node expire. It then gets a moment to act on them. */
 const PAUSE_MS = 300_000;
 const AFTER_PAUSE_MS = 100;
 /**
@@ -44,6 +33,11 @@ const ALIKE = 0.75;
 interface Growing {
   resource: keyof Usage;
   growth: Growth;
+}
+
+/** The outcome of one start of the node, and the record of it. */
+interface Played<T> extends Pick<LeakResult, "samples" | "errors" | "log"> {
+  found: T | NoVerdict;
 }
 
 export class SizeRun {
@@ -65,37 +59,21 @@ export class SizeRun {
    * @throws {MachineError}
    */
   async run(): Promise<LeakResult> {
-    let programs: Uint8Array[] = [];
-    const { found, ...record } = await this.#play(true, async (node) => {
-      const found = await this.#watch(node);
-      if ("growth" in found) programs = node.process!.executables!();
-      return found;
-    });
+    let executables: Uint8Array[] = [];
+    const { found, ...record } = await this.#play(
+      { keepsAsking: true },
+      async (node) => {
+        const found = await this.#watch(node);
+        if ("growth" in found) executables = node.executables();
+        return found;
+      },
+    );
     if ("verdict" in found) return { verdict: found, ...record };
-    const { resource, growth: [from, , to] } = found;
-    const per = await this.#blame(found);
-    const growthPer = (name: keyof Sample) =>
-      (to[resource] - from[resource]) / (to[name] - from[name]);
-    const hourly = growthPer("ms") * 3.6e6;
-    const files = per === "message"
-      ? [readFileSync(this.#options.bin), ...programs]
-      : [];
-    const library = all("probe").flatMap((one) => one.leakyLibrary ?? [])
-      .find(({ mark }) =>
-        files.some((file) => Buffer.from(file).includes(mark))
-      );
-    const verdict: Leak = {
-      verdict: "leak",
-      resource,
-      per,
-      each: per === "message"
-        ? growthPer("unanswered")
-        : per === "request"
-        ? growthPer("requests")
-        : hourly,
-      hourly,
-      usesGoLibrary: library?.language === "Go",
-    };
+    const per = await this.#findDriver(found);
+    const library = per === "message"
+      ? findLeakyLibrary([readFileSync(this.#options.bin), ...executables])
+      : undefined;
+    const verdict = createLeak(found, per, library);
     return { verdict, ...record, library };
   }
 
@@ -103,20 +81,23 @@ export class SizeRun {
    * Starts a node, and passes it to `use`. Stops the node when `use` finishes
    * or the run is abandoned.
    */
-  async #play<T>(repeats: boolean, use: (node: Experiment) => Promise<T>) {
-    const { promise, resolve } = this.#abandoned;
-    const failed = (failure: string) => resolve(failureOf(failure));
-    const machine = await openMachine(this.#options);
+  async #play<T>(
+    requests: { keepsAsking: boolean },
+    use: (node: Experiment) => Promise<T>,
+  ): Promise<Played<T>> {
+    const { promise: abandoned, resolve: abandon } = this.#abandoned;
+    const failed = (failure: string) => abandon(failureOf(failure));
+    const machine = await this.#options.openMachine(this.#options);
     const node = new Experiment(this.#options, machine, failed);
     try {
-      const playing = node.start(repeats).then(() => use(node), (error) => {
+      const playing = node.start(requests).then(() => use(node), (error) => {
         if (!(error instanceof SetUpFailure)) throw error;
         failed(error.message);
-        return promise;
+        return abandoned;
       });
-      const found: T | NoVerdict = await Promise.race([promise, playing]);
-      const { samples, errors } = node;
-      return { found, samples, errors, log: node.process?.log ?? [] };
+      const found: T | NoVerdict = await Promise.race([abandoned, playing]);
+      const { samples, errors, log } = node;
+      return { found, samples, errors, log };
     } finally {
       await node.close();
     }
@@ -133,99 +114,92 @@ export class SizeRun {
 
   async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
     const first = await this.#step(node);
-    /**
-     * Tracks threads and files. `stairs` has the samples taken after recent
-     * pauses, each higher than the one before. Reaching `limit` triggers the
-     * next pause.
-     */
-    const handles = (["threads", "files"] as const).map((resource) => (
-      { resource, stairs: [first], limit: first[resource] + MORE_HANDLES }
-    ));
+    const watches = [
+      new HandleWatch("threads", first),
+      new HandleWatch("files", first),
+    ];
     let pausedAtMs = 0;
-    for (;;) {
+    while (true) {
       const sample = await this.#step(node);
-      for (const one of handles) {
-        const { resource, stairs, limit } = one;
-        if (sample[resource] < limit) continue;
+      for (const watch of watches) {
+        if (!watch.needsPause(sample)) continue;
         await node.pause(PAUSE_MS);
         pausedAtMs = sample.ms;
         const after = await this.#step(node, AFTER_PAUSE_MS);
-        const remain =
-          after[resource] >= stairs.at(-1)![resource] + MORE_HANDLES;
-        const [, a, b] = stairs;
-        if (remain && a && b) return { resource, growth: [a, b, after] };
-        one.stairs = remain ? [...stairs, after] : [after];
-        one.limit = remain
-          ? after[resource] + MORE_HANDLES
-          : 2 * sample[resource];
+        const growth = watch.addPause(sample, after);
+        if (growth) return { resource: watch.resource, growth };
       }
       // A correct node frees its pending callbacks after a pause, and then
       // accumulates new ones. That must not count as a leak.
-      const growth = lastingGrowth(node.samples);
+      const growth = findLastingGrowth(node.samples);
       if (growth && growth[0].ms >= 2 * pausedAtMs) {
         return { resource: "bytes", growth };
       }
-      const verdict = acquit(node.samples);
+      const verdict = judgePlateau(node.samples);
       if (verdict) return verdict;
     }
   }
 
   /** Repeats the run without requests, to see whether they cause the growth. */
-  async #blame({ resource, growth }: Growing): Promise<Leak["per"]> {
+  async #findDriver({ resource, growth }: Growing): Promise<Leak["per"]> {
     const [from, middle, to] = growth;
-    const { found } = await this.#play(false, async (node) => {
-      /**
-       * Runs until the time of `b`. Returns the usage, and the increases since
-       * `a`, as fractions of those in the first run.
-       */
-      const compare = async (a: Sample, b: Sample) => {
-        let end: Sample;
-        do end = await this.#step(node); while (end.ms < b.ms);
-        const start = node.samples.find(({ ms }) => ms >= a.ms)!;
-        const share = (name: keyof Sample) =>
-          (end[name] - start[name]) / (b[name] - a[name]);
-        const level = end[resource] / b[resource];
-        return { level, growth: share(resource), rpcs: share("rpcs") };
-      };
+    const { found } = await this.#play({ keepsAsking: false }, async (node) => {
       // If the runs are alike halfway, skip the rest. Otherwise compare their
       // second halves, which the warm-up doesn't distort.
-      const half = await compare(from, middle);
-      return Math.min(half.level, half.growth) > ALIKE
-        ? half
-        : await compare(middle, to);
+      const half = await this.#compare(node, resource, from, middle);
+      if (Math.min(half.level, half.growth) > ALIKE) return half;
+      return await this.#compare(node, resource, middle, to);
     });
-    if ("verdict" in found) return undefined;
-    const sendsRpcs = (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_MESSAGE >
-      to.requests - from.requests;
-    if (found.growth > 1 / 2) return sendsRpcs ? "message" : "hour";
-    // If each request starts retries that never end, the messages come faster and faster.
-    const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
-    const isSteady = rate(middle, to) < 1.4 * rate(from, middle);
-    return sendsRpcs && isSteady && found.rpcs < 1 / 2 ? "message" : "request";
+    return "verdict" in found ? undefined : findDriver(growth, found);
+  }
+
+  /** Runs a node up to the time of `to`, and compares it with those two samples of the first run. */
+  async #compare(
+    node: Experiment,
+    resource: keyof Usage,
+    from: Sample,
+    to: Sample,
+  ): Promise<Comparison> {
+    let end = await this.#step(node);
+    while (end.ms < to.ms) end = await this.#step(node);
+    const start = node.samples.find(({ ms }) => ms >= from.ms) ?? end;
+    const shareOfGain = (name: keyof Sample) =>
+      (end[name] - start[name]) / (to[name] - from[name]);
+    return {
+      level: end[resource] / to[resource],
+      growth: shareOfGain(resource),
+      rpcs: shareOfGain("rpcs"),
+    };
   }
 }
 
-/** Returns a verdict if nothing has grown for long enough. */
-function acquit(samples: readonly Sample[]): NoLeak | NoVerdict | undefined {
-  const plateau = plateauOf(samples);
-  if (plateau === undefined) return undefined;
-  const { from, to, visibleBytes } = plateau;
-  const gain = (name: keyof Sample) => to[name] - from[name];
-  // A message that asks for no reply can't leave a callback behind.
-  const sends = gain("rpcs") * MAX_REQUESTS_PER_MESSAGE >= gain("requests");
-  const messages = sends
-    ? gain("rpcs")
-    : gain("requests") + gain("serviceCalls");
-  const smallestLeak = Math.ceil(visibleBytes / messages);
-  const isLongEnough = smallestLeak <= MAX_HIDDEN;
-  const needsNoPeers = to.unanswered === 0 &&
-    gain("replies") >= gain("requests") / 2;
-  if (sends || needsNoPeers) {
-    return isLongEnough
-      ? { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak }
-      : undefined;
-  }
-  return isLongEnough || gain("ms") >= MAX_SILENT_MS
-    ? { verdict: "unknown", reason: "too-few" }
-    : undefined;
+function findLeakyLibrary(
+  files: readonly Uint8Array[],
+): LeakyLibrary | undefined {
+  return LEAKY_LIBRARIES.find(({ mark }) =>
+    files.some((file) => Buffer.from(file).includes(mark))
+  );
+}
+
+function createLeak(
+  { resource, growth: [from, , to] }: Growing,
+  per: Leak["per"],
+  library: LeakyLibrary | undefined,
+): Leak {
+  const growthPer = (name: keyof Sample) =>
+    (to[resource] - from[resource]) / (to[name] - from[name]);
+  const hourly = growthPer("ms") * HOUR_MS;
+  const rates = {
+    message: growthPer("unanswered"),
+    request: growthPer("requests"),
+    hour: hourly,
+  };
+  return {
+    verdict: "leak",
+    resource,
+    per,
+    each: rates[per ?? "hour"],
+    hourly,
+    usesGoLibrary: library?.language === "Go",
+  };
 }

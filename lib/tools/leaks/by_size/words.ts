@@ -2,108 +2,150 @@
  * The text of the verdict for a program without a probe, which is judged by the
  * size of one node.
  */
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
 import { probeAdvice } from "../../languages/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
+import { noVerdictHeadline } from "../reasons.ts";
 import type { Sample } from "../sample.ts";
-import type { LeakStatement } from "../statement.ts";
-import type { Leak, LeakResult } from "../verdict.ts";
+import type { LeakText } from "../statement.ts";
+import type { Leak, LeakResult, NoLeak } from "../verdict.ts";
 
 /** Memory counts as growing if the second half of the run has added this share. */
 const GROWING = 0.1;
 
-/** Returns the verdict and its evidence. Without a verdict, it returns only the evidence. */
-export function sizeWords(
-  { verdict, samples, source, probeFailure }: LeakResult,
-  node: string,
-): LeakStatement[] {
-  const last = samples.at(-1);
-  const forLines = probeFailure
-    ? `Gyre measured only the node's size, as its own probe failed. That is no fault of the node: ${probeFailure}`
-    : `For a run of all nodes that names the leaking line, ${
-      probeAdvice(source)
-    }.`;
-  if (verdict.verdict === "leak") {
-    return [...leakLines(verdict, samples, node), forLines];
-  }
-  if (last === undefined) return [];
+/** @param node The id of the only node that ran. */
+export function describeBySize(result: LeakResult, node: string): LeakText {
+  const { verdict, samples } = result;
   if (verdict.verdict === "unknown") {
-    const { bytes } = samples.find(({ ms }) => ms >= last.ms / 2)!;
-    const trend = last.bytes > bytes * (1 + GROWING)
-      ? `was growing: from ${amount("bytes", bytes)} to`
-      : "was not growing: it stayed near";
-    return [
-      `In ${duration(last.ms)}, ${node} answered ${rounded(last.replies)} of ${
-        counted(last.requests, "request")
-      }, and asked its silent peers for ${rounded(last.rpcs)} replies.`,
-      `In the second half, its memory ${trend} ${amount("bytes", last.bytes)}.`,
-      forLines,
-    ];
+    const statements = isNonEmpty(samples)
+      ? [...describeTrend(samples, node), adviseOnLines(result)]
+      : [];
+    return { headline: noVerdictHeadline(verdict), statements };
   }
-  const { bytes, messages, smallestLeak } = verdict;
-  const hasPeers = last.unanswered > 0;
-  const span = hasPeers
-    ? counted(messages, "unanswered RPC")
-    : `${rounded(messages)} messages to clients and services`;
+  if (!isNonEmpty(samples)) throw new RangeError("a verdict needs samples");
+  const { headline, statements } = verdict.verdict === "leak"
+    ? describeLeak(verdict, samples, node)
+    : describePass(verdict, lastItem(samples), node);
+  return { headline, statements: [...statements, adviseOnLines(result)] };
+}
+
+function adviseOnLines({ probeFailure, source }: LeakResult): string {
+  if (probeFailure) {
+    return `Gyre measured only the node's size, as its own probe failed. That is no fault of the node: ${probeFailure}`;
+  }
+  const advice = probeAdvice(source);
+  return `For a run of all nodes that names the leaking line, ${advice}.`;
+}
+
+function describeTrend(
+  samples: Readonly<NonEmpty<Sample>>,
+  node: string,
+): string[] {
+  const last = lastItem(samples);
+  const middle = samples.find(({ ms }) => ms >= last.ms / 2) ?? last;
+  const size = amount("bytes", last.bytes);
+  const trend = last.bytes > middle.bytes * (1 + GROWING)
+    ? `was growing: from ${amount("bytes", middle.bytes)} to ${size}`
+    : `was not growing: it stayed near ${size}`;
+  const time = duration(last.ms);
+  const requests = counted(last.requests, "request");
+  const answered = `${rounded(last.replies)} of ${requests}`;
+  const rpcs = rounded(last.rpcs);
   return [
-    `No leak: ${node} stayed at ${
-      amount("bytes", bytes)
-    } over the last ${span} (less than ${smallestLeak} bytes each).`,
-    ...hasPeers ? [] : [`It sent nothing to peers in ${duration(last.ms)}.`],
-    {
-      unchecked: [
-        `the other nodes, RPCs that are answered in time, late or twice, and code that needs messages of peers, as only ${node} ran`,
-        ...last.serviceCalls > 0
-          ? ["requests to services that get no reply"]
-          : [],
-      ],
-    },
-    forLines,
+    `In ${time}, ${node} answered ${answered}, and asked its silent peers for ${rpcs} replies.`,
+    `In the second half, its memory ${trend}.`,
   ];
 }
 
-function leakLines(
-  { resource, per, each, hourly }: Leak,
-  samples: readonly Sample[],
+function describePass(
+  { bytes, messages, smallestLeak }: NoLeak,
+  last: Sample,
   node: string,
-): string[] {
-  const [first, last] = [samples[0]!, samples.at(-1)!];
-  const kept = amount(resource, each);
-  const grew = `grew from ${amount(resource, first[resource])} to ${
-    amount(resource, last[resource])
-  }`;
-  // Pauses distort the hourly growth of threads and files.
-  const isMemory = resource === "bytes";
-  const rate = isMemory && (per === "message" || per === "request")
-    ? `: ${amount(resource, hourly)} an hour`
-    : "";
-  const sent = per === "request"
-    ? `got ${counted(last.requests, "request")}`
-    : `sent ${
-      last.unanswered ? counted(last.unanswered, "message") : "them nothing"
-    }`;
-  const [claim, ...causes] = {
-    message: [
-      `keeps ${kept} for each message that gets no reply`,
-    ],
-    request: [
-      `keeps ${kept} for each request, although they add nothing to remember`,
-      "A run without requests didn't grow like this.",
-    ],
-    hour: [
-      isMemory
-        ? `grows by ${kept} an hour`
-        : `has more and more ${NOUNS[resource]}s`,
-      per
-        ? "It grows without requests, too: look for a thread or a table entry that its timers or retries leave behind."
-        : "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
-    ],
-  }[per ?? "hour"];
-  return [
-    `Leak: ${node} ${claim}.`,
-    `Its peers were silent for ${
-      duration(last.ms)
-    }. It got nothing new to remember,`,
-    `${sent}, and ${grew}${rate}.`,
-    ...causes,
+): LeakText {
+  const hasSentToPeers = last.unanswered > 0;
+  const size = amount("bytes", bytes);
+  const span = hasSentToPeers
+    ? counted(messages, "unanswered RPC")
+    : `${rounded(messages)} messages to clients and services`;
+  const headline =
+    `No leak: ${node} stayed at ${size} over the last ${span} (less than ${smallestLeak} bytes each).`;
+  const unchecked = [
+    `the other nodes, RPCs that are answered in time, late or twice, and code that needs messages of peers, as only ${node} ran`,
   ];
+  if (last.serviceCalls > 0) {
+    unchecked.push("requests to services that get no reply");
+  }
+  const remarks = hasSentToPeers
+    ? []
+    : [`It sent nothing to peers in ${duration(last.ms)}.`];
+  return { headline, statements: [...remarks, { unchecked }] };
+}
+
+function describeLeak(
+  leak: Leak,
+  samples: Readonly<NonEmpty<Sample>>,
+  node: string,
+): LeakText {
+  const { resource, per, hourly } = leak;
+  const last = lastItem(samples);
+  const sizes = [samples[0], last].map((sample) =>
+    amount(resource, sample[resource])
+  ).join(" to ");
+  // Pauses distort the hourly growth of threads and files. A leak by the hour has it in its claim.
+  const showsRate = resource === "bytes" &&
+    (per === "message" || per === "request");
+  const rate = showsRate ? `: ${amount(resource, hourly)} an hour` : "";
+  const time = duration(last.ms);
+  return {
+    headline: `Leak: ${node} ${describeClaim(leak)}.`,
+    statements: [
+      `Its peers were silent for ${time}. It got nothing new to remember,`,
+      `${describeEvents(leak, last)}, and grew from ${sizes}${rate}.`,
+      ...describeProof(leak),
+    ],
+  };
+}
+
+function describeClaim({ resource, per, each }: Leak): string {
+  const kept = amount(resource, each);
+  if (per === "message") {
+    return `keeps ${kept} for each message that gets no reply`;
+  }
+  if (per === "request") {
+    return `keeps ${kept} for each request, although they add nothing to remember`;
+  }
+  if (resource === "bytes") return `grows by ${kept} an hour`;
+  return `has more and more ${NOUNS[resource]}s`;
+}
+
+function describeEvents(
+  { per }: Leak,
+  { requests, unanswered }: Sample,
+): string {
+  if (per === "request") return `got ${counted(requests, "request")}`;
+  return unanswered > 0
+    ? `sent ${counted(unanswered, "message")}`
+    : "sent them nothing";
+}
+
+/** Says what the second run, without requests, has shown. */
+function describeProof({ per }: Leak): string[] {
+  switch (per) {
+    case "message":
+      return [];
+    case "request":
+      return ["A run without requests didn't grow like this."];
+    case "hour":
+      return [
+        "It grows without requests, too: look for a thread or a table entry that its timers or retries leave behind.",
+      ];
+    case undefined:
+      return [
+        "The run ended before it had found the cause. For a longer run, raise --max-seconds.",
+      ];
+  }
 }

@@ -1,12 +1,13 @@
-/**
- * Runs one scenario, round by round, until it is clear whether memory leaks
- * in it.
- */
+/** Plays the rounds of one question until it has an answer. */
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import { cycle } from "../cycle.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type Lingering, type NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
+import { estimateEntries } from "./entries.ts";
 import { findLingering } from "./lingering.ts";
-import { type Held, leakyLibraryOf, type Live } from "./probes.ts";
+import type { Held, Live } from "./probes.ts";
+import type { Question } from "./questions.ts";
 import {
   controlsOf,
   firstRoundOf,
@@ -16,19 +17,31 @@ import {
   withoutFaults,
   withoutRequests,
 } from "./rounds.ts";
-import { entriesOf, judge, type Judgement } from "./rule.ts";
-import { type LineSample, type Question, siteOf } from "./samples.ts";
+import { judge, type Judgement } from "./rule.ts";
+import {
+  isInLeakyLibrary,
+  lastThree,
+  lastTwo,
+  type LineSample,
+} from "./samples.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
 /** Starts a new cluster. */
 export type OpenCluster = () => Promise<Cluster>;
 
-export class Inquiry {
+/** The rounds between two samples. */
+interface Step {
+  count: number;
+  /** Whether they have no requests. */
+  isQuiet: boolean;
+}
+
+export class QuestionRun {
   readonly question: Question;
   readonly samples: LineSample[] = [];
   judgement: Judgement = judge([]);
   /**
-   * Whether this inquiry has reproduced a leak that was found with fewer nodes.
+   * Whether this run has reproduced a leak that was found with fewer nodes.
    */
   hasConfirmed = false;
   lingering: Lingering | undefined;
@@ -49,63 +62,75 @@ export class Inquiry {
   }
 
   /**
-   * Runs the scenario. Returns a reason if a problem must end the other
-   * scenarios too.
+   * Returns a reason if a problem must end the other questions too.
    *
    * @param knownLeaks The ids of the sites that leak with fewer nodes. Their
-   * steady growth ends the inquiry.
+   * steady growth ends the run.
    */
   async run(
     open: OpenCluster,
     knownLeaks: readonly string[] = [],
   ): Promise<NoVerdict | undefined> {
-    const { question, samples } = this;
-    const { load, nodeIds, spent, onSample } = this.#options;
+    const { question } = this;
+    const { load, pace, spent } = this.#options;
     this.#spent.push(spent());
     const cluster = await open();
-    if (!await cluster.use((one) => one.measure())) {
-      return withoutProbe(cluster.probeFailure);
-    }
+    const hasProbe = await cluster.use(() => cluster.measure());
+    if (!hasProbe) return withoutProbe(cluster.probeFailure);
+
     const usual = roundOf(question, load.leakLoad);
-    const { length: controls } = controlsOf(question, usual);
-    const clusters = [cluster];
-    for (let i = 0; i < controls; i++) clusters.push(await open());
-    if (controls === 0) {
-      await cluster.use((one) => one.play(firstRoundOf(question)));
+    const controls: Cluster[] = [];
+    for (const _ of controlsOf(question, usual)) controls.push(await open());
+    const hasControl = controls.length > 0;
+    if (!hasControl) {
+      await cluster.use(() => cluster.play(firstRoundOf(question)));
     }
-    const quiet = withoutRequests(controls > 0 ? withoutFaults(usual) : usual);
-    for (let next; (next = this.#next(usual));) {
-      const { count, isQuiet } = next;
-      const round = isQuiet ? quiet : usual;
+    const quiet = withoutRequests(hasControl ? withoutFaults(usual) : usual);
+
+    for (let step = this.#planStep(usual); step; step = this.#planStep(usual)) {
+      const round = step.isQuiet ? quiet : usual;
       const rounds = [round, ...controlsOf(question, round)];
-      const measured = await measureAll(clusters, rounds, count);
+      const measured = await measureAll(
+        [cluster, ...controls],
+        rounds,
+        step.count,
+      );
       if ("verdict" in measured) return measured;
-      const [own, ...others] = measured;
-      const sample: LineSample = {
-        question,
-        nodes: nodeIds.length,
-        rounds: (samples.at(-1)?.rounds ?? 0) + count,
-        isQuiet,
-        ...own,
-        live: this.#largestOf([own]),
-        ...controls > 0 && { control: this.#largestOf(others) },
-      };
-      samples.push(sample);
-      this.#spent.push(spent());
-      onSample(sample);
-      const { state, sites } = this.judgement = judge(samples);
+      this.#addSample(step, measured);
+      const { state, sites } = this.judgement;
       this.hasConfirmed = state === "steady" &&
         sites.some((id) => knownLeaks.includes(id));
       if (this.hasConfirmed) break;
     }
-    // Look for memory that is freed very late. This is needed only in virtual
-    // time: in real time, such memory is already reported as a leak.
-    if (
-      question === "lost" && this.#options.pace &&
-      this.judgement.state === "clear"
-    ) {
-      this.lingering = await findLingering(cluster, samples, usual);
+    // In real time, memory that is freed very late is already reported as a leak.
+    if (question === "lost" && pace && this.judgement.state === "clear") {
+      this.lingering = await findLingering(cluster, this.samples, usual);
     }
+    return undefined;
+  }
+
+  #addSample(
+    { count, isQuiet }: Step,
+    [own, ...controls]: NonEmpty<Measurement>,
+  ): void {
+    const { nodeIds, spent, onSample } = this.#options;
+    const sample: LineSample = {
+      question: this.question,
+      nodes: nodeIds.length,
+      rounds: this.#rounds + count,
+      isQuiet,
+      ...own,
+      live: this.#largestOf([own]),
+    };
+    if (controls.length > 0) sample.control = this.#largestOf(controls);
+    this.samples.push(sample);
+    this.#spent.push(spent());
+    onSample(sample);
+    this.judgement = judge(this.samples);
+  }
+
+  get #rounds(): number {
+    return this.samples.at(-1)?.rounds ?? 0;
   }
 
   /** Returns the largest size that each site has in some measurements. */
@@ -121,12 +146,12 @@ export class Inquiry {
   }
 
   /** Chooses the rounds before the next sample. Returns `undefined` if the question has its answer. */
-  #next(round: Round): { count: number; isQuiet: boolean } | undefined {
+  #planStep(round: Round): Step | undefined {
     const { state } = this.judgement;
-    const rounds = this.samples.at(-1)?.rounds ?? 0;
+    const rounds = this.#rounds;
     const quarter = Math.ceil(rounds / 4);
     if (state === "level") return { count: quarter, isQuiet: false };
-    if (state === "open" || state === "steady" && !this.#hasGrownEnough()) {
+    if (state === "open" || (state === "steady" && !this.#hasGrownEnough())) {
       return { count: Math.max(1, rounds), isQuiet: false };
     }
     if (state !== "steady") return undefined;
@@ -147,8 +172,9 @@ export class Inquiry {
    */
   #hasGrownEnough(): boolean {
     const { sites } = this.judgement;
-    const [before, last] = this.samples.slice(-2) as [LineSample, LineSample];
-    const hasNoLimit = sites.some((id) => leakyLibraryOf(siteOf(id, last)!));
+    const [before, last] = lastTwo(this.samples) ?? [];
+    if (!before || !last) return false;
+    const hasNoLimit = sites.some((id) => isInLeakyLibrary(id, last));
     const { bytes, threads, files } = last;
     const doubled = {
       bytes: 2 * bytes,
@@ -160,38 +186,42 @@ export class Inquiry {
     // would have slowed the growth noticeably.
     const flatMs = 2 * deadlineOf(this.#options) / (1 + THRESHOLDS.speed.least);
     if (last.ms < flatMs) return false;
-    return entriesOf(sites, before) >= this.#options.tableLimit ||
+    return estimateEntries(sites, before) >= this.#options.tableLimit ||
       !this.#hasTimeToDouble();
   }
 
   #hasTimeToDouble(): boolean {
-    const start = this.#spent[0]!;
-    const [a, b, c] = this.#spent.slice(-3) as [number, number, number];
-    // Estimate the cost of the next doubling. It can be more than twice that of
-    // the last one, for example if the nodes send all their data in each
-    // message.
-    const next = (c - b) * Math.max(2, (c - b) / (b - a) || 0);
-    return c + next - start <= THRESHOLDS.timeShare * (1 - start);
+    const [start = 0] = this.#spent;
+    const [a, b, now] = lastThree(this.#spent) ?? [start, start, start];
+    // The next doubling can cost more than twice as much as the last one, for
+    // example if the nodes send all their data in each message. The ratio is
+    // NaN if neither took measurable time.
+    const lastCost = now - b;
+    const nextCost = lastCost * Math.max(2, lastCost / (b - a) || 0);
+    return now + nextCost - start <= THRESHOLDS.timeShare * (1 - start);
   }
 }
 
 /** Lets each cluster play its own round `count` times, and measures them. */
 async function measureAll(
-  clusters: readonly Cluster[],
+  clusters: Readonly<NonEmpty<Cluster>>,
   rounds: readonly Round[],
   count: number,
-): Promise<[Measurement, ...Measurement[]] | NoVerdict> {
+): Promise<NonEmpty<Measurement> | NoVerdict> {
   const reports = await Promise.all(
-    clusters.map((cluster, i) =>
-      cluster.use((one) => one.measureAfter(count, rounds[i]!))
+    clusters.map((cluster, index) =>
+      cluster.use(() => cluster.measureAfter(count, cycle(rounds, index)))
     ),
   );
-  const silent = clusters[reports.indexOf(undefined)];
-  if (silent) return probeSilence(silent);
-  const measured = reports as [Measurement, ...Measurement[]];
-  return measured.some(isTooLarge)
-    ? { verdict: "unknown", reason: "too-large" }
-    : measured;
+  const silent = clusters.find((_, index) => reports[index] === undefined);
+  const measured = reports.filter((report) => report !== undefined);
+  if (silent || !isNonEmpty(measured)) {
+    return probeSilence(silent ?? clusters[0]);
+  }
+  if (measured.some(isTooLarge)) {
+    return { verdict: "unknown", reason: "too-large" };
+  }
+  return measured;
 }
 
 /** Returns the reason why a running cluster could not be measured. */

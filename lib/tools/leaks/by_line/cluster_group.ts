@@ -1,0 +1,53 @@
+/** The clusters of one question, which are closed together. */
+import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
+import type { LeakOptions } from "../sample.ts";
+import type { LeakResult, NoVerdict } from "../verdict.ts";
+import { Cluster } from "./cluster.ts";
+import type { Meter } from "./meter.ts";
+import type { Stop } from "./stop.ts";
+
+/** The facts that remain of closed clusters. */
+export type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
+
+export class ClusterGroup {
+  readonly #options: LeakOptions;
+  readonly #meter: Meter;
+  readonly #end: Stop;
+  readonly #clusters: Cluster[] = [];
+  #opening: Promise<Cluster> | undefined;
+
+  /** @param end Stops if a node of any cluster fails. */
+  constructor(options: LeakOptions, meter: Meter, end: Stop) {
+    this.#options = options;
+    this.#meter = meter;
+    this.#end = end;
+  }
+
+  /** Adds a cluster on a machine of its own. Its nodes have not started yet. */
+  open(): Promise<Cluster> {
+    this.#opening = this.#create();
+    return this.#opening;
+  }
+
+  async #create(): Promise<Cluster> {
+    const machine = await this.#options.openMachine(this.#options);
+    const fail = (reason: NoVerdict) => this.#end.stop(reason);
+    const cluster = new Cluster(this.#options, machine, this.#meter, fail);
+    this.#clusters.push(cluster);
+    return cluster;
+  }
+
+  async close(): Promise<Evidence> {
+    // Wait for a cluster that is still opening, so that it gets closed too.
+    await this.#opening?.catch(() => {});
+    const log = this.#clusters[0]?.log ?? [];
+    const errors = this.#clusters.map(({ errors }) => errors).find(nodeErrorOf);
+    let stacks: Evidence["stacks"];
+    for (const cluster of this.#clusters.toReversed()) {
+      const ownStacks = await cluster.takeStacks();
+      stacks ??= ownStacks;
+      await cluster.close();
+    }
+    return { log, errors, stacks };
+  }
+}

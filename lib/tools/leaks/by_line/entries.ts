@@ -1,0 +1,36 @@
+/** Estimates how many entries are behind the memory of a site. */
+import { countEvents, levelOf, type LineSample, siteOf } from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/**
+ * Whether a site consists of large blocks, such as hash tables, so that its
+ * number of objects doesn't reveal its number of entries. All sites of a
+ * sampling probe are treated this way.
+ */
+export function isTable(id: string, sample: LineSample): boolean {
+  const objects = levelOf(id, sample, "objects");
+  if (objects > 0 && countsEntries(id, sample)) return false;
+  return levelOf(id, sample) >= objects * THRESHOLDS.objectBytes;
+}
+
+/** Whether a probe counts the entries of a site themselves, such as threads or the items of a variable. */
+function countsEntries(id: string, sample: LineSample): boolean {
+  const { unit, variable } = siteOf(id, sample) ?? {};
+  return Boolean(unit ?? variable);
+}
+
+/** Estimates the number of entries that the growing sites have in each node. An entry may consist of several objects. */
+export function estimateEntries(
+  ids: readonly string[],
+  sample: LineSample,
+): number {
+  // Nodes that are stuck lose few messages, but each request may add an entry.
+  const events = sample.released ||
+    Math.max(countEvents(sample), sample.writes);
+  const estimates = ids.map((id) => {
+    if (isTable(id, sample)) return events;
+    const objects = levelOf(id, sample, "objects");
+    return countsEntries(id, sample) ? objects : Math.min(objects, events);
+  });
+  return Math.ceil(Math.min(...estimates) / sample.nodes);
+}

@@ -1,0 +1,86 @@
+/** Finds the sites that have grown with the latest sample. */
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import {
+  countEvents,
+  dataOf,
+  gainOf,
+  isInLeakyLibrary,
+  type LineSample,
+  mayBeData,
+} from "./samples.ts";
+import { growthFloor } from "./sensitivity.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+export interface Growth {
+  /** The ids of the sites, the fastest first. */
+  sites: string[];
+  /**
+   * Whether other sites hold correspondingly less than in the run without loss.
+   * The growth may then be data that arrived by another route, and was
+   * allocated on another line.
+   */
+  mayHaveMoved: boolean;
+  /** Like `mayHaveMoved`, but counting only differences that exceed the noise. */
+  hasMoved: boolean;
+}
+
+/** @param earlier All samples before `to`. */
+export function measureGrowth(
+  earlier: Readonly<NonEmpty<LineSample>>,
+  to: LineSample,
+): Growth {
+  const from = lastItem(earlier);
+  const gain = (id: string) => gainOf([id], from, to);
+  const sites = findGrownSites(earlier, to).sort((x, y) => gain(y) - gain(x));
+  const grownData = gainOf(sites.filter((id) => mayBeData(id, to)), from, to);
+  const explainsGrowth = (ids: string[]) =>
+    -gainOf(ids, from, to) >= THRESHOLDS.most * grownData;
+  const lacking = Object.keys(to.control ?? {})
+    .filter((id) => mayBeData(id, to) && gain(id) < 0);
+  const clearlyLacking = lacking.filter((id) => -gain(id) > noiseOf(id, to));
+  return {
+    sites,
+    mayHaveMoved: explainsGrowth(lacking),
+    hasMoved: explainsGrowth(clearlyLacking),
+  };
+}
+
+/** A site must exceed all its earlier samples. If it only returns to an earlier size, it is just fluctuating. */
+function findGrownSites(
+  earlier: Readonly<NonEmpty<LineSample>>,
+  to: LineSample,
+): string[] {
+  const span = { from: earlier[0], to };
+  const floor = growthFloor(span);
+  // For a leaky library, base the threshold on lost RPCs alone. Otherwise many
+  // heartbeats would raise it, and hide the leaked callbacks.
+  const libraryFloor = growthFloor(span, to.rpcs || countEvents(to));
+  return Object.keys(to.live).filter((id) => {
+    const ownFloor = isInLeakyLibrary(id, to) ? libraryFloor : floor;
+    const threshold = Math.max(ownFloor, noiseOf(id, to));
+    return earlier.every((from) =>
+      gainOf([id], from, to) - slackOf(id, from, to) >= threshold
+    );
+  });
+}
+
+/** Returns how many bytes a site's size may vary by chance. */
+function noiseOf(id: string, sample: LineSample): number {
+  const held = sample.live[id];
+  const sampled = held?.objects === 0 ? held.bytes : 0;
+  return THRESHOLDS.noise * Math.sqrt(Math.max(sampled, dataOf(id, sample)));
+}
+
+/**
+ * Returns the growth in bytes that a table's spare capacity can explain. With
+ * the same data, a table may be twice as large in one run as in the other. It
+ * then has more bytes, but no more objects.
+ */
+function slackOf(id: string, from: LineSample, to: LineSample): number {
+  const isCounted = (to.live[id]?.objects ?? 0) > 0;
+  const hasMoreObjects =
+    gainOf([id], from, to, "objects") >= to.rounds - from.rounds;
+  return isCounted && !hasMoreObjects
+    ? Math.max(0, dataOf(id, to) - dataOf(id, from))
+    : 0;
+}

@@ -1,0 +1,100 @@
+/** Works out what a leak grows with, and how fast. */
+import type { Usage } from "../../process/machine.ts";
+import { HOUR_MS } from "../amounts.ts";
+import type { GrownSite, Leak, Lingering } from "../verdict.ts";
+import { totalBytes } from "./grown_sites.ts";
+import type { QuestionRun } from "./question_run.ts";
+import { isAboutReplies } from "./questions.ts";
+import {
+  countLost,
+  countRequests,
+  isNeverData,
+  lastTwo,
+  type LineSample,
+  type Span,
+} from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/** The units of sites that are resources of their own. */
+const HANDLES: ReadonlyMap<string | undefined, keyof Usage> = new Map([
+  ["thread", "threads"],
+  ["open file", "files"],
+]);
+
+type Driver = Pick<Leak, "per" | "needsLoss">;
+
+/** @param sites The sites that have grown in `span`. */
+export function measureLeak(
+  run: QuestionRun,
+  span: Span,
+  sites: readonly GrownSite[],
+): Omit<Leak, "usesGoLibrary"> {
+  const { from, to } = span;
+  const handles = sites.find(({ unit }) => HANDLES.has(unit));
+  const grown = handles?.objects ?? totalBytes(sites);
+  const hourly = grown / (to.ms - from.ms) * HOUR_MS;
+  const messages = isAboutReplies(run.question)
+    ? to.released - from.released
+    : countLost(span).count;
+  const driver = findDriver(run, sites, messages);
+  const rates = {
+    message: grown / messages,
+    request: grown / countRequests(span),
+    hour: hourly,
+  };
+  return {
+    verdict: "leak",
+    resource: HANDLES.get(handles?.unit) ?? "bytes",
+    ...driver,
+    each: rates[driver.per ?? "hour"],
+    hourly,
+  };
+}
+
+/** Returns the verdict for memory that is freed eventually, but later than the workload allows. */
+export function lingeringLeak({ sites: [first] }: Lingering): Leak {
+  return {
+    verdict: "leak",
+    resource: "bytes",
+    per: "message",
+    each: first.bytes / Math.max(1, first.objects),
+    hourly: 0,
+    usesGoLibrary: false,
+  };
+}
+
+/** Decides whether the memory grows with lost messages, with requests, or with time. */
+function findDriver(
+  { question, judgement, samples }: QuestionRun,
+  sites: readonly GrownSite[],
+  lostMessages: number,
+): Driver {
+  if (isAboutReplies(question)) return { per: "message" };
+  if (question === "lost") return findDriverWithLoss(samples, sites);
+  const follows = judgement.state === "leak" ? judgement.follows : undefined;
+  if (follows === "time") return { per: lostMessages > 0 ? "message" : "hour" };
+  return { per: follows === "requests" ? "request" : undefined };
+}
+
+function findDriverWithLoss(
+  samples: readonly LineSample[],
+  [first]: readonly GrownSite[],
+): Driver {
+  if (first && growsWithoutLoss(first)) return { per: "request" };
+  const [from, to] = lastTwo(samples.filter(({ isQuiet }) => !isQuiet)) ?? [];
+  if (!from || !to) return { per: undefined };
+  if (countLost({ from, to }).count > 0) return { per: "message" };
+  // No more messages are being lost, so the growth comes from requests. An
+  // earlier loss may have blocked the nodes forever, so that they stopped
+  // sending.
+  return to.unanswered > 0
+    ? { per: "request", needsLoss: true }
+    : { per: "request" };
+}
+
+/** For a site that may hold data, the growth without loss has been subtracted already. */
+function growsWithoutLoss(site: GrownSite): boolean {
+  const { withoutLoss, bytes } = site;
+  if (!withoutLoss || !isNeverData(site)) return false;
+  return withoutLoss.bytes >= THRESHOLDS.most * bytes;
+}

@@ -1,0 +1,81 @@
+/** The smallest growth that counts, and the number of faults that a pass therefore needs. */
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { countEvents, lastTwo, type LineSample, type Span } from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/**
+ * Returns the threshold in bytes below which growth is ignored. It applies to
+ * the second half of the run, which is the usual distance between the last two
+ * samples.
+ *
+ * @param events The number of events so far that could each have leaked something.
+ */
+export function growthFloor(
+  { from, to }: Span,
+  events: number = countEvents(to),
+): number {
+  const { bytesPerEvent, bytesPerRound } = THRESHOLDS;
+  const inWholeRun = Math.min(
+    bytesPerEvent * events,
+    bytesPerRound * to.nodes * to.rounds,
+  );
+  return Math.max(inWholeRun / 2, samplingNoise(from));
+}
+
+/** Returns the smallest growth in bytes that all samples of a question would have shown. */
+export function visibleBytes(samples: Readonly<NonEmpty<LineSample>>): number {
+  return 2 * growthFloor({ from: samples[0], to: lastItem(samples) });
+}
+
+/**
+ * Returns the noise threshold of a sampling probe, or 0 for other probes. A
+ * sampling probe also counts the code of functions that run for the first time,
+ * so the threshold rises with the program's initial size.
+ */
+export function samplingNoise(
+  first: Pick<LineSample, "live" | "bytes">,
+): number {
+  const isSampled = Object.values(first.live)
+    .some(({ site, objects }) => objects === 0 && !site.variable);
+  return isSampled ? THRESHOLDS.noise * Math.sqrt(first.bytes) : 0;
+}
+
+/** Returns the number of faults after which even the smallest callbacks would exceed that noise. */
+export function faultsToBeatNoise(first: LineSample): number {
+  return 2 * samplingNoise(first) / THRESHOLDS.lost.bytesEach;
+}
+
+export function faultsForPass(first: LineSample): number {
+  return Math.max(
+    THRESHOLDS.lost.messages,
+    Math.ceil(faultsToBeatNoise(first)),
+  );
+}
+
+/** Too few lost messages, or lost RPCs, for a pass. */
+export interface Shortfall {
+  count: number;
+  needed: number;
+  areRpcs: boolean;
+}
+
+export function findShortfall(
+  samples: readonly LineSample[],
+): Shortfall | undefined {
+  const [first] = samples;
+  const [previous, last] = lastTwo(samples) ?? [];
+  if (!first || !previous || !last) return undefined;
+  const lost = last.unanswered - first.unanswered;
+  // Require a minimum only if the nodes send messages that can be lost. For the
+  // question "lost", any message between nodes shows that. In an outage, only
+  // recent ones do, because the nodes may have given up retrying.
+  const hasTraffic = last.question === "lost"
+    ? lost > 0 || last.delivered > first.delivered
+    : last.unanswered > previous.unanswered;
+  if (!hasTraffic) return undefined;
+  const needed = faultsForPass(first);
+  if (lost < needed) return { count: lost, needed, areRpcs: false };
+  const rpcs = last.rpcs - first.rpcs;
+  if (rpcs === 0 || rpcs >= THRESHOLDS.lost.rpcs) return undefined;
+  return { count: rpcs, needed: THRESHOLDS.lost.rpcs, areRpcs: true };
+}

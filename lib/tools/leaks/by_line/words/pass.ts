@@ -1,0 +1,215 @@
+/** The text of a run with probes that has found no leak. */
+import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../../util/non_empty.ts";
+import { amount, counted, rounded } from "../../amounts.ts";
+import { reasonText } from "../../reasons.ts";
+import type { LeakStatement, LeakText } from "../../statement.ts";
+import type { ByLine, LateReplies, NoLeak, NoVerdict } from "../../verdict.ts";
+import { totalBytes } from "../grown_sites.ts";
+import { QUESTIONS } from "../questions.ts";
+import {
+  countRequests,
+  hasLostMessages,
+  type LineSample,
+  spanOf,
+} from "../samples.ts";
+import { visibleBytes } from "../sensitivity.ts";
+import { THRESHOLDS } from "../thresholds.ts";
+import { describeStay } from "./facts.ts";
+
+/** The largest number of sites that are shown as data. */
+const MAX_DATA_SITES = 2;
+
+/**
+ * @param withLoss The samples of the question "lost".
+ * @param unchecked The bugs that this workload can't reveal.
+ */
+export function describePass(
+  pass: NoLeak,
+  run: ByLine,
+  withLoss: readonly LineSample[],
+  unchecked: readonly string[],
+): LeakText {
+  const { leakedWith, lingering } = run;
+  const statements: LeakStatement[] = lingering
+    ? [{ sites: lingering.sites }]
+    : [];
+  statements.push(
+    ...describeSilentServices(run),
+    ...describeLateReplies(run),
+    ...describeData(run, withLoss),
+    { unchecked: [...listBlindSpots(run, withLoss), ...unchecked] },
+  );
+  if (leakedWith) {
+    statements.push(
+      `With only ${leakedWith} nodes, memory did keep growing: --node-count ${leakedWith} shows where.`,
+    );
+  }
+  return {
+    headline: `No leak: ${describeClaim(pass, run, withLoss)}.`,
+    statements,
+  };
+}
+
+function describeClaim(
+  { messages, smallestLeak }: NoLeak,
+  { nodes, lingering }: ByLine,
+  withLoss: readonly LineSample[],
+): string {
+  if (lingering) {
+    const stay = describeStay(lingering);
+    return `memory stops growing, but that of a lost message stays for ${stay}`;
+  }
+  const cluster = counted(nodes, "node");
+  if (!isNonEmpty(withLoss) || !hasLostMessages(withLoss)) {
+    const requests = counted(messages, "request");
+    return `nothing kept growing in ${cluster} during ${requests}`;
+  }
+  const lost = counted(messages, "lost message");
+  const sensitivity = describeSensitivity(smallestLeak, withLoss);
+  return `${lost} caused no lasting growth (${sensitivity}). Without new data, nothing kept growing in ${cluster}, with or without an outage`;
+}
+
+/**
+ * States the smallest leak per lost message that the run would have detected.
+ * If most lost messages weren't RPCs, as with heartbeats, it also states the
+ * higher figure per RPC.
+ */
+function describeSensitivity(
+  bytes: number,
+  samples: Readonly<NonEmpty<LineSample>>,
+): string {
+  const { rpcs, unanswered } = lastItem(samples);
+  const each = `less than ${counted(bytes, "byte")} each`;
+  if (rpcs === 0 || rpcs >= THRESHOLDS.most * unanswered) return each;
+  const forRpc = rounded(Math.ceil(visibleBytes(samples) / rpcs));
+  return `${each}, or ${forRpc} for each of their ${counted(rpcs, "RPC")}`;
+}
+
+/**
+ * Describes the extra run in which services didn't answer, if it lost some
+ * requests and found no leak.
+ */
+function describeSilentServices(
+  { withSilentServices }: ByLine,
+): LeakStatement[] {
+  const { verdict, lost = 0, lingering } = withSilentServices ?? {};
+  if (verdict?.verdict !== "no-leak" || lost === 0) return [];
+  if (!lingering) {
+    const requests = counted(lost, "request");
+    return [
+      `${requests} to a service that didn't answer caused no lasting growth.`,
+    ];
+  }
+  const stay = describeStay(lingering);
+  return [{
+    intro:
+      `If a service doesn't answer, the memory of that request stays for ${stay}:`,
+    sites: lingering.sites,
+  }];
+}
+
+function describeLateReplies(run: ByLine): string[] {
+  const count = countCheckedReplies(run);
+  if (count === 0) return [];
+  const tried = rounded(count);
+  return [
+    `Replies that came late or twice caused no lasting growth (${tried} tried).`,
+  ];
+}
+
+/** Counts the late and repeated replies of the checks that have a result. */
+function countCheckedReplies(
+  { lateReplies, withSilentServices }: ByLine,
+): number {
+  const countOf = (check?: LateReplies) =>
+    check && !check.unchecked ? check.count : 0;
+  return countOf(lateReplies) + countOf(withSilentServices?.lateReplies);
+}
+
+function describeData(
+  { data = [] }: ByLine,
+  withLoss: readonly LineSample[],
+): LeakStatement[] {
+  const span = spanOf(withLoss);
+  if (data.length === 0 || !span) return [];
+  const size = amount("bytes", totalBytes(data));
+  const requests = counted(countRequests(span), "request");
+  return [{
+    intro:
+      `With and without loss, the nodes kept ${size} for ${requests} with new data. Gyre takes that for data, so make sure that you need it:`,
+    sites: data.slice(0, MAX_DATA_SITES),
+  }];
+}
+
+function listBlindSpots(
+  run: ByLine,
+  withLoss: readonly LineSample[],
+): string[] {
+  const spots = [
+    describePeerBlindSpot(run, withLoss),
+    "memory that grows with new data, also for RPCs that pass it on and are answered",
+    ...listServiceBlindSpots(run),
+    ...listReplyBlindSpots(run, withLoss),
+  ];
+  if (run.allNodes) {
+    const { nodes } = run.allNodes;
+    spots.push(`all ${nodes} nodes (--node-count ${nodes} runs them)`);
+  }
+  return spots;
+}
+
+function describePeerBlindSpot(
+  { cleared }: ByLine,
+  withLoss: readonly LineSample[],
+): string {
+  if (hasLostMessages(withLoss)) return "a single peer that stays down";
+  const reason = cleared.length < QUESTIONS.length
+    ? "there is only one node"
+    : "the nodes sent each other nothing";
+  return `lost messages between nodes (${reason})`;
+}
+
+function listServiceBlindSpots(
+  { withSilentServices: services }: ByLine,
+): string[] {
+  const spot = (
+    reason: string,
+  ) => [`requests to services that get no reply (${reason})`];
+  if (services?.verdict.verdict === "unknown") {
+    return spot(inThatRun(services.verdict));
+  }
+  return services?.lost === 0 ? spot("the nodes sent none in that run") : [];
+}
+
+function listReplyBlindSpots(
+  run: ByLine,
+  withLoss: readonly LineSample[],
+): string[] {
+  const { lateReplies: ofPeers, withSilentServices: services } = run;
+  const spots: string[] = [];
+  const add = (senders: string, reason: string) =>
+    spots.push(`late or repeated replies of ${senders} (${reason})`);
+  if (ofPeers?.unchecked) add("peers", inThatRun(ofPeers.unchecked));
+  else if (ofPeers?.count === 0 && hasLostMessages(withLoss)) {
+    add("peers", "none of their messages had an 'in_reply_to'");
+  }
+  if (services?.lateReplies?.unchecked) {
+    add("services", inThatRun(services.lateReplies.unchecked));
+  } else if (services?.verdict.verdict === "unknown") {
+    add("services", "they come after that run");
+  }
+  if (countCheckedReplies(run) === 0) return spots;
+  const seconds = THRESHOLDS.late.leastMs / 1000;
+  const otherDelays = run.isRealTime
+    ? `replies that miss a timeout of more than ${seconds} s`
+    : "replies that are only seconds late";
+  return [...spots, otherDelays];
+}
+
+function inThatRun(verdict: NoVerdict): string {
+  return `in that run, ${reasonText(verdict)}`;
+}

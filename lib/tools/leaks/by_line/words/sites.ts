@@ -1,0 +1,167 @@
+/** Formats the growing sites for a verdict. */
+import { basename } from "node:path";
+import { indentedTable } from "../../../../util/columns.ts";
+import { groupBy } from "../../../../util/group_by.ts";
+import { lastItem, type NonEmpty } from "../../../../util/non_empty.ts";
+import { ANONYMOUS, type Site } from "../../../languages/runtime.ts";
+import { sourceLine } from "../../../source/source_line.ts";
+import { amount, counted, rounded } from "../../amounts.ts";
+import type { GrownSite } from "../../verdict.ts";
+import { totalBytes } from "../grown_sites.ts";
+import { leakyLibraryOf } from "../probes.ts";
+
+export const MAX_SITES = 5;
+/**
+ * Objects above this average size are probably tables, so their size is shown
+ * instead of their number.
+ */
+const MAX_OBJECT_BYTES = 1000;
+/** Matches "example.com/rpc.(*Client)", and captures the type. */
+const GO_PACKAGE = /^.*\/\w+\.\(\*(\w+)\)/;
+/** Matches the start of "tokio::sync::Mutex::lock". */
+const RUST_MODULES = /^([a-z_]+::)+/;
+
+/**
+ * Returns a row for each of the first sites.
+ *
+ * @param after The events during which they have grown, such as "224 lost RPCs", if that is known.
+ */
+export function siteTable(
+  sites: readonly GrownSite[],
+  after?: string,
+  mayQuote: (site: Site) => boolean = () => true,
+): string[] {
+  const rows = siteRows(sites, after);
+  const cells = rows.slice(0, MAX_SITES).map(({ site, growth }) => [
+    siteLocation(site),
+    describeCode(site, mayQuote),
+    growth,
+  ]);
+  const lines = indentedTable(cells);
+  const rest = rows.length - cells.length;
+  return rest > 0 ? [...lines, `  and ${rounded(rest)} more`] : lines;
+}
+
+/** Adds up the sites that look the same, and describes their growth. */
+export function siteRows(
+  sites: readonly GrownSite[],
+  after?: string,
+): { site: GrownSite; growth: string }[] {
+  const groups = groupBy(withoutRepeats(sites), (site) => {
+    const { file, line, name, unit, variable } = site;
+    return JSON.stringify([
+      file,
+      line,
+      name,
+      unit,
+      variable,
+      describeDependency(site),
+    ]);
+  });
+  return [...groups.values()].map(addUp).map((site, index) => {
+    let growth = describeGrowth(site);
+    if (index === 0 && after) growth += ` after ${after}`;
+    if (namesDependency(site)) growth += `, inside ${describeDependency(site)}`;
+    return { site, growth };
+  });
+}
+
+function addUp(sites: Readonly<NonEmpty<GrownSite>>): GrownSite {
+  const objects = sites.reduce((sum, site) => sum + site.objects, 0);
+  return { ...lastItem(sites), objects, bytes: totalBytes(sites) };
+}
+
+/** The verdict's cause already names a leaky library, so a row repeats it only for a site in one of its own functions. */
+function namesDependency(site: Site): boolean {
+  if (!site.dependency) return false;
+  return Boolean(site.name) || !leakyLibraryOf(site);
+}
+
+/**
+ * Drops the site for a table's entries if the callbacks in that table are also
+ * reported, so that the leak isn't listed twice.
+ */
+export function withoutRepeats(sites: readonly GrownSite[]): GrownSite[] {
+  const isEntryCount = ({ variable, unit }: Site) => variable && !unit;
+  const hasCallbacks = (table: Site) =>
+    sites.some((other) =>
+      other.unit && other.variable === table.variable &&
+      siteLocation(other) === siteLocation(table)
+    );
+  return sites.filter((site) => !isEntryCount(site) || !hasCallbacks(site));
+}
+
+/** Returns a place such as "node.py:12", or else the name of a class. */
+export function siteLocation({ file, line, name }: Site): string {
+  if (!file) return name ?? "the process";
+  return line === undefined ? basename(file) : `${basename(file)}:${line}`;
+}
+
+/**
+ * Returns the code to show for a site: its variable, its function, or the text
+ * of its line.
+ */
+function describeCode(site: Site, mayQuote: (site: Site) => boolean): string {
+  const { file, line, name, variable } = site;
+  if (variable !== undefined) return variable;
+  if (file === undefined) return "";
+  const code = mayQuote(site) ? sourceLine(file, line) : "…";
+  // The first line of a function without a name says more.
+  if (name === ANONYMOUS && code) return `in the function of ${code}`;
+  return name === undefined ? code ?? "" : `in function ${name}`;
+}
+
+/** Says where to look for the cause of a leak, unless a leaky library is known to be it. */
+export function nextStep(sites: readonly GrownSite[]): string[] {
+  const [site] = sites;
+  if (site?.variable) return [];
+  if (site && isClass(site)) {
+    return [
+      "Gyre counts the objects of each class: look for the field or collection that still refers to them.",
+    ];
+  }
+  if (site?.unit === "goroutine") {
+    return [
+      "Gyre shows where the goroutines wait: look for a wait that never ends.",
+    ];
+  }
+  if (site?.unit === "task") {
+    return [
+      "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
+    ];
+  }
+  if (site?.dependency) {
+    // Either side may hold the memory: a parser returns what it allocates to its
+    // caller, while an RPC client may keep it.
+    const place = describeDependency(site);
+    return [
+      `The memory was allocated inside ${place}. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`,
+    ];
+  }
+  if (!site?.file) return [];
+  return [
+    "Gyre shows where the memory was allocated: look for what still refers to it.",
+  ];
+}
+
+/**
+ * Whether a site is just a class name, which is all that Java's probe reports.
+ */
+function isClass({ file, name, variable }: Site): boolean {
+  return name !== undefined && file === undefined && variable === undefined;
+}
+
+/** Names a site's dependency and its function, such as "Runtime::call of maelstrom-node". */
+function describeDependency({ calls = "", dependency = "" }: Site): string {
+  const name = calls.replace(GO_PACKAGE, "$1").replace(RUST_MODULES, "");
+  return name ? `${name} of ${dependency}` : dependency;
+}
+
+function describeGrowth({ objects, bytes, unit, variable }: GrownSite): string {
+  if (variable && !unit && objects > 0) {
+    return `${rounded(objects)} ${objects === 1 ? "entry" : "entries"}`;
+  }
+  return unit || bytes < objects * MAX_OBJECT_BYTES
+    ? counted(objects, unit ?? "object")
+    : amount("bytes", bytes);
+}

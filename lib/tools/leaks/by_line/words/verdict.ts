@@ -1,0 +1,115 @@
+/** The text of the verdict for a program that has a probe. */
+import { probeAdvice } from "../../../languages/runtimes.ts";
+import { effortLines, noVerdictHeadline, stormLines } from "../../reasons.ts";
+import type { LeakOptions } from "../../sample.ts";
+import type { LeakText } from "../../statement.ts";
+import type {
+  ByLine,
+  LeakResult,
+  Lingering,
+  NoVerdict,
+} from "../../verdict.ts";
+import { isLineSample, type LineSample, spanOf } from "../samples.ts";
+import { describeNodes, describeStay, type Shown } from "./facts.ts";
+import { describeLeak } from "./leak.ts";
+import { describePartialFindings } from "./no_verdict.ts";
+import { describePass } from "./pass.ts";
+import { nextStep } from "./sites.ts";
+
+export function describeByLine(
+  result: LeakResult,
+  run: ByLine,
+  workload: LeakOptions["load"],
+): LeakText {
+  const { verdict } = result;
+  const samples = result.samples.filter(isLineSample);
+  const shown = findShown(run, samples);
+  if (verdict.verdict === "unknown") {
+    const statements = verdict.reason === "no-probe"
+      ? adviseOnProbe(verdict, result)
+      : [
+        ...explainEnd(verdict, result),
+        ...describePartialFindings(verdict, run, samples, shown),
+        describeNodes(run),
+      ];
+    return { headline: noVerdictHeadline(verdict), statements };
+  }
+  if (verdict.verdict === "no-leak") {
+    const withLoss = samples.filter(({ question }) => question === "lost");
+    const text = describePass(verdict, run, withLoss, uncheckedIn(workload));
+    const longestMs = Math.max(...samples.map(({ ms }) => ms));
+    text.statements.push(
+      ...describeWait(run, longestMs, ", as nothing was left after that"),
+    );
+    return text;
+  }
+  if (run.lingering) return describeLingeringLeak(run.lingering, workload);
+  if (!shown) throw new RangeError("a leak needs the samples of its question");
+  const text = describeLeak(verdict, run, shown);
+  text.statements.push(
+    ...describeWait(run, run.deadlineMs, ": a longer one can look like a leak"),
+  );
+  if (!result.library) text.statements.push(...nextStep(run.sites));
+  return text;
+}
+
+function findShown(
+  { question, sites }: ByLine,
+  samples: readonly LineSample[],
+): Shown | undefined {
+  const span = spanOf(samples.filter((sample) => sample.question === question));
+  return question && span && { question, sites, span };
+}
+
+/** If a probe has failed, the headline already says all there is. */
+function adviseOnProbe(
+  { probeFailure }: { probeFailure?: string | undefined },
+  { source }: LeakResult,
+): string[] {
+  return probeFailure ? [] : [`To get one, ${probeAdvice(source)}.`];
+}
+
+/** Shows the messages of a storm, or the work that used up the time. */
+function explainEnd(verdict: NoVerdict, { effort }: LeakResult): string[] {
+  if (verdict.reason === "storm") return stormLines(verdict.storm);
+  return verdict.reason === "out-of-time" && effort ? effortLines(effort) : [];
+}
+
+/** @param remark Continues the sentence. */
+function describeWait(
+  { isRealTime }: ByLine,
+  ms: number,
+  remark: string,
+): string[] {
+  if (!isRealTime) return [];
+  const seconds = Math.round(ms / 1000);
+  return [
+    `It ran in real time, and waited ${seconds} s for deadlines${remark}.`,
+  ];
+}
+
+function describeLingeringLeak(
+  lingering: Lingering,
+  { leakLoad: { maxCallbackLifetimeMs = Infinity } }: LeakOptions["load"],
+): LeakText {
+  const stay = describeStay(lingering);
+  const seconds = maxCallbackLifetimeMs / 1000;
+  return {
+    headline:
+      `Leak: the memory of an RPC that gets no reply stays for ${stay}, but in this workload it must be gone after ${seconds} s.`,
+    statements: [{ sites: lingering.sites }],
+  };
+}
+
+/** Returns the bugs that a workload can't reveal. */
+function uncheckedIn(
+  { unchecked = [], leakLoad }: LeakOptions["load"],
+): readonly string[] {
+  const lifetimeMs = leakLoad.maxCallbackLifetimeMs;
+  if (lifetimeMs === undefined) return unchecked;
+  const seconds = lifetimeMs / 1000;
+  return [
+    ...unchecked,
+    `whether callbacks are gone after ${seconds} s (use gyre test)`,
+  ];
+}
