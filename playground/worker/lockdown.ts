@@ -23,10 +23,10 @@ const WAYS_OUT = [
   "onmessage",
 ];
 
-/** Removes these globals permanently. */
-export function lockDown(): void {
+/** Removes these globals from a global object, permanently. */
+export function lockDown(globalObject: object): void {
   // Browsers define most globals on the prototypes of the global object.
-  let scope: object | null = globalThis;
+  let scope: object | null = globalObject;
   while (scope !== null && scope !== Object.prototype) {
     for (const name of WAYS_OUT) {
       delete (scope as Record<string, unknown>)[name];
@@ -35,6 +35,6 @@ export function lockDown(): void {
   }
   // These are only hidden: other event targets, such as AbortSignal, inherit them, too.
   for (const name of ["addEventListener", "removeEventListener"]) {
-    Object.defineProperty(globalThis, name, { value: undefined });
+    Object.defineProperty(globalObject, name, { value: undefined });
   }
 }

@@ -7,7 +7,7 @@ const MAX_STATES = 2000;
 /** Keeps states by the number of steps. */
 export class StepHistory {
   /** The oldest one is first. */
-  readonly #states: Map<number, Snapshot> = new Map();
+  readonly #states = new Map<number, Snapshot>();
 
   /** Adds the state after a step. */
   add(state: Snapshot): void {

@@ -36,5 +36,5 @@ function toFailure(error: unknown): Failure {
   return { message: errorMessage(error) };
 }
 
-lockDown();
+lockDown(globalThis);
 tell({ alive: true });

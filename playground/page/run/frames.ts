@@ -37,13 +37,9 @@ let loading: Promise<Frame | undefined> | undefined;
 let nextTarget: Point | undefined;
 let seeking: Promise<void> | undefined;
 
-/**
- * Updates the panels.
- *
- * @param mayBeLong Whether the workload's checker may run even if it takes long.
- */
-export function refreshPanels(mayBeLong = false): Promise<void> {
-  return panelUpdater.refresh({ mayBeLong });
+/** Updates the panels. */
+export function refreshPanels(): Promise<void> {
+  return panelUpdater.refresh();
 }
 
 /** Shows a frame, and lets the panels and the address follow. */

@@ -1,11 +1,15 @@
 /** The controls of the lessons, and when each is done. */
 import { assertEquals } from "@std/assert";
-import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import { match } from "node:assert/strict";
+import { decodeLink, type Intervention } from "../../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { hashOf } from "../../../playground/hash.ts";
 import { newClient, type Seen } from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { describes, lessonOf } from "../../../playground/lessons/of_run.ts";
+import firstLinks from "../../testing/sim/first_links.json" with {
+  type: "json",
+};
 import { countsOf } from "../../../playground/worker/frame_of.ts";
 import { canonical } from "../../../lib/util/canonical.ts";
 import {
@@ -365,5 +369,43 @@ Deno.test("lessons: a new client asks the node that is cut off, and must get no 
       isDone("deposed", [], { cuts }, { asked: [{ ...read, ...other }] })
     ),
     [true, true, false, false, false],
+  );
+});
+
+Deno.test("lessons: their texts are whole sentences, and their titles and answers are phrases", () => {
+  const SENTENCE = /^[A-Zn].*\S\.$/;
+  for (
+    const { title, idea, question, task, answer, better, fixed } of LESSONS
+  ) {
+    const parts = task.map((part) =>
+      typeof part === "string" ? part : part.text
+    );
+    for (const text of [idea, answer, parts.join("")]) match(text, SENTENCE);
+    for (const text of [title, ...question.answers]) {
+      match(
+        text,
+        /^[A-Zn].*[^.]$/,
+      );
+    }
+    match(question.text, /^[A-Zn].*\?$/);
+    assertEquals([parts.includes(""), fixed === undefined], [
+      false,
+      better === undefined,
+    ]);
+    if (fixed) match(fixed.text, SENTENCE);
+  }
+});
+
+Deno.test("lessons: each released link to a lesson still leads to it", async () => {
+  for (const [id, link] of Object.entries(firstLinks.lessons)) {
+    assertEquals(lessonOf(await decodeLink(link))?.id, id);
+  }
+});
+
+Deno.test("lessons: gossip doesn't wait for news that n0 has, or that another node lacks, too", () => {
+  const nodes = showing("has news #0", "has news #0–1", "has news #0, #2");
+  assertEquals(
+    act("gossip", { nodes, cuts: cutsBetween("n0", "n1", "n2") }, 1),
+    undefined,
   );
 });

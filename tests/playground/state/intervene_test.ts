@@ -1,5 +1,6 @@
 /** The user's changes to a run, and the ways to a violation. */
 import { assertEquals } from "@std/assert";
+import { deferred } from "../../../lib/util/deferred.ts";
 import { runOf } from "../../../playground/runs.ts";
 import {
   cutsBetween,
@@ -231,4 +232,28 @@ Deno.test("times are in ms below 10 s", () => {
     "9999 ms",
     "10.00 s",
   ]);
+});
+
+Deno.test("intervene: the run pauses meanwhile, and the result is ignored if another run has begun", async () => {
+  for (const isRefused of [false, true]) {
+    await using page = await FakePage.at(100);
+    const late = deferred();
+    const intervene = isRefused
+      ? failWith({ message: "No" })
+      : page.session.intervene;
+    page.session.intervene = (action) =>
+      late.promise.then(() => intervene(action));
+    playing.value = true;
+    const intervening = changes.intervene(CRASH);
+    await page.settle();
+    assertEquals(playing.value, false);
+    await run.begin(runOf("echo"));
+    late.resolve(undefined);
+    assertEquals([
+      await intervening,
+      interventions.value,
+      notice.value,
+      playing.value,
+    ], [false, [], undefined, false]);
+  }
 });

@@ -186,3 +186,12 @@ Deno.test("leadership: after a healing, the leader is new only to nodes that lef
     { ...healed, isNew: true, old: undefined },
   );
 });
+
+Deno.test("leadership: a slow follower still votes", () => {
+  assertEquals(
+    effect([LEADER, { state: "slow" }, DOWN], [
+      at(200, "slow", { node: "n1" }),
+    ]),
+    { step: "majority", leader: "n0", lost: { node: "n1", how: "slow" } },
+  );
+});

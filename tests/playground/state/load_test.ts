@@ -349,3 +349,28 @@ Deno.test("message: a look-up in a run that is replaced finds nothing", async ()
   await run.begin(ECHO);
   assertEquals(await lookUp, undefined);
 });
+
+Deno.test("message: one that arrives after another has been selected is ignored", async () => {
+  await using _page = await FakePage.at(0);
+  model.select({ kind: "message", m: 1 });
+  const lookUp = run.lookUpSelected();
+  model.select({ kind: "message", m: 2 });
+  await lookUp;
+  assertEquals(model.details.value, undefined);
+});
+
+Deno.test("panels: play waits while they take a failed run back to its first wrong answer", async () => {
+  await using page = await FakePage.at(0);
+  const late = deferred();
+  const { panels } = page.session;
+  page.session.panels = (query) => late.promise.then(() => panels(query));
+  page.frame = { ended: true, broken: [sampleBroken(900)] };
+  await run.seek({ atMs: 900 });
+  page.frame = {};
+  page.panels.breaks = true;
+  page.breakMs = 300;
+  const starting = run.togglePlay();
+  late.resolve(undefined);
+  await starting;
+  assertEquals([frame.value?.nowMs, playing.value], [300, true]);
+});

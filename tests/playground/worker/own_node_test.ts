@@ -8,6 +8,7 @@ import {
   guardLoop,
   restartLoopTimer,
 } from "../../../playground/worker/loop_guard.ts";
+import { lockDown } from "../../../playground/worker/lockdown.ts";
 import { OwnConsole } from "../../../playground/worker/own_console.ts";
 import { createGlobals } from "../../../playground/worker/own_globals.ts";
 import { loadCode } from "../../../playground/worker/own_node.ts";
@@ -175,4 +176,23 @@ Deno.test("loops: one is stopped after 2000 steps in which no simulated time pas
     "This loop waits for 0 ms again and again",
   );
   guardLoop(1);
+});
+
+Deno.test("lockdown: the ways out are removed from the global object and its prototypes, and listeners are hidden", () => {
+  const ways =
+    `postMessage close importScripts fetch XMLHttpRequest WebSocket WebSocketStream WebTransport
+    EventSource RTCPeerConnection Worker SharedWorker BroadcastChannel indexedDB IDBFactory caches
+    CacheStorage navigator onmessage`.split(/\s+/);
+  const all = () => Object.fromEntries(ways.map((name) => [name, 1]));
+  const eventTarget = { ...all(), addEventListener: 1, removeEventListener: 1 };
+  const scope = Object.assign(Object.create(eventTarget), all(), { Map });
+  lockDown(scope);
+  assertEquals([Object.keys(scope), Object.keys(eventTarget)], [["Map"], [
+    "addEventListener",
+    "removeEventListener",
+  ]]);
+  assertEquals([scope.addEventListener, scope.removeEventListener], [
+    undefined,
+    undefined,
+  ]);
 });

@@ -254,3 +254,35 @@ Deno.test("a longer run is a whole multiple of the first, with the same rate of 
     options: { seed: 1, operations: 300, durationMs: 30_000 },
   });
 });
+
+Deno.test("session: a wrong answer without a known cause has the first warning before it", async () => {
+  const warn = (ms: number) =>
+    `node.after(${ms}, () => node.send("n0", { type: "a", map: new Map() }));`;
+  for (const [ms, isShown] of [[1, true], [900, false]] as const) {
+    using session = await start(WRONG + warn(ms));
+    await session.seek({ atMs: 1200 });
+    const { details } = (await session.goToBreak()).broken[0]!;
+    assertEquals(
+      details.some((part) => `${part}`.startsWith("The log warns: ")),
+      isShown,
+    );
+  }
+});
+
+Deno.test("session: a client that the user has added is shown, whether it asks or only sends", async () => {
+  using session = await start(ECHO, { operations: 0 });
+  await session.seek({ atMs: 100 });
+  await session.intervene({
+    kind: "send",
+    src: "c7",
+    dest: "n0",
+    body: { type: "echo" },
+  });
+  const { frame } = await session.intervene({
+    kind: "ask",
+    client: "c8",
+    node: "n0",
+    operation: { f: "echo", value: 1 },
+  });
+  assertEquals(frame.clients, ["c7", "c8"]);
+});

@@ -366,3 +366,16 @@ Deno.test("remark: a partition is said to be harmless only if the nodes never ta
     undefined,
   ]);
 });
+
+Deno.test("headline: each check of a built-in workload has a meaning of its own", () => {
+  const checks =
+    `linearizable succeeded offsets duplicates unsent order skipped lost committed agreement
+    incompatible-order own-writes monotonic unwritten internal lost-update G1a G1b`
+      .split(/\s+/);
+  const meanings = new Set([
+    "",
+    "Text",
+    ...checks.map((check) => summary({ check })),
+  ]);
+  assertEquals(meanings.size, checks.length + 2);
+});
