@@ -1,8 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
+import type { Fault } from "../../../lib/testing/trace/fault.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { drawPartition, Nemesis } from "../../../lib/tools/runner/nemesis.ts";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
-import type { Random } from "../../../lib/util/random.ts";
+import { ScriptedNemesis } from "../../../lib/tools/runner/scripted_nemesis.ts";
+import { Random } from "../../../lib/util/random.ts";
 import { optionsOf } from "./records.ts";
 
 const FIVE = ["a", "b", "c", "d", "e"];
@@ -113,4 +115,67 @@ Deno.test("Maelstrom's four partitions are drawn, unless they cut nothing", () =
       Object.values(drops).flat().length > 0
     ),
   );
+});
+
+async function scriptedActions(faults: Fault[], stopMs: number) {
+  const time = new VirtualTime();
+  const actions: string[] = [];
+  const note = (action: string) => (node: string) =>
+    void actions.push(`${time.nowUs() / 1000} ${action} ${node}`);
+  const options = { ...optionsOf("1"), script: { requests: [], faults } };
+  const nemesis = new ScriptedNemesis(options, time, new Random(0, ""), {
+    partition() {},
+    setClock() {},
+    kill: note("kill"),
+    pause: note("pause"),
+    resume: note("resume"),
+    restart: (node) => (note("restart")(node), time.sleep(10)),
+  });
+  nemesis.start();
+  await time.sleep(stopMs);
+  await nemesis.stop();
+  note("stopped")("all");
+  await time.sleep(1000);
+  return actions;
+}
+
+const onNode = (
+  kind: "pause" | "crash",
+  node: string,
+  at: number,
+  until: number,
+) => ({ kind, node, at, until });
+
+Deno.test("a scripted node resumes when its last pause ends, and no fault begins after the stop", async () => {
+  const drift = { kind: "drift", node: "a", rate: 2, at: 0, until: 9 } as const;
+  const faults = [
+    drift,
+    onNode("pause", "a", 1, 3),
+    onNode("pause", "a", 2, 4),
+    onNode("pause", "b", 3, 9),
+    onNode("pause", "a", 7, 8),
+  ];
+  assertEquals(await scriptedActions(faults, 6), [
+    "1 pause a",
+    "2 pause a",
+    "3 pause b",
+    "4 resume a",
+    "6 resume b",
+    "6 stopped all",
+  ]);
+});
+
+Deno.test("a script spares a node until it has restarted, and its stop waits for that", async () => {
+  const faults = [
+    onNode("crash", "a", 1, 2),
+    onNode("pause", "a", 11, 12),
+    onNode("crash", "a", 13, 99),
+  ];
+  assertEquals(await scriptedActions(faults, 20), [
+    "1 kill a",
+    "2 restart a",
+    "13 kill a",
+    "20 restart a",
+    "30 stopped all",
+  ]);
 });

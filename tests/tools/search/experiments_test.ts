@@ -218,3 +218,45 @@ Deno.test("an experiment can crowd the requests, reorder messages, and move the 
     await waitOf(1, false),
   ], [299, undefined, undefined]);
 });
+
+Deno.test("Go prints the stack at the place itself, and calls within its line are left out", async () => {
+  const place = { file: "a", site: 0, stack: [0] };
+  const goroutine = (
+    ...lines: number[]
+  ) => [
+    "goroutine 1 [running]:",
+    ...lines.flatMap((line) => ["main.f()", `\t/a.go:${line} +0x1`]),
+  ];
+  const logAt = (atMs: number, node: string, lines: string[]) =>
+    lines.map((text) => ({ atMs, node, text }));
+  const logs = [
+    ...logAt(0.9, "n1", goroutine(1)),
+    ...logAt(1, "n0", goroutine(2)),
+    ...logAt(1, "n1", goroutine(5, 9, 5, 6, 7, 8)),
+  ];
+  const original = playedOf(FAILS);
+  const experiments = new Experiments(
+    WHOLE,
+    original,
+    (run) =>
+      Promise.resolve({
+        result: resultOf({
+          startUs: 1000,
+          ...holdsAt(0)(run as Experiment) ? FAILS : {},
+        }),
+        logs,
+        suspects: [],
+        record: {
+          siteCount: 1,
+          runtime: "Go",
+          places: new Map([["", place]]),
+          waits: [{ node: "n1", fromMs: 3, untilMs: 4 }],
+        },
+      }),
+  );
+  const found = (await findSwitch(original, experiments))?.result.threadSwitch;
+  assertEquals([found?.unit, found?.place?.frames.map(({ line }) => line)], [
+    "goroutine",
+    [5, 6, 7],
+  ]);
+});

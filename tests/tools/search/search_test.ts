@@ -16,7 +16,13 @@ import {
 } from "../../../lib/tools/search/search.ts";
 import { stepText } from "../../../lib/tools/search/words.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
-import { faultOf, historyOf, optionsOf, times } from "../runner/records.ts";
+import {
+  faultOf,
+  historyOf,
+  optionsOf,
+  REFUSED,
+  times,
+} from "../runner/records.ts";
 import {
   engineOf,
   FAILS,
@@ -361,4 +367,74 @@ Deno.test("a run with more clients at once than its test says so, unless it has 
       CHALLENGE,
     ).length === 0,
   );
+});
+
+Deno.test("a pass has each hint once, with its lowest seed, and says if seeds waited or partitions cut nothing", async () => {
+  const mistakes = [{ node: "n0", text: "a Map" }];
+  const result = {
+    mistakes,
+    history: historyOf(REFUSED, {}),
+    causedFaults: [faultOf("partition", 0, 1)],
+  };
+  const warmUp = () =>
+    Promise.resolve({ waitMs: 2000, succeeded: [], periodMs: 0 });
+  assertEquals(
+    (await search(engineOf(() => result, { warmUp }), { firstSeed: 4 })).lines,
+    [
+      "All 2 seeds passed in 0.0 s, but 2 requests got error 11. 2 of 4 requests succeeded.",
+      '2 requests got error 11: 2 "read" (such as "busy").',
+      "The nodes don't serve at once, so most seeds wait 2 s before their first request.",
+      "Hint: in seed 4, n0 logged a warning: a Map.",
+      "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.",
+    ],
+  );
+});
+
+Deno.test("a search that time limits has no total", async () => {
+  assertEquals(
+    (await search(engineOf(() => FAILS), { maxMs: 1000 })).lines[0],
+    "Seed 1 fails",
+  );
+  assertEquals(
+    (await search(engineOf(() => FAILS), { seeds: 1 })).lines[0],
+    "Seed 1 fails",
+  );
+});
+
+Deno.test("shrinking demands the cause only if it got lost, or in real time", async () => {
+  const withCause = {
+    ...FAILS,
+    causes: [{ kind: "wrong-id" }],
+  } as unknown as Partial<TestResult>;
+  const demanded = async (small: Partial<TestResult>, isRealTime = false) => {
+    const causes: unknown[] = [];
+    await search(engineOf(() => withCause, {
+      isRealTime,
+      shrink: (
+        _,
+        { cause },
+      ) => (causes.push(cause),
+        Promise.resolve({ small: playedOf(small), isCutShort: false })),
+    }));
+    return causes;
+  };
+  assertEquals(await demanded(withCause), [undefined]);
+  assertEquals(await demanded({ ...FAILS, causes: [] }), [
+    undefined,
+    "wrong-id",
+  ]);
+  assertEquals(await demanded(withCause, true), ["wrong-id"]);
+});
+
+Deno.test("an interruption of the runs with a race detector leaves no verdict", async () => {
+  const controller = new AbortController();
+  const detector = engineOf(() => (controller.abort(), FAILS));
+  const context = {
+    signal: controller.signal,
+    forRaces: () => Promise.resolve(detector),
+  };
+  const { grade, lines } = await search(engineOf(() => PASSES), {}, context);
+  assertEquals([grade, lines], ["interrupted", [
+    "Interrupted after 2 passed seeds.",
+  ]]);
 });

@@ -225,7 +225,6 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
       setUp,
       workload: scenario.workload,
       nodes: choices.nodes ?? Math.max(nodes, needs ?? 1),
-      // The order of the fields is part of a link.
       ...(needs === undefined ? {} : { needs }),
       burst,
       ...(isCrowded ? { clients: CROWDED_CLIENTS } : {}),
