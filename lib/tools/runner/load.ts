@@ -15,6 +15,7 @@ import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
+import { inTurn } from "./in_turn.ts";
 import { LATE_US } from "./lag.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
@@ -114,7 +115,7 @@ export class Load {
     const { concurrency, nodeIds, rate, script } = this.#options;
     this.#workers = Array.from({ length: concurrency }, (_, i) => ({
       client: this.#connect(),
-      node: nodeIds[i % nodeIds.length]!,
+      node: inTurn(nodeIds, i),
     }));
     if (script) return this.#play(script.requests);
     if (rate === 0) return;

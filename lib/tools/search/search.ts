@@ -141,9 +141,8 @@ export class Search {
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
     if (found === undefined || (engine.isRealTime && signal.aborted)) {
-      const summary = `Interrupted after ${
-        plural(seeds.passed, "passed seed")
-      }.`;
+      const passed = plural(seeds.passed, "passed seed");
+      const summary = `Interrupted after ${passed}.`;
       return { verdict: "unknown", lines: [summary], reservations: [] };
     }
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);

@@ -1,6 +1,7 @@
 /** Cuts a drawn run down to some of its nodes, requests, faults and time. */
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { Random } from "../../../util/random.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import type { Cut } from "../engine.ts";
 import { MAX_BUSY_MS, type ScriptedRun } from "./draw_run.ts";
 import type { Script, ScriptedRequest } from "../../runner/script.ts";
@@ -71,7 +72,9 @@ export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
 function findRemains({ nodeIds, script }: ScriptedRun, cut: Cut): Remains {
   const nodes = select(nodeIds, cut.nodes);
   // The nodes that are left get the first ids.
-  const newIds = new Map(nodes.map(({ item }, i) => [item, nodeIds[i]!]));
+  const newIds = new Map(
+    nodes.map(({ item }, i) => [item, inTurn(nodeIds, i)]),
+  );
   const requests = select(script.requests, cut.requests).flatMap(
     ({ number, item: { client, ...request } }) => {
       const node = nodes.findIndex((left) =>

@@ -5,6 +5,7 @@ import type { Pace } from "../../process/machine.ts";
 import { planFaults } from "../../../testing/sim/cluster/fault_plan.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { Random } from "../../../util/random.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import { drawPartition, MAX_PAUSE_MS } from "../../runner/nemesis.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type {
@@ -113,7 +114,7 @@ const MAX_PARTITIONS = 3;
 export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   const { test, fixed, faults } = space;
   const random = new Random(seed, "run");
-  const style = STYLES[seed % STYLES.length]!;
+  const style = inTurn(STYLES, seed);
   const perNode = random.pick(style.clientsPerNode);
   const keyCount = random.pick(style.keyCounts);
   const count = random.pick(style.requestCounts);
@@ -182,7 +183,7 @@ function drawRequests(
     for (let i = 0; i < size; i++) {
       requests.push({
         atMs: startMs + random.fraction() * spreadMs,
-        client: clients[i % clients.length]!,
+        client: inTurn(clients, i),
         seed: random.int(2 ** 32),
       });
     }
@@ -202,7 +203,7 @@ function drawStalls(
   if (nodeIds.length === 1) return [];
   return requests.filter(() => random.chance(share)).map(({ atMs, client }) => {
     const at = atMs + upTo(STALL_START);
-    const node = nodeIds[client % nodeIds.length]!;
+    const node = inTurn(nodeIds, client);
     return { kind: "pause", at, until: at + upTo(STALL_LENGTH), node };
   });
 }

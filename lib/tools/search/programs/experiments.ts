@@ -3,6 +3,7 @@ import type {
   ExperimentPlan,
   ExperimentRecord,
 } from "../../process/lock_experiment.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import type { Cut, Played } from "../engine.ts";
 import { failureKind, hasOnlyRaces } from "../judge.ts";
 import { cutRun } from "./cut_run.ts";
@@ -117,9 +118,7 @@ export class Experiments {
       maxGapMs: isCrowded ? 0 : cut.maxGapMs,
     });
     const isEverywhere = plan.action !== undefined && !plan.place;
-    const meanMs = isEverywhere
-      ? EVERYWHERE_MS
-      : MEAN_WAITS_MS[timing % MEAN_WAITS_MS.length]!;
+    const meanMs = isEverywhere ? EVERYWHERE_MS : inTurn(MEAN_WAITS_MS, timing);
     const scripted = hasSlowNetwork
       ? withSlowNetwork(options, meanMs)
       : options;

@@ -1,5 +1,6 @@
 /** Reduces a failing run of a program to a smaller one. */
 import { reduceList } from "../../../testing/sim/shrink.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import type { Cut, Played } from "../engine.ts";
 import { cutRun, listKeptParts } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
@@ -104,7 +105,7 @@ class RunShrinker {
     const left = this.left("requests");
     const nearest = byDistance(cutRun(this.#run, cut), suspects);
     const changes = Array.from({ length: count }, (_, i): Cut => {
-      const size = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
+      const size = suspects.length + inTurn(NEIGHBOURS, i);
       const kept = nearest.slice(0, size);
       const requests = left.filter((_, position) => kept.includes(position));
       return i < NEIGHBOURS.length
