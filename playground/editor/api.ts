@@ -70,7 +70,7 @@ function helpElement(
 }
 
 /** Completes names of the API and of the code itself. */
-export function complete(
+function complete(
   context: CompletionContext,
   explain: Explain,
 ): CompletionResult | null {
@@ -104,7 +104,7 @@ export function complete(
 }
 
 /** Returns the name of the API at a column of a line, with the columns of its start and its end. */
-export function apiNameAt(
+function apiNameAt(
   line: string,
   column: number,
 ): { api: ApiName; start: number; end: number } | undefined {

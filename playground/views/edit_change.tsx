@@ -8,7 +8,7 @@ import { interventions } from "../page/model.ts";
 import { submitting } from "./elements.ts";
 
 /** Replaces a change in a list. If its time is new, it moves behind the changes up to that time. */
-export function replaceChange(
+function replaceChange(
   changes: readonly Intervention[],
   index: number,
   replacement: Intervention,

@@ -129,7 +129,7 @@ async function perform(
 }
 
 /** Whether an action would change nothing: the node is slow already, or exactly this partition exists. */
-export function isInEffect(
+function isInEffect(
   action: InterventionAction,
   { nodes, cuts }: Frame,
 ): boolean {

@@ -111,7 +111,7 @@ export function UndoCrash(): VNode {
 }
 
 /** Returns the changes without the last crash that has happened, and the restarts of its node after it. */
-export function withoutLastCrash(
+function withoutLastCrash(
   changes: readonly Intervention[],
   outcomes: readonly InterventionOutcome[],
 ): Intervention[] | undefined {

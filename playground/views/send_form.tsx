@@ -178,7 +178,7 @@ function LastRequest({ node }: { node: string }): VNode | null {
 }
 
 /** Returns a client that waits for no reply, so that it sends a request at once: one beside the node, or a new one. */
-export function freeClient(
+function freeClient(
   node: string,
   { clients, waitingClients }: Frame,
   { nodes, homes = {} }: Things,

@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import type { LinkedOptions, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import {
   allFiles,
+  type File,
   file,
   fileFor,
   isOwn,
@@ -109,16 +110,14 @@ export function SetupDrawer(): VNode {
   );
 }
 
-type CodeFile = typeof file.value;
-
 /** Returns the open file if it is for this workload, and otherwise the workload's usual file. */
-function fittingFile(workload: string): CodeFile {
+function fittingFile(workload: string): File {
   const fits = baseOf(file.value.workload) === baseOf(workload);
   return fits ? file.value : fileFor(workload);
 }
 
 /** Returns the files to choose from: the user's open file, the one for the workload, and all stored ones. */
-function offeredFiles(workload: string): CodeFile[] {
+function offeredFiles(workload: string): File[] {
   const open = isOwn.value ? [file.value] : [];
   const stored = allFiles.value.filter(({ id }) => isStored(id));
   const files = [...open, fittingFile(workload), ...stored];
@@ -130,7 +129,7 @@ function offeredFiles(workload: string): CodeFile[] {
 /** Closes the drawer, and plays a run of a file, or else of Gyre's own node. */
 async function startRun(
   chosen: LinkedRun,
-  code: CodeFile | undefined,
+  code: File | undefined,
 ): Promise<void> {
   addEntry();
   drawer.value = undefined;

@@ -89,6 +89,7 @@ export class FakeBrowser {
     { atMs: number; everyMs?: number; fn: () => void }
   >();
   #lastTimer = 0;
+  readonly #animations: ((now: number) => void)[] = [];
   readonly #replacements: Disposable[];
 
   constructor() {
@@ -136,6 +137,9 @@ export class FakeBrowser {
           this.#addTimer({ atMs: nowMs + ms, fn }),
         setInterval: (fn: () => void, ms: number) =>
           this.#addTimer({ atMs: nowMs + ms, everyMs: ms, fn }),
+        requestAnimationFrame: (fn: (now: number) => void) =>
+          this.#animations.push(fn),
+        cancelAnimationFrame: () => {},
         clearTimeout: clearTimer,
         clearInterval: clearTimer,
       }),
@@ -155,6 +159,11 @@ export class FakeBrowser {
       else timer.atMs = nowMs + timer.everyMs;
       timer.fn();
     }
+  }
+
+  /** Calls the functions that wait for an animation frame. */
+  animate(): void {
+    for (const fn of this.#animations.splice(0)) fn(nowMs);
   }
 
   /** Lets time pass in steps that are short enough for every timer to be on time. */

@@ -1,0 +1,502 @@
+/** The picture of the network: nodes, boxes, menus and the legend. */
+import { assertEquals } from "@std/assert";
+import { OPENING } from "../../../playground/runs.ts";
+import { countsOf } from "../../../playground/worker/frame_of.ts";
+import {
+  cutsBetween,
+  sampleFlying,
+  sampleMessage,
+  sampleNodes,
+} from "../sample_frames.ts";
+import { model, run } from "../state/fake_page.ts";
+import { RenderedPage, stage } from "./rendered_page.ts";
+
+const LEADER = { role: "leader", term: 2 };
+const FOLLOWER = { role: "follower", term: 2 };
+const FLYING = [{
+  ...sampleFlying(7, "hello", "n0", "n1"),
+  sentMs: 0,
+  arrivesMs: 200,
+}];
+
+/** Returns the pointer's position halfway between two nodes. */
+function between(a: string, b: string) {
+  const [from, to] = [a, b].map((id) => stage.layout.value.places.get(id)!);
+  return { clientX: (from!.x + to!.x) / 2, clientY: (from!.y + to!.y) / 2 };
+}
+
+Deno.test("network: a node's labels say its state, role, clocks and group", async () => {
+  await using page = await RenderedPage.open({
+    frame: {
+      nodes: sampleNodes(
+        { ...LEADER, shown: "has 3", timers: [] },
+        {
+          ...FOLLOWER,
+          state: "slow",
+          unread: 2,
+          rate: 2,
+          wallAheadMs: -1500,
+          pending: 3,
+        },
+        {
+          ...LEADER,
+          state: "down",
+          wallAheadMs: 1000,
+          counts: { ...countsOf(undefined), reaped: 1 },
+        },
+      ),
+    },
+  });
+  assertEquals(page.attributes(".thing.node", "aria-label"), [
+    "n0, up, leader · term 2, has 3",
+    "n1, slow, slow: 2 unread, follower · term 2, clock × 2, wall clock −1.5 s",
+    "n2, down, wall clock +1 s",
+  ]);
+  assertEquals(page.attributes(".thing.node", "class"), [
+    "thing node leader",
+    "thing node",
+    "thing node",
+  ]);
+  assertEquals(
+    page.attributes(".thing.node", "style")[0],
+    "left: 300px; top: 76.7px; width: 72px; height: 72px; --reach: 0px;",
+  );
+  assertEquals(page.attributes(".labels", "style"), [
+    "left: 300px; top: 125.7px; max-width: 600px;",
+    "left: 465.4px; top: 422.2px; max-width: 269.1px;",
+    "left: 134.5px; top: 413.2px; max-width: 269.1px;",
+  ]);
+  assertEquals(
+    page.attributes(".labels > span", "class").join(),
+    "term,plain,plain,term,plain,plain,bad,plain",
+  );
+  assertEquals(page.attributes(".labels > span", "style").slice(0, 2), [
+    "color: #0b7a5e;",
+    "",
+  ]);
+  await page.show({ cuts: cutsBetween("n0", "n1", "n2") });
+  assertEquals(page.attributes(".thing.node", "aria-label"), [
+    "n0, up, leader · term 2, has 3 · group A",
+    "n1, slow, slow: 2 unread, follower · term 2, clock × 2, wall clock −1.5 s, group B",
+    "n2, down, wall clock +1 s, group B",
+  ]);
+  await page.resize(".stage", 450.4, 200);
+  assertEquals(page.attributes(".thing.node", "aria-label"), [
+    "n0, up, leader, term 2, has 3, group A",
+    "n1, slow, slow: 2 unread, term 2, clock × 2, wall clock −1.5 s, group B",
+    "n2, down, wall clock +1 s, group B",
+  ]);
+  await page.resize(".stage", 300, 120);
+  assertEquals(page.attributes(".thing.node", "aria-label"), [
+    "n0, up, leader, has 3, group A",
+    "n1, slow, slow: 2 unread, clock × 2, wall clock −1.5 s, group B",
+    "n2, down, wall clock +1 s, group B",
+  ]);
+  await page.show({
+    cuts: [],
+    nodes: sampleNodes(...Array(20).fill({ shown: "x" })),
+  });
+  assertEquals(
+    [page.lines(".labels"), page.find(".thing.node").className],
+    [[], "thing node tiny"],
+  );
+});
+
+Deno.test("network: boxes show what clients wait for, and what a store holds", async () => {
+  const waiting = (id: string, sinceMs: number, isLost = false) => ({
+    id,
+    node: "n1",
+    sinceMs,
+    isLost,
+  });
+  await using page = await RenderedPage.open({
+    atMs: 500,
+    frame: {
+      clients: ["c1"],
+      services: ["lin-kv"],
+      waitingClients: [waiting("c1", 100, true)],
+      stored: { store: "lin-kv", key: "k", value: 4 },
+    },
+  });
+  const boxes =
+    () => [page.lines("span.thing"), page.attributes("span.thing", "class")];
+  assertEquals(boxes(), [[
+    "client c1 waits for n1, which has restarted",
+    "lin-kv | k = 4",
+  ], ["thing client waits", "thing service"]]);
+  await page.show({
+    clients: ["c1", "c2", "c3"],
+    services: [],
+    unanswered: ["c3"],
+    waitingClients: [waiting("c1", 100), waiting("c2", 101)],
+  });
+  assertEquals(boxes(), [["c1", "c2", "c3✗"], [
+    "thing client waits",
+    "thing client",
+    "thing client silent",
+  ]]);
+  assertEquals(page.lines(".legend"), [
+    "message",
+    "reply",
+    "client ↔ any node",
+    "c1 a client waits",
+    "c1✗ got no reply",
+  ]);
+  model.interventions.value = [
+    { kind: "ask", client: "c2", node: "n1", operation: { f: "read" } },
+    { kind: "ask", client: "c9", node: "n2", operation: { f: "read" } },
+    { kind: "send", src: "c9", dest: "n0", body: { type: "x" } },
+    { kind: "send", src: "c8", dest: "n0", body: { type: "x" } },
+  ];
+  await page.update();
+  assertEquals([page.lines(".waits.thing"), stage.things.value.homes], [[
+    "c1",
+    "c2 waits for n1",
+  ], { c9: "n2", c8: "n0" }]);
+});
+
+Deno.test("legend: explains only what the run has shown", async () => {
+  await using page = await RenderedPage.open();
+  const legend = () => page.lines(".legend").join("; ");
+  assertEquals(legend(), "message; reply");
+  const nodeTypes = ["cas", "b", "c", "d", "e", "f"];
+  await page.show({
+    nodes: sampleNodes(
+      { counts: { ...countsOf(undefined), replied: 1 } },
+      {},
+      {},
+    ),
+    flying: [{ ...FLYING[0]!, error: "failed" }],
+    cuts: cutsBetween("n0", "n1"),
+  }, { nodeTypes, types: nodeTypes, hasLosses: true });
+  assertEquals(
+    legend(),
+    "cas (compare and set); b; c; d; e; reply; error; ✕ lost; will be lost; ┃ cut line: a partition between two nodes; request waiting; answered; timed out",
+  );
+  const timer = { sinceMs: 0, untilMs: 1 };
+  await page.show({
+    nodes: sampleNodes(
+      { role: "pre-candidate", term: 1, timers: [timer] },
+      {},
+      {},
+    ),
+    flying: [],
+    services: ["seq-kv"],
+    cuts: cutsBetween("n0", "n1", "n2"),
+  });
+  assertEquals(
+    legend(),
+    "message; reply; error; ✕ lost; will be lost; ┆ partition: clients and seq-kv still reach all nodes; one colour per term; time until an election; wants to lead",
+  );
+  await page.show({ cuts: [], nodes: sampleNodes({ timers: [timer] }) }, {
+    nodeTypes: ["b"],
+    hasLosses: false,
+  });
+  assertEquals(legend(), "b; reply; error; timer");
+  await page.show({
+    nodes: sampleNodes({ timers: [{ ...timer, isRequest: true }] }),
+  });
+  await page.click("Dark colours");
+  assertEquals([legend(), page.attributes(".legend span", "style")], [
+    "b; reply; error; request waiting",
+    ["--of: #d2b263;", "--of: #98a2b3;", "--of: #ff7b72;", "--of: #91a7ff;"],
+  ]);
+});
+
+Deno.test("menu: a node's entries follow its state and its group", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("n1");
+  assertEquals(
+    page.text(".menu"),
+    "n1 [Crash][Cut off][Pause][Slow down][Cut the line to…][Send a request…]",
+  );
+  assertEquals(page.attributes(".menu", "style"), [
+    "left: 515.4px; top: 363.2px;",
+  ]);
+  for (const name of ["Crash", "Cut off", "Pause", "Slow down"]) {
+    await page.click(name, ".menu");
+    assertEquals(page.lines(".menu"), []);
+    await page.click("n1");
+  }
+  assertEquals(page.takeActions(), [
+    { kind: "crash", node: "n1" },
+    { kind: "partition", groups: [["n0", "n2"], ["n1"]] },
+    { kind: "pause", node: "n1" },
+    { kind: "slow", node: "n1", messageMs: 200, callbackMs: 20 },
+  ]);
+  const actions = [];
+  for (
+    const [state, name] of [["down", "Restart"], ["paused", "Resume"], [
+      "slow",
+      "Full speed",
+    ]] as const
+  ) {
+    await page.show({ nodes: sampleNodes({}, { state }, {}) });
+    actions.push(page.text(".menu"));
+    await page.click(name, ".menu");
+    actions.push(...page.takeActions());
+    await page.click("n1");
+  }
+  assertEquals(actions, [
+    "n1 down[Restart][Cut off][Cut the line to…][Send a request…]",
+    { kind: "restart", node: "n1" },
+    "n1 paused[Crash][Cut off][Resume][Slow down][Cut the line to…][Send a request…]",
+    { kind: "resume", node: "n1" },
+    "n1 slow[Crash][Cut off][Pause][Full speed][Cut the line to…][Send a request…]",
+    { kind: "slow", node: "n1", messageMs: 0 },
+  ]);
+  await page.show({
+    nodes: sampleNodes({}, {}, {}),
+    cuts: cutsBetween("n1", "n0", "n2"),
+  });
+  assertEquals(
+    page.text(".menu"),
+    "n1 [Crash][Reconnect all][Pause][Slow down][Cut the line to…][Send a request…]",
+  );
+  await page.click("Reconnect all");
+  await page.click("n0");
+  assertEquals(
+    page.text(".menu"),
+    "n0 [Crash][Reconnect all][Move to group B][Cut off][Pause][Slow down][Cut the line to…][Send a request…]",
+  );
+  await page.click("Move to group B");
+  assertEquals(page.takeActions(), [{
+    kind: "partition",
+    groups: [["n0", "n1", "n2"]],
+  }, { kind: "partition", groups: [["n2"], ["n0", "n1"]] }]);
+});
+
+Deno.test("menu: a Raft follower can be made to time out first", async () => {
+  await using page = await RenderedPage.open({
+    run: OPENING,
+    frame: {
+      nodes: sampleNodes(LEADER, FOLLOWER, { role: "follower", rate: 2 }),
+    },
+  });
+  await page.click("n0");
+  assertEquals(
+    page.text(".menu"),
+    "n0 leader, term 2[Crash][Cut off][Pause][Slow down][Cut the line to…][Send a request…]",
+  );
+  await page.click("n1");
+  await page.click("Make it time out first");
+  await page.click("n2");
+  assertEquals(page.text(".menu p"), "n2 follower");
+  await page.click("Normal timeouts");
+  assertEquals(page.takeActions(), [{ kind: "clock", node: "n1", rate: 2 }, {
+    kind: "clock",
+    node: "n2",
+    rate: 1,
+  }]);
+});
+
+Deno.test("menu: the arrow keys move through it, and a second click or one elsewhere closes it", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("n0");
+  const focused = [document.activeElement!.textContent];
+  for (const key of ["ArrowUp", "ArrowDown", "ArrowDown", "a"]) {
+    await page.fire(".menu", "keydown", { key });
+    focused.push(document.activeElement!.textContent);
+  }
+  assertEquals(focused, [
+    "Crash",
+    "Send a request…",
+    "Crash",
+    "Cut off",
+    "Cut off",
+  ]);
+  await page.click("n0");
+  assertEquals([page.lines(".menu"), model.selected.value], [[], undefined]);
+  await page.click("n0");
+  await page.fire(".player", "click");
+  assertEquals(page.lines(".menu"), []);
+  model.tab.value = "messages";
+  await page.click("n0");
+  await page.click("Send a request…");
+  assertEquals([model.tab.value, page.scrolledTo.at(-1)?.id], [
+    "nodes",
+    "node-title",
+  ]);
+});
+
+Deno.test("menu: a link is cut or restored in one direction or both", async () => {
+  await using page = await RenderedPage.open({
+    frame: { cuts: [{ src: "n0", dest: "n1" }] },
+  });
+  const open = async () => {
+    await page.fire("canvas", "pointerdown", between("n0", "n1"));
+    await page.fire("canvas", "click");
+  };
+  await open();
+  assertEquals([
+    page.text(".menu"),
+    page.attributes(".menu", "style"),
+    page.picture.link,
+  ], ["n0 – n1 [Cut][Restore n0 → n1][Cut n1 → n0]", [
+    "left: 396.7px; top: 220px;",
+  ], { kind: "link", src: "n0", dest: "n1" }]);
+  for (const name of ["Cut", "Restore n0 → n1", "Cut n1 → n0"]) {
+    await page.click(name, ".menu");
+    await open();
+  }
+  assertEquals(page.takeActions(), [{ kind: "cut", src: "n0", dest: "n1" }, {
+    kind: "mend",
+    src: "n0",
+    dest: "n1",
+    oneWay: true,
+  }, { kind: "cut", src: "n1", dest: "n0", oneWay: true }]);
+  await page.show({ cuts: cutsBetween("n0", "n1") });
+  await page.click("Restore", ".menu");
+  assertEquals(page.takeActions(), [{ kind: "mend", src: "n0", dest: "n1" }]);
+  await page.click("n2");
+  await page.click("Cut the line to…");
+  assertEquals(page.text(".menu"), "n2 [n2 – n0][n2 – n1][Send a request…]");
+  await page.click("n2 – n0");
+  assertEquals(page.text(".menu p"), "n2 – n0");
+});
+
+Deno.test("menu: a message on its way can be changed, and pointing at it shows its body", async () => {
+  await using page = await RenderedPage.open({
+    run: OPENING,
+    frame: { flying: FLYING },
+  });
+  page.session.message = (m) =>
+    sampleMessage(m, { body: '{"from":"n0/a","preVote":false,"a":1,"b":2}' });
+  await page.fire("canvas", "pointermove", between("n0", "n1"));
+  assertEquals([
+    page.text(".bubble"),
+    page.attributes(".bubble, .stage", "style"),
+    page.picture.marked,
+  ], ['hello n0 → n1{"from":"n0/a", "preVote":false, "a":1, "b":2}', [
+    "cursor: pointer;",
+    "right: 231.2px; top: 220px;",
+  ], 7]);
+  await page.fire(".stage", "pointerleave");
+  assertEquals(
+    [page.lines(".bubble"), page.attributes(".stage", "style")],
+    [[], ["cursor: default;"]],
+  );
+  const open = async () => {
+    await page.fire("canvas", "pointerdown", between("n0", "n1"));
+    await page.fire("canvas", "click");
+  };
+  await open();
+  assertEquals([page.text(".menu"), page.attributes(".menu", "style")], [
+    'hello n0 → n1{"a":1, "b":2}[Drop][Delay by 1 s][Duplicate][Deliver now][Details]',
+    ["left: 396.3px; top: 222.5px;"],
+  ]);
+  for (const name of ["Drop", "Delay by 1 s", "Duplicate", "Deliver now"]) {
+    await page.click(name, ".menu");
+    await open();
+  }
+  assertEquals(page.takeCalls().filter(([name]) => name !== "message"), [
+    ["intervene", { kind: "drop", message: 7 }],
+    ["intervene", { kind: "delay", message: 7, ms: 1000 }],
+    ["intervene", { kind: "duplicate", message: 7, ms: 500 }],
+    ["intervene", { kind: "deliver", message: 7 }],
+    ["step", false],
+  ]);
+  await page.show({ flying: [] });
+  assertEquals(
+    page.lines(".menu").at(-1),
+    "It is not on its way any more.[Details]",
+  );
+  await page.click("Details", ".menu");
+  assertEquals(model.tab.value, "messages");
+});
+
+Deno.test("network: dragging a node to the side cuts it off, and a short or cancelled drag doesn't", async () => {
+  await using page = await RenderedPage.open();
+  const drag = async (dx: number, end: string, button = 0) => {
+    await page.fire(".thing.node", "pointerdown", {
+      button,
+      pointerId: 1,
+      clientX: 10,
+      clientY: 10,
+    });
+    await page.fire(".thing.node", "pointermove", {
+      clientX: 10 + dx,
+      clientY: 10,
+    });
+    const areas = [
+      page.lines(".areas"),
+      page.attributes(".areas > div", "class"),
+    ];
+    await page.fire(".thing.node", end);
+    return [...areas, page.takeActions()];
+  };
+  assertEquals(await drag(7, "pointerup"), [[], [], []]);
+  assertEquals(await drag(200, "pointerup", 2), [[], [], []]);
+  assertEquals(await drag(150, "pointerup"), [["Drop here to cut n0 off"], [
+    "",
+    "",
+  ], []]);
+  assertEquals(await drag(200, "pointercancel"), [["Drop here to cut n0 off"], [
+    "",
+    "over",
+  ], []]);
+  assertEquals(await drag(900, "pointerup"), [["Drop here to cut n0 off"], [
+    "",
+    "over",
+  ], [{ kind: "partition", groups: [["n1", "n2"], ["n0"]] }]]);
+  await page.click("n0");
+  assertEquals(page.lines(".menu"), [], "the click that ends a drag");
+  await page.show({ cuts: cutsBetween("n0", "n1", "n2") });
+  assertEquals(await drag(400, "pointerup"), [["Group A", "Group B"], [
+    "",
+    "over",
+  ], [{ kind: "partition", groups: [["n0", "n1", "n2"]] }]]);
+});
+
+Deno.test("network: nodes glide to their places in a partition", async () => {
+  await using page = await RenderedPage.open();
+  page.media.clear();
+  const x = () => Math.round(stage.layout.value.places.get("n0")!.x);
+  const xs = [x()];
+  page.frame.cuts = cutsBetween("n0", "n1", "n2");
+  await run.seek({ atMs: 100 });
+  for (let step = 0; step < 5; step++) {
+    await page.settle(100);
+    page.animate();
+    xs.push(x());
+  }
+  assertEquals(xs, [300, 276, 223, 169, 145, 145]);
+});
+
+Deno.test("canvas: paints after a change, while a flash fades, and every two seconds", async () => {
+  await using page = await RenderedPage.open();
+  const countPictures = (ms: number) => {
+    const before = page.pictureCount;
+    page.skip(ms);
+    page.animate();
+    return page.pictureCount - before;
+  };
+  assertEquals([countPictures(1), countPictures(2001), page.picture.scale], [
+    0,
+    1,
+    2,
+  ]);
+  await page.show({
+    callbacksEnded: [{ node: "n0", id: 1, how: "replied", atMs: 100 }],
+  });
+  assertEquals([100, 1000, 1].map(countPictures), [1, 1, 0]);
+  assertEquals(page.picture.flashes, []);
+});
+
+Deno.test("network: the text of a step names the changes that follow it", async () => {
+  await using page = await RenderedPage.open({
+    frame: { stepText: "n0 wakes.", decision: "Timeout." },
+  });
+  model.interventions.value = [
+    { kind: "crash", node: "n0", step: 99 },
+    { kind: "partition", groups: [["n0"]], step: 100 },
+    { kind: "partition", groups: [["n1"], ["n2"]], step: 100 },
+  ];
+  await page.update();
+  assertEquals(
+    page.text(".step"),
+    "Timeout. n0 wakes. Then: partition: n1 | n2 | n0.",
+  );
+  await page.click("Play");
+  assertEquals(page.text(".step"), "");
+});

@@ -1,0 +1,679 @@
+/** The tabs beside the network. */
+import { assert, assertEquals } from "@std/assert";
+import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import { OPENING, runOf } from "../../../playground/runs.ts";
+import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
+import { ECHO, model } from "../state/fake_page.ts";
+import { RenderedPage } from "./rendered_page.ts";
+
+const counts = (fields: object) => ({ ...countsOf(undefined), ...fields });
+const verdict = (
+  name: string,
+  outcome: "holds" | "broken" | "unknown",
+  isOwn = true,
+) => ({
+  name,
+  outcome,
+  isOwn,
+  text: `text of ${name}`,
+  said: `${name} failed`,
+});
+const withChanges = (...interventions: Intervention[]) => ({
+  ...ECHO,
+  options: { ...ECHO.options, interventions },
+});
+
+Deno.test("tabs: the keys move between them, and Raft has its logs instead of the output", async () => {
+  await using page = await RenderedPage.open({ run: OPENING });
+  assertEquals(
+    page.text(".tabs"),
+    "[Overview][Messages][Diagram][Raft logs][Code]",
+  );
+  model.recipe.value = ECHO;
+  const chosen = [];
+  for (
+    const key of [
+      "ArrowRight",
+      "x",
+      "ArrowRight",
+      "ArrowRight",
+      "Home",
+      "ArrowLeft",
+      "ArrowRight",
+      "End",
+    ]
+  ) {
+    await page.fire(".tabs", "keydown", { key });
+    chosen.push(
+      `${page.text("[aria-selected=true]")} ${page.find(".page").className}`,
+    );
+  }
+  assertEquals(chosen, [
+    "[Messages] page with-table",
+    "[Messages] page with-table",
+    "[Diagram] page with-wide",
+    "[Log] page",
+    "[Overview] page",
+    "[Code] page with-code with-wide",
+    "[Overview] page",
+    "[Code] page with-code with-wide",
+  ]);
+});
+
+Deno.test("result: says the most serious thing first", async () => {
+  await using page = await RenderedPage.open();
+  const result = () =>
+    `${page.find(".result").className}: ${
+      page.text(".result > p, .result > div")
+    }`;
+  const results = [result()];
+  const alert = { alert: true, shown: "odd" };
+  for (
+    const frame of [
+      {
+        nodes: sampleNodes({ counts: counts({ reaped: 2 }) }, {
+          counts: counts({ reaped: 1 }),
+        }),
+      },
+      { clients: ["c1"] },
+      { nodes: sampleNodes(alert, alert, alert) },
+      { nodes: sampleNodes(alert, alert, alert, alert), ended: true },
+      { nodes: sampleNodes({}) },
+    ]
+  ) {
+    await page.show(frame);
+    results.push(result());
+  }
+  model.violations.value = [sampleBroken(99), sampleBroken(100)];
+  await page.update();
+  results.push(result());
+  await page.show({}, { verdicts: [verdict("echo", "broken")] });
+  results.push(result());
+  model.codeError.value = { message: "x is not defined" };
+  await page.update();
+  assertEquals([...results, result()], [
+    "result holds: ✓ No check has failed so far.",
+    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts.",
+    "result holds: ✓ No check has failed so far. The nodes had 3 timeouts. That is normal with faults: the checks only judge the answers to clients.",
+    "result warning: ! n0: odd; n1: odd; n2: odd",
+    "result holds: ✓ All checks passed. n0: odd; n1: odd; n2: odd; ….",
+    "result holds: ✓ All checks passed.",
+    "result warning: ! At 100 ms: Wrong at 100",
+    "result broken: ✗ echo failed",
+    "result broken: ✗ x is not defined",
+  ]);
+});
+
+Deno.test("result: warns when Raft has no majority, and lists each check once", async () => {
+  const verdicts = [
+    verdict("linearizable", "holds"),
+    verdict("linearizable", "holds"),
+    verdict("linearizable", "unknown"),
+    verdict("other", "holds"),
+    verdict("other", "holds"),
+    verdict("leaks", "holds", false),
+  ];
+  await using page = await RenderedPage.open({
+    run: OPENING,
+    frame: { nodes: sampleNodes({ state: "down" }, {}), clients: ["c1"] },
+    panels: { verdicts },
+  });
+  assertEquals(page.lines(".result"), [
+    "! Only 1 of 2 nodes can vote",
+    "Checks",
+    "✓linearizable: each read gets the latest value",
+    "?linearizable: each read gets the latest value: not decided at this time",
+    "✓other: text of other",
+    "✓other: text of other",
+    "1 check of Gyre itself",
+    "✓leaks: text of leaks",
+    "[Trace hash]deno task sim --replay LINK prints the same hash.",
+  ]);
+  await page.click("Trace hash");
+  assertEquals(page.text("[data-testid=hash]"), "abc");
+  model.interventions.value = [{ kind: "crash", node: "n0" }];
+  await page.show({ clients: [] }, {
+    verdicts: [...verdicts, verdict("set", "broken"), verdict("set", "broken")],
+  });
+  assertEquals([
+    page.lines(".result > details > .verdicts"),
+    page.lines("[data-testid=hash]"),
+  ], [["✗set: text of set", "✗set: text of set"], []]);
+});
+
+Deno.test("overview: the table has the counters that say something, and changes groups", async () => {
+  await using page = await RenderedPage.open({
+    frame: {
+      nodes: sampleNodes(
+        { counts: counts({ pending: 1, reaped: 2 }), role: "boss" },
+        { state: "down" },
+        { role: "leader", term: 3 },
+      ),
+    },
+  });
+  assertEquals(page.lines(".table.nodes"), [
+    "Nodes and their requests to other nodes",
+    "node | state | waiting | timed out | group",
+    "[n0] | boss | 1 | 2 | <A>",
+    "[n1] | down | – | – | <A>",
+    "[n2] | leader · term 3 | 0 | 0 | <A>",
+  ]);
+  assertEquals(page.find<HTMLSelectElement>(".nodes select").options.length, 3);
+  await page.enter("Group of n1", "B");
+  assertEquals(page.takeActions(), [{
+    kind: "partition",
+    groups: [["n0", "n2"], ["n1"]],
+  }]);
+  await page.show({ nodes: sampleNodes({ counts: counts({ cancelled: 1 }) }) });
+  assertEquals(page.lines(".table.nodes tr"), [
+    "node | state | waiting | timed out | gave up",
+    "[n0] | up | 0 | 0 | 1",
+  ]);
+});
+
+Deno.test("overview: the details of a node have its requests, its vote and its clocks", async () => {
+  const waiting = Array.from(
+    { length: 7 },
+    (_, id) => ({ id, dest: "n1", sinceMs: 0, untilMs: 50 * id }),
+  );
+  await using page = await RenderedPage.open({
+    frame: {
+      nodes: sampleNodes({
+        shown: "hello",
+        pending: 7,
+        waiting,
+        term: 2,
+        wallAheadMs: 500,
+        counts: counts({ replied: 1, reaped: 2, cancelled: 3, late: 1 }),
+        replica: {
+          votedFor: "n0",
+          lastIndex: 5,
+          commitIndex: 4,
+          followers: [{ node: "n1", nextIndex: 4, matchIndex: 3 }],
+        },
+      }, { state: "down" }),
+    },
+  });
+  await page.click("Details of n0");
+  assertEquals(page.lines(".facts"), [
+    "Shows | hello",
+    "Vote in term 2 | for itself",
+    "Log | up to entry 5, committed up to 4",
+    "Requests to nodes | 1 answered, 2 timed out, 3 given up, 7 waiting",
+    "Ignored replies | 1 late, 0 duplicate",
+    "Log of n1 | matches up to 3; 4 is sent next",
+    "Request to n1 | times out in 0 ms",
+    "Request to n1 | times out in 0 ms",
+    "Request to n1 | times out in 0 ms",
+    "Request to n1 | times out in 50 ms",
+    "Request to n1 | times out in 100 ms",
+    "Request to n1 | times out in 150 ms",
+  ]);
+  await page.enter("Rate", "1.5");
+  await page.fire("form:has(fieldset.row)", "submit");
+  assertEquals(page.takeActions(), [{
+    kind: "clock",
+    node: "n0",
+    rate: 1.5,
+    wallOffsetMs: 500,
+  }]);
+  await page.click("Details of n1");
+  assertEquals([page.lines(".facts"), page.lines("tr.selected th")], [[
+    "Requests to nodes | –",
+  ], ["[n1]"]]);
+  await page.click("Details of n1");
+  assertEquals(page.lines(".facts"), []);
+});
+
+Deno.test("overview: the chart appears from three waiting requests on", async () => {
+  const curves = [{ node: "n1", points: [[0, 0], [50, 3]] as const }, {
+    node: undefined,
+    points: [[0, 1]] as const,
+  }];
+  await using page = await RenderedPage.open({
+    panels: { chart: { curves, most: 2 } },
+  });
+  assertEquals(page.lines(".chart"), []);
+  await page.show({}, { chart: { curves, most: 3 } });
+  assertEquals([page.text("figcaption"), page.lines(".chart text")], [
+    "Waiting requests: 3 at n1, 1 at all nodes",
+    ["0", "4", "0", "100 ms"],
+  ]);
+  assertEquals(
+    ["d", "stroke", "transform"].map((name) => page.attributes(".curve", name)),
+    [["M28 102H171V31.5", "M28 78.5"], ["#0b7a5e", "#2f55d4"], [
+      "translate(0 0)",
+      "translate(0 -1.5)",
+    ]],
+  );
+  assertEquals(
+    ["x", "y"].map((name) => page.attributes(".chart text", name)),
+    [["23", "23", "28", "314"], ["106", "12", "116", "116"]],
+  );
+});
+
+Deno.test("send form: a write gets a new value each time, from a client that is free", async () => {
+  await using page = await RenderedPage.open({
+    run: runOf("lin-kv"),
+    frame: { clients: ["c1", "c2", "c3"] },
+  });
+  await page.click("Details of n1");
+  assertEquals(page.lines("form:has(fieldset.stack)"), [
+    "Send n1 a request",
+    "From<>",
+    "Request<write>",
+    "key<100>",
+    "value<1001>[Send]",
+  ]);
+  await page.enter("key", "3");
+  await page.enter("value", "4");
+  await page.click("Send");
+  page.frame.waitingClients = [{
+    id: "c2",
+    node: "n1",
+    sinceMs: 0,
+    isLost: false,
+  }];
+  await page.click("Send");
+  await page.click("Send");
+  assertEquals(page.takeActions(), [{
+    kind: "ask",
+    client: "c2",
+    node: "n1",
+    operation: { f: "write", key: 3, value: 4 },
+  }, {
+    kind: "ask",
+    client: "c2",
+    node: "n1",
+    operation: { f: "write", key: 3, value: 1001 },
+  }, {
+    kind: "ask",
+    client: "c4",
+    node: "n1",
+    operation: { f: "write", key: 3, value: 1002 },
+  }]);
+  await page.enter("From", "c3");
+  await page.enter("Request", "JSON");
+  await page.click("Send");
+  await page.enter("Body", "{");
+  await page.click("Send");
+  assert(page.text("form .error").startsWith("This is no JSON: "));
+  assertEquals(page.takeActions(), [{
+    kind: "send",
+    src: "c3",
+    dest: "n1",
+    body: { type: "echo", echo: "hello" },
+  }]);
+  await page.enter("Request", "write");
+  await page.show({}, {
+    asked: [{
+      number: 0,
+      client: "c2",
+      node: "n1",
+      f: "write",
+      askedMs: 0,
+      isPassedOn: false,
+      outcome: "waits",
+      text: "no reply yet",
+    }],
+  });
+  assertEquals(
+    page.text("form [role=status]"),
+    "c2 asked n1: write, no reply yet [Play]",
+  );
+});
+
+Deno.test("changes: each kind is described, with what has become of it", async () => {
+  await using page = await RenderedPage.open({
+    atMs: 30_000,
+    run: withChanges(
+      { kind: "drop", message: 3, atMs: 1 },
+      { kind: "delay", message: 4, ms: 50, step: 2 },
+      { kind: "cut", src: "n0", dest: "n1", oneWay: true, atMs: 3 },
+      { kind: "mend", src: "n0", dest: "n1", atMs: 4 },
+      { kind: "partition", groups: [["n0"]], atMs: 5 },
+      { kind: "partition", groups: [["n0", "n1"], ["n2"]], atMs: 5 },
+      { kind: "partition", groups: [["n0", "n1", "n2"]], atMs: 6 },
+      { kind: "slow", node: "n0", messageMs: 20, atMs: 7 },
+      { kind: "slow", node: "n0", messageMs: 0, atMs: 8 },
+      { kind: "clock", node: "n0", rate: 2, wallOffsetMs: -500, atMs: 9 },
+      { kind: "clock", node: "n0", wallOffsetMs: 1000, atMs: 10 },
+      { kind: "clock", node: "n0", atMs: 11 },
+      { kind: "send", src: "c1", dest: "n0", body: { type: "x" }, atMs: 12 },
+      {
+        kind: "ask",
+        client: "c1",
+        node: "n0",
+        operation: { f: "write", key: 1, value: [2] },
+        atMs: 13,
+      },
+      {
+        kind: "ask",
+        client: "c1",
+        node: "n0",
+        operation: { f: "read" },
+        atMs: 14,
+      },
+    ),
+    panels: {
+      changed: ["echo n0 → n1"],
+      interventions: [{ outcome: "done" }, {
+        outcome: "without effect",
+        why: "it has arrived",
+      }, { outcome: "to come" }] as never,
+      asked: [{ number: 14, text: "got 5" }] as never,
+    },
+  });
+  assertEquals(page.lines(".list > li:not([hidden]) > :first-child"), [
+    "[1 ms] drop echo n0 → n1",
+    "[step 2] delay message 4 by 50 ms, without effect: it has arrived",
+    "[3 ms] cut n0 → n1, not yet",
+    "[4 ms] mend n0 – n1",
+    "[5 ms] partition: n0, n1 | n2",
+    "[6 ms] connect all nodes",
+    "[7 ms] slow n0: 20 ms per message",
+    "[8 ms] n0 at full speed",
+    "[9 ms] clock rate of n0: × 2, wall clock of n0: 0.5 s behind",
+    "[10 ms] wall clock of n0: 1 s ahead",
+    "[11 ms] clocks of n0: right",
+    '[12 ms] c1 sends n0 {"type":"x"}',
+    "[13 ms] c1 asks n0: write key 1, [2]",
+    "[14 ms] c1 asks n0: read, got 5",
+  ]);
+  assertEquals(page.attributes(".list > li", "class").slice(0, 3), [
+    "done",
+    "none",
+    "",
+  ]);
+  assertEquals(page.lines("[aria-labelledby=changes-title] > :not(ol)"), [
+    "Changes[Undo the last][Undo all]",
+    "At 20.00 s, the time for faults was over: all nodes were started and connected again.",
+  ]);
+  await page.click("step 2");
+  await page.click("3 ms");
+  assertEquals(page.takeCalls("seek"), [["seek", { step: 2 }], ["seek", {
+    atMs: 3,
+  }]]);
+});
+
+Deno.test("changes: one can be edited, moved in time, or removed", async () => {
+  const crash = (node: string, atMs: number) =>
+    ({ kind: "crash", node, atMs }) as const;
+  await using page = await RenderedPage.open({
+    run: withChanges(crash("n0", 10), crash("n1", 20), crash("n2", 30)),
+  });
+  const edit = async (node: string, field: string, value: string) => {
+    await page.click(`Edit: crash ${node}`);
+    await page.enter(field, value);
+    await page.click("Save");
+    return page.lines(".list > li > span:first-child").join(", ");
+  };
+  assertEquals(
+    await edit("n0", "Time", "20"),
+    "[20 ms] crash n1, [20 ms] crash n0, [30 ms] crash n2",
+  );
+  assertEquals(
+    await edit("n1", "Time", "40"),
+    "[20 ms] crash n0, [30 ms] crash n2, [40 ms] crash n1",
+  );
+  assertEquals(
+    await edit("n0", "The change", '{"kind":"pause","node":"n0"}'),
+    "[20 ms] pause n0, [30 ms] crash n2, [40 ms] crash n1",
+  );
+  await edit("n2", "The change", "{");
+  assert(page.text(".list .error").startsWith("This is not JSON: "));
+  await page.click("Cancel");
+  await page.click("Remove: crash n2");
+  assertEquals(model.interventions.value.map(({ atMs }) => atMs), [20, 40]);
+  await page.click("Undo all");
+  assertEquals(
+    page.text("[aria-labelledby=changes-title]"),
+    "Changes[Bring them back]",
+  );
+});
+
+Deno.test("messages: the table, the filter and the selected message", async () => {
+  const rows = [
+    sampleMessage(1, { type: "appendEntriesReply", fate: "lost", why: "cut" }),
+    sampleMessage(2, { src: "c9", fate: "on its way" }),
+  ];
+  await using page = await RenderedPage.open({
+    atMs: 300,
+    panels: { messages: { rows, found: 2, all: 3 } },
+  });
+  page.session.message = (m) =>
+    sampleMessage(m, {
+      body: m === 1 ? '{"a":[1,2],"b":[{}]}' : "{oops",
+      endedMs: m === 1 ? 200 : undefined,
+    });
+  await page.click("Messages");
+  assertEquals([
+    page.lines(".fill"),
+    page.attributes("td:last-child", "class"),
+    page.find("td wbr").nextSibling!.textContent,
+  ], [
+    [
+      "Filter<>",
+      "Messages, newest first",
+      "sent | from → to | type | state",
+      "100 ms | n0 → n1 | [appendEntriesReply] | lost (cut)",
+      "100 ms | c9 → n1 | [hello] | on its way",
+      "2 of 3 messages. Clients that aren’t in the picture only start the nodes and test them at the end.",
+    ],
+    ["error", "soft"],
+    "Reply",
+  ]);
+  await page.click("appendEntriesReply");
+  assertEquals([
+    page.lines(".selected-message"),
+    page.lines("tr.selected").length,
+    model.menuOpen.value,
+  ], [
+    [
+      "hello n0 → n1 100 ms, arrived [Go to that moment]",
+      "{",
+      '"a": [ 1, 2 ],',
+      '"b": [',
+      "{}",
+      "]",
+      "}",
+    ],
+    1,
+    false,
+  ]);
+  await page.click("hello", ".messages");
+  assertEquals([page.lines(".selected-message"), model.menuOpen.value], [[
+    "hello n0 → n1 100 ms, arrived",
+    "{oops",
+  ], true]);
+  await page.enter("Filter", "n1");
+  assertEquals(model.filter.value, "n1");
+  await page.show({ clients: ["c9"] }, {
+    messages: { rows, found: 2, all: 2 },
+  });
+  assertEquals(page.text(".fill > .soft"), "2 messages");
+  for (
+    const [all, text] of [[0, "No messages yet."], [
+      1,
+      "No message contains all of these words.",
+    ]] as const
+  ) {
+    await page.show({}, { messages: { rows: [], found: 0, all } });
+    assertEquals(page.text(".empty"), text);
+  }
+});
+
+Deno.test("diagram: keeps the lanes' names and the legend apart, and marks what is selected", async () => {
+  const diagram =
+    '<svg width="200"><svg data-legend="" height="20"></svg><text data-lane="n0" x="5">n0</text><text data-lane="lin-kv" x="90">lin-kv</text><g data-m="7"></g></svg>';
+  await using page = await RenderedPage.open({ frame: { clients: ["c1"] } });
+  await page.click("Diagram");
+  assertEquals(page.lines(".fill"), [
+    "Time runs downwards, but not to scale.",
+    "< >with clients",
+    "Loading…",
+  ]);
+  await page.show({}, { diagram: "" });
+  assertEquals(
+    page.text(".empty"),
+    "No messages between nodes. Tick “with clients” to see others.",
+  );
+  await page.show({}, { diagram });
+  assertEquals([
+    page.find(".lanes").outerHTML,
+    page.find(".drawing").innerHTML,
+    page.find(".spacetime .legend").children.length,
+  ], [
+    '<div class="lanes" aria-hidden="true" style="width: 200px;"><span style="left: 5px;">n0</span><span style="left: 90px;" class="long">lin-kv</span></div>',
+    '<svg width="200" style="margin-top: -20px;"><g data-m="7"></g></svg>',
+    1,
+  ]);
+  const arrow = page.find("[data-m]");
+  Object.assign(document, {
+    elementFromPoint: (x: number, y: number) =>
+      x === 7 && y === 0 ? arrow : null,
+  });
+  await page.fire(".lanes > span", "click", { clientX: 50, clientY: 50 });
+  assertEquals(page.lines(".spacetime .selected"), ["n0"]);
+  await page.fire(".drawing", "click", { clientX: 0, clientY: 0 });
+  assertEquals([
+    page.attributes(".spacetime .selected", "data-m"),
+    page.lines(".fill > .row"),
+  ], [["7"], ["hello n0 → n1, arrived", "< >with clients"]]);
+  model.details.value = sampleMessage(7, { src: "c1" });
+  await page.resize(".spacetime", 418, 300);
+  assertEquals([page.text(".row > .soft"), model.diagramWidth.value], [
+    "hello n0 → n1, arrived",
+    400,
+  ]);
+  page.find(".fill input").click();
+  await page.show({}, { diagram: "" });
+  assertEquals(page.lines(".fill"), [
+    "hello n0 → n1, arrived",
+    "<x>with clients",
+    "No messages yet.",
+  ]);
+});
+
+Deno.test("Raft logs: show each node's entries, and list conflicts first", async () => {
+  const entry = (index: number, term: number, isAgain = false) => ({
+    index,
+    term,
+    isAgain,
+    text: `write ${index}`,
+  });
+  const log = (
+    node: string,
+    role: string,
+    commitIndex: number,
+    snapshotIndex: number,
+    ...entries: ReturnType<typeof entry>[]
+  ) =>
+    ({
+      node,
+      role,
+      term: 2,
+      commitIndex,
+      snapshotIndex,
+      entries,
+      lastIndex: entries.at(-1)?.index ?? 0,
+    }) as never;
+  await using page = await RenderedPage.open({
+    run: OPENING,
+    panels: { logs: [log("n0", "leader", 0, 0)] },
+  });
+  await page.click("Raft logs");
+  assertEquals(page.text("#tab-panel"), "The logs are still empty.");
+  await page.show({}, {
+    logs: [
+      log("n0", "leader", 2, 1, entry(2, 2), entry(3, 2, true)),
+      log("n1", "down", 0, 0, entry(1, 1), entry(2, 1)),
+      log("n2", "follower", 1, 0, entry(1, 1), entry(2, 2)),
+    ],
+  });
+  const short = (lines: string[]) =>
+    lines.map((line) => line.replaceAll("not known to be committed", "?"));
+  assertEquals(short(page.lines("#tab-panel :is(table, ul)")), [
+    "The end of each node's log: the terms of its entries",
+    "node | 1 | 2 | 3",
+    "n0 leader | term 2 | 2 of 3 committed | | 2 | 2?",
+    "n1 down | term 2 | on its disk | 1? | 1? |",
+    "n2 follower | term 2 | 1 of 2 committed | 1 | 2? |",
+    "1 committed entry of term 1",
+    "1? ?",
+    "replaced by a snapshot",
+    "What the entries say, conflicts first",
+    "index | term | entry",
+    "2 | 2 | write 2 | in the log of n0 and n2",
+    "2 | 1? | write 2 | in the log of n1",
+    "3 | 2? | write 3 | sent again, and counts only once",
+    "1 | 1 | write 1",
+  ]);
+  assertEquals([
+    page.attributes(".logs tbody tr", "class"),
+    page.attributes(".logs td", "class").join(),
+    page.attributes("caption", "class"),
+  ], [["", "down", ""], "compacted,,,,,,,,", ["hidden", "soft"]]);
+});
+
+Deno.test("log: marks Gyre's own lines, and says when it is cut off", async () => {
+  const line = (isOwn: boolean) =>
+    ({
+      atMs: 5,
+      node: "n0",
+      level: "info",
+      text: "hi",
+      isOwn,
+      line: isOwn ? 3 : undefined,
+    }) as const;
+  await using page = await RenderedPage.open({ panels: { log: [] } });
+  await page.click("Log");
+  assertEquals(
+    page.text("#tab-panel"),
+    "Nothing yet. console.log in your JavaScript or TypeScript writes here.",
+  );
+  await page.show({}, { log: [line(true), line(false)] });
+  assertEquals([page.lines(".log"), page.attributes(".log li", "class")], [[
+    "5 ms n0 line 3: hi",
+    "5 ms n0 Gyre: hi",
+  ], ["info own", "info"]]);
+});
+
+Deno.test("Raft's rules: changing them repeats the run without the changes to single messages", async () => {
+  const interventions = [{ kind: "drop", message: 1, atMs: 1 }, {
+    kind: "crash",
+    node: "n0",
+    atMs: 2,
+  }] as const;
+  await using page = await RenderedPage.open({
+    run: { ...OPENING, options: { ...OPENING.options, interventions } },
+  });
+  const toggle = async () => {
+    page.find(".rules input").click();
+    await page.update();
+    const [, loaded, moment] = page.takeCalls("load")[0] as [
+      string,
+      typeof OPENING,
+      object,
+    ];
+    return [
+      loaded.hasPlainElections,
+      loaded.options.interventions,
+      moment,
+      page.text(".running"),
+    ];
+  };
+  assertEquals(await toggle(), [
+    true,
+    [{ kind: "crash", node: "n0", atMs: 2 }],
+    { atMs: 100 },
+    "key-value requests, 5 nodes, the paper’s elections: Gyre’s own code",
+  ]);
+  assertEquals(await toggle(), [
+    undefined,
+    [{ kind: "crash", node: "n0", atMs: 2 }],
+    { atMs: 100 },
+    "key-value requests, 5 nodes: Gyre’s own code",
+  ]);
+});

@@ -1,0 +1,488 @@
+/** The sentence above the network, and the lessons. */
+import { assertEquals } from "@std/assert";
+import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import { LESSONS } from "../../../playground/lessons/mod.ts";
+import { OPENING, runOf } from "../../../playground/runs.ts";
+import { cutsBetween, sampleNodes } from "../sample_frames.ts";
+import { lessons, model, OWN, run } from "../state/fake_page.ts";
+import { RenderedPage } from "./rendered_page.ts";
+
+const LEADER = { role: "leader", term: 2 };
+const FOLLOWER = { role: "follower", term: 2 };
+const DOWN = { state: "down" } as const;
+const ELECTED = [{ node: "n0", term: 1, atMs: 10 }, {
+  node: "n1",
+  term: 2,
+  atMs: 300,
+}];
+const CUT_OFF = cutsBetween("n0", "n1", "n2");
+const CRASH = { kind: "crash", node: "n0", atMs: 100 } as const;
+const PARTITION = {
+  kind: "partition",
+  groups: [["n0"], ["n1", "n2"]],
+  atMs: 100,
+} as const;
+const HEAL = {
+  kind: "partition",
+  groups: [["n0", "n1", "n2"]],
+  atMs: 400,
+} as const;
+const WRITE = {
+  kind: "ask",
+  client: "c4",
+  node: "n0",
+  operation: { f: "write", key: 0, value: 1 },
+  atMs: 101,
+} as const;
+
+/** Opens the first run at 500 ms, after some changes. */
+function openRaft(interventions: Intervention[], frame: object, panels = {}) {
+  const linked = { ...OPENING, options: { ...OPENING.options, interventions } };
+  return RenderedPage.open({
+    run: linked,
+    atMs: 500,
+    frame: { elected: ELECTED, ...frame },
+    panels,
+  });
+}
+
+/** Returns the story of each frame in turn. */
+async function tell(
+  page: RenderedPage,
+  ...frames: object[]
+): Promise<string[]> {
+  const stories = [page.text(".story")];
+  for (const frame of frames) {
+    await page.show(frame);
+    stories.push(page.text(".story"));
+  }
+  return stories;
+}
+
+Deno.test("story: the first run asks to crash the leader", async () => {
+  await using page = await openRaft([], { elected: [] });
+  const nodes = sampleNodes({ role: "leader", term: 1 }, {}, {});
+  assertEquals(await tell(page, { nodes, elected: ELECTED.slice(0, 1) }), [
+    "Five nodes elect a leader.",
+    "Five simulated servers, or nodes, keep a client’s data. n0 leads them. [Crash the leader.]",
+  ]);
+  await page.click("Crash the leader.");
+  assertEquals([page.takeActions(), model.playing.value], [[{
+    kind: "crash",
+    node: "n0",
+  }], true]);
+  await page.show({ nowMs: 50 });
+  assertEquals(
+    page.text(".story"),
+    "Five simulated servers, or nodes, keep a client’s data. n0 leads them. Your earlier changes will be repeated. [Remove them]",
+  );
+  await page.click("Remove them");
+  assertEquals(model.interventions.value, []);
+});
+
+Deno.test("story: follows an election after a crash", async () => {
+  await using page = await openRaft([CRASH], {
+    nodes: sampleNodes(DOWN, {}, {}),
+    elected: ELECTED.slice(0, 1),
+  });
+  const [trial, candidate] = [{ role: "pre-candidate", term: 1 }, {
+    role: "candidate",
+    term: 2,
+  }];
+  assertEquals(
+    await tell(
+      page,
+      { nodes: sampleNodes(DOWN, trial, {}) },
+      { nodes: sampleNodes(DOWN, trial, trial) },
+      { nodes: sampleNodes(DOWN, candidate, {}) },
+      { nodes: sampleNodes(DOWN, candidate, candidate) },
+      { nodes: sampleNodes({ state: "starting" }, {}, {}) },
+      { nodes: sampleNodes(DOWN, LEADER, FOLLOWER), elected: ELECTED },
+    ),
+    [
+      "n0 is down. The orange rings run out. Whose is the first to end? [Play]",
+      "n1 asks whether the others would vote for it. [Play]",
+      "n1 and n2 ask whether the others would vote for them. [Play]",
+      "n1 asks the others for their votes. A leader needs two. [Play]",
+      "n1 and n2 ask the others for their votes. A leader needs two. If the votes are split, they try again. [Play]",
+      "n0 starts, which takes a moment. Until then, it answers nobody. [Play]",
+      "n1 got two of three votes, enough to lead in term 2. [Restart n0], [take the first lesson] or [write your own node].",
+    ],
+  );
+  await page.click("Restart n0");
+  assertEquals(page.takeActions(), [{ kind: "restart", node: "n0" }]);
+});
+
+Deno.test("story: without a majority, it offers the way back", async () => {
+  const changes = [CRASH, { kind: "pause", node: "n1", atMs: 101 }, {
+    kind: "crash",
+    node: "n2",
+    atMs: 900,
+  }] as const;
+  await using page = await openRaft([...changes], {
+    nodes: sampleNodes(DOWN, { state: "paused" }, {}),
+    elected: ELECTED.slice(0, 1),
+  });
+  assertEquals(
+    page.text(".story"),
+    "A leader needs two votes, and too few nodes can vote. [Bring back n0 and n1] | Your next change follows at 900 ms: crash n2",
+  );
+  await page.click("Bring back n0 and n1");
+  assertEquals(page.takeActions(), [{ kind: "restart", node: "n0" }, {
+    kind: "resume",
+    node: "n1",
+  }]);
+  await page.click("Pause");
+  assertEquals(
+    (await tell(page, {
+      nodes: sampleNodes({}, {}, {}),
+      cuts: [...CUT_OFF, ...cutsBetween("n1", "n2")],
+    })).at(-1),
+    "A leader needs two votes, and no group has enough nodes that can vote. [Connect all nodes] | Your next change follows at 500 ms: resume n1",
+  );
+  await page.click("Connect all nodes");
+  assertEquals(page.takeActions(), [{
+    kind: "partition",
+    groups: [["n0", "n1", "n2"]],
+  }]);
+});
+
+Deno.test("story: a leader that is cut off can be sent a write", async () => {
+  const old = { role: "leader", term: 1 };
+  await using page = await openRaft([PARTITION], {
+    nodes: sampleNodes(old, {}, {}),
+    cuts: CUT_OFF,
+    elected: ELECTED.slice(0, 1),
+    clients: ["c1"],
+  });
+  const replica = {
+    votedFor: "n0",
+    lastIndex: 2,
+    commitIndex: 1,
+  };
+  assertEquals(
+    await tell(page, {
+      nodes: sampleNodes(
+        { role: "follower", term: 1, replica },
+        LEADER,
+        FOLLOWER,
+      ),
+      elected: ELECTED,
+    }, { nodes: sampleNodes(old, LEADER, FOLLOWER) }),
+    [
+      "The leader is cut off. The orange rings run out. Whose is the first to end? [Play]",
+      "n1 got two of three votes, enough to lead in term 2. n0 has stopped leading, as most nodes didn’t answer. [What if n0 had got another write?] (That rewinds the run.) Or: [Connect all nodes]",
+      "n1 got two of three votes, enough to lead in term 2. n0 still believes that it leads. [What if n0 had got a write?] (That rewinds the run.) Or: [Connect all nodes]",
+    ],
+  );
+  await page.click("What if n0 had got a write?");
+  assertEquals([page.takeCalls(), model.tab.value], [[["seek", { atMs: 101 }], [
+    "intervene",
+    {
+      kind: "ask",
+      client: "c2",
+      node: "n0",
+      operation: { f: "write", key: 0, value: 1001 },
+    },
+  ]], "logs"]);
+  await page.click("Pause");
+  assertEquals(
+    await tell(page, {
+      nodes: sampleNodes(old, {}, {}),
+      elected: ELECTED.slice(0, 1),
+    }),
+    [
+      "n1 got two of three votes, enough to lead in term 2. n0 still believes that it leads. Most nodes haven’t got the write of c2, so it isn’t committed. [Connect all nodes]",
+      "A client, c2, sends n0 a write. But n0 can’t reach most nodes. [Play]",
+    ],
+  );
+});
+
+Deno.test("story: after a partition, it says what has become of the old leader and its write", async () => {
+  await using page = await openRaft([PARTITION, WRITE, HEAL], {
+    nodes: sampleNodes({ role: "leader", term: 1 }, LEADER, FOLLOWER),
+  });
+  assertEquals(
+    await tell(page, { nodes: sampleNodes(FOLLOWER, LEADER, FOLLOWER) }, {
+      nowMs: 2400,
+    }),
+    [
+      "n0 still believes that it leads, until any message tells it of term 2, in which n1 leads. [Play]",
+      "n1 leads now, and its log replaces what differs in the others’. [Play]",
+      "n1 leads, and has brought the others up to date. [Take the first lesson]",
+    ],
+  );
+  const stories = [];
+  for (
+    const [isPassedOn, outcome] of [[true, "answered"], [true, "unanswered"], [
+      false,
+      "unanswered",
+    ], [false, "answered"]]
+  ) {
+    await page.show({}, {
+      asked: [{
+        client: "c4",
+        node: "n0",
+        f: "write",
+        isPassedOn,
+        outcome,
+      }] as never,
+    });
+    stories.push(page.text(".story"));
+  }
+  assertEquals(stories, [
+    "Gyre retries requests: n0 has passed the write of c4 on to n1. So it happens after all. [Take the first lesson]",
+    "Gyre retries requests: n0 has passed the write of c4 on to n1. So it happens after all: no answer doesn’t mean no. [Take the first lesson]",
+    "The write of c4 was never committed, and is lost. [Take the first lesson]",
+    "n1 leads, and has brought the others up to date. [Take the first lesson]",
+  ]);
+});
+
+Deno.test("story: a leader that keeps its majority stays", async () => {
+  const first = { role: "leader", term: 1 };
+  await using page = await openRaft([{
+    kind: "slow",
+    node: "n2",
+    messageMs: 5,
+    atMs: 100,
+  }], {
+    nodes: sampleNodes(first, {}, { state: "slow" }),
+    elected: ELECTED.slice(0, 1),
+  });
+  const stories = await tell(page);
+  for (
+    const [change, frame] of [
+      [{ kind: "clock", node: "n2", rate: 2 }, {
+        nodes: sampleNodes(first, {}, { rate: 2 }),
+      }],
+      [{ kind: "restart", node: "n2" }, { nodes: sampleNodes(first, {}, {}) }],
+      [{ kind: "partition", groups: [["n2"]] }, {
+        nodes: sampleNodes(first, {}, { role: "candidate", term: 5 }),
+        cuts: cutsBetween("n2", "n0", "n1"),
+      }],
+      [HEAL, { cuts: [] }],
+    ] as const
+  ) {
+    model.interventions.value = [{ ...change, atMs: 100 }];
+    stories.push((await tell(page, frame))[1]!);
+  }
+  assertEquals(stories, [
+    "n2 is slow. n0 still reaches most nodes, so it stays the leader. [Speed up n2] or [crash the leader]",
+    "The clock of n2 is fast, so its ring runs out first once the leader is silent. [Crash n0]",
+    "n2 has read its data from its disk, and follows n0, which sends it what it has missed. [Crash the leader.]",
+    "n0 still leads most nodes. n2 can’t hear it, and starts one election after another, each in a new term. [Connect all nodes]",
+    "Five simulated servers, or nodes, keep a client’s data. n0 leads them. [Crash the leader.]",
+  ]);
+});
+
+Deno.test("story: other runs get a hint that fits them", async () => {
+  const linked = runOf("broadcast");
+  await using page = await RenderedPage.open({
+    run: { ...linked, options: { ...linked.options, faults: ["loss"] } },
+  });
+  const stories = await tell(page, {
+    nodes: sampleNodes({}, { state: "joining" }, {}),
+  });
+  model.interventions.value = [CRASH, { ...CRASH, atMs: 20_000 }];
+  stories.push(
+    ...(await tell(page, { nodes: sampleNodes(DOWN, {}, {}) }, {
+      nowMs: 12_100,
+    })).slice(1),
+  );
+  await run.begin(OWN);
+  page.media.add("(pointer: coarse)");
+  stories.push(...(await tell(page, {})).slice(1));
+  await run.begin(LESSONS[1]!.run);
+  stories.push(...(await tell(page, {})).slice(1));
+  model.busy.value = true;
+  await page.update();
+  stories.push(page.text(".story"));
+  model.soughtMs.value = 7;
+  await page.update();
+  assertEquals([...stories, page.text(".story")], [
+    "Random faults will come later. At a higher speed, you see them sooner. [Take the first lesson]",
+    "n1 keeps nothing on disk, so it has lost its memory, and joins the others as a new member. [Take the first lesson]",
+    "These nodes send all news through n0. Those that can’t reach it need ten seconds or more until another node replaces it.",
+    "1 more change will follow as the run goes on. [Take the first lesson]",
+    "Tap a node, a line or a message to change something. [Run to the end]",
+    "This run belongs to a lesson. [Open lesson 2] · To the start page",
+    "Loading…",
+    "Going to 7 ms…",
+  ]);
+});
+
+Deno.test("story: a notice has its links, and after an easy pass it offers partitions", async () => {
+  await using page = await RenderedPage.open({
+    run: OWN,
+    panels: { remark: "Nothing failed." },
+  });
+  const show = async (notice: typeof model.notice.value) => {
+    model.notice.value = notice;
+    await page.update();
+    return [
+      page.text(".story"),
+      page.find(".story").className,
+      page.find(".story").role,
+    ];
+  };
+  assertEquals(
+    await show({
+      tone: "bad",
+      text: "Wrong.",
+      violation: 3,
+      details: ["At ", { atMs: 40, text: "40 ms" }, { lesson: 2 }] as never,
+    }),
+    ["[Wrong.] | At [40 ms][lesson 2][✕]", "story bad", "alert"],
+  );
+  await page.click("40 ms", ".story");
+  assertEquals([model.frame.value?.nowMs, model.notice.value?.text], [
+    40,
+    "Wrong.",
+  ]);
+  await page.click("Close the message");
+  assertEquals(model.notice.value, undefined);
+  assertEquals(
+    await show({ tone: "good", text: "Passed.", ended: true }),
+    [
+      "Passed. | Nothing failed.[Try it with partitions][Continue the run][✕]",
+      "story good",
+      "status",
+    ],
+  );
+  await page.click("Try it with partitions");
+  assertEquals(page.takeLoaded().options.faults, ["partition"]);
+  assertEquals(
+    (await show({ tone: "good", text: "Passed.", ended: true }))[0],
+    "Passed. | Nothing failed.[Continue the run][✕]",
+  );
+});
+
+/** Opens a lesson whose controls crash n0, and then restart it. */
+async function openLesson() {
+  const page = await RenderedPage.open();
+  const isDown = ({ nodes }: { nodes: readonly { state: string }[] }) =>
+    nodes[0]!.state === "down";
+  model.lesson.value = {
+    ...LESSONS[0]!,
+    idea: "An idea.",
+    answer: "Because.",
+    question: { text: "Why?", answers: ["One", "Two"], right: 1 },
+    task: [
+      {
+        text: "Crash it",
+        act: (frame) =>
+          frame.nowMs >= 200 && !isDown(frame)
+            ? { kind: "crash", node: "n0" }
+            : undefined,
+      },
+      ", then ",
+      {
+        text: "restart it",
+        pauses: true,
+        act: (frame) =>
+          isDown(frame) ? { kind: "restart", node: "n0" } : undefined,
+      },
+      ".",
+    ],
+  };
+  await page.update();
+  return page;
+}
+
+Deno.test("lesson: a control waits until it is possible, and the next one follows it", async () => {
+  await using page = await openLesson();
+  assertEquals(page.lines(".task, .answer"), []);
+  await page.click("One");
+  const task = () => [
+    page.text(".task, .lesson > button"),
+    page.attributes(".task .do", "class").join(),
+    page.takeActions(),
+    model.playing.value,
+  ];
+  assertEquals(task(), [
+    "Find out: [Crash it], then (restart it).",
+    "do ready,do ready",
+    [],
+    false,
+  ]);
+  await page.click("Crash it");
+  assertEquals(task(), [
+    "Find out: [Crash it], then (restart it).",
+    "do waits,do ready",
+    [],
+    true,
+  ]);
+  await page.show({ nowMs: 200 });
+  await page.show({ nodes: sampleNodes(DOWN) });
+  assertEquals(model.interventions.value, [{
+    kind: "crash",
+    node: "n0",
+    atMs: 200,
+  }]);
+  assertEquals(task(), [
+    "Find out: [Crash it], then [restart it]. [Play]",
+    "do done,do ready",
+    [],
+    false,
+  ]);
+  await page.click("restart it");
+  assertEquals(task(), [
+    "Find out: [Crash it], then [restart it]. [Play]",
+    "do done,do done",
+    [{ kind: "restart", node: "n0" }],
+    false,
+  ]);
+});
+
+Deno.test("lesson: the answer judges the guess, and leads on", async () => {
+  await using page = await openLesson();
+  await page.click("One");
+  lessons.doneMs.value = 0;
+  await page.update();
+  assertEquals([
+    page.lines(".guess, .task, .answer"),
+    page.attributes(".guess button", "class"),
+  ], [[
+    "Why?(One)(Two)",
+    "✓ (Crash it), then (restart it).",
+    "No. The answer: Two. Because.",
+    "[Next lesson]",
+  ], ["wrong", "right"]]);
+  lessons.guess.value = 1;
+  await page.update();
+  assertEquals([
+    page.text(".answer b"),
+    page.attributes(".guess button", "class"),
+  ], ["You were right.", ["", "right"]]);
+  await lessons.beginLesson(LESSONS.find(({ better }) => better)!);
+  lessons.doneMs.value = 0;
+  await page.update();
+  assertEquals([page.text(".answer .row"), page.text(".lesson header")], [
+    "[Watch again][Show better code][Next lesson]",
+    "Lesson 3 of 12[Close]",
+  ]);
+  await page.click("Show better code");
+  assertEquals([page.text(".story"), model.tab.value], [
+    "The green code is new. Press “Run” to see what it changes.[✕]",
+    "code",
+  ]);
+  await page.click("Run");
+  assertEquals([
+    page.text(".story"),
+    page.text(".answer .row"),
+    lessons.isRepeating.value,
+  ], [
+    "The same again, with better code.[✕]",
+    "[Watch again][Next lesson]",
+    true,
+  ]);
+  await lessons.beginLesson(LESSONS.at(-1)!);
+  lessons.doneMs.value = 0;
+  await page.update();
+  await page.click("Write my node");
+  assertEquals([
+    page.takeLoaded().workload,
+    model.lesson.value,
+    model.tab.value,
+  ], ["echo", undefined, "code"]);
+});
