@@ -169,3 +169,9 @@ Deno.test("timers: a timerfd is an eventfd that counts the expiries since it was
   node.call("timerfd_settime", 5, 0, A, 0);
   assertEquals(counter.bytes.length, 0);
 });
+
+Deno.test("timers: without the flag, a time counts from now", () => {
+  using node = new FakeNode();
+  startTimer(node, undefined);
+  assertEquals(node.node.timers.dueNs, START_NS + 1e9);
+});
