@@ -8,29 +8,29 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
+import type { Message } from "../lib/core/rpc/message.ts";
 import type { Finding } from "../lib/testing/checkers/history.ts";
-import { readArguments } from "../tests/support/test_command.ts";
 import { maelstromServices } from "../lib/testing/maelstrom/services.ts";
 import {
   createWorkload,
   WORKLOAD_NAMES,
 } from "../lib/testing/maelstrom/workloads.ts";
+import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
 import { reportPage } from "../lib/tools/report/pages/report_page.ts";
-import { endedRun, verdictLines } from "../tests/support/verdict_lines.ts";
-import type { Message } from "../lib/core/rpc/message.ts";
+import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
 import {
   checkHistory,
+  combineOutcomes,
   findHints,
-  outcomeOf,
 } from "../lib/tools/runner/conclusion.ts";
 import { Load } from "../lib/tools/runner/load.ts";
 import { MessageLog } from "../lib/tools/runner/message_log.ts";
 import { TestNetwork } from "../lib/tools/runner/network.ts";
 import type { TestResult } from "../lib/tools/runner/result.ts";
 import { Random } from "../lib/util/random.ts";
+import { readArguments } from "../tests/support/test_command.ts";
+import { endedRun, verdictLines } from "../tests/support/verdict_lines.ts";
 import { ManualScheduler } from "../tests/tools/runner/manual_scheduler.ts";
-import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
-import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */
@@ -215,7 +215,7 @@ async function run(
   let hints: Finding[] = [];
   let verdict: string[] = [];
   const result = (): TestResult => ({
-    outcome: outcomeOf(findings),
+    outcome: combineOutcomes(findings),
     failure: undefined,
     findings,
     hints,

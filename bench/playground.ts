@@ -2,13 +2,13 @@
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
 import type { Browser, Page } from "npm:playwright-core@1.64.1";
 import { encodeLink, type LinkedRun } from "../lib/testing/sim/mod.ts";
-import { runOf } from "../playground/runs.ts";
+import { createRun } from "../playground/runs.ts";
 import { build } from "../scripts/playground/build.ts";
-import { hasBrowser, launch } from "../tests/support/browser.ts";
 import {
   openPlayground,
   type Playground,
 } from "../tests/playground/playground.ts";
+import { hasBrowser, launch } from "../tests/support/browser.ts";
 import type { Sample, Suite } from "./harness.ts";
 
 /** Each node sends ten RPCs per second. With a latency of 1 s, 500 messages are in flight. */
@@ -29,14 +29,14 @@ export function setUp(node) {
 const WATCHED_MS = 5000;
 const STEPS = 100_000;
 
-const busy: LinkedRun = runOf("echo", {
+const busy: LinkedRun = createRun("echo", {
   nodes: 25,
   meanMs: 1000,
   operations: 100,
   durationMs: 600_000,
   source: BUSY,
 });
-const long: LinkedRun = runOf("echo", {
+const long: LinkedRun = createRun("echo", {
   nodes: 5,
   clients: 50,
   meanMs: 20,

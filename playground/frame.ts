@@ -1,6 +1,6 @@
 /** The data of one animation frame, which the worker sends to the page. */
-import type { Linked } from "./linked.ts";
 import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
+import type { Linked } from "./linked.ts";
 
 /** A message in flight. */
 export interface Flying {
@@ -49,13 +49,13 @@ export interface Timer {
 }
 
 /** The result of an RPC. */
-export type How = "replied" | "reaped" | "cancelled";
+export type RpcOutcome = "replied" | "reaped" | "cancelled";
 
 /** A callback that ended recently. */
 export interface Ended {
   node: string;
   id: number;
-  how: How;
+  how: RpcOutcome;
   atMs: number;
 }
 
@@ -91,11 +91,11 @@ export interface NodeView {
   rate: number;
   /** The offset of its wall clock, in ms. */
   wallAheadMs: number;
-  /** The pending callbacks, ordered by deadline. Only the first one if there are more than {@linkcode MOST_RINGS}. */
+  /** The pending callbacks, ordered by deadline. Only the first one if there are more than {@linkcode MAX_RINGS}. */
   waiting: readonly Waiting[];
   /** The number of pending callbacks. */
   pending: number;
-  /** A histogram of their remaining time, with 20 bins. Only if there are more than {@linkcode MOST_RINGS}. */
+  /** A histogram of their remaining time, with 20 bins. Only if there are more than {@linkcode MAX_RINGS}. */
   left: readonly number[] | undefined;
   /** The time of the reaper's timer; `undefined` if it is not set. */
   reaperMs: number | undefined;
@@ -132,7 +132,7 @@ export interface WaitingClient {
 }
 
 /** The maximum number of callbacks to show as rings. More of them are shown as a histogram. */
-export const MOST_RINGS = 100;
+export const MAX_RINGS = 100;
 
 /** One direction of a cut link. */
 export interface Cut {

@@ -5,7 +5,7 @@ import { joinPhrases, type Phrase } from "../lib/testing/explain/phrases.ts";
 export type Linked = Phrase | { lesson: number };
 
 /** Returns the text of a part. */
-export function wordsOf(part: Linked): string {
+export function describeLinked(part: Linked): string {
   return typeof part === "object" && "lesson" in part
     ? `lesson ${part.lesson}`
     : joinPhrases([part]);

@@ -2,7 +2,7 @@
 import type { LogLevel } from "../lib/core/node/node.ts";
 
 /** The maximum number of lines that the page shows. */
-export const MOST_LOG_LINES = 500;
+export const MAX_LOG_LINES = 500;
 
 /** A line of the nodes' log, or of the console. */
 export interface LogLine {

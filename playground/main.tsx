@@ -5,13 +5,13 @@ import { listenToKeys } from "./page/keys.ts";
 import { openAddress } from "./page/links.ts";
 import { openPage } from "./page/open.ts";
 import { tick } from "./page/run.ts";
-import { sayWhatFails } from "./page/trouble.ts";
+import { reportUnhandledErrors } from "./page/trouble.ts";
 import { App } from "./views/app.tsx";
 
 /** The most time that one animation frame may advance the run by, in ms. A hidden tab gets no frames. */
 const MAX_FRAME_MS = 100;
 
-sayWhatFails();
+reportUnhandledErrors();
 const app = requireElement("app");
 app.replaceChildren();
 render(<App />, app);

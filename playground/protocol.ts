@@ -78,14 +78,14 @@ export interface Intervened {
 }
 
 /** The page's message to the worker: a call of a function. */
-export interface Asked {
+export interface WorkerCall {
   id: number;
   name: keyof Session;
   args: unknown[];
 }
 
 /** The worker's message to the page: the result of a call, or a sign that it is not stuck. */
-export type Told =
+export type WorkerReply =
   | { id: number; result: unknown }
   | { id: number; error: Failure }
   | { alive: true };

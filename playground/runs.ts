@@ -31,7 +31,7 @@ export const WORKLOADS: readonly string[] = [
 ];
 
 /** Returns a workload's name for a list. */
-export function titleOf(workload: string): string {
+export function workloadTitle(workload: string): string {
   if (workload === "lin-kv") return "lin-kv (key-value)";
   const challenge = WORKLOADS.indexOf(workload) + 1;
   return challenge <= CHALLENGE_COUNT
@@ -40,7 +40,7 @@ export function titleOf(workload: string): string {
 }
 
 /** Returns a workload's name without the suffix for its implementation. */
-export function baseOf(workload: string): string {
+export function baseWorkload(workload: string): string {
   return workload.replace(/-(proxy|raft)$/, "");
 }
 
@@ -49,7 +49,7 @@ export function isReplicated({ workload, source }: LinkedRun): boolean {
   return source === undefined && REPLICATED.includes(workload);
 }
 
-/** Options of {@linkcode runOf}. */
+/** Options of {@linkcode createRun}. */
 export interface Choices extends
   Partial<
     Pick<
@@ -76,7 +76,7 @@ export interface Choices extends
  * Creates a run that is slow enough to watch. Clients' messages take time, too, and
  * the run ends soon after the faults.
  */
-export function runOf(workload: string, choices: Choices = {}): LinkedRun {
+export function createRun(workload: string, choices: Choices = {}): LinkedRun {
   const { meanMs = 120, rpcTimeoutMs = 2000, source, ...options } = choices;
   const run: LinkedRun = {
     workload,
@@ -102,7 +102,10 @@ export function runOf(workload: string, choices: Choices = {}): LinkedRun {
 /** Creates the first run of a user's node. With slower messages, nodes that share a key would often time out. */
 export function ownRun(workload: string): LinkedRun {
   const usesStore = workload.endsWith("counter");
-  return runOf(workload, usesStore ? { nodes: 3, meanMs: 40 } : { nodes: 3 });
+  return createRun(
+    workload,
+    usesStore ? { nodes: 3, meanMs: 40 } : { nodes: 3 },
+  );
 }
 
 /** Returns a run without its interventions. A run that has none is returned as it is. */
@@ -116,7 +119,7 @@ export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 
 /** The run of the first visit: five nodes that elect a leader and serve a client. The `__PURE__` marks let the bundler leave it out of the worker. */
 export const OPENING: LinkedRun = /* @__PURE__ */ Object.assign(
-  /* @__PURE__ */ runOf("lin-kv", {
+  /* @__PURE__ */ createRun("lin-kv", {
     seed: 1,
     clients: 1,
     meanMs: 30,

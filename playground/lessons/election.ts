@@ -1,5 +1,5 @@
 /** A lesson: Raft elects a new leader after a crash. */
-import { hasDone, knownLeader, leaderIn, type Lesson } from "./lesson.ts";
+import { findLeader, hasDone, knownLeader, type Lesson } from "./lesson.ts";
 import { FIRST_TERM, raftRun } from "./raft.ts";
 
 export const election: Lesson = {
@@ -23,7 +23,7 @@ export const election: Lesson = {
     {
       text: "Crash the leader",
       isOver: (frame) => {
-        const term = leaderIn(frame)?.term;
+        const term = findLeader(frame)?.term;
         return term === undefined
           ? frame.nodes.some(({ state }) => state === "down")
           : term > FIRST_TERM;
@@ -37,7 +37,7 @@ export const election: Lesson = {
   ],
   isDone: (seen) =>
     hasDone(seen, "crash", "partition", "cut", "pause") &&
-    (leaderIn(seen.frame)?.term ?? 0) > FIRST_TERM,
+    (findLeader(seen.frame)?.term ?? 0) > FIRST_TERM,
   answer:
     "When a node’s ring runs out, it asks whether it could win (pre-candidate), and then for votes. The first to get three of five votes leads. Each node votes once per term, and only for a node whose data is at least as new as its own. The new term has a new colour.",
 };

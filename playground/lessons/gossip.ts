@@ -1,6 +1,6 @@
 /** A lesson: gossip lets a node catch up after a partition. */
-import { runOf } from "../runs.ts";
 import type { Frame, NodeView } from "../frame.ts";
+import { createRun } from "../runs.ts";
 import { isolate, type Lesson, type Seen } from "./lesson.ts";
 
 const GOSSIP = `import type { Node } from "@gyre/node";
@@ -76,7 +76,7 @@ export const gossip: Lesson = {
   id: "gossip",
   title: "Missed news",
   run: {
-    ...runOf("broadcast", {
+    ...createRun("broadcast", {
       seed: 57,
       nodes: 5,
       clients: 1,

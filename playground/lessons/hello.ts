@@ -1,6 +1,6 @@
 /** The runs of the first lessons, in which nodes say hello to each other. They have no clients, which would distract. */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import { runOf } from "../runs.ts";
+import { createRun } from "../runs.ts";
 
 /** The end of each node's code. */
 export const HANDLERS = `  node.on("hello", () => ({}));
@@ -15,7 +15,7 @@ export const HANDLERS = `  node.on("hello", () => ({}));
  * @param meanMs The time that each message takes, in ms.
  */
 export function helloRun(source: string, meanMs: number): LinkedRun {
-  const run = runOf("echo", {
+  const run = createRun("echo", {
     nodes: 3,
     operations: 0,
     durationMs: 30_000,

@@ -90,7 +90,7 @@ export function onNext(
 }
 
 /** Returns the leader of the latest term, if it is not down. */
-export function leaderIn({ nodes }: Frame): NodeView | undefined {
+export function findLeader({ nodes }: Frame): NodeView | undefined {
   const leaders = nodes.filter(({ role, state }) =>
     role === "leader" && state !== "down"
   );
@@ -106,7 +106,7 @@ export function knownLeader(frame: Frame): NodeView | undefined {
     frame.nodes.every(({ state }) =>
       state !== "starting" && state !== "joining"
     );
-  return areReady ? leaderIn(frame) : undefined;
+  return areReady ? findLeader(frame) : undefined;
 }
 
 /** Returns the groups that separate a node from the others. */

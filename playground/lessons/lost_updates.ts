@@ -1,8 +1,8 @@
 /** A lesson: a read followed by a write loses concurrent updates. */
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { isNonEmpty } from "../../lib/util/non_empty.ts";
-import { runOf } from "../runs.ts";
 import type { Frame } from "../frame.ts";
+import { createRun } from "../runs.ts";
 import type { Lesson, Mistake } from "./lesson.ts";
 
 const READ_AND_WRITE = `import type { Node } from "@gyre/node";
@@ -62,7 +62,7 @@ function findRivals({ nodes }: Frame): Mistake | undefined {
 export const lostUpdates: Lesson = {
   id: "lost-updates",
   title: "A shared counter",
-  run: runOf("g-counter", {
+  run: createRun("g-counter", {
     seed: 59, // the first loss is after 2.5 s, and more follow
     nodes: 3,
     operations: 80,

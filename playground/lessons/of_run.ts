@@ -1,7 +1,7 @@
 /** Finds the lesson that a run belongs to. */
-import { canonical } from "../../lib/util/canonical.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import { hashOf } from "../hash.ts";
+import { canonical } from "../../lib/util/canonical.ts";
+import { shortHash } from "../hash.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS } from "./mod.ts";
 
@@ -30,9 +30,9 @@ const TIED_TO_CODE = [
 ];
 
 /** Returns the lesson that a run belongs to, regardless of its interventions. */
-export function lessonOf(run: LinkedRun): Lesson | undefined {
+export function findLessonOfRun(run: LinkedRun): Lesson | undefined {
   const text = canonical(run);
-  const releasedId = RELEASED_RUNS[hashOf(text)];
+  const releasedId = RELEASED_RUNS[shortHash(text)];
   return LESSONS.find(({ id, run: own, better }) =>
     id === releasedId || canonical(own) === text ||
     better !== undefined && canonical({ ...own, source: better }) === text

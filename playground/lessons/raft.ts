@@ -1,6 +1,6 @@
 /** Functions for the lessons about Raft. */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import { type Choices, runOf, TEXTBOOK } from "../runs.ts";
+import { type Choices, createRun, TEXTBOOK } from "../runs.ts";
 
 /** Creates a run of `lin-kv` with Raft. */
 export function raftRun(
@@ -9,7 +9,7 @@ export function raftRun(
 ): LinkedRun {
   const common = { nodes: 5, meanMs: 30, durationMs: 30_000 };
   return {
-    ...runOf("lin-kv", { ...common, operations, ...choices }),
+    ...createRun("lin-kv", { ...common, operations, ...choices }),
     ...TEXTBOOK,
   };
 }

@@ -1,5 +1,5 @@
 /** A lesson: a repeated request takes effect twice, unless it has an id. */
-import { runOf } from "../runs.ts";
+import { createRun } from "../runs.ts";
 import { hasAlert, hasDone, type Lesson } from "./lesson.ts";
 
 const RETRYING = `import type { Node } from "@gyre/node";
@@ -58,7 +58,7 @@ const ONCE = RETRYING.replace(
 export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
-  run: runOf("g-counter", {
+  run: createRun("g-counter", {
     seed: 1055, // the first addition is alone, and none in the first 8 s is 0
     nodes: 3,
     clients: 1,

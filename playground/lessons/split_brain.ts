@@ -1,6 +1,6 @@
 /** A lesson: a partition can leave two leaders. */
 import type { Frame } from "../frame.ts";
-import { runOf } from "../runs.ts";
+import { createRun } from "../runs.ts";
 import { hasDone, hasFailedCheck, isolate, type Lesson } from "./lesson.ts";
 
 const TWO_LEADERS = `import type { Node } from "@gyre/node";
@@ -64,7 +64,7 @@ function isGoodMomentToCut({ nodes, waitingClients, flying }: Frame): boolean {
 export const splitBrain: Lesson = {
   id: "split-brain",
   title: "A leader is cut off",
-  run: runOf("unique-ids", {
+  run: createRun("unique-ids", {
     nodes: 3,
     clients: 1,
     operations: 150,

@@ -1,5 +1,5 @@
 /** A lesson: a sequentially consistent store may return old values. */
-import { runOf } from "../runs.ts";
+import { createRun } from "../runs.ts";
 import { hasFailedCheck, type Lesson } from "./lesson.ts";
 
 const SEQ = `import type { Node } from "@gyre/node";
@@ -28,7 +28,7 @@ const LIN = SEQ.replace(`"seq-kv"`, `"lin-kv"`);
 export const staleReads: Lesson = {
   id: "stale-reads",
   title: "Reading after a write",
-  run: runOf("lin-kv-proxy", {
+  run: createRun("lin-kv-proxy", {
     seed: 62, // the old value goes to the client beside its node
     nodes: 3,
     operations: 120,

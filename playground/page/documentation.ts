@@ -5,7 +5,7 @@ import { signal } from "@preact/signals";
 export const explained = signal<string | undefined>(undefined);
 
 /** Returns the element that explains a name best; `undefined` if there is none. */
-export function explanationIn(
+export function findExplanation(
   root: Element,
   name: string,
 ): Element | undefined {

@@ -22,7 +22,7 @@ function toSet(text: string): ReadonlySet<string> {
  *
  * @param text The untrusted SVG.
  */
-export function drawingOf(text: string): SVGElement | undefined {
+export function sanitizeSvg(text: string): SVGElement | undefined {
   // A parsed document runs no scripts and loads nothing.
   const { body } = new DOMParser().parseFromString(text, "text/html");
   const svg = body.querySelector("svg");

@@ -1,9 +1,9 @@
 /** The user's code. Each file is stored with each change, and none is ever overwritten by another. */
 import { computed, effect, signal } from "@preact/signals";
-import { hashOf } from "../hash.ts";
+import { shortHash } from "../hash.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 import { exampleOf } from "../views/examples.ts";
 import { notice, recipe } from "./model.ts";
 import { onStored, store, stored } from "./storage.ts";
@@ -100,7 +100,7 @@ function lessonName({ id }: Lesson): string {
 }
 
 /** Returns the name of the code that is running. */
-export function sourceNameOf(source: string): string {
+export function describeSource(source: string): string {
   const { workload } = recipe.value;
   const known = [file.value, ...allFiles.value, fileFor(workload)]
     .find(({ code }) => code === source);
@@ -115,10 +115,10 @@ export function sourceNameOf(source: string): string {
 
 /** Returns the user's file for a workload, or a new one with an example. */
 export function fileFor(workload: string): File {
-  const id = `own ${baseOf(workload)}`;
+  const id = `own ${baseWorkload(workload)}`;
   return files.value[id] ?? {
     id,
-    name: `My ${baseOf(workload)} node`,
+    name: `My ${baseWorkload(workload)} node`,
     workload,
     code: exampleOf(workload),
   };
@@ -155,7 +155,7 @@ export function openFile(next: File): void {
 /** Opens a file whose node gets other requests from now on. */
 export function openFor(next: File, workload: string): void {
   openFile(next);
-  if (baseOf(file.value.workload) === baseOf(workload)) return;
+  if (baseWorkload(file.value.workload) === baseWorkload(workload)) return;
   file.value = { ...file.value, workload };
   storeFiles([...otherFiles(), file.value]);
 }
@@ -170,7 +170,7 @@ export function openSource(source: string, workload: string): void {
   }
   const lesson = findLessonWith(source);
   if (lesson === undefined) {
-    const id = `link ${hashOf(source)}`;
+    const id = `link ${shortHash(source)}`;
     openOriginal({ id, name: LINK_PREFIX + workload, workload, code: source });
   } else if (lesson.better === source) {
     openBetter(lesson);

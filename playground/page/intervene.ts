@@ -7,7 +7,6 @@ import type { Intervened } from "../protocol.ts";
 import { activeUntil } from "../runs.ts";
 import { writeAddress } from "./links.ts";
 import {
-  earlier,
   frame,
   interventions,
   isReplaced,
@@ -15,6 +14,7 @@ import {
   playing,
   reachedMs,
   recipe,
+  undoStack,
   violations,
   withoutChange,
 } from "./model.ts";
@@ -64,9 +64,11 @@ function showIntervened({ frame: next, interventions: all }: Intervened): void {
   const [previous, latest] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
     .slice(-2);
   // The list shows these two as one change, so they are undone together.
-  const continuesChange = earlier.value.length > 0 &&
+  const continuesChange = undoStack.value.length > 0 &&
     isReplaced(previous, latest);
-  if (!continuesChange) earlier.value = [...earlier.value, interventions.value];
+  if (!continuesChange) {
+    undoStack.value = [...undoStack.value, interventions.value];
+  }
   interventions.value = all;
   show(next);
 }
@@ -93,16 +95,18 @@ export async function changeInterventions(
     await writeAddress(interventions.value);
     return false;
   }
-  earlier.value = [...earlier.value, before.interventions];
+  undoStack.value = [...undoStack.value, before.interventions];
   if (wasPlaying && notice.value === undefined) playing.value = true;
   return true;
 }
 
 /** Undoes the user's last edit of the interventions. After a reload, it removes the last one so far. */
 export async function undo(): Promise<void> {
-  const history = earlier.value;
+  const history = undoStack.value;
   const restored = history.at(-1) ?? withoutLastChange();
-  if (await changeInterventions(restored)) earlier.value = history.slice(0, -1);
+  if (await changeInterventions(restored)) {
+    undoStack.value = history.slice(0, -1);
+  }
 }
 
 function withoutLastChange(): Intervention[] {

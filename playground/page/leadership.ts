@@ -1,17 +1,17 @@
 /** Says what the user's changes have done to the leader of Gyre's Raft. */
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { Elected, Frame, NodeView } from "../frame.ts";
-import { leaderIn } from "../lessons/lesson.ts";
+import { findLeader } from "../lessons/lesson.ts";
 import {
   canVote,
   findLoss,
   findObstacle,
   largestGroup,
-  type Loss,
+  Loss,
   type Stuck,
 } from "./voters.ts";
 
-export { type Loss, votersIn, votesNeeded } from "./voters.ts";
+export { countVoters, type Loss, votesNeeded } from "./voters.ts";
 
 /** The effect of the last change. */
 export type Leadership =
@@ -70,7 +70,7 @@ interface Situation {
  * @param interventions The changes so far. Requests and changes to single messages are ignored.
  * @param hasDisks Whether nodes keep their memory when they crash.
  */
-export function leadershipIn(
+export function findLeadership(
   frame: Frame,
   interventions: readonly Intervention[],
   hasDisks: boolean,
@@ -108,7 +108,7 @@ function findChangeOfLeader(
     );
     return { step: "deposed", leader, hasHeard };
   }
-  if (lost || leaderIn(group)?.id !== leader) {
+  if (lost || findLeader(group)?.id !== leader) {
     const listWithRole = (wanted: string) =>
       group.nodes.filter((node) => node.role === wanted && canVote(node))
         .map(({ id }) => id);

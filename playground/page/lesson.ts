@@ -2,6 +2,8 @@
 import { computed, effect, signal } from "@preact/signals";
 import type { NodeView } from "../frame.ts";
 import type { Lesson, Mistake } from "../lessons/lesson.ts";
+import { fileFor, openFile, openSource } from "./files.ts";
+import { addEntry, ownLesson } from "./links.ts";
 import {
   drawer,
   frame,
@@ -13,10 +15,8 @@ import {
   recipe,
   speed,
   tab,
-  words,
+  textFrame,
 } from "./model.ts";
-import { fileFor, openFile, openSource } from "./files.ts";
-import { addEntry, ownLesson } from "./links.ts";
 import { begin, pause, seek, togglePlay } from "./run.ts";
 import { store, stored } from "./storage.ts";
 
@@ -45,7 +45,7 @@ export const lessonsDone = signal<ReadonlySet<string>>(
 /** The mistake that the run of a lesson shows, once the lesson is done or closed. */
 export const mistake = computed((): Mistake | undefined => {
   const current = lessonWithMistake();
-  return current && words.value && current.mistake?.(words.value);
+  return current && textFrame.value && current.mistake?.(textFrame.value);
 });
 
 /** An open lesson must not give its answer away. A closed one only applies to its own code. */
@@ -57,7 +57,7 @@ function lessonWithMistake(): Lesson | undefined {
 
 /** The nodes whose text shows a mistake. */
 export const warnings = computed((): readonly NodeView[] =>
-  words.value?.nodes.filter(({ id, alert }) =>
+  textFrame.value?.nodes.filter(({ id, alert }) =>
     alert || mistake.value?.nodes.includes(id)
   ) ?? []
 );
@@ -115,9 +115,13 @@ export function showLesson(next: Lesson | undefined): void {
 // Notices when the task is done, and pauses, so that the picture shows the answer.
 effect(() => {
   const current = lesson.value;
-  if (!current || !words.value || !panels.value || isDone.value) return;
+  if (!current || !textFrame.value || !panels.value || isDone.value) return;
   if (guess.value === undefined) return; // the user guesses first
-  const seen = { frame: words.value, panels: panels.value, run: recipe.value };
+  const seen = {
+    frame: textFrame.value,
+    panels: panels.value,
+    run: recipe.value,
+  };
   if (!current.isDone(seen)) return;
   doneMs.value = seen.frame.nowMs;
   pause();
@@ -128,7 +132,7 @@ effect(() => {
 // Says what the improved code has changed, once the picture shows it.
 effect(() => {
   const { fixed, task = [] } = lesson.value ?? {};
-  const nowMs = words.value?.nowMs ?? 0;
+  const nowMs = textFrame.value?.nowMs ?? 0;
   if (fixed === undefined || !isRepeating.value) return;
   const hasAction = task.some((part) => typeof part !== "string");
   const fromMs = hasAction ? interventions.value.at(-1)?.atMs : doneMs.value;

@@ -1,8 +1,8 @@
 /** The page's address, which contains the run and the time that the page shows. */
 import { computed } from "@preact/signals";
-import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { decodeLink, encodeLink } from "../../lib/testing/sim/link.ts";
-import { lessonOf } from "../lessons/of_run.ts";
+import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import { findLessonOfRun } from "../lessons/of_run.ts";
 import { pointOf } from "../protocol.ts";
 import { formatLinkView, type LinkView, parseLinkView } from "./link_view.ts";
 import {
@@ -27,7 +27,7 @@ export interface Link extends LinkView {
 }
 
 /** The lesson of the current run. */
-export const ownLesson = computed(() => lessonOf(recipe.value));
+export const ownLesson = computed(() => findLessonOfRun(recipe.value));
 
 /** The interventions that the next write puts into the address. */
 let latestChanges: readonly Intervention[] = [];

@@ -2,9 +2,9 @@
 import { computed, signal } from "@preact/signals";
 import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Failure } from "../failure.ts";
-import type { Linked } from "../linked.ts";
 import type { Broken, Frame } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
+import type { Linked } from "../linked.ts";
 import type { MessageDetails, Panels } from "../panels.ts";
 import { OPENING } from "../runs.ts";
 
@@ -46,7 +46,7 @@ export const recipe = signal<LinkedRun>(OPENING);
 export const settings = signal<LinkedRun>(OPENING);
 export const interventions = signal<readonly Intervention[]>([]);
 /** The lists of interventions before each of the user's changes, so that these can be undone. */
-export const earlier = signal<readonly (readonly Intervention[])[]>([]);
+export const undoStack = signal<readonly (readonly Intervention[])[]>([]);
 
 /** Returns the changes up to a time. The others are still to come if the user has gone back. */
 export function changesUntil(nowMs: number): Intervention[] {
@@ -56,9 +56,9 @@ export function changesUntil(nowMs: number): Intervention[] {
 /** The latest frame. The picture shows it. */
 export const frame = signal<Frame | undefined>(undefined);
 /** The frame that texts show. It is updated less often. */
-export const words = signal<Frame | undefined>(undefined);
+export const textFrame = signal<Frame | undefined>(undefined);
 /** The facts about a recording, which the user can't change; `undefined` in the playground. */
-export const recorded = computed(() => words.value?.recorded);
+export const recorded = computed(() => textFrame.value?.recorded);
 /** The simulated time that the picture shows, in ms. */
 export const shownMs = signal(0);
 /** The time that the user has chosen while the run goes there, in ms. */
@@ -101,7 +101,7 @@ export const isOff = computed(() => frame.value === undefined && !busy.value);
 export const types = computed(() => panels.value?.types ?? []);
 
 /** Formats a time as "9999 ms", or from 10 s on as "10.00 s". */
-export function ms(value: number): string {
+export function formatMs(value: number): string {
   return value < 10_000
     ? `${Math.round(value)} ms`
     : `${(value / 1000).toFixed(2)} s`;

@@ -4,7 +4,7 @@ import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Broken } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
-import { describes, lessonOf } from "../lessons/of_run.ts";
+import { describes, findLessonOfRun } from "../lessons/of_run.ts";
 import { activeUntil, OPENING, withoutInterventions } from "../runs.ts";
 import { showCause, showEvidence } from "./causes.ts";
 import { isStored, openSource, ranId } from "./files.ts";
@@ -58,7 +58,7 @@ async function openFirstRun(view: View | undefined): Promise<void> {
 /** @param view The view before a reload. */
 async function openLink(link: Link, view: View | undefined): Promise<void> {
   const { run, atMs, step } = link;
-  const runsLesson = lessonOf(withoutInterventions(run));
+  const runsLesson = findLessonOfRun(withoutInterventions(run));
   restorePage(link, view, runsLesson);
   if (link.isBroken && await openViolation(link)) return;
 

@@ -1,11 +1,11 @@
 /** The first exercise: crash the leader, and see the others elect another one. Other runs of Raft share what it says about changes. */
 import { computed, signal } from "@preact/signals";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import { leaderIn } from "../lessons/lesson.ts";
+import { findLeader } from "../lessons/lesson.ts";
 import { FIRST_TERM } from "../lessons/raft.ts";
 import { isReplicated, OPENING } from "../runs.ts";
-import { type Leadership, leadershipIn } from "./leadership.ts";
-import { changesUntil, recipe, words } from "./model.ts";
+import { findLeadership, type Leadership } from "./leadership.ts";
+import { changesUntil, recipe, textFrame } from "./model.ts";
 
 /** The state of the exercise. */
 export type Opening =
@@ -27,10 +27,10 @@ export const isOpening = computed((): boolean => {
 
 /** The effect of the last change to a run of Gyre's Raft. */
 const leadership = computed((): Leadership | undefined => {
-  const frame = words.value;
+  const frame = textFrame.value;
   if (frame === undefined || !isReplicated(recipe.value)) return undefined;
   const { hasDisks = false } = recipe.value;
-  return leadershipIn(frame, changesUntil(frame.nowMs), hasDisks);
+  return findLeadership(frame, changesUntil(frame.nowMs), hasDisks);
 });
 
 /** Whether there can't be a leader again without the user's help, also in a lesson. */
@@ -41,7 +41,7 @@ export const isStuck = computed((): boolean => {
 
 /** The leader that the exercise asks the user to crash: the first one. */
 export const firstLeader = computed((): string | undefined => {
-  const leader = words.value && leaderIn(words.value);
+  const leader = textFrame.value && findLeader(textFrame.value);
   return isOpening.value && leader?.term === FIRST_TERM ? leader.id : undefined;
 });
 
@@ -54,6 +54,6 @@ export const opening = computed((): Opening | undefined => {
   if (leadership.value !== undefined) return leadership.value;
   const leader = firstLeader.value;
   if (leader !== undefined) return { step: "crash", leader };
-  const isEarly = isOpening.value && words.value?.elected?.length === 0;
+  const isEarly = isOpening.value && textFrame.value?.elected?.length === 0;
   return isEarly ? { step: "start" } : undefined;
 });

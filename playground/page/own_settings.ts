@@ -1,7 +1,7 @@
 /** Remembers how the user's own nodes were run, so that neither lessons nor other workloads replace it. */
 import { effect } from "@preact/signals";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 import { ownLesson } from "./links.ts";
 import { lesson, settings } from "./model.ts";
 
@@ -10,7 +10,7 @@ const latest = new Map<string, LinkedRun>();
 effect(() => {
   const { source, workload } = settings.value;
   if (source === undefined || ownLesson.value !== undefined) return;
-  latest.set(baseOf(workload), settings.value);
+  latest.set(baseWorkload(workload), settings.value);
 });
 
 /**
@@ -24,9 +24,9 @@ export function settingsFor(
   workload: string,
   lessonId: string | undefined,
 ): LinkedRun | undefined {
-  const base = baseOf(workload);
+  const base = baseWorkload(workload);
   const closedLesson = lesson.value ? undefined : ownLesson.value;
   const isLeftOver = closedLesson !== undefined && closedLesson.id !== lessonId;
-  const fits = !isLeftOver && baseOf(settings.value.workload) === base;
+  const fits = !isLeftOver && baseWorkload(settings.value.workload) === base;
   return fits ? settings.value : latest.get(base);
 }

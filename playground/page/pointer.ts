@@ -1,4 +1,4 @@
 /** Returns whether the user points with a finger. */
-export function hasFinger(): boolean {
+export function hasTouchPointer(): boolean {
   return matchMedia("(pointer: coarse)").matches;
 }

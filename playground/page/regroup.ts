@@ -1,9 +1,9 @@
 /** Moves nodes between the groups of a partition. */
 import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { Cut } from "../frame.ts";
-import { groups, moved } from "../views/groups.ts";
+import { groups, groupsAfterMove } from "../views/groups.ts";
 import { intervene } from "./intervene.ts";
-import { words } from "./model.ts";
+import { textFrame } from "./model.ts";
 
 type Groups = readonly (readonly string[])[];
 
@@ -23,8 +23,8 @@ export function regroup(node: string, to: number): Promise<void> {
 
 async function move(node: string, to: number): Promise<void> {
   const before = groups.value;
-  const after = moved(node, to);
-  const cuts = (words.value?.cuts ?? []).filter((cut) =>
+  const after = groupsAfterMove(node, to);
+  const cuts = (textFrame.value?.cuts ?? []).filter((cut) =>
     isInsideGroup(cut, before) && isInsideGroup(cut, after)
   );
   // A partition restores all links inside its groups.

@@ -1,6 +1,6 @@
 /** The page's side of the simulation worker. */
 import type { Failure } from "../failure.ts";
-import type { Asked, Session, Told } from "../protocol.ts";
+import type { Session, WorkerCall, WorkerReply } from "../protocol.ts";
 
 /** The time after which a silent worker is terminated, in ms. Loops in a node's code end earlier by themselves. */
 const SILENCE_MS = 5000;
@@ -69,7 +69,7 @@ export class Remote {
   ): ReturnType<Session[K]> {
     const worker = this.#worker ??= this.#start();
     const id = this.#nextId++;
-    const asked: Asked = { id, name, args };
+    const asked: WorkerCall = { id, name, args };
     if (this.#calls.size === 0) {
       this.#resetSilence();
       this.#busySince = performance.now();
@@ -101,7 +101,8 @@ export class Remote {
 
   #start(): Worker {
     const worker = new Worker(this.#url);
-    worker.onmessage = ({ data }: MessageEvent<Told>) => this.#receive(data);
+    worker.onmessage = ({ data }: MessageEvent<WorkerReply>) =>
+      this.#receive(data);
     worker.onerror = (event) => {
       event.preventDefault();
       this.end(
@@ -113,7 +114,7 @@ export class Remote {
     return worker;
   }
 
-  #receive(message: Told): void {
+  #receive(message: WorkerReply): void {
     this.#hasStarted = true;
     this.#resetSilence();
     if ("alive" in message) return;

@@ -2,7 +2,7 @@
 import { notice } from "./model.ts";
 
 /** Shows unhandled errors in the page. Otherwise it would just stop. */
-export function sayWhatFails(): void {
+export function reportUnhandledErrors(): void {
   const show = (error: unknown) => {
     notice.value = {
       tone: "bad",

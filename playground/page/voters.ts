@@ -1,6 +1,6 @@
 /** Counts the votes in a cluster of Gyre's Raft, and finds out why it can't elect a leader. */
 import type { Frame, NodeView } from "../frame.ts";
-import { leaderIn } from "../lessons/lesson.ts";
+import { findLeader } from "../lessons/lesson.ts";
 import { partitionOf } from "../views/links.ts";
 
 /** A node that can't do its part, and the reason. */
@@ -29,7 +29,7 @@ export function canVote({ state }: NodeView): boolean {
 }
 
 /** Returns the number of nodes that take part in elections. */
-export function votersIn({ nodes }: Frame): number {
+export function countVoters({ nodes }: Frame): number {
   return nodes.filter(canVote).length;
 }
 
@@ -81,7 +81,7 @@ export function findObstacle(
   const group = largestGroup(frame);
   const needed = votesNeeded(frame);
   const haveStarted = frame.nodes.every(({ state }) => state !== "starting");
-  if (!haveStarted || votersIn(group) >= needed) {
+  if (!haveStarted || countVoters(group) >= needed) {
     return areCutsInTheWay(frame, group, changedMs)
       ? { step: "cut" }
       : undefined;
@@ -89,10 +89,10 @@ export function findObstacle(
   const stopped = group.nodes.flatMap(({ id: node, state: how }): Loss[] =>
     how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []
   );
-  if (votersIn(group) + stopped.length >= needed) {
+  if (countVoters(group) + stopped.length >= needed) {
     return { step: "stopped", nodes: stopped };
   }
-  const left = votersIn(frame);
+  const left = countVoters(frame);
   return left >= needed || hasDisks
     ? { step: "split" }
     : { step: "too few", left };
@@ -114,6 +114,6 @@ function areCutsInTheWay(
   if (!hasCuts) return false;
   const canWin = voters.some((id) => reachesMajority(id, frame));
   const isOverdue = frame.nowMs - changedMs > ELECTION_MS &&
-    leaderIn(group) === undefined;
+    findLeader(group) === undefined;
   return !canWin || isOverdue;
 }

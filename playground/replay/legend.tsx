@@ -1,6 +1,6 @@
 /** The legend of a recording. It explains only what the picture can show. */
 import type { VNode } from "preact";
-import { recorded, words } from "../page/model.ts";
+import { recorded, textFrame } from "../page/model.ts";
 import {
   ClientEntry,
   Dot,
@@ -13,7 +13,7 @@ import { palette } from "../views/palette.ts";
 import { layout } from "../views/stage.ts";
 
 export function Legend(): VNode {
-  const { nodes = [], cuts = [], clients = [] } = words.value ?? {};
+  const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const { places, areas } = layout.value;
   const { cut, disc } = palette.value;
   const states = new Set(nodes.map(({ state }) => state));

@@ -13,7 +13,7 @@ import {
   tab,
 } from "../page/model.ts";
 import { seek, tick } from "../page/run.ts";
-import { sayWhatFails } from "../page/trouble.ts";
+import { reportUnhandledErrors } from "../page/trouble.ts";
 import { chooseTab } from "../views/selection.ts";
 import { arrange } from "../views/stage.ts";
 import { layOutRecording } from "./layout.ts";
@@ -22,7 +22,7 @@ import { Replay } from "./page.tsx";
 /** The longest real time for which the run advances at once, as after a hidden tab, in ms. */
 const MAX_TICK_MS = 100;
 
-sayWhatFails();
+reportUnhandledErrors();
 // The default recipe is the playground's Raft cluster, which has its own controls.
 recipe.value = { workload: "", options: { seed: 0 } };
 arrange.value = layOutRecording;

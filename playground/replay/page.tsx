@@ -6,7 +6,7 @@ import {
   type PanelTab,
   recorded,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { Diagram } from "../views/diagram.tsx";
 import { Log } from "../views/log.tsx";
@@ -25,7 +25,7 @@ const LABELLED = 20;
 function tabs(): [PanelTab, string][] {
   const { hasPeers, hasLog } = recorded.value ?? {};
   const shown: [PanelTab, string][] = [["messages", "Messages"]];
-  if (hasPeers || words.value?.clients.length) {
+  if (hasPeers || textFrame.value?.clients.length) {
     shown.push(["diagram", "Diagram"]);
   }
   if (hasLog) shown.push(["log", "Log"]);

@@ -1,7 +1,7 @@
 /** A recorded run, as the player gets it. */
 import type { CausedFault } from "../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/tools/runner/network.ts";
-import { traceOf } from "../../lib/tools/runner/trace.ts";
+import { toTraceLines } from "../../lib/tools/runner/trace.ts";
 
 export interface Recording {
   /** The nodes' ids. */
@@ -31,5 +31,5 @@ export function withTrace(
     ...fault,
     untilUs: fault.untilUs ?? Infinity,
   }));
-  return { ...rest, trace: traceOf(messages, ended) };
+  return { ...rest, trace: toTraceLines(messages, ended) };
 }

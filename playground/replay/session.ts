@@ -3,12 +3,12 @@ import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Frame, NodeState, NodeView } from "../frame.ts";
-import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
+import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
-import { draw } from "../worker/diagram.ts";
+import { drawDiagram } from "../worker/diagram.ts";
 import { countsOf } from "../worker/frame_of.ts";
-import { Recorder, ROWS } from "../worker/recorder.ts";
+import { MAX_ROWS, Recorder } from "../worker/recorder.ts";
 import { ClientBoxes } from "./client_boxes.ts";
 import type { Recording } from "./recording.ts";
 import { MIN_FLIGHT_MS, Timeline } from "./timeline.ts";
@@ -121,7 +121,7 @@ export class RecordedSession implements Session {
     return Promise.resolve({
       messages: messages === undefined
         ? undefined
-        : this.#recorder.messages(this.#step, messages, ROWS),
+        : this.#recorder.messages(this.#step, messages, MAX_ROWS),
       log: log ? this.#log() : undefined,
       logs: undefined,
       chart: undefined,
@@ -145,7 +145,7 @@ export class RecordedSession implements Session {
   #log(): LogLine[] {
     const { logs = [] } = this.#recording;
     return logs.filter(({ atMs }) => atMs <= this.#nowMs)
-      .slice(-MOST_LOG_LINES)
+      .slice(-MAX_LOG_LINES)
       .map((entry) => ({
         ...entry,
         level: "info",
@@ -230,7 +230,7 @@ export class RecordedSession implements Session {
     // The name of the last lane has room beside it.
     const letters = lanes.slice(0, -1).map(({ length }) => length);
     const minGap = LETTER * (1 + Math.max(2, ...letters));
-    return draw({ ...last, lines }, types, lanes, width, minGap);
+    return drawDiagram({ ...last, lines }, types, lanes, width, minGap);
   }
 }
 

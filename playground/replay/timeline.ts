@@ -2,7 +2,7 @@
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { TraceEvent } from "../../lib/testing/trace/event.ts";
 import type { Cut, Flying, NodeState } from "../frame.ts";
-import { errorOf } from "../worker/error_of.ts";
+import { classifyError } from "../worker/error_of.ts";
 import { termOf } from "../worker/frame_of.ts";
 
 /** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */
@@ -45,7 +45,7 @@ export class Timeline {
         arrivesMs: t + MIN_FLIGHT_MS,
         untilMs: t + MIN_FLIGHT_MS,
         isReply: looksLikeReply(body),
-        error: errorOf(body),
+        error: classifyError(body),
         term: termOf(body),
       };
     } else if (kind === "recv" && message) {

@@ -1,15 +1,15 @@
 /** The player's worker: answers what the page asks about the recording. */
 import { errorMessage } from "../../lib/util/describe_error.ts";
-import type { Asked, Told } from "../protocol.ts";
+import type { WorkerCall, WorkerReply } from "../protocol.ts";
 import { type StoredRecording, withTrace } from "./recording.ts";
 import { RecordedSession } from "./session.ts";
 
 // The report puts its recording in front of this script.
 const { recording } = globalThis as unknown as { recording: StoredRecording };
 const session = new RecordedSession(withTrace(recording));
-const tell = (told: Told) => postMessage(told);
+const tell = (told: WorkerReply) => postMessage(told);
 
-globalThis.onmessage = async ({ data }: MessageEvent<Asked>) => {
+globalThis.onmessage = async ({ data }: MessageEvent<WorkerCall>) => {
   const { id, name, args } = data;
   try {
     const method = session[name] as (...args: unknown[]) => Promise<unknown>;

@@ -3,7 +3,7 @@ import type { CSSProperties, VNode } from "preact";
 import type { Point, Size } from "./geometry.ts";
 import { pointed, pointedAt } from "./pointed.ts";
 import { layout } from "./stage.ts";
-import { spaced } from "./unbroken.ts";
+import { withBreakableFields } from "./unbroken.ts";
 
 /** The horizontal distance between the pointer and the bubble, in px. */
 const OFFSET = 14;
@@ -15,7 +15,7 @@ export function Bubble(): VNode | null {
   return (
     <div class="bubble" style={towardsMiddle(pointer.at, layout.value)}>
       <strong>{message.type}</strong> {message.src} → {message.dest}
-      <code>{spaced(message.body)}</code>
+      <code>{withBreakableFields(message.body)}</code>
     </div>
   );
 }

@@ -4,11 +4,11 @@ import type {
   Intervention,
   Operation,
 } from "../../lib/testing/sim/mod.ts";
-import { ms, words } from "../page/model.ts";
+import { formatMs, textFrame } from "../page/model.ts";
 
 /** Formats the moment of an intervention. */
 export function describeMoment({ atMs, step = 0 }: Intervention): string {
-  return atMs === undefined ? `step ${step}` : ms(atMs);
+  return atMs === undefined ? `step ${step}` : formatMs(atMs);
 }
 
 /**
@@ -57,7 +57,7 @@ export function describeChange(
 
 /** Describes a partition. Nodes in no group form another one. */
 function describePartition(groups: readonly (readonly string[])[]): string {
-  const others = (words.value?.nodes ?? []).map(({ id }) => id)
+  const others = (textFrame.value?.nodes ?? []).map(({ id }) => id)
     .filter((id) => !groups.flat().includes(id));
   const all = others.length === 0 ? groups : [...groups, others];
   if (all.length === 1) return "connect all nodes";

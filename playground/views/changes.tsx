@@ -5,14 +5,14 @@ import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { changeInterventions, undo } from "../page/intervene.ts";
 import {
   busy,
-  earlier,
+  formatMs,
   interventions,
   isReplaced,
-  ms,
   panels,
   recipe,
+  textFrame,
+  undoStack,
   withoutChange,
-  words,
 } from "../page/model.ts";
 import { seek } from "../page/run.ts";
 import { activeUntil } from "../runs.ts";
@@ -23,9 +23,9 @@ import { unbroken } from "./unbroken.ts";
 
 export function Changes(): VNode | null {
   const changes = interventions.value;
-  if (changes.length === 0 && earlier.value.length === 0) return null;
+  if (changes.length === 0 && undoStack.value.length === 0) return null;
   const faultsEndMs = activeUntil(recipe.value.options);
-  const areFaultsOver = (words.value?.nowMs ?? 0) > faultsEndMs;
+  const areFaultsOver = (textFrame.value?.nowMs ?? 0) > faultsEndMs;
   return (
     <section class="stack" aria-labelledby="changes-title">
       <header class="row">
@@ -61,7 +61,7 @@ export function Changes(): VNode | null {
       {areFaultsOver && (
         <p class="soft">
           At{" "}
-          {ms(faultsEndMs)}, the time for faults was over: all nodes were
+          {formatMs(faultsEndMs)}, the time for faults was over: all nodes were
           started and connected again.
         </p>
       )}

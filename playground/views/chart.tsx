@@ -1,6 +1,6 @@
 /** The number of pending requests over time. */
 import type { VNode } from "preact";
-import { ms } from "../page/model.ts";
+import { formatMs } from "../page/model.ts";
 import type { Chart as ChartData, Curve } from "../panels.ts";
 import { termColours } from "./colours.ts";
 import { mix } from "./geometry.ts";
@@ -68,7 +68,9 @@ export function Chart(
           />
         ))}
         <text x={left} y={HEIGHT - 4}>0</text>
-        <text x={right} y={HEIGHT - 4} text-anchor="end">{ms(nowMs)}</text>
+        <text x={right} y={HEIGHT - 4} text-anchor="end">
+          {formatMs(nowMs)}
+        </text>
       </svg>
     </figure>
   );

@@ -1,5 +1,5 @@
 /** Moves two groups of a partition up or down, so that no node lies on the line between two others. */
-import { distance, type Point } from "./geometry.ts";
+import { distanceFromLine, type Point } from "./geometry.ts";
 
 /** The parts of the free height that may be above a group, best first. */
 const SHIFTS = [0.5, 0.35, 0.65, 0.2, 0.8, 0, 1];
@@ -72,7 +72,7 @@ function clearance(left: Group, right: Group): number {
     for (const to of right) {
       for (const node of nodes) {
         if (node === from || node === to) continue;
-        smallest = Math.min(smallest, distance(node, from, to));
+        smallest = Math.min(smallest, distanceFromLine(node, from, to));
       }
     }
   }

@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { EditorHandle } from "../editor/code_mirror.ts";
 import type { Failure } from "../failure.ts";
-import { wordsOf } from "../linked.ts";
+import { describeLinked } from "../linked.ts";
 import { explained } from "../page/documentation.ts";
 import { editorModule } from "../page/editor_module.ts";
 import {
@@ -22,9 +22,9 @@ import {
   notice,
   panels,
   playing,
-  words,
+  textFrame,
 } from "../page/model.ts";
-import { baseOf, titleOf, WORKLOADS } from "../runs.ts";
+import { baseWorkload, WORKLOADS, workloadTitle } from "../runs.ts";
 import { elementOf } from "./elements.ts";
 import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
@@ -136,8 +136,12 @@ function FileChoice(): VNode {
           <option key={id} value={id}>{name}</option>
         ))}
         <optgroup label="New node for">
-          {WORKLOADS.filter((name) => baseOf(name) === name).map((name) => (
-            <option key={name} value={NEW_FILE + name}>{titleOf(name)}</option>
+          {WORKLOADS.filter((name) => baseWorkload(name) === name).map((
+            name,
+          ) => (
+            <option key={name} value={NEW_FILE + name}>
+              {workloadTitle(name)}
+            </option>
           ))}
         </optgroup>
       </select>
@@ -152,7 +156,7 @@ function describeState(): string {
   if (codeError.value !== undefined || notice.value?.violation !== undefined) {
     return "stopped";
   }
-  return words.value?.ended ? "finished" : "paused";
+  return textFrame.value?.ended ? "finished" : "paused";
 }
 
 /** The error of the code in the run, or else the violation that it has caused. */
@@ -170,7 +174,7 @@ function Problem(): VNode | null {
   }
   if (notice.value?.violation === undefined) return null;
   const { text, title = text, details = [] } = notice.value;
-  const explanation = details.map(wordsOf).join("");
+  const explanation = details.map(describeLinked).join("");
   return (
     <p class="error">
       {prefix}

@@ -4,7 +4,7 @@ import {
   COLOURS,
 } from "../../lib/testing/diagram/message_colours.ts";
 import type { NonEmpty } from "../../lib/util/non_empty.ts";
-import type { Flying, How, NodeState } from "../frame.ts";
+import type { Flying, NodeState, RpcOutcome } from "../frame.ts";
 import { mix } from "./geometry.ts";
 
 /** The colours of a theme. */
@@ -16,7 +16,7 @@ export interface Palette {
   ground: string;
   /** The background of a node without a term, by its state. */
   disc: Record<NodeState, string>;
-  how: Record<How, string>;
+  how: Record<RpcOutcome, string>;
   waiting: string;
   timer: string;
   mark: string;

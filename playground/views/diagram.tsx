@@ -9,7 +9,7 @@ import {
   recorded,
   select,
   selected,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { lookUpSelected, refreshPanels } from "../page/run.ts";
 import {
@@ -78,7 +78,7 @@ function caption(): string {
     return general;
   }
   const { type, src, dest, fate } = details.value;
-  const isOfClient = words.value?.clients.some((id) =>
+  const isOfClient = textFrame.value?.clients.some((id) =>
     id === src || id === dest
   );
   if (isOfClient && !diagramClients.value) return general;
@@ -93,7 +93,7 @@ function whyEmpty(): string {
 
 /** The checkbox for the clients' lanes. A recording has it only if it has both kinds of messages. */
 function ClientsChoice(): VNode | null {
-  const hasClients = (words.value?.clients.length ?? 0) > 0;
+  const hasClients = (textFrame.value?.clients.length ?? 0) > 0;
   if (recorded.value && !(recorded.value.hasPeers && hasClients)) return null;
   return (
     <label class="end">
@@ -119,6 +119,6 @@ function selectClicked(event: MouseEvent): void {
   }
   if (!(event.target instanceof Element)) return;
   const lane = event.target.closest(".lanes > span")?.textContent;
-  const node = words.value?.nodes.find(({ id }) => id === lane);
+  const node = textFrame.value?.nodes.find(({ id }) => id === lane);
   if (node) select({ kind: "node", id: node.id });
 }

@@ -1,5 +1,5 @@
 /** Puts the worker's SVG diagram on the page, and finds and marks its arrows. */
-import { drawingOf } from "../page/drawing.ts";
+import { sanitizeSvg } from "../page/drawing.ts";
 import type { Selected } from "../page/model.ts";
 import { removeClass } from "./elements.ts";
 
@@ -24,7 +24,7 @@ export function showDiagram(
   { box, lanes, drawing, legend }: DiagramParts,
   svg: string,
 ): void {
-  const image = drawingOf(svg);
+  const image = sanitizeSvg(svg);
   drawing.replaceChildren(image ?? "");
   lanes.replaceChildren(...extractHeadings(drawing));
   // The background of the names must be as wide as the diagram.

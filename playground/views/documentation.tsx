@@ -2,10 +2,10 @@
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { explained, explanationIn } from "../page/documentation.ts";
+import { explained, findExplanation } from "../page/documentation.ts";
 import { editorModule } from "../page/editor_module.ts";
 import { file } from "../page/files.ts";
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 import { elementOf, removeClass } from "./elements.ts";
 
 /** Scrolls to the explanation of `name`. With an empty name, it starts at the guide. */
@@ -16,7 +16,7 @@ export function Documentation({ name }: { name: string }): VNode {
   useEffect(() => {
     editorModule().then(({ guideFor, reference }) => {
       // Both are built from Gyre's own texts, so they are safe as HTML.
-      const guide = guideFor(baseOf(workload));
+      const guide = guideFor(baseWorkload(workload));
       html.value = `<div class="guide">${guide}</div><div>${reference}</div>`;
     });
   }, [workload]);
@@ -24,7 +24,7 @@ export function Documentation({ name }: { name: string }): VNode {
     removeClass(elementOf(box), "found");
     const reference = elementOf(box).lastElementChild;
     if (name === "" || reference === null) return;
-    const found = explanationIn(reference, name);
+    const found = findExplanation(reference, name);
     found?.classList.add("found");
     found?.scrollIntoView({ block: "center" });
   }, [name, html.value]);

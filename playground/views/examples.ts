@@ -1,5 +1,5 @@
 /** The initial code in the editor: a simple node for each workload. */
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 
 const ECHO = `import type { Node } from "@gyre/node";
 
@@ -168,7 +168,7 @@ export function setUp(node: Node) {
 
 /** Returns the code for a workload. */
 export function exampleOf(workload: string): string {
-  return EXAMPLES[baseOf(workload)] ?? ECHO;
+  return EXAMPLES[baseWorkload(workload)] ?? ECHO;
 }
 
 /** The code by workload. */

@@ -80,7 +80,7 @@ export function onTheWay(from: Point, to: Point, part: number): Point {
 }
 
 /** Returns the distance of a point from the line that runs between two others, in px. */
-export function distance(point: Point, from: Point, to: Point): number {
+export function distanceFromLine(point: Point, from: Point, to: Point): number {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const squaredLength = dx * dx + dy * dy;
   if (squaredLength === 0) return distanceBetween(point, from);

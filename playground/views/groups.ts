@@ -1,17 +1,17 @@
 /** The groups of nodes in a partition. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { words } from "../page/model.ts";
+import { textFrame } from "../page/model.ts";
 import { partitionOf } from "./links.ts";
 import type { Things } from "./things.ts";
 
 /** The maximum number of groups that are drawn apart. */
-export const MOST_GROUPS = 4;
+export const MAX_GROUPS = 4;
 /** The names of the groups. */
 export const GROUP_NAMES = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** The groups in the order of their names. Empty if there is no partition. */
 export const groups: ReadonlySignal<Things["groups"]> = computed(() =>
-  words.value === undefined ? [] : partitionOf(words.value)
+  textFrame.value === undefined ? [] : partitionOf(textFrame.value)
 );
 
 /** Returns the name of a node's group; `undefined` if there is no partition. */
@@ -25,8 +25,8 @@ export function groupOf(id: string): string | undefined {
  *
  * @param to The number of its new group. A new number adds a group.
  */
-export function moved(node: string, to: number): string[][] {
-  const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
+export function groupsAfterMove(node: string, to: number): string[][] {
+  const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
   const before = groups.value.length === 0 ? [nodes] : groups.value;
   const after = before.map((group) => group.filter((id) => id !== node));
   const target = after[to];

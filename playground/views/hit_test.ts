@@ -6,9 +6,9 @@ import {
   type Selected,
   speed,
 } from "../page/model.ts";
-import { hasFinger } from "../page/pointer.ts";
-import { distance, pairs, type Point } from "./geometry.ts";
-import { MOST_LINKED } from "./links.ts";
+import { hasTouchPointer } from "../page/pointer.ts";
+import { distanceFromLine, pairs, type Point } from "./geometry.ts";
+import { MAX_LINKED } from "./links.ts";
 import { messageAt } from "./message_place.ts";
 import { layout, pictureMs, things } from "./stage.ts";
 
@@ -29,7 +29,7 @@ export function objectAt(place: Point): Selected | undefined {
     shownMs: pictureMs(),
     layout: layout.value,
   };
-  const reach = hasFinger() ? FINGER_REACH : MOUSE_REACH;
+  const reach = hasTouchPointer() ? FINGER_REACH : MOUSE_REACH;
   const isMoving = playing.value && speed.value < Infinity;
   const agoMs = isMoving ? AIM_MS * speed.value : 0;
   const message = messageAt(place, reach, shown, agoMs);
@@ -39,13 +39,13 @@ export function objectAt(place: Point): Selected | undefined {
 /** Returns the nearest link within reach. The links of a recording can't be changed. */
 function linkAt(place: Point): Selected | undefined {
   const { nodes } = things.value;
-  if (nodes.length > MOST_LINKED || recorded.value) return undefined;
+  if (nodes.length > MAX_LINKED || recorded.value) return undefined;
   const { places } = layout.value;
   let nearest: Selected | undefined;
   let nearestDistance = LINK_REACH;
   for (const [src, dest] of pairs(nodes)) {
     const [from, to] = [places.get(src), places.get(dest)];
-    const away = from && to ? distance(place, from, to) : Infinity;
+    const away = from && to ? distanceFromLine(place, from, to) : Infinity;
     if (away >= nearestDistance) continue;
     nearest = { kind: "link", src, dest };
     nearestDistance = away;

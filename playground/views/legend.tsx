@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { NodeView } from "../frame.ts";
-import { busy, panels, recipe, types, words } from "../page/model.ts";
+import { busy, panels, recipe, textFrame, types } from "../page/model.ts";
 import { colourOf, termColours } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
 import { palette } from "./palette.ts";
@@ -73,7 +73,7 @@ export function ClientEntry({ text }: { text: string }): VNode {
 
 /** The entries for error replies and lost messages. */
 export function FailureEntries(): VNode {
-  const { flying = [] } = words.value ?? {};
+  const { flying = [] } = textFrame.value ?? {};
   const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
   return (
     <>
@@ -93,7 +93,7 @@ export function FailureEntries(): VNode {
 
 /** The entry for the border between groups. */
 export function PartitionEntry(): VNode {
-  const { services = [] } = words.value ?? {};
+  const { services = [] } = textFrame.value ?? {};
   return (
     <li>
       <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
@@ -103,7 +103,7 @@ export function PartitionEntry(): VNode {
 }
 
 export function Legend(): VNode {
-  const { nodes = [], cuts = [], clients = [] } = words.value ?? {};
+  const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);
   const isLineCut = cuts.some(({ src, dest }) =>
     groupOf(src) === groupOf(dest)
@@ -132,7 +132,7 @@ export function Legend(): VNode {
 
 /** The entries for clients that wait, or have given up. */
 function WaitingEntries(): VNode {
-  const frame = words.value;
+  const frame = textFrame.value;
   // The box of an only client says itself that it waits.
   const hasWaited = useSeen(
     frame !== undefined && frame.clients.length > 1 &&

@@ -19,7 +19,7 @@ import {
   playing,
   recipe,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import { ownRun } from "../runs.ts";
@@ -90,7 +90,7 @@ function isActionDue({ task }: Lesson): boolean {
   // The first control that doesn't pause starts the run.
   const starter = controls.findIndex(({ pauses }) => !pauses);
   if (interventions.value.length <= starter) return true;
-  const frame = words.value;
+  const frame = textFrame.value;
   return controls.some(({ isAwaited, act }) =>
     isAwaited && frame && act(frame)
   );

@@ -3,7 +3,7 @@ import type { Cut, Frame } from "../frame.ts";
 import { pairs } from "./geometry.ts";
 
 /** The maximum number of nodes with lines between them. More lines would hide everything. */
-export const MOST_LINKED = 9;
+export const MAX_LINKED = 9;
 
 /** The line between two nodes. */
 export interface Link {
@@ -30,7 +30,7 @@ export function cutTest(
  * @param isApart Whether the groups of a partition are apart. There are no lines between them.
  */
 export function linksOf(network: Network, isApart: boolean): Link[] {
-  if (network.nodes.length > MOST_LINKED) return [];
+  if (network.nodes.length > MAX_LINKED) return [];
   const isCut = cutTest(network.cuts);
   const links = pairs(network.nodes.map(({ id }) => id))
     .map(([a, b]): Link => ({ a, b, cut: [isCut(a, b), isCut(b, a)] }));

@@ -1,7 +1,7 @@
 /** The log of the nodes, and the output of the user's code. */
 import type { VNode } from "preact";
-import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
-import { ms } from "../page/model.ts";
+import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
+import { formatMs } from "../page/model.ts";
 
 export function Log({ lines, isOwnOnly = false }: {
   /** `undefined` while they are loading. */
@@ -22,14 +22,14 @@ export function Log({ lines, isOwnOnly = false }: {
   return (
     <div class="lines">
       <ol class="log" aria-label="Log" tabIndex={0}>
-        {lines.length === MOST_LOG_LINES && (
+        {lines.length === MAX_LOG_LINES && (
           <li class="soft">
             Only the latest lines are here. Go back in time to see earlier ones.
           </li>
         )}
         {shown.map(({ atMs, node, level, text, isOwn, line }, index) => (
           <li key={index} class={isOwn ? `${level} own` : level}>
-            <span class="soft">{ms(atMs)}</span> <b>{node}</b>{" "}
+            <span class="soft">{formatMs(atMs)}</span> <b>{node}</b>{" "}
             {line !== undefined && `line ${line}: `}
             {isOwn ? text : <span class="library">Gyre: {text}</span>}
           </li>

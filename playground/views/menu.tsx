@@ -9,7 +9,7 @@ import {
   recipe,
   type Selected,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { hold, refreshPanels, release } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
@@ -20,14 +20,14 @@ import {
   messageEntries,
   nodeEntries,
 } from "./menu_entries.ts";
-import { spaced } from "./unbroken.ts";
+import { withBreakableFields } from "./unbroken.ts";
 
 /** The fields of Raft's messages that only “Details” shows, so that the others fit. */
 const RAFT_DETAILS =
   /"(?:from|to)":"n\d+\/\w+",|"(?:preVote|transfer)":false,/g;
 
 export function Menu({ target }: { target: Selected }): VNode | null {
-  const frame = words.value;
+  const frame = textFrame.value;
   if (frame === undefined) return null;
   switch (target.kind) {
     case "node":
@@ -102,7 +102,7 @@ function MessageMenu({ m, frame }: { m: number; frame: Frame }): VNode | null {
       subtitle={`${message.src} → ${message.dest}`}
       entries={[...entries, { name: "Details", action: openDetails }]}
     >
-      <code>{spaced(body)}</code>
+      <code>{withBreakableFields(body)}</code>
       {!isFlying && <p>It is not on its way any more.</p>}
     </MenuBox>
   );

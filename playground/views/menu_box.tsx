@@ -3,7 +3,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { intervene } from "../page/intervene.ts";
-import { menuOpen, type Selected, words } from "../page/model.ts";
+import { menuOpen, type Selected, textFrame } from "../page/model.ts";
 import { elementOf } from "./elements.ts";
 import { useFocusInside } from "./focus.ts";
 import { along, clamp, type Point, type Size } from "./geometry.ts";
@@ -108,7 +108,7 @@ function locate(
     case "node":
       return { centre: places.get(target.id), radius: nodeRadius };
     case "message": {
-      const flying = words.value?.flying.find(({ m }) => m === target.m);
+      const flying = textFrame.value?.flying.find(({ m }) => m === target.m);
       const centre = flying && messagePosition(flying, pictureMs(), picture);
       return { centre, radius: 4 };
     }

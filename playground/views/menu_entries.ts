@@ -6,7 +6,7 @@ import { playing, recipe, select } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
 import { step } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
-import { GROUP_NAMES, groups, MOST_GROUPS } from "./groups.ts";
+import { GROUP_NAMES, groups, MAX_GROUPS } from "./groups.ts";
 import { cutTest } from "./links.ts";
 
 /** The delay of a delayed message, in ms. A duplicate follows after half of it. */
@@ -59,7 +59,7 @@ function groupEntries(id: string, { nodes }: Frame): MenuEntry[] {
     });
   }
   // Moving the only node that is cut off would repeat "Reconnect all".
-  const targets = isAlone && all.length === 2 ? [] : all.slice(0, MOST_GROUPS);
+  const targets = isAlone && all.length === 2 ? [] : all.slice(0, MAX_GROUPS);
   for (const [number, group] of targets.entries()) {
     if (group === own) continue;
     entries.push({

@@ -6,12 +6,12 @@ import { goToMessage } from "../page/causes.ts";
 import {
   details,
   filter,
-  ms,
+  formatMs,
   panels,
   recorded,
   select,
+  textFrame,
   types,
-  words,
 } from "../page/model.ts";
 import { lookUpSelected, refreshPanels } from "../page/run.ts";
 import type { MessageDetails, MessageRow, Panels } from "../panels.ts";
@@ -94,7 +94,7 @@ function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
 /** Whether a message belongs to a client that the simulator has added. */
 function hasHiddenClient({ src, dest }: MessageRow): boolean {
   return [src, dest].some((id) =>
-    isClient(id) && !words.value?.clients.includes(id)
+    isClient(id) && !textFrame.value?.clients.includes(id)
   );
 }
 
@@ -107,7 +107,7 @@ function Row({ row }: { row: MessageRow }): VNode {
   const [, typeStart = type, typeEnd] = LONG_TYPE.exec(type) ?? [];
   return (
     <tr class={selectedMessage() === m ? "selected" : ""}>
-      <td class="number">{ms(atMs)}</td>
+      <td class="number">{formatMs(atMs)}</td>
       <td>{src} → {dest}</td>
       <td>
         <button
@@ -133,12 +133,12 @@ function Row({ row }: { row: MessageRow }): VNode {
 
 function SelectedMessage({ message }: { message: MessageDetails }): VNode {
   const { type, src, dest, atMs, endedMs = Infinity, body } = message;
-  const hasEnded = endedMs < (words.value?.nowMs ?? 0);
+  const hasEnded = endedMs < (textFrame.value?.nowMs ?? 0);
   return (
     <section class="selected-message" aria-label="Message">
       <p>
         <strong>{type}</strong> {src} → {dest}{" "}
-        <span class="soft">{ms(atMs)}, {describeFate(message)}</span>{" "}
+        <span class="soft">{formatMs(atMs)}, {describeFate(message)}</span>{" "}
         {hasEnded && (
           <button
             type="button"

@@ -14,7 +14,7 @@ import {
   select,
   type Selected,
   selected,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { lookUpSelected } from "../page/run.ts";
 import { Bubble } from "./bubble.tsx";
@@ -46,7 +46,7 @@ export function Network(): VNode {
 
 /** Says what happened in a single step, and what the user changed after it. */
 function StepText(): VNode | null {
-  const { stepText, decision, step } = words.value ?? {};
+  const { stepText, decision, step } = textFrame.value ?? {};
   if (stepText === undefined) return null;
   const changes = interventions.value;
   const sentences = [stepText];
@@ -125,7 +125,7 @@ function NodesAndBoxes(): VNode {
   const { places } = layout.value;
   return (
     <>
-      {words.value?.nodes.map((node) => {
+      {textFrame.value?.nodes.map((node) => {
         const place = places.get(node.id);
         return place && <NodeButton key={node.id} node={node} place={place} />;
       })}
@@ -139,7 +139,7 @@ function NodesAndBoxes(): VNode {
 
 /** The box of a client or a service. */
 function Box({ id, place }: { id: string; place: Point }): VNode {
-  const shown = words.value;
+  const shown = textFrame.value;
   const isService = things.value.services.includes(id);
   const isOnlyClient = onlyClient(things.value) === id;
   // The user watches a client that they have made ask.

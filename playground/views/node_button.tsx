@@ -9,7 +9,7 @@ import { classNames } from "./elements.ts";
 import { clamp, type Point } from "./geometry.ts";
 import { groupOf } from "./groups.ts";
 import { useDrag } from "./node_drag.ts";
-import { type Label, labelsOf } from "./node_labels.ts";
+import { type Label, nodeLabels } from "./node_labels.ts";
 import { FINGER } from "./node_size.ts";
 import { CALLBACK_PITCH, CROWN, TIMER_PITCH } from "./paint/nodes.ts";
 import { palette } from "./palette.ts";
@@ -28,7 +28,7 @@ export function NodeButton(
 ): VNode {
   const { id, state } = node;
   const { nodeRadius, ringRoom, width } = layout.value;
-  const labels = labelsOf(node, {
+  const labels = nodeLabels(node, {
     layout: layout.value,
     place,
     group: groupOf(id),

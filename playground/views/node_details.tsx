@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import type { Frame, NodeView } from "../frame.ts";
 import { intervene } from "../page/intervene.ts";
-import { ms, recipe, select } from "../page/model.ts";
+import { formatMs, recipe, select } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { elementOf, submitting } from "./elements.ts";
 import { Followers, ReplicaFacts } from "./replica_facts.tsx";
@@ -58,7 +58,7 @@ export function NodeDetails(
         {waiting.slice(0, MAX_LISTED).flatMap(({ id, dest, untilMs }) => [
           <dt key={`to ${id}`}>Request to {dest}</dt>,
           <dd key={id}>
-            times out in {ms(Math.max(0, untilMs - frame.nowMs))}
+            times out in {formatMs(Math.max(0, untilMs - frame.nowMs))}
           </dd>,
         ])}
       </dl>

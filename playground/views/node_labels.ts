@@ -31,7 +31,7 @@ export interface LabelContext {
   isWrong: boolean;
 }
 
-export function labelsOf(node: NodeView, context: LabelContext): Label[] {
+export function nodeLabels(node: NodeView, context: LabelContext): Label[] {
   const { layout, group, isWrong } = context;
   const labels = [...stateLabels(node), ...roleLabels(node, context)];
   if (layout.places.size > MAX_THINGS) return labels;

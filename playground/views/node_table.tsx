@@ -4,7 +4,7 @@ import type { NodeCounts, NodeView } from "../frame.ts";
 import { recipe, select } from "../page/model.ts";
 import { regroup } from "../page/regroup.ts";
 import { isReplicated } from "../runs.ts";
-import { GROUP_NAMES, groupOf, groups, MOST_GROUPS } from "./groups.ts";
+import { GROUP_NAMES, groupOf, groups, MAX_GROUPS } from "./groups.ts";
 import { selectedNode } from "./selection.ts";
 
 /** A column with one of a node's counters. */
@@ -117,7 +117,7 @@ function NodeName({ id }: { id: string }): VNode {
 function GroupChoice(
   { id, nodeCount }: { id: string; nodeCount: number },
 ): VNode {
-  const offered = Math.max(MOST_GROUPS, groups.value.length);
+  const offered = Math.max(MAX_GROUPS, groups.value.length);
   const names = [...GROUP_NAMES.slice(0, Math.min(offered, nodeCount))];
   return (
     <select

@@ -6,7 +6,7 @@ import {
   type PanelTab,
   recipe,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { Code } from "./code.tsx";
@@ -42,10 +42,10 @@ export function Panel(): VNode {
 
 function tabContents(chosen: PanelTab): ComponentChildren {
   if (chosen === "code") return <Code />;
-  if (words.value === undefined) return <p class="empty">…</p>;
+  if (textFrame.value === undefined) return <p class="empty">…</p>;
   switch (chosen) {
     case "nodes":
-      return <Overview frame={words.value} />;
+      return <Overview frame={textFrame.value} />;
     case "messages":
       return <Messages />;
     case "diagram":

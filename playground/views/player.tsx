@@ -3,17 +3,17 @@ import type { VNode } from "preact";
 import { writeAddressSoon } from "../page/links.ts";
 import {
   busy,
+  formatMs,
   frame,
   interventions,
   isOff,
-  ms,
   playing,
   recipe,
   recorded,
   soughtMs,
   speed,
   SPEEDS,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import {
   back,
@@ -47,7 +47,7 @@ export function Player(): VNode {
 }
 
 function Buttons(): VNode {
-  const shown = words.value;
+  const shown = textFrame.value;
   const hasRun = shown !== undefined && !isOff.value;
   const atStart = !hasRun || shown.step === 0;
   const atEnd = shown === undefined || shown.ended;
@@ -140,12 +140,12 @@ function SpeedChoice(): VNode {
 
 /** The simulated time. It changes slowly enough to be readable. */
 function Clock(): VNode {
-  const { nowMs = 0, step = 0 } = words.value ?? {};
+  const { nowMs = 0, step = 0 } = textFrame.value ?? {};
   const isBusy = (busy.value && frame.value !== undefined) ||
     soughtMs.value !== undefined;
   return (
     <div class="clock">
-      <strong>{ms(nowMs)}</strong>{" "}
+      <strong>{formatMs(nowMs)}</strong>{" "}
       <span
         class="soft"
         title={recorded.value

@@ -7,17 +7,17 @@ import { ownLesson } from "../page/links.ts";
 import {
   busy,
   changesUntil,
+  formatMs,
   interventions,
-  ms,
   panels,
   recipe,
   soughtMs,
   speed,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { opening } from "../page/opening.ts";
-import { hasFinger } from "../page/pointer.ts";
+import { hasTouchPointer } from "../page/pointer.ts";
 import { runToEnd } from "../page/run.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
@@ -35,7 +35,7 @@ export function Prompt(): VNode {
   const situation = opening.value;
   const targetMs = soughtMs.value;
   if (busy.value && targetMs !== undefined) {
-    return <p class="soft">Going to {ms(targetMs)}…</p>;
+    return <p class="soft">Going to {formatMs(targetMs)}…</p>;
   }
   if (busy.value && situation === undefined) {
     return <p class="soft">Loading…</p>;
@@ -58,7 +58,7 @@ export function Prompt(): VNode {
       </p>
     );
   }
-  if (situation === undefined || words.value === undefined) {
+  if (situation === undefined || textFrame.value === undefined) {
     return (
       <p class="soft">
         {generalHint()} <WaysOn />
@@ -68,7 +68,7 @@ export function Prompt(): VNode {
   const [next] = comingChanges();
   return (
     <div class="told">
-      <RaftStory situation={situation} frame={words.value} />
+      <RaftStory situation={situation} frame={textFrame.value} />
       {next && situation.step !== "crash" && (
         <small>
           Your next change follows at {describeMoment(next)}:{" "}
@@ -81,7 +81,7 @@ export function Prompt(): VNode {
 
 /** Returns the user's changes after the current moment. */
 function comingChanges(): Intervention[] {
-  const past = changesUntil(words.value?.nowMs ?? 0);
+  const past = changesUntil(textFrame.value?.nowMs ?? 0);
   return interventions.value.slice(past.length);
 }
 
@@ -91,7 +91,7 @@ function isHubUnreachable(): boolean {
   if (source !== undefined || !WORKLOADS_WITH_HUB.includes(workload)) {
     return false;
   }
-  const { nodes = [], nowMs = 0 } = words.value ?? {};
+  const { nodes = [], nowMs = 0 } = textFrame.value ?? {};
   const changedMs = changesUntil(nowMs).at(-1)?.atMs ?? -Infinity;
   // Two nodes need no hub.
   if (nodes.length <= 2 || nowMs - changedMs >= HUB_REPLACED_MS) return false;
@@ -99,7 +99,9 @@ function isHubUnreachable(): boolean {
 }
 
 function generalHint(): string {
-  const joining = words.value?.nodes.find(({ state }) => state === "joining");
+  const joining = textFrame.value?.nodes.find(({ state }) =>
+    state === "joining"
+  );
   if (joining !== undefined) {
     return `${joining.id} keeps nothing on disk, so it has lost its memory, and joins the others as a new member.`;
   }
@@ -116,7 +118,7 @@ function generalHint(): string {
   if (isOpenLesson && interventions.value.length === 0) {
     return "This run belongs to a lesson.";
   }
-  const verb = hasFinger() ? "Tap" : "Click";
+  const verb = hasTouchPointer() ? "Tap" : "Click";
   return `${verb} a node, a line or a message to change something.`;
 }
 
@@ -132,7 +134,7 @@ function WaysOn(): VNode | null {
     );
   }
   if (recipe.value.source === undefined) return <NextLesson />;
-  if (speed.value === Infinity || words.value?.ended) return null;
+  if (speed.value === Infinity || textFrame.value?.ended) return null;
   return <Do act={runToEnd}>Run to the end</Do>;
 }
 

@@ -17,7 +17,7 @@ import {
   playing,
   recipe,
   tab,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { closedFor, firstLeader } from "../page/opening.ts";
 import { seek, togglePlay } from "../page/run.ts";
@@ -47,7 +47,7 @@ export function Next(): VNode {
 }
 
 export function Connect(): VNode {
-  const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
+  const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
   return (
     <Do act={() => changeAndPlay({ kind: "partition", groups: [nodes] })}>
       Connect all nodes

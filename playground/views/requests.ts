@@ -3,7 +3,7 @@ import type {
   InterventionAction,
   Operation,
 } from "../../lib/testing/sim/mod.ts";
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 
 /** A field of the form. */
 export interface Field {
@@ -82,7 +82,7 @@ export function newValue(
 
 /** Returns the forms of a workload, regardless of its implementation. */
 export function requestsOf(workload: string): readonly RequestForm[] {
-  return REQUESTS[baseOf(workload)] ?? [];
+  return REQUESTS[baseWorkload(workload)] ?? [];
 }
 
 /** The forms, by workload. */

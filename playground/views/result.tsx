@@ -2,9 +2,15 @@
 import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
-import { votersIn } from "../page/leadership.ts";
+import { countVoters } from "../page/leadership.ts";
 import { mistake } from "../page/lesson.ts";
-import { codeError, ms, panels, recipe, violations } from "../page/model.ts";
+import {
+  codeError,
+  formatMs,
+  panels,
+  recipe,
+  violations,
+} from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { TraceHash } from "./trace_hash.tsx";
 
@@ -70,7 +76,10 @@ function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
   if (broken) return { kind: "broken", text: broken.said };
   const coming = violations.value.find(({ atMs }) => atMs >= frame.nowMs);
   if (coming) {
-    return { kind: "warning", text: `At ${ms(coming.atMs)}: ${coming.said}` };
+    return {
+      kind: "warning",
+      text: `At ${formatMs(coming.atMs)}: ${coming.said}`,
+    };
   }
   const warning = describeWarnings(frame);
   if (frame.ended) {
@@ -87,7 +96,7 @@ function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
 function describeWarnings(frame: Frame): string {
   const { nodes } = frame;
   const warnings: string[] = [];
-  const voters = votersIn(frame);
+  const voters = countVoters(frame);
   const haveStarted = nodes.every(({ state }) => state !== "starting");
   if (isReplicated(recipe.value) && haveStarted && voters <= nodes.length / 2) {
     warnings.push(`Only ${voters} of ${plural(nodes.length, "node")} can vote`);

@@ -11,7 +11,7 @@ import {
 } from "../page/model.ts";
 import { settingsFor } from "../page/own_settings.ts";
 import { begin, runToEnd, togglePlay } from "../page/run.ts";
-import { baseOf, ownRun } from "../runs.ts";
+import { baseWorkload, ownRun } from "../runs.ts";
 
 /** Plays the code from its start. */
 export async function playCode(): Promise<void> {
@@ -40,7 +40,9 @@ async function loadCode(): Promise<boolean> {
   const { workload, code, lesson: lessonId } = file.value;
   isRepeating.value = false;
   const lessonWorkload = lesson.value?.run.workload;
-  if (lessonWorkload && baseOf(lessonWorkload) !== baseOf(workload)) {
+  if (
+    lessonWorkload && baseWorkload(lessonWorkload) !== baseWorkload(workload)
+  ) {
     showLesson(undefined);
   }
   const previous = settingsFor(workload, lessonId);

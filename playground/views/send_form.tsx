@@ -5,7 +5,13 @@ import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Frame } from "../frame.ts";
 import { newClient } from "../lessons/lesson.ts";
 import { intervene } from "../page/intervene.ts";
-import { frame, interventions, panels, recipe, words } from "../page/model.ts";
+import {
+  frame,
+  interventions,
+  panels,
+  recipe,
+  textFrame,
+} from "../page/model.ts";
 import { Play } from "./do.tsx";
 import { submitting } from "./elements.ts";
 import {
@@ -81,7 +87,9 @@ export function SendForm({ node }: { node: string }): VNode {
               onChange={(event) => client.value = event.currentTarget.value}
             >
               <option value="">a free client</option>
-              {words.value?.clients.map((id) => <option key={id}>{id}</option>)}
+              {textFrame.value?.clients.map((id) => (
+                <option key={id}>{id}</option>
+              ))}
             </select>
           </label>
           <label class="stacked">
@@ -141,7 +149,7 @@ function FieldInput({ kind, value, change }: {
   change: (value: string) => void;
 }): VNode {
   if (kind === "node") {
-    const nodes = words.value?.nodes.map(({ id }) => id) ?? [];
+    const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
     return (
       <select
         value={value}

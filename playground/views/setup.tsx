@@ -17,13 +17,13 @@ import { addEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import {
-  baseOf,
+  baseWorkload,
+  createRun,
   isReplicated,
   OPENING,
-  runOf,
   TEXTBOOK,
-  titleOf,
   WORKLOADS,
+  workloadTitle,
 } from "../runs.ts";
 import { submitting } from "./elements.ts";
 import { useFocusInside } from "./focus.ts";
@@ -49,7 +49,9 @@ export function SetupDrawer(): VNode {
   const chooseWorkload = (name: string) => {
     workload.value = name;
     // The first run has only one client.
-    if (options.value === OPENING.options) options.value = runOf(name).options;
+    if (options.value === OPENING.options) {
+      options.value = createRun(name).options;
+    }
   };
   const start = () =>
     startRun({ workload: workload.value, options: options.value }, chosenFile);
@@ -72,7 +74,7 @@ export function SetupDrawer(): VNode {
             onChange={(event) => chooseWorkload(event.currentTarget.value)}
           >
             {WORKLOADS.map((name) => (
-              <option key={name} value={name}>{titleOf(name)}</option>
+              <option key={name} value={name}>{workloadTitle(name)}</option>
             ))}
           </select>
         </label>
@@ -112,7 +114,7 @@ export function SetupDrawer(): VNode {
 
 /** Returns the open file if it is for this workload, and otherwise the workload's usual file. */
 function fittingFile(workload: string): File {
-  const fits = baseOf(file.value.workload) === baseOf(workload);
+  const fits = baseWorkload(file.value.workload) === baseWorkload(workload);
   return fits ? file.value : fileFor(workload);
 }
 

@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { file, isOwn, runState } from "../page/files.ts";
 import { writeAddress } from "../page/links.ts";
 import { address, interventions, notice, tab } from "../page/model.ts";
-import { hasFinger } from "../page/pointer.ts";
+import { hasTouchPointer } from "../page/pointer.ts";
 import { SHARE } from "./icons.tsx";
 
 /** Whether the page comes from this computer. */
@@ -30,7 +30,7 @@ function announceCopy(): void {
       text: `The link lacks ${missing}.`,
       details: ["Run the code to share it as it is now."],
     };
-  } else if (hasFinger()) {
+  } else if (hasTouchPointer()) {
     notice.value ??= { tone: "plain", text: "Link copied." };
   }
 }

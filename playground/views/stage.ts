@@ -7,11 +7,11 @@ import {
   playing,
   recipe,
   shownMs,
-  words,
+  textFrame,
 } from "../page/model.ts";
 import { reducesMotion } from "../page/theme.ts";
 import { clamp, type Point } from "./geometry.ts";
-import { groups, MOST_GROUPS } from "./groups.ts";
+import { groups, MAX_GROUPS } from "./groups.ts";
 import { between, type Layout, layOut } from "./layout.ts";
 import type { Things } from "./things.ts";
 
@@ -31,14 +31,14 @@ export const things = signal<Things>({
   groups: [],
 });
 effect(() => {
-  const shown = words.value;
+  const shown = textFrame.value;
   if (shown === undefined) return;
   const next: Things = {
     nodes: shown.nodes.map(({ id }) => id),
     clients: shown.clients,
     homes: shown.homes ?? homesOfAddedClients(shown),
     services: shown.services,
-    groups: groups.value.length > MOST_GROUPS ? [] : groups.value,
+    groups: groups.value.length > MAX_GROUPS ? [] : groups.value,
   };
   if (JSON.stringify(next) !== JSON.stringify(things.peek())) {
     things.value = next;

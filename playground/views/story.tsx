@@ -1,7 +1,7 @@
 /** The sentence above the network: a notice about what has happened, or else what to do next. */
 import type { VNode } from "preact";
 import { LESSONS } from "../lessons/mod.ts";
-import { type Linked, wordsOf } from "../linked.ts";
+import { describeLinked, type Linked } from "../linked.ts";
 import { showCause, showEvidence } from "../page/causes.ts";
 import { beginLesson } from "../page/lesson.ts";
 import { addEntry, ownLesson } from "../page/links.ts";
@@ -50,15 +50,16 @@ function NoticeText({ shown }: { shown: Notice }): VNode {
           </button>
         )}
         {details.length > 0 && (
-          <small title={details.map(wordsOf).join("")}>
+          <small title={details.map(describeLinked).join("")}>
             {details.map((part, index) =>
-              typeof part === "string"
-                ? part
-                : (
-                  <Do key={index} act={() => follow(part, shown)}>
-                    {wordsOf(part)}
-                  </Do>
-                )
+              typeof part === "string" ? part : (
+                <Do
+                  key={index}
+                  act={() => follow(part, shown)}
+                >
+                  {describeLinked(part)}
+                </Do>
+              )
             )}
           </small>
         )}

@@ -1,6 +1,6 @@
 /** The time line: a slider with a scale, and marks for changes, faults and violations. */
 import type { VNode } from "preact";
-import { ms, reachedMs, soughtMs, words } from "../page/model.ts";
+import { formatMs, reachedMs, soughtMs, textFrame } from "../page/model.ts";
 import { seek } from "../page/run.ts";
 import { listMarks, placeLabels, type Scale } from "./time_marks.ts";
 
@@ -12,7 +12,7 @@ const TICK_RANGE = { from: 8, to: 85 };
 const BUTTON_WIDTH = 26;
 
 export function TimeLine(): VNode {
-  const shown = words.value;
+  const shown = textFrame.value;
   const nowMs = shown?.nowMs ?? 0;
   const endMs = Math.max(shown?.endMs ?? 1, reachedMs.value);
   // Positions grow with the root of the time: the first seconds, which people watch, get more room.
@@ -22,7 +22,7 @@ export function TimeLine(): VNode {
       <input
         type="range"
         aria-label="Time in the run"
-        aria-valuetext={ms(nowMs)}
+        aria-valuetext={formatMs(nowMs)}
         min={0}
         max={Math.sqrt(endMs)}
         step="any"
@@ -48,7 +48,7 @@ function Ticks({ endMs, scale }: { endMs: number; scale: Scale }): VNode {
     <>
       {[...inner, endMs].map((atMs) => (
         <small key={atMs} style={{ left: `${scale(atMs)}%` }}>
-          {atMs < 1000 ? ms(atMs) : `${Math.round(atMs / 1000)} s`}
+          {atMs < 1000 ? formatMs(atMs) : `${Math.round(atMs / 1000)} s`}
         </small>
       ))}
     </>

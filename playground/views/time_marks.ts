@@ -3,8 +3,8 @@ import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { Broken } from "../frame.ts";
 import { goToViolation } from "../page/causes.ts";
 import {
+  formatMs,
   interventions,
-  ms,
   panels,
   reachedMs,
   violations,
@@ -54,13 +54,13 @@ function markChange(change: Intervention, index: number): Mark {
 }
 
 function markFault({ text, fromMs, untilMs }: PastFault): Mark {
-  const end = untilMs === Infinity ? "" : ` to ${ms(untilMs)}`;
+  const end = untilMs === Infinity ? "" : ` to ${formatMs(untilMs)}`;
   return {
     kind: "fault",
     atMs: fromMs,
     untilMs: Math.min(untilMs, reachedMs.value),
     label: text,
-    text: `${text} from ${ms(fromMs)}${end}`,
+    text: `${text} from ${formatMs(fromMs)}${end}`,
     go: () => seek({ atMs: fromMs }),
   };
 }

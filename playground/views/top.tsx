@@ -1,11 +1,11 @@
 /** The header of the page. */
 import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
-import { sourceNameOf } from "../page/files.ts";
+import { describeSource } from "../page/files.ts";
 import { ownLesson } from "../page/links.ts";
 import { drawer, recipe, tab } from "../page/model.ts";
 import { theme, toggleTheme } from "../page/theme.ts";
-import { baseOf } from "../runs.ts";
+import { baseWorkload } from "../runs.ts";
 import { faultKinds } from "./faults.ts";
 import { THEME } from "./icons.tsx";
 import { chooseTab } from "./selection.ts";
@@ -76,7 +76,7 @@ const MAX_FAULTS = 2;
 function Running(): VNode {
   const { workload, source, options, hasPlainElections } = recipe.value;
   const { nodes = 3 } = options;
-  const name = source === undefined ? workload : baseOf(workload);
+  const name = source === undefined ? workload : baseWorkload(workload);
   const requests = name.replace(/^lin-kv(?:-proxy)?$/, "key-value");
   // The title of a lesson says more than its workload.
   const facts = ownLesson.value === undefined ? [`${requests} requests`] : [];
@@ -86,7 +86,9 @@ function Running(): VNode {
     facts.push(`${faults.length} kinds of faults`);
   } else facts.push(...faults);
   if (hasPlainElections) facts.push("the paper’s elections");
-  const whose = source === undefined ? "Gyre’s own code" : sourceNameOf(source);
+  const whose = source === undefined
+    ? "Gyre’s own code"
+    : describeSource(source);
   return (
     <p class="running" title="The node that is running">
       <span class="soft">{facts.join(", ")}:</span>{" "}

@@ -4,7 +4,7 @@ const NO_BREAK_SPACE = "\u00a0";
 const WORD_JOINER = "\u2060";
 
 /** Lets JSON be broken between its fields, instead of inside words. */
-export function spaced(json: string): string {
+export function withBreakableFields(json: string): string {
   return json.replaceAll(',"', ', "');
 }
 

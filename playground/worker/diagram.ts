@@ -17,7 +17,7 @@ const MIN_GAP = 26;
  * @param width The width that the lanes fill, in px.
  * @param minGap The minimum distance between lanes, in px.
  */
-export function draw(
+export function drawDiagram(
   last: { lines: readonly string[]; fromMs: number },
   types: readonly string[],
   lanes: readonly string[],

@@ -8,7 +8,7 @@ const ORDINARY_ERRORS: readonly unknown[] = [
 ];
 
 /** Returns "refused" for a definite error, and "failed" if the request may have had an effect. */
-export function errorOf(
+export function classifyError(
   { type, code }: { type: string; code?: unknown },
 ): "failed" | "refused" | undefined {
   if (type !== "error" || ORDINARY_ERRORS.includes(code)) return undefined;

@@ -1,6 +1,6 @@
 /** Makes a run longer. */
-import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { activeUntil } from "../runs.ts";
 
@@ -13,7 +13,7 @@ const DEFAULT_NODES = 3;
  *
  * @param untilMs The time until which clients send requests, at least, in ms.
  */
-export function extended(run: LinkedRun, untilMs: number): LinkedRun {
+export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
   const { operations = DEFAULT_OPERATIONS, faults = [] } = run.options;
   const durationMs = activeUntil(run.options);
   // A whole factor keeps the interval between requests the same.

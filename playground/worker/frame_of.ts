@@ -1,7 +1,7 @@
 /** Creates a frame from a snapshot. It only contains what the page shows, because the page gets 60 per second. */
-import { isClient } from "../../lib/testing/explain/messages/message.ts";
-import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { Body } from "../../lib/core/rpc/message.ts";
+import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
+import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import type {
   HistoryEntry,
   InterventionOutcome,
@@ -16,13 +16,13 @@ import {
   type Flying,
   type Frame,
   type Lost,
-  MOST_RINGS,
+  MAX_RINGS,
   type NodeCounts,
   type NodeState,
   type NodeView,
   type WaitingClient,
 } from "../frame.ts";
-import { errorOf } from "./error_of.ts";
+import { classifyError } from "./error_of.ts";
 import type { FirstBreak } from "./first_break.ts";
 import { unreadyState } from "./replica.ts";
 import { readShown, toSimulatedMs } from "./shown.ts";
@@ -154,7 +154,7 @@ function toFlying(
     isCut: nodes.some(({ id, unheard }) =>
       id === dest && unheard.includes(src)
     ),
-    error: errorOf(body),
+    error: classifyError(body),
     term: termOf(body),
   };
 }
@@ -199,7 +199,7 @@ function toNodeView(
   const { pending, reapsAtMs } = node;
   const simulated = (clockMs: number) =>
     toSimulatedMs(clockMs, node, snapshot.nowMs);
-  const isCrowded = pending.length > MOST_RINGS;
+  const isCrowded = pending.length > MAX_RINGS;
   const rings = isCrowded
     ? [pending.reduce((a, b) => b.deadlineMs < a.deadlineMs ? b : a)]
     : pending.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id);

@@ -2,7 +2,7 @@
 import type { LogEntry } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Failure } from "../failure.ts";
-import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
+import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import { parseStack } from "./code_failure.ts";
 import type { ConsoleLine } from "./own_console.ts";
 
@@ -30,7 +30,7 @@ export function readLog(
   }
   const shown = lines.concat(output.map(toLogLine))
     .sort((a, b) => a.atMs - b.atMs)
-    .slice(-MOST_LOG_LINES);
+    .slice(-MAX_LOG_LINES);
   return { shown, lastError };
 }
 

@@ -3,7 +3,7 @@ import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Lost } from "../frame.ts";
 import type { Fate, MessageDetails, MessageRow } from "../panels.ts";
-import { errorOf } from "./error_of.ts";
+import { classifyError } from "./error_of.ts";
 import { truncate } from "./text.ts";
 import { type SendEvent, withPreVote } from "./trace_event.ts";
 
@@ -150,7 +150,7 @@ function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
       ? body.type.replace("requestVote", "preVote")
       : body.type,
     isReply: looksLikeReply(body),
-    error: errorOf(body),
+    error: classifyError(body),
     fate: ending?.fate ?? IN_FLIGHT,
     why: ending?.why,
     body: truncate(JSON.stringify(body), maxLength),

@@ -9,7 +9,7 @@ import { askedByHand } from "./asked.ts";
 import type { LoadedRun } from "./loaded_run.ts";
 import { readLog } from "./log.ts";
 import { listRaftLogs } from "./raft_logs.ts";
-import { type Recorder, ROWS } from "./recorder.ts";
+import { MAX_ROWS, type Recorder } from "./recorder.ts";
 import { partitionRemark, remarkOn } from "./remark.ts";
 import { drawRun } from "./run_diagram.ts";
 import { listVerdicts } from "./verdicts.ts";
@@ -30,7 +30,7 @@ export async function createPanels(
   return {
     messages: wanted.messages === undefined
       ? undefined
-      : recorder.messages(events, wanted.messages, ROWS),
+      : recorder.messages(events, wanted.messages, MAX_ROWS),
     log: wanted.log ? log.shown : undefined,
     logs: wanted.logs ? await readRaftLogs(run, state) : undefined,
     chart: wanted.chart ? recorder.chart(events, nowMs) : undefined,

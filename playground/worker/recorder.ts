@@ -1,6 +1,6 @@
 /** Collects data for the panels from a run's trace. */
-import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import { inColourOrder } from "../../lib/testing/diagram/message_colours.ts";
+import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
 import type { Chart, MessageDetails, PastFault } from "../panels.ts";
 import { createChart } from "./chart.ts";
@@ -11,7 +11,7 @@ import { parseEvent, type TraceEvent } from "./trace_event.ts";
 import { Traffic } from "./traffic.ts";
 
 /** The maximum number of messages to show. */
-export const ROWS = 200;
+export const MAX_ROWS = 200;
 /** The maximum number of earlier requests and faults in a diagram. There is no room for more. */
 const MAX_OPEN_SPANS = 200;
 

@@ -31,7 +31,9 @@ export function remarkOn(
     trace: trace.slice(0, SEARCHED_LINES),
   });
   if (storm === undefined) return undefined;
-  const fix = storm.remedy ? ` Fix: ${fixText(storm.remedy, true)}.` : "";
+  const fix = storm.remedy
+    ? ` Fix: ${fixText(storm.remedy, { usesLibrary: true })}.`
+    : "";
   return `${describeCause(storm)}.${fix}`;
 }
 

@@ -2,7 +2,7 @@
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { Broken } from "../frame.ts";
 import type { DrawingWanted } from "../panels.ts";
-import { draw } from "./diagram.ts";
+import { drawDiagram } from "./diagram.ts";
 import { listServices } from "./frame_of.ts";
 import type { LoadedRun } from "./loaded_run.ts";
 import { withPreVote } from "./trace_event.ts";
@@ -45,7 +45,7 @@ export function drawRun(
   const fixedTypes = isReplicated ? RAFT_TYPES : [];
   const types = [...new Set([...fixedTypes, ...recorder.types(events)])];
   const excerpt = { lines: lines.map(withPreVote), fromMs };
-  return draw(excerpt, types, lanes, wanted.width);
+  return drawDiagram(excerpt, types, lanes, wanted.width);
 }
 
 function toTraceLine({ atMs, check, said }: Broken): string {

@@ -6,7 +6,7 @@ import type {
 import type { Frame } from "../frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
-import { extended } from "./extended.ts";
+import { extendRun } from "./extended.ts";
 import { findOperation } from "./headline.ts";
 import { importScript } from "./import_script.ts";
 import { type Host, LoadedRun } from "./loaded_run.ts";
@@ -54,7 +54,7 @@ export class SimulatedSession implements Session {
   }
 
   extended(run: LinkedRun, untilMs: number): Promise<LinkedRun> {
-    return Promise.resolve(extended(run, untilMs));
+    return Promise.resolve(extendRun(run, untilMs));
   }
 
   advance(toMs: number): Promise<Frame> {

@@ -5,7 +5,7 @@ import type { EndedRow } from "../../lib/commands/shared/table/row.ts";
 import { tableLines } from "../../lib/commands/shared/table/table.ts";
 import { NO_PROGRAM } from "../../lib/commands/shared/table/unsolved.ts";
 import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
-import { examiner } from "../../lib/tools/runner/knowledge.ts";
+import { createExaminer } from "../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../lib/tools/runner/reaction.ts";
 import { resultWith } from "../support/results.ts";
 
@@ -24,7 +24,7 @@ async function kindOf(
   others: Handler,
   handlers: Record<string, Handler> = {},
 ) {
-  const examine = examiner((request) =>
+  const examine = createExaminer((request) =>
     Promise.resolve({
       type: request.type,
       reply: undefined,

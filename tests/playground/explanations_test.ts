@@ -8,8 +8,8 @@ import {
   type SimulationOptions,
 } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
-import { wordsOf } from "../../playground/linked.ts";
-import { runOf } from "../../playground/runs.ts";
+import { describeLinked } from "../../playground/linked.ts";
+import { createRun } from "../../playground/runs.ts";
 import { describeViolation } from "../../playground/worker/violation.ts";
 import { tellOnce } from "../fixtures/verdicts/variant.ts";
 
@@ -21,7 +21,7 @@ async function brokenIn(
 ) {
   const trace: string[] = [];
   const { violations, history } = await new Simulation({
-    ...toSimulationOptions(runOf(workload, { nodes: 3 })),
+    ...toSimulationOptions(createRun(workload, { nodes: 3 })),
     checks: [],
     onTrace: (line) => trace.push(line),
     ...options,
@@ -31,7 +31,11 @@ async function brokenIn(
     ? []
     : explain({ findings: [found], history, trace });
   const broken = describeViolation(found, history, causes);
-  return { ...broken, text: broken.details.map(wordsOf).join(""), trace };
+  return {
+    ...broken,
+    text: broken.details.map(describeLinked).join(""),
+    trace,
+  };
 }
 
 Deno.test("a second reply is not taken for a duplicate value", async () => {
@@ -114,7 +118,7 @@ Deno.test("a silent node leads to the time at which others were out of reach, un
 Deno.test("log lines carry the facts that place an error in the code", async () => {
   const log: LogEntry[] = [];
   await new Simulation({
-    ...toSimulationOptions(runOf("g-counter", { nodes: 1 })),
+    ...toSimulationOptions(createRun("g-counter", { nodes: 1 })),
     onLog: (entry) => log.push(entry),
     setUp(node) {
       node.on("add", () => {});
@@ -132,7 +136,7 @@ Deno.test("log lines carry the facts that place an error in the code", async () 
 Deno.test("a callback that throws because of a fault is no failure of the code", async () => {
   const kinds = new Set<unknown>();
   await new Simulation({
-    ...toSimulationOptions(runOf("callbacks", { nodes: 2 })),
+    ...toSimulationOptions(createRun("callbacks", { nodes: 2 })),
     faults: [{ kind: "throw", probability: 1, at: 0, until: 20_000 }],
     onLog: ({ level, kind }) => level === "error" && kinds.add(kind),
   }).run();

@@ -2,7 +2,7 @@
 import { pathToFileURL } from "node:url";
 import { encodeLink, FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
-import { runOf } from "../../playground/runs.ts";
+import { createRun } from "../../playground/runs.ts";
 import { build } from "../../scripts/playground/build.ts";
 import { hasFirefox, launchFirefox } from "../support/browser.ts";
 import { assertSameHash, openPlayground } from "./playground.ts";
@@ -42,7 +42,7 @@ Deno.test({
     await page.locator(".code .error").first().waitFor();
     await playground.close();
 
-    const run = runOf("lin-kv", { nodes: 3, faults: FAULT_KINDS });
+    const run = createRun("lin-kv", { nodes: 3, faults: FAULT_KINDS });
     const linked = await openPlayground(browser, file, {
       hash: `#${await encodeLink(run)}`,
     });

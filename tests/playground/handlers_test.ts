@@ -1,12 +1,9 @@
 /** Mistakes that the playground finds in the user's handlers. */
 import { assertEquals } from "@std/assert";
+import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
-import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
-import { runOf } from "../../playground/runs.ts";
-import { LoopDetector } from "../../playground/worker/loop_detector.ts";
-import { explainSet } from "../../playground/worker/lost_set.ts";
-
+import { createRun } from "../../playground/runs.ts";
 import {
   explainTimeout,
   findSilentHandler,
@@ -14,16 +11,18 @@ import {
   placeHandler,
   timeoutsMatter,
 } from "../../playground/worker/handler_errors.ts";
+import { LoopDetector } from "../../playground/worker/loop_detector.ts";
+import { explainSet } from "../../playground/worker/lost_set.ts";
+import { findOnlyCall } from "../../playground/worker/script_lines.ts";
 import {
   findWrongField,
   lacksValue,
 } from "../../playground/worker/wrong_field.ts";
-import { findOnlyCall } from "../../playground/worker/script_lines.ts";
 import { findWrongMember } from "../../playground/worker/wrong_member.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
   const workload = resolveWorkload(
-    toSimulationOptions(runOf("broadcast")).workload!,
+    toSimulationOptions(createRun("broadcast")).workload!,
   );
   const entry = (
     type: string,

@@ -5,10 +5,9 @@ import type {
   InterventionAction,
 } from "../../lib/testing/sim/mod.ts";
 import type { Flying } from "../../playground/frame.ts";
-import { leadershipIn } from "../../playground/page/leadership.ts";
+import { findLeadership } from "../../playground/page/leadership.ts";
 import type { NodeLog } from "../../playground/panels.ts";
 import { OPENING } from "../../playground/runs.ts";
-
 import { SimulatedSession } from "../../playground/worker/session.ts";
 
 /** Makes a change every 2 s from 800 ms, and goes to some time after the last one. */
@@ -32,7 +31,7 @@ async function changed(
 
 async function after(ms: number, ...actions: InterventionAction[]) {
   const { frame, interventions } = await changed(ms, actions);
-  return leadershipIn(frame, interventions, true);
+  return findLeadership(frame, interventions, true);
 }
 
 const NODES = ["n0", "n1", "n2", "n3", "n4"];
@@ -238,7 +237,7 @@ Deno.test("with the paper's elections, a node that was cut off deposes the leade
     cutOff("n1"),
     CONNECT,
   ], PAPER);
-  assertEquals(leadershipIn(frame, interventions.slice(0, 1), true), {
+  assertEquals(findLeadership(frame, interventions.slice(0, 1), true), {
     step: "majority",
     leader: "n0",
     lost: undefined,
@@ -249,7 +248,7 @@ Deno.test("with the paper's elections, a node that was cut off deposes the leade
   while (!said.at(-1)?.includes("has a majority")) {
     const frame = await session.step(true);
     said.push(frame.decision!);
-    states.add(leadershipIn(frame, interventions, true)?.step);
+    states.add(findLeadership(frame, interventions, true)?.step);
   }
   assert(states.has("deposed"), [...states].join());
   assert(
@@ -271,7 +270,7 @@ Deno.test("leadership: a fast clock is explained, and a dropped message doesn't 
   const fast = { kind: "clock", node: "n1", rate: 2 } as const;
   const { frame, interventions } = await changed(500, [fast]);
   const drop = { kind: "drop", message: 1 } as const;
-  assertEquals(leadershipIn(frame, [...interventions, drop], true), {
+  assertEquals(findLeadership(frame, [...interventions, drop], true), {
     step: "hasty",
     leader: "n0",
     node: "n1",

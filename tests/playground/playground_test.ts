@@ -14,7 +14,7 @@ import {
 } from "../../lib/testing/sim/mod.ts";
 import {
   type Frame,
-  MOST_RINGS,
+  MAX_RINGS,
   type NodeView,
   type Timer,
 } from "../../playground/frame.ts";
@@ -22,13 +22,13 @@ import { deposed } from "../../playground/lessons/deposed.ts";
 import { election } from "../../playground/lessons/election.ts";
 import { lacksNews } from "../../playground/lessons/gossip.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
-import { describes, lessonOf } from "../../playground/lessons/of_run.ts";
+import { describes, findLessonOfRun } from "../../playground/lessons/of_run.ts";
 import { splitBrain } from "../../playground/lessons/split_brain.ts";
 import {
-  baseOf,
+  baseWorkload,
+  createRun,
   OPENING,
   REPLICATED,
-  runOf,
   WORKLOADS,
 } from "../../playground/runs.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
@@ -37,7 +37,7 @@ import { RAFT_WORKLOADS as ALL_REPLICATED } from "../../lib/testing/sim/scenario
 import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
 import { strip } from "../../playground/editor/strip.ts";
 import { EXCHANGES } from "../../playground/editor/exchanges.ts";
-import { distance, onTheWay } from "../../playground/views/geometry.ts";
+import { distanceFromLine, onTheWay } from "../../playground/views/geometry.ts";
 import { layOut } from "../../playground/views/layout.ts";
 import { messagePosition } from "../../playground/views/message_place.ts";
 import {
@@ -46,7 +46,7 @@ import {
   partitionOf,
 } from "../../playground/views/links.ts";
 import { newValue, requestsOf } from "../../playground/views/requests.ts";
-import { extended } from "../../playground/worker/extended.ts";
+import { extendRun } from "../../playground/worker/extended.ts";
 import { createFrame } from "../../playground/worker/frame_of.ts";
 import { OwnConsole } from "../../playground/worker/own_console.ts";
 import { Recorder } from "../../playground/worker/recorder.ts";
@@ -116,7 +116,7 @@ Deno.test("frame: more than a hundred pending RPCs are counted by their remainin
     ...options,
     setUp: (node) =>
       node.on("echo", () => {
-        for (let i = 0; i <= MOST_RINGS; i++) {
+        for (let i = 0; i <= MAX_RINGS; i++) {
           node.rpc("nobody", { type: "echo" }, () => {});
         }
         return {};
@@ -220,7 +220,7 @@ Deno.test("recorder: a diagram of the last events includes older pending RPCs, m
 Deno.test("diagram: all types of messages have different colours, and a reply that of its request", async () => {
   const session = new SimulatedSession(() => {});
   for (const workload of everyNth(4, [...REPLICATED])) {
-    const run = runOf(workload, { meanMs: 20, faults: ["crash"] });
+    const run = createRun(workload, { meanMs: 20, faults: ["crash"] });
     await session.load(run, { atMs: 15_000 }, undefined);
     const drawing = { most: 50_000, width: 400, clients: true };
     const { diagram = "" } = await session.panels({ drawing });
@@ -440,8 +440,8 @@ Deno.test("layout: the two directions of a link are on different sides of its li
   const [there, back] = [onTheWay(a, b, 0.5), onTheWay(b, a, 0.5)];
   assertEquals(there.x, back.x);
   assert(there.y * back.y < 0);
-  assertEquals(distance({ x: 50, y: 7 }, a, b), 7);
-  assertEquals(distance({ x: 130, y: 40 }, a, b), 50);
+  assertEquals(distanceFromLine({ x: 50, y: 7 }, a, b), 7);
+  assertEquals(distanceFromLine({ x: 130, y: 40 }, a, b), 50);
 });
 
 Deno.test("lessons: there are twelve different ones, whose code compiles", () => {
@@ -451,7 +451,7 @@ Deno.test("lessons: there are twelve different ones, whose code compiles", () =>
   const runs = LESSONS.map(({ run }) => JSON.stringify(run));
   assertEquals(new Set(runs).size, 12);
   for (const lesson of LESSONS) {
-    assertEquals(lessonOf(lesson.run), lesson);
+    assertEquals(findLessonOfRun(lesson.run), lesson);
     assert(describes(lesson, lesson.run));
   }
   for (const { run, better } of LESSONS) {
@@ -469,7 +469,7 @@ Deno.test("the page has the names of all scenarios", () => {
 Deno.test("form: every write offers a new value", async () => {
   const writes: string[] = [];
   for (const workload of WORKLOADS) {
-    const run = runOf(workload, { nodes: 1, durationMs: 4000 });
+    const run = createRun(workload, { nodes: 1, durationMs: 4000 });
     const { operations } = run.options;
     const session = new SimulatedSession(() => {});
     await session.load(run, { atMs: 3000 }, undefined);
@@ -539,7 +539,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
   assert(await highest(false) > 10); // to test Raft
 
   const limits = new Set<number>();
-  const options = { ...runOf("callbacks").options, durationMs: 5000 };
+  const options = { ...createRun("callbacks").options, durationMs: 5000 };
   for (let seed = 1; seed <= 4; seed++) {
     const run = {
       workload: "callbacks",
@@ -687,7 +687,11 @@ Deno.test("logs: show the latest entries and the commit index, also of an isolat
 
 for (const seed of [1, 2, 3, 4]) {
   Deno.test(`a run stops at the first event that violates a check, and marks it: seed ${seed}`, async () => {
-    const run = runOf("g-counter", { nodes: 3, seed, faults: ["duplication"] });
+    const run = createRun("g-counter", {
+      nodes: 3,
+      seed,
+      faults: ["duplication"],
+    });
     // Check after each single step, which is slow.
     const simulation = new Simulation(toSimulationOptions(run));
     simulation.snapshot();
@@ -746,7 +750,7 @@ for (const seed of [1, 2, 3, 4]) {
 }
 
 Deno.test("link: decodeLink ignores the time and speed at its end", async () => {
-  const run = runOf("echo");
+  const run = createRun("echo");
   const link = await encodeLink(run);
   for (const end of ["@1234.5", "@1234.5..0.25", "@..0"]) {
     assertEquals(await decodeLink(`#${link}${end}`), run);
@@ -815,8 +819,8 @@ Deno.test("a node first asks whether it would get votes, then for votes, and has
 });
 
 Deno.test("a longer run has the same past, also with random faults", async () => {
-  const run = runOf("broadcast", { nodes: 3, faults: ["loss", "crash"] });
-  const longer = extended(run, 50_000);
+  const run = createRun("broadcast", { nodes: 3, faults: ["loss", "crash"] });
+  const longer = extendRun(run, 50_000);
   assert(longer.options.durationMs! >= 50_000);
   const sent = await Promise.all([run, longer].map(async (run) => {
     const lines: string[] = [];
@@ -848,17 +852,17 @@ Deno.test("seek reaches a time between two ticks of the simulation's clock", asy
   const session = new SimulatedSession(() => {
     if (++rounds > 100) throw new Error("it goes on for ever");
   });
-  const run = runOf("txn-list-append", {});
+  const run = createRun("txn-list-append", {});
   await session.load(run, { atMs: 600 }, undefined);
   const { nowMs } = await session.seek({ atMs: 470.41 - 0.001 }); // 470.40900000000005
   assertEquals(nowMs, 470.409);
 });
 
 Deno.test("help: lists all requests and replies of all workloads", async () => {
-  const workloads = WORKLOADS.filter((name) => baseOf(name) === name);
+  const workloads = WORKLOADS.filter((name) => baseWorkload(name) === name);
   assertEquals(Object.keys(EXCHANGES).sort(), workloads.toSorted());
   for (const workload of workloads) {
-    const run = runOf(workload, { nodes: 3, durationMs: 8000 });
+    const run = createRun(workload, { nodes: 3, durationMs: 8000 });
     /** The fields of each type of request and reply. */
     const seen: Record<string, string[]> = {};
     const onTrace = (line: string) => {
@@ -969,7 +973,7 @@ Deno.test("each single step says what happened, in both directions", async () =>
 });
 
 Deno.test("the table says how often a message has arrived", async () => {
-  const run = runOf("echo", { nodes: 2 });
+  const run = createRun("echo", { nodes: 2 });
   const session = new SimulatedSession(() => {});
   const { flying } = await session.load(run, { atMs: 1000 }, undefined);
   const { m } = flying[0]!;
@@ -1113,7 +1117,7 @@ Deno.test("a dropped message is in the frames of its moment, also after going th
 Deno.test("only clients in the picture are marked as giving up, not those that probe the nodes", async () => {
   const session = new SimulatedSession(() => {});
   await session.load(
-    runOf("broadcast", { seed: 3 }),
+    createRun("broadcast", { seed: 3 }),
     { atMs: 1000 },
     undefined,
   );
@@ -1145,7 +1149,7 @@ Deno.test("the library's nodes show their values", async () => {
     ] as const
   ) {
     const { nodes } = await session.load(
-      runOf(workload),
+      createRun(workload),
       { atMs: 5000 },
       undefined,
     );
@@ -1160,8 +1164,8 @@ Deno.test("layout: a client's messages to another node don't pass behind its own
   const things = { nodes, clients, services: [], groups: [] };
   const { places, nodeRadius } = layOut(600, 500, things);
   const at = (id: string) => places.get(id)!;
-  assert(distance(at("n2"), at("c3"), at("n1")) > 0.8 * nodeRadius);
-  assert(distance(at("n1"), at("c2"), at("n2")) > 0.8 * nodeRadius);
+  assert(distanceFromLine(at("n2"), at("c3"), at("n1")) > 0.8 * nodeRadius);
+  assert(distanceFromLine(at("n1"), at("c2"), at("n2")) > 0.8 * nodeRadius);
 });
 
 Deno.test("the console says when it leaves out lines", () => {
@@ -1232,7 +1236,7 @@ Deno.test("in a partition, no node lies on the line between two others", () => {
           for (const id of nodes) {
             if (id === from || id === to) continue;
             const [a, b, c] = [from, to, id].map((one) => places.get(one)!);
-            const away = distance(c!, a!, b!) / nodeRadius;
+            const away = distanceFromLine(c!, a!, b!) / nodeRadius;
             assert(away > 0.5, `${id} between ${from} and ${to}: ${away}`);
           }
         }
@@ -1243,7 +1247,7 @@ Deno.test("in a partition, no node lies on the line between two others", () => {
 
 Deno.test("a restarted node is starting until it has answered init", async () => {
   const session = new SimulatedSession(() => {});
-  await session.load(runOf("broadcast"), { atMs: 2000 }, undefined);
+  await session.load(createRun("broadcast"), { atMs: 2000 }, undefined);
   await session.intervene({ kind: "crash", node: "n1" });
   const { frame } = await session.intervene({ kind: "restart", node: "n1" });
   const stateIn = ({ nodes }: Frame) => nodes[1]!.state;

@@ -27,11 +27,11 @@ import {
   withExtension,
 } from "../../tools/process/find_program.ts";
 import {
-  interpreted,
+  findInterpreter,
   type InterpretedScript,
 } from "../../tools/process/interpreters.ts";
 import {
-  commandOf,
+  commandForProgram,
   problemWithProgram,
 } from "../../tools/process/program_file.ts";
 import { UsageError } from "../../util/command_line.ts";
@@ -141,13 +141,13 @@ function findCommand(named: NamedProgram): Program {
   const built = problem && executableFor(path);
   if (built) return { bin: built, args, ...announceBuild(built) };
 
-  const script = interpreted(path, env);
+  const script = findInterpreter(path, env);
   if (script) {
     return scriptWithImportRoot(named, script) ?? scriptCommand(named, script);
   }
   if (problem) throw new ProgramError(problem + adviseOnShellCommand(bin));
   return executableWithImportRoot(named) ??
-    { ...commandOf(path, args), ...warnIfStale(path) };
+    { ...commandForProgram(path, args), ...warnIfStale(path) };
 }
 
 /** Returns the command for the build of a project, if the path is a project's folder. */
@@ -192,7 +192,7 @@ function executableWithImportRoot(named: NamedProgram): Program | undefined {
   // Gyre can't pass arguments to an interpreter that it doesn't start itself.
   if (!root || root.args) return undefined;
   const { bin, path, args } = named;
-  return { ...commandOf(path, args), ...announceImportRoot(bin, root) };
+  return { ...commandForProgram(path, args), ...announceImportRoot(bin, root) };
 }
 
 /** @param interpreter The interpreter to ask, if it is known and needs no options. */

@@ -3,7 +3,7 @@ import { appendFileSync, statSync } from "node:fs";
 import { FAULT_KINDS } from "../../testing/sim/mod.ts";
 import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import type { NodeSettings } from "../../tools/search/nodes/engine.ts";
-import { replayed } from "../../tools/search/nodes/plan.ts";
+import { planReplay } from "../../tools/search/nodes/plan.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import {
   flagsWithTrait,
@@ -242,7 +242,7 @@ async function checkReplay(
     );
   }
   try {
-    await replayed(link);
+    await planReplay(link);
   } catch (error) {
     throw new UsageError(`--replay: ${errorMessage(error)}`);
   }

@@ -11,7 +11,10 @@ import {
   type RunSpace,
   type ScriptedRun,
 } from "../../tools/search/programs/draw_run.ts";
-import { CUT_FLAGS, faultsOf } from "../../tools/search/programs/engine.ts";
+import {
+  CUT_FLAGS,
+  listFaultKinds,
+} from "../../tools/search/programs/engine.ts";
 import { NOT_IN_REAL_TIME } from "../../tools/search/real_time/engine.ts";
 import {
   flagsWithTrait,
@@ -141,7 +144,7 @@ function createSpace(
   }
   return {
     test,
-    faults: faultsOf(test, added),
+    faults: listFaultKinds(test, added),
     fixed: {
       requests: ops === undefined ? undefined : REQUESTS(String(ops), "--ops"),
       concurrency: given.includes("concurrency") ? test.concurrency : undefined,

@@ -1,6 +1,6 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
 import type { Source } from "../../tools/languages/runtime.ts";
-import { capacityOfMachine } from "../../tools/process/capacity.ts";
+import { measureCapacity } from "../../tools/process/capacity.ts";
 import { lackOfNative } from "../../tools/process/native/open.ts";
 import { realMachine } from "../../tools/process/open_machine.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
@@ -138,6 +138,6 @@ async function raceEngine(
 }
 
 function inRealTime(space: RunSpace, signal: AbortSignal): Engine {
-  const runs = new Runs(capacityOfMachine(), realMachine, signal);
+  const runs = new Runs(measureCapacity(), realMachine, signal);
   return new RealTimeEngine(space, runs);
 }

@@ -8,7 +8,7 @@ import type { TestOptions } from "../../tools/runner/options.ts";
 import type { Played } from "../../tools/search/engine.ts";
 import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
 import { playRun } from "../../tools/search/programs/play_run.ts";
-import { holdsOf } from "../../tools/search/real_time/runs.ts";
+import { createInputDelays } from "../../tools/search/real_time/runs.ts";
 import type { FoundRun } from "../../tools/search/search.ts";
 import type { ShownRun } from "../shared/conclude.ts";
 import { USUAL_PACE } from "../shared/test_options/options.ts";
@@ -44,7 +44,7 @@ export function shownRunOf(
     args: commandWith(flags, "sim"),
     searched,
     observe,
-    holdMs: holdsOf({ ...withScript(options), pace: USUAL_PACE }),
+    holdMs: createInputDelays({ ...withScript(options), pace: USUAL_PACE }),
     async play(options, machine, onStart) {
       const repeat = await playRun(
         withScript(options),

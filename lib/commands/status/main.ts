@@ -1,5 +1,5 @@
 /** `gyre status`: shows the nodes of `gyre up`. */
-import { statusOf } from "../../tools/up/status.ts";
+import { fetchStatus } from "../../tools/up/status.ts";
 import { runCommand } from "../../util/command_line.ts";
 import { withCluster } from "../shared/cluster_flags.ts";
 import { STATUS } from "./flags.ts";
@@ -12,7 +12,7 @@ export function main(args: readonly string[]): Promise<number> {
     args,
     ({ values }) =>
       withCluster(STATUS.name, values, async (connection, subjects) => {
-        const status = await statusOf(connection, subjects);
+        const status = await fetchStatus(connection, subjects);
         const { json, cluster } = values;
         console.log(
           json ? JSON.stringify(status) : describeStatus(status, cluster),

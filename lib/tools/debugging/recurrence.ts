@@ -139,7 +139,7 @@ export class Recurrence {
   }
 
   #hasLogged(crashError: string): boolean {
-    const logged = this.errors.ofCrash()?.text ?? "";
+    const logged = this.errors.crashReason()?.text ?? "";
     return withoutNumbers(logged) === withoutNumbers(crashError);
   }
 

@@ -16,7 +16,7 @@ import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import {
   createRunFolder,
-  placeIn,
+  nodeWorkplaceIn,
   removeRunFolder,
 } from "../process/run_folder.ts";
 import { parseLine } from "../runner/parse_line.ts";
@@ -293,7 +293,7 @@ export class Replay {
     await this.#stop(0);
     const { bin: file, args, env } = this.#program;
     this.#folder ??= createRunFolder();
-    const place = placeIn(this.#folder);
+    const place = nodeWorkplaceIn(this.#folder);
     // A process that is being stopped may still print lines, and exits.
     const isCurrent = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({

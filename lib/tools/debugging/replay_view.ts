@@ -251,7 +251,7 @@ export class ReplayView implements ReplayListener {
   #noteExit(exit: ProcessExit): void {
     const lastInput = this.#script.inputs[this.#givenCount - 1];
     const last = lastInput ? ` after message ${lastInput.message.m}` : "";
-    const error = this.#recurrence.errors.ofCrash()?.text;
+    const error = this.#recurrence.errors.crashReason()?.text;
     this.#lines.reveal();
     this.note(`${this.#node} ${exitText(exit)}${last}.`);
     if (error) {

@@ -18,7 +18,7 @@ import {
   isFile,
   lastChangedMs,
   pathsIn,
-  startOf,
+  readFileStart,
   textOf,
 } from "./shared/folders.ts";
 import { isOlder, staleBuild } from "./shared/stale.ts";
@@ -215,7 +215,7 @@ function isExecutable(path: string): boolean {
       ? path.endsWith(".exe")
       : (statSync(path).mode & EXECUTE_BITS) !== 0;
     if (!mayRun || LIBRARY.test(path) || !isFile(path)) return false;
-    const start = startOf(path).toString("latin1", 0, FORMAT_BYTES);
+    const start = readFileStart(path).toString("latin1", 0, FORMAT_BYTES);
     if (ESCRIPT.test(start)) return parse(path).ext === "";
     if (!start.startsWith(MAGIC[process.platform] ?? ELF_MAGIC)) return false;
     const runtime = runtimeOf(programFile(path, () => readFileSync(path)));

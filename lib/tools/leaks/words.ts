@@ -120,7 +120,7 @@ function describeErrors(
   { leakLoad }: LeakOptions["load"],
 ): LeakStatement[] {
   if (!errors) return [];
-  const notes = threadErrorNotes(errors, false);
+  const notes = threadErrorNotes(errors, { hasClock: false });
   const needsReaper = leakLoad.maxCallbackLifetimeMs !== undefined;
   if (notes.length === 0 || !needsReaper || verdict.verdict !== "leak") {
     return notes;

@@ -33,7 +33,7 @@ export interface Capacity {
   load(): Promise<Load>;
 }
 
-export function capacityOfMachine(
+export function measureCapacity(
   memory: MemoryShare = memoryShare(),
 ): Capacity {
   const processes = Math.min(

@@ -34,7 +34,7 @@ export interface InterpretedScript
 }
 
 /** Returns the way to start a script in a known language or with `#!`, if the system can't start it. */
-export function interpreted(
+export function findInterpreter(
   path: string,
   env: Variables = {},
 ): InterpretedScript | undefined {

@@ -10,9 +10,9 @@ import { system } from "../system/system.ts";
 import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
 import { ProcessOutput } from "./output.ts";
 import {
-  coverageOf,
   DUMP_MS,
   findBusyPrinters,
+  findTreeCoverage,
   signalRuntimes,
 } from "./stack_signals.ts";
 
@@ -178,7 +178,7 @@ export class LineProcess implements NodeProcess {
   coverage(): Coverage {
     const { spawnfile, spawnargs } = this.#child;
     const command = [spawnfile, ...spawnargs].join(" ");
-    return getOrInsert(coverages, command, () => coverageOf(this.#tree));
+    return getOrInsert(coverages, command, () => findTreeCoverage(this.#tree));
   }
 
   askProbe(): void {

@@ -9,7 +9,11 @@ import { openNative } from "./native/open.ts";
 import { firstOfMonth } from "./node_clock.ts";
 import { isWebAssembly } from "./program_file.ts";
 import { RealTime } from "./real_time.ts";
-import { createRunFolder, placeIn, removeRunFolder } from "./run_folder.ts";
+import {
+  createRunFolder,
+  nodeWorkplaceIn,
+  removeRunFolder,
+} from "./run_folder.ts";
 import { VirtualProcess } from "./virtual_process.ts";
 import { VirtualTime } from "./virtual_time.ts";
 
@@ -68,7 +72,9 @@ async function openGuests(
 export function realMachine(holdMs?: () => number): Machine {
   // Most programs need no files, so they get their chance even without a folder.
   const folder = orElse(createRunFolder, undefined);
-  const { cwd, env } = folder ? placeIn(folder) : { cwd: tmpdir(), env: {} };
+  const { cwd, env } = folder
+    ? nodeWorkplaceIn(folder)
+    : { cwd: tmpdir(), env: {} };
   return {
     time: new RealTime(),
     cwd: folder && cwd,

@@ -4,7 +4,7 @@ import { basename } from "node:path";
 import { errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
 import { wasmExample } from "../languages/runtimes.ts";
-import { startOf } from "../languages/shared/folders.ts";
+import { readFileStart } from "../languages/shared/folders.ts";
 import { isWindows } from "../system/system.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
@@ -35,7 +35,7 @@ export function problemWithProgram(path: string): string | undefined {
   if (path.endsWith(".wasm")) {
     return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
   }
-  const foreign = problemWithFormat(path, startOf(path));
+  const foreign = problemWithFormat(path, readFileStart(path));
   if (foreign !== undefined) return foreign;
   if (isWindows) return problemWithName(path);
   if (!isExecutable(stat)) {
@@ -60,7 +60,7 @@ export function isWebAssembly(path: string): boolean {
 }
 
 /** Returns the command that starts a program. As in Maelstrom, the shell runs a script without `#!`. */
-export function commandOf(
+export function commandForProgram(
   path: string,
   args: readonly string[],
 ): { bin: string; args: readonly string[] } {
@@ -78,7 +78,7 @@ function isText(line: string): boolean {
 
 /** Returns the start of a file, up to the first line break. */
 export function firstLine(path: string): string {
-  return startOf(path).toString("latin1").replace(/\n.*/s, "");
+  return readFileStart(path).toString("latin1").replace(/\n.*/s, "");
 }
 
 /** Windows tells programs by their extensions. */

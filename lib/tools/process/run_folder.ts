@@ -37,7 +37,9 @@ export function createRunFolder(): string {
 }
 
 /** Returns a node's working directory, and the variables that make it the temporary one. In Maelstrom, they are the same too. */
-export function placeIn(folder: string): { cwd: string; env: Variables } {
+export function nodeWorkplaceIn(
+  folder: string,
+): { cwd: string; env: Variables } {
   const cwd = join(folder, NODES);
   return { cwd, env: { TMPDIR: cwd, TMP: cwd, TEMP: cwd } };
 }

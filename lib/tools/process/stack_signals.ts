@@ -64,7 +64,7 @@ export async function findBusyPrinters(
 }
 
 /** Describes the program of a tree. Wrappers and shells come last among the runtimes. */
-export function coverageOf(tree: ProcessTree): Coverage {
+export function findTreeCoverage(tree: ProcessTree): Coverage {
   const paths = tree.programs().map(([, path]) => path);
   const found = paths.map(runtimeAt);
   const runtime = RUNTIMES.find((runtime) => found.includes(runtime));

@@ -7,8 +7,8 @@ import {
 } from "../../testing/checkers/history.ts";
 import { checkSucceeded } from "../../testing/checkers/succeeded.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
-import { isComplete, isOpen } from "./load.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
+import { isComplete, isOpen } from "./load.ts";
 
 /** The largest history that is searched for hints, in elements: it takes about a second. */
 const MAX_HINT_SIZE = 1_000_000;
@@ -140,7 +140,7 @@ function checkAvailability(
 }
 
 /** The outcome of all checks together. */
-export function outcomeOf(findings: readonly Finding[]): Outcome {
+export function combineOutcomes(findings: readonly Finding[]): Outcome {
   if (findings.some(({ outcome }) => outcome === "fail")) return "invalid";
   const isUnknown = findings.some(({ outcome }) => outcome === "unknown");
   return isUnknown ? "unknown" : "valid";

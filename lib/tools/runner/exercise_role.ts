@@ -24,7 +24,7 @@ const STORE_ERRORS: readonly unknown[] = [
 /** With "also", the program solves other workloads, too. */
 export type ExerciseRole = "none" | "only" | "also";
 
-export async function exerciseRoleOf(ask: Ask): Promise<ExerciseRole> {
+export async function detectExerciseRole(ask: Ask): Promise<ExerciseRole> {
   const reaction = await ask({ type: "pending_count" });
   if (!hasSucceeded(reaction)) return "none";
   const [madeUp, ...others] = await Promise.all([

@@ -1,6 +1,6 @@
 /** Notices a flood of messages that would hold up virtual time for minutes. */
-import { findForwardingLoop } from "../../testing/explain/detectors/forwarding_loop.ts";
 import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
+import { findForwardingLoop } from "../../testing/explain/detectors/forwarding_loop.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { isReplyLike } from "../../testing/explain/messages/linker.ts";
 import {
@@ -17,7 +17,7 @@ import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { SentMessage } from "./network.ts";
 import type { TestResult } from "./result.ts";
-import { bodyOf, eventsOf } from "./trace.ts";
+import { bodyOf, toTraceEvents } from "./trace.ts";
 
 /** The number of messages between two checks. */
 const INTERVAL = 8192;
@@ -99,7 +99,7 @@ function areTooMany(
   const perSecond = rateOf(messages.slice(-INTERVAL / 2));
   if (perSecond < MIN_PER_SECOND) return false;
   const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
-  const events = eventsOf(earlier.concat(messages.slice(-WINDOW)), []);
+  const events = toTraceEvents(earlier.concat(messages.slice(-WINDOW)), []);
   const table = new MessageTable(events, {
     completeFromMessage: earlier.length,
   });

@@ -3,10 +3,10 @@
  * workload's own requests as it treats a made-up one.
  */
 import type { SendBody } from "../../core/node/node.ts";
-import { all } from "../languages/runtimes.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
 import { memoized } from "../../util/memoized.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
+import { all } from "../languages/runtimes.ts";
 import { USAGE } from "./log_errors.ts";
 import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
 
@@ -44,7 +44,9 @@ export type Knowledge =
   | { kind: "usage"; lines: readonly string[] };
 
 /** Returns a function that asks one program about a workload, once. */
-export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
+export function createExaminer(
+  ask: Ask,
+): (workload: string) => Promise<Knowledge> {
   const askOnce = memoized(ask);
   let logsRefusal: Promise<boolean> | undefined;
   return memoized(async (workload: string): Promise<Knowledge> => {

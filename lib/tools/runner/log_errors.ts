@@ -87,7 +87,7 @@ export class LogErrors {
   }
 
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
-  ofCrash(): LoggedError | undefined {
+  crashReason(): LoggedError | undefined {
     const entries = this.#entriesNotSurvived();
     const lines = linesOf(entries);
     const hasSent = this.sentMs > -Infinity;

@@ -316,7 +316,9 @@ function findFatalError(
   errors: LogErrors,
 ): LoggedError | undefined {
   const isHalted = exit.code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
-  return isHalted ? { text: "its race detector ended it" } : errors.ofCrash();
+  return isHalted
+    ? { text: "its race detector ended it" }
+    : errors.crashReason();
 }
 
 /** Quotes the last input of a crashed node, or gives its length if that explains the error. */

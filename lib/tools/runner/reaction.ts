@@ -1,17 +1,17 @@
 /** Starts a single node, sends it a request, and records how it reacts. */
+import type { SendBody } from "../../core/node/node.ts";
+import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
+import type { Body } from "../../core/rpc/message.ts";
 import {
   isInternal,
   typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
-import type { SendBody } from "../../core/node/node.ts";
-import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
-import type { Machine } from "../process/machine.ts";
-import { openMachine } from "../process/open_machine.ts";
-import type { Body } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { Random } from "../../util/random.ts";
+import type { Machine } from "../process/machine.ts";
+import { openMachine } from "../process/open_machine.ts";
 import { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { Processes } from "./processes.ts";
@@ -59,7 +59,7 @@ interface Question extends AskOptions {
  *
  * @param patienceMs The wait for the reply to a request.
  */
-export function asker(
+export function createAsker(
   test: Omit<TestOptions, "seed">,
   signal: AbortSignal,
   patienceMs: number = CLIENT_TIMEOUT_MS,

@@ -9,6 +9,9 @@ import {
   createWorkload,
   isGyreOnlyWorkload,
 } from "../../testing/maelstrom/workloads.ts";
+import { deferred } from "../../util/deferred.ts";
+import { Random } from "../../util/random.ts";
+import { registerSecrets } from "../../util/shorten.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import {
   type Machine,
@@ -16,21 +19,19 @@ import {
   type TestTime,
 } from "../process/machine.ts";
 import { readNodeFiles } from "../process/node_files.ts";
-import { deferred } from "../../util/deferred.ts";
-import { Random } from "../../util/random.ts";
 import {
   checkHistory,
+  combineOutcomes,
   findHints,
-  outcomeOf,
   OUTPUT_CHECK,
   provenFailures,
 } from "./conclusion.ts";
 import type { FaultRecord } from "./disruptions.ts";
-import { findAlwaysMalformed } from "./fail_fast/malformed.ts";
 import {
   createEarlyChecks,
   type EarlyChecks,
 } from "./fail_fast/early_checks.ts";
+import { findAlwaysMalformed } from "./fail_fast/malformed.ts";
 import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -51,8 +52,7 @@ import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
-import { unansweredOf } from "./unanswered.ts";
-import { registerSecrets } from "../../util/shorten.ts";
+import { findUnanswered } from "./unanswered.ts";
 
 /** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
 const AFTERMATH_MS = 500;
@@ -539,7 +539,7 @@ export class TestRun {
     if (this.#wrongOutput()) return [];
     if (hang) return [hang.entry.node];
     const { history } = this.#load;
-    const unanswered = unansweredOf({ ...this.#record(), answeredAgain });
+    const unanswered = findUnanswered({ ...this.#record(), answeredAgain });
     const open = history.filter(({ index }) => !answeredAgain?.includes(index));
     const silent = silentNodes(open, this.#options.availability === 1);
     const dropping = unanswered.map(({ entries: [first] }) => first.node);
@@ -563,7 +563,9 @@ export class TestRun {
 
   #result(findings: Finding[], failure?: string): TestResult {
     const { history } = this.#load;
-    const outcome = failure === undefined ? outcomeOf(findings) : "failed";
+    const outcome = failure === undefined
+      ? combineOutcomes(findings)
+      : "failed";
     this.#countFrom(this.#startUs);
     const { threadError, crash } = this.#processes.errors();
     const startMs = this.#startUs / 1000;

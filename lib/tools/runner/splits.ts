@@ -6,7 +6,7 @@ import type { TestResult } from "./result.ts";
 /** A split is "irrelevant" if the test has no partitions, or if its nodes never talk to each other. */
 export type Split = "split" | "unsplit" | "irrelevant";
 
-export function splitOf(
+export function classifySplit(
   { causedFaults, messages }: Pick<TestResult, "causedFaults" | "messages">,
   { nemesis, nodeIds }: Pick<TestOptions, "nemesis" | "nodeIds">,
 ): Split {

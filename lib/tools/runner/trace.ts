@@ -27,7 +27,7 @@ export function tableOf(run: TabledRun): MessageTable {
   const known = tables.get(run);
   if (known) return known;
   const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
-  const events = eventsOf(setUp.concat(messages), causedFaults);
+  const events = toTraceEvents(setUp.concat(messages), causedFaults);
   const table = new MessageTable(events.concat(pipeEvents), run);
   tables.set(run, table);
   return table;
@@ -40,7 +40,7 @@ export function bodyOf({ body, line }: SentMessage): TracedBody {
 }
 
 /** Returns the events of a trace, in order. It ends with the last message. */
-export function eventsOf(
+export function toTraceEvents(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): TraceEvent[] {
@@ -82,12 +82,12 @@ function toPlainFaults(fault: CausedFault): Fault[] {
 }
 
 /** Returns the same events as lines, for the player. */
-export function traceOf(
+export function toTraceLines(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
 ): string[] {
   // JSON has no time for the end of a fault that never ended.
-  return eventsOf(messages, faults).filter(({ t }) => t < Infinity)
+  return toTraceEvents(messages, faults).filter(({ t }) => t < Infinity)
     .map((event) => stringifyExact(withTypeLabel(event)));
 }
 

@@ -19,7 +19,7 @@ export interface Unanswered {
 }
 
 /** Groups the requests that never got a reply, except for final ones. Stuck nodes come first, then the earliest request. */
-export function unansweredOf(run: FaultRecord): Unanswered[] {
+export function findUnanswered(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;
   if (!history.some(isNeverAnswered)) return [];
   const disruptions = findDisruptions(run);

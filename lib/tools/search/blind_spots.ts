@@ -1,11 +1,11 @@
 /** The kinds of bugs that a search which passed couldn't have found. */
+import { isNonEmpty } from "../../util/non_empty.ts";
 import {
   type BlindSpot,
   type Coverage,
   LOCK_COVERAGES,
 } from "../languages/runtime.ts";
 import { RUNTIMES } from "../languages/runtimes.ts";
-import { isNonEmpty } from "../../util/non_empty.ts";
 
 /** Returns the coverage of several runs or nodes together. */
 export function joinCoverage(
@@ -52,7 +52,7 @@ export interface Advice {
  *
  * @param unchecked The bugs that this workload can't reveal.
  */
-export function blindSpotsOf(
+export function describeBlindSpots(
   search: Coverage,
   { forNative, forDetector }: Advice = {},
   unchecked: readonly string[] = [],

@@ -20,7 +20,7 @@ import {
   uncheckedNote,
 } from "../diagnosis/words/note.ts";
 import { shortfallNotes } from "../diagnosis/words/remarks.ts";
-import { blindSpotsOf, hasBlindSpot } from "./blind_spots.ts";
+import { describeBlindSpots, hasBlindSpot } from "./blind_spots.ts";
 import type { Played } from "./engine.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
@@ -63,9 +63,9 @@ export function describePass(search: PassedSearch): Pass {
   const verdict =
     `${who} passed${size} in ${time}${qualifier}. ${share} succeeded`;
 
-  const opening: Statement[] = shortfallNotes(facts, true).map(({ text }) =>
-    text
-  );
+  const opening: Statement[] = shortfallNotes(facts, { isSearch: true }).map((
+    { text },
+  ) => text);
   if (seeds.unread) opening.push(unreadText(seeds.unread));
   if (facts.hasFewSeeds) opening.push(fewSeedsText(passed, elapsedMs));
   const waitMs = seeds.warmUp?.waitMs;
@@ -119,7 +119,7 @@ function listBlindSpots(
   if (coverage === undefined) return [];
   const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
   const advice = { forNative: plan.forNative, forDetector };
-  return blindSpotsOf(coverage, advice, unchecked);
+  return describeBlindSpots(coverage, advice, unchecked);
 }
 
 function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {

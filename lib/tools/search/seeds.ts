@@ -1,27 +1,26 @@
 /** Tries seeds on all cores. */
-import {
-  joinReplyCounts,
-  type MissingReplies,
-  replyCountsOf,
-} from "../diagnosis/analysis/missing_replies.ts";
-import { type Split, splitOf } from "../runner/splits.ts";
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
+import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { deferred } from "../../util/deferred.ts";
 import {
   type ErrorReplies,
   errorRepliesOf,
   joinErrorReplies,
 } from "../diagnosis/analysis/error_replies.ts";
+import {
+  joinReplyCounts,
+  type MissingReplies,
+  replyCountsOf,
+} from "../diagnosis/analysis/missing_replies.ts";
 import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
-import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { joinCoverage } from "./blind_spots.ts";
-import { problemText } from "./short_run.ts";
+import type { Coverage } from "../languages/runtime.ts";
 import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { classifySplit, type Split } from "../runner/splits.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
-import type { Coverage } from "../languages/runtime.ts";
-import { deferred } from "../../util/deferred.ts";
+import { joinCoverage } from "./blind_spots.ts";
 import {
   type Cut,
   type Engine,
@@ -33,6 +32,7 @@ import {
 } from "./engine.ts";
 import { type Demands, hasOnlyRaces } from "./judge.ts";
 import { mayBeTooEarly } from "./programs/warm_up.ts";
+import { problemText } from "./short_run.ts";
 import { Successes } from "./successes.ts";
 import { WorkerError } from "./watched_worker.ts";
 
@@ -271,7 +271,7 @@ export class Seeds {
       ...this.replyCounts,
       ...replyCountsOf(result),
     ]);
-    this.splits.add(splitOf(result, options));
+    this.splits.add(classifySplit(result, options));
   }
 
   /** Notes whether a seed had no final read, or no write. */

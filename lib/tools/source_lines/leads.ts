@@ -1,4 +1,5 @@
 /** Orders the steps of a failure whose code is worth reading. */
+import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
@@ -50,7 +51,7 @@ export function findLeads(run: Failed): Lead[] {
   );
   // A request of the set-up is no operation, so it is not among the failed ones.
   const unanswered = leadTo("handled", findUnansweredRequest(run));
-  const reapers: Lead[] = run.problem.check === "callbacks"
+  const reapers: Lead[] = isFromCheck(run.problem, "callbacks")
     ? ["background"]
     : [];
   // If a reply only repeats what its node was given, the mistake came earlier.
@@ -172,10 +173,10 @@ function repeatsInput(
   entry: HistoryEntry,
   { table, problem, marks }: Failed,
 ): boolean {
-  const { kind, check, values: [wrongValue] = [] } = problem;
+  const { kind, values: [wrongValue] = [] } = problem;
   const reply = table.replyTo(entry);
   if (entry.status !== "ok" || !reply || kind === "wrong-order") return false;
-  if (check === "set") return !marks.some(deliversValue);
+  if (isFromCheck(problem, "set")) return !marks.some(deliversValue);
   const { request = Infinity } = reply;
   const inputs = table.internal
     .filter(({ m, dest }) => request < m && m < reply.m && dest === entry.node)

@@ -7,7 +7,7 @@ import type {
   NodeProcess,
   ProcessOptions,
 } from "../process/machine.ts";
-import { type Stacks, stacksIn } from "../runner/threads/stacks.ts";
+import { parseStacks, type Stacks } from "../runner/threads/stacks.ts";
 
 /** An observer gets this long for its report, in ms. JavaScript in an endless loop never writes one. */
 const REPORT_MS = 4000;
@@ -92,7 +92,7 @@ export async function startWithStacks(
       askedBy = "observer";
       await dumpStacks?.();
     }
-    onStacks(stacksIn(options.node ?? "", dump));
+    onStacks(parseStacks(options.node ?? "", dump));
     return stop();
   };
   return process;

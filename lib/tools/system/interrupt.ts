@@ -27,26 +27,31 @@ export function outlastInterrupts(): void {
   for (const signal of SIGNALS) process.on(signal, () => {});
 }
 
-/**
- * Runs a function whose `signal` aborts when the user interrupts.
- *
- * @param run It may call `listen(false)` before work that can't watch `signal`. Until `listen(true)`, an interrupt then ends the process.
- */
+/** Lets work that can't watch a signal be interrupted. */
+export interface Listening {
+  /** Lets an interrupt end the process. */
+  stop(): void;
+  /** Lets an interrupt abort the signal again. */
+  resume(): void;
+}
+
+/** Runs a function whose `signal` aborts when the user interrupts. */
 export function interruptibly<T>(
-  run: (signal: AbortSignal, listen: (isOn: boolean) => void) => Promise<T>,
+  run: (signal: AbortSignal, listening: Listening) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
   const abort = () => controller.abort();
-  let stopListening: (() => void) | undefined = onInterrupt(abort);
-  const listen = (isOn: boolean) => {
-    if (isOn) {
-      stopListening ??= onInterrupt(abort);
-    } else {
-      stopListening?.();
-      stopListening = undefined;
-    }
+  let removeListener: (() => void) | undefined = onInterrupt(abort);
+  const listening: Listening = {
+    stop() {
+      removeListener?.();
+      removeListener = undefined;
+    },
+    resume() {
+      removeListener ??= onInterrupt(abort);
+    },
   };
   const forget = onAbort(everything.signal, abort);
-  return run(controller.signal, listen).finally(() => listen(false))
+  return run(controller.signal, listening).finally(listening.stop)
     .finally(forget);
 }

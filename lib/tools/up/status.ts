@@ -1,24 +1,24 @@
 /** Finds out which nodes of a cluster run, and whether it can serve requests. */
 import { setTimeout as delay } from "node:timers/promises";
-import { serverOf } from "../../protocols/raft/messages.ts";
-import type { Role } from "../../protocols/raft/raft.ts";
-import { deferred } from "../../util/deferred.ts";
 import { describeStandoff } from "../../protocols/nats/conflict_texts.ts";
+import type { Connection } from "../../protocols/nats/connection.ts";
 import {
   canServeClients,
   clusterOf,
   examineClusters,
   type RaftCluster,
 } from "../../protocols/nats/election.ts";
-import type { Connection } from "../../protocols/nats/connection.ts";
 import {
   ANNOUNCE_INTERVAL_MS,
   callRoll,
   listen,
   type Presence,
 } from "../../protocols/nats/presence.ts";
-import { describeWait } from "./recovery.ts";
 import type { Subjects } from "../../protocols/nats/subjects.ts";
+import { serverOf } from "../../protocols/raft/messages.ts";
+import type { Role } from "../../protocols/raft/raft.ts";
+import { deferred } from "../../util/deferred.ts";
+import { describeWait } from "./recovery.ts";
 
 /** The time to wait for silent nodes, in ms. */
 const SILENCE_MS = 1.5 * ANNOUNCE_INTERVAL_MS;
@@ -65,7 +65,7 @@ export interface ClusterStatus {
  *
  * @throws {Error} This user may not ask.
  */
-export async function statusOf(
+export async function fetchStatus(
   connection: Connection,
   subjects: Subjects,
 ): Promise<ClusterStatus> {

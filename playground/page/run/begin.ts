@@ -6,7 +6,6 @@ import { isReplicated, withoutInterventions } from "../../runs.ts";
 import {
   codeError,
   details,
-  earlier,
   filter,
   frame,
   interventions,
@@ -16,6 +15,7 @@ import {
   selected,
   settings,
   tab,
+  undoStack,
 } from "../model.ts";
 import { load } from "./frames.ts";
 
@@ -29,7 +29,7 @@ export async function begin(
   recipe.value = withoutInterventions(next);
   settings.value = recipe.value;
   interventions.value = [];
-  earlier.value = [];
+  undoStack.value = [];
   selected.value = undefined;
   details.value = undefined;
   panels.value = undefined;

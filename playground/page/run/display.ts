@@ -7,9 +7,9 @@ import {
   playing,
   reachedMs,
   shownMs,
+  textFrame,
   violationNotice,
   violations,
-  words,
 } from "../model.ts";
 import { endNotice, isAboutCode } from "./notices.ts";
 
@@ -29,7 +29,7 @@ export function display(next: Frame, urgency: Urgency): void {
   const areTextsDue = now - textsUpdatedAt > TEXT_INTERVAL_MS;
   if (urgency === "now" || areTextsDue || hasOtherRoles(next)) {
     textsUpdatedAt = now;
-    words.value = next;
+    textFrame.value = next;
   }
   if (urgency === "now") shownMs.value = next.nowMs;
 
@@ -47,7 +47,7 @@ export function display(next: Frame, urgency: Urgency): void {
 
 function stopAt(last: Frame): void {
   playing.value = false;
-  words.value = last;
+  textFrame.value = last;
 }
 
 /** Adds the violations of a frame to the known ones, and returns those that are new. */
@@ -64,7 +64,7 @@ function addViolations({ broken }: Frame): Broken[] {
 /** Whether the labels of the nodes would contradict their colours in a frame. */
 function hasOtherRoles({ nodes }: Frame): boolean {
   return nodes.some(({ role, term }, i) => {
-    const labelled = words.value?.nodes[i];
+    const labelled = textFrame.value?.nodes[i];
     return role !== labelled?.role || term !== labelled?.term;
   });
 }

@@ -7,10 +7,10 @@ import { withInterventions, writeAddress, writeAddressSoon } from "../links.ts";
 import {
   busy,
   codeError,
+  formatMs,
   frame,
   interventions,
   isHeld,
-  ms,
   notice,
   playing,
   reachedMs,
@@ -88,7 +88,9 @@ async function recover(): Promise<void> {
   const last = frame.value;
   const text = last === undefined
     ? "The code doesn't end. Is there an endless loop?"
-    : `The run got stuck after ${ms(last.nowMs)}. Is there an endless loop?`;
+    : `The run got stuck after ${
+      formatMs(last.nowMs)
+    }. Is there an endless loop?`;
   if (last !== undefined) await load({ step: last.step });
   codeError.value = { message: text };
   notice.value = { tone: "bad", text };

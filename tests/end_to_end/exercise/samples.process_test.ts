@@ -2,10 +2,10 @@
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { testCommandOf } from "../../../lib/commands/shared/test_options/options.ts";
 import { runSamples } from "../../../lib/commands/test/samples/command.ts";
 import { readSamples } from "../../../lib/commands/test/samples/files.ts";
-import { testCommandOf } from "../../../lib/commands/shared/test_options/options.ts";
-import { exerciseRoleOf } from "../../../lib/tools/runner/exercise_role.ts";
+import { detectExerciseRole } from "../../../lib/tools/runner/exercise_role.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { SAMPLES } from "../../support/samples.ts";
@@ -105,7 +105,7 @@ Deno.test("samples: an argument for the program may be the name of a workload", 
 
 Deno.test("exercise: only a program's replies decide whether it solves the exercise", async () => {
   const roleOf = (handlers: Record<string, object>, otherwise?: object) =>
-    exerciseRoleOf(({ type }) => {
+    detectExerciseRole(({ type }) => {
       const fields = handlers[type] ?? otherwise;
       const reply = fields && { type: `${type}_ok`, ...fields };
       return Promise.resolve({

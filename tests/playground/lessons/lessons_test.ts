@@ -3,10 +3,13 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { decodeLink, type Intervention } from "../../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
-import { hashOf } from "../../../playground/hash.ts";
+import { shortHash } from "../../../playground/hash.ts";
 import { newClient, type Seen } from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { describes, lessonOf } from "../../../playground/lessons/of_run.ts";
+import {
+  describes,
+  findLessonOfRun,
+} from "../../../playground/lessons/of_run.ts";
 import firstLinks from "../../testing/sim/first_links.json" with {
   type: "json",
 };
@@ -58,7 +61,7 @@ Deno.test("lessons: their runs stay the same, because links and texts depend on 
   const summaries = LESSONS.map(({ id, run, better, fromMs, speed, fixed }) =>
     [
       id,
-      hashOf(canonical([run, better ?? null])),
+      shortHash(canonical([run, better ?? null])),
       fromMs,
       speed,
       fixed?.afterMs,
@@ -103,12 +106,12 @@ Deno.test("lessons: each has three answers, of which this one is right", () => {
 
 Deno.test("lessons: a run belongs to a lesson with its first or its better code, but the text may need the first", () => {
   for (const own of LESSONS) {
-    assertEquals(lessonOf({ ...own.run }), own);
+    assertEquals(findLessonOfRun({ ...own.run }), own);
     assertEquals(describes(own, own.run), true);
     if (own.better) {
-      assertEquals(lessonOf({ ...own.run, source: own.better }), own);
+      assertEquals(findLessonOfRun({ ...own.run, source: own.better }), own);
     }
-    assertEquals(lessonOf({ ...own.run, source: "other" }), undefined);
+    assertEquals(findLessonOfRun({ ...own.run, source: "other" }), undefined);
   }
   const tied = LESSONS.filter((own) =>
     !describes(own, { ...own.run, source: "other" })
@@ -398,7 +401,7 @@ Deno.test("lessons: their texts are whole sentences, and their titles and answer
 
 Deno.test("lessons: each released link to a lesson still leads to it", async () => {
   for (const [id, link] of Object.entries(firstLinks.lessons)) {
-    assertEquals(lessonOf(await decodeLink(link))?.id, id);
+    assertEquals(findLessonOfRun(await decodeLink(link))?.id, id);
   }
 });
 

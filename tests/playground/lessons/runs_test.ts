@@ -1,16 +1,16 @@
 /** The runs that the page creates, and points in them. */
 import { assertEquals } from "@std/assert";
-import { wordsOf } from "../../../playground/linked.ts";
+import { describeLinked } from "../../../playground/linked.ts";
 import { pointOf } from "../../../playground/protocol.ts";
 import {
   activeUntil,
-  baseOf,
+  baseWorkload,
+  createRun,
   earliestEndMs,
   isReplicated,
   OPENING,
   ownRun,
-  runOf,
-  titleOf,
+  workloadTitle,
 } from "../../../playground/runs.ts";
 import { sampleFrame } from "../sample_frames.ts";
 
@@ -22,16 +22,16 @@ Deno.test("runs: the first one has the options that released links expect", () =
 });
 
 Deno.test("runs: a user's first node runs on three nodes, with faster messages for counters", () => {
-  assertEquals(ownRun("echo"), runOf("echo", { nodes: 3 }));
+  assertEquals(ownRun("echo"), createRun("echo", { nodes: 3 }));
   assertEquals(
     ownRun("pn-counter"),
-    runOf("pn-counter", { nodes: 3, meanMs: 40 }),
+    createRun("pn-counter", { nodes: 3, meanMs: 40 }),
   );
 });
 
 Deno.test("runs: the first six workloads are challenges, and variants share a base", () => {
   assertEquals(
-    ["echo", "txn-rw-register", "lin-kv", "kafka-raft"].map(titleOf),
+    ["echo", "txn-rw-register", "lin-kv", "kafka-raft"].map(workloadTitle),
     [
       "echo (challenge 1)",
       "txn-rw-register (challenge 6)",
@@ -39,13 +39,13 @@ Deno.test("runs: the first six workloads are challenges, and variants share a ba
       "kafka-raft",
     ],
   );
-  assertEquals(["kafka-raft", "lin-kv-proxy", "g-set"].map(baseOf), [
+  assertEquals(["kafka-raft", "lin-kv-proxy", "g-set"].map(baseWorkload), [
     "kafka",
     "lin-kv",
     "g-set",
   ]);
   assertEquals(
-    [OPENING, { ...OPENING, source: "" }, runOf("kafka")].map(isReplicated),
+    [OPENING, { ...OPENING, source: "" }, createRun("kafka")].map(isReplicated),
     [true, false, false],
   );
 });
@@ -54,7 +54,7 @@ Deno.test("runs: after the clients come the recovery and two quiet periods", () 
   assertEquals([
     activeUntil({ seed: 1 }),
     earliestEndMs({ seed: 1 }),
-    earliestEndMs(runOf("echo").options),
+    earliestEndMs(createRun("echo").options),
   ], [10_000, 40_000, 36_000]);
 });
 
@@ -67,7 +67,7 @@ Deno.test("a point has a step only if more follow at its time", () => {
 
 Deno.test("each kind of link in an explanation has a text", () => {
   assertEquals(
-    ["a", { lesson: 7 }, { atMs: 5 }, { m: 1, text: "b" }].map(wordsOf),
+    ["a", { lesson: 7 }, { atMs: 5 }, { m: 1, text: "b" }].map(describeLinked),
     ["a", "lesson 7", "5 ms", "b"],
   );
 });

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { browser, file, inPage } from "../in_page.ts";
 import { openPlayground, type Playground } from "../playground.ts";
 
@@ -235,7 +235,7 @@ inPage(
   },
   {
     hash: `#${await encodeLink({
-      ...runOf("echo"),
+      ...createRun("echo"),
       source: `// a link\n${MINE}`,
     })}`,
   },
@@ -780,7 +780,7 @@ inPage(
   },
   {
     hash: `#${await encodeLink({
-      ...runOf("echo", { faults: ["crash"] }),
+      ...createRun("echo", { faults: ["crash"] }),
       source: MINE.replace("// mine", 'console.log("hello");'),
     })}@30000..0..5`,
   },
@@ -1115,7 +1115,7 @@ inPage(
       run = await playground.run();
     }
     const { seed, operations } = run.options;
-    const usual = runOf("g-counter").options;
+    const usual = createRun("g-counter").options;
     assertEquals([seed, operations], [usual.seed, usual.operations]);
   },
 );

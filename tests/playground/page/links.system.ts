@@ -6,7 +6,7 @@ import {
   type LinkedRun,
 } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { runOf, WORKLOADS } from "../../../playground/runs.ts";
+import { createRun, WORKLOADS } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
@@ -97,7 +97,7 @@ inPage(
   "a link shows the exact step among several at the same time",
   async () => {
     // At this time, three nodes get a request, each in a step of its own.
-    const run = runOf("echo", {
+    const run = createRun("echo", {
       nodes: 3,
       operations: 0,
       durationMs: 30_000,

@@ -1,8 +1,8 @@
 /** Building, serving and opening the playground. */
-import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
+import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 import { built, inAnyPage, inPage } from "../in_page.ts";
@@ -127,7 +127,7 @@ inAnyPage(
 inPage(
   "another link in the address is another run, which plays",
   async ({ page }) => {
-    const link = await encodeLink(runOf("broadcast", { nodes: 3 }));
+    const link = await encodeLink(createRun("broadcast", { nodes: 3 }));
     await page.evaluate(`location.hash = "${link}"`);
     await page.getByRole("button", { name: /^n4, / }).waitFor({
       state: "detached",

@@ -1,12 +1,12 @@
 /** Moving through a run: keys, steps, violations on the time line, and the time after the end. */
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import { browser, file, inPage } from "../in_page.ts";
 import { openPlayground } from "../playground.ts";
 
 /** A run in which a client gets a wrong answer. */
-const WRONG = runOf("g-counter", { nodes: 3, faults: ["duplication"] });
+const WRONG = createRun("g-counter", { nodes: 3, faults: ["duplication"] });
 
 inPage("there and back again is the same", async (playground) => {
   await playground.goTo(2000);
@@ -176,7 +176,7 @@ for (const width of [1280, 390]) {
       width,
       hasTouch: true,
       hash: `#${await encodeLink(
-        runOf("g-counter", {
+        createRun("g-counter", {
           nodes: 3,
           faults: ["duplication", "crash"],
           // Their marks overlap. Each takes the clicks on its own side.
@@ -210,7 +210,7 @@ inPage(
       await page.evaluate("new Promise(requestAnimationFrame)");
     }
   },
-  { hash: `#${await encodeLink(runOf("echo", { nodes: 3 }))}@100` },
+  { hash: `#${await encodeLink(createRun("echo", { nodes: 3 }))}@100` },
 );
 
 inPage(
@@ -253,7 +253,7 @@ inPage(
   },
   {
     hash: `#${await encodeLink(
-      runOf("echo", {
+      createRun("echo", {
         nodes: 2,
         operations: 30,
         durationMs: 5000,

@@ -1,7 +1,7 @@
 /** The tabs of the panel. */
 import { assert, assertEquals } from "@std/assert";
 import { encodeLink } from "../../../lib/testing/sim/mod.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import { inPage } from "../in_page.ts";
 
 inPage(
@@ -111,7 +111,7 @@ inPage(
     await playground.button("Start").click();
     await playground.tab("Raft logs").waitFor({ state: "detached" });
   },
-  { hash: `#${await encodeLink(runOf("lin-kv", { meanMs: 30 }))}@1000` },
+  { hash: `#${await encodeLink(createRun("lin-kv", { meanMs: 30 }))}@1000` },
 );
 
 inPage(

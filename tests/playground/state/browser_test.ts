@@ -143,7 +143,7 @@ Deno.test("trouble: unhandled errors and rejections become a notice, but not war
   using _listeners = replaced<object>(globalThis, {
     addEventListener: page.listeners.set.bind(page.listeners),
   });
-  trouble.sayWhatFails();
+  trouble.reportUnhandledErrors();
   const texts =
     ([["error", {}], ["error", { error: "A" }], ["unhandledrejection", {
       reason: "B",

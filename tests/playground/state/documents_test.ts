@@ -1,7 +1,7 @@
 /** The functions that read documents: the worker's diagram, and the API's documentation. */
 import { assertEquals } from "@std/assert";
-import { explanationIn } from "../../../playground/page/documentation.ts";
-import { drawingOf } from "../../../playground/page/drawing.ts";
+import { findExplanation } from "../../../playground/page/documentation.ts";
+import { sanitizeSvg } from "../../../playground/page/drawing.ts";
 import { replaced } from "../../support/replaced.ts";
 
 class FakeText {
@@ -43,7 +43,7 @@ function sanitize(svg: FakeTag | null): unknown {
       parseFromString = () => ({ body: { querySelector: () => svg } });
     },
   });
-  return drawingOf("");
+  return sanitizeSvg("");
 }
 
 Deno.test("drawing: only shapes and texts are kept, at any depth", () => {
@@ -100,7 +100,7 @@ Deno.test("documentation: a sentence about a call is preferred to an example, th
   for (let count = 0; count <= bestLast.length; count++) {
     const codes = bestLast.slice(0, count);
     assertEquals<unknown>(
-      explanationIn({ querySelectorAll: () => codes } as never, "node.on"),
+      findExplanation({ querySelectorAll: () => codes } as never, "node.on"),
       codes.at(-1),
     );
   }

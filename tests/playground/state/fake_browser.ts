@@ -2,7 +2,7 @@
 import "../../support/without_env.ts";
 import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { strip } from "../../../playground/editor/strip.ts";
-import type { Asked, Told } from "../../../playground/protocol.ts";
+import type { WorkerCall, WorkerReply } from "../../../playground/protocol.ts";
 import { replaced } from "../../support/replaced.ts";
 
 /** Never goes back, because the page's modules keep times from test to test. */
@@ -29,10 +29,10 @@ class FakeStorage {
 
 /** A worker that only records what it gets. */
 export class FakeWorker {
-  onmessage: (event: { data: Told | string }) => void = () => {};
+  onmessage: (event: { data: WorkerReply | string }) => void = () => {};
   onerror: (event: { message: string; preventDefault(): void }) => void =
     () => {};
-  readonly received: Asked[] = [];
+  readonly received: WorkerCall[] = [];
   isTerminated = false;
 
   terminate() {
@@ -83,7 +83,7 @@ export class FakeBrowser {
   };
   navigationType = "navigate";
   /** Gets each message to a worker. */
-  onCall: (asked: Asked, worker: FakeWorker) => void = () => {};
+  onCall: (asked: WorkerCall, worker: FakeWorker) => void = () => {};
   readonly #timers = new Map<
     number,
     { atMs: number; everyMs?: number; fn: () => void }
@@ -95,7 +95,7 @@ export class FakeBrowser {
   constructor() {
     nowMs += 1e6;
     const { workers } = this;
-    const onCall = (asked: Asked, worker: FakeWorker) =>
+    const onCall = (asked: WorkerCall, worker: FakeWorker) =>
       this.onCall(asked, worker);
     const addEventListener = (type: string, fn: (event: object) => void) =>
       this.listeners.set(type, fn);
@@ -128,7 +128,7 @@ export class FakeBrowser {
             super();
             workers.push(this);
           }
-          postMessage(asked: Asked) {
+          postMessage(asked: WorkerCall) {
             this.received.push(asked);
             onCall(asked, this);
           }

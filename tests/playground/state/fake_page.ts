@@ -4,7 +4,7 @@ import type { Failure } from "../../../playground/failure.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { Panels } from "../../../playground/panels.ts";
 import type { Point, Session } from "../../../playground/protocol.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import { sampleFrame, sampleMessage, samplePanels } from "../sample_frames.ts";
 import { FakeBrowser } from "./fake_browser.ts";
 
@@ -49,9 +49,9 @@ export const {
 } = await loadModules();
 
 /** A run in which clients send requests for 20 s. */
-export const ECHO = runOf("echo");
+export const ECHO = createRun("echo");
 /** The same with the user's code. */
-export const OWN = runOf("echo", { source: "export function setUp() {}" });
+export const OWN = createRun("echo", { source: "export function setUp() {}" });
 
 /** The signals that tests may change, and their first values. */
 const INITIAL_VALUES = [model, files, lessons, opening]

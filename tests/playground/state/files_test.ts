@@ -1,8 +1,8 @@
 /** The user's files, and the settings with which they run. */
 import { assertEquals } from "@std/assert";
-import { hashOf } from "../../../playground/hash.ts";
+import { shortHash } from "../../../playground/hash.ts";
 import { retries } from "../../../playground/lessons/retries.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import { exampleOf } from "../../../playground/views/examples.ts";
 import { replaced } from "../../support/replaced.ts";
 import { importAgain } from "./fake_browser.ts";
@@ -18,7 +18,7 @@ const sample = (id: string, code = id) => ({
   code,
 });
 const runCode = (source: string) =>
-  model.recipe.value = runOf("echo", { source });
+  model.recipe.value = createRun("echo", { source });
 
 Deno.test("files: an edit is stored at once, in the format of earlier releases", async () => {
   await using page = new FakePage();
@@ -57,7 +57,7 @@ Deno.test("files: the code of a link or a lesson never changes, so an edit makes
   for (const code of ["first", "second"]) {
     openSource("linked", "kafka");
     assertEquals(file.value, {
-      id: `link ${hashOf("linked")}`,
+      id: `link ${shortHash("linked")}`,
       name: "From a link: kafka",
       workload: "kafka",
       code: "linked",
@@ -184,23 +184,23 @@ Deno.test("files: a file remembers another workload, but not another variant of 
 
 Deno.test("files: the page knows whether the code in the editor runs, and what to call the code that does", async () => {
   await using _page = new FakePage();
-  const { runState, sourceNameOf } = files;
+  const { runState, describeSource } = files;
   assertEquals(runState.value, "not running");
   openSource("old", "echo");
   runCode("old");
-  assertEquals([runState.value, sourceNameOf("old")], [
+  assertEquals([runState.value, describeSource("old")], [
     "running",
     "From a link: echo",
   ]);
   edit("new");
-  assertEquals([runState.value, sourceNameOf("gone")], [
+  assertEquals([runState.value, describeSource("gone")], [
     "changed",
     "My copy of echo, before your changes",
   ]);
   openFile(fileFor("echo"));
   edit("own");
   assertEquals(runState.value, "not running");
-  assertEquals(["gone", exampleOf("echo")].map(sourceNameOf), [
+  assertEquals(["gone", exampleOf("echo")].map(describeSource), [
     "your code, before the last changes",
     "the example for echo",
   ]);
@@ -211,10 +211,10 @@ Deno.test("settings: the user's code runs as it last did, despite other workload
   const { settingsFor } = ownSettings;
   const show = (run: typeof retries.run) =>
     model.settings.value = model.recipe.value = run;
-  const own = show(runOf("g-counter", { seed: 5, source: "mine" }));
-  const library = show(runOf("g-counter", { seed: 6 }));
+  const own = show(createRun("g-counter", { seed: 5, source: "mine" }));
+  const library = show(createRun("g-counter", { seed: 6 }));
   assertEquals(settingsFor("g-counter", undefined), library);
-  show(runOf("echo"));
+  show(createRun("echo"));
   assertEquals([
     settingsFor("g-counter", undefined),
     settingsFor("g-set", undefined),

@@ -1,7 +1,7 @@
 /** The user's changes to a run, and the ways to a violation. */
 import { assertEquals } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
-import { runOf } from "../../../playground/runs.ts";
+import { createRun } from "../../../playground/runs.ts";
 import {
   cutsBetween,
   sampleBroken,
@@ -19,7 +19,7 @@ import {
 } from "./fake_page.ts";
 
 const {
-  earlier,
+  undoStack,
   frame,
   interventions,
   notice,
@@ -42,7 +42,7 @@ Deno.test("intervene: a change forgets the later part of the run, which goes on 
     100,
     false,
   ]);
-  assertEquals([interventions.value, earlier.value], [
+  assertEquals([interventions.value, undoStack.value], [
     [{ ...CRASH, atMs: 100 }],
     [[]],
   ]);
@@ -80,7 +80,7 @@ Deno.test("intervene: a refused change is reported, unless it was only a try", a
     tone: "bad",
     text: "Too late",
   }]);
-  assertEquals([playing.value, earlier.value], [true, []]);
+  assertEquals([playing.value, undoStack.value], [true, []]);
 });
 
 Deno.test("undo: partitions at the same time are undone together, and other changes one by one", async () => {
@@ -96,7 +96,7 @@ Deno.test("undo: partitions at the same time are undone together, and other chan
     await changes.intervene(action);
   }
   const counts = [];
-  while (earlier.value.length > 0) {
+  while (undoStack.value.length > 0) {
     await changes.undo();
     counts.push(interventions.value.length);
   }
@@ -111,18 +111,21 @@ Deno.test("undo: after a reload, it removes the last change so far, with the par
   }, { ...CRASH, atMs: 101 }];
   await using _page = await FakePage.at(
     100,
-    runOf("echo", { interventions: all }),
+    createRun("echo", { interventions: all }),
   );
   assertEquals(model.changesUntil(100), all.slice(0, 3));
   await changes.undo();
-  assertEquals([interventions.value, earlier.value], [[all[0]!, all[3]!], []]);
+  assertEquals([interventions.value, undoStack.value], [
+    [all[0]!, all[3]!],
+    [],
+  ]);
 });
 
 Deno.test("intervene: other interventions replace the present ones only if the worker accepts them", async () => {
   await using page = await FakePage.at(100);
   playing.value = true;
   assertEquals(await changes.changeInterventions([CRASH]), true);
-  assertEquals([playing.value, earlier.value], [true, [[]]]);
+  assertEquals([playing.value, undoStack.value], [true, [[]]]);
   const { hash } = page.location;
   violations.value = [sampleBroken(50)];
   page.session.load = failWith({ message: "No" });
@@ -227,7 +230,7 @@ Deno.test("select: details stay only for the same message, and a recording has n
 });
 
 Deno.test("times are in ms below 10 s", () => {
-  assertEquals([0.4, 9999, 10_000].map(model.ms), [
+  assertEquals([0.4, 9999, 10_000].map(model.formatMs), [
     "0 ms",
     "9999 ms",
     "10.00 s",
@@ -247,7 +250,7 @@ Deno.test("intervene: the run pauses meanwhile, and the result is ignored if ano
     const intervening = changes.intervene(CRASH);
     await page.settle();
     assertEquals(playing.value, false);
-    await run.begin(runOf("echo"));
+    await run.begin(createRun("echo"));
     late.resolve(undefined);
     assertEquals([
       await intervening,

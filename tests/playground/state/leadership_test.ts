@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
-import { leadershipIn } from "../../../playground/page/leadership.ts";
+import { findLeadership } from "../../../playground/page/leadership.ts";
 import { cutsBetween, sampleFrame, sampleNodes } from "../sample_frames.ts";
 
 const LEADER = { role: "leader", term: 2 };
@@ -25,7 +25,7 @@ function effect(
     term: 2,
     atMs: 100,
   }];
-  return leadershipIn(
+  return findLeadership(
     sampleFrame({
       nowMs: 500,
       nodes: sampleNodes(...nodes),

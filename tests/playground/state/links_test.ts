@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { encodeLink, type LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import { leak } from "../../../playground/lessons/leak.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { sampleBroken } from "../sample_frames.ts";
 import {
   ECHO,
@@ -160,7 +160,7 @@ Deno.test("open: a link without a time goes to its violation, or else plays at a
   ) {
     await using page = new FakePage();
     page.frame.broken = broken;
-    await openAt(page, runOf("echo", { durationMs }));
+    await openAt(page, createRun("echo", { durationMs }));
     assertEquals(page.takeCalls("survey"), [["survey", 2000]]);
     assertEquals([playing.value, speed.value], [...expected]);
   }

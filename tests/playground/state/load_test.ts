@@ -1,7 +1,7 @@
 /** Starting runs, their failures, and the panels. */
 import { assertEquals } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { sampleBroken, sampleMessage, samplePanels } from "../sample_frames.ts";
 import { ECHO, failWith, FakePage, model, OWN, run } from "./fake_page.ts";
 
@@ -15,7 +15,7 @@ Deno.test("begin: a new run forgets all about the last one, and keeps its interv
     details,
     filter,
     violations,
-    earlier,
+    undoStack,
     interventions,
     panels,
     busy,
@@ -27,16 +27,16 @@ Deno.test("begin: a new run forgets all about the last one, and keeps its interv
   filter.value = "vote";
   violations.value = [sampleBroken(1)];
   interventions.value = [CRASH];
-  earlier.value = [[]];
+  undoStack.value = [[]];
   codeError.value = { message: "old" };
   notice.value = { tone: "plain", text: "old" };
   tab.value = "logs";
-  const changed = runOf("echo", { interventions: [CRASH] });
+  const changed = createRun("echo", { interventions: [CRASH] });
   const loading = run.begin(changed, { atMs: 20 });
   for (const signal of [selected, details, codeError, notice, frame, panels]) {
     assertEquals(signal.value, undefined);
   }
-  for (const signal of [violations, earlier, interventions]) {
+  for (const signal of [violations, undoStack, interventions]) {
     assertEquals(signal.value, []);
   }
   assertEquals([

@@ -5,7 +5,7 @@ import { OPENING } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
 import { failWith, FakePage, model, run } from "./fake_page.ts";
 
-const { frame, notice, playing, shownMs, speed, words } = model;
+const { frame, notice, playing, shownMs, speed, textFrame } = model;
 
 async function playAt(factor: number) {
   const page = await FakePage.at(0);
@@ -21,7 +21,7 @@ Deno.test("play: a run advances by the elapsed time times the speed, but only wh
   await run.togglePlay();
   await page.tick(30);
   assertEquals(page.takeCalls(), [["advance", 60], ["advance", 120]]);
-  assertEquals([playing.value, words.value?.nowMs, model.reachedMs.value], [
+  assertEquals([playing.value, textFrame.value?.nowMs, model.reachedMs.value], [
     false,
     120,
     120,
@@ -82,7 +82,7 @@ Deno.test("play: texts follow every 200 ms, or at once if a role or a term chang
   ) {
     page.frame.nodes = sampleNodes({ role, term }, {});
     await page.tick(ms);
-    times.push(words.value?.nowMs);
+    times.push(textFrame.value?.nowMs);
   }
   assertEquals(times, [0, 230, 230, 290, 320]);
 });
@@ -106,7 +106,7 @@ Deno.test("play: a frame that arrives after a pause is shown in full", async () 
   run.tick(30);
   run.pause();
   await page.settle();
-  assertEquals([shownMs.value, words.value?.nowMs], [20, 20]);
+  assertEquals([shownMs.value, textFrame.value?.nowMs], [20, 20]);
 });
 
 Deno.test("play: a new violation pauses the run once, and adds the clients to the diagram", async () => {
@@ -115,7 +115,7 @@ Deno.test("play: a new violation pauses the run once, and adds the clients to th
   page.frame.broken = [sampleBroken(50)];
   await page.tick(30);
   assertEquals(
-    [playing.value, words.value?.nowMs, model.diagramClients.value],
+    [playing.value, textFrame.value?.nowMs, model.diagramClients.value],
     [false, 60, true],
   );
   assertEquals(notice.value, {

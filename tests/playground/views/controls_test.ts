@@ -1,7 +1,7 @@
 /** The header, the drawers, the time controls and the editor's tab. */
 import { assertEquals } from "@std/assert";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
 import { sampleBroken } from "../sample_frames.ts";
 import { ECHO, files, model, OWN } from "../state/fake_page.ts";
@@ -20,7 +20,7 @@ Deno.test("header: names the run, and opens and closes the drawers and the code"
     const linked of [
       withFaults("loss", "crash", "pause"),
       OWN,
-      runOf("lin-kv-proxy"),
+      createRun("lin-kv-proxy"),
     ]
   ) {
     model.recipe.value = linked;

@@ -1,7 +1,7 @@
 /** The tabs beside the network. */
 import { assert, assertEquals } from "@std/assert";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { countsOf } from "../../../playground/worker/frame_of.ts";
 import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
 import { ECHO, model } from "../state/fake_page.ts";
@@ -255,7 +255,7 @@ Deno.test("overview: the chart appears from three waiting requests on", async ()
 
 Deno.test("send form: a write gets a new value each time, from a client that is free", async () => {
   await using page = await RenderedPage.open({
-    run: runOf("lin-kv"),
+    run: createRun("lin-kv"),
     frame: { clients: ["c1", "c2", "c3"] },
   });
   await page.click("Details of n1");

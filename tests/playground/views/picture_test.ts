@@ -10,7 +10,7 @@ import {
 } from "../../../playground/views/colours.ts";
 import { Flashes } from "../../../playground/views/flashes.ts";
 import {
-  distance,
+  distanceFromLine,
   onTheWay,
   towards,
 } from "../../../playground/views/geometry.ts";
@@ -160,8 +160,8 @@ Deno.test("geometry: ways, loops and distances", () => {
   ], [{ x: 21, y: 33 }, 36, -42]);
   const points = [{ x: 21, y: 33 }, { x: 10, y: 0 }, { x: 47, y: 50 }];
   assertEquals([
-    ...points.map((point) => distance(point, a, b)),
-    distance(b, a, a),
+    ...points.map((point) => distanceFromLine(point, a, b)),
+    distanceFromLine(b, a, a),
   ], [5, 10, 7, 50]);
 });
 

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { OPENING, runOf } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { cutsBetween, sampleNodes } from "../sample_frames.ts";
 import { lessons, model, OWN, run } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
@@ -276,7 +276,7 @@ Deno.test("story: a leader that keeps its majority stays", async () => {
 });
 
 Deno.test("story: other runs get a hint that fits them", async () => {
-  const linked = runOf("broadcast");
+  const linked = createRun("broadcast");
   await using page = await RenderedPage.open({
     run: { ...linked, options: { ...linked.options, faults: ["loss"] } },
   });

@@ -1,8 +1,8 @@
 /** Reading small traces. */
 import { assertEquals } from "@std/assert";
 import { createChart } from "../../../playground/worker/chart.ts";
-import { draw } from "../../../playground/worker/diagram.ts";
-import { errorOf } from "../../../playground/worker/error_of.ts";
+import { drawDiagram } from "../../../playground/worker/diagram.ts";
+import { classifyError } from "../../../playground/worker/error_of.ts";
 import { Recorder } from "../../../playground/worker/recorder.ts";
 import { describeStep } from "../../../playground/worker/step_text.ts";
 import { send, toTrace } from "./samples.ts";
@@ -348,7 +348,9 @@ Deno.test("diagram: it fills the width, unless the lanes would be too close", ()
   );
   const widthFor = (width: number) =>
     Number(
-      /width="(\d+)"/.exec(draw({ lines, fromMs: 0 }, ["a"], lanes, width))![1],
+      /width="(\d+)"/.exec(
+        drawDiagram({ lines, fromMs: 0 }, ["a"], lanes, width),
+      )![1],
     );
   assertEquals([
     widthFor(10) === widthFor(20),
@@ -359,10 +361,10 @@ Deno.test("diagram: it fills the width, unless the lanes would be too close", ()
 
 Deno.test("errors: a definite one is a refusal, but a store's ordinary answers are none", () => {
   assertEquals(
-    [20, 22, 11, 0].map((code) => errorOf({ type: "error", code })),
+    [20, 22, 11, 0].map((code) => classifyError({ type: "error", code })),
     [undefined, undefined, "refused", "failed"],
   );
-  assertEquals(errorOf({ type: "read_ok", code: 11 }), undefined);
+  assertEquals(classifyError({ type: "read_ok", code: 11 }), undefined);
 });
 
 Deno.test("step: its first cause is described, with what was sent", () => {

@@ -7,8 +7,8 @@ import {
 } from "@std/assert";
 import { Simulation } from "../../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
-import { type Choices, runOf } from "../../../playground/runs.ts";
-import { extended } from "../../../playground/worker/extended.ts";
+import { type Choices, createRun } from "../../../playground/runs.ts";
+import { extendRun } from "../../../playground/worker/extended.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { runScript } from "./samples.ts";
@@ -24,7 +24,7 @@ async function start(setUp: string, choices: Choices = {}) {
   const clock = stopClock();
   const session = new SimulatedSession(() => {}, runScript);
   const source = `exports.setUp = (node, { show }) => {\n${setUp}\n};`;
-  await session.load(runOf("echo", { ...SMALL, ...choices, source }), {
+  await session.load(createRun("echo", { ...SMALL, ...choices, source }), {
     step: 0,
   }, source);
   return Object.assign(session, { [Symbol.dispose]: clock[Symbol.dispose] });
@@ -33,7 +33,7 @@ async function start(setUp: string, choices: Choices = {}) {
 Deno.test("session: a call before the first run fails, and doesn't block later ones", async () => {
   const session = new SimulatedSession(() => {});
   await assertRejects(() => session.step(), Error, "call 'load' first");
-  const run = runOf("echo", SMALL);
+  const run = createRun("echo", SMALL);
   const [{ clients, endMs }, hash] = await Promise.all([
     session.load(run, { atMs: 100 }, undefined),
     session.hash(),
@@ -215,7 +215,7 @@ Deno.test("session: after a step back, the simulation follows while the worker i
 });
 
 Deno.test("session: a run that is loaded at an event describes it, and the panels name a changed message", async () => {
-  const run = runOf("echo", SMALL);
+  const run = createRun("echo", SMALL);
   const session = new SimulatedSession(() => {});
   assertEquals(
     (await session.load(run, { step: 0 }, undefined)).stepText,
@@ -249,7 +249,7 @@ Deno.test("session: a run that is loaded at an event describes it, and the panel
 });
 
 Deno.test("a longer run is a whole multiple of the first, with the same rate of requests", () => {
-  assertEquals(extended({ workload: "echo", options: { seed: 1 } }, 20_001), {
+  assertEquals(extendRun({ workload: "echo", options: { seed: 1 } }, 20_001), {
     workload: "echo",
     options: { seed: 1, operations: 300, durationMs: 30_000 },
   });

@@ -6,7 +6,7 @@ import {
   INVARIANTS,
   type Violation,
 } from "../../../lib/testing/sim/mod.ts";
-import { wordsOf } from "../../../playground/linked.ts";
+import { describeLinked } from "../../../playground/linked.ts";
 import { adviceOn } from "../../../playground/worker/advice.ts";
 import { summarizeProblem } from "../../../playground/worker/headline.ts";
 import {
@@ -41,13 +41,13 @@ const details = (
   warning?: string,
 ) =>
   describeViolation(violation(fields), [operation(entry)], causes, warning)
-    .details.map(wordsOf).join("");
+    .details.map(describeLinked).join("");
 const cause = (
   kind: Cause["kind"],
   fields = {},
 ) => ({ kind, atMs: 1, node: "n1", messages: [], ...fields } as Cause);
 const advice = (kind: Cause["kind"], fields = {}) =>
-  adviceOn(cause(kind, fields)).map(wordsOf).join("");
+  adviceOn(cause(kind, fields)).map(describeLinked).join("");
 
 Deno.test("headline: without more facts, it is the meaning of the check, or else its text", () => {
   assertEquals(

@@ -3,11 +3,11 @@ import { assertEquals } from "@std/assert";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import {
   checkHistory,
+  combineOutcomes,
   findHints,
-  outcomeOf,
 } from "../../../lib/tools/runner/conclusion.ts";
-import { historyOf, type Step } from "../checkers/history.ts";
 import { testCommand } from "../../support/test_command.ts";
+import { historyOf, type Step } from "../checkers/history.ts";
 
 /** Returns the outcome, or "hint" for a valid history with a hint. */
 function judge(args: string, ...steps: Step[]): string {
@@ -17,7 +17,7 @@ function judge(args: string, ...steps: Step[]): string {
   const history = historyOf(
     steps.map((step) => ({ request: workload.request(step), ...step })),
   );
-  const outcome = outcomeOf(checkHistory(workload, history));
+  const outcome = combineOutcomes(checkHistory(workload, history));
   return outcome === "valid" && findHints(workload, history).length > 0
     ? "hint"
     : outcome;

@@ -25,12 +25,15 @@ import {
   type SimulationResult,
 } from "../../../lib/testing/sim/mod.ts";
 import { strip } from "../../../playground/editor/strip.ts";
-import { describes, lessonOf } from "../../../playground/lessons/of_run.ts";
-import { runOf, WORKLOADS } from "../../../playground/runs.ts";
+import {
+  describes,
+  findLessonOfRun,
+} from "../../../playground/lessons/of_run.ts";
+import { createRun, WORKLOADS } from "../../../playground/runs.ts";
 import { exampleOf } from "../../../playground/views/examples.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { Trace } from "../../../lib/testing/trace/trace.ts";
-import { replayed } from "../../../lib/tools/search/nodes/plan.ts";
+import { planReplay } from "../../../lib/tools/search/nodes/plan.ts";
 import firstLinks from "./first_links.json" with { type: "json" };
 import firstRequests from "./first_requests.json" with { type: "json" };
 
@@ -79,7 +82,7 @@ function setUpOf(source: string): SimulationOptions["setUp"] {
 
 for (const [name, link] of Object.entries(links["deno task sim"])) {
   Deno.test(`first links: deno task sim --replay: ${name}`, async () => {
-    const { workload, options } = await replayed(link);
+    const { workload, options } = await planReplay(link);
     const [{ outcome, reasons }, hash] = await hashRequests(options);
     assert(name.startsWith(workload));
     assertEquals(hash, requests["deno task sim"][name] ?? hash);
@@ -130,7 +133,7 @@ const OFFERED = [
 Deno.test("first links: the run of each lesson opens with the lesson, or offers it", async () => {
   for (const [name, link] of Object.entries(links.lessons)) {
     const run = await decodeLink(link);
-    const lesson = lessonOf(run);
+    const lesson = findLessonOfRun(run);
     assertEquals(lesson?.id, name);
     assertEquals(describes(lesson!, run), !OFFERED.includes(name), name);
   }
@@ -139,7 +142,7 @@ Deno.test("first links: the run of each lesson opens with the lesson, or offers 
 for (const workload of WORKLOADS) {
   Deno.test(`playground: the example for ${workload} sends replies that Maelstrom accepts`, async () => {
     const options = toSimulationOptions(
-      runOf(workload, { nodes: 2, durationMs: 5000 }),
+      createRun(workload, { nodes: 2, durationMs: 5000 }),
     );
     const { violations, counts } = await new Simulation({
       ...options,

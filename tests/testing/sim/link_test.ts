@@ -1,6 +1,5 @@
 /** Links that contain a run. */
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import fc from "../../support/fast_check.ts";
 import {
   decodeLink,
   encodeLink,
@@ -12,10 +11,11 @@ import {
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 import {
-  linkOf,
+  createRunLink,
   plan,
-  replayed,
+  planReplay,
 } from "../../../lib/tools/search/nodes/plan.ts";
+import fc from "../../support/fast_check.ts";
 import { everyNth } from "../../support/form.ts";
 
 const RUN: LinkedRun = {
@@ -106,7 +106,7 @@ Deno.test("link: a run from the playground has the same hash on the command line
     options: { ...RUN.options, interventions },
   });
   assert(link.length < 700, link);
-  const planned = await replayed(`https://example.org/#${link}`);
+  const planned = await planReplay(`https://example.org/#${link}`);
   assertEquals(planned.workload, "broadcast");
   assertEquals(planned.faults, ["loss", "partition"]);
   assertEquals(
@@ -128,7 +128,7 @@ Deno.test("link: the links of all planned workloads replay with the same hash", 
       bytes,
     });
     const options = { ...planned.options, durationMs: 1000 };
-    const again = await replayed(await linkOf(workload, options));
+    const again = await planReplay(await createRunLink(workload, options));
     const { hash } = await new Simulation(options).run();
     assertEquals((await new Simulation(again.options).run()).hash, hash);
   }
@@ -136,7 +136,7 @@ Deno.test("link: the links of all planned workloads replay with the same hash", 
 
 Deno.test("link: functions are omitted", async () => {
   const { options } = await plan({ seed: 1, workload: "echo" });
-  const run = await decodeLink(await linkOf("echo", options));
+  const run = await decodeLink(await createRunLink("echo", options));
   assertEquals("setUp" in run.options, false);
   assertEquals("lines" in (run.options.bytes ?? {}), false);
 });
@@ -187,7 +187,7 @@ Deno.test("link: the error for an invalid link names the problem", async () => {
   ];
   for (const [run, reason] of refused) {
     const link = await encodeLink(run);
-    await assertRejects(() => replayed(link), Error, reason);
+    await assertRejects(() => planReplay(link), Error, reason);
   }
 });
 
@@ -215,7 +215,7 @@ Deno.test("link: a run with a random change is valid or refused with a clear err
         holder[key] = value;
         const link = await linkWith(JSON.stringify(copy));
         holder[key] = before;
-        await replayed(link).catch((error) => {
+        await planReplay(link).catch((error) => {
           assert(
             /(must|there is no|there are|has no|can't be read|are not)/
               .test(error.message),

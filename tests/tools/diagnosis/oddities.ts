@@ -1,6 +1,5 @@
 /** Adds events to a run that have no effect on any reply, and checks that its causes stay the same. */
 import { assertEquals } from "@std/assert";
-import { problemsOf } from "../../../lib/tools/diagnosis/analysis/problems.ts";
 import { ALL_RULES } from "../../../lib/testing/explain/causes/programs.ts";
 import { findCauses } from "../../../lib/testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../../lib/testing/explain/detectors/cause.ts";
@@ -8,14 +7,15 @@ import type { ExplainedRun } from "../../../lib/testing/explain/explain.ts";
 import { isClient } from "../../../lib/testing/explain/messages/message.ts";
 import { createSubject } from "../../../lib/testing/explain/messages/subject.ts";
 import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
-import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
-import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { eventsOf } from "../../../lib/tools/runner/trace.ts";
 import type {
   TracedBody,
   TraceEvent,
 } from "../../../lib/testing/trace/event.ts";
+import { problemsOf } from "../../../lib/tools/diagnosis/analysis/problems.ts";
+import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { toTraceEvents } from "../../../lib/tools/runner/trace.ts";
 
 type Exchange = [dest: string, request: TracedBody, reply: TracedBody];
 /** Returns the exchanges of a node that has the `count`-th request of the run. */
@@ -129,7 +129,7 @@ export function assertSameCauses(
 export function assertSameCausesOfTest(result: TestResult): void {
   const { history, messages, causedFaults, pipeEvents } = result;
   // The start of a storm is enough, and much faster.
-  const trace = eventsOf(messages.slice(0, 2000), causedFaults).concat(
+  const trace = toTraceEvents(messages.slice(0, 2000), causedFaults).concat(
     pipeEvents,
   );
   assertSameCauses({ findings: problemsOf(result), history, trace });

@@ -11,9 +11,9 @@ import type {
   Variables,
 } from "../../../lib/tools/languages/runtime.ts";
 import {
+  parseProbeLine,
   PROBE_FILE,
   PROBE_VARIABLE,
-  probeLineOf,
 } from "../../../lib/tools/languages/shared/probe.ts";
 
 /** The program to start, and its variables. */
@@ -51,7 +51,7 @@ export function withProbe(
 export async function sitesOf(
   { bin, env, requests }: Probed,
   args: readonly string[] = [],
-  read: typeof probeLineOf = probeLineOf,
+  read: typeof parseProbeLine = parseProbeLine,
 ): Promise<Site[]> {
   const child = spawn(bin, args, { env, stdio: ["pipe", "ignore", "pipe"] });
   const closed = once(child, "close");

@@ -1,10 +1,10 @@
 /** Advice on races must be possible to follow. */
-import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
+import { assertEquals } from "@std/assert";
 import { raceAdvice } from "../../../lib/tools/languages/go/race_advice.ts";
 import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
 import {
-  blindSpotsOf,
+  describeBlindSpots,
   hasBlindSpot,
 } from "../../../lib/tools/search/blind_spots.ts";
 
@@ -35,15 +35,18 @@ Deno.test("Go: the advice after a failed -race names only what is missing", () =
 
 Deno.test("that advice replaces the command that has failed, and no other step", () => {
   match(
-    blindSpotsOf(coverage("C and C++"))[0]!,
+    describeBlindSpots(coverage("C and C++"))[0]!,
     /^data races .*-fsanitize=thread/,
   );
   const go = coverage("Go", { locks: "none-found" });
-  match(blindSpotsOf(go)[0]!, /go build -race/);
-  assertEquals(blindSpotsOf(go, { forDetector: "install gcc" }).slice(0, 2), [
-    "data races (install gcc)",
-    "thread switches at locks (Gyre has found no lock in your code)",
-  ]);
+  match(describeBlindSpots(go)[0]!, /go build -race/);
+  assertEquals(
+    describeBlindSpots(go, { forDetector: "install gcc" }).slice(0, 2),
+    [
+      "data races (install gcc)",
+      "thread switches at locks (Gyre has found no lock in your code)",
+    ],
+  );
 });
 
 Deno.test("a search lacks a detector in Go and C, and finds races between Python's threads only if it can pause them", () => {
@@ -67,7 +70,7 @@ Deno.test("a search lacks a detector in Go and C, and finds races between Python
 
 Deno.test("a pass in Python names the races that its pauses can't find", () => {
   const spots = (changes: Partial<Coverage>) =>
-    blindSpotsOf(coverage("Python", changes)).join();
+    describeBlindSpots(coverage("Python", changes)).join();
   match(spots({}), /n \+= 1/);
   match(
     spots({ pauses: "at-calls" }),

@@ -1,7 +1,7 @@
 /** The variables, errors, stacks and blind spots of each language. */
-import { assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
+import { assertEquals, assertThrows } from "@std/assert";
 import { c } from "../../../lib/tools/languages/c.ts";
 import { dotnet } from "../../../lib/tools/languages/dotnet.ts";
 import { go } from "../../../lib/tools/languages/go/go.ts";
@@ -28,7 +28,7 @@ import {
 import { leakyLibrary } from "../../../lib/tools/languages/rust/leaky_library.ts";
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { pathsIn } from "../../../lib/tools/languages/shared/folders.ts";
-import { probeLineOf } from "../../../lib/tools/languages/shared/probe.ts";
+import { parseProbeLine } from "../../../lib/tools/languages/shared/probe.ts";
 import { ProgramError } from "../../../lib/tools/languages/shared/toolchain.ts";
 import { sourceAt } from "../../../lib/tools/languages/source.ts";
 import { folderWith, posixTest, sourceIn } from "./fakes.ts";
@@ -472,7 +472,7 @@ posixTest(
         "gyre-probe\tend\tGo",
         "gyre-probe\tfailed\tno",
         "log",
-      ].map(probeLineOf),
+      ].map(parseProbeLine),
       [
         {
           objects: 1,

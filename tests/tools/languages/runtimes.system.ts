@@ -73,7 +73,7 @@ for (const [name, [source, command, error]] of Object.entries(CRASHES)) {
     using project = new Project({ [name]: source });
     const errors = new LogErrors();
     for (const line of await logOf(project, command)) errors.add(line);
-    match(errors.ofCrash()!.text, error);
+    match(errors.crashReason()!.text, error);
   });
 }
 

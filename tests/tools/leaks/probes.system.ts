@@ -13,7 +13,7 @@ import type {
   Source,
 } from "../../../lib/tools/languages/runtime.ts";
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
-import { probeLineOf } from "../../../lib/tools/languages/shared/probe.ts";
+import { parseProbeLine } from "../../../lib/tools/languages/shared/probe.ts";
 import { siteTable } from "../../../lib/tools/leaks/by_line/words/sites.ts";
 import { findProgram } from "../../../lib/tools/process/find_program.ts";
 import { outcome } from "../../support/outcome.ts";
@@ -200,7 +200,7 @@ Deno.test("JavaScript's probe names the package and its function, in Node.js and
   });
   const main = `${project.dir}/main.mjs`;
   const readHeap = javascript.probe!.reader!();
-  const read = (text: string) => probeLineOf(text) ?? readHeap(text);
+  const read = (text: string) => parseProbeLine(text) ?? readHeap(text);
   const reports = await Promise.all([
     sitesOf(
       withProbe(javascript, project.dir, findProgram("node")!),

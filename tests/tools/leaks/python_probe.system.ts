@@ -1,15 +1,15 @@
 /** The probe for Python, in programs that add 100 entries for each line of their input. */
-import { assert, assertEquals } from "@std/assert";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { basename, dirname } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { assert, assertEquals } from "@std/assert";
 import { python } from "../../../lib/tools/languages/python/python.ts";
 import type { Site } from "../../../lib/tools/languages/runtime.ts";
 import {
+  parseProbeLine,
   PROBE_VARIABLE,
-  probeLineOf,
 } from "../../../lib/tools/languages/shared/probe.ts";
 import { Project } from "../../support/project.ts";
 import { PYTHON } from "../process/native/transcript.ts";
@@ -76,7 +76,7 @@ class Program implements AsyncDisposable {
     while (true) {
       const { done, value } = await this.#stderr.next();
       assert(!done, this.log.join("\n"));
-      const line = probeLineOf(value);
+      const line = parseProbeLine(value);
       if (line && "end" in line) return report;
       if (line && "site" in line) {
         report[this.nameOf(line.site)] = [line.objects, line.bytes];
@@ -357,7 +357,9 @@ ${LOOP}`,
     { "site-packages/sitecustomize.py": "mine = 'mine'" },
   );
   await program.round();
-  assertEquals(program.log.map(probeLineOf), [{ failed: "MemoryError: mine" }]);
+  assertEquals(program.log.map(parseProbeLine), [{
+    failed: "MemoryError: mine",
+  }]);
 });
 
 Deno.test("Python's probe: functions and futures in tables are counted apart from data", async () => {

@@ -1,11 +1,11 @@
-import { assertEquals } from "@std/assert";
 import { availableParallelism } from "node:os";
 import process from "node:process";
+import { assertEquals } from "@std/assert";
 import {
-  capacityOfMachine,
   judgeLoad,
   lacksMemory,
   type Load,
+  measureCapacity,
   staysFree,
   usableCores,
 } from "../../../lib/tools/process/capacity.ts";
@@ -19,7 +19,7 @@ test({
   ignore: Deno.build.os !== "linux",
   fn() {
     const memory = { totalBytes: 480e6, freeBytes: () => 100e6 };
-    assertEquals(capacityOfMachine(memory).processes, 10);
+    assertEquals(measureCapacity(memory).processes, 10);
     assertEquals(lacksMemory(memory), true);
     assertEquals(lacksMemory({ ...memory, freeBytes: () => 400e6 }), false);
   },
@@ -28,7 +28,7 @@ test({
 test("open files limit the processes, too", () => {
   using _ = replaced(system, { maxOpenFiles: () => 104 });
   assertEquals(
-    capacityOfMachine({ totalBytes: 1e12, freeBytes: () => 1e12 }).processes,
+    measureCapacity({ totalBytes: 1e12, freeBytes: () => 1e12 }).processes,
     10,
   );
 });

@@ -1,8 +1,8 @@
 /** Sets of files, the folder of a run, and the files that nodes leave there. */
-import { assert, assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { existsSync, statSync, truncateSync } from "node:fs";
 import { basename, join } from "node:path";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import {
   pack,
   readFiles,
@@ -14,7 +14,7 @@ import { readNodeFiles } from "../../../lib/tools/process/node_files.ts";
 import {
   createRunFolder,
   maskFolderName,
-  placeIn,
+  nodeWorkplaceIn,
   removeRunFolder,
 } from "../../../lib/tools/process/run_folder.ts";
 import { test } from "../../support/permissions.ts";
@@ -56,7 +56,7 @@ posixTest(
 
 test("a run's folder is the nodes' temporary one, and their logs don't show its random name", () => {
   const folder = createRunFolder();
-  const { cwd, env } = placeIn(folder);
+  const { cwd, env } = nodeWorkplaceIn(folder);
   assertEquals([existsSync(cwd), env], [true, {
     TMPDIR: cwd,
     TMP: cwd,

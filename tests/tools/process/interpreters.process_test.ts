@@ -1,7 +1,7 @@
 /** The interpreters of scripts, in a made-up language whose files end with ".toy". */
-import { assertEquals } from "@std/assert";
 import { join, parse } from "node:path";
 import process from "node:process";
+import { assertEquals } from "@std/assert";
 import { jvm } from "../../../lib/tools/languages/jvm/jvm.ts";
 import type {
   ScriptFile,
@@ -9,7 +9,7 @@ import type {
 } from "../../../lib/tools/languages/runtime.ts";
 import { shownPath } from "../../../lib/tools/languages/shared/toolchain.ts";
 import {
-  interpreted,
+  findInterpreter,
   interpretOnWindows,
 } from "../../../lib/tools/process/interpreters.ts";
 import { replaced } from "../../support/replaced.ts";
@@ -25,7 +25,8 @@ const TOOLS = {
 function start(
   text: string,
   scripts: Partial<Scripts> = {},
-  { mode = 0o644, find = (path: string) => interpreted(path, { A: "1" }) } = {},
+  { mode = 0o644, find = (path: string) => findInterpreter(path, { A: "1" }) } =
+    {},
 ) {
   const folder = folderWith({ ...TOOLS, "a.toy": text });
   const path = join(folder, "a.toy");
@@ -77,8 +78,8 @@ posixTest(
     ], [undefined, undefined]);
     const folder = folderWith({ "a.py/x": "" });
     assertEquals([
-      interpreted(join(folder, "a.py")),
-      interpreted(join(folder, "b.py")),
+      findInterpreter(join(folder, "a.py")),
+      findInterpreter(join(folder, "b.py")),
     ], [undefined, undefined]);
   },
 );

@@ -1,20 +1,20 @@
 /** Finding a program, and the reasons why it can't start. */
-import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import process from "node:process";
-import { system } from "../../../lib/tools/system/system.ts";
+import { assertEquals } from "@std/assert";
 import { problemWithFormat } from "../../../lib/tools/process/executable_format.ts";
 import {
   findProgram,
   withExtension,
 } from "../../../lib/tools/process/find_program.ts";
 import {
-  commandOf,
+  commandForProgram,
   problemWithName,
   problemWithProgram,
 } from "../../../lib/tools/process/program_file.ts";
+import { system } from "../../../lib/tools/system/system.ts";
 import { replaced } from "../../support/replaced.ts";
 import { folderWith, posixTest, withVariables } from "../languages/fakes.ts";
 
@@ -85,9 +85,12 @@ posixTest("the shell runs a text without #!", () => {
   const [text, ...others] = ["text", "script", "binary"].map((name) =>
     join(folder, name)
   );
-  assertEquals(commandOf(text!, ["x"]), { bin: "/bin/sh", args: [text!, "x"] });
+  assertEquals(commandForProgram(text!, ["x"]), {
+    bin: "/bin/sh",
+    args: [text!, "x"],
+  });
   for (const bin of others) {
-    assertEquals(commandOf(bin, ["x"]), { bin, args: ["x"] });
+    assertEquals(commandForProgram(bin, ["x"]), { bin, args: ["x"] });
   }
 });
 

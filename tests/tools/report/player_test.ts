@@ -2,9 +2,9 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { CausedFault } from "../../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
-import { traceOf } from "../../../lib/tools/runner/trace.ts";
-import { homeOf } from "../../../playground/views/things.ts";
+import { toTraceLines } from "../../../lib/tools/runner/trace.ts";
 import { RecordedSession } from "../../../playground/replay/session.ts";
+import { homeOf } from "../../../playground/views/things.ts";
 
 function message(
   sentMs: number,
@@ -40,13 +40,13 @@ const faults: CausedFault[] = [
 ];
 const session = new RecordedSession({
   nodes: ["n0", "n1", "n2"],
-  trace: traceOf(messages, faults),
+  trace: toTraceLines(messages, faults),
   startMs: 0,
 });
 
 Deno.test("player: a message without a type can be drawn", async () => {
   const line = '{"src":"n0","dest":"n1","body":{"Type":"tell"}}';
-  const trace = traceOf([{ ...messages[1]!, line }], []);
+  const trace = toTraceLines([{ ...messages[1]!, line }], []);
   const session = new RecordedSession({
     nodes: ["n0", "n1"],
     trace,
@@ -61,7 +61,7 @@ Deno.test("player: a message without a type can be drawn", async () => {
 });
 
 Deno.test("player: a client is beside the node that it asks", async () => {
-  const trace = traceOf([
+  const trace = toTraceLines([
     message(1, "c7", "n2", {}),
     message(2, "c8", "n0", {}),
   ], []);
@@ -113,7 +113,7 @@ Deno.test("player: the table and the diagram contain the messages sent so far", 
 Deno.test("player: it says if there are no messages between nodes, so that the page draws the clients", async () => {
   const alone = new RecordedSession({
     nodes: ["n0"],
-    trace: traceOf(messages.slice(0, 1), []),
+    trace: toTraceLines(messages.slice(0, 1), []),
     startMs: 0,
   });
   const frames = [
@@ -129,7 +129,7 @@ Deno.test("player: it says if there are no messages between nodes, so that the p
 Deno.test("player: the diagram of a large cluster has only the nodes involved", async () => {
   const session = new RecordedSession({
     nodes: Array.from({ length: 25 }, (_, i) => `n${i}`),
-    trace: traceOf(messages, []),
+    trace: toTraceLines(messages, []),
     startMs: 400,
     involved: ["n2", "n0"],
   });

@@ -1,16 +1,16 @@
 /** The results of `gyre test` for a given history, without processes. */
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import {
   checkHistory,
+  combineOutcomes,
   findHints,
-  outcomeOf,
 } from "../../../lib/tools/runner/conclusion.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { historyOf, type Step } from "../../testing/checkers/history.ts";
-import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
-import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { historyOf, type Step } from "../../testing/checkers/history.ts";
+import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */
 export function testOn(
@@ -26,7 +26,7 @@ export function testOn(
   );
   const findings = checkHistory(workload, history);
   const result: TestResult = {
-    outcome: outcomeOf(findings),
+    outcome: combineOutcomes(findings),
     failure: undefined,
     findings,
     hints: findHints(workload, history),

@@ -234,7 +234,9 @@ Deno.test("the ends of ranges don't count as values", async () => {
 Deno.test("a run whose messages were cut off has figures for its start, and no routes", async () => {
   const { result } = await testProgram(SMALL, star(PLAIN));
   const messages = result.messages.filter(({ sentUs }) => sentUs < 1.5e6);
-  const traffic = trafficOf({ ...result, messages }, ["n0", "n1", "n2"], true);
+  const traffic = trafficOf({ ...result, messages }, ["n0", "n1", "n2"], {
+    isSet: true,
+  });
   assertEquals(traffic.untilMs, messages.at(-1)!.sentUs / 1000);
   assert(traffic.operations! < result.history.length * 0.85);
   assertEquals([traffic.hasValues, traffic.slowest], [true, undefined]);
@@ -301,6 +303,6 @@ Deno.test("errors from other nodes count as failed requests", async () => {
     { src: "n1", dest: "n0", body: { type: "error", in_reply_to: 1 } },
   ].map((one) => ({ ...one, sentUs: 0, line: JSON.stringify(one) }));
   const run = { ...result, messages, messageCount: 2 };
-  const { types } = trafficOf(run, options.nodeIds, false);
+  const { types } = trafficOf(run, options.nodeIds, { isSet: false });
   assertEquals(types[0], { type: "tell", count: 1, failed: 1 });
 });

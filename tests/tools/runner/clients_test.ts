@@ -1,7 +1,7 @@
 /** The effects of error replies and timeouts, and the hints on Maelstrom's own weaknesses. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { clientOf } from "../../../lib/testing/explain/messages/message.ts";
-import { traceOf } from "../../../lib/tools/runner/trace.ts";
+import { toTraceLines } from "../../../lib/tools/runner/trace.ts";
 import { everyNth } from "../../support/form.ts";
 import type { FakeProgram, Fields } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
@@ -211,7 +211,7 @@ Deno.test("a msg_id above 2^53 keeps its digits", async () => {
   };
   const { hints, result } = await test("-w echo", asking((i) => 2n ** 62n + i));
   assertEquals(hints, []);
-  const trace = traceOf(result.messages, []).join();
+  const trace = toTraceLines(result.messages, []).join();
   assertStringIncludes(trace, '"in_reply_to":4611686018427387905');
   const reused = await test("-w echo", asking(() => 2n ** 62n + 1n));
   assertStringIncludes(reused.text, "same 'msg_id', 4611686018427387905");

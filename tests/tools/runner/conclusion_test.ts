@@ -3,9 +3,9 @@ import type { Finding } from "../../../lib/testing/checkers/history.ts";
 import type { TestWorkload } from "../../../lib/testing/maelstrom/test_workload.ts";
 import {
   checkHistory,
+  combineOutcomes,
   findHints,
   isCertainFailure,
-  outcomeOf,
   provenFailures,
 } from "../../../lib/tools/runner/conclusion.ts";
 import { historyOf, REFUSED, SILENT, times } from "./records.ts";
@@ -25,7 +25,7 @@ const failedChecks = (findings: Finding[]) =>
 
 Deno.test("one failed check makes a test invalid, and otherwise one without a verdict makes it unknown", () => {
   const combine = (...outcomes: Finding["outcome"][]) =>
-    outcomeOf(outcomes.map((outcome) => ({ ...FAILED, outcome })));
+    combineOutcomes(outcomes.map((outcome) => ({ ...FAILED, outcome })));
   assertEquals([
     combine("pass"),
     combine("pass", "unknown"),

@@ -19,7 +19,7 @@ function logOf(lines: string[], sentMs = -Infinity) {
 }
 
 const reasonIn = (lines: string[], sentMs?: number) =>
-  logOf(lines, sentMs).ofCrash()?.text;
+  logOf(lines, sentMs).crashReason()?.text;
 
 test("without an error, the last line explains a crash, unless the node sent a message 100 ms later", () => {
   assertEquals(reasonIn(["a", "b ", ""], 99), "b");
@@ -75,6 +75,6 @@ test("only the first error of a thread is announced, and it must follow within 5
 test("a long stack loses 200 lines from its middle", () => {
   const depthOf = (frames: number) =>
     logOf([TRACEBACK[0]!, ...times(frames, TRACEBACK[1]!), TRACEBACK[2]!])
-      .ofCrash()?.stack?.length;
+      .crashReason()?.stack?.length;
   assertEquals([depthOf(599), depthOf(600)], [599, 400]);
 });

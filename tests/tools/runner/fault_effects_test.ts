@@ -4,8 +4,8 @@ import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import { findDisruptions } from "../../../lib/tools/runner/disruptions.ts";
 import { Exercised } from "../../../lib/tools/runner/exercised.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { cutsInTwo, splitOf } from "../../../lib/tools/runner/splits.ts";
-import { unansweredOf } from "../../../lib/tools/runner/unanswered.ts";
+import { classifySplit, cutsInTwo } from "../../../lib/tools/runner/splits.ts";
+import { findUnanswered } from "../../../lib/tools/runner/unanswered.ts";
 import {
   faultOf,
   historyOf,
@@ -60,14 +60,17 @@ Deno.test("a missing split matters only with partitions, and with messages betwe
     messageOf("c1", "n0"),
     messageOf("n0", "lin-kv"),
   ];
-  assertEquals(splitOf(resultOf({ causedFaults }), options), "split");
+  assertEquals(classifySplit(resultOf({ causedFaults }), options), "split");
   assertEquals(
-    splitOf(resultOf({ causedFaults }), { ...options, nemesis: ["kill"] }),
+    classifySplit(resultOf({ causedFaults }), {
+      ...options,
+      nemesis: ["kill"],
+    }),
     "irrelevant",
   );
-  assertEquals(splitOf(resultOf({ messages }), options), "irrelevant");
+  assertEquals(classifySplit(resultOf({ messages }), options), "irrelevant");
   assertEquals(
-    splitOf(resultOf({ messages: [...messages, CUT] }), options),
+    classifySplit(resultOf({ messages: [...messages, CUT] }), options),
     "unsplit",
   );
 });
@@ -133,7 +136,9 @@ function unanswered(
   entries: Partial<HistoryEntry>[],
   changes: Partial<TestResult> = {},
 ) {
-  return unansweredOf(resultOf({ history: historyOf(...entries), ...changes }))
+  return findUnanswered(
+    resultOf({ history: historyOf(...entries), ...changes }),
+  )
     .map(({ entries, isStuck, isExcused }) =>
       `${isStuck ? "stuck" : "dropped"} ${entries.map(({ index }) => index)}${
         isExcused ? " excused" : ""

@@ -1,6 +1,6 @@
 /** Whether a program knows a workload, if it doesn't simply answer or refuse. */
 import { assertEquals } from "@std/assert";
-import { examiner } from "../../../lib/tools/runner/knowledge.ts";
+import { createExaminer } from "../../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../../lib/tools/runner/reaction.ts";
 
 type React = (type: string, fields: object) => Partial<Reaction>;
@@ -9,7 +9,7 @@ const knowledgeOfEcho = (react: React) => knowledgeOf("echo", react);
 const refusal = (text = "") => ({ reply: { type: "error", code: 10, text } });
 
 async function knowledgeOf(workload: string, react: React) {
-  const examine = examiner(({ type, ...fields }) =>
+  const examine = createExaminer(({ type, ...fields }) =>
     Promise.resolve({
       type,
       reply: undefined,

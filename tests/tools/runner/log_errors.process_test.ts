@@ -119,12 +119,14 @@ const CASES: Readonly<Record<string, readonly [log: string, error: string]>> = {
 
 for (const [name, [log, error]] of Object.entries(CASES)) {
   test(`the error of a crash is found in a log: ${name}`, () =>
-    assertEquals(errorsIn(log).ofCrash()?.text, error));
+    assertEquals(errorsIn(log).crashReason()?.text, error));
 }
 
 test("a crash has the user's calls, but only those of the failed thread", () => {
   const stackOf = (log: string) =>
-    errorsIn(log).ofCrash()!.stack!.map(({ file, line }) => `${file}:${line}`);
+    errorsIn(log).crashReason()!.stack!.map(({ file, line }) =>
+      `${file}:${line}`
+    );
   const stacks = {
     Python: ["a.py:3", "a.py:4"],
     "Python, in a thread and a library": ["a.py:7"],
@@ -153,7 +155,7 @@ test("Python's standard library is found in any folder, and only there", () => {
     `  File "${dir}/${path}", line 6, in f`
   );
   assertEquals(
-    errorsIn([...frames, "ValueError: no"].join("\n")).ofCrash()?.text,
+    errorsIn([...frames, "ValueError: no"].join("\n")).crashReason()?.text,
     `ValueError: no (${dir}/${own}:6)`,
   );
   Deno.removeSync(dir, { recursive: true });
@@ -205,11 +207,11 @@ for (const [name, [log, error]] of Object.entries(THREADS)) {
 test("an error that the node has survived is not the reason for its crash", () => {
   const errors = errorsIn(TRACEBACK);
   errors.sentMs = 20;
-  assertEquals(errors.ofCrash()?.text, "KeyError: 1 (a.py:7)");
+  assertEquals(errors.crashReason()?.text, "KeyError: 1 (a.py:7)");
   errors.sentMs = 5000;
-  assertEquals(errors.ofCrash()?.text, undefined);
+  assertEquals(errors.crashReason()?.text, undefined);
   errors.add("giving up", 5001);
-  assertEquals(errors.ofCrash()?.text, "giving up");
+  assertEquals(errors.crashReason()?.text, "giving up");
 });
 
 test("a panic is the reason for a crash, although other threads send while it prints its stack", () => {
@@ -219,7 +221,7 @@ test("a panic is the reason for a crash, although other threads send while it pr
   errors.add("note: Some details are omitted", 900);
   errors.sentMs = 890;
   assertEquals(
-    errors.ofCrash()?.text,
+    errors.crashReason()?.text,
     "thread 'main' panicked at a.rs:2:5: no",
   );
 });

@@ -1,6 +1,6 @@
 /** Questions to a single node. */
 import { assertEquals } from "@std/assert";
-import { exerciseRoleOf } from "../../../lib/tools/runner/exercise_role.ts";
+import { detectExerciseRole } from "../../../lib/tools/runner/exercise_role.ts";
 import {
   hasSucceeded,
   LoneNode,
@@ -99,7 +99,7 @@ function roleOf(
   answer: (type: string) => object | undefined,
   sendsFor?: string,
 ) {
-  return exerciseRoleOf(({ type }) => {
+  return detectExerciseRole(({ type }) => {
     const fields = answer(type);
     const reply = fields && { type: `${type}_ok`, ...fields };
     const sent = new Set(type === sendsFor ? ["read"] : []);

@@ -4,10 +4,10 @@ import { watchLag } from "../../../lib/tools/runner/lag.ts";
 import { MessageLog } from "../../../lib/tools/runner/message_log.ts";
 import {
   bodyOf,
-  eventsOf,
   plainFaults,
   tableOf,
-  traceOf,
+  toTraceEvents,
+  toTraceLines,
 } from "../../../lib/tools/runner/trace.ts";
 import { faultOf, messageOf, resultOf } from "./records.ts";
 
@@ -61,7 +61,7 @@ Deno.test("a trace has each message's fate, and the faults that began before its
     faultOf("kill", 5, 7, { nodes: ["n1"] }),
     faultOf("pause", 6, 7, { nodes: ["n0"] }),
   ];
-  assertEquals(eventsOf(messages, faults), [
+  assertEquals(toTraceEvents(messages, faults), [
     { t: 1, e: "send", m: 0, src: "n0", dest: "n1", body: { type: "a" } },
     { t: 2, e: "send", m: 1, src: "n0", dest: "n1", body: { type: "b" } },
     { t: 2, e: "lost", m: 1, why: "down" },
@@ -97,7 +97,7 @@ Deno.test("a fault becomes one plain fault for each node, with its real times", 
 
 Deno.test("the lines of a trace have a string for each type, and no end for an open fault", () => {
   assertEquals(
-    traceOf([messageOf("n0", "n1", { type: 1 })], [
+    toTraceLines([messageOf("n0", "n1", { type: 1 })], [
       faultOf("partition", 0, Infinity),
     ]),
     [

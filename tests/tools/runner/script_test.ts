@@ -1,14 +1,14 @@
 /** Scripts: drawing, cutting and playing them. */
 import { assert, assertEquals } from "@std/assert";
+import type { Fault } from "../../../lib/testing/trace/fault.ts";
+import { SCRIPT_FAULTS } from "../../../lib/tools/runner/script.ts";
+import { toTraceEvents } from "../../../lib/tools/runner/trace.ts";
 import { cutRun } from "../../../lib/tools/search/programs/cut_run.ts";
 import {
   drawRun,
   type ScriptedRun,
 } from "../../../lib/tools/search/programs/draw_run.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
-import { SCRIPT_FAULTS } from "../../../lib/tools/runner/script.ts";
-import { eventsOf } from "../../../lib/tools/runner/trace.ts";
-import type { Fault } from "../../../lib/testing/trace/fault.ts";
 import { testCommand } from "../../support/test_command.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
 
@@ -85,7 +85,7 @@ Deno.test("script: faults of messages last for their time, and spare clients", a
     ...DURING,
     probability: 1,
   });
-  const events = eventsOf(twice.pings, twice.causedFaults);
+  const events = toTraceEvents(twice.pings, twice.causedFaults);
   assertEquals(events.map(({ e, kind }) => kind ?? e), [
     ...["duplication", "send", "recv", "recv", "heal", "send", "recv"],
   ]);

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
 import {
-  blindSpotsOf,
+  describeBlindSpots,
   hasBlindSpot,
   joinCoverage,
 } from "../../../lib/tools/search/blind_spots.ts";
@@ -29,20 +29,22 @@ Deno.test("several runs together cover what the best one covers", () => {
 });
 
 Deno.test("each machine has its own blind spots, and leaks come last", () => {
-  assertEquals(blindSpotsOf(TRACED, {}, ["latency"]), [
+  assertEquals(describeBlindSpots(TRACED, {}, ["latency"]), [
     "latency",
     "leaks (use gyre leaks)",
   ]);
   assertEquals(
-    blindSpotsOf({ ...TRACED, machine: "real" }, { forNative: "use Linux" })[0],
+    describeBlindSpots({ ...TRACED, machine: "real" }, {
+      forNative: "use Linux",
+    })[0],
     "rare timings and thread switches (search in virtual time: use Linux)",
   );
   assertEquals(
-    blindSpotsOf({ ...TRACED, machine: "wasm" })[0],
+    describeBlindSpots({ ...TRACED, machine: "wasm" })[0],
     "thread switches in WebAssembly (search with a native build)",
   );
   assertEquals(
-    blindSpotsOf({ ...TRACED, machine: "wasm", locks: "stopped" })[0],
+    describeBlindSpots({ ...TRACED, machine: "wasm", locks: "stopped" })[0],
     "thread switches in libraries and at system calls (search with a native build)",
   );
 });
@@ -54,9 +56,12 @@ Deno.test("data races are a blind spot without a detector, and advice replaces t
     false,
     false,
   ]);
-  assertEquals(blindSpotsOf(GO)[0], "data races (build with go build -race)");
   assertEquals(
-    blindSpotsOf({ ...GO, hasThreads: true, locks: "none-found" }, {
+    describeBlindSpots(GO)[0],
+    "data races (build with go build -race)",
+  );
+  assertEquals(
+    describeBlindSpots({ ...GO, hasThreads: true, locks: "none-found" }, {
       forDetector: "install gcc",
     }),
     [

@@ -13,7 +13,7 @@ import {
 } from "../../../lib/tools/search/programs/draw_run.ts";
 import {
   cutFlags,
-  faultsOf,
+  listFaultKinds,
   withoutStaleNumbers,
 } from "../../../lib/tools/search/programs/engine.ts";
 import {
@@ -21,7 +21,7 @@ import {
   type ProgramRun,
   shrinkRun,
 } from "../../../lib/tools/search/programs/shrink_run.ts";
-import { holdsOf } from "../../../lib/tools/search/real_time/runs.ts";
+import { createInputDelays } from "../../../lib/tools/search/real_time/runs.ts";
 import { shrinkAtOnce } from "../../../lib/tools/search/real_time/shrink.ts";
 import { fingerprint } from "./fingerprint.ts";
 import { FAILS, playedOf, spaceOf } from "./made_up_runs.ts";
@@ -101,7 +101,10 @@ Deno.test("nodes stall only in crowded runs with several nodes that can be pause
 
 Deno.test("in real time, inputs wait as if the node were busy, and in a crowded run some stall", () => {
   const holds = (seed: number) =>
-    Array.from({ length: 100 }, holdsOf(drawRun(spaceOf("3b", [], 1), seed)))
+    Array.from(
+      { length: 100 },
+      createInputDelays(drawRun(spaceOf("3b", [], 1), seed)),
+    )
       .map(Math.round);
   assertEquals(fingerprint([holds(1), holds(2)]), "f9642887da2b");
 });
@@ -134,7 +137,7 @@ Deno.test("a cut's flags leave out the requests and faults whose nodes are gone"
     faults: undefined,
   });
   assertEquals(
-    faultsOf({ ...WHOLE, nemesis: ["kill", "partition"] }, ["loss"]),
+    listFaultKinds({ ...WHOLE, nemesis: ["kill", "partition"] }, ["loss"]),
     ["partition", "loss", "crash"],
   );
 });

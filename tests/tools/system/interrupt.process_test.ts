@@ -11,9 +11,10 @@ test({
   async fn() {
     const before = process.listenerCount("SIGINT");
     const added = () => process.listenerCount("SIGINT") - before;
-    const counts = await interruptibly((_, listen) =>
+    const counts = await interruptibly((_, listening) =>
       Promise.resolve([true, false, false, true].map((isOn) => {
-        listen(isOn);
+        if (isOn) listening.resume();
+        else listening.stop();
         return added();
       }))
     );

@@ -1,15 +1,15 @@
 /** The parts of starting a program that differ between systems. */
-import { assertEquals, assertThrows } from "@std/assert";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { readArguments } from "../../support/test_command.ts";
-import { coverageOf } from "../../../lib/tools/process/stack_signals.ts";
+import { assertEquals, assertThrows } from "@std/assert";
+import { findTreeCoverage } from "../../../lib/tools/process/stack_signals.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { windows } from "../../../lib/tools/system/windows.ts";
 import { outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
+import { readArguments } from "../../support/test_command.ts";
 
 /** Runs a function with a folder of files as the whole PATH. */
 function withPath(files: Record<string, string>, run: (dir: string) => void) {
@@ -62,7 +62,11 @@ test({
 test("a program of which macOS gives only the name is found in the PATH", () =>
   withPath({ [isWindows ? "js.exe" : "js"]: "NODE_EXTRA_CA_CERTS" }, () => {
     const runtimeOf = (name: string) =>
-      coverageOf({ programs: () => [[1, name]], signal() {}, release() {} })
+      findTreeCoverage({
+        programs: () => [[1, name]],
+        signal() {},
+        release() {},
+      })
         .runtime;
     assertEquals(["js", "other"].map(runtimeOf), ["JavaScript", undefined]);
   }));

@@ -1,9 +1,9 @@
 /** Lets `gyre test` choose the callback exercise if the user has named nothing to test. */
 import {
+  detectExerciseRole,
   type ExerciseRole,
-  exerciseRoleOf,
 } from "../../../tools/runner/exercise_role.ts";
-import { asker } from "../../../tools/runner/reaction.ts";
+import { createAsker } from "../../../tools/runner/reaction.ts";
 import { interruptibly } from "../../../tools/system/interrupt.ts";
 import {
   type Flags,
@@ -69,7 +69,9 @@ async function askProgram<T extends Flags, Options>(
     const { test } = await withProgramFor(undefined, bin, prepare, quiet.warn);
     if (!test) return "none";
     return await interruptibly(async (signal) => {
-      const role = await exerciseRoleOf(asker(test, signal, PATIENCE_MS))
+      const role = await detectExerciseRole(
+        createAsker(test, signal, PATIENCE_MS),
+      )
         .catch(() => "none" as const);
       return signal.aborted ? "interrupted" : role;
     });

@@ -44,7 +44,7 @@ export async function runWithVerdict<T extends Flags, Options>(
   /** The first lines of the verdict, once they are on the screen. */
   let opening: readonly string[] | undefined;
   const report = once(onResult);
-  const result = await interruptibly((signal, listen) =>
+  const result = await interruptibly((signal, listening) =>
     attempt(command, task, {
       signal,
       isRow,
@@ -52,11 +52,11 @@ export async function runWithVerdict<T extends Flags, Options>(
       progress: (text) =>
         status.show(label && !opening ? `${label}: ${text}` : text),
       started() {},
-      blocks: () => listen(false),
+      blocks: listening.stop,
       tellsStory: (verdict) => !abridge(verdict) && !mayNotLoad(verdict, task),
       printOpening(verdict) {
         // Ctrl-C must only skip the lines, even if it comes right after the verdict.
-        listen(true);
+        listening.resume();
         status.end();
         opening = printOpening(verdict, output);
       },

@@ -5,7 +5,7 @@ import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import type { NodeCommand } from "../../../tools/languages/runtime.ts";
 import {
   createRunFolder,
-  placeIn,
+  nodeWorkplaceIn,
   removeRunFolder,
 } from "../../../tools/process/run_folder.ts";
 import {
@@ -63,7 +63,7 @@ function findLoadError(command: NodeCommand): Promise<string | undefined> {
     command.args,
   );
   const folder = createRunFolder();
-  const place = placeIn(folder);
+  const place = nodeWorkplaceIn(folder);
   const env = { ...process.env, ...place.env, ...command.env, NO_COLOR: "1" };
   return new Promise<string | undefined>((resolve) =>
     execFile(

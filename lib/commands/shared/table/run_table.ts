@@ -1,7 +1,7 @@
 /** Runs a command for several challenges, and prints their table. */
 import type { Grade } from "../../../tools/diagnosis/analysis/ending.ts";
 import {
-  capacityOfMachine,
+  measureCapacity,
   usableCores,
 } from "../../../tools/process/capacity.ts";
 import { NOT_RUN } from "../../../tools/report/terminal/command_result.ts";
@@ -188,7 +188,7 @@ class TableRun<T extends Flags, Options> {
         view.print(printEnded);
       },
       threads: new RowThreads(command.line.name),
-      machine: () => ({ capacity: capacityOfMachine(), cores: usableCores() }),
+      machine: () => ({ capacity: measureCapacity(), cores: usableCores() }),
       maxJobs: commonValues(this.#selection.parsed).jobs ?? Infinity,
     });
   }

@@ -5,8 +5,11 @@ import {
   type PlainResult,
   plainResult,
 } from "../../../tools/report/terminal/command_result.ts";
-import { examiner, type Knowledge } from "../../../tools/runner/knowledge.ts";
-import { asker } from "../../../tools/runner/reaction.ts";
+import {
+  createExaminer,
+  type Knowledge,
+} from "../../../tools/runner/knowledge.ts";
+import { createAsker } from "../../../tools/runner/reaction.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Task } from "../challenges/command.ts";
 import type { Row } from "./row.ts";
@@ -51,7 +54,7 @@ export async function dropUnsolved(
   );
   const byProgram = groupBy(doubtful, ({ test }) => JSON.stringify(test.named));
   for (const group of byProgram.values()) {
-    const examine = examiner(asker(group[0].test, signal));
+    const examine = createExaminer(createAsker(group[0].test, signal));
     await Promise.all(group.map(async ({ row, test }) => {
       // If the program can't be started, the row's own run says why.
       const knowledge = await examine(test.workload).catch(() => undefined);

@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
-import { unansweredOf } from "../../runner/unanswered.ts";
+import { findUnanswered } from "../../runner/unanswered.ts";
 import { problemsOf } from "./problems.ts";
 
 /** The nodes that have stopped answering. */
@@ -51,7 +51,7 @@ export function stuckOf(result: TestResult): Stuck | undefined {
  * only if a thread waits for a lock.
  */
 function findAbandonedRequests(result: TestResult): HistoryEntry[] {
-  return unansweredOf(result)
+  return findUnanswered(result)
     .filter(({ isStuck, isExcused }) => isStuck && !isExcused)
     .flatMap(({ entries }) =>
       entries.length > 1

@@ -9,7 +9,7 @@ import { findGap } from "../../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { splitOf } from "../../runner/splits.ts";
+import { classifySplit } from "../../runner/splits.ts";
 import { errorRepliesOf } from "./error_replies.ts";
 import { computeFigures, type Figures } from "./figures.ts";
 import { findLateRun, isClearMiss, type LateRun } from "./lag.ts";
@@ -83,7 +83,7 @@ export function summaryOf(
   const passesChecks = isValid && !failsStrictly;
   const isUndecided = passesChecks && missed.length > 0 &&
     missed.every(({ doubtful }) => doubtful);
-  const lacksSplit = isValid && splitOf(result, options) === "unsplit";
+  const lacksSplit = isValid && classifySplit(result, options) === "unsplit";
   return {
     command,
     seed,
@@ -108,7 +108,7 @@ export function summaryOf(
     lacksSplit: lacksSplit || undefined,
     stuck,
     figures,
-    traffic: trafficOf(result, nodeIds, hasStableLatencies),
+    traffic: trafficOf(result, nodeIds, { isSet: hasStableLatencies }),
     limits,
     inflated,
     late,

@@ -46,12 +46,12 @@ export interface TrafficFigures {
 /**
  * Analyses the stored messages of a test.
  *
- * @param isSet Whether the workload adds values to a set.
+ * @param options.isSet Whether the workload adds values to a set.
  */
 export function trafficOf(
   result: TestResult,
   nodes: readonly string[],
-  isSet: boolean,
+  { isSet }: { isSet: boolean },
 ): TrafficFigures {
   const table = tableOf(result);
   const tracesValues = isSet && canTraceValues(result);

@@ -119,12 +119,12 @@ export function errorMarks(
  * Describes a thread's uncaught error, unless the same error is reported as a
  * crash.
  *
- * @param hasClock Whether to include the error's time, which helps only if the
+ * @param options.hasClock Whether to include the error's time, which helps only if the
  * verdict shows other times.
  */
 export function threadErrorNotes(
   { threadError: error, pipeEvents }: NodeErrors,
-  hasClock = true,
+  { hasClock = true }: { hasClock?: boolean } = {},
 ): Note[] {
   if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
   return [errorNote(error, hasClock ? error.atMs : undefined)];

@@ -18,7 +18,7 @@ import { formatValue } from "../../../testing/explain/phrases.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
-import { type Unanswered, unansweredOf } from "../../runner/unanswered.ts";
+import { findUnanswered, type Unanswered } from "../../runner/unanswered.ts";
 import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
 import { stacksLines } from "../words/thread_lines.ts";
 
@@ -32,7 +32,7 @@ export function hangLines(result: TestResult): string[] {
   // Final requests follow a recovery period. If a thread still waits for a lock
   // after that, an earlier fault is no excuse.
   const hasRecovered = history.some(({ final }) => final);
-  for (const unanswered of unansweredOf(result)) {
+  for (const unanswered of findUnanswered(result)) {
     const [first] = unanswered.entries;
     if (first === undefined) continue;
     const staysLocked = hasRecovered &&

@@ -128,7 +128,7 @@ function repeatSentences(
 function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   // The terminal has these in its opening, or before the run starts.
   const remarks = onlyIn("report", [
-    ...shortfallNotes(summary, search !== undefined),
+    ...shortfallNotes(summary, { isSearch: search !== undefined }),
     ...inflatedNotes(summary.inflated),
     ...programNotes(options),
   ]);

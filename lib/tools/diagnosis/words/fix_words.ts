@@ -10,9 +10,12 @@ function formatDuration(ms: number): string {
 /**
  * Returns the text after "Fix:", without a full stop.
  *
- * @param usesLibrary Whether the node is written with Gyre's library.
+ * @param options.usesLibrary Whether the node is written with Gyre's library.
  */
-export function fixText(remedy: Remedy, usesLibrary = false): string {
+export function fixText(
+  remedy: Remedy,
+  { usesLibrary = false }: { usesLibrary?: boolean } = {},
+): string {
   switch (remedy.kind) {
     case "repeat":
       return "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that";
@@ -106,6 +109,6 @@ export function fixNotes(
   { usesLibrary = false }: { usesLibrary?: boolean } = {},
 ): Note[] {
   if (remedy === undefined) return [];
-  const text = `${fixText(remedy, usesLibrary)}.`;
+  const text = `${fixText(remedy, { usesLibrary })}.`;
   return [{ label: "Fix", kind: remedy.kind, text }];
 }

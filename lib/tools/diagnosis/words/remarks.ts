@@ -40,7 +40,7 @@ export function briefMissingText(
 /** Describes the errors and the missing replies of a valid test or search, and partitions that were too mild. */
 export function shortfallNotes(
   facts: Pick<Summary, "errorReplies" | "missingReplies" | "lacksSplit">,
-  isSearch: boolean,
+  { isSearch }: { isSearch: boolean },
 ): Note[] {
   const { errorReplies = [], missingReplies = [], lacksSplit } = facts;
   return [

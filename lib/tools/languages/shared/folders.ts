@@ -1,5 +1,4 @@
 /** Reads the files and folders of the user's project. Missing and unreadable files count as empty. */
-import { orElse } from "../../../util/or_else.ts";
 import { Buffer } from "node:buffer";
 import {
   closeSync,
@@ -11,6 +10,7 @@ import {
   statSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { orElse } from "../../../util/or_else.ts";
 
 /** Gyre reads at most this many bytes of a script's first line. */
 const MAX_FIRST_LINE = 256;
@@ -48,7 +48,7 @@ export function textOf(path: string): string {
 }
 
 /** Returns the first bytes of a program, which tell its format. */
-export function startOf(path: string): Buffer {
+export function readFileStart(path: string): Buffer {
   if (!isFile(path)) return Buffer.alloc(0);
   const file = orElse(() => openSync(path, "r"), undefined);
   if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable

@@ -19,7 +19,7 @@ export const PROBE_FILE = "requests";
 export const PROBE_POLL_MS = 500;
 
 /** Reads a line of a log. It may start with a part of the node's own output. */
-export function probeLineOf(text: string): ProbeLine | undefined {
+export function parseProbeLine(text: string): ProbeLine | undefined {
   const at = text.indexOf(PROBE_MARK);
   if (at === -1) return undefined;
   const [objects, bytes = "", ...fields] = text

@@ -23,9 +23,9 @@ import type {
 } from "../../languages/runtime.ts";
 import { all } from "../../languages/runtimes.ts";
 import {
+  parseProbeLine,
   PROBE_FILE,
   PROBE_VARIABLE,
-  probeLineOf,
 } from "../../languages/shared/probe.ts";
 import type { ProcessOptions } from "../../process/machine.ts";
 
@@ -91,7 +91,7 @@ export class Probes {
   /** Returns the options for a node's process. */
   optionsFor(node: string): ProcessOptions["probe"] {
     const readers = [
-      probeLineOf,
+      parseProbeLine,
       ...all("probe").flatMap((probe) => probe.reader?.() ?? []),
     ];
     return {

@@ -8,7 +8,7 @@ import { NodeClock } from "../node_clock.ts";
 import {
   createRunFolder,
   maskFolderName,
-  placeIn,
+  nodeWorkplaceIn,
   removeRunFolder,
 } from "../run_folder.ts";
 import { pinToCore } from "./affinity.ts";
@@ -40,7 +40,7 @@ export function tracedGuests(
 ): Guests {
   const outputs = new OutputPipes();
   const forks = new Forks();
-  const { cwd, env } = placeIn(directory);
+  const { cwd, env } = nodeWorkplaceIn(directory);
   const settings = {
     pace,
     outputs,

@@ -29,7 +29,7 @@ function passLines(run: Diagnosed): Statement[] {
     `${line}. ${costOf(run)}`,
     ...figureTable(run),
     ...lateLines(run),
-    ...shortfallNotes(run, false),
+    ...shortfallNotes(run, { isSearch: false }),
     ...inflatedLines(run),
     ...opening,
   ];

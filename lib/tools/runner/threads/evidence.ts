@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Runtime } from "../../languages/runtime.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import { type Race, raceKey, RaceReader, withoutEchoes } from "./races.ts";
-import { type Stacks, stacksIn } from "./stacks.ts";
+import { parseStacks, type Stacks } from "./stacks.ts";
 
 /** The largest number of lines of a node's stacks that are read. */
 const MAX_DUMP_LINES = 200_000;
@@ -22,7 +22,7 @@ export class ThreadEvidence {
 
   get stacks(): Stacks[] {
     return [...this.#dumps]
-      .flatMap(([node, lines]) => stacksIn(node, lines) ?? []);
+      .flatMap(([node, lines]) => parseStacks(node, lines) ?? []);
   }
 
   /**
@@ -42,7 +42,7 @@ export class ThreadEvidence {
       const dump = this.#dumps.get(node);
       if (dump === undefined) return reader.read(line);
       // A loop may log many lines before the first stack.
-      if (dump.length === MAX_DUMP_LINES - 1 && !stacksIn(node, dump)) {
+      if (dump.length === MAX_DUMP_LINES - 1 && !parseStacks(node, dump)) {
         dump.length = 0;
       }
       if (dump.length < MAX_DUMP_LINES) dump.push(line);

@@ -19,7 +19,7 @@ export interface Stacks {
 }
 
 /** Reads a runtime's dump. Returns `undefined` if the lines have none. */
-export function stacksIn(
+export function parseStacks(
   node: string,
   lines: readonly string[],
 ): Stacks | undefined {

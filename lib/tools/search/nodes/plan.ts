@@ -1,5 +1,6 @@
 /** Plans the run of a seed: the workload, the cluster and the faults. */
 import { NODE_DEFAULTS, type NodeOptions } from "../../../core/node/options.ts";
+import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
 import {
   type BytesOptions,
   decodeLink,
@@ -26,7 +27,6 @@ import {
   SCENARIOS,
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
-import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Demands } from "../judge.ts";
@@ -169,7 +169,7 @@ interface Outline {
  * @throws {Error} The node can't be loaded.
  */
 export async function plan(choices: Choices): Promise<Planned> {
-  if (choices.replay !== undefined) return await replayed(choices.replay);
+  if (choices.replay !== undefined) return await planReplay(choices.replay);
   const node = choices.node === undefined
     ? undefined
     : await load(choices.nodeUrl ?? toModuleUrl(choices.node));
@@ -351,7 +351,7 @@ export function settingsLines(
  *
  * @param options The nodes must be the workload's own.
  */
-export function linkOf(
+export function createRunLink(
   workload: string,
   options: SimulationOptions,
 ): Promise<string> {
@@ -367,7 +367,7 @@ export function linkOf(
  *
  * @throws {Error} The link is invalid, its workload doesn't exist, or it contains a node's code.
  */
-export async function replayed(link: string): Promise<Planned> {
+export async function planReplay(link: string): Promise<Planned> {
   const run = await decodeLink(link);
   if (run.source !== undefined) {
     throw new Error(

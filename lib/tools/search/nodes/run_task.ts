@@ -19,7 +19,7 @@ import { usageText } from "./load.ts";
 import { SimulationObserver } from "./observer.ts";
 import {
   type Choices,
-  linkOf,
+  createRunLink,
   plan,
   type Planned,
   settingsLines,
@@ -114,7 +114,7 @@ async function run(
   const hasOwnNodes = choices.node === undefined &&
     choices.replay === undefined;
   if (!passes && hasOwnNodes) {
-    notes.push(`Its link: #${await linkOf(workload, options)}`);
+    notes.push(`Its link: #${await createRunLink(workload, options)}`);
   }
   const describeRun = (): TestResult => ({
     ...toTestResult(result, options, recording.trace.slice(0, MAX_EXPLAINED)),

@@ -1,4 +1,5 @@
 /** The engine for `--bin`: programs in any language, in virtual time. */
+import { sizeText } from "../../diagnosis/words/remarks.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
@@ -25,7 +26,6 @@ import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
 import { type ProgramRun, shrinkRun } from "./shrink_run.ts";
 import { warmUp } from "./warm_up.ts";
-import { sizeText } from "../../diagnosis/words/remarks.ts";
 
 /** A run is slow after this much real time, in ms. */
 const SLOW_MS = 10_000;
@@ -180,7 +180,7 @@ export class ProgramEngine implements Engine {
     const { test, fixed } = this.#space;
     return new ProgramEngine({
       test,
-      faults: faultsOf(test, []),
+      faults: listFaultKinds(test, []),
       fixed: { ...fixed, concurrency: test.concurrency },
     }, this.#play);
   }
@@ -197,7 +197,7 @@ export function cutFlags(cut: Cut): Record<string, string | undefined> {
 }
 
 /** Returns the kinds of a test's faults, and the added ones. */
-export function faultsOf(
+export function listFaultKinds(
   { nemesis }: RunSpace["test"],
   added: readonly string[],
 ): RunSpace["faults"] {

@@ -3,16 +3,17 @@
  * messages, which can cause a failure by itself, or by chance. So a switch counts only if
  * many timings fail with it, and none fails if the whole node or the network is slow instead.
  */
-import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
-import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
-import { sourceLine } from "../../source/source_line.ts";
-import { stacksIn } from "../../runner/threads/stacks.ts";
-import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { Random } from "../../../util/random.ts";
 import type { Coverage, Frame, StackFormat } from "../../languages/runtime.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import { framesAt } from "../../languages/shared/native_frames.ts";
-import { groupBy } from "../../../util/group_by.ts";
-import { Random } from "../../../util/random.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
+import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
+import { parseStacks } from "../../runner/threads/stacks.ts";
+import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import { sourceLine } from "../../source/source_line.ts";
 import type { Played } from "../engine.ts";
 import {
   type Experiments,
@@ -21,7 +22,6 @@ import {
   OutOfTime,
   type Variant,
 } from "./experiments.ts";
-import type { Place } from "../../languages/shared/place.ts";
 
 /** The number of timings that must not fail without any switch. */
 const CONTROLS = 12;
@@ -254,7 +254,7 @@ async function printedFrames(
   const lines = run.logs.filter((line) =>
     line.node === node && line.atMs >= sinceMs
   );
-  return stacksIn(node, lines.map(({ text }) => text))?.threads[0] ?? [];
+  return parseStacks(node, lines.map(({ text }) => text))?.threads[0] ?? [];
 }
 
 function describePlace(

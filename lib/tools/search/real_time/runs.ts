@@ -1,8 +1,8 @@
 /** Plays runs side by side in real time, as many as the machine can take. Short runs mostly wait. */
-import type { Capacity } from "../../process/capacity.ts";
-import type { Machine } from "../../process/machine.ts";
 import { deferred } from "../../../util/deferred.ts";
 import { Random } from "../../../util/random.ts";
+import type { Capacity } from "../../process/capacity.ts";
+import type { Machine } from "../../process/machine.ts";
 import { Dropped, type IsWanted } from "../engine.ts";
 import type { Demands } from "../judge.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
@@ -71,7 +71,7 @@ export class Runs {
       const played = await playRun(
         { ...run, pace: undefined },
         demands,
-        this.#open(holdsOf(run)),
+        this.#open(createInputDelays(run)),
         (test) => {
           if (test.progress.nowMs > 0) setUp.resolve();
           isDropped ||= !goesOn(true);
@@ -95,7 +95,9 @@ export class Runs {
 }
 
 /** Returns a function that draws the time for which a node's new input is held back, in ms. */
-export function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
+export function createInputDelays(
+  { seed, pace, maxStallMs }: ScriptedRun,
+): () => number {
   const random = new Random(seed, "holds");
   const busyMs = pace?.busyMs ?? 0;
   return () =>

@@ -64,10 +64,13 @@ Deno.test("fixes: the advice depends on what the messages show, and on the libra
     repeatLess(true),
     "n0 repeats a message every 20 ms, even after its reply: stop then, or repeat it less often",
   );
-  assertStringIncludes(fixText({ kind: "sync" }, true), "{ sync: true }");
+  assertStringIncludes(
+    fixText({ kind: "sync" }, { usesLibrary: true }),
+    "{ sync: true }",
+  );
   assertStringIncludes(fixText({ kind: "sync" }), "spare key");
   assertStringIncludes(
-    fixText({ kind: "create-key" }, true),
+    fixText({ kind: "create-key" }, { usesLibrary: true }),
     "kv.createIfNotExists",
   );
   assertStringIncludes(
@@ -252,9 +255,9 @@ Deno.test("remarks: three kinds of errors are named, and the others counted", ()
   }));
   const missingReplies = [{ type: "read", count: 2, late: 1, of: 9 }];
   assertEquals(
-    shortfallNotes({ errorReplies, missingReplies }, false).map(({ text }) =>
-      text
-    ),
+    shortfallNotes({ errorReplies, missingReplies }, { isSearch: false }).map((
+      { text },
+    ) => text),
     [
       '6 requests got an error: 2 "add" (such as "e0"), 1 "add" ("e1"), 1 "add" ("e2"), and 2 more.',
       '2 requests got no reply in time: 2 of 9 "read".',

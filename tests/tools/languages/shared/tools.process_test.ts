@@ -1,7 +1,7 @@
 /** Folders, the cache of programs, and the errors of tools. */
-import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { compiler } from "../../../../lib/tools/languages/go/build.ts";
 import {
   keepProgram,
@@ -13,7 +13,7 @@ import {
   isInside,
   lastChangedMs,
   pathsIn,
-  startOf,
+  readFileStart,
 } from "../../../../lib/tools/languages/shared/folders.ts";
 import {
   isOlder,
@@ -73,7 +73,10 @@ posixTest(
 posixTest("folders: a missing file is empty and old", () => {
   const folder = folderWith({ long: "x".repeat(300) });
   const [long, missing] = [join(folder, "long"), join(folder, "missing")];
-  assertEquals([startOf(long).length, startOf(missing).length], [256, 0]);
+  assertEquals([readFileStart(long).length, readFileStart(missing).length], [
+    256,
+    0,
+  ]);
   assertEquals([lastChangedMs([long, missing]), lastChangedMs([missing])], [
     1_000_000,
     0,

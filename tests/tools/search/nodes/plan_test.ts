@@ -10,9 +10,9 @@ import {
 } from "../../../../lib/tools/search/nodes/own_frames.ts";
 import {
   type Choices,
-  linkOf,
+  createRunLink,
   plan,
-  replayed,
+  planReplay,
   settingsLines,
 } from "../../../../lib/tools/search/nodes/plan.ts";
 import { optionsOf } from "../../runner/records.ts";
@@ -142,7 +142,7 @@ Deno.test("a link plans the same simulation again", async () => {
     workload: "echo",
     faults: ["loss"],
   });
-  const again = await replayed(await linkOf(workload, options));
+  const again = await planReplay(await createRunLink(workload, options));
   assertEquals([again.workload, again.faults, again.options.seed], [
     workload,
     faults,
