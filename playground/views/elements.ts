@@ -2,7 +2,7 @@
 import { useEffect } from "preact/hooks";
 import type { Size } from "./geometry.ts";
 
-/** Returns the element of a ref. Effects and event handlers run only after it has been set. */
+/** Returns the element of a ref. Effects run only while it is on the page. */
 export function elementOf<E>({ current }: { current: E | null }): E {
   if (current === null) throw new Error("The element is not on the page");
   return current;

@@ -48,7 +48,7 @@ export function MenuBox({ target, name, subtitle, entries, children }: {
       role="dialog"
       aria-label={`Change ${name}`}
       style={{ left: `${x}px`, top: `${y}px` }}
-      onKeyDown={({ key }) => moveFocus(elementOf(box), key)}
+      onKeyDown={({ key, currentTarget }) => moveFocus(currentTarget, key)}
     >
       <p>
         <strong>{name}</strong> {subtitle}
