@@ -16,6 +16,7 @@ import {
   WorkerError,
 } from "../../../../lib/tools/search/watched_worker.ts";
 import type { Workers } from "../../../../lib/tools/search/workers.ts";
+import { UsageError } from "../../../../lib/util/command_line.ts";
 import { temporaryFolder, test } from "../../../support/permissions.ts";
 import { replaced } from "../../../support/replaced.ts";
 import { optionsOf } from "../../runner/records.ts";
@@ -336,6 +337,7 @@ test("an observed run has the user's calls behind each message", async () => {
     engine,
   );
   const { processes, printed, result } = (await engine.observerOf(found)!())!;
+  assertEquals(printed[0]?.text.includes("init_ok"), true);
   const reply = result.messages.find(({ line }) => line.includes("echo_ok"))!;
   const { process, text } = printed[reply.printed!]!;
   assertEquals([processes.length, process.node, text], [
@@ -437,4 +439,35 @@ test("errors name the flag, the node or the module", async () => {
       .nodeUrl,
     MODULE,
   );
+});
+
+test("nodes show life after every 1,000 messages and delayed functions", async () => {
+  const beatsAfter = async (timers: number) => {
+    let beats = 0;
+    program.setUp = (node) => {
+      for (let i = 0; i < timers; i++) node.after(1, () => {});
+      echoes(node);
+    };
+    const choices = {
+      seed: 1,
+      node: MODULE,
+      nodes: 1,
+      operations: 1,
+      faults: [],
+    };
+    await runTask({ task: "run", choices, inFull: false }, () => beats++);
+    return beats;
+  };
+  // The node also gets init, a request and a probe.
+  assertEquals([await beatsAfter(996), await beatsAfter(997)], [0, 1]);
+});
+
+test("a diagram refuses a node that the run doesn't have", async () => {
+  const diagramFile = `${temporaryFolder()}/a.svg`;
+  const engine = engineOf({}, {
+    isSingle: true,
+    diagramFile,
+    diagram: { lanes: ["n9"] },
+  });
+  await assertRejects(() => play(echoes, engine), UsageError, "--only-nodes");
 });
