@@ -33,10 +33,6 @@ export async function startServer(address: string): Promise<LineProcess> {
   const colon = address.lastIndexOf(":");
   const [host, port] = [address.slice(0, colon), address.slice(colon + 1)];
   const { promise: ready, resolve, reject } = deferred<void>();
-  const timer = setTimeout(
-    () => reject(new Error(`${file} was not ready within ${START_MS} ms`)),
-    START_MS,
-  );
   const server = await LineProcess.start({
     file,
     args: ["--addr", host, "--port", port],
@@ -45,6 +41,10 @@ export async function startServer(address: string): Promise<LineProcess> {
     onLog: (line) => line.includes("Server is ready") && resolve(),
     onExit: () => reject(new Error(`${file} ended: ${server.log.at(-1)}`)),
   });
+  const timer = setTimeout(
+    () => reject(new Error(`${file} was not ready within ${START_MS} ms`)),
+    START_MS,
+  );
   try {
     await ready;
   } catch (error) {

@@ -317,3 +317,15 @@ test("ask: a user who may not subscribe is told to log in as another", async () 
     "log in as another one",
   );
 });
+
+test("a server that can't be started leaves no timer behind", {
+  ignore: Deno.build.os === "windows",
+}, async () => {
+  using _path = withVariables({ PATH: folderWith({ "nats-server": "#!" }) });
+  using time = timers();
+  using _start = replaced(LineProcess, {
+    start: () => Promise.reject(new Error("ENOENT")),
+  });
+  await assertRejects(() => startServer("host:1"), Error, "ENOENT");
+  assertEquals(time.clock.timers, 0);
+});
