@@ -55,7 +55,7 @@ async function openFirstRun(view: View | undefined): Promise<void> {
   playing.value = !reducesMotion();
 }
 
-/** @param view The view before a reload. */
+/** Loads the run of a link at its moment. After a reload, it also restores the `view` from before. */
 async function openLink(link: Link, view: View | undefined): Promise<void> {
   const { run, atMs, step } = link;
   const runsLesson = findLessonOfRun(withoutInterventions(run));

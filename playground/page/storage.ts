@@ -10,7 +10,7 @@ export function stored<T>(name: string): T | undefined {
   try {
     const text = localStorage.getItem(`gyre ${name}`);
     return text === null ? undefined : JSON.parse(text);
-  } catch {
+  } catch { // the storage is blocked, or the text is damaged
     return undefined;
   }
 }
@@ -48,7 +48,7 @@ export function storedView<T>(): T | undefined {
   try {
     const latest = isReload ? sessionStorage.getItem(VIEW_KEY) : null;
     return history.state ?? JSON.parse(latest ?? "null") ?? undefined;
-  } catch {
+  } catch { // the storage is blocked, or the text is damaged
     return history.state ?? undefined;
   }
 }

@@ -17,7 +17,7 @@ export const groups: ReadonlySignal<Things["groups"]> = computed(() =>
 /** Returns the name of a node's group; `undefined` if there is no partition. */
 export function groupOf(id: string): string | undefined {
   const index = groups.value.findIndex((group) => group.includes(id));
-  return GROUP_NAMES[index];
+  return index === -1 ? undefined : GROUP_NAMES[index];
 }
 
 /**

@@ -53,35 +53,16 @@ type ControlState = "ready" | "waits" | "acts" | "done";
 function ControlButton(
   { control, isFirst }: { control: Control; isFirst: boolean },
 ): VNode {
-  const state = useSignal<ControlState>("ready");
   const now = frame.value;
   const action = now && control.act(now);
-  // It stays enabled: a click would be lost if the action was impossible for a moment.
-  const wasPossible = useRef(false);
-  wasPossible.current ||= action !== undefined;
-  useEffect(() => {
-    if (control.isAwaited && wasPossible.current && state.value === "ready") {
-      pause();
-    }
-  }, [wasPossible.current]);
-  useEffect(() => {
-    if (repeated.value > 0) state.value = "waits";
-  }, [repeated.value]);
-  useEffect(() => {
-    if (state.value !== "waits" || now === undefined) return;
-    if (action === undefined) playUntilPossible(now);
-    else perform(action, control, state);
-  }, [now, state.value]);
-
+  const { state, wasPossible } = useControl(control, now, action);
   const isDisabled = (): boolean => {
     if (now && control.isOver?.(now)) return true;
     if (state.value === "waits" || state.value === "acts") return false;
     if (isDone.value) return true;
     if (now && action && isInEffect(action, now)) return true;
     if (isFirst) return false;
-    return state.value === "ready"
-      ? !wasPossible.current
-      : action === undefined;
+    return state.value === "ready" ? !wasPossible : action === undefined;
   };
   const onClick = async ({ detail }: MouseEvent) => {
     if (detail === 2) return; // a double click
@@ -103,6 +84,32 @@ function ControlButton(
       {control.text}
     </button>
   );
+}
+
+/** Moves a control through its states. `action` is what it would do in the frame `now`. */
+function useControl(
+  control: Control,
+  now: Frame | undefined,
+  action: InterventionAction | undefined,
+): { state: Signal<ControlState>; wasPossible: boolean } {
+  const state = useSignal<ControlState>("ready");
+  // It stays enabled: a click would be lost if the action was impossible for a moment.
+  const wasPossible = useRef(false);
+  wasPossible.current ||= action !== undefined;
+  useEffect(() => {
+    if (control.isAwaited && wasPossible.current && state.value === "ready") {
+      pause();
+    }
+  }, [wasPossible.current]);
+  useEffect(() => {
+    if (repeated.value > 0) state.value = "waits";
+  }, [repeated.value]);
+  useEffect(() => {
+    if (state.value !== "waits" || now === undefined) return;
+    if (action === undefined) playUntilPossible(now);
+    else perform(action, control, state);
+  }, [now, state.value]);
+  return { state, wasPossible: wasPossible.current };
 }
 
 function playUntilPossible({ nowMs }: Frame): void {

@@ -1,5 +1,6 @@
 /** The links in the story of a Raft run, which make the next change. */
 import type { ComponentChildren, VNode } from "preact";
+import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import type {
   Intervention,
   InterventionAction,
@@ -133,7 +134,7 @@ export async function rewindAndWrite(
   cutMs: number,
   frame: Frame,
 ): Promise<void> {
-  const { operations = 100 } = recipe.value.options;
+  const { operations = SIMULATION_DEFAULTS.operations } = recipe.value.options;
   const value = Number(newValue(operations, interventions.value));
   const operation = { f: "write", key: 0, value };
   const client = newClient(frame);

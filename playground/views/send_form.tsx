@@ -1,6 +1,7 @@
 /** A form that sends a client's request to a node. */
-import { signal, useSignal } from "@preact/signals";
+import { type Signal, signal, useSignal } from "@preact/signals";
 import type { VNode } from "preact";
+import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Frame } from "../frame.ts";
 import { newClient } from "../lessons/lesson.ts";
@@ -31,84 +32,37 @@ const lastChoice = signal<string | undefined>(undefined);
 
 export function SendForm({ node }: { node: string }): VNode {
   const forms = requestsOf(recipe.value.workload);
-  const choices = [...forms.map(({ f }) => f), FREE_FORM];
-  // A write comes before a read, which would find nothing yet.
-  const choice =
-    [lastChoice.value, "write"].find((name) =>
-      name && choices.includes(name)
-    ) ?? choices[0];
-  const form = forms.find(({ f }) => f === choice);
+  const form = chooseForm(forms);
   /** The chosen client. Empty for any that is free. */
   const client = useSignal("");
-  /** The values that the user has entered, by field. */
-  const entered = useSignal<Readonly<Record<string, string>>>({});
+  const values = useFieldValues();
   const json = useSignal('{ "type": "echo", "echo": "hello" }');
   const problem = useSignal("");
-  const { operations = 100 } = recipe.value.options;
-  const unusedValue = newValue(operations, interventions.value);
-  const valueOf = ({ name, value }: Field) =>
-    entered.value[name] ?? value ?? unusedValue;
-
-  const sendOperation = (src: string, { fields, operation }: RequestForm) => {
-    const values = Object.fromEntries(
-      fields.map((field) => [field.name, valueOf(field)]),
-    );
-    entered.value = withoutUniqueValues(entered.value, fields);
-    intervene({ kind: "ask", client: src, node, operation: operation(values) });
-  };
-  const sendJson = (src: string) => {
-    try {
-      intervene({
-        kind: "send",
-        src,
-        dest: node,
-        body: JSON.parse(json.value),
-      });
-    } catch (error) {
-      problem.value = `This is no JSON: ${errorMessage(error)}`;
-    }
-  };
   const send = () => {
     if (frame.value === undefined) return;
     problem.value = "";
     const src = client.value || freeClient(node, frame.value, things.value);
-    if (form === undefined) sendJson(src);
-    else sendOperation(src, form);
+    if (form === undefined) {
+      problem.value = sendJson(src, node, json.value) ?? "";
+    } else {
+      const operation = form.operation(values.take(form.fields));
+      intervene({ kind: "ask", client: src, node, operation });
+    }
   };
   return (
     <form onSubmit={submitting(send)}>
       <fieldset class="stack">
         <legend>Send {node} a request</legend>
         <div class="row end">
-          <label class="stacked">
-            From
-            <select
-              value={client}
-              onChange={(event) => client.value = event.currentTarget.value}
-            >
-              <option value="">a free client</option>
-              {textFrame.value?.clients.map((id) => (
-                <option key={id}>{id}</option>
-              ))}
-            </select>
-          </label>
-          <label class="stacked">
-            Request
-            <select
-              value={choice}
-              onChange={(event) => lastChoice.value = event.currentTarget.value}
-            >
-              {choices.map((name) => <option key={name}>{name}</option>)}
-            </select>
-          </label>
+          <ClientChoice client={client} />
+          <RequestChoice forms={forms} chosen={form} />
           {form?.fields.map((field) => (
             <label key={field.name} class="stacked">
               {field.name}
               <FieldInput
                 kind={field.kind}
-                value={valueOf(field)}
-                change={(value) =>
-                  entered.value = { ...entered.value, [field.name]: value }}
+                value={values.get(field)}
+                change={(value) => values.set(field, value)}
               />
             </label>
           ))}
@@ -131,16 +85,86 @@ export function SendForm({ node }: { node: string }): VNode {
   );
 }
 
-/** Forgets the values of fields that need a new one for each operation, even if the user typed them. */
-function withoutUniqueValues(
-  entered: Readonly<Record<string, string>>,
-  fields: readonly Field[],
-): Record<string, string> {
-  const kept = { ...entered };
-  for (const { name, value } of fields) {
-    if (value === undefined) delete kept[name];
+/** Returns the form that the user chose last; `undefined` for JSON. By default, a write comes before a read, which would find nothing yet. */
+function chooseForm(forms: readonly RequestForm[]): RequestForm | undefined {
+  if (lastChoice.value === FREE_FORM) return undefined;
+  const named = (name: string | undefined) => forms.find(({ f }) => f === name);
+  return named(lastChoice.value) ?? named("write") ?? forms[0];
+}
+
+/** Sends a body that the user has typed. Returns what is wrong with it, if it is no JSON. */
+function sendJson(src: string, dest: string, json: string): string | undefined {
+  let body;
+  try {
+    body = JSON.parse(json);
+  } catch (error) {
+    return `This is no JSON: ${errorMessage(error)}`;
   }
-  return kept;
+  intervene({ kind: "send", src, dest, body });
+  return undefined;
+}
+
+interface FieldValues {
+  get(field: Field): string;
+  set(field: Field, value: string): void;
+  /** Returns the values for one operation. Fields that need a new value each time then forget what the user has typed. */
+  take(fields: readonly Field[]): Record<string, string>;
+}
+
+/** Keeps what the user has typed. Fields with the same name share it. */
+function useFieldValues(): FieldValues {
+  const typed = useSignal<Readonly<Record<string, string>>>({});
+  const { operations = SIMULATION_DEFAULTS.operations } = recipe.value.options;
+  const unused = newValue(operations, interventions.value);
+  const get = ({ name, value }: Field) => typed.value[name] ?? value ?? unused;
+  return {
+    get,
+    set: ({ name }, value) => typed.value = { ...typed.value, [name]: value },
+    take(fields) {
+      const values = fields.map((field) => [field.name, get(field)]);
+      const kept = { ...typed.value };
+      for (const { name, value } of fields) {
+        if (value === undefined) delete kept[name];
+      }
+      typed.value = kept;
+      return Object.fromEntries(values);
+    },
+  };
+}
+
+function ClientChoice({ client }: { client: Signal<string> }): VNode {
+  return (
+    <label class="stacked">
+      From
+      <select
+        value={client}
+        onChange={(event) => client.value = event.currentTarget.value}
+      >
+        <option value="">a free client</option>
+        {textFrame.value?.clients.map((id) => <option key={id}>{id}</option>)}
+      </select>
+    </label>
+  );
+}
+
+function RequestChoice(
+  { forms, chosen }: {
+    forms: readonly RequestForm[];
+    chosen: RequestForm | undefined;
+  },
+): VNode {
+  const names = [...forms.map(({ f }) => f), FREE_FORM];
+  return (
+    <label class="stacked">
+      Request
+      <select
+        value={chosen?.f ?? FREE_FORM}
+        onChange={(event) => lastChoice.value = event.currentTarget.value}
+      >
+        {names.map((name) => <option key={name}>{name}</option>)}
+      </select>
+    </label>
+  );
 }
 
 function FieldInput({ kind, value, change }: {

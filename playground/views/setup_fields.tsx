@@ -1,5 +1,6 @@
 /** The fields for the options of a new run. */
 import type { VNode } from "preact";
+import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import type { Latency, LinkedOptions } from "../../lib/testing/sim/mod.ts";
 import { FAULT_KINDS, type FaultKind } from "../../lib/testing/trace/fault.ts";
 import { faultKinds } from "./faults.ts";
@@ -42,10 +43,10 @@ interface FieldsProps {
 export function LoadFields({ options, change }: FieldsProps): VNode {
   const {
     seed,
-    nodes = 3,
+    nodes = SIMULATION_DEFAULTS.nodes,
     clients = nodes,
-    operations = 100,
-    durationMs = 10_000,
+    operations = SIMULATION_DEFAULTS.operations,
+    durationMs = SIMULATION_DEFAULTS.durationMs,
   } = options;
   return (
     <>

@@ -43,7 +43,7 @@ export function Share(): VNode {
     try {
       await writeAddress(interventions.value);
       await navigator.clipboard.writeText(address.value);
-    } catch {
+    } catch { // the browser has no clipboard, or refuses it
       showsLink.value = true;
       return;
     }

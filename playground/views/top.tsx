@@ -1,5 +1,6 @@
 /** The header of the page. */
 import type { VNode } from "preact";
+import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { describeSource } from "../page/files.ts";
 import { ownLesson } from "../page/links.ts";
@@ -75,7 +76,7 @@ const MAX_FAULTS = 2;
 /** Says whose node is running, with which random faults. */
 function Running(): VNode {
   const { workload, source, options, hasPlainElections } = recipe.value;
-  const { nodes = 3 } = options;
+  const { nodes = SIMULATION_DEFAULTS.nodes } = options;
   const name = source === undefined ? workload : baseWorkload(workload);
   const requests = name.replace(/^lin-kv(?:-proxy)?$/, "key-value");
   // The title of a lesson says more than its workload.

@@ -2,11 +2,8 @@
 import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { activeUntil } from "../runs.ts";
-
-// The simulator's defaults.
-const DEFAULT_OPERATIONS = 100;
-const DEFAULT_NODES = 3;
 
 /**
  * Makes a run longer. Everything up to its {@linkcode activeUntil} stays the same.
@@ -14,7 +11,8 @@ const DEFAULT_NODES = 3;
  * @param untilMs The time until which clients send requests, at least, in ms.
  */
 export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
-  const { operations = DEFAULT_OPERATIONS, faults = [] } = run.options;
+  const { operations = SIMULATION_DEFAULTS.operations, faults = [] } =
+    run.options;
   const durationMs = activeUntil(run.options);
   // A whole factor keeps the interval between requests the same.
   const factor = Math.ceil(untilMs / durationMs);
@@ -25,7 +23,7 @@ export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
   };
   // A longer run would draw other random faults, so the present ones are written out.
   if (faults.length > 0) {
-    const { nodes = DEFAULT_NODES } = options;
+    const { nodes = SIMULATION_DEFAULTS.nodes } = options;
     const nodeIds = Array.from({ length: nodes }, (_, i) => `n${i}`);
     const original = toSimulationOptions(run);
     options.faults = planAllFaults(original, nodeIds, durationMs, 0).faults;

@@ -192,7 +192,7 @@ export class SimulatedSession implements Session {
 
   #inTurn<T>(fn: () => T | Promise<T>): Promise<T> {
     const result = this.#lastCall.then(fn);
-    this.#lastCall = result.catch(() => {});
+    this.#lastCall = result.catch(() => {}); // the caller gets the error
     return result;
   }
 }

@@ -63,7 +63,11 @@ export class PanelUpdater {
     this.#lastErrorKey = undefined;
   }
 
-  /** @param options.mayBeLong Whether the workload's checker may run even if it takes long. */
+  /**
+   * Asks the worker for the panels, unless a request is under way.
+   *
+   * @param options.mayBeLong Whether the workload's checker may run even if it takes long.
+   */
   async refresh({ mayBeLong = false } = {}): Promise<void> {
     this.#isStale = this.#pending !== undefined;
     if (this.#pending || frame.value === undefined) return;

@@ -1,4 +1,5 @@
 /** Paints the links between nodes, and the borders between groups. */
+import type { Frame } from "../../frame.ts";
 import { GAP } from "../around_nodes.ts";
 import { along, distanceBetween } from "../geometry.ts";
 import type { Layout } from "../layout.ts";
@@ -21,38 +22,52 @@ const ONE_WAY_BAR = 0.72;
 
 export function paintLinks(ctx: Context, picture: Picture): void {
   const { frame, layout, palette, link: selected } = picture;
-  const lineBetween = (a: string, b: string): Line[] => {
-    const [from, to] = [layout.places.get(a), layout.places.get(b)];
-    return from && to ? [[from, to]] : [];
-  };
   if (selected !== undefined) {
-    const lines = lineBetween(selected.src, selected.dest);
+    const lines = lineBetween(selected.src, selected.dest, layout);
     strokeLines(ctx, lines, { colour: palette.mark, width: 4 });
   }
   const borderPen = { colour: palette.soft, width: 2, dashes: [4, 8] };
   strokeLines(ctx, borders(layout), borderPen);
-
-  // A client or a service has a line only while a message is on its way.
   const pen = { colour: palette.line, width: LINK_WIDTH };
-  const outsiders = new Set([...frame.clients, ...frame.services]);
-  const temporary = frame.flying
-    .filter(({ src, dest }) => outsiders.has(src) || outsiders.has(dest))
-    .flatMap(({ src, dest }) => lineBetween(src, dest));
-  strokeLines(ctx, temporary, { ...pen, dashes: [2, 5] });
+  strokeLines(ctx, temporaryLines(frame, layout), { ...pen, dashes: [2, 5] });
+  const { solid, broken, bars } = linesBetweenNodes(frame, layout);
+  strokeLines(ctx, solid, pen);
+  strokeLines(ctx, broken, { ...pen, colour: palette.cut, dashes: [2, 6] });
+  strokeLines(ctx, bars, { colour: palette.cut, width: 3 });
+}
 
-  // A link that is cut in only one direction stays a solid line.
+/** Returns the line between two objects, or nothing if one is not in the picture. */
+function lineBetween(a: string, b: string, { places }: Layout): Line[] {
+  const [from, to] = [places.get(a), places.get(b)];
+  return from && to ? [[from, to]] : [];
+}
+
+/** Returns the lines to clients and services, which exist only while a message is on its way. */
+function temporaryLines(
+  { clients, services, flying }: Frame,
+  layout: Layout,
+): Line[] {
+  const outsiders = new Set([...clients, ...services]);
+  return flying
+    .filter(({ src, dest }) => outsiders.has(src) || outsiders.has(dest))
+    .flatMap(({ src, dest }) => lineBetween(src, dest, layout));
+}
+
+/** Sorts the links by their look. One that is cut in only one direction has a bar, but stays solid. */
+function linesBetweenNodes(
+  frame: Frame,
+  layout: Layout,
+): { solid: Line[]; broken: Line[]; bars: Line[] } {
   const solid: Line[] = [];
   const broken: Line[] = [];
   const bars: Line[] = [];
   for (const { a, b, cut } of linksOf(frame, layout.areas.length > 0)) {
     const [there, back] = cut;
-    const lines = lineBetween(a, b);
+    const lines = lineBetween(a, b, layout);
     (there && back ? broken : solid).push(...lines);
     if (there || back) bars.push(...lines.map((line) => barAcross(line, cut)));
   }
-  strokeLines(ctx, solid, pen);
-  strokeLines(ctx, broken, { ...pen, colour: palette.cut, dashes: [2, 6] });
-  strokeLines(ctx, bars, { colour: palette.cut, width: 3 });
+  return { solid, broken, bars };
 }
 
 /** Returns the vertical lines between the groups. */

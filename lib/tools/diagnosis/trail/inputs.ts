@@ -23,7 +23,7 @@ import { lastItem } from "../../../util/non_empty.ts";
 
 /** The largest number of sources whose last message is marked. */
 const MAX_SOURCES = 3;
-/** The operation that writes what another one reads. Any other, such as `txn`, does both. */
+/** Maps each of Kafka's reading operations to the one that writes its data. A `txn` both reads and writes. */
 const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
   ["poll", "send"],
   ["committed", "commit"],
@@ -36,6 +36,13 @@ export interface InputMarks {
   latest: Mark[];
 }
 
+/** A node's wrong reply, and the messages with data that it got before. */
+interface WrongReply {
+  operation: HistoryEntry;
+  reply: TracedMessage;
+  inputs: readonly TracedMessage[];
+}
+
 /** Marks the inputs that a node got before it sent `reply`, its wrong reply to `operation`. */
 export function inputMarks(
   operation: HistoryEntry,
@@ -43,42 +50,68 @@ export function inputMarks(
   subject: Subject,
 ): InputMarks {
   const { table, problem } = subject;
-  const inputs = listInputsBefore(reply, table);
-  const fromPeers = inputs.filter(isBetweenNodes);
+  const wrong = { operation, reply, inputs: listInputsBefore(reply, table) };
   const markAll = (messages: readonly (TracedMessage | undefined)[]) =>
     messages.flatMap((input) => input ? markInput(input, table) : []);
-  // A node that asks a store during the operation need not remember anything.
-  const usesMemory = !askedStoreBefore(reply, table);
-
   const key = problem.keys?.[0];
   if (key === undefined) {
-    const fromStores = usesMemory
-      ? inputs.filter(({ src }) => isStore(src))
-      : [];
-    const candidates = [...preferRequests(fromPeers, table), ...fromStores];
-    return { withValue: [], latest: markAll(selectLatest(candidates, table)) };
+    return {
+      withValue: [],
+      latest: markAll(selectKeylessInputs(wrong, table)),
+    };
   }
+  const lastFromPeer = wrong.inputs.findLast((input) =>
+    isBetweenNodes(input) && containsUnderKey(input.body, key)
+  );
+  return {
+    withValue: markAll(findValueCarriers(wrong, key, subject)),
+    latest: markAll([lastFromPeer, findLastWrite(wrong, key, subject)]),
+  };
+}
 
-  // Other problems already name the writes that they contradict.
-  const needsWrite = usesMemory &&
-    (problem.kind === "stale-read" || subject.operations.length === 1);
-  const writeType = WRITE_BY_READ.get(operation.f) ?? operation.f;
-  const isOtherWrite = (input: TracedMessage) =>
-    isClient(input.src) && input.m !== reply.request &&
-    table.operationOf(input)?.f === writeType;
-  const writes = needsWrite ? inputs.filter(isOtherWrite) : [];
+/** Returns the latest inputs from peers and stores, for a problem without a key. */
+function selectKeylessInputs(
+  { reply, inputs }: WrongReply,
+  table: MessageTable,
+): TracedMessage[] {
+  const fromPeers = preferRequests(inputs.filter(isBetweenNodes), table);
+  const fromStores = repliedFromMemory(reply, table)
+    ? inputs.filter(({ src }) => isStore(src))
+    : [];
+  return selectLatest([...fromPeers, ...fromStores], table);
+}
+
+/** Returns the last message from a peer with each wrong value of a key. */
+function findValueCarriers(
+  { reply, inputs }: WrongReply,
+  key: unknown,
+  subject: Subject,
+): TracedMessage[] {
   // In a disagreement, only the value in this reply came from this node's inputs.
   const values = findWrongValues(subject).filter((value) =>
-    problem.kind !== "disagreement" || containsUnderKey(reply.body, key, value)
+    subject.problem.kind !== "disagreement" ||
+    containsUnderKey(reply.body, key, value)
   );
-  const carriers = values.map((value) =>
-    fromPeers.findLast(({ body }) => containsUnderKey(body, key, value))
+  const fromPeers = inputs.filter(isBetweenNodes);
+  return values.flatMap((value) =>
+    fromPeers.findLast(({ body }) => containsUnderKey(body, key, value)) ?? []
   );
-  const hasKey = ({ body }: TracedMessage) => containsUnderKey(body, key);
-  return {
-    withValue: markAll(carriers),
-    latest: markAll([fromPeers.findLast(hasKey), writes.findLast(hasKey)]),
-  };
+}
+
+/** Returns the last write of a key that a client sent to the node, if the problem doesn't name it already. */
+function findLastWrite(
+  { operation, reply, inputs }: WrongReply,
+  key: unknown,
+  { table, problem, operations }: Subject,
+): TracedMessage | undefined {
+  const namesWrites = problem.kind !== "stale-read" && operations.length !== 1;
+  if (namesWrites || !repliedFromMemory(reply, table)) return undefined;
+  const writeType = WRITE_BY_READ.get(operation.f) ?? operation.f;
+  return inputs.findLast((input) =>
+    isClient(input.src) && input.m !== reply.request &&
+    table.operationOf(input)?.f === writeType &&
+    containsUnderKey(input.body, key)
+  );
 }
 
 /** Returns the messages with data that a node got before its reply, in the order of their arrival. */
@@ -94,11 +127,11 @@ function listInputsBefore(
     .sort(byArrival);
 }
 
-/** Whether a node called a store between a request and its reply. */
-function askedStoreBefore(reply: TracedMessage, table: MessageTable): boolean {
+/** Whether a node called no store between a request and its reply, so that earlier inputs decided the reply. */
+function repliedFromMemory(reply: TracedMessage, table: MessageTable): boolean {
   const { request } = reply;
-  if (request === undefined) return false;
-  return table.internal.some(({ m, src, dest }) =>
+  if (request === undefined) return true;
+  return !table.internal.some(({ m, src, dest }) =>
     request < m && m < reply.m && src === reply.src && isStore(dest)
   );
 }

@@ -27,8 +27,11 @@ export class Breakpoints {
     this.#addresses = sites.map((address) => address + this.#offset);
   }
 
-  /** Prepares a thread that is about to run. Without debug registers, that has no effect. */
-  arm(thread: Tracee): void {
+  /**
+   * Sets the breakpoints in a thread that is about to run, or clears them after
+   * {@linkcode MAX_HITS} stops. On a machine without debug registers, it has no effect.
+   */
+  update(thread: Tracee): void {
     if (this.hits >= MAX_HITS) {
       if (this.#armed.delete(thread)) thread.setBreakpoints([]);
     } else if (!this.#armed.has(thread)) {
@@ -37,8 +40,8 @@ export class Breakpoints {
     }
   }
 
-  /** Whether a thread has got its SIGTRAP from one of them. */
-  hasStopped(thread: Tracee): boolean {
+  /** Counts a thread's SIGTRAP as a stop if it came from one of them, and returns whether it did. */
+  recordHit(thread: Tracee): boolean {
     thread.loadRegisters();
     const address = thread.get(REGISTERS.instruction);
     if (!this.#addresses.includes(address)) return false;

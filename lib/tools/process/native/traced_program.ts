@@ -322,7 +322,7 @@ export class TracedProgram implements Guest {
       thread.storeRegisters();
     }
     if (thread !== thread.process.goMonitor?.thread) {
-      thread.process.breakpoints?.arm(thread);
+      thread.process.breakpoints?.update(thread);
     }
     this.#vdso.publish();
     const stopsAtEnd = thread.after !== undefined || this.#stopsAtAllCalls;
@@ -398,7 +398,7 @@ export class TracedProgram implements Guest {
 
   #stoppedAtSignal(thread: Thread, signal: number): void {
     const { breakpoints } = thread.process;
-    if (signal === SIGNAL.SIGTRAP && breakpoints?.hasStopped(thread)) {
+    if (signal === SIGNAL.SIGTRAP && breakpoints?.recordHit(thread)) {
       this.#scheduler.atLock(thread, breakpoints);
       return;
     }

@@ -1,4 +1,5 @@
 /** Ends a simulation whose nodes flood each other. The simulator's own limit would take hours. */
+import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import type { Check } from "../../../testing/checkers/check.ts";
 import { endlessText } from "../../runner/retry_loops.ts";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
@@ -19,7 +20,11 @@ export function withFloodLimit(
   share = 1,
   retries?: TracedRetries,
 ): SimulationOptions {
-  const { nodes = 3, operations = 100, checks = [] } = options;
+  const {
+    nodes = SIMULATION_DEFAULTS.nodes,
+    operations = SIMULATION_DEFAULTS.operations,
+    checks = [],
+  } = options;
   const maxSteps = Math.ceil(
     share * nodes *
       (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),

@@ -1,4 +1,5 @@
 /** Carries out the tasks of the simulator's workers. */
+import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import {
   shrink,
   type ShrinkOptions,
@@ -62,13 +63,17 @@ async function planWatched(
   const nodeClass = task === "follow"
     ? createFollowedClass((step) => say({ alive: step }))
     : createBeatingClass(() => say({ alive: undefined }));
-  const limited = choices.node === undefined
-    ? options
-    : withFloodLimit(options, choices.floodShare, retries);
+  const limited = runsUsersNode(choices)
+    ? withFloodLimit(options, choices.floodShare, retries)
+    : options;
   return { ...planned, options: { ...limited, nodeClass } };
 }
 
-/** @throws {WorkerError} The library refuses the options. */
+/**
+ * Checks options before anything runs with them.
+ *
+ * @throws {WorkerError} The library refuses them.
+ */
 function checkOptions(options: SimulationOptions): void {
   try {
     new Simulation(options);
@@ -88,54 +93,93 @@ function simulate(
   return new Simulation({ ...options, ...listeners }).run();
 }
 
+/** Simulates one seed, and returns what the search needs to know about it. */
 async function run(
   task: Task & { task: "run" },
   say: Say,
   observer?: SimulationObserver,
 ): Promise<Ran> {
   const { choices, inFull, logLevel } = task;
-  const retries = new TracedRetries();
-  const planned = await planWatched(task, say, retries);
-  const { workload, options } = planned;
-  checkOptions(options);
-  const recording = new Recording({ inFull, logLevel, observer });
-  const simulated = await simulate(planned, choices, {
-    onLog: (entry) => recording.addLogEntry(entry),
-    onTrace(line) {
-      if (choices.node !== undefined) retries.add(line);
-      recording.addEvent(line);
-    },
-  });
-  const result = { ...simulated, outcome: judge(simulated, choices) };
+  const finished = await record(
+    task,
+    say,
+    new Recording({ inFull, logLevel, observer }),
+  );
+  const { planned, result, recording } = finished;
+  const { options } = planned;
   const passes = result.outcome === "pass";
   const isChallenge = choices.challenge !== undefined;
-
-  const notes = settingsLines(options);
-  const hasOwnNodes = choices.node === undefined &&
-    choices.replay === undefined;
-  if (!passes && hasOwnNodes) {
-    notes.push(`Its link: #${await createRunLink(workload, options)}`);
-  }
-  const describeRun = (): TestResult => ({
-    ...toTestResult(result, options, recording.trace.slice(0, MAX_EXPLAINED)),
-    mistakes: recording.mistakes.first,
-    threadError: recording.threadError,
-    endlessLoop: retries.endless,
-  });
   const isShown = !passes || (inFull && isChallenge);
   return {
     // A challenge's hints need the faults and messages of the runs that pass, too.
     result: passes && !isChallenge
       ? { ...EMPTY_RESULT, outcome: "valid" }
-      : describeRun(),
+      : describeRun(finished),
     logs: isShown ? recording.logs : [],
     seed: options.seed,
-    nodes: options.nodes ?? 3,
+    nodes: options.nodes ?? SIMULATION_DEFAULTS.nodes,
     clientsPerNode: options.clientsPerNode,
-    notes,
+    notes: await listNotes(finished, choices),
     counted: toSeedResult(planned, result),
     trace: inFull ? recording.trace : [],
   };
+}
+
+/** A simulation that has ended, with all that was recorded of it. */
+interface Finished {
+  planned: Planned;
+  result: SimulationResult;
+  recording: Recording;
+  retries: TracedRetries;
+}
+
+/** Plans, simulates and judges a seed. */
+async function record(
+  task: Task,
+  say: Say,
+  recording: Recording,
+): Promise<Finished> {
+  const { choices } = task;
+  const retries = new TracedRetries();
+  const planned = await planWatched(task, say, retries);
+  checkOptions(planned.options);
+  const simulated = await simulate(planned, choices, {
+    onLog: (entry) => recording.addLogEntry(entry),
+    onTrace(line) {
+      if (runsUsersNode(choices)) retries.add(line);
+      recording.addEvent(line);
+    },
+  });
+  const result = { ...simulated, outcome: judge(simulated, choices) };
+  return { planned, result, recording, retries };
+}
+
+function runsUsersNode({ node }: Choices): boolean {
+  return node !== undefined;
+}
+
+function describeRun(
+  { planned, result, recording, retries }: Finished,
+): TestResult {
+  const explained = recording.trace.slice(0, MAX_EXPLAINED);
+  return {
+    ...toTestResult(result, planned.options, explained),
+    mistakes: recording.mistakes.first,
+    threadError: recording.threadError,
+    endlessLoop: retries.endless,
+  };
+}
+
+/** Returns the run's settings. A failure of Gyre's own nodes also gets a link, unless it came from one. */
+async function listNotes(
+  { planned: { workload, options }, result }: Finished,
+  choices: Choices,
+): Promise<string[]> {
+  const settings = settingsLines(options);
+  const needsLink = result.outcome !== "pass" && !runsUsersNode(choices) &&
+    choices.replay === undefined;
+  if (!needsLink) return settings;
+  return [...settings, `Its link: #${await createRunLink(workload, options)}`];
 }
 
 function judge(
@@ -168,6 +212,7 @@ async function findCause(
   return provenCause(toTestResult(result, options, trace));
 }
 
+/** Shrinks a failing seed. If the failure has a proven cause, each smaller run must have the same. */
 async function findSmaller(
   task: Task & { task: "shrink" },
   say: Say,
@@ -176,7 +221,8 @@ async function findSmaller(
   const { cause, maxMs } = task;
   const limits: ShrinkOptions = {
     maxMs,
-    onRun({ options: { nodes = 3, onlyFaults }, result: { faults, history } }) {
+    onRun({ options: smaller, result: { faults, history } }) {
+      const { nodes = SIMULATION_DEFAULTS.nodes, onlyFaults } = smaller;
       const faultCount = (onlyFaults ?? faults).length;
       say({ left: sizeText(nodes, requestCount(history), faultCount) });
     },
@@ -184,7 +230,8 @@ async function findSmaller(
   if (cause) {
     limits.accepts = async (smaller) => await findCause(smaller) === cause;
   }
-  // It rejects if the seed doesn't fail again.
+  // It rejects if the seed doesn't fail again, or if the user's module throws in a
+  // smaller run. Neither is a reason to lose the failure, which then keeps its size.
   const small = await shrink(options, limits).catch(() => undefined);
   if (!small) return { cut: undefined, isCutShort: false };
   const { nodes, onlyFaults, onlyOperations } = small.options;

@@ -1,4 +1,5 @@
 /** The tables of simulations: counts, messages per operation, latencies and rare events. */
+import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import { requestTypeOf } from "../../../testing/checkers/history.ts";
 import {
   collectLatencies,
@@ -78,7 +79,10 @@ export function toSeedResult(
   result: SimulationResult,
 ): SeedResult {
   const { outcome, seed, hash, events, counts, sometimes, metrics } = result;
-  const { nodes = 3, operations = 100 } = options;
+  const {
+    nodes = SIMULATION_DEFAULTS.nodes,
+    operations = SIMULATION_DEFAULTS.operations,
+  } = options;
   const size = `${plural(nodes, "node")}, ${plural(operations, "operation")}`;
   return {
     outcome,

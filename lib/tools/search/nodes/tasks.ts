@@ -41,7 +41,7 @@ export interface Ran extends Required<Omit<ShortRun, "options">> {
 
 /** The result of `shrink`. */
 export interface Shrank {
-  /** The smaller run; `undefined` if the seed did not fail again. */
+  /** The smaller run; `undefined` if the seed could not be shrunk, as when it did not fail again. */
   cut: Cut | undefined;
   isCutShort: boolean;
 }

@@ -110,12 +110,12 @@ Deno.test("breakpoints: each thread is armed once, and disarmed after 500 stops"
   const task = node.task(PID);
   const arm = () => {
     task.debugRegisters.clear();
-    breakpoints.arm(node.main);
+    breakpoints.update(node.main);
     return Object.fromEntries(task.debugRegisters);
   };
   const stopAt = (
     offset: number,
-  ) => (task.set("rip", CODE_AT + offset), breakpoints.hasStopped(node.main));
+  ) => (task.set("rip", CODE_AT + offset), breakpoints.recordHit(node.main));
   assertEquals(arm(), { 848: CODE_AT + 3, 856: CODE_AT + 1, 904: 0b101 });
   assertEquals([stopAt(2), stopAt(3), breakpoints.hits], [false, true, 1]);
   assertEquals(breakpoints.lockPlaceOf(node.main), {
