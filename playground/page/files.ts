@@ -40,7 +40,7 @@ export const file = signal<File>(
 );
 
 /** The code of lessons and links that was opened. It never changes: the user edits a copy. */
-const originals = signal<readonly File[]>([]);
+export const originals = signal<readonly File[]>([]);
 
 /** All files, for a menu. */
 export const allFiles = computed(() => {
