@@ -10,7 +10,11 @@ import type { TestOptions } from "../../tools/runner/options.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
 import { describeRealTime } from "../shared/build.ts";
 import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
-import { randomSeed, testCommandOf } from "../shared/test_options/options.ts";
+import {
+  randomSeed,
+  type TestCommand,
+  testCommandOf,
+} from "../shared/test_options/options.ts";
 import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
 
 /**
@@ -42,19 +46,10 @@ export async function prepareExperiment(
   const { parsed, args } = request;
   const invocation = invocationOf(gyre, parsed.values.bin, parsed.values);
   const flags = { ...givenValues(parsed), "virtual-time": true };
-  const { source, challenge, hasDefaultWorkload, options, warnings } =
-    testCommandOf(flags, request);
+  const command = testCommandOf(flags, request);
+  const { source, challenge, options, warnings } = command;
   for (const line of warnings) warn(line);
-  if (hasDefaultWorkload) {
-    throw new UsageError(
-      "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
-    );
-  }
-  if (!CHECKABLE.includes(options.workload)) {
-    throw new UsageError(
-      `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
-    );
-  }
+  checkWorkload(command);
   const wantsRealTime = parsed.values["real-time"];
   const purpose = wantsRealTime ? "real-time" : "virtual-time";
   const bin = source
@@ -84,4 +79,18 @@ export async function prepareExperiment(
     errorGrade: "unknown",
     logMs: pace ? undefined : LOG_MS,
   };
+}
+
+/** Refuses a workload that the user has not chosen, or in which growth would prove nothing. */
+function checkWorkload({ hasDefaultWorkload, options }: TestCommand): void {
+  if (hasDefaultWorkload) {
+    throw new UsageError(
+      "name a challenge or a workload: gyre leaks 3c --bin …, or gyre leaks -w broadcast --bin …",
+    );
+  }
+  if (!CHECKABLE.includes(options.workload)) {
+    throw new UsageError(
+      `every request of ${options.workload} may give a node something to remember, so growth would prove no leak: choose another workload`,
+    );
+  }
 }

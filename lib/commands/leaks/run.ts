@@ -37,7 +37,10 @@ interface StoredExperiment extends StoredLeaks {
   last: object | undefined;
 }
 
-/** If it runs out of time, the result offers a retry, because other rows may have slowed it. */
+/**
+ * Runs an experiment, and judges and stores it. If it runs out of time, the
+ * result offers a retry, because other rows may have slowed it.
+ */
 export async function runExperiment(
   experiment: Experiment,
   context: RunContext,
@@ -143,8 +146,8 @@ async function measure(
     abandoned.resolve({ verdict: "unknown", reason });
   const timer = setTimeout(abandon("out-of-time"), maxMs);
   const stopListening = onAbort(signal, abandon("interrupted"));
-  progress("Starting the nodes");
   try {
+    progress("Starting the nodes");
     return await findLeaks(options, hasFixedSize, abandoned);
   } finally {
     clearTimeout(timer);

@@ -75,6 +75,7 @@ export function simCommand(program: string, gyre?: string): SimCommand {
   };
 }
 
+/** Runs a search, and diagnoses and stores the run that it finds. */
 async function search(
   options: SimOptions,
   program: string,
@@ -117,14 +118,23 @@ async function search(
     return await conclude(run, context);
   } catch (error) {
     if (!(error instanceof WorkerError)) throw error;
-    if (error.kind === "usage") throw new UsageError(error.message);
-    if (error.kind === "stalled" && plan.offersRealTime) {
-      error.message += `\n${realTimeLine(commandWith)}`;
-    }
-    throw error;
+    throw explainWorkerError(error, plan, commandWith);
   } finally {
     for (const cleanUp of cleanUps) cleanUp();
   }
+}
+
+/** Returns the error to show for a failed worker. After a stall, it adds advice to the message. */
+function explainWorkerError(
+  error: WorkerError,
+  { offersRealTime }: SimOptions["plan"],
+  commandWith: (flags: FoundRun["flags"]) => string,
+): Error {
+  if (error.kind === "usage") return new UsageError(error.message);
+  if (error.kind === "stalled" && offersRealTime) {
+    error.message += `\n${realTimeLine(commandWith)}`;
+  }
+  return error;
 }
 
 /** The first seed is random, so this says at once how to get the same ones again. */

@@ -40,19 +40,14 @@ export async function nodeSearchOf(
   request: SimRequest,
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
   const { parsed } = request;
-  const { values, given, labels } = parsed;
+  const { values, given } = parsed;
   const id = readChallenge(request);
   const nodes = readNodeCount(parsed);
   const seeds = seedsFor(parsed, id);
   const isSingle = seeds.seeds === 1;
   checkCombination(parsed, { id, isSingle, nodes });
-  checkWritable("trace", values.trace);
-  checkWritable("diagram", values.diagram);
-  const { replay } = values;
-  if (replay !== undefined) await checkReplay(replay, values.node);
-  const workload = values.workload === undefined
-    ? undefined
-    : oneOf(WORKLOADS)(values.workload, labels["workload"] ?? "--workload");
+  await checkFilesAndLink(parsed);
+  const workload = readWorkload(parsed);
 
   // Without a challenge, the flags describe a scenario, which `gyre test` may not know.
   const testFlags = id === undefined ? { ...parsed, given: [] } : parsed;
@@ -64,6 +59,7 @@ export async function nodeSearchOf(
   const clientsPerNode = given.includes("concurrency")
     ? challenge?.clientsPerNode
     : undefined;
+  const { replay } = values;
   const node = replay === undefined ? values.node : undefined;
   const plan: SearchPlan = {
     ...seeds,
@@ -109,6 +105,11 @@ function readChallenge(
   // Flags may repeat only where Maelstrom's rules apply. This throws otherwise.
   if (id === undefined) parseFlags({ ...SIM, allowsRepeats: false }, args);
   return id;
+}
+
+function readWorkload({ values, labels }: Parsed): string | undefined {
+  if (values.workload === undefined) return undefined;
+  return oneOf(WORKLOADS)(values.workload, labels["workload"] ?? "--workload");
 }
 
 function readNodeCount({ values, labels }: Parsed): number | undefined {
@@ -211,6 +212,15 @@ function hintFor(argument: string): string {
   }
   const isFault = SIMULATOR_FAULTS.some((kind) => kind === argument);
   return isFault ? ": separate faults by commas, without spaces" : "";
+}
+
+/** Checks the output files, which this creates, and the link of `--replay`. */
+async function checkFilesAndLink({ values }: Parsed): Promise<void> {
+  checkWritable("trace", values.trace);
+  checkWritable("diagram", values.diagram);
+  if (values.replay !== undefined) {
+    await checkReplay(values.replay, values.node);
+  }
 }
 
 /**

@@ -56,10 +56,7 @@ export function programSearchOf(
   const { values, given } = parsed;
   refuseOtherFlags(parsed);
   const seeds = seedsOf(parsed);
-  const cutBy = Object.values(CUT_FLAGS).find((name) => given.includes(name));
-  if (cutBy && (values.seed === undefined || seeds.seeds > 1)) {
-    throw new UsageError(`--${cutBy} needs one seed: add --seed N`);
-  }
+  const cutBy = findCutFlag(parsed, seeds.seeds);
   const command = testOf(parsed, request);
   if (command.hasDefaultWorkload) {
     throw new UsageError(
@@ -78,16 +75,7 @@ export function programSearchOf(
   const isWasm = built ? isWebAssembly(built) : mayBeWasm;
   const isRealTime = values["real-time"] || (lack !== undefined && !isWasm);
 
-  const impossible = isRealTime ? NOT_IN_REAL_TIME : [];
-  const possible = SCRIPT_FAULTS.filter((kind) => !impossible.includes(kind));
-  const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
-  const space = createSpace(parsed, command.options, added);
-  const refused = space.faults.find((kind) => impossible.includes(kind));
-  if (refused !== undefined) {
-    throw new UsageError(
-      `real time can't cause the fault ${refused} on this system: leave it out`,
-    );
-  }
+  const { space, added } = readFaults(parsed, command.options, { isRealTime });
 
   const ignored = flagsWithTrait(SIM.flags, "ignored-by-sim", given);
   const warnings = [...command.warnings, ...ignored.map(hasNoEffect)];
@@ -96,7 +84,7 @@ export function programSearchOf(
     ...seeds,
     playsAll: false,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
-    cut: cutBy && readCut(parsed, drawRun(space, seeds.firstSeed)),
+    cut: cutBy ? readCut(parsed, drawRun(space, seeds.firstSeed)) : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge: challengeOf(command, added),
     forNative: lack?.step,
@@ -117,6 +105,45 @@ function refuseOtherFlags(parsed: Parsed): void {
     "can't be used with a program: leave it out, or name a module with --node",
   );
   refuse(parsed, "only-test", "is only for gyre test");
+}
+
+/**
+ * Returns a given flag that makes the run smaller, if there is one.
+ *
+ * @throws {UsageError} The search has more than one seed, or a random one.
+ */
+function findCutFlag(
+  { values, given }: Parsed,
+  seedCount: number,
+): string | undefined {
+  const cutBy = Object.values(CUT_FLAGS).find((name) => given.includes(name));
+  if (cutBy && (values.seed === undefined || seedCount > 1)) {
+    throw new UsageError(`--${cutBy} needs one seed: add --seed N`);
+  }
+  return cutBy;
+}
+
+/**
+ * Returns the kinds in `--faults`, and the runs that the search may draw with them.
+ *
+ * @throws {UsageError} One of the faults is impossible.
+ */
+function readFaults(
+  parsed: Parsed,
+  test: RunSpace["test"],
+  { isRealTime }: { isRealTime: boolean },
+): { space: RunSpace; added: readonly string[] } {
+  const impossible = isRealTime ? NOT_IN_REAL_TIME : [];
+  const possible = SCRIPT_FAULTS.filter((kind) => !impossible.includes(kind));
+  const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
+  const space = createSpace(parsed, test, added);
+  const refused = space.faults.find((kind) => impossible.includes(kind));
+  if (refused !== undefined) {
+    throw new UsageError(
+      `real time can't cause the fault ${refused} on this system: leave it out`,
+    );
+  }
+  return { space, added };
 }
 
 function warnOfRealTime({ values }: Parsed, lack: Lack | undefined): string {

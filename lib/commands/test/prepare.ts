@@ -39,14 +39,15 @@ export async function prepareTest(
   workshop: Workshop,
   round?: Round,
 ): Promise<Task<GradedTest>> {
-  const { values: { bin = "", ...values } } = typed.parsed;
+  const { values } = typed.parsed;
+  const { bin = "" } = values;
   if (values["real-time"] && values["virtual-time"]) {
     throw new UsageError("use --real-time or --virtual-time, not both");
   }
   const samples = samplesOf(typed);
   const hasChosenTime = values["real-time"] || values["virtual-time"];
   const triesVirtualTime = round !== undefined && !hasChosenTime &&
-    await hasVirtualTime(bin, workshop);
+    await announceVirtualTime(bin, workshop);
   const request = triesVirtualTime
     ? withFlags(TEST, typed, ["--virtual-time"])
     : typed;
@@ -59,15 +60,8 @@ export async function prepareTest(
     parsed.values.bin,
     parsed.values,
   );
-  if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
-    throw new UsageError("--date needs --virtual-time");
-  }
-  const command = testCommandOf(givenValues(parsed), request);
+  const command = readCommand(request, workshop, round);
   const { challenge, strict } = command;
-  for (const text of collectWarnings(command, args)) workshop.warn(text);
-  for (const path of programsAmong(command.options.args)) {
-    record(round, { kind: "program", path });
-  }
   const test = {
     ...await withBuiltProgram(command, workshop),
     failFast: failsFast(request),
@@ -94,8 +88,26 @@ export async function prepareTest(
   };
 }
 
-/** Returns whether virtual time can run a program on this system, and tells the user. */
-async function hasVirtualTime(
+/** Checks the flags and prints their warnings. It also tells a watch about the programs among the arguments. */
+function readCommand(
+  request: TestRequest,
+  workshop: Workshop,
+  round: Round | undefined,
+): TestCommand {
+  const { parsed, args } = request;
+  if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
+    throw new UsageError("--date needs --virtual-time");
+  }
+  const command = testCommandOf(givenValues(parsed), request);
+  for (const text of collectWarnings(command, args)) workshop.warn(text);
+  for (const path of programsAmong(command.options.args)) {
+    record(round, { kind: "program", path });
+  }
+  return command;
+}
+
+/** Tells the user whether virtual time can run a program on this system, and returns the answer. */
+async function announceVirtualTime(
   bin: string,
   { warn }: Workshop,
 ): Promise<boolean> {

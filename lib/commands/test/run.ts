@@ -95,32 +95,49 @@ export async function runTest(
   countFrom(result, logs.lines);
   const durationMs = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
-  const command = ["gyre", "test", ...graded.args].map(quoted).join(" ");
-  const { workload } = options;
-  const { challenge } = grading;
-  const isValid = result.outcome === "valid";
   const run: ShownRun = {
     ...waysToRepeat(graded, options, result),
     result,
     options,
-    grading: { ...grading, command, wasFree },
+    grading: { ...grading, command: commandLineOf(graded), wasFree },
     durationMs,
     logs,
     invocation: graded.invocation,
-    last: isValid ? lastRun({ workload, challenge }, hasLimits) : undefined,
+    last: result.outcome === "valid"
+      ? lastRun(
+        { workload: options.workload, challenge: grading.challenge },
+        hasLimits,
+      )
+      : undefined,
     blindSpots: listBlindSpots(graded, result),
     openStore: () => store,
   };
-  const verdict = await conclude(run, {
-    ...context,
-    stored(result) {
-      const name = challenge?.id ?? workload;
-      record(round, { kind: "stored", name, path: directory });
-      context.stored?.(result);
-    },
-  });
+  const verdict = await conclude(
+    run,
+    recordingStore(context, graded, directory),
+  );
   if (!mayDependOnLoad(verdict.ending.grade, result, options)) return verdict;
   return { ...verdict, retry: { ...graded, test: options } };
+}
+
+function commandLineOf({ args }: GradedTest): string {
+  return ["gyre", "test", ...args].map(quoted).join(" ");
+}
+
+/** Returns a context that also tells a watch when the run is stored at `path`. */
+function recordingStore(
+  context: RunContext,
+  { test, grading, round }: GradedTest,
+  path: string,
+): RunContext {
+  const name = grading.challenge?.id ?? test.workload;
+  return {
+    ...context,
+    stored(result) {
+      record(round, { kind: "stored", name, path });
+      context.stored?.(result);
+    },
+  };
 }
 
 /** Whether a busy machine could be the reason for a failure, or for the unanswered requests of a pass. */

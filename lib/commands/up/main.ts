@@ -25,12 +25,7 @@ const LABEL_WIDTH = 8;
 async function up(parsed: UpArguments, self: Self): Promise<number> {
   const { values } = parsed;
   const { nodes: nodeIds, only = nodeIds, cluster, nats, user } = values;
-  const stranger = only.find((id) => !nodeIds.includes(id));
-  if (stranger !== undefined) {
-    throw new UsageError(
-      `--only names ${stranger}, which is not one of the nodes ${nodeIds}: add it to --nodes`,
-    );
-  }
+  checkOnly(only, nodeIds);
   const { command, ...program } = chooseProgram(parsed, self);
   const journals = program.journals ?? values.journals;
   checkRecovery(values, journals);
@@ -51,13 +46,22 @@ async function up(parsed: UpArguments, self: Self): Promise<number> {
     onFailure: ended.reject,
   });
   onInterrupt(() => ended.resolve());
+  return await runHost(host, summary, ended.promise);
+}
+
+/** Starts the host, prints the summary, and stops the host once `ended` settles. Returns the exit code. */
+async function runHost(
+  host: Host,
+  summary: ReadonlyMap<string, string>,
+  ended: Promise<void>,
+): Promise<number> {
   try {
     const started = host.start().then(() => {
       for (const [topic, text] of summary) report(topic, text);
     });
     // A signal or a failure may come while the host is still starting.
-    await Promise.race([started, ended.promise]);
-    await ended.promise;
+    await Promise.race([started, ended]);
+    await ended;
     return 0;
   } catch (error) {
     console.error(`gyre up: ${errorMessage(error)}`);
@@ -100,6 +104,15 @@ function summarize(
     summary.set("login", `gyre ask also needs ${variables.join(", ")}`);
   }
   return summary.set("stop", "Ctrl-C");
+}
+
+function checkOnly(only: readonly string[], nodeIds: readonly string[]): void {
+  const stranger = only.find((id) => !nodeIds.includes(id));
+  if (stranger !== undefined) {
+    throw new UsageError(
+      `--only names ${stranger}, which is not one of the nodes ${nodeIds}: add it to --nodes`,
+    );
+  }
 }
 
 function checkRecovery(

@@ -44,14 +44,18 @@ export function findSymptoms(
   run: Case,
   summary: Summary,
 ): Symptoms | undefined {
-  const { result, problem, main: cause } = run;
-  const { outcome, rejections, looping } = result;
   const missed = summary.limits.filter(({ met, doubtful }) =>
     !met && !doubtful
   );
   if (missed.length > 0) return describeMissedLimits(missed);
   if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
+  return describeFailure(run, summary);
+}
 
+/** Returns the symptoms of a run that has failed or got stuck, unless no node is to blame. */
+function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
+  const { result, problem, main: cause } = run;
+  const { outcome, rejections, looping } = result;
   const sourceToShow = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   const isFlood = sourceToShow === "frequent" ||

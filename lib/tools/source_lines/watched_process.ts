@@ -23,13 +23,12 @@ export async function startInRealTime(
   options: ProcessOptions & { reports: string },
   onUnobserved: () => void,
 ): Promise<NodeProcess> {
-  const isObserved = () => existsSync(join(options.reports, WATCHING_FILE));
   let hasSent = false;
   let ending: Promise<void> | undefined;
   const process = await machine.start({
     ...options,
     onLine(line) {
-      if (!hasSent && !isObserved()) onUnobserved();
+      if (!hasSent && !isObserved(options.reports)) onUnobserved();
       hasSent = true;
       // A node that has been killed only lives on for its report.
       if (!ending) options.onLine(line);
@@ -37,19 +36,8 @@ export async function startInRealTime(
   });
   const signal = process.signal.bind(process);
   const stop = process.stop.bind(process);
-  const askForReport = () =>
-    new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, isObserved() ? REPORT_MS : 0);
-      // An observer ends its process after the report.
-      process.exited.then(() => {
-        clearTimeout(timer);
-        resolve();
-      });
-      writeFileSync(join(options.reports, END_FILE), "");
-      // A paused node couldn't report.
-      signal("SIGCONT");
-    });
-  const report = () => ending ??= askForReport();
+  const report = () =>
+    ending ??= askForReport(process.exited, options.reports, signal);
   let isKilled = false;
   process.signal = (name) => {
     // The first kill waits for the report. A second one doesn't.
@@ -60,6 +48,29 @@ export async function startInRealTime(
   process.dumpStacks = report;
   process.stop = () => report().then(() => stop());
   return process;
+}
+
+function isObserved(reports: string): boolean {
+  return existsSync(join(reports, WATCHING_FILE));
+}
+
+/** Asks an observer for its report. Resolves when the process has ended, or the time for the report is up. */
+function askForReport(
+  exited: NodeProcess["exited"],
+  reports: string,
+  signal: NodeProcess["signal"],
+): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, isObserved(reports) ? REPORT_MS : 0);
+    // An observer ends its process after the report.
+    exited.then(() => {
+      clearTimeout(timer);
+      resolve();
+    });
+    writeFileSync(join(reports, END_FILE), "");
+    // A paused node couldn't report.
+    signal("SIGCONT");
+  });
 }
 
 /**

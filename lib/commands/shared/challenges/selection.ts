@@ -64,16 +64,12 @@ export function selectionOf<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   typed: readonly string[],
 ): Selection<T> {
-  const { line, passesNumbersOn } = command;
-  const asTyped = parseWithoutHelp(line, typed);
-  const complete = withDefaults(command, asTyped, typed);
-  const parsed = parseWithoutHelp(line, complete);
-  const args = withoutSwitch(complete, "--save");
+  const { parsed, args, hasBin } = readArguments(command, typed);
   const { bin = "", save } = commonValues(parsed);
 
   const named = leadingChallenges(parsed, args);
   const isTable = named.length > 1 || named[0] === "all";
-  const { challenge } = requestOf(parsed, args, passesNumbersOn);
+  const { challenge } = requestOf(parsed, args, command.passesNumbersOn);
   if (!isTable && challenge !== undefined && !CHALLENGES.has(challenge)) {
     throw unknownChallenge(challenge);
   }
@@ -86,7 +82,6 @@ export function selectionOf<T extends Flags, Options>(
 
   const location = bin && hasChallenge ? locateSaved(bin) : undefined;
   const saved = location ? readSaved(location.path) : NO_FILE;
-  const hasBin = asTyped.given.includes("bin");
   const folder = hasBin ? bin : defaultFolder(saved);
   const mayBeProgram = hasBin && !named.includes("all");
   const programs = savedPrograms(saved, folder, { mayBeProgram });
@@ -104,6 +99,20 @@ export function selectionOf<T extends Flags, Options>(
   const known = command.ids ?? [...CHALLENGES.keys()];
   const table = planTable(named, known, isForOthers ? NO_FILE : saved, folder);
   return { ...selection, table };
+}
+
+/** Parses the arguments with their defaults. `hasBin` says whether the user has typed `--bin`. */
+function readArguments<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  typed: readonly string[],
+): Pick<Selection<T>, "parsed" | "args"> & { hasBin: boolean } {
+  const asTyped = parseWithoutHelp(command.line, typed);
+  const complete = withDefaults(command, asTyped, typed);
+  return {
+    parsed: parseWithoutHelp(command.line, complete),
+    args: withoutSwitch(complete, "--save"),
+    hasBin: asTyped.given.includes("bin"),
+  };
 }
 
 /** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */

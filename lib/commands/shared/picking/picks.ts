@@ -48,16 +48,13 @@ export async function pickAll(
   const picks = new Map<string, Picked>();
   let firstSkipped: Statement | undefined;
   for (const id of ids) {
-    const guess = pickWithoutCommands(id);
-    const isExact = files
-      .some((file) => file.path === guess.program && namesPart(file, id));
-    let picked = pickStated(id, statements, guess, { isExact });
     const skipped = commands
       .find((command) => command.isSkipped && command.ids.includes(id));
-    // A skipped command still shows that the challenge has a solution.
-    if (skipped && picked.candidates.length === 0) {
-      picked = { program: undefined, candidates: guess.candidates };
-    }
+    const picked = correctGuess(id, pickWithoutCommands(id), {
+      files,
+      statements,
+      skipped,
+    });
     if (!picked.stated) firstSkipped ??= skipped;
     picks.set(id, picked);
   }
@@ -66,6 +63,31 @@ export async function pickAll(
     guessTopProgram(picks, named, files, statements);
   }
   return picks;
+}
+
+/** The facts that may overrule a pick by name. */
+interface Evidence {
+  files: readonly NamedFile[];
+  /** The repository's commands that Gyre can follow. */
+  statements: Statement[];
+  /** A command for the challenge that Gyre can't follow. */
+  skipped: Statement | undefined;
+}
+
+/** Corrects the pick for one challenge with the repository's own commands. */
+function correctGuess(
+  id: string,
+  guess: Picked,
+  { files, statements, skipped }: Evidence,
+): Picked {
+  const isExact = files
+    .some((file) => file.path === guess.program && namesPart(file, id));
+  const picked = pickStated(id, statements, guess, { isExact });
+  // A skipped command still shows that the challenge has a solution.
+  if (skipped && picked.candidates.length === 0) {
+    return { program: undefined, candidates: guess.candidates };
+  }
+  return picked;
 }
 
 /** Whether `--bin` is a program, or a folder whose compiler can choose one. */

@@ -54,14 +54,23 @@ export async function withProgramFor<Task>(
     return await prepare(pickWithoutChallenge(bin, warn));
   }
   const folder = readFolder(bin);
-  const { files } = folder;
   const picked = (await pickAll([id], [id], folder, warn)).get(id);
   if (picked?.program && picked.stated) {
     warn(`the program for challenge ${id} is ${describeProgram(picked)}`);
     return await prepare(newestFor(picked.program, bin, warn), picked.stated);
   }
-  if (files.length === 0) return await prepare(bin);
+  if (folder.files.length === 0) return await prepare(bin);
+  return await withDefaultOrNamed(id, folder, prepare, warn);
+}
 
+/** Prepares the folder's default program if it has one, and otherwise the one that is named after the challenge. */
+async function withDefaultOrNamed<Task>(
+  id: string,
+  folder: Folder,
+  prepare: (program: string) => Promise<Task>,
+  warn: (text: string) => void,
+): Promise<Task> {
+  const { bin, files } = folder;
   const { program, candidates } = pickNamed(id, files);
   const programCount = files.filter(isProgram).length;
   if (mayHaveDefaultProgram(folder, candidates)) {

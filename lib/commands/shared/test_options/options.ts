@@ -72,6 +72,19 @@ export interface TestCommand {
   warnings: readonly string[];
 }
 
+/** Returns the warning about a program, if any. It mentions Maelstrom only if that could run the test. */
+function programWarnings(
+  { warning, forMaelstrom }: Record<
+    "warning" | "forMaelstrom",
+    string | undefined
+  >,
+  values: TestValues,
+): string[] {
+  if (!warning) return [];
+  const mentionsMaelstrom = forMaelstrom && canMaelstromRun(values);
+  return [mentionsMaelstrom ? `${warning}. ${forMaelstrom}` : warning];
+}
+
 /**
  * Checks the flags that depend on each other or on files.
  *
@@ -97,11 +110,10 @@ export function testCommandOf(
   const { source, warning, forMaelstrom, ...command }: Program = program ??
     sourceOrProgramOf(named.bin, args, named.env);
   const ignored = flagsWithTrait(TEST.flags, "ignored", given);
-  const warnings = ignored.map(hasNoEffect);
-  if (warning) {
-    const mentionsMaelstrom = forMaelstrom && canMaelstromRun(values);
-    warnings.push(mentionsMaelstrom ? `${warning}. ${forMaelstrom}` : warning);
-  }
+  const warnings = [
+    ...ignored.map(hasNoEffect),
+    ...programWarnings({ warning, forMaelstrom }, values),
+  ];
   return {
     source,
     testCount: values["test-count"],

@@ -46,10 +46,24 @@ export async function watch(
   }
   outlastInterrupts(); // a second Ctrl-C must not skip the clean-up
   const folder = createRunFolder();
-  const rounds = new Watch(self, join(folder, "journal"), new Sources(samples));
-  const roundArgs = withoutSwitch(args, "--watch");
-  await interruptibly((signal) => rounds.run(values, roundArgs, signal))
-    .finally(() => removeRunFolder(folder));
+  try {
+    const rounds = new Watch(
+      self,
+      join(folder, "journal"),
+      new Sources(samples),
+    );
+    const roundArgs = withoutSwitch(args, "--watch");
+    await interruptibly((signal) => rounds.run(values, roundArgs, signal));
+  } finally {
+    removeRunFolder(folder);
+  }
+}
+
+interface Terminal {
+  /** Whether each round starts on a cleared screen. */
+  ownsScreen: boolean;
+  /** Whether Enter starts a round. */
+  hasKeyboard: boolean;
 }
 
 class Watch {
@@ -69,6 +83,7 @@ class Watch {
     this.#journal = journal;
   }
 
+  /** Watches the program and the keyboard, and plays rounds until `signal` aborts. */
   async run(
     { bin = ".", json, seed: fixedSeed }: TestValues,
     args: readonly string[],
@@ -80,6 +95,19 @@ class Watch {
     const stopReading = ownsScreen ? onEnter(wake) : undefined;
     onAbort(signal, wake);
     if (ownsScreen) clearScreen();
+    const terminal = { ownsScreen, hasKeyboard: stopReading !== undefined };
+    await this.#playRounds(args, fixedSeed, terminal, signal);
+    stopReading?.();
+    await this.#next.end();
+  }
+
+  /** Plays a round now and after each change, until `signal` aborts. */
+  async #playRounds(
+    args: readonly string[],
+    fixedSeed: number | undefined,
+    { ownsScreen, hasKeyboard }: Terminal,
+    signal: AbortSignal,
+  ): Promise<void> {
     let seed = randomSeed();
     while (!signal.aborted) {
       const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
@@ -87,9 +115,7 @@ class Watch {
       const results = await this.#play(withArguments(args, added), change);
       if (signal.aborted) break;
       this.#next = new RoundProcess(this.#self);
-      if (results) {
-        this.#printEnd(results, { hasKeyboard: stopReading !== undefined });
-      }
+      if (results) this.#printEnd(results, { hasKeyboard });
 
       const files = await change;
       if (signal.aborted) break;
@@ -102,8 +128,6 @@ class Watch {
       else console.error("");
       console.error(`──── ${describeReason(files, fixedSeed ?? seed)} ────`);
     }
-    stopReading?.();
-    await this.#next.end();
   }
 
   /** Resolves with the changed files. After Enter or Ctrl-C, there are none. */

@@ -36,22 +36,14 @@ export interface RawReport extends Pick<Report, "runtime" | "writes"> {
 /** A script with the origins of its code. */
 type MappedScript = Script & { origins: Origin[][] };
 
+/** Translates the positions in a raw report into lines of the user's source. */
 export function translate(raw: RawReport): Report {
   const scripts = raw.scripts
     .map((script) => ({ ...script, origins: originsOf(script) }))
     .filter(({ origins }) => origins.flat().some(([, file]) => file));
   const counts = countsOf(scripts);
   const files = counts.map(({ file }) => file);
-  const placeOf = (call: Call): Place | undefined => {
-    if (!raw.isMapped) return originOf(call, scripts);
-    const [file, line] = call;
-    return files.includes(file) ? { file, line } : undefined;
-  };
-  const stacks = raw.stacks.map((calls) => {
-    // A library may send while the user's code only awaits the library's main loop.
-    const isUserActive = calls.some((call) => !isAsync(call) && placeOf(call));
-    return isUserActive ? calls.flatMap((call) => placeOf(call) ?? []) : [];
-  });
+  const stacks = translateStacks(raw, scripts, files);
   const stackAt = (index: number) => stacks[index] ?? [];
   const linesUpTo = sourceReader();
   const isAtAwait = ([innermost]: Stack) =>
@@ -73,6 +65,24 @@ export function translate(raw: RawReport): Report {
     ) => [type, asHandler(stackAt(index))]),
     running: raw.running === undefined ? undefined : stacks[raw.running],
   };
+}
+
+/** Returns the places in the user's `files` for each stack of a report. */
+function translateStacks(
+  raw: RawReport,
+  scripts: MappedScript[],
+  files: readonly string[],
+): Stack[] {
+  const placeOf = (call: Call): Place | undefined => {
+    if (!raw.isMapped) return originOf(call, scripts);
+    const [file, line] = call;
+    return files.includes(file) ? { file, line } : undefined;
+  };
+  return raw.stacks.map((calls) => {
+    // A library may send while the user's code only awaits the library's main loop.
+    const isUserActive = calls.some((call) => !isAsync(call) && placeOf(call));
+    return isUserActive ? calls.flatMap((call) => placeOf(call) ?? []) : [];
+  });
 }
 
 function isAsync([, , , isAsync]: Call): boolean {

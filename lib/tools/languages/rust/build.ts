@@ -73,18 +73,21 @@ async function buildFile(
   return `rustc ${level}`;
 }
 
+async function readMetadata(source: BuildOrder["source"]): Promise<Metadata> {
+  const json = await runTool(source, [
+    "cargo",
+    "metadata",
+    "--no-deps",
+    "--format-version=1",
+  ]);
+  return JSON.parse(json);
+}
+
 async function buildProject(
   { source, target, output }: BuildOrder,
   addition?: Addition,
 ): Promise<string> {
-  const metadata: Metadata = JSON.parse(
-    await runTool(source, [
-      "cargo",
-      "metadata",
-      "--no-deps",
-      "--format-version=1",
-    ]),
-  );
+  const metadata = await readMetadata(source);
   const { kind, name, packageName, manifest, features } = chooseProgram(
     source,
     metadata,

@@ -98,14 +98,7 @@ export class Cluster {
     this.#probes = new Probes(options);
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
     this.#serviceIds = Object.keys(services);
-    this.#traffic = new Traffic(nodeIds.length, (storm) => {
-      this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
-      ended({
-        verdict: "unknown",
-        reason: "storm",
-        storm: { ...storm, loses: this.#loses },
-      });
-    });
+    this.#traffic = this.#createTraffic(ended);
     const network = this.#network = new TestNetwork(nodeIds, {
       time: machine.time,
       random: new Random(seed, "latency"),
@@ -136,6 +129,19 @@ export class Cluster {
         ended({ ...failureOf(failure), needsRealTime: true }),
       onRun: (ms, hadInput) => meter.add(this.#activity, ms, hadInput),
       probeOf: (node) => this.#probes.optionsFor(node),
+    });
+  }
+
+  /** Creates the counter of messages, which ends the run if they become a storm. */
+  #createTraffic(ended: (verdict: NoVerdict) => void): Traffic {
+    const { nodeIds } = this.#options;
+    return new Traffic(nodeIds.length, (storm) => {
+      this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
+      ended({
+        verdict: "unknown",
+        reason: "storm",
+        storm: { ...storm, loses: this.#loses },
+      });
     });
   }
 

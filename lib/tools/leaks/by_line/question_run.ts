@@ -62,7 +62,8 @@ export class QuestionRun {
   }
 
   /**
-   * Returns a reason if a problem must end the other questions too.
+   * Opens the clusters, and samples them until the question is answered. Returns
+   * a reason if a problem must end the other questions too.
    *
    * @param knownLeaks The ids of the sites that leak with fewer nodes. Their
    * steady growth ends the run.
@@ -81,30 +82,45 @@ export class QuestionRun {
     const usual = roundOf(question, load.leakLoad);
     const controls: Cluster[] = [];
     for (const _ of controlsOf(question, usual)) controls.push(await open());
-    const hasControl = controls.length > 0;
-    if (!hasControl) {
+    if (controls.length === 0) {
       await cluster.use(() => cluster.play(firstRoundOf(question)));
     }
+    const problem = await this.#collectSamples(
+      [cluster, ...controls],
+      usual,
+      knownLeaks,
+    );
+    if (problem) return problem;
+    // In real time, memory that is freed very late is already reported as a leak.
+    if (question === "lost" && pace && this.judgement.state === "clear") {
+      this.lingering = await findLingering(cluster, this.samples, usual);
+    }
+    return undefined;
+  }
+
+  /**
+   * Plays and measures rounds until the question is answered. Returns a reason if it can't go on.
+   *
+   * @param clusters The cluster under test, followed by its controls.
+   */
+  async #collectSamples(
+    clusters: [Cluster, ...Cluster[]],
+    usual: Round,
+    knownLeaks: readonly string[],
+  ): Promise<NoVerdict | undefined> {
+    const hasControl = clusters.length > 1;
     const quiet = withoutRequests(hasControl ? withoutFaults(usual) : usual);
 
     for (let step = this.#planStep(usual); step; step = this.#planStep(usual)) {
       const round = step.isQuiet ? quiet : usual;
-      const rounds = [round, ...controlsOf(question, round)];
-      const measured = await measureAll(
-        [cluster, ...controls],
-        rounds,
-        step.count,
-      );
+      const rounds = [round, ...controlsOf(this.question, round)];
+      const measured = await measureAll(clusters, rounds, step.count);
       if ("verdict" in measured) return measured;
       this.#addSample(step, measured);
       const { state, sites } = this.judgement;
       this.hasConfirmed = state === "steady" &&
         sites.some((id) => knownLeaks.includes(id));
       if (this.hasConfirmed) break;
-    }
-    // In real time, memory that is freed very late is already reported as a leak.
-    if (question === "lost" && pace && this.judgement.state === "clear") {
-      this.lingering = await findLingering(cluster, this.samples, usual);
     }
     return undefined;
   }

@@ -51,6 +51,7 @@ export type Judgement =
 
 type Three = [LineSample, LineSample, LineSample];
 
+/** Decides whether the samples of one question show a leak, show none, or don't suffice yet. */
 export function judge(samples: readonly LineSample[]): Judgement {
   const latest = lastThree(samples);
   if (!latest) return { state: "open", sites: [] };

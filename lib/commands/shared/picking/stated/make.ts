@@ -25,52 +25,71 @@ export interface Doubts {
   lines: Set<number>;
 }
 
-export function doubtsIn(
-  lines: readonly Pick<Line, "text" | "number">[],
-): Doubts {
-  const doubts: Doubts = {
-    variables: new Set(),
-    exported: new Set(),
-    lines: new Set(),
-  };
+type MakeLine = Pick<Line, "text" | "number">;
+
+/** A line that knows whether it is inside a condition or a long definition. */
+interface PlacedLine extends MakeLine {
+  isInBlock: boolean;
+}
+
+/** Finds the variables and the lines of a Makefile that can't be taken at face value. */
+export function doubtsIn(lines: readonly MakeLine[]): Doubts {
+  const placed = markBlocks(lines);
+  return { ...findDoubtfulVariables(placed), lines: findDoubtfulLines(placed) };
+}
+
+function markBlocks(lines: readonly MakeLine[]): PlacedLine[] {
+  const placed: PlacedLine[] = [];
+  let depth = 0;
+  for (const { text, number } of lines) {
+    if (BLOCK.test(text)) depth++;
+    else if (BLOCK_END.test(text)) depth--;
+    placed.push({ text, number, isInBlock: depth > 0 });
+  }
+  return placed;
+}
+
+function findDoubtfulLines(lines: readonly PlacedLine[]): Set<number> {
   const texts = lines.map(({ text }) => text);
   const specialTargets = targetsWithVariables(texts);
   // A pattern or a variable in such a target may stand for any other.
   const doubtsAllLines = texts.some((text) => GLOBAL.test(text)) ||
     [...specialTargets].some((target) => /[%$]/.test(target));
-  const defined = new Set<string>();
-  let depth = 0;
+  const doubtful = new Set<number>();
   let isInSpecialRule = false;
-  for (const { text, number } of lines) {
-    if (BLOCK.test(text)) depth++;
-    else if (BLOCK_END.test(text)) depth--;
-    const isInBlock = depth > 0;
+  for (const { text, number, isInBlock } of lines) {
     const [, targets] = RULE.exec(text) ?? [];
     if (targets) {
       isInSpecialRule = splitWords(targets)
         .some((target) => specialTargets.has(target));
     }
-    if (doubtsAllLines || isInSpecialRule || isInBlock) {
-      doubts.lines.add(number);
-    }
+    if (doubtsAllLines || isInSpecialRule || isInBlock) doubtful.add(number);
+  }
+  return doubtful;
+}
 
+function findDoubtfulVariables(
+  lines: readonly PlacedLine[],
+): Omit<Doubts, "lines"> {
+  const variables = new Set<string>();
+  const exported = new Set<string>();
+  const defined = new Set<string>();
+  for (const { text, isInBlock } of lines) {
     // Inside a condition, a definition may start with a tab.
     const { names, isPlain, isExported } = readVariables(
       isInBlock ? text.trim() : text,
     );
     for (const name of names) {
-      if (!isPlain || isInBlock || defined.has(name)) {
-        doubts.variables.add(name);
-      }
-      if (isExported) doubts.exported.add(name);
+      if (!isPlain || isInBlock || defined.has(name)) variables.add(name);
+      if (isExported) exported.add(name);
       defined.add(name);
     }
     for (const name of overriddenVariables(text)) {
-      doubts.variables.add(name);
-      doubts.exported.add(name);
+      variables.add(name);
+      exported.add(name);
     }
   }
-  return doubts;
+  return { variables, exported };
 }
 
 /** Reads a line that defines or declares variables. Only `NAME = value` and `export NAME = value` are plain. */

@@ -30,12 +30,20 @@ export function describePartialFindings(
     return [`A healthy cluster answered only ${replies} of ${requests}.`];
   }
 
-  const statements: LeakStatement[] = [];
   const wasWaiting = reason === "too-few" || reason === "out-of-time";
-  if (wasWaiting && run.sites.length === 0) {
-    const own = samples.filter(({ question }) => question === run.question);
-    statements.push(...describeShortfall(own));
-  }
+  const own = samples.filter(({ question }) => question === run.question);
+  const shortfall = wasWaiting && run.sites.length === 0
+    ? describeShortfall(own)
+    : [];
+  return [...shortfall, ...describeGrowthSoFar(run, shown)];
+}
+
+/** Says under which conditions memory has grown so far, and under which it has not. */
+function describeGrowthSoFar(
+  run: ByLine,
+  shown: Shown | undefined,
+): LeakStatement[] {
+  const statements: LeakStatement[] = [];
   if (run.cleared.length > 0) {
     const topics = joinWithAnd(run.cleared.map((question) => TOPICS[question]));
     statements.push(`Nothing kept growing with ${topics}.`);
