@@ -45,7 +45,12 @@ function storedProgram({ program, isOwn }: OpenRun): NodeCommand {
   );
 }
 
-/** @param start The program's usual arguments and variables. Arguments after `--` replace those. */
+/**
+ * Returns the command that starts a program, after building it if it is source.
+ *
+ * @param start The program's usual arguments and variables. Arguments after
+ * `--` replace those.
+ */
 async function prepare(
   path: string,
   start: Start | undefined,

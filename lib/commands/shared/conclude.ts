@@ -129,7 +129,11 @@ async function store(
   return { path, directory, files, nextSteps };
 }
 
-/** @param path The run's own directory. */
+/**
+ * Suggests the commands with which the user can look into a run.
+ *
+ * @param path The run's own directory.
+ */
 function suggestSteps(
   { result, options, logs, sim }: ShownRun,
   { diagnosis }: Conclusion["results"],

@@ -31,7 +31,12 @@ export interface Repeatable extends Pick<FailedRun, "holdMs"> {
   isWatched?: boolean;
 }
 
-/** @param first The examination of the run that has failed. */
+/**
+ * Repeats a failed run under observation, to find the lines of the user's code
+ * that took part.
+ *
+ * @param first The examination of the run that has failed.
+ */
 export async function lookForLines(
   run: EndedRun & Repeatable,
   first: Failed,

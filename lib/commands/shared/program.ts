@@ -67,7 +67,12 @@ interface NamedProgram {
 /** Matches a command with at most one argument, such as "python3 ./node.py". */
 const SHELL_COMMAND = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/;
 
-/** @throws {UsageError} `bin` is not source, and can't be started either. */
+/**
+ * Resolves `--bin` to source that Gyre must build, or to a program that it can
+ * start.
+ *
+ * @throws {UsageError} `bin` is not source, and can't be started either.
+ */
 export function sourceOrProgramOf(
   bin: string,
   args: readonly string[],
@@ -195,7 +200,12 @@ function executableWithImportRoot(named: NamedProgram): Program | undefined {
   return { ...commandForProgram(path, args), ...announceImportRoot(bin, root) };
 }
 
-/** @param interpreter The interpreter to ask, if it is known and needs no options. */
+/**
+ * Asks a script's language for the folder that its imports start from.
+ *
+ * @param interpreter The interpreter to ask, if it is known and needs no
+ * options.
+ */
 function findImportRoot(
   { path, env }: NamedProgram,
   interpreter: string | undefined,

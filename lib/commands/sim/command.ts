@@ -48,7 +48,11 @@ export interface SimOptions extends Prepared {
 
 export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 
-/** @param program The shell command that starts a search. */
+/**
+ * Creates the command that searches the seeds of a challenge for a failure.
+ *
+ * @param program The shell command that starts a search.
+ */
 export function simCommand(program: string, gyre?: string): SimCommand {
   return {
     line: SIM,

@@ -157,7 +157,12 @@ function warnOfRealTime({ values }: Parsed, lack: Lack | undefined): string {
   return `${text} The runs have no ${joinWithAnd(NOT_IN_REAL_TIME)} faults.`;
 }
 
-/** @param added The kinds in `--faults`. */
+/**
+ * Describes the runs that a search may draw, with the values that the user has
+ * fixed.
+ *
+ * @param added The kinds in `--faults`.
+ */
 function createSpace(
   { values: { ops }, given }: Parsed,
   test: RunSpace["test"],

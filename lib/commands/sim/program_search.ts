@@ -50,7 +50,11 @@ export interface Prepared {
   adviseOnRaces?: (() => Promise<string>) | undefined;
 }
 
-/** @throws {UsageError} An argument is wrong, or the program can't be built. */
+/**
+ * Builds the user's program, and sets up its search in virtual or real time.
+ *
+ * @throws {UsageError} An argument is wrong, or the program can't be built.
+ */
 export async function forProgram(
   request: SimRequest,
   workshop: Workshop,

@@ -44,7 +44,11 @@ const TIME_UNITS = [["d", 86_400_000], ["h", 3_600_000], [
   60_000,
 ]] as const;
 
-/** @param name The name of the cluster. */
+/**
+ * Describes the state of a cluster for the terminal.
+ *
+ * @param name The name of the cluster.
+ */
 export function describeStatus(status: ClusterStatus, name: string): string {
   if (status.nodes.length === 0) {
     return `no node of the cluster ${name} is running: gyre up starts them`;
@@ -140,7 +144,11 @@ function explainElection(
   ];
 }
 
-/** @param able The members that can vote. They suffice for an election. */
+/**
+ * Explains why a cluster has no leader at the moment.
+ *
+ * @param able The members that can vote. They suffice for an election.
+ */
 function explainMissingLeader(able: readonly string[], size: number): string {
   if (able.length > size / 2) {
     return "enough members can vote: an election is in progress, or too few nodes reach each other";

@@ -31,6 +31,8 @@ import { programsAmong } from "./watch/source_files.ts";
 type TestRequest = Request<typeof TEST.flags>;
 
 /**
+ * Turns a request into a test that is ready to run, with its program built.
+ *
  * @param round The round of a watch that runs the test.
  * @throws {UsageError} An argument is wrong, or the program can't be built.
  */

@@ -27,7 +27,13 @@ export type NodeProgram =
   & Pick<HostOptions, "file" | "args" | "workload" | "journals">
   & { command: string };
 
-/** @throws {UsageError} The arguments name no workload, and no program that can start. */
+/**
+ * Chooses the program for the nodes: one of Gyre's workloads, or the command
+ * after `--`.
+ *
+ * @throws {UsageError} The arguments name no workload, and no program that can
+ * start.
+ */
 export function chooseProgram(
   { positionals, rest }: UpArguments,
   self: Self,

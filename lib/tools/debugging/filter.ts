@@ -52,7 +52,12 @@ export class Filter {
   readonly #table: MessageTable | undefined;
   #toMs: number;
 
-  /** @param table The run's table. With it, a set's value matches no bookkeeping. */
+  /**
+   * Creates a filter from the user's conditions.
+   *
+   * @param table The run's table. With it, a set's value matches no
+   * bookkeeping.
+   */
   constructor(conditions: Conditions, table?: MessageTable) {
     this.#table = table;
     this.#conditions = conditions;

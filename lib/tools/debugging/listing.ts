@@ -65,7 +65,11 @@ export class Listing {
   readonly #places: readonly (string | undefined)[];
   readonly #marks: readonly StoredMark[];
 
-  /** @param print Gets each line, and its time unless it is about a fault. */
+  /**
+   * Creates a listing that prints the events that pass a filter.
+   *
+   * @param print Gets each line, and its time unless it is about a fault.
+   */
   constructor(
     filter: Filter,
     print: (line: string, t?: number) => void,

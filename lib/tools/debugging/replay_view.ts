@@ -66,7 +66,12 @@ export class ReplayView implements ReplayListener {
   #givenCount = 0;
   #firstDifferent: TimedMessage | undefined;
 
-  /** @param showsAll Whether to print the lines that are far from the failure, too. */
+  /**
+   * Creates a view that prints the replay of one node's script.
+   *
+   * @param showsAll Whether to print the lines that are far from the failure,
+   * too.
+   */
   constructor(
     script: NodeScript,
     print: (line: string) => void,
@@ -125,7 +130,12 @@ export class ReplayView implements ReplayListener {
     this.#compareReply(request, message.body, this.#stored.get(role)?.body);
   }
 
-  /** @param request The client's request that the message answers, if any. */
+  /**
+   * Prints a message that the node has sent, and marks it if it repeats the
+   * stored failure.
+   *
+   * @param request The client's request that the message answers, if any.
+   */
   #printSent(
     message: AddressedBody,
     printed: string,

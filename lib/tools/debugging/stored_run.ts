@@ -216,7 +216,11 @@ function whyMissing(directory: string): string {
   );
 }
 
-/** @throws {UsageError} The run has no such node. */
+/**
+ * Checks that a node took part in a run, and suggests a similar id if not.
+ *
+ * @throws {UsageError} The run has no such node.
+ */
 export function checkNode({ nodes }: OpenRun, node: string): void {
   if (nodes.includes(node)) return;
   const advice = didYouMean(node, nodes) ||

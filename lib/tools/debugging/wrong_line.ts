@@ -18,7 +18,11 @@ export class WrongLine {
   /** The number of equal lines that are still valid, such as a first `init_ok`. */
   #validCopies = 0;
 
-  /** @param storedLine The wrong line, as the run has stored it. */
+  /**
+   * Prepares to recognize a wrong line when the replayed node prints it again.
+   *
+   * @param storedLine The wrong line, as the run has stored it.
+   */
   constructor(
     storedLine: string,
     { outputs, rejected }: Pick<NodeScript, "outputs" | "rejected">,

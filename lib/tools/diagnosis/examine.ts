@@ -143,7 +143,11 @@ function gradeWithNotes(
   return { summary: { ...graded, hints, reservations }, notes };
 }
 
-/** @param stuckRequest The first request that a stuck node left unanswered. */
+/**
+ * Adds the main cause, the blame and the involved operations to a case.
+ *
+ * @param stuckRequest The first request that a stuck node left unanswered.
+ */
 function toBlamedCase(
   run: Case,
   blame: Blame | undefined,

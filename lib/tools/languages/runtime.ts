@@ -151,6 +151,9 @@ export interface Compiler {
   /** Says what to do after a build for the target "race" has ended without the race detector. */
   adviseOnRaces?(source: Source): Promise<string>;
   /**
+   * Builds the source for a target, and writes the program to the order's
+   * output path.
+   *
    * @returns The command that has built the program, for people.
    * @throws {BuildFailure | UsageError}
    */

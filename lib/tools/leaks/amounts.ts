@@ -49,7 +49,12 @@ export function counted(count: number, noun: string): string {
   return text === "1" ? `1 ${noun}` : `${text} ${noun}s`;
 }
 
-/** @param digits The number of significant digits. */
+/**
+ * Formats a number with few significant digits, and with commas between
+ * thousands.
+ *
+ * @param digits The number of significant digits.
+ */
 export function rounded(value: number, digits = 3): string {
   return value.toLocaleString("en", { maximumSignificantDigits: digits });
 }

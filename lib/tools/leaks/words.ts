@@ -59,7 +59,11 @@ function layOut(
   return intro ? [intro, ...table] : table;
 }
 
-/** @param fixFile The place that has the fix for a leaky library. */
+/**
+ * Puts the result of an experiment into a headline and statements.
+ *
+ * @param fixFile The place that has the fix for a leaky library.
+ */
 export function describeResult(
   result: LeakResult,
   { nodeIds: [node = ""], load }: Pick<LeakOptions, "nodeIds" | "load">,

@@ -43,7 +43,11 @@ export class Functions {
   /** The innermost function around each line. */
   readonly #byLine = new Map<number, Definition>();
 
-  /** @param file The file's name, which determines its language. */
+  /**
+   * Finds the definitions of the functions in a file.
+   *
+   * @param file The file's name, which determines its language.
+   */
   constructor(file: string, lines: readonly string[]) {
     this.outline = new Outline(lines.join("\n"));
     const functionStart = functionStartIn(file);

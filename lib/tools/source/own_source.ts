@@ -85,6 +85,8 @@ export function readOwnSource(
       mayDiffer: builtMs === undefined,
     };
   } catch {
+    // Quotes are optional, so a file that can't be read for any reason counts
+    // as missing.
     return "missing";
   }
 }

@@ -50,7 +50,11 @@ export class Sheet {
   readonly #withoutSource: Quote[] = [];
   #rowsWithoutSource = 0;
 
-  /** @param marks All marks, by importance. */
+  /**
+   * Creates an empty sheet, whose quotes must fit into `space`.
+   *
+   * @param marks All marks, by importance.
+   */
   constructor(marks: readonly SourceMark[], space: Space) {
     this.#marks = marks;
     this.#space = space;
@@ -137,7 +141,11 @@ export class Sheet {
     );
   }
 
-  /** @param marks The draft's visible marks. */
+  /**
+   * Turns a draft into a quote, with a title for its first mark.
+   *
+   * @param marks The draft's visible marks.
+   */
   #quote(draft: Draft, marks: readonly SourceMark[]): Quote {
     const place = marks[0] ?? draft.place;
     const title = this.#titleAt(place, draft.definition);

@@ -50,7 +50,12 @@ export async function findLines(
   return { ...found, lines: { ...found.lines, isRealTime, lack } };
 }
 
-/** @throws {NoLines} No observer can follow the program on this machine. */
+/**
+ * Decides whether a repeat can use the same program, or needs real time or a
+ * new build.
+ *
+ * @throws {NoLines} No observer can follow the program on this machine.
+ */
 async function wayToRepeat(
   { first, options: { bin }, source }: FailedRun,
 ): Promise<Way> {

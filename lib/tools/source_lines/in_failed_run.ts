@@ -46,7 +46,11 @@ export function inFailedRun(
   return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
 }
 
-/** @param numbers For each message of the failed run, its number in the repeat. */
+/**
+ * Translates the numbers of a repeat's messages into those of the failed run.
+ *
+ * @param numbers For each message of the failed run, its number in the repeat.
+ */
 function renumber({ lines, senders }: Places, numbers: number[]): Places {
   const sent = lines.sent.map((send) =>
     send.m === undefined ? send : { ...send, m: numbers.indexOf(send.m) }

@@ -42,7 +42,11 @@ export function neverRan(
   );
 }
 
-/** @param counts The counts of the file from each process. */
+/**
+ * Groups the lines of a file that no process has run into blocks.
+ *
+ * @param counts The counts of the file from each process.
+ */
 function findMissedBlocks(
   file: string,
   outline: Outline,

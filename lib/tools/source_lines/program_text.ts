@@ -64,7 +64,11 @@ export class ProgramText {
   readonly #resolvedNames = new Map<string, Part[]>();
   readonly #essentialTexts = new Map<string, string[]>();
 
-  /** @param types The types of the messages that the nodes have handled. */
+  /**
+   * Reads the files of a program, and indexes their functions by name.
+   *
+   * @param types The types of the messages that the nodes have handled.
+   */
   constructor(
     files: Iterable<string>,
     types: readonly string[],

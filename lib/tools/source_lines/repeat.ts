@@ -72,7 +72,12 @@ export class NoLines extends Error {
   }
 }
 
-/** @throws {NoLines} No attempt has failed in the same way. */
+/**
+ * Repeats a failed run in real time, several times if it is short, until it
+ * fails in the same way.
+ *
+ * @throws {NoLines} No attempt has failed in the same way.
+ */
 export async function repeatInRealTime(
   failed: FailedRun,
   signal: AbortSignal,
@@ -101,7 +106,11 @@ export async function repeatInRealTime(
   }
 }
 
-/** @throws {NoLines} The repeat did not fail in the same way. */
+/**
+ * Plays a failed run once more, with observers in its nodes.
+ *
+ * @throws {NoLines} The repeat did not fail in the same way.
+ */
 export async function repeat(
   failed: FailedRun,
   options: TestOptions,

@@ -58,6 +58,7 @@ function openPipe(): Pipe | undefined {
     const write = openSync(path, constants.O_WRONLY);
     return { read, write, close: () => closeSync(write) };
   } catch {
+    // Whatever the reason, the caller can do without this kind of pipe.
     server.close();
     return undefined;
   }

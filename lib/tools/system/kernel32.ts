@@ -78,6 +78,8 @@ function inNode(): Binder | undefined {
         parameters.map((type) => KOFFI_TYPES[type]),
       );
   } catch {
+    // The addon may be missing, blocked, or built for another processor. In
+    // each case, these calls are unavailable.
     return undefined;
   }
 }

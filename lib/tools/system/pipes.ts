@@ -55,6 +55,8 @@ function namedPipes(): Record<keyof Streams, Pipe> | undefined {
     });
     return { stdin: open("0"), stdout: open("1"), stderr: open("2") };
   } catch {
+    // The file system may also refuse named pipes. Whatever the reason, the
+    // caller falls back to the streams of the runtime.
     return undefined;
   } finally {
     rmSync(dir, { recursive: true });

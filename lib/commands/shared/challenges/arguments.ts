@@ -240,7 +240,12 @@ export function programArguments(args: readonly string[]): string[] {
   return args.length > 0 ? ["--", ...args] : [];
 }
 
-/** @param known The challenges that the command can run. */
+/**
+ * Creates the error for a challenge that doesn't exist, or that the command
+ * can't run.
+ *
+ * @param known The challenges that the command can run.
+ */
 export function unknownChallenge(
   word: string,
   known: readonly string[] = [...CHALLENGES.keys()],

@@ -15,7 +15,11 @@ import type {
 } from "./command.ts";
 import { unlessUnloadable } from "./substitute.ts";
 
-/** @throws {UsageError} An argument turned out to be wrong during the run. */
+/**
+ * Runs a task, and turns an unexpected error into its result.
+ *
+ * @throws {UsageError} An argument turned out to be wrong during the run.
+ */
 export async function attempt<Options>(
   { run }: Pick<ChallengeCommand<Flags, Options>, "run">,
   task: Task<Options>,

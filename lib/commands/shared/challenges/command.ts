@@ -193,7 +193,11 @@ export interface ChallengeCommand<T extends Flags, Options> {
       output: Output,
     ) => Promise<Searched<Options>>)
     | undefined;
-  /** @throws {UsageError} An argument is wrong, or the program can't be built. */
+  /**
+   * Checks a request, and builds its program if that is source.
+   *
+   * @throws {UsageError} An argument is wrong, or the program can't be built.
+   */
   prepare(request: Request<T>, workshop: Workshop): Promise<Task<Options>>;
   run(options: Options, context: RunContext): Promise<TaskResult<Options>>;
 }

@@ -69,10 +69,9 @@ async function askProgram<T extends Flags, Options>(
     const { test } = await withProgramFor(undefined, bin, prepare, quiet.warn);
     if (!test) return "none";
     return await interruptibly(async (signal) => {
-      const role = await detectExerciseRole(
-        createAsker(test, signal, PATIENCE_MS),
-      )
-        .catch(() => "none" as const);
+      const ask = createAsker(test, signal, PATIENCE_MS);
+      // Whatever keeps the program from answering, the usual test will report it.
+      const role = await detectExerciseRole(ask).catch(() => "none" as const);
       return signal.aborted ? "interrupted" : role;
     });
   } catch (error) {

@@ -38,7 +38,11 @@ export async function runOne<T extends Flags, Options>(
   return result.ending.grade;
 }
 
-/** @param tableRows The height of the table that follows, if one does. */
+/**
+ * Chooses the format and the height of a result from the flags.
+ *
+ * @param tableRows The height of the table that follows, if one does.
+ */
 export function outputOf<T extends Flags, Options>(
   { round }: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,

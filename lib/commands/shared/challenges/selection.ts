@@ -59,7 +59,12 @@ export interface Table {
 
 const NO_FILE: SavedFile = { path: "", entries: new Map() };
 
-/** @throws {UsageError} A challenge is unknown, or `gyre.json` has a mistake. */
+/**
+ * Works out the challenges and programs to run, from the arguments and
+ * `gyre.json`.
+ *
+ * @throws {UsageError} A challenge is unknown, or `gyre.json` has a mistake.
+ */
 export function selectionOf<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   typed: readonly string[],
@@ -174,7 +179,11 @@ function strayWord(word: string, hasSamples: boolean): UsageError {
   );
 }
 
-/** @param known The challenges that the command can run. */
+/**
+ * Expands the named challenges, including "all", into the rows of a table.
+ *
+ * @param known The challenges that the command can run.
+ */
 function planTable(
   named: readonly string[],
   known: readonly string[],

@@ -50,7 +50,13 @@ export function unclearProgramError(
   );
 }
 
-/** @param command The command as the user types it. With it, the error gives an example. */
+/**
+ * Creates the error for a folder in which no program is named after the
+ * challenges.
+ *
+ * @param command The command as the user types it. With it, the error gives an
+ * example.
+ */
 export function noProgramError(
   bin: string,
   ids: readonly string[],

@@ -65,7 +65,11 @@ export function entriesIn(contents: unknown): Map<string, Entry> {
   );
 }
 
-/** @param keys The path of the value in the file, for errors. */
+/**
+ * Checks the entry of one challenge, and returns it.
+ *
+ * @param keys The path of the value in the file, for errors.
+ */
 function entryAt(keys: readonly string[], value: unknown): Entry {
   const example = typeof value === "string" ? value : "cmd/echo";
   const entry = objectAt(keys, value, `{"bin": ${JSON.stringify(example)}}`);

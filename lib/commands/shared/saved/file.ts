@@ -36,7 +36,11 @@ export interface SavedFile {
   entries: ReadonlyMap<string, Entry>;
 }
 
-/** @throws {UsageError} The file has a mistake. */
+/**
+ * Reads the saved challenges, and resolves their paths from the file's folder.
+ *
+ * @throws {UsageError} The file has a mistake.
+ */
 export function readSaved(path: string): SavedFile {
   const folder = dirname(path);
   const entries = [...parse(path, textAt(path))].map(([id, entry]) => {

@@ -9,7 +9,11 @@ import {
 } from "../copied/json_words.ts";
 import { scanWholeJson } from "../copied/scan_json.ts";
 
-/** @throws {UsageError} The text is no JSON, or its meaning is uncertain. */
+/**
+ * Returns a text as valid JSON, after undoing the damage that is safe to undo.
+ *
+ * @throws {UsageError} The text is no JSON, or its meaning is uncertain.
+ */
 export function repairJson(path: string, text: string): string {
   const { json, repairs, error } = scanWholeJson(text);
   if (error) {

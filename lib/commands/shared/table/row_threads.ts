@@ -55,7 +55,11 @@ export class RowThreads<Options> {
   readonly #threads = new Map<number, Thread>();
   readonly #listeners = new Map<number, (report: Report | Error) => void>();
 
-  /** @param command The command's name, such as "gyre test". */
+  /**
+   * Prepares to run the rows of a command in threads.
+   *
+   * @param command The command's name, such as "gyre test".
+   */
   constructor(command: string) {
     this.#command = command;
   }

@@ -88,7 +88,11 @@ class TableRun<T extends Flags, Options> {
     this.#output = outputOf(command, selection.parsed, height);
   }
 
-  /** @param bin The program or folder that the command line names. */
+  /**
+   * Prepares and runs the rows, and returns them with their results.
+   *
+   * @param bin The program or folder that the command line names.
+   */
   async play(bin: string): Promise<EndedRow[]> {
     const { round } = this.#command;
     const rows = this.#rows;

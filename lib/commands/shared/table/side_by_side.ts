@@ -6,6 +6,8 @@ export interface Job {
   needs: "cpu-time" | "core";
   processes: number;
   /**
+   * Does the job's work, and resolves when its processes have ended.
+   *
    * @param slot A number from 0 that no other running job has.
    * @param started Reports that the job's load on the machine can be measured.
    */
@@ -53,6 +55,7 @@ export async function sideBySide<J extends Job>(
     while (running.has(slot)) slot++;
     const started = deferred<void>();
     const run = job.run(slot, started.resolve);
+    // `runs` keeps any error, which is rethrown once all jobs have ended.
     const ended = run.catch(() => {}).then(() => void running.delete(slot));
     runs.push(run);
     running.set(slot, { job, ended });

@@ -25,6 +25,8 @@ export interface TableView {
    */
   print(write: () => void): void;
   /**
+   * Shows that a row has started to run.
+   *
    * @param logMs The time between progress lines if stderr is not a terminal.
    */
   began(row: Row, logMs?: number): void;

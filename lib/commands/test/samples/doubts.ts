@@ -50,7 +50,12 @@ const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
 /** Some exercises write this for a value that varies. */
 const PATTERN = '.*"';
 
-/** @param repairs The kinds of character that were repaired in the sample. They may have changed its strings, too. */
+/**
+ * Finds the signs that a sample itself is wrong, for example after copying.
+ *
+ * @param repairs The kinds of character that were repaired in the sample. They
+ * may have changed its strings, too.
+ */
 export function findDoubts(
   input: readonly Line[],
   expected: readonly Line[],

@@ -34,7 +34,11 @@ const FORM =
   {"src":"n1","dest":"c0","body":{"type":"init_ok", …}}
 A folder has pairs of files, ${PAIR}.`;
 
-/** @throws {UsageError} There is no sample, or an incomplete or damaged one. */
+/**
+ * Reads the samples from a copied page or from a folder.
+ *
+ * @throws {UsageError} There is no sample, or an incomplete or damaged one.
+ */
 export function readSamples(path: string): SampleSet {
   if (!orElse(() => statSync(path), undefined)) {
     throw new UsageError(`--samples: ${path} does not exist`);

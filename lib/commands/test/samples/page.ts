@@ -24,7 +24,11 @@ import { type CopiedSample, sampleFrom } from "./sample.ts";
 
 const MAX_TIMEOUT_MS = 600_000;
 
-/** @throws {UsageError} A sample is incomplete or damaged. */
+/**
+ * Extracts the samples from the lines of a copied page.
+ *
+ * @throws {UsageError} A sample is incomplete or damaged.
+ */
 export function samplesOnPage(page: readonly Line[]): CopiedSample[] {
   const lines = withoutButtons(withoutQuoting(page).flatMap(splitAtLabels));
   return new PageReader(lines).read();

@@ -23,7 +23,13 @@ export interface Restored {
   repairs: Set<OddKind>;
 }
 
-/** @throws {UsageError} Copying has damaged a message, and its meaning is uncertain. */
+/**
+ * Undoes the damage from copying a block, so that each message has one line
+ * again.
+ *
+ * @throws {UsageError} Copying has damaged a message, and its meaning is
+ * uncertain.
+ */
 export function restoreMessages(block: readonly Line[]): Restored {
   const text = block.map((line) => line.text).join("\n");
   const restored: Restored = { lines: [], repairs: new Set() };

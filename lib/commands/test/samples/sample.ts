@@ -17,7 +17,13 @@ export interface SampleSet {
   skipped: readonly string[];
 }
 
-/** @throws {UsageError} Copying has damaged a message, or a message is nested too deeply. */
+/**
+ * Creates a sample from copied lines: restores their messages, and notes any
+ * doubts.
+ *
+ * @throws {UsageError} Copying has damaged a message, or a message is nested
+ * too deeply.
+ */
 export function sampleFrom(
   title: Pick<Sample, "name" | "timeoutMs">,
   inputLines: readonly Line[],

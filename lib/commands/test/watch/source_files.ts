@@ -44,7 +44,11 @@ export function listSources(folders: Iterable<string>): string[] {
   return [...folders].flatMap((folder) => sourcesIn(folder, MAX_DEPTH, seen));
 }
 
-/** @param seen The real paths of the linked folders so far. This adds to it. */
+/**
+ * Lists the source files in a folder and in `depth` levels below it.
+ *
+ * @param seen The real paths of the linked folders so far. This adds to it.
+ */
 function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
   const entries = orElse(
     () => readdirSync(folder, { withFileTypes: true }),

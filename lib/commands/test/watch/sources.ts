@@ -26,7 +26,11 @@ export class Sources {
   readonly #samples: string | undefined;
   #known: Listing;
 
-  /** @param samples The page or the folder of `--samples`. */
+  /**
+   * Notes the current state of the files, so that only later changes count.
+   *
+   * @param samples The page or the folder of `--samples`.
+   */
   constructor(samples?: string) {
     this.#samples = samples && resolve(samples);
     this.#known = this.#list();
@@ -71,6 +75,7 @@ export class Sources {
         INTERVAL_MS,
         PAUSE_FACTOR * (performance.now() - start),
       );
+      // This rejects only when the signal aborts, which ends the loop.
       await sleep(ms, undefined, { signal }).catch(() => {});
     }
     return [];

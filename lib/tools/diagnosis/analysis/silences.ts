@@ -58,7 +58,11 @@ function* findLongGaps(timesUs: readonly number[]): Generator<Gap> {
   }
 }
 
-/** @param timesOfNodes The sending times of each node, including the silent one. */
+/**
+ * Whether at least half of the other nodes were active during a gap.
+ *
+ * @param timesOfNodes The sending times of each node, including the silent one.
+ */
 function wereOthersActive(
   timesOfNodes: readonly (readonly number[])[],
   gap: Gap,

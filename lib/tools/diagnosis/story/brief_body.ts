@@ -217,7 +217,11 @@ function briefString(text: string, versions: readonly unknown[]): string {
   return quote(shortenMiddle(rest, MAX_SCALAR_LENGTH / 2));
 }
 
-/** @param others Strings that differ from `text`. */
+/**
+ * Counts the leading characters that all the strings share.
+ *
+ * @param others Strings that differ from `text`.
+ */
 function commonPrefixLength(text: string, others: readonly string[]): number {
   if (others.length === 0) return 0;
   let length = 0;

@@ -83,7 +83,11 @@ function selectRelevant(
     .filter((carriers) => carriers.every(isLost));
 }
 
-/** @param sent The messages of one type to the node. */
+/**
+ * Finds the lost messages that may explain an operation's wrong result.
+ *
+ * @param sent The messages of one type to the node.
+ */
 function findLossesAmong(
   sent: readonly TracedMessage[],
   { final }: HistoryEntry,

@@ -82,7 +82,12 @@ function hasReservation(summary: Summary, kind: Reservation["kind"]): boolean {
   return findReservation(endingOf(summary).reservations, kind) !== undefined;
 }
 
-/** @param claim It starts with the words of the gap, so the verdict must not repeat them. */
+/**
+ * Writes the headline for a pass that has a gap.
+ *
+ * @param claim It starts with the words of the gap, so the verdict must not
+ * repeat them.
+ */
 function gapLine(word: string, summary: Summary, claim: string): string {
   const size = sizeQualifier(endingOf(summary).reservations);
   return `${word}${size}, but ${claim}`;

@@ -117,7 +117,11 @@ async function buildTarget(order: BuildOrder): Promise<string> {
   }
 }
 
-/** @param failure The reason for a build without the target's extras. */
+/**
+ * Describes the build command for the user, with the reason for any fallback.
+ *
+ * @param failure The reason for a build without the target's extras.
+ */
 function commandText(target: Target, failure?: BuildFailure): string {
   const command = target.startsWith("wasm") ? WASM_COMMAND : "go build";
   const reason = failure && reasonOf(failure);

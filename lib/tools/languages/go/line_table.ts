@@ -79,7 +79,11 @@ export class LineTable {
   /** The offset of the functions' data, which has their inlined calls. */
   readonly #data: number;
 
-  /** @throws {RangeError} The format is unknown after all. */
+  /**
+   * Locates the line table in the image of a Go program.
+   *
+   * @throws {RangeError} The format is unknown after all.
+   */
   constructor(image: Buffer, start: number, module: number) {
     this.#image = image;
     this.#start = start;

@@ -32,6 +32,8 @@ export function agentFor(scratch: string, bin: string): string | undefined {
     renameSync(draft, jar);
     return jar;
   } catch {
+    // The agent is optional, and a JDK that is missing, too old or broken fails
+    // in many ways.
     return undefined;
   }
 }

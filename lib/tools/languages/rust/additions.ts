@@ -37,7 +37,12 @@ export interface Addition {
   wrapper?: string;
 }
 
-/** @throws {BuildFailure} */
+/**
+ * Builds the probe that measures memory, and returns the flags that add it to a
+ * program.
+ *
+ * @throws {BuildFailure}
+ */
 export async function probeAddition(source: Source): Promise<Addition> {
   const built = await buildOnce(source, ALLOCATOR + PROBE, async (compile) => {
     await compile("gyre_std", ALLOCATOR, CRATE, "--crate-type=rlib");
@@ -46,7 +51,12 @@ export async function probeAddition(source: Source): Promise<Addition> {
   return { flags: ["--extern", `std=${join(built, CRATE)}`] };
 }
 
-/** @throws {BuildFailure} */
+/**
+ * Builds the observer that finds the user's lines, and returns the means to add
+ * it to a program.
+ *
+ * @throws {BuildFailure}
+ */
 export async function observerAddition(source: Source): Promise<Addition> {
   const libraries = await runTool(source, ["rustc", "--print=target-libdir"]);
   const canCount = pathsIn(libraries.trim()).some((path) =>

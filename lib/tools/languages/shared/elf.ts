@@ -44,7 +44,11 @@ export class Elf {
   readonly entry: number;
   readonly sections: readonly Section[];
 
-  /** @throws {RangeError} The file is damaged. */
+  /**
+   * Reads the entry point and the sections of an ELF file.
+   *
+   * @throws {RangeError} The file is damaged.
+   */
   constructor(file: Buffer) {
     this.entry = longAt(file, FILE.entry);
     this.sections = readSections(file);

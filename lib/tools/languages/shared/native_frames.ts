@@ -39,6 +39,7 @@ export async function framesAt(
   addresses: readonly number[],
 ): Promise<Map<number, Frame[]>> {
   const hex = [...new Set(addresses)].map((address) => address.toString(16));
+  // Frames only add detail to a report, so no failure of the tool may end it.
   const { stdout } = await promisify(execFile)(
     "addr2line",
     [...ADDR2LINE_FLAGS, "-e", program, ...hex],

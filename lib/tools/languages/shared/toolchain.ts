@@ -45,7 +45,11 @@ export class UnreadyProgram extends ProgramError {
   /** The command and its folder, in words. */
   readonly step: string;
 
-  /** @param folder The folder in which the command must run. */
+  /**
+   * Creates an error that says what a program lacks, and which step to take.
+   *
+   * @param folder The folder in which the command must run.
+   */
   constructor(path: string, lack: string, command?: string, folder = ".") {
     const step = stepOf(command, folder);
     super(`${shownPath(path)} needs ${lack}. ${step}`);

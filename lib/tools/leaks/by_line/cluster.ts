@@ -82,7 +82,13 @@ export class Cluster {
   /** Lets the frozen time advance again. */
   #release: (() => void) | undefined;
 
-  /** @param ended Called if a node crashes, prints a wrong line, or can't be simulated. */
+  /**
+   * Sets up the network and the probes. The nodes don't run until `start` is
+   * called.
+   *
+   * @param ended Called if a node crashes, prints a wrong line, or can't be
+   * simulated.
+   */
   constructor(
     options: LeakOptions,
     machine: Machine,
@@ -177,7 +183,11 @@ export class Cluster {
     return result;
   }
 
-  /** @throws {SetUpFailure} */
+  /**
+   * Starts and initializes the nodes, and connects a client to each.
+   *
+   * @throws {SetUpFailure}
+   */
   async start(): Promise<void> {
     const { nodeIds, load, topology: shape } = this.#options;
     const { time } = this.#machine;

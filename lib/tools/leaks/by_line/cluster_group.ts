@@ -16,7 +16,11 @@ export class ClusterGroup {
   readonly #clusters: Cluster[] = [];
   #opening: Promise<Cluster> | undefined;
 
-  /** @param end Stops if a node of any cluster fails. */
+  /**
+   * Creates a group that has no clusters yet.
+   *
+   * @param end Stops if a node of any cluster fails.
+   */
   constructor(options: LeakOptions, meter: Meter, end: Stop) {
     this.#options = options;
     this.#meter = meter;
@@ -39,6 +43,7 @@ export class ClusterGroup {
 
   async close(): Promise<Evidence> {
     // Wait for a cluster that is still opening, so that it gets closed too.
+    // If opening fails, the caller that asked for the cluster gets the error.
     await this.#opening?.catch(() => {});
     const log = this.#clusters[0]?.log ?? [];
     const errors = this.#clusters.map(({ errors }) => errors).find(nodeErrorOf);

@@ -21,7 +21,11 @@ import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
 export type Conclusion = Omit<LineResult, "log">;
 
-/** @param ended The reason why the run ended early, if it did. */
+/**
+ * Combines the answers to all questions into one verdict.
+ *
+ * @param ended The reason why the run ended early, if it did.
+ */
 export function conclude(
   runs: readonly QuestionRun[],
   ended: NoVerdict | undefined,
@@ -57,7 +61,11 @@ export function conclude(
   return { verdict, samples, byLine: { ...byLine, lingering, data } };
 }
 
-/** @param shown The question whose sites the verdict lists. */
+/**
+ * Collects the facts about a run that each kind of verdict reports.
+ *
+ * @param shown The question whose sites the verdict lists.
+ */
 function describeRun(
   runs: readonly QuestionRun[],
   shown: QuestionRun | undefined,

@@ -24,7 +24,12 @@ export interface Growth {
   hasMoved: boolean;
 }
 
-/** @param earlier All samples before `to`. */
+/**
+ * Finds the sites that have grown up to a sample, and whether their memory may
+ * only have moved.
+ *
+ * @param earlier All samples before `to`.
+ */
 export function measureGrowth(
   earlier: Readonly<NonEmpty<LineSample>>,
   to: LineSample,

@@ -23,7 +23,11 @@ const HANDLES: ReadonlyMap<string | undefined, keyof Usage> = new Map([
 
 type Driver = Pick<Leak, "per" | "needsLoss">;
 
-/** @param sites The sites that have grown in `span`. */
+/**
+ * Works out how fast a leak grows, and what drives it.
+ *
+ * @param sites The sites that have grown in `span`.
+ */
 export function measureLeak(
   run: QuestionRun,
   span: Span,

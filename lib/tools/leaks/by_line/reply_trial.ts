@@ -24,7 +24,12 @@ export class ReplyTrial {
   readonly #options: LeakOptions;
   readonly #withLoss: readonly LineSample[];
 
-  /** @param withLoss The samples of the question "lost", if that has ended. They set the trial's length. */
+  /**
+   * Prepares a trial in which replies come late or twice.
+   *
+   * @param withLoss The samples of the question "lost", if that has ended. They
+   * set the trial's length.
+   */
   constructor(options: LeakOptions, withLoss: readonly LineSample[]) {
     this.#options = options;
     this.#withLoss = withLoss;

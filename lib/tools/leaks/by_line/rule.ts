@@ -177,7 +177,12 @@ function judgeAfterQuiet(
   return { state: "leak", sites, follows: findDriver(share) };
 }
 
-/** @param share The speed without requests, as a fraction of that with them. */
+/**
+ * Decides whether requests or time drive a growth, unless the speed is in
+ * between.
+ *
+ * @param share The speed without requests, as a fraction of that with them.
+ */
 function findDriver(share: number): "requests" | "time" | undefined {
   if (share >= THRESHOLDS.speed.least) return "time";
   return share <= THRESHOLDS.little ? "requests" : undefined;

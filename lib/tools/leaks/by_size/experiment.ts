@@ -62,7 +62,12 @@ export class Experiment {
   #pausedMs = 0;
   #isPaused = false;
 
-  /** @param failed Called if the node crashes, prints a wrong line, or can't be simulated. */
+  /**
+   * Sets up one node with its network, but doesn't start it yet.
+   *
+   * @param failed Called if the node crashes, prints a wrong line, or can't be
+   * simulated.
+   */
   constructor(
     options: LeakOptions,
     machine: Machine,

@@ -45,6 +45,8 @@ export class SizeRun {
   readonly #abandoned: Deferred<NoVerdict>;
 
   /**
+   * Prepares a run that judges a node by the total size of its memory.
+   *
    * @param abandoned Resolving it ends the run early. A leak that was already
    * found is still reported.
    */

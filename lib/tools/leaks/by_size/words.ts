@@ -17,7 +17,11 @@ import type { Leak, LeakResult, NoLeak } from "../verdict.ts";
 /** Memory counts as growing if the second half of the run has added this share. */
 const GROWING = 0.1;
 
-/** @param node The id of the only node that ran. */
+/**
+ * Puts the result of a run that measured only total sizes into words.
+ *
+ * @param node The id of the only node that ran.
+ */
 export function describeBySize(result: LeakResult, node: string): LeakText {
   const { verdict, samples } = result;
   if (verdict.verdict === "unknown") {

@@ -101,7 +101,11 @@ function drawPeriod(
   return markup`<i class="band"></i>${walls}`;
 }
 
-/** @param start The row's time, and its open track with the active periods. */
+/**
+ * Renders the row in which a period starts or ends.
+ *
+ * @param start The row's time, and its open track with the active periods.
+ */
 function periodRow(
   { kind, node, text, end }: Period,
   edge: "start" | "end",
@@ -113,7 +117,11 @@ function periodRow(
   return markup`<div class="step ${kind}">${start}${label}</span></div>\n`;
 }
 
-/** @param start The row's time, and its open track with the active periods. */
+/**
+ * Renders the row of one message, which the reader can select.
+ *
+ * @param start The row's time, and its open track with the active periods.
+ */
 function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
   const { m, src, dest, type, fields, isBlamed } = arrow;
   const remark = describeRole(arrow);

@@ -37,7 +37,12 @@ export interface Recording {
   range: TimeRange | undefined;
 }
 
-/** @param startMs The time at which the player opens. */
+/**
+ * Selects the messages and log lines for the player, and converts them to its
+ * format.
+ *
+ * @param startMs The time at which the player opens.
+ */
 export function record(
   { messages, messageCount }: Pick<TestResult, "messages" | "messageCount">,
   logs: readonly LogLine[],

@@ -90,6 +90,7 @@ function resolveInStore(store: string, path: string): string | undefined {
     const file = realpathSync(join(store, decodeURIComponent(path)));
     return file.startsWith(realpathSync(store) + sep) ? file : undefined;
   } catch {
+    // A malformed, missing or unreadable path all get the same answer.
     return undefined;
   }
 }

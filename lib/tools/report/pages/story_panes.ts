@@ -110,7 +110,11 @@ function reportTexts(notes: readonly Note[]): string[] {
   );
 }
 
-/** @param views The views of the messages that the reader can select. */
+/**
+ * Renders the pane with the user's code.
+ *
+ * @param views The views of the messages that the reader can select.
+ */
 function codePane(
   code: Html,
   caveats: readonly string[],

@@ -63,6 +63,8 @@ function succeeds(call: () => void): boolean {
     call();
     return true;
   } catch {
+    // Links are only a convenience, and systems refuse them with many different
+    // errors.
     return false;
   }
 }

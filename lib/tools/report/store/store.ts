@@ -259,6 +259,8 @@ export function readResults(
     const results = JSON.parse(readFileSync(file, "utf8"));
     return isWhole(results) ? results : undefined;
   } catch {
+    // Reading, parsing and `isWhole` can each throw, and all mean that the file
+    // is unusable.
     return undefined;
   }
 }

@@ -18,6 +18,7 @@ export function saveTable(lines: readonly string[]): string | undefined {
     writeFileSync(file, `${lines.join("\n")}\n`, { flag: "wx" });
     return file;
   } catch {
+    // Whatever the reason, the caller then prints the whole table instead.
     return undefined;
   }
 }

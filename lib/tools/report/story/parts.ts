@@ -40,7 +40,11 @@ export interface Parts {
   extras: string[];
   /** The limits of the source lines, or the reason why there are none. */
   caveats: string[];
-  /** @param layout.isFolded Whether events or functions are left out. */
+  /**
+   * Returns the lines that close the story.
+   *
+   * @param layout.isFolded Whether events or functions are left out.
+   */
   remarks(layout: { isFolded: boolean }): string[];
 }
 

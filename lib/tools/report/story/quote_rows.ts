@@ -32,7 +32,12 @@ const TONES: Readonly<Record<SourceMark["tone"], Tone>> = {
   related: "place",
 };
 
-/** @param name The name of the quote's place, such as "node.py:12". */
+/**
+ * Renders quoted source for the terminal, with a heading, line numbers and
+ * marks.
+ *
+ * @param name The name of the quote's place, such as "node.py:12".
+ */
 export function quoteRows(quote: Quote, name: string, style: Style): string[] {
   const { paint } = style;
   const heading = headingRow(quote.title, name, style);

@@ -34,7 +34,11 @@ export function diagnosedResult(json: Diagnosed): RunResult {
   };
 }
 
-/** @param sameErrorAs The row of a table that already has the node's error. */
+/**
+ * Returns the text of a result: its verdict, and a brief story if it has one.
+ *
+ * @param sameErrorAs The row of a table that already has the node's error.
+ */
 export function resultText(
   result: CommandResult,
   sameErrorAs?: string,

@@ -17,6 +17,8 @@ export class StatusLine {
   #unshown: string | undefined;
 
   /**
+   * Creates a line for progress on stderr.
+   *
    * @param logMs The time between progress lines when stderr is not a terminal.
    * By default, none are printed in that case.
    */

@@ -49,7 +49,12 @@ export class Shell {
     this.#values = new Map(Object.entries(known));
   }
 
-  /** @param reference The text between `${` and `}`. */
+  /**
+   * Returns the value of a variable, or else the default that the reference
+   * gives.
+   *
+   * @param reference The text between `${` and `}`.
+   */
   valueOf(reference: string): string {
     const [, name = reference, fallback = UNKNOWN] =
       WITH_DEFAULT.exec(reference) ?? [];

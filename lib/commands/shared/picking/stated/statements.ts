@@ -40,7 +40,11 @@ interface FoundTest extends MaelstromTest {
   builds: readonly BuildCommand[];
 }
 
-/** @param found The programs in the repository `folder`. */
+/**
+ * Reads the commands with which a repository tests its own programs.
+ *
+ * @param found The programs in the repository `folder`.
+ */
 export async function statementsIn(
   folder: string,
   found: readonly Found[],
@@ -71,6 +75,8 @@ async function loadStepReader(): Promise<StepReader | undefined> {
     );
     return stepReader(splitLine);
   } catch {
+    // Each runtime has its own errors for a failed download. The caller warns,
+    // and picks programs by their names.
     return undefined;
   }
 }

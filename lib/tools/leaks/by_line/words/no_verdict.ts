@@ -8,7 +8,11 @@ import type { LineSample } from "../samples.ts";
 import { findShortfall } from "../sensitivity.ts";
 import { listSites, type Shown, TOPICS } from "./facts.ts";
 
-/** @param shown It is missing if no question has samples without an answer. */
+/**
+ * Describes what a run has shown so far, although it has no verdict.
+ *
+ * @param shown It is missing if no question has samples without an answer.
+ */
 export function describePartialFindings(
   verdict: NoVerdict,
   run: ByLine,
@@ -63,7 +67,11 @@ function describeGrowthSoFar(
   return statements;
 }
 
-/** @param samples Those of one question. */
+/**
+ * Says that too few messages were lost for a pass, if that is so.
+ *
+ * @param samples Those of one question.
+ */
 function describeShortfall(samples: readonly LineSample[]): string[] {
   const shortfall = findShortfall(samples);
   if (!shortfall || !isNonEmpty(samples)) return [];

@@ -24,6 +24,8 @@ import { describeStay } from "./facts.ts";
 const MAX_DATA_SITES = 2;
 
 /**
+ * Puts a pass into words, with what the run could not check.
+ *
  * @param withLoss The samples of the question "lost".
  * @param unchecked The bugs that this workload can't reveal.
  */

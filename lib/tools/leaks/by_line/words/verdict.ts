@@ -75,7 +75,11 @@ function explainEnd(verdict: NoVerdict, { effort }: LeakResult): string[] {
   return verdict.reason === "out-of-time" && effort ? effortLines(effort) : [];
 }
 
-/** @param remark Continues the sentence. */
+/**
+ * Says how long a run in real time has waited for deadlines.
+ *
+ * @param remark Continues the sentence.
+ */
 function describeWait(
   { isRealTime }: ByLine,
   ms: number,
