@@ -11,8 +11,6 @@ import {
   type Stuck,
 } from "./voters.ts";
 
-export { countVoters, type Loss, votesNeeded } from "./voters.ts";
-
 /** The effect of the last change. */
 export type Leadership =
   | Stuck

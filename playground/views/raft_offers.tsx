@@ -11,7 +11,7 @@ import type { Frame } from "../frame.ts";
 import { newClient } from "../lessons/lesson.ts";
 import { fileFor, openFile } from "../page/files.ts";
 import { changeInterventions, intervene } from "../page/intervene.ts";
-import type { Loss } from "../page/leadership.ts";
+import type { Loss } from "../page/voters.ts";
 import {
   interventions,
   panels,

@@ -4,7 +4,7 @@ import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, NodeView } from "../frame.ts";
 import { changeInterventions } from "../page/intervene.ts";
-import { votesNeeded } from "../page/leadership.ts";
+import { votesNeeded } from "../page/voters.ts";
 import { changesUntil, interventions, playing, recipe } from "../page/model.ts";
 import { firstLeader, type Opening } from "../page/opening.ts";
 import { Do, Play } from "./do.tsx";

@@ -1,7 +1,7 @@
 /** The sentences about elections and healed partitions in a run of Gyre's Raft. */
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Frame } from "../frame.ts";
-import { type Loss, votesNeeded } from "../page/leadership.ts";
+import { type Loss, votesNeeded } from "../page/voters.ts";
 import { changesUntil, panels } from "../page/model.ts";
 import type { Opening } from "../page/opening.ts";
 

@@ -2,7 +2,7 @@
 import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
-import { countVoters } from "../page/leadership.ts";
+import { countVoters } from "../page/voters.ts";
 import { mistake } from "../page/lesson.ts";
 import {
   codeError,

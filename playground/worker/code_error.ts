@@ -64,8 +64,8 @@ export function findCodeError(evidence: Evidence): Failure | undefined {
   const { snapshot: { nowMs }, script, history, log, workload } = evidence;
   const { lastError, rejection, problems, forwardingLoop } = evidence;
   // An unknown member is only a guess, so it isn't reported while the run works.
-  const hasTrouble = lastError || rejection || problems[0] || forwardingLoop;
-  const wrongMember = hasTrouble && findWrongMember(script);
+  const trouble = lastError || rejection || problems[0] || forwardingLoop;
+  const wrongMember = trouble && findWrongMember(script);
   if (wrongMember) return wrongMember;
   if (lastError) return explainLoggedError(lastError, evidence);
   return rejection ??
