@@ -1,6 +1,6 @@
 /** Counts how far runs have put replication and partitions to the test. */
 import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
-import { findDisruptions } from "./disruptions.ts";
+import { type Disruption, findDisruptions } from "./disruptions.ts";
 import type { TestResult } from "./result.ts";
 
 /** Nodes may replicate in batches, so they get this long after the first write and after each fault, in ms. */
@@ -33,14 +33,21 @@ export class Exercised {
 
   /** Adds a run that broke no check. */
   add(result: TestResult): this {
-    const { history, causedFaults, messagesBetweenNodes } = result;
+    const { causedFaults } = result;
     const disruptions = findDisruptions(result);
     const isPartition = ({ kind }: { kind: string }) => kind === "partition";
     if (causedFaults.some(isPartition)) this.partitioned++;
     if (disruptions.some(isPartition)) this.cut++;
     // A single shared read proves replication, so further runs need no search.
-    if (this.sharedReads > 0) return this;
+    if (this.sharedReads === 0) this.#countReads(result, disruptions);
+    return this;
+  }
 
+  /** Counts the reads that returned another node's write, and those that could have. */
+  #countReads(
+    { history, messagesBetweenNodes }: TestResult,
+    disruptions: readonly Disruption[],
+  ): void {
     const reads = transactionReads(history);
     const firstWrite = reads.find((read) => read.latestWriter)?.latestWriter;
     const startMs = firstWrite?.completedAt ?? 0;
@@ -58,6 +65,5 @@ export class Exercised {
         this.chances++;
       }
     }
-    return this;
   }
 }

@@ -163,23 +163,15 @@ export class Load {
     untilUs: number,
   ): Promise<void> {
     const { time, random, workload } = this.#context;
-    const { node } = worker;
     const { resends, patienceMs = FINAL_RETRY_WINDOW_MS } = this.#options;
     const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
-    const ask = (operation: Operation, { probe = false } = {}) => {
-      const client = this.#clientOf(worker);
-      const index = this.#nextIndex++;
-      client.enqueue({ index, operation, node, final: true, probe });
-      const entry = client.current;
-      return this.#until(() => !client.isBusy).then(() => entry);
-    };
     for (const operation of operations) {
-      let entry = await ask(operation);
+      let entry = await this.#askFinal(worker, operation);
       for (let left = FINAL_RETRIES; left > 0; left--) {
         if (!resends || !entry || !isRefused(entry)) break;
         await this.#sleepUntil(time.nowUs() + pauseUs);
         untilUs += pauseUs;
-        entry = await ask(operation, { probe: true });
+        entry = await this.#askFinal(worker, operation, { probe: true });
       }
     }
     // A new client would not know where to continue.
@@ -189,8 +181,21 @@ export class Load {
       const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
       if (us > untilUs) return;
       await this.#sleepUntil(us);
-      await ask(next);
+      await this.#askFinal(worker, next);
     }
+  }
+
+  /** Sends a final request, and returns its history entry once it has ended. */
+  #askFinal(
+    worker: Worker,
+    operation: Operation,
+    { probe = false } = {},
+  ): Promise<HistoryEntry | undefined> {
+    const client = this.#clientOf(worker);
+    const index = this.#nextIndex++;
+    client.enqueue({ index, operation, node: worker.node, final: true, probe });
+    const entry = client.current;
+    return this.#until(() => !client.isBusy).then(() => entry);
   }
 
   #sleepUntil(us: number): Promise<void> {

@@ -53,6 +53,13 @@ export interface ProcessesContext {
   unsupported(text: string): void;
 }
 
+/** The input of one process. */
+interface ProcessInput {
+  readonly gate: StartGate;
+  /** Whether a client has sent a request since the process's last message. */
+  hasRequest: boolean;
+}
+
 /** Runs a program once for each node, and connects it to the network. */
 export class Processes {
   readonly threads: ThreadEvidence = new ThreadEvidence();
@@ -97,9 +104,7 @@ export class Processes {
 
   /** Starts a node, once its previous process has ended. */
   async start(node: string): Promise<void> {
-    const { bin, args, env } = this.#options;
-    const { machine, network, logDirectory, onLog, failed, unsupported } =
-      this.#context;
+    const { machine, network, failed } = this.#context;
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
     this.#ended.delete(node);
@@ -107,11 +112,29 @@ export class Processes {
       this.#lastInputs.set(node, line);
       this.#processOf(node).send(line);
     });
-    const read = this.threads.follow(node, () => this.#counts(node));
+    const input: ProcessInput = { gate, hasRequest: false };
+    const options = this.#prepareProcess(node, input);
+    const process = await machine.start(options).catch((error) => {
+      failed(`${options.file} can't be started: ${error.message}`);
+    });
+    if (!process) return;
+    this.#processes.set(node, process);
+    if (this.#isOver) return void process.stop();
+    this.#starts.set(node, this.starts(node) + 1);
+    network.started(node, (line, src) => {
+      input.hasRequest ||= isClient(src);
+      gate.write(line, src);
+    });
+  }
+
+  /** Starts a new record of a node's log, and returns the options that connect its next process to the test. */
+  #prepareProcess(node: string, input: ProcessInput): ProcessOptions {
+    const { bin, args, env } = this.#options;
+    const { machine, network, logDirectory, unsupported } = this.#context;
     const errors = new LogErrors();
     this.#errors.set(node, errors);
-    let hasRequest = false;
-    const process = await machine.start({
+    const onLog = this.#followLog(node, errors);
+    return {
       file: bin,
       node,
       args,
@@ -120,9 +143,9 @@ export class Processes {
       ...toLogOption(logDirectory, node),
       onLine: (line) => {
         if (this.#isOver) return;
-        if (this.starts(node) === 1) this.#heldBack ??= gate.firstWaiting;
-        hasRequest = false;
-        gate.open();
+        if (this.starts(node) === 1) this.#heldBack ??= input.gate.firstWaiting;
+        input.hasRequest = false;
+        input.gate.open();
         errors.sentMs = machine.time.nowUs() / 1000;
         network.fromNode(node, line);
       },
@@ -135,28 +158,25 @@ export class Processes {
         this.threads.looping ??= node;
       },
       isStalled: this.#context.isStalled,
-      hasRequest: () => hasRequest,
+      hasRequest: () => input.hasRequest,
       onRun: this.#context.onRun,
-      onLog: (line) => {
-        const isDump = read(line);
-        const atMs = machine.time.nowUs() / 1000;
-        if (!isDump && errors.add(line, atMs) && this.#counts(node)) {
-          this.#withThreadError ??= { node, atMs, errors };
-        }
-        this.mistakes.add(node, line);
-        onLog?.(node, line, isDump);
-      },
-    }).catch((error) => {
-      failed(`${bin} can't be started: ${error.message}`);
-    });
-    if (!process) return;
-    this.#processes.set(node, process);
-    if (this.#isOver) return void process.stop();
-    this.#starts.set(node, this.starts(node) + 1);
-    network.started(node, (line, src) => {
-      hasRequest ||= isClient(src);
-      gate.write(line, src);
-    });
+      onLog,
+    };
+  }
+
+  /** Returns a function that searches each line of a process's log for evidence, and passes it on. */
+  #followLog(node: string, errors: LogErrors): (line: string) => void {
+    const { machine, onLog } = this.#context;
+    const read = this.threads.follow(node, () => this.#counts(node));
+    return (line) => {
+      const isDump = read(line);
+      const atMs = machine.time.nowUs() / 1000;
+      if (!isDump && errors.add(line, atMs) && this.#counts(node)) {
+        this.#withThreadError ??= { node, atMs, errors };
+      }
+      this.mistakes.add(node, line);
+      onLog?.(node, line, isDump);
+    };
   }
 
   kill(node: string): void {

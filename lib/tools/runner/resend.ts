@@ -20,6 +20,12 @@ const MAX_ATTEMPTS = 12;
 /** After this time, each node gets only one request of each type, in ms. */
 const BUDGET_MS = 10_000;
 
+/** A request that is sent again, without its times and its outcome. */
+type Attempt = Omit<
+  HistoryEntry,
+  "status" | "invokedAt" | "completedAt" | "final"
+>;
+
 /** A request that hangs for good. */
 export interface Hang {
   /** The first attempt to send it again. */
@@ -92,20 +98,13 @@ export class Resender {
         () => this.#nextValue++,
       ) ?? operation;
       const request = workload.request(renewed);
-      first ??= {
+      first ??= this.#unansweredProbe({
         ...renewed,
         index,
         process: `${client}.0`,
         node,
         request,
-        status: "info",
-        invokedAt: time.nowUs() / 1000,
-        completedAt: Infinity,
-        error: "no reply",
-        unanswered: "timeout",
-        final: false,
-        probe: true,
-      };
+      });
       const lateReplies = this.#lateReplies;
       const isAnswered = await new Promise<boolean>((resolve) => {
         const waitUs = Math.round(this.#patienceMs / ATTEMPTS * 1000);
@@ -118,6 +117,20 @@ export class Resender {
       if (quietAttempts === ATTEMPTS) return first;
     }
     return "undecided";
+  }
+
+  /** Returns the history entry of an attempt that is sent now and gets no reply. */
+  #unansweredProbe(attempt: Attempt): HistoryEntry {
+    return {
+      ...attempt,
+      status: "info",
+      invokedAt: this.#context.time.nowUs() / 1000,
+      completedAt: Infinity,
+      error: "no reply",
+      unanswered: "timeout",
+      final: false,
+      probe: true,
+    };
   }
 
   #hang(original: HistoryEntry, entry: HistoryEntry): Hang {

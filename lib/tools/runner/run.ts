@@ -200,15 +200,19 @@ export class TestRun {
       },
       onRejection: (rejection) => this.#rejections.push(rejection),
     });
-    const { peer } = this.#workload;
-    if (peer) {
-      network.connect(
-        (message) =>
-          peer.receive(message, this.#time, (reply) => network.send(reply)),
-        peer.id,
-      );
-    }
+    this.#connectPeer(network);
     return network;
+  }
+
+  /** Connects the node that the workload plays itself, if it has one. */
+  #connectPeer(network: TestNetwork): void {
+    const { peer } = this.#workload;
+    if (!peer) return;
+    network.connect(
+      (message) =>
+        peer.receive(message, this.#time, (reply) => network.send(reply)),
+      peer.id,
+    );
   }
 
   #createNemesis(): Nemesis | ScriptedNemesis {
@@ -314,18 +318,12 @@ export class TestRun {
     try {
       await Promise.race([this.#play(), this.#failure.promise]);
       this.#isPlayed = true;
-      const { history } = this.#load;
       const coverage = this.#coverage();
       const resent = await this.#resend();
       await this.#dumpStacks(this.#suspects(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
       const { hang, answeredAgain } = resent;
-      const findings = [...this.#check(), ...sampleFindings(this.#samples)];
-      if (hang) {
-        findings.push(hang.finding);
-        history.push(hang.entry);
-      }
-      return { ...this.#result(findings), coverage, answeredAgain };
+      return { ...this.#judge(hang), coverage, answeredAgain };
     } catch (error) {
       if (error instanceof NoVerdict) return this.#resultWithoutEnd(error);
       if (error instanceof TestFailure) return this.#result([], error.message);
@@ -334,6 +332,16 @@ export class TestRun {
     } finally {
       await this.#stop();
     }
+  }
+
+  /** Checks a test that was played to its end. A request that hangs joins the history afterwards. */
+  #judge(hang: Resent["hang"]): TestResult {
+    const findings = [...this.#check(), ...sampleFindings(this.#samples)];
+    if (hang) {
+      findings.push(hang.finding);
+      this.#load.history.push(hang.entry);
+    }
+    return this.#result(findings);
   }
 
   /** Returns the result of a test that has ended early through no fault of a node. */

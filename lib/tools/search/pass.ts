@@ -47,35 +47,45 @@ export interface Pass
   blindSpots: readonly string[];
 }
 
+/** Puts a search whose seeds have all passed into words, with its reservations. */
 export function describePass(search: PassedSearch): Pass {
-  const { last, seeds, elapsedMs } = search;
-  const { passed, requests, exercised } = seeds;
-  const hints = collectHints(seeds);
+  const hints = collectHints(search.seeds);
   const facts = collectFacts(search, hints.length);
   const reservations = reservationsOf(facts);
   const blindSpots = listBlindSpots(search);
+  const verdict = describeVerdict(search, reservations);
+  const opening = [...listLimits(search, facts), ...hints];
+  if (search.seeds.exercised.cutsNothing) opening.push(NOTHING_CUT);
+  if (blindSpots.length > 0) {
+    opening.push(uncheckedNote(joinWithAnd(blindSpots)));
+  }
+  return { verdict, opening, reservations, blindSpots };
+}
 
+function describeVerdict(
+  { last, seeds: { passed, requests }, elapsedMs }: PassedSearch,
+  reservations: Pass["reservations"],
+): string {
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   const size = sizeQualifier(reservations);
   const time = `${(elapsedMs / 1000).toFixed(1)} s`;
   const share = `${requests.ok} of ${plural(requests.sent, "request")}`;
   const qualifier = mainQualifier(reservations);
-  const verdict =
-    `${who} passed${size} in ${time}${qualifier}. ${share} succeeded`;
+  return `${who} passed${size} in ${time}${qualifier}. ${share} succeeded`;
+}
 
-  const opening: Statement[] = shortfallNotes(facts, { isSearch: true }).map((
-    { text },
-  ) => text);
-  if (seeds.unread) opening.push(unreadText(seeds.unread));
-  if (facts.hasFewSeeds) opening.push(fewSeedsText(passed, elapsedMs));
+/** Lists the ways in which the seeds tested less than the user may expect. */
+function listLimits(
+  { seeds, elapsedMs }: PassedSearch,
+  facts: PassFacts,
+): Statement[] {
+  const notes = shortfallNotes(facts, { isSearch: true });
+  const limits: Statement[] = notes.map(({ text }) => text);
+  if (seeds.unread) limits.push(unreadText(seeds.unread));
+  if (facts.hasFewSeeds) limits.push(fewSeedsText(seeds.passed, elapsedMs));
   const waitMs = seeds.warmUp?.waitMs;
-  if (waitMs) opening.push(waitText(waitMs));
-  opening.push(...hints);
-  if (exercised.cutsNothing) opening.push(NOTHING_CUT);
-  if (blindSpots.length > 0) {
-    opening.push(uncheckedNote(joinWithAnd(blindSpots)));
-  }
-  return { verdict, opening, reservations, blindSpots };
+  if (waitMs) limits.push(waitText(waitMs));
+  return limits;
 }
 
 function collectFacts(

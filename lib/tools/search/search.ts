@@ -145,6 +145,13 @@ export class Search {
       const summary = `Interrupted after ${passed}.`;
       return { verdict: "unknown", lines: [summary], reservations: [] };
     }
+    return await this.#conclude(found);
+  }
+
+  /** Describes the search by the run that it has chosen to show. */
+  async #conclude(found: Played): Promise<Told | Shown> {
+    const { engine } = this.#context;
+    const seeds = this.#seeds;
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
     const { outcome } = found.result;
     if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {

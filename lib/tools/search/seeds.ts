@@ -111,40 +111,29 @@ export class Seeds {
     onEnded: () => void,
     stop?: AbortSignal,
   ): Promise<Played | undefined> {
-    const { firstSeed, seeds, maxMs, playsAll, step = 1 } = this.#plan;
-    const untilMs = performance.now() + maxMs;
-    const notable = new NotableRuns({ playsAll });
-    let next = firstSeed;
-    let endSeed = firstSeed + seeds * step;
-    const isWanted = (seed: number, hasStarted: boolean) =>
-      !stop?.aborted && seed < endSeed &&
-      (hasStarted || seed === firstSeed || performance.now() < untilMs);
+    const queue = new SeedQueue(this.#plan, stop);
+    const notable = new NotableRuns(this.#plan);
     const successes = this.#successes(width);
     const firstPlayed = deferred<void>();
     await Promise.all(Array.from({ length: width }, async (_, lane) => {
       // The first seed decides whether the others wait. That must not depend on the number of cores.
       const { warmUp, isRealTime } = this.#engine;
       if (lane > 0 && warmUp && !isRealTime) await firstPlayed.promise;
-      while (isWanted(next, false)) {
-        const seed = next;
-        next += step;
+      for (const seed of queue.take()) {
         const played = await unlessDropped(
           this.#playSeed(
             seed,
             successes,
-            (hasStarted) => isWanted(seed, hasStarted),
+            (hasStarted) => queue.isWanted(seed, hasStarted),
           ),
         );
         firstPlayed.resolve();
         if (played === undefined) return;
         notable.add(played);
         this.#add(played);
-        const { result } = played;
-        const endsSearch = breaksCheck(result) &&
-          (!playsAll || result.failure !== undefined);
-        // In virtual time, lower seeds go on, so that every machine reports the same one.
-        if (endsSearch) {
-          endSeed = Math.min(endSeed, isRealTime ? firstSeed : seed);
+        if (endsSearch(played.result, this.#plan)) {
+          // In virtual time, lower seeds go on, so that every machine reports the same one.
+          queue.dropFrom(isRealTime ? this.#plan.firstSeed : seed);
         }
         onEnded();
       }
@@ -291,6 +280,49 @@ export class Seeds {
   }
 }
 
+/** Hands out the seeds of a plan to the lanes that play them side by side. */
+class SeedQueue {
+  readonly #firstSeed: number;
+  readonly #step: number;
+  readonly #untilMs: number;
+  readonly #stop: AbortSignal | undefined;
+  #next: number;
+  /** The lowest seed that is not wanted. */
+  #endSeed: number;
+
+  constructor(
+    { firstSeed, seeds, maxMs, step = 1 }: SeedPlan,
+    stop: AbortSignal | undefined,
+  ) {
+    this.#firstSeed = this.#next = firstSeed;
+    this.#step = step;
+    this.#untilMs = performance.now() + maxMs;
+    this.#stop = stop;
+    this.#endSeed = firstSeed + seeds * step;
+  }
+
+  /** Yields the next seed that no lane has taken, for as long as one may start. */
+  *take(): Generator<number> {
+    while (this.isWanted(this.#next, false)) {
+      const seed = this.#next;
+      this.#next += this.#step;
+      yield seed;
+    }
+  }
+
+  /** Whether a seed may start or go on. The time limit spares the first seed and those that have started. */
+  isWanted(seed: number, hasStarted: boolean): boolean {
+    if (this.#stop?.aborted || seed >= this.#endSeed) return false;
+    return hasStarted || seed === this.#firstSeed ||
+      performance.now() < this.#untilMs;
+  }
+
+  /** Drops a seed and all higher ones. */
+  dropFrom(seed: number): void {
+    this.#endSeed = Math.min(this.#endSeed, seed);
+  }
+}
+
 /** Keeps the runs among which a search chooses the one to show. */
 class NotableRuns {
   readonly #playsAll: boolean;
@@ -330,6 +362,10 @@ class NotableRuns {
 /** Whether a run has not passed, for a reason other than a data race. */
 function breaksCheck(result: TestResult): boolean {
   return result.outcome !== "valid" && !hasOnlyRaces(result);
+}
+
+function endsSearch(result: TestResult, { playsAll }: SeedPlan): boolean {
+  return breaksCheck(result) && (!playsAll || result.failure !== undefined);
 }
 
 function isOk({ status }: HistoryEntry): boolean {

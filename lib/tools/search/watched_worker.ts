@@ -83,12 +83,7 @@ export class WatchedWorker<Task> {
           `nothing happened for ${stallSeconds} s, as in an endless loop (see --stall-seconds)`,
         );
       };
-      // Count single seconds: if the whole process is stopped, as by Ctrl-Z, at most one of them passes.
-      const wait = (seconds = stallSeconds) => {
-        const next = () => seconds > 1 ? wait(seconds - 1) : stalled();
-        this.#timer = setTimeout(next, Math.min(seconds, 1) * 1000);
-      };
-      if (this.#isUp) wait();
+      if (this.#isUp) this.#countDown(stallSeconds, stalled);
       this.#hear = (data) => {
         clearTimeout(this.#timer);
         if ("done" in data) {
@@ -97,11 +92,18 @@ export class WatchedWorker<Task> {
         }
         if ("failed" in data) return fail(data.failed, data.text);
         this.#isUp = true; // it reports this once it is loaded
-        wait();
+        this.#countDown(stallSeconds, stalled);
         hear(data);
       };
       worker.postMessage(task);
     });
+  }
+
+  /** Starts the timer. It counts single seconds: if the whole process is stopped, as by Ctrl-Z, at most one of them passes. */
+  #countDown(seconds: number, onZero: () => void): void {
+    const next = () =>
+      seconds > 1 ? this.#countDown(seconds - 1, onZero) : onZero();
+    this.#timer = setTimeout(next, Math.min(seconds, 1) * 1000);
   }
 
   #start(): Thread {

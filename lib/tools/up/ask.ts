@@ -38,13 +38,7 @@ export async function ask(
     src,
     (line) => resolve(decode(line).body),
   );
-  try {
-    await endpoint.open();
-  } catch {
-    throw new Error(
-      "the NATS server doesn't let this user ask nodes: log in as another one",
-    );
-  }
+  await openForReplies(endpoint);
   // The server reports a missing node only if nobody watches its subjects, so silence
   // must count, too. That error is definite, so a ping goes first, and not the request.
   let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
@@ -53,10 +47,10 @@ export async function ask(
     const early = await Promise.race([promise, alive]);
     if (early !== undefined) return early;
     clearTimeout(timer);
-    const seconds = TIMEOUT_MS / 1000;
-    const text =
-      `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
-    timer = setTimeout(() => fail(ErrorCode.timeout, text), TIMEOUT_MS);
+    timer = setTimeout(
+      () => fail(ErrorCode.timeout, noReplyText(dest)),
+      TIMEOUT_MS,
+    );
     const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
     return await promise;
@@ -68,6 +62,21 @@ export async function ask(
     clearTimeout(timer);
     endpoint.close();
   }
+}
+
+async function openForReplies(endpoint: Endpoint): Promise<void> {
+  try {
+    await endpoint.open();
+  } catch {
+    throw new Error(
+      "the NATS server doesn't let this user ask nodes: log in as another one",
+    );
+  }
+}
+
+function noReplyText(dest: string): string {
+  const seconds = TIMEOUT_MS / 1000;
+  return `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
 }
 
 /** Resolves if a node answers a ping, or the request for its presence that earlier versions of Gyre answer. */

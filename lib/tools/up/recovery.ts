@@ -95,41 +95,79 @@ export function stepOf(
   source: RecoverValue,
   running: readonly Presence[],
 ): Step {
-  const { nodeIds, journal } = own;
-  const { cluster, number } = source;
+  const { cluster } = source;
   if (oldCluster(source, running)?.canElect) return "keep";
   if (isSpent(source, [own])) return "spent";
   if (running.some((node) => recoverySourceOf(node)?.cluster === cluster)) {
     return "join";
   }
+  return own.journal
+    ? stepWithJournal(own, source, running)
+    : stepWithoutJournal(own, source, running);
+}
 
-  const runsAs = (id: string, test: (node: Presence) => boolean) =>
-    running.some((node) => node.id === id && test(node));
-  const hasReported = (node: Presence) =>
-    node.id === own.id || Boolean(node.replica || node.journal);
-  const isInOtherCluster = (node: Presence) =>
-    (clusterOf(node) ?? cluster) !== cluster;
-  const unknown = nodeIds.filter((id) => !runsAs(id, hasReported));
-  const strangers = nodeIds.filter((id) => runsAs(id, isInOtherCluster));
-  if (!journal) {
-    if (strangers.length > 0) return "join";
-    const missing = unknown.length;
-    return missing > 0 ? { missing, awaited: unknown, strangers } : "fail";
-  }
+/** Decides for the source if it has no data. It can only join another cluster. */
+function stepWithoutJournal(
+  own: Presence,
+  source: RecoverValue,
+  running: readonly Presence[],
+): Step {
+  const strangers = findStrangers(own, source, running);
+  if (strangers.length > 0) return "join";
+  const awaited = findUnreported(own, running);
+  const missing = awaited.length;
+  return missing > 0 ? { missing, awaited, strangers } : "fail";
+}
 
+/** Decides for a node of the old cluster. A recovery needs the consent of the source and a majority. */
+function stepWithJournal(
+  own: Presence,
+  source: RecoverValue,
+  running: readonly Presence[],
+): Step {
+  const { nodeIds } = own;
+  const { cluster, number } = source;
+  const strangers = findStrangers(own, source, running);
   // A node with a journal consents by having the same value. One without data has nothing to lose.
   const consents = (node: Presence) =>
     node.journal
       ? node.source?.cluster === cluster && node.source.number === number
       : node.id !== source.id && Boolean(node.replica?.waiting);
-  const awaited = nodeIds.filter((id) => !runsAs(id, consents));
+  const awaited = nodeIds.filter((id) => !runsAs(running, id, consents));
   if (awaited.includes(source.id)) {
     return { missing: 1, awaited: [source.id], strangers };
   }
   const minority = Math.floor((nodeIds.length - 1) / 2);
   const missing = awaited.length - minority;
   if (missing > 0) return { missing, awaited, strangers };
-  return unknown.length > 0 ? "soon" : "recover";
+  return findUnreported(own, running).length > 0 ? "soon" : "recover";
+}
+
+/** Returns the ids of the other nodes that have not yet announced their data. */
+function findUnreported(own: Presence, running: readonly Presence[]): string[] {
+  const hasReported = (node: Presence) =>
+    node.id === own.id || Boolean(node.replica || node.journal);
+  return own.nodeIds.filter((id) => !runsAs(running, id, hasReported));
+}
+
+/** Returns the ids of the nodes that run in a cluster other than the old one. */
+function findStrangers(
+  { nodeIds }: Presence,
+  { cluster }: RecoverValue,
+  running: readonly Presence[],
+): string[] {
+  const isInOtherCluster = (node: Presence) =>
+    (clusterOf(node) ?? cluster) !== cluster;
+  return nodeIds.filter((id) => runsAs(running, id, isInOtherCluster));
+}
+
+/** Whether a running node has this id and passes the test. */
+function runsAs(
+  running: readonly Presence[],
+  id: string,
+  test: (node: Presence) => boolean,
+): boolean {
+  return running.some((node) => node.id === id && test(node));
 }
 
 /** Prepares the journal of a node before its start. The others keep theirs until the source has continued. */

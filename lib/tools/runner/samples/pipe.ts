@@ -4,6 +4,7 @@ import { IN_REAL_TIME } from "../../process/guest.ts";
 import {
   type Machine,
   MachineError,
+  type NodeProcess,
   type ProcessExit,
   type ProcessOptions,
 } from "../../process/machine.ts";
@@ -76,17 +77,11 @@ export async function pipeSample(
   const cancelTimeout = time.schedule(time.nowUs() + timeoutMs * 1000, end);
   const stopListening = onAbort(signal, end);
   const ending = await ended.promise;
-  const { needed } = process;
-  const isCut = lines.length === maxLines;
-  const lack = needed && lines.length < expected.length
-    ? { unsupported: describeLack(needed.name) }
-    : {};
+  const printed = { lines, isCut: lines.length === maxLines };
   const output = {
-    ...lack,
+    ...findLack(process, lines.length, expected.length),
     ...ending,
-    isCut,
-    lines: isCut ? lines : withoutBlankEnd([...lines, process.unfinished]),
-    log: [...process.log],
+    ...collectOutput(process, printed),
     ms: (time.nowUs() - startUs) / 1000,
   };
   cancelTimeout();
@@ -96,8 +91,28 @@ export async function pipeSample(
   return output;
 }
 
-function describeLack(name: string): string {
-  return `needs ${name}, which virtual time doesn't have. ${IN_REAL_TIME}`;
+/** Blames missing lines on virtual time if it has refused the process something. */
+function findLack(
+  { needed }: NodeProcess,
+  lineCount: number,
+  expectedCount: number,
+): Pick<Output, "unsupported"> {
+  if (!needed || lineCount >= expectedCount) return {};
+  const unsupported =
+    `needs ${needed.name}, which virtual time doesn't have. ${IN_REAL_TIME}`;
+  return { unsupported };
+}
+
+/** Adds the log to the lines of a process, and its unfinished last line unless the output was cut. */
+function collectOutput(
+  { unfinished, log }: NodeProcess,
+  { lines, isCut }: Pick<Output, "lines" | "isCut">,
+): Pick<Output, "isCut" | "lines" | "log"> {
+  return {
+    isCut,
+    lines: isCut ? lines : withoutBlankEnd([...lines, unfinished]),
+    log: [...log],
+  };
 }
 
 function withoutBlankEnd(lines: readonly string[]): string[] {

@@ -51,16 +51,7 @@ export async function playRun(
   const logs: LogLine[] = [];
   const kept = KEPT_LINES * run.nodeIds.length;
   const resends = !demands.onlyRaces;
-  const watch = new RealTimeWatch(stallMs);
-  let overtime: string | undefined;
-  const report = () => {
-    onProgress(test);
-    if (run.live === undefined) return;
-    const { nowMs, messages } = test.progress;
-    Atomics.store(run.live, LIVE.nowMs, nowMs);
-    Atomics.store(run.live, LIVE.messages, messages);
-    if (Atomics.load(run.live, LIVE.isDropped)) test.abandon("it was dropped");
-  };
+  const supervisor = new Supervisor(run, time, onProgress, stallMs);
   const pauses = ThreadPauses.open(run, machine);
   const options = {
     resends,
@@ -71,8 +62,8 @@ export async function playRun(
     print() {},
     // The whole run counts, because loops in many nodes let virtual time creep on for minutes.
     isStalled() {
-      report();
-      return watch.isStalled;
+      supervisor.sync(test);
+      return supervisor.isStalled;
     },
     onLog(node, text, isDump) {
       if (isDump) onProgress(test); // stacks are printed after time has stopped
@@ -80,25 +71,10 @@ export async function playRun(
       if (logs.push(line) > 2 * kept) logs.splice(0, kept);
     },
   });
-  const check = () => {
-    const { messages, requests } = test.progress;
-    const seconds = time.nowUs() / 1e6;
-    if (messages > maxMessages(run.nodeIds.length, requests, seconds)) {
-      return test.cutShort(tooManyText(messages, seconds * 1000));
-    }
-    watch.check({ hasRequests: requests > 0 });
-    if (watch.isOverdue) {
-      const limit = `${watch.maxMs / 1000} s of real time`;
-      overtime =
-        `the run had not ended after ${limit}. Look for a loop that never ends. If the nodes are only slow, raise --stall-seconds`;
-      return test.cutShort(overtime);
-    }
-    report();
-    time.schedule(time.nowUs() + CHECK_US, check);
-  };
-  time.schedule(CHECK_US, check);
+  supervisor.start(test);
   const played = await test.run();
   const result = judged(pauses?.describe(played) ?? played, demands);
+  const { overtime } = supervisor;
   // The time may end while unanswered requests are sent again, which proves nothing.
   if (overtime && result.outcome === "valid") {
     result.outcome = "unknown";
@@ -109,6 +85,65 @@ export async function playRun(
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
   return { result, logs, suspects, record: pauses?.record };
+}
+
+/** Reports a run's progress, and ends it if it is dropped, floods the network or takes too long. */
+class Supervisor {
+  /** The reason for ending the run, if it has taken too much real time. */
+  overtime: string | undefined;
+  readonly #run: ScriptedRun;
+  readonly #time: Machine["time"];
+  readonly #onProgress: (test: TestRun) => void;
+  readonly #watch: RealTimeWatch;
+
+  constructor(
+    run: ScriptedRun,
+    time: Machine["time"],
+    onProgress: (test: TestRun) => void,
+    stallMs: number,
+  ) {
+    this.#run = run;
+    this.#time = time;
+    this.#onProgress = onProgress;
+    this.#watch = new RealTimeWatch(stallMs);
+  }
+
+  get isStalled(): boolean {
+    return this.#watch.isStalled;
+  }
+
+  /** Starts the regular checks. */
+  start(test: TestRun): void {
+    this.#time.schedule(CHECK_US, () => this.#check(test));
+  }
+
+  /** Reports progress to the search, and abandons the test if the search has dropped it. */
+  sync(test: TestRun): void {
+    this.#onProgress(test);
+    const { live } = this.#run;
+    if (live === undefined) return;
+    const { nowMs, messages } = test.progress;
+    Atomics.store(live, LIVE.nowMs, nowMs);
+    Atomics.store(live, LIVE.messages, messages);
+    if (Atomics.load(live, LIVE.isDropped)) test.abandon("it was dropped");
+  }
+
+  #check(test: TestRun): void {
+    const { messages, requests } = test.progress;
+    const seconds = this.#time.nowUs() / 1e6;
+    if (messages > maxMessages(this.#run.nodeIds.length, requests, seconds)) {
+      return test.cutShort(tooManyText(messages, seconds * 1000));
+    }
+    this.#watch.check({ hasRequests: requests > 0 });
+    if (this.#watch.isOverdue) {
+      const limit = `${this.#watch.maxMs / 1000} s of real time`;
+      this.overtime =
+        `the run had not ended after ${limit}. Look for a loop that never ends. If the nodes are only slow, raise --stall-seconds`;
+      return test.cutShort(this.overtime);
+    }
+    this.sync(test);
+    this.#time.schedule(this.#time.nowUs() + CHECK_US, () => this.#check(test));
+  }
 }
 
 /** Measures the real time that a run takes from its first request on. */

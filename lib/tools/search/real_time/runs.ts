@@ -49,7 +49,6 @@ export class Runs {
     demands: Demands,
     isWanted: IsWanted,
   ): Promise<PlayedRun> {
-    const { length } = run.nodeIds;
     const previous = this.#latest;
     const setUp = deferred<void>();
     this.#latest = setUp.promise;
@@ -58,31 +57,51 @@ export class Runs {
     try {
       await previous;
       while (goesOn(false)) {
-        if (await this.#hasRoom(length)) break;
+        if (await this.#hasRoom(run.nodeIds.length)) break;
       }
       if (!goesOn(false)) throw new Dropped();
-      const startMs = performance.now();
-      setUp.promise.then(() => {
-        const nowMs = performance.now();
-        this.#restsUntilMs = nowMs + (nowMs - startMs);
-      });
-      this.#nodes += length;
-      let isDropped = false;
-      const played = await playRun(
-        { ...run, pace: undefined },
-        demands,
-        this.#open(createInputDelays(run)),
-        (test) => {
-          if (test.progress.nowMs > 0) setUp.resolve();
-          isDropped ||= !goesOn(true);
-          if (isDropped) test.abandon("it was dropped");
-        },
-      ).finally(() => this.#nodes -= length);
-      if (isDropped || !goesOn(true)) throw new Dropped();
-      return played;
+      this.#restAfter(setUp.promise);
+      return await this.#playNow(run, demands, goesOn, setUp.resolve);
     } finally {
       setUp.resolve();
     }
+  }
+
+  /** Times a start that begins now, so that a busy machine rests for as long afterwards. */
+  #restAfter(setUp: Promise<void>): void {
+    const startMs = performance.now();
+    setUp.then(() => {
+      const nowMs = performance.now();
+      this.#restsUntilMs = nowMs + (nowMs - startMs);
+    });
+  }
+
+  /**
+   * Plays a run whose turn has come.
+   *
+   * @throws {Dropped} The run was no longer wanted.
+   */
+  async #playNow(
+    run: ScriptedRun,
+    demands: Demands,
+    goesOn: IsWanted,
+    onSetUp: () => void,
+  ): Promise<PlayedRun> {
+    const { length } = run.nodeIds;
+    this.#nodes += length;
+    let isDropped = false;
+    const played = await playRun(
+      { ...run, pace: undefined },
+      demands,
+      this.#open(createInputDelays(run)),
+      (test) => {
+        if (test.progress.nowMs > 0) onSetUp();
+        isDropped ||= !goesOn(true);
+        if (isDropped) test.abandon("it was dropped");
+      },
+    ).finally(() => this.#nodes -= length);
+    if (isDropped || !goesOn(true)) throw new Dropped();
+    return played;
   }
 
   /** Measuring the load takes a moment, so a caller may ask in a loop. */
