@@ -38,7 +38,7 @@ export async function ask(
     src,
     (line) => resolve(decode(line).body),
   );
-  await openForReplies(endpoint);
+  await openForReplies(endpoint, connection);
   // The server reports a missing node only if nobody watches its subjects, so silence
   // must count, too. That error is definite, so a ping goes first, and not the request.
   let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
@@ -64,10 +64,15 @@ export async function ask(
   }
 }
 
-async function openForReplies(endpoint: Endpoint): Promise<void> {
+async function openForReplies(
+  endpoint: Endpoint,
+  { client }: Connection,
+): Promise<void> {
   try {
     await endpoint.open();
-  } catch {
+  } catch (error) {
+    // On an open connection, only a denied subscription fails.
+    if (client.isClosed()) throw error;
     throw new Error(
       "the NATS server doesn't let this user ask nodes: log in as another one",
     );
