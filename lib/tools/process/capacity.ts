@@ -62,7 +62,11 @@ async function sampleLoad(memory: MemoryShare): Promise<Load> {
   return judgeLoad(ms, spareCores(ms), memory);
 }
 
-/** @param ms The time that the sample has actually taken. */
+/**
+ * Decides from one sample whether the machine has room for more processes.
+ *
+ * @param ms The time that the sample has actually taken.
+ */
 export function judgeLoad(
   ms: number,
   spareCores: number,

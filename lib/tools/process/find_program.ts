@@ -37,6 +37,7 @@ function isFile(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
   } catch {
+    // Like a shell, skip a path that can't be examined, whatever the reason.
     return isAlias(path);
   }
 }

@@ -120,7 +120,11 @@ function toFirstLine(command: readonly string[]): string {
   return `#!/usr/bin/env ${words.join(" ")}`;
 }
 
-/** @param named The words after `#!`. */
+/**
+ * Chooses an interpreter for a script that can't be started as it is.
+ *
+ * @param named The words after `#!`.
+ */
 function interpretOnPosix(
   path: string,
   scripts: Scripts | undefined,

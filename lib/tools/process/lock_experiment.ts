@@ -83,7 +83,11 @@ export class LockExperiment {
     this.#plan = plan;
   }
 
-  /** @param nowMs Returns the test's time. */
+  /**
+   * Creates one node's part of the experiment.
+   *
+   * @param nowMs Returns the test's time.
+   */
   forNode(node: string, random: Random, nowMs: () => number): NodeExperiment {
     const { record } = this;
     const { sites, action, meanMs, place: onlyPlace, node: onlyNode } =

@@ -134,7 +134,11 @@ export class LoopWatch {
     return untilNs;
   }
 
-  /** @throws {EndlessLoop} */
+  /**
+   * Gives up on a guest that has exceeded a limit.
+   *
+   * @throws {EndlessLoop}
+   */
   #checkLimits(): void {
     if (this.#loggedBytes > MAX_LOGGED_BYTES) {
       const megabytes = MAX_LOGGED_BYTES / 1e6;
@@ -166,7 +170,11 @@ export class LoopWatch {
     this.#realMs = this.#cpuMs = 0;
   }
 
-  /** @param ifSlow The advice for a node that is correct but slow. */
+  /**
+   * Reports that the guest has computed for too long.
+   *
+   * @param ifSlow The advice for a node that is correct but slow.
+   */
   #giveUp(ifSlow: string): never {
     const seconds = Math.round(this.#cpuMs / 1000);
     throw new EndlessLoop(

@@ -141,7 +141,11 @@ export interface Machine {
   readonly time: TestTime;
   /** The working directory of its programs, if that is on the disk. `close` removes it. */
   readonly cwd?: string | undefined;
-  /** @throws {Error} The program can't be started. */
+  /**
+   * Starts a program as a new process.
+   *
+   * @throws {Error} The program can't be started.
+   */
   start(options: ProcessOptions): Promise<NodeProcess>;
   /** Frees its resources, after all programs have ended. */
   close(): void;

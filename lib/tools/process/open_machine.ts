@@ -68,7 +68,11 @@ async function openGuests(
   return pace && await openNative(pace, core, folder);
 }
 
-/** @param holdMs Returns the time for which a process's new input is held back. */
+/**
+ * Opens a machine that runs programs as ordinary processes, in real time.
+ *
+ * @param holdMs Returns the time for which a process's new input is held back.
+ */
 export function realMachine(holdMs?: () => number): Machine {
   // Most programs need no files, so they get their chance even without a folder.
   const folder = orElse(createRunFolder, undefined);

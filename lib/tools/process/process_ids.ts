@@ -5,7 +5,11 @@ export const PARENT_ID = 5_000_000;
 /** The distance between the first ids of two nodes. It is prime, so that the ids also differ in their last digits. */
 const DISTANCE = 10_007;
 
-/** @param index The number of programs that the test has started before this one. */
+/**
+ * Returns the process id that a program sees as its own.
+ *
+ * @param index The number of programs that the test has started before this one.
+ */
 export function firstProcessId(index: number): number {
   return PARENT_ID + 1 + index * DISTANCE;
 }

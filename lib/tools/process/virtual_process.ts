@@ -173,7 +173,11 @@ export class VirtualProcess implements NodeProcess {
     return this.#guest.executables?.() ?? [];
   }
 
-  /** @param loops Whether it is in an {@linkcode EndlessLoop}. */
+  /**
+   * Asks the program to print its stacks, and waits for them.
+   *
+   * @param loops Whether it is in an {@linkcode EndlessLoop}.
+   */
   dumpStacks(loops = false): void {
     try {
       if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;

@@ -138,7 +138,11 @@ export class TestRun {
   #samples: SampleResult[] = [];
   readonly #stopped = new AbortController();
 
-  /** @param machine Runs the program. The test closes it. */
+  /**
+   * Prepares a test without starting any process.
+   *
+   * @param machine Runs the program. The test closes it.
+   */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
     registerSecrets(options.env); // a search runs its tests in other threads
     this.#options = options;
@@ -522,6 +526,7 @@ export class TestRun {
       patienceMs: this.#options.patienceMs,
     });
     const rejectionCount = this.#rejections.length;
+    // The run is complete, so a failure during these extra requests only ends them.
     const hang = await Promise.race([
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
@@ -562,6 +567,7 @@ export class TestRun {
     const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
     if (this.#startUs === 0) {
       const watching = this.#processes.watchSilence(silent, hasSent);
+      // The set-up has already failed. A further failure only ends the search for evidence.
       await Promise.race([watching, this.#failure.promise]).catch(() => {});
     }
     await this.#dumpStacks([silent]);

@@ -252,7 +252,11 @@ export class Search {
     return { verdict: found.result.outcome, run: shown, words };
   }
 
-  /** @param second The result of playing the run again, if that was done. */
+  /**
+   * Decides whether to shrink a failure. A run that was played again must have failed in the same way.
+   *
+   * @param second The result of playing the run again, if that was done.
+   */
   #mayShrink(found: Played, second: TestResult | undefined): boolean {
     const { cut, shrinkMs } = this.#plan;
     if (cut || shrinkMs <= 0) return false;

@@ -54,7 +54,11 @@ export function noWriteText({ passed }: Seeds): string {
   return `no write succeeded in it${others}, so there was nothing to check`;
 }
 
-/** @param hints The lines after those that the engine has added. */
+/**
+ * Puts a run without a verdict into words.
+ *
+ * @param hints The lines after those that the engine has added.
+ */
 export function noVerdictWords(
   { seed, notes = [] }: Played,
   hints: readonly string[] = [],

@@ -178,7 +178,11 @@ export class Recovery {
   /** The state in the node's journal, if it has one. */
   readonly #stored: RaftState | undefined;
 
-  /** @throws {Error} The source's journal can't be read. */
+  /**
+   * Reads the node's journal, without changing it.
+   *
+   * @throws {Error} The source's journal can't be read.
+   */
   constructor(options: RecoveryOptions) {
     const { id, source } = this.#options = options;
     try {

@@ -39,7 +39,11 @@ export class SpentValues {
   readonly #path: string;
   #isExplained = false;
 
-  /** @throws {Error} The file can't be read, and the cluster might continue from this node. */
+  /**
+   * Reads the spent values from the node's directory.
+   *
+   * @throws {Error} The file can't be read, and the cluster might continue from this node.
+   */
   constructor(options: SpentValuesOptions) {
     const { id, directory, source } = this.#options = options;
     this.#path = join(directory, `${id}.spent`);

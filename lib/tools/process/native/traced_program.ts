@@ -99,7 +99,11 @@ export class TracedProgram implements Guest {
   /** The thread of the last stop, if a tick has caused that stop. */
   #preempted: Thread | undefined;
 
-  /** @throws {Error} The program can't be started, or tracing is refused. */
+  /**
+   * Starts a program under the tracer.
+   *
+   * @throws {Error} The program can't be started, or tracing is refused.
+   */
   constructor(
     argv: readonly string[],
     host: GuestHost,

@@ -13,7 +13,11 @@ export function replacesNative(module: WebAssembly.Module): boolean {
   );
 }
 
-/** @param env The variables that override the user's. */
+/**
+ * Creates the functions that a module imports from Gyre, beyond those of WASI.
+ *
+ * @param env The variables that override the user's.
+ */
 export function hostCalls(
   pid: number,
   env: Variables,

@@ -39,6 +39,7 @@ function copyFromHost(path: string): Inode | undefined {
     const fits = stats.isFile() && stats.size <= MAX_COPY_BYTES;
     return fits ? new File(readFileSync(path)) : undefined;
   } catch {
+    // For the guest, a file that can't be read for any reason does not exist.
     return undefined;
   }
 }

@@ -35,7 +35,11 @@ export interface Piping extends Sample, Pick<ProcessOptions, "favoursMain"> {
   staysOpen?: boolean;
 }
 
-/** @throws {Error} The program can't be started, or the signal has aborted. */
+/**
+ * Feeds a sample's input to a new process, and returns what it printed and how it ended.
+ *
+ * @throws {Error} The program can't be started, or the signal has aborted.
+ */
 export async function pipeSample(
   { input, expected, timeoutMs, args, staysOpen, favoursMain }: Piping,
   program: Pick<

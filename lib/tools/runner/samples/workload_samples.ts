@@ -20,7 +20,11 @@ import { evidenceLines, failureText } from "./words.ts";
 
 export const SAMPLES_CHECK = "samples";
 
-/** @throws {Error} The program can't be started, or the signal has aborted. */
+/**
+ * Checks the program against all samples at once, each in a process of its own.
+ *
+ * @throws {Error} The program can't be started, or the signal has aborted.
+ */
 export async function runWorkloadSamples(
   samples: readonly Sample[],
   { bin: file, args, env, script, pace }: TestOptions,

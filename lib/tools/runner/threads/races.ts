@@ -109,7 +109,11 @@ function parseReport(
   return hasLines ? { accesses } : { accesses, forLines: format.forLines };
 }
 
-/** @param rest The lines of the report after the heading of the access. */
+/**
+ * Reads one of the two accesses in a race report.
+ *
+ * @param rest The lines of the report after the heading of the access.
+ */
 function parseAccess(
   verb: string,
   rest: readonly string[],

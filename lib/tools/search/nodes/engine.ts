@@ -134,7 +134,7 @@ export class NodeEngine implements Engine {
     const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
     const choices = { ...this.#choicesOf(run), twice: false, floodShare };
     if (run.hangs || choices.node === undefined) return undefined;
-    // Nothing here may change the verdict.
+    // This run only adds detail, so no error in it may change the verdict.
     return () =>
       this.#workers.use((worker) =>
         worker.ask<ObservedRun>({ task: "observe", choices })
@@ -190,7 +190,11 @@ export class NodeEngine implements Engine {
     };
   }
 
-  /** @throws {Dropped} The job was no longer wanted. */
+  /**
+   * Runs a job on a worker, and terminates the worker if the job is dropped.
+   *
+   * @throws {Dropped} The job was no longer wanted.
+   */
   #useWhile<T>(
     isWanted: IsWanted,
     job: (worker: WatchedWorker<Task>) => Promise<T>,

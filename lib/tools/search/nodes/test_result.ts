@@ -39,7 +39,11 @@ const OUTCOMES = {
   undecided: "unknown",
 } as const;
 
-/** @param trace The first lines of the trace, or all. */
+/**
+ * Converts the result of a simulation to the form that tests of programs have.
+ *
+ * @param trace The first lines of the trace, or all.
+ */
 export function toTestResult(
   result: SimulationResult,
   { onlyFaults }: SimulationOptions,

@@ -90,7 +90,11 @@ export class ProgramEngine implements Engine {
     return warmUp(this.#space, this.#play);
   }
 
-  /** @throws {Dropped} */
+  /**
+   * Plays a run for as long as it is wanted, and notes whether it was slow.
+   *
+   * @throws {Dropped}
+   */
   async #playWhile(
     run: ScriptedRun,
     demands: Demands,

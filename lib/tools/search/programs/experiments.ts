@@ -83,6 +83,8 @@ export class Experiments {
   }
 
   /**
+   * Plays variants of the failing run in batches, until the time budget is spent.
+   *
    * @throws {NoSwitch} A run has failed although no thread was held up.
    * @throws {OutOfTime}
    */
@@ -100,14 +102,22 @@ export class Experiments {
     return outcomes;
   }
 
-  /** @throws {NoSwitch} */
+  /**
+   * Plays a single variant, within the same time budget.
+   *
+   * @throws {NoSwitch}
+   */
   async play(variant: Variant): Promise<Outcome> {
     const [outcome] = await this.playAll([variant]);
     if (!outcome) throw new Error("An experiment has no outcome");
     return outcome;
   }
 
-  /** @throws {NoSwitch} The run has failed although no thread was held up. */
+  /**
+   * Plays the failing run with a variant's changes.
+   *
+   * @throws {NoSwitch} The run has failed although no thread was held up.
+   */
   async #playOne(variant: Variant): Promise<Outcome> {
     const { timing, isCrowded, hasSlowNetwork, wantsStacks, ...plan } = variant;
     const { cut, demands, result: original } = this.#failing;

@@ -95,7 +95,11 @@ async function isolateSwitch(
   return withSwitch(shown.run, { unit, place: describePlace(shown, frames) });
 }
 
-/** @throws {NoSwitch} No thread can be held up, or a run fails without a switch. */
+/**
+ * Checks that a switch between threads can be the cause of the failure.
+ *
+ * @throws {NoSwitch} No thread can be held up, or a run fails without a switch.
+ */
 async function ruleOutOtherCauses(
   { result: { coverage, hasPauses } }: Played,
   experiments: Experiments,

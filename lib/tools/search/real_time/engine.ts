@@ -71,9 +71,11 @@ export class RealTimeEngine implements Engine {
         if (!needsRepeat(run)) return run;
         if (!isCurrent()) continue;
         const checked = this.#confirm(run);
+        // Other runs only wait for the check. Its error goes to this run's caller.
         this.#check = checked.catch(() => {});
         return checked;
       } catch (error) {
+        // A run that was dropped for another run's check starts again.
         if (isCurrent()) throw error;
       }
     }

@@ -43,7 +43,11 @@ export class Runs {
     return this.#nodes;
   }
 
-  /** @throws {Dropped} */
+  /**
+   * Plays a run once the previous one is set up and the machine has room.
+   *
+   * @throws {Dropped}
+   */
   async play(
     run: ScriptedRun,
     demands: Demands,

@@ -14,7 +14,11 @@ import {
   writeNs,
 } from "./time_values.ts";
 
-/** @param leftAt The address for the time that is left after a signal, or 0. */
+/**
+ * Makes a thread wait until a time, or until a signal interrupts it.
+ *
+ * @param leftAt The address for the time that is left after a signal, or 0.
+ */
 function sleep(thread: Thread, untilNs: number, leftAt: number): Wait {
   return {
     untilNs: Math.max(untilNs, thread.node.clock.ns + SLACK_NS),

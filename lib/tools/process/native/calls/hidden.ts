@@ -6,7 +6,11 @@ import type { CallName } from "../x86_64.ts";
 /** A program that makes this many further calls has found another way, as Node.js does without io_uring. */
 const CALLS_TO_GO_ON = 50;
 
-/** @param options `isProbe` says that the C library tries the call in every program. */
+/**
+ * Creates a handler that pretends that the kernel lacks a call, and records the refusal.
+ *
+ * @param options `isProbe` says that the C library tries the call in every program.
+ */
 function hidden(name: CallName, { isProbe = false } = {}): [CallName, Handler] {
   return [name, ({ node }) => {
     const { calls } = node;

@@ -19,6 +19,8 @@ const POLLFD = { size: 8, fd: 0, events: 4, returned: 6 };
 const SELECT_SETS = [[1, POLL.IN], [2, POLL.OUT], [3, POLL.PRI]] as const;
 
 /**
+ * Makes a thread wait for an event on any of several descriptors.
+ *
  * @param interests Copies of descriptors, each followed by its events.
  * @param maskAt The address of the signals that are blocked meanwhile, or 0.
  */
