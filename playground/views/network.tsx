@@ -23,7 +23,7 @@ import { describeChange } from "./change_text.ts";
 import { DropAreas } from "./drop_areas.tsx";
 import { classNames, elementOf, useResize } from "./elements.ts";
 import type { Point } from "./geometry.ts";
-import { objectAt } from "./hit_test.ts";
+import { objectAt } from "./object_at.ts";
 import { Legend } from "./legend.tsx";
 import { Menu } from "./menu.tsx";
 import { NodeButton } from "./node_button.tsx";

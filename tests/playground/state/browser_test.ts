@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { OPENING } from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
+import { test } from "../../support/permissions.ts";
 import { FakeBrowser, FakeElement, importAgain } from "./fake_browser.ts";
 import { FakePage, keys, model, trouble } from "./fake_page.ts";
 
@@ -86,7 +87,7 @@ Deno.test("keys: Escape closes the drawer and the menu, and deselects only a mes
   }
 });
 
-Deno.test("storage: data that is missing, corrupt or blocked counts as none", async () => {
+test("storage: data that is missing, corrupt or blocked counts as none", async () => {
   using browser = new FakeBrowser();
   const { store, stored } = await importAgain("storage.ts");
   store("a", [1]);
@@ -97,7 +98,7 @@ Deno.test("storage: data that is missing, corrupt or blocked counts as none", as
   assertEquals(stored("a"), undefined);
 });
 
-Deno.test("storage: the view survives a reload that loses the history's state, but not a new address", async () => {
+test("storage: the view survives a reload that loses the history's state, but not a new address", async () => {
   using browser = new FakeBrowser();
   const { storeView, storedView, forgetView, isLeaving } = await importAgain(
     "storage.ts",
@@ -119,7 +120,7 @@ Deno.test("storage: the view survives a reload that loses the history's state, b
   assertEquals([storedView(), isLeaving()], [undefined, true]);
 });
 
-Deno.test("theme: it follows the system until the user chooses one, which a report ignores", async () => {
+test("theme: it follows the system until the user chooses one, which a report ignores", async () => {
   using browser = new FakeBrowser();
   const { toggleTheme } = await importAgain("theme.ts");
   const setSystem = (isDark: boolean) =>

@@ -5,6 +5,7 @@ import { retries } from "../../../playground/lessons/retries.ts";
 import { createRun } from "../../../playground/runs.ts";
 import { exampleOf } from "../../../playground/views/examples.ts";
 import { replaced } from "../../support/replaced.ts";
+import { test } from "../../support/permissions.ts";
 import { importAgain } from "./fake_browser.ts";
 import { FakePage, files, model, ownSettings } from "./fake_page.ts";
 
@@ -40,7 +41,7 @@ Deno.test("files: an edit is stored at once, in the format of earlier releases",
   ], ["a", true, false]);
 });
 
-Deno.test("files: the page starts with the file that was edited last, or else the example for echo", async () => {
+test("files: the page starts with the file that was edited last, or else the example for echo", async () => {
   await using page = new FakePage();
   assertEquals((await importAgain("files.ts")).file.value.id, "own echo");
   page.localStorage.setItem(
