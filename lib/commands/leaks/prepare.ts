@@ -4,8 +4,8 @@ import { lackOfNative } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import {
   type Invocation,
-  invocationOf,
-} from "../../tools/report/pages/first_screen.ts";
+  startInvocation,
+} from "../../tools/report/invocation.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
 import { describeRealTime } from "../shared/build.ts";
@@ -44,7 +44,7 @@ export async function prepareExperiment(
   { warn, build, gyre }: Workshop,
 ): Promise<Task<Experiment>> {
   const { parsed, args } = request;
-  const invocation = invocationOf(gyre, parsed.values.bin, parsed.values);
+  const invocation = startInvocation(gyre, parsed.values.bin, parsed.values);
   const flags = { ...givenValues(parsed), "virtual-time": true };
   const command = testCommandOf(flags, request);
   const { source, challenge, options, warnings } = command;

@@ -47,17 +47,17 @@ export async function runExperiment(
 ): Promise<TaskResult<Experiment>> {
   const { test, args, invocation } = experiment;
   const { workload, seed } = test;
-  const date = test.pace && test.date;
-  // `prepareExperiment` accepts only workloads that have a load for leaks.
-  const load = createWorkload(workload, test) as LeakOptions["load"];
-  const options = { ...test, load };
+  // Only in virtual time does Gyre set the date, so only then does a repeat need it.
+  const date = test.pace ? test.date : undefined;
+  const load = createLoad(test);
+  const reportOptions = { ...test, load };
   const result = await measure(experiment, load, context);
   const { verdict, errors } = result;
 
   const store = createStore(workload);
   const shown = context.isRow ? store.directory : store.shown();
   const ending = judge(verdict, experiment);
-  const lines = verdictLines(result, options, shown);
+  const lines = verdictLines(result, reportOptions, shown);
   const stored = toStored(experiment, result, ending, statementLines(lines));
   // A leak that was found before the interruption is still reported.
   const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
@@ -72,20 +72,34 @@ export async function runExperiment(
     repeat: describeRepeat(seed, date),
   };
   const outcome = await withStore(check, async () => {
-    const repeat = `${invocation.gyre} leaks ${withSeed(args, { seed, date })}`;
+    const repeatCommand = `${invocation.gyre} leaks ${
+      withSeed(args, { seed, date })
+    }`;
     const path = store.directory;
     await saveLeaks(path, {
       stored,
       result,
-      options,
+      options: reportOptions,
       invocation,
       shown,
-      repeat,
+      repeat: repeatCommand,
     });
     return { directory: shown, path, files: undefined, nextSteps: undefined };
   });
   const isOutOfTime = "reason" in verdict && verdict.reason === "out-of-time";
   return isOutOfTime ? { ...outcome, retry: experiment } : outcome;
+}
+
+/**
+ * Creates the workload of an experiment.
+ *
+ * @throws {Error} It has no load for leaks, which `prepareExperiment` has ruled out.
+ */
+function createLoad(test: Experiment["test"]): LeakOptions["load"] {
+  const workload = createWorkload(test.workload, test);
+  const { leakLoad } = workload;
+  if (!leakLoad) throw new Error(`${test.workload} has no load for leaks`);
+  return { ...workload, leakLoad };
 }
 
 /** A leak that needs a faulty service fails only with `--strict`, because Maelstrom's services always answer. */

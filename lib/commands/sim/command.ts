@@ -2,8 +2,8 @@
 import process from "node:process";
 import {
   type Invocation,
-  invocationOf,
-} from "../../tools/report/pages/first_screen.ts";
+  startInvocation,
+} from "../../tools/report/invocation.ts";
 import { errorResult } from "../../tools/report/terminal/command_result.ts";
 import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
@@ -60,7 +60,7 @@ export function simCommand(program: string, gyre?: string): SimCommand {
     needsBin,
     async prepare(request, workshop) {
       const { values } = request.parsed;
-      const invocation = invocationOf(
+      const invocation = startInvocation(
         workshop.gyre,
         values.bin ?? values.node,
         values,

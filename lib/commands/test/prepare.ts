@@ -4,7 +4,7 @@ import { limitsOf } from "../../tools/diagnosis/analysis/summary_of.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { lackOfNative } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
-import { invocationOf } from "../../tools/report/pages/first_screen.ts";
+import { startInvocation } from "../../tools/report/invocation.ts";
 import { system } from "../../tools/system/system.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
@@ -57,7 +57,7 @@ export async function prepareTest(
   record(round, { kind: "program", path: bin });
 
   const { parsed, args } = request;
-  const invocation = invocationOf(
+  const invocation = startInvocation(
     workshop.gyre,
     parsed.values.bin,
     parsed.values,

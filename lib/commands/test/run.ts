@@ -9,7 +9,7 @@ import {
 import { staysFree } from "../../tools/process/capacity.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import { openMachine } from "../../tools/process/open_machine.ts";
-import type { Invocation } from "../../tools/report/pages/first_screen.ts";
+import type { Invocation } from "../../tools/report/invocation.ts";
 import {
   createStore,
   isDiskFull,

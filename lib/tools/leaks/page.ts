@@ -6,10 +6,10 @@ import type { RunProgram, SourceMark } from "../diagnosis/story/story.ts";
 import { withWarning } from "../diagnosis/words/ending_words.ts";
 import { statementLines } from "../diagnosis/words/note.ts";
 import type { Site } from "../languages/runtime.ts";
+import type { Invocation } from "../report/invocation.ts";
 import { ExcerptRenderer } from "../report/pages/excerpt_renderer.ts";
 import {
   folded,
-  type Invocation,
   namesOf,
   type PageNote,
   pane,

@@ -2,21 +2,23 @@
 import { EndlessLoop, type Guest } from "./guest.ts";
 import type { ProcessOptions } from "./machine.ts";
 
-/** A guest may use this much CPU time without output, in ms. Before its first output, it may be compiling itself. */
+/** The CPU time that a guest may use without output, in ms. */
 const MAX_SILENT_MS = 10_000;
+/** The same limit before its first output, when it may be compiling itself, in ms. */
 const MAX_STARTING_MS = 60_000;
-/** The count restarts after this much virtual time, in µs. A loop that lets time pass faster can be simulated. */
+/** The count of CPU time restarts after this much virtual time, in µs. A loop that lets time pass faster can be simulated. */
 const PERIOD_US = 1e6;
 /** Reading CPU time is slow, so it counts only after this much real time, in ms. */
 const UNMEASURED_MS = 100;
 /** A guest that has used this much CPU time without output may be the reason for a stall, in ms. */
-const SUSPECT_MS = 500;
+const SUSPECT_CPU_MS = 500;
 /** A guest may log this much without output, unless it waits in between. */
 const MAX_LOGGED_BYTES = 32e6;
-/** That count restarts after this much virtual time, in µs, so a node that polls may keep a modest log. */
+/** The count of logged bytes restarts after this much virtual time, in µs, so a node that polls may keep a modest log. */
 const LOG_PERIOD_US = 10e6;
-/** A guest that has logged this much, or ignored a request for this long, may already be in its loop. */
-const SUSPECT_US = 5000;
+/** A guest that has ignored a request for this long may already be in its loop, in µs. */
+const SUSPECT_IGNORED_US = 5000;
+/** So may a guest that has logged this many bytes. */
 const SUSPECT_BYTES = 100_000;
 /** A guest spins once it has neither waited nor sent a message for this long, in µs. */
 const SPIN_US = 500_000;
@@ -37,17 +39,21 @@ export class LoopWatch {
   readonly #options: WatchOptions;
   /** The time of its latest run. */
   #nowUs = 0;
-  /** The end of the present period, and the real time and CPU time that it has used in that. */
+  /** The time at which the count of CPU time restarts. */
   #periodEndUs = 0;
+  /** The real time that it has used in the present period. */
   #realMs = 0;
+  /** The CPU time that it has used in the present period. */
   #cpuMs = 0;
-  /** The size of its log since it last waited or sent a message, and the start of that count. */
+  /** The size of its log since it last waited or sent a message. */
   #loggedBytes = 0;
+  /** The time at which it logged the first of those bytes. */
   #loggedSinceUs = 0;
   /** The time for which it has been busy while a request was waiting. */
   #ignoredUs = 0;
-  /** The number of its writes to stdout, and the time of the last one. */
+  /** The number of its writes to stdout. */
   #outputs = 0;
+  /** The time of its last write to stdout. */
   #outputUs = 0;
   #hasWaitedAfterSetUp = false;
   /** The end of its last wait; `Infinity` while it waits. */
@@ -65,7 +71,8 @@ export class LoopWatch {
 
   /** Whether the guest is still logging or computing, so that new input is not the reason. */
   get isOccupied(): boolean {
-    return this.#loggedBytes > SUSPECT_BYTES || this.#ignoredUs > SUSPECT_US ||
+    return this.#loggedBytes > SUSPECT_BYTES ||
+      this.#ignoredUs > SUSPECT_IGNORED_US ||
       this.isComputing;
   }
 
@@ -82,7 +89,7 @@ export class LoopWatch {
   }
 
   /** Notes that the guest has written to stderr. */
-  logged(bytes: number): void {
+  recordLog(bytes: number): void {
     if (this.#nowUs > this.#loggedSinceUs + LOG_PERIOD_US) {
       this.#loggedBytes = 0;
     }
@@ -91,10 +98,21 @@ export class LoopWatch {
   }
 
   /** Notes that the guest has written to stdout. */
-  wentOn(): void {
+  recordOutput(): void {
     this.#outputs++;
     this.#outputUs = this.#nowUs;
-    this.#loggedBytes = this.#ignoredUs = 0;
+    this.#resetSilence();
+    this.#endPeriod();
+  }
+
+  /** Forgets what the guest has logged and ignored, because it has waited or sent a message. */
+  #resetSilence(): void {
+    this.#loggedBytes = 0;
+    this.#ignoredUs = 0;
+  }
+
+  /** Makes the count of CPU time restart at the next check, so that the run which has sent a message doesn't count. */
+  #endPeriod(): void {
     this.#periodEndUs = 0;
   }
 
@@ -111,11 +129,11 @@ export class LoopWatch {
     this.#nowUs = nowUs;
     this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
     const untilNs = this.#runTimed(calls);
-    this.#restartIfDue(nowUs);
+    this.#restartIfDue(nowUs); // output during the run has ended the period
     if (untilNs !== undefined && !this.#guest.isHeldUp?.()) {
       this.#busySinceUs = Infinity;
       this.#hasWaitedAfterSetUp = this.#outputs >= SET_UP_OUTPUTS;
-      this.#loggedBytes = this.#ignoredUs = 0;
+      this.#resetSilence();
     }
     this.#checkLimits();
     return untilNs;
@@ -159,7 +177,7 @@ export class LoopWatch {
       this.#giveUp("test it in real time, with gyre test");
     }
     const isStalled = this.isComputing && this.#options.isStalled?.();
-    if (isStalled && this.#cpuMs >= SUSPECT_MS) {
+    if (isStalled && this.#cpuMs >= SUSPECT_CPU_MS) {
       this.#giveUp("raise --stall-seconds");
     }
   }
@@ -167,7 +185,8 @@ export class LoopWatch {
   #restartIfDue(nowUs: number): void {
     if (nowUs < this.#periodEndUs) return;
     this.#periodEndUs = nowUs + PERIOD_US;
-    this.#realMs = this.#cpuMs = 0;
+    this.#realMs = 0;
+    this.#cpuMs = 0;
   }
 
   /**

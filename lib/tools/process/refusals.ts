@@ -21,7 +21,7 @@ export class Refusals {
   }
 
   /** Notes that the node has sent a message. */
-  wentOn(): void {
+  recordOutput(): void {
     if (this.#recent.size === 0) return;
     for (const name of this.#recent.keys()) this.#needless.add(name);
     this.#recent.clear();

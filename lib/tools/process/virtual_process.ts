@@ -106,13 +106,13 @@ export class VirtualProcess implements NodeProcess {
       ),
       output: (bytes) => {
         this.#calls = MAX_CALLS;
-        this.#refusals.wentOn();
-        this.#watch.wentOn();
+        this.#refusals.recordOutput();
+        this.#watch.recordOutput();
         this.#output.stdout(bytes);
       },
       log: (bytes) => {
         this.#logBytes += bytes.length;
-        this.#watch.logged(bytes.length);
+        this.#watch.recordLog(bytes.length);
         this.#output.stderr(bytes);
       },
       refused: (refusal) => this.#refusals.add(refusal),

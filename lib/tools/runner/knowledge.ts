@@ -1,6 +1,6 @@
 /**
- * Finds out whether a program knows a workload. It doesn't if it treats each of the
- * workload's own requests as it treats a made-up one.
+ * Finds out whether a program knows a workload. A program that treats each of the
+ * workload's own requests like a made-up request doesn't know the workload.
  */
 import type { SendBody } from "../../core/node/node.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
@@ -43,16 +43,24 @@ export type Knowledge =
   /** It has printed its usage, and exited before `init`. */
   | { kind: "usage"; lines: readonly string[] };
 
+/** Two ways to get a program's reaction to a request. */
+interface Asker {
+  /** Sends the request anew. */
+  ask: Ask;
+  /** Reuses the reaction if this request has been sent before. */
+  askOnce: Ask;
+}
+
 /** Returns a function that asks one program about a workload, once. */
 export function createExaminer(
   ask: Ask,
 ): (workload: string) => Promise<Knowledge> {
-  const askOnce = memoized(ask);
+  const asker = { ask, askOnce: memoized(ask) };
   let logsRefusal: Promise<boolean> | undefined;
   return memoized(async (workload: string): Promise<Knowledge> => {
     const requests = OWN_REQUESTS[workload];
     if (!requests) throw new Error(`No challenge has the workload ${workload}`);
-    const first = await askOnce(requests[0]);
+    const first = await asker.askOnce(requests[0]);
     const { type, hasExited, lines } = first;
     if (hasSucceeded(first)) return { kind: "known" };
     if (type === "init") {
@@ -61,22 +69,21 @@ export function createExaminer(
         : { kind: "no-init" };
     }
     const known = await Promise.all([
-      ...requests.map((request) => knows(request, ask, askOnce)),
-      workload === "g-counter" && readsCounter(ask, askOnce),
+      ...requests.map((request) => knows(request, asker)),
+      workload === "g-counter" && readsCounter(asker),
     ]);
     if (known.includes(true)) return { kind: "known" };
     if (!isUnanswered(first)) return { kind: "refused" };
     const isRefused = lines.length > 0 &&
-      await (logsRefusal ??= logsUnknownTypes(ask, askOnce));
+      await (logsRefusal ??= logsUnknownTypes(asker));
     return isRefused ? { kind: "refused" } : { kind: "silent", type };
   });
 }
 
-/** Whether a request succeeds, or its reaction always differs in the same way from that to a made-up one. */
+/** Whether a request succeeds, or the program reacts to it and to a made-up request with the same difference each time. */
 async function knows(
   request: SendBody,
-  ask: Ask,
-  askOnce: Ask,
+  { ask, askOnce }: Asker,
 ): Promise<boolean> {
   /** The differences that every try has shown. */
   let lasting: string[] | undefined;
@@ -106,20 +113,20 @@ function listDifferences(real: Reaction, madeUp: Reaction): string[] {
   ];
 }
 
-/** Broadcast has `read`, too. That of a counter returns a number, or fails because a service has none yet. */
-async function readsCounter(ask: Ask, askOnce: Ask): Promise<boolean> {
+/** Whether a program's `read` belongs to a counter, and not to broadcast. A counter returns a number, or fails because a service has none yet. */
+async function readsCounter(asker: Asker): Promise<boolean> {
   const read = { type: "read" };
-  const reaction = await askOnce(read);
+  const reaction = await asker.askOnce(read);
   if (hasSucceeded(reaction)) {
     return typeof reaction.reply?.["value"] === "number";
   }
   if (reaction.sent.size === 0) return false;
-  const isBroadcast = hasSucceeded(await askOnce(TOPOLOGY));
-  return !isBroadcast && await knows(read, ask, askOnce);
+  const isBroadcast = hasSucceeded(await asker.askOnce(TOPOLOGY));
+  return !isBroadcast && await knows(read, asker);
 }
 
 /** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */
-async function logsUnknownTypes(ask: Ask, askOnce: Ask): Promise<boolean> {
+async function logsUnknownTypes({ ask, askOnce }: Asker): Promise<boolean> {
   for (const [request] of Object.values(OWN_REQUESTS)) {
     if (!hasSucceeded(await askOnce(request))) continue;
     const [usual, madeUp, madeUpAgain] = await Promise.all([
@@ -127,7 +134,7 @@ async function logsUnknownTypes(ask: Ask, askOnce: Ask): Promise<boolean> {
       ask(NONSENSE),
       ask(NONSENSE),
     ]);
-    const expected = [...loggedWords(usual), ...splitIntoWords(NONSENSE.type)];
+    const expected = [...loggedWords(usual), ...comparableWords(NONSENSE.type)];
     // The second try removes random words.
     const repeated = new Set(loggedWords(madeUpAgain));
     return without(loggedWords(madeUp), expected)
@@ -153,17 +160,17 @@ function listTraits({ reply, exitCode, lines, sent }: Reaction): string[] {
   return [
     `exit ${exitCode}`,
     `error ${reply?.["code"]}`,
-    ...[...sent].map((type) => `sent ${splitIntoWords(type)}`),
+    ...[...sent].map((type) => `sent ${comparableWords(type)}`),
     ...places.map(({ file, line }) => `${file}:${line}`),
-    ...numberWords([stringifyExact(reply ?? {}), ...lines]),
+    ...listNumberedWords([stringifyExact(reply ?? {}), ...lines]),
   ];
 }
 
 /** Returns each word of some lines with the number of its occurrence, such as "type 2". */
-function numberWords(lines: readonly string[]): string[] {
+function listNumberedWords(lines: readonly string[]): string[] {
   // A timer may log the same line any number of times, so each line counts once.
   const distinctLines = new Map(lines.map((line) => {
-    const words = splitIntoWords(line).sort();
+    const words = comparableWords(line).sort();
     return [words.join(), words];
   }));
   const counts = new Map<string, number>();
@@ -175,13 +182,18 @@ function numberWords(lines: readonly string[]): string[] {
 }
 
 function loggedWords({ lines }: Reaction): string[] {
-  return lines.flatMap(splitIntoWords);
+  return lines.flatMap(comparableWords);
 }
 
-/** Returns the words without digits, which leaves out times and ids. ROT13 doesn't change the result. */
-function splitIntoWords(text: string): string[] {
-  return text.replace(SUGGESTION, "").toLowerCase().replace(/[n-z]+/g, rot13)
-    .split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
+/** Returns the words of a text, folded so that a request and its disguise have the same. Words with digits, such as times and ids, are left out. */
+function comparableWords(text: string): string[] {
+  const folded = foldRot13(text.replace(SUGGESTION, "").toLowerCase());
+  return folded.split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
+}
+
+/** Maps n–z to a–m, which makes a text equal to its ROT13. */
+function foldRot13(text: string): string {
+  return text.replace(/[n-z]+/g, rot13);
 }
 
 function rot13(text: string): string {

@@ -20,8 +20,8 @@ function watched(stepAt: (index: number) => Step): LoopWatch {
   const guest: Partial<Guest> = {
     isHeldUp: () => step.isHeldUp ?? false,
     run() {
-      if (step.sends) watch.wentOn();
-      watch.logged(step.logs ?? 0);
+      if (step.sends) watch.recordOutput();
+      watch.recordLog(step.logs ?? 0);
       return step.waits || step.isHeldUp ? 1 : undefined;
     },
   };

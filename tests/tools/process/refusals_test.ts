@@ -7,7 +7,7 @@ Deno.test("a refusal counts only until the node sends a message, and then never 
     refusals.add({ kind: "address", name, isProbe: false });
   ["a", "b"].forEach(add);
   assertEquals(refusals.needed([])?.name, "b");
-  refusals.wentOn();
+  refusals.recordOutput();
   add("a");
   assertEquals(refusals.needed([]), undefined);
   add("c");

@@ -1,8 +1,8 @@
 /** A report has no part of a secret, wherever a node prints it in a long text. */
-import { assert, assertStringIncludes } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { gunzipSync } from "node:zlib";
-import { invocationOf } from "../../../lib/tools/report/pages/first_screen.ts";
+import { assert, assertStringIncludes } from "@std/assert";
+import { startInvocation } from "../../../lib/tools/report/invocation.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 import { test } from "../../support/permissions.ts";
 import type { FakeNode, Fields } from "../runner/fake_machine.ts";
@@ -27,7 +27,7 @@ const OUTLETS: Record<string, (text: string, node: FakeNode) => Fields> = {
 };
 
 async function reportAbout(text: string, outlet: typeof OUTLETS[string]) {
-  const invocation = invocationOf("gyre", undefined, {
+  const invocation = startInvocation("gyre", undefined, {
     env: [["KEY", SECRET]],
   });
   const { result, options, ...summary } = await testProgram(

@@ -9,7 +9,7 @@ import {
   type Picked,
   pickProgram,
 } from "./pick_program.ts";
-import { pickStated, type Statement } from "./stated/pick.ts";
+import { pickStated, type StatedCommand } from "./stated/pick.ts";
 import { statementsIn } from "./stated/statements.ts";
 
 /** The folder of `--bin`, and its files. */
@@ -46,7 +46,7 @@ export async function pickAll(
   }
 
   const picks = new Map<string, Picked>();
-  let firstSkipped: Statement | undefined;
+  let firstSkipped: StatedCommand | undefined;
   for (const id of ids) {
     const skipped = commands
       .find((command) => command.isSkipped && command.ids.includes(id));
@@ -69,9 +69,9 @@ export async function pickAll(
 interface Evidence {
   files: readonly NamedFile[];
   /** The repository's commands that Gyre can follow. */
-  statements: Statement[];
+  statements: StatedCommand[];
   /** A command for the challenge that Gyre can't follow. */
-  skipped: Statement | undefined;
+  skipped: StatedCommand | undefined;
 }
 
 /** Corrects the pick for one challenge with the repository's own commands. */
@@ -104,7 +104,7 @@ async function readCommands(
   { bin, found, files }: Folder,
   usesBin: boolean,
   warn: (text: string) => void,
-): Promise<Statement[]> {
+): Promise<StatedCommand[]> {
   const top = usesBin ? findTopProgram(files) : undefined;
   const commands = await statementsIn(bin, found, warn);
   return commands.map((command) =>
@@ -127,7 +127,7 @@ function isMainForAll(
     .every(({ program }) => program === undefined || program === main.path);
 }
 
-function describeSkipped({ stated: { origin } }: Statement): string {
+function describeSkipped({ stated: { origin } }: StatedCommand): string {
   return `skipping the command in ${origin.file}:${origin.line}, because only running it would tell its arguments and variables. If your program needs some, add --env NAME=VALUE or -- ARGUMENTS`;
 }
 
@@ -140,7 +140,7 @@ function guessTopProgram(
   picks: Map<string, Picked>,
   named: readonly string[],
   files: readonly NamedFile[],
-  statements: readonly Statement[],
+  statements: readonly StatedCommand[],
 ): void {
   const top = findTopProgram(files);
   if (!top || top.numbers.length > 0) return;

@@ -9,7 +9,7 @@ import {
   type Statement,
   uncheckedNote,
 } from "../../../tools/diagnosis/words/note.ts";
-import type { Invocation } from "../../../tools/report/pages/first_screen.ts";
+import type { Invocation } from "../../../tools/report/invocation.ts";
 import type { CheckResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { SampleResult } from "../../../tools/runner/samples/check.ts";

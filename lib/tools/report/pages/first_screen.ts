@@ -3,11 +3,10 @@ import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import { type Content, Html, mapText, markup } from "../../../util/html.ts";
-import { registerSecrets } from "../../../util/shorten.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
-import type { NodeCommand } from "../../languages/runtime.ts";
+import type { Invocation } from "../invocation.ts";
 import { LOGO, page } from "./page.ts";
 import { hiderOf } from "./secrets.ts";
 
@@ -20,39 +19,6 @@ const LAPTOP = {
   headlineColumns: 100,
   noteColumns: 160,
 };
-
-/** The facts about a command that its run doesn't have. */
-export interface Invocation {
-  /** The words that start Gyre, for a shell. */
-  gyre: string;
-  /** The value of `--bin` or `--node`. */
-  program: string | undefined;
-  /** The time at which the command started, before any build, in ms since 1970. */
-  startedMs: number;
-  /** The variables from `--env`, or from a script. A report hides their values. */
-  env?: NodeCommand["env"];
-  isVerbose?: boolean;
-}
-
-/** Describes a command. From now on, shortened texts keep no part of its secrets. */
-export function invocationOf(
-  gyre: string,
-  program: string | undefined,
-  { env, verbose }: {
-    env: Iterable<readonly [string, string]>;
-    verbose?: boolean;
-  },
-): Invocation {
-  const variables = Object.fromEntries(env);
-  registerSecrets(variables);
-  return {
-    gyre,
-    program,
-    startedMs: Date.now(),
-    env: variables,
-    isVerbose: verbose ?? false,
-  };
-}
 
 /** A note on a page, which may also have a label of the page's own. */
 export type PageNote = Pick<Note, "text" | "rows"> & { label?: string };
@@ -110,7 +76,7 @@ export function pane(id: string, title: Content, body: Content): Html {
 <div class="body" tabindex="0">${body}</div></section>`;
 }
 
-/** Returns the pane of a pass that says what it doesn't show. */
+/** Returns the pane that lists the properties that a passing run didn't check. */
 export function uncheckedPane(unchecked: readonly string[]): Html {
   return pane(
     "unchecked",

@@ -6,15 +6,11 @@ import type { EndedRun } from "../../diagnosis/examine.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
+import type { Invocation } from "../invocation.ts";
 import { verdictText } from "../story/story.ts";
 import { PLAIN } from "../terminal/verdict_colour.ts";
 import { drawCharts } from "./charts.ts";
-import {
-  folded,
-  type Invocation,
-  type Report,
-  reportHtml,
-} from "./first_screen.ts";
+import { folded, type Report, reportHtml } from "./first_screen.ts";
 import { playerPart } from "./player.ts";
 import { hiderOf } from "./secrets.ts";
 import { storyScreen } from "./story_screen.ts";

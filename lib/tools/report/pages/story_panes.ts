@@ -9,11 +9,11 @@ import { plainText } from "../../diagnosis/words/event_words.ts";
 import { type Note, statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { sequence } from "../diagram/sequence.ts";
+import type { Invocation } from "../invocation.ts";
 import { contrastRows } from "../story/contrast_rows.ts";
 import { ExcerptRenderer } from "./excerpt_renderer.ts";
 import { figuresPane } from "./figures_pane.ts";
 import {
-  type Invocation,
   namesOf,
   type PageNote,
   pane,

@@ -1,7 +1,8 @@
 /** The first screen of a test's report. */
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { readSources } from "../../source/own_source.ts";
-import type { Invocation, Report } from "./first_screen.ts";
+import type { Invocation } from "../invocation.ts";
+import type { Report } from "./first_screen.ts";
 import { layOutPanes } from "./story_panes.ts";
 
 /** Reads the source files of a run's story and of its messages, and lays the story out. */

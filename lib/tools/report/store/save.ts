@@ -18,7 +18,7 @@ import {
   type NodeFiles,
 } from "../../process/node_files.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { Invocation } from "../pages/first_screen.ts";
+import type { Invocation } from "../invocation.ts";
 import { reportPage } from "../pages/report_page.ts";
 import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";

@@ -6,7 +6,7 @@ import { isCertainFailure } from "../conclusion.ts";
 import type { Rejection } from "../network.ts";
 import type { TestOptions } from "../options.ts";
 import { findAlwaysMalformed } from "./malformed.ts";
-import { type Checker, inOtherThread } from "./other_thread.ts";
+import { type Checker, startCheckerThread } from "./other_thread.ts";
 
 /** The shortest time between two checks, in ms. */
 const INTERVAL_MS = 100;
@@ -43,7 +43,7 @@ export function createEarlyChecks(
   const isHopeless = () =>
     options.stopsIfMalformed &&
     findAlwaysMalformed(workload, history, rejections);
-  const mayStop = () => checker?.hasProof() || isHopeless();
+  const mayStop = () => checker?.poll() || isHopeless();
   return {
     async untilCertain() {
       do await time.sleep(INTERVAL_MS); while (!mayStop());
@@ -63,7 +63,7 @@ function chooseChecker(
   // A played peer keeps its part of the record in this thread.
   return options.pace || workload.peer
     ? inThisThread(options, test)
-    : inOtherThread(options, history);
+    : startCheckerThread(options, history);
 }
 
 /**
@@ -78,7 +78,7 @@ function inThisThread(
   const { checkCost = 1 } = workload;
   let messagesAtLastCheck = 0;
   return {
-    hasProof() {
+    poll() {
       const newMessages = messageCount() - messagesAtLastCheck;
       if (newMessages < checkCost * history.length) return false;
       const elapsedMs = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);

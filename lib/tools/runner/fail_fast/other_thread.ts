@@ -20,12 +20,13 @@ export interface Update {
 }
 
 export interface Checker {
-  /** Returns whether the failure is known to be certain. Call it regularly. */
-  hasProof(): boolean;
+  /** Gives the checker the new operations, and returns whether it has found the failure certain so far. Call it regularly. */
+  poll(): boolean;
   end?(): void;
 }
 
-export function inOtherThread(
+/** Starts a thread that checks a history. Its answer to one poll arrives before a later one. */
+export function startCheckerThread(
   options: TestOptions,
   history: readonly HistoryEntry[],
 ): Checker {
@@ -37,7 +38,7 @@ export function inOtherThread(
   );
   const takeChanges = trackChanges(history);
   return {
-    hasProof() {
+    poll() {
       thread.postMessage({ options, changes: takeChanges() } satisfies Update);
       return isCertain;
     },

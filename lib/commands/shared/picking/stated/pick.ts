@@ -14,7 +14,7 @@ import {
 import type { Picked, Stated } from "../pick_program.ts";
 
 /** A `maelstrom test` command whose program is in the repository. */
-export interface Statement {
+export interface StatedCommand {
   program: string;
   clues: PathClues;
   /** The challenges that it may mean. They all have the same workload. */
@@ -27,100 +27,123 @@ export interface Statement {
 }
 
 /**
- * Returns the pick for a challenge. That is `byName` if the commands add nothing.
+ * Returns the pick for a challenge. That is `byName` if the commands add nothing. Among
+ * several commands, it prefers, in this order, those that agree with `byName`, those in
+ * scripts, and those that can mean only one challenge.
  *
  * @param options.isExact Whether the program of `byName` is named after this very part.
  */
 export function pickStated(
   id: string,
-  all: readonly Statement[],
+  all: readonly StatedCommand[],
   byName: Picked,
   { isExact }: { isExact: boolean },
 ): Picked {
-  const number = challengeNumber(id);
-  const named = byName.isForAll ? [] : byName.candidates;
-  const agrees = ({ program }: Statement) =>
-    named.length === 0 || named.includes(program);
-  const related = all.filter(({ ids }) => challengeNumber(ids[0]) === number);
-  const own = related.filter((statement) =>
-    refineIds(statement, related).includes(id) &&
-    (agrees(statement) || mayOverruleName(statement, id, isExact))
-  );
-  const usable = own.length > 0
-    ? own
-    : borrowFromOtherPart(id, related.filter(agrees), byName);
-  const best = narrowDown(usable, [
-    agrees,
+  const best = narrowDown(findCommandsFor(id, all, byName, { isExact }), [
+    (command) => agreesWithName(command, byName),
     ({ isProse }) => !isProse,
     ({ ids }) => ids.length === 1,
   ]);
   if (!isNonEmpty(best)) return pickUnstated(all, byName);
   const candidates = programsOf(best);
   if (candidates.length > 1) {
-    return named.length > 0 ? byName : { program: undefined, candidates };
+    return namesDecide(byName) ? byName : { program: undefined, candidates };
   }
   const chosen = best.find(isBare) ?? best[0];
   const { program, stated } = chosen;
-  const isShared = all.some((statement) =>
-    statement.program === program && !related.includes(statement)
-  );
-  const isForAll = isBare(chosen) && !chosen.clues.numbers.includes(number) &&
-    hasOtherUse(chosen, byName, isShared);
+  const isForAll = isGeneralPurpose(chosen, all, byName);
   return { program, candidates, stated, isForAll };
 }
 
-/** A script or a recipe may name another program than the file names suggest, unless that has a less fitting name. */
-function mayOverruleName(
-  { isProse, clues: { numbers, ids } }: Statement,
+/** Whether the names of the files point to programs for this challenge in particular. */
+function namesDecide({ isForAll, candidates }: Picked): boolean {
+  return !isForAll && candidates.length > 0;
+}
+
+function agreesWithName({ program }: StatedCommand, byName: Picked): boolean {
+  return !namesDecide(byName) || byName.candidates.includes(program);
+}
+
+/** Returns the commands for a part of a challenge, or else those for another of its parts. */
+function findCommandsFor(
   id: string,
-  isExact: boolean,
+  all: readonly StatedCommand[],
+  byName: Picked,
+  { isExact }: { isExact: boolean },
+): StatedCommand[] {
+  const agrees = (command: StatedCommand) => agreesWithName(command, byName);
+  const related = all.filter(({ ids }) =>
+    challengeNumber(ids[0]) === challengeNumber(id)
+  );
+  const own = related.filter((command) =>
+    refineIds(command, related).includes(id) &&
+    (agrees(command) || mayOverruleName(command, id, { isExact }))
+  );
+  if (own.length > 0) return own;
+  return borrowFromOtherPart(id, related.filter(agrees), byName);
+}
+
+/** Whether a command may choose another program than the names of the files suggest. */
+function mayOverruleName(
+  { isProse, clues: { numbers, ids } }: StatedCommand,
+  id: string,
+  { isExact }: { isExact: boolean },
 ): boolean {
+  // A README may only quote the challenge's page.
   if (isProse) return false;
+  // Against a program that is named after this part, it needs one with such a name, too.
   if (isExact) return ids.includes(id);
+  // Otherwise, its program must not be named after another challenge.
   return numbers.length === 0 || numbers.includes(challengeNumber(id));
 }
 
 /**
- * A file may list every challenge for one program, whether solved or not. That is
- * likelier in a README, whose commands may be copied from the challenges' pages.
- *
- * @param isShared Whether commands for other workloads start the same program.
+ * Whether a command is no evidence that its program solves the challenge. A file may
+ * list every challenge for one program, whether solved or not.
  */
-function hasOtherUse(
-  { isProse, clues }: Statement,
+function isGeneralPurpose(
+  command: StatedCommand,
+  all: readonly StatedCommand[],
   { isForAll = false }: Picked,
-  isShared: boolean,
 ): boolean {
+  const { program, clues, ids, isProse } = command;
+  const number = challengeNumber(ids[0]);
+  // Arguments, variables or the program's name select this challenge.
+  if (!isBare(command) || clues.numbers.includes(number)) return false;
+  const isShared = all.some((other) =>
+    other.program === program && challengeNumber(other.ids[0]) !== number
+  );
+  // A README's commands may be copied from the challenges' pages, so one sign is enough.
   if (isProse) return isShared || isForAll || clues.numbers.length > 0;
   return isShared && isForAll;
 }
 
 /** Tells 3d from 3e, and 5b from 5c, by the order of two different commands in one file. */
 function refineIds(
-  statement: Statement,
-  related: readonly Statement[],
+  command: StatedCommand,
+  related: readonly StatedCommand[],
 ): string[] {
-  const { ids, stated: { origin } } = statement;
+  const { ids, stated: { origin } } = command;
   if (ids.length !== 2) return ids;
   const twins = related.filter((other) =>
     isSameList(other.ids, ids) && other.stated.origin.file === origin.file
   );
   const commands = [...new Set(twins.map(commandKey))];
   if (commands.length !== 2) return ids;
-  const position = commands.indexOf(commandKey(statement));
+  const position = commands.indexOf(commandKey(command));
   return ids.slice(position, position + 1);
 }
 
-function commandKey({ program, stated }: Statement): string {
+function commandKey({ program, stated }: StatedCommand): string {
   return JSON.stringify([program, stated.args, stated.env]);
 }
 
 /** Returns the commands of the next harder part, or else of the hardest one. */
 function borrowFromOtherPart(
   id: string,
-  related: readonly Statement[],
+  related: readonly StatedCommand[],
   byName: Picked,
-): Statement[] {
+): StatedCommand[] {
   const usable = related.filter(({ program, clues, stated: { args, env } }) => {
     const settings = [...args, ...Object.values(env ?? {})].join(" ");
     const selectsPart = partsNamedIn(settings, challengeNumber(id)).length > 0;
@@ -134,26 +157,26 @@ function borrowFromOtherPart(
 }
 
 /** Returns the pick for a challenge that has no command. */
-function pickUnstated(all: readonly Statement[], byName: Picked): Picked {
+function pickUnstated(all: readonly StatedCommand[], byName: Picked): Picked {
   const uses = all.filter(({ program }) => program === byName.program);
   // A program that always gets arguments or variables probably needs some here, too.
   if (byName.isForAll && uses.length > 0 && !uses.some(isBare)) {
     return { program: undefined, candidates: [] };
   }
   const program = onlyItem(programsOf(all));
-  const isGeneral = (statement: Statement) =>
-    isBare(statement) && statement.clues.numbers.length === 0;
+  const isGeneral = (command: StatedCommand) =>
+    isBare(command) && command.clues.numbers.length === 0;
   if (program && byName.candidates.length === 0 && all.some(isGeneral)) {
     return { program, candidates: [program], isForAll: true };
   }
   return byName;
 }
 
-function programsOf(statements: readonly Statement[]): string[] {
-  return [...new Set(statements.map(({ program }) => program))];
+function programsOf(commands: readonly StatedCommand[]): string[] {
+  return [...new Set(commands.map(({ program }) => program))];
 }
 
 /** Whether a command gives its program neither arguments nor variables. */
-function isBare({ stated: { args, env = {} } }: Statement): boolean {
+function isBare({ stated: { args, env = {} } }: StatedCommand): boolean {
   return args.length + Object.keys(env).length === 0;
 }

@@ -17,11 +17,12 @@ const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
 const MAIN_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
 
 interface Program {
+  /** Its path on this machine. */
+  realPath: string;
+  /** Its path below `ROOT`, which stands for the repository in commands. */
   path: string;
-  /** Its path below `ROOT`. */
-  place: string;
-  /** Its package or crate, if it is the main file of one; otherwise `place`. */
-  home: string;
+  /** The path of its package or crate, if it is the main file of one; otherwise `path`. */
+  packagePath: string;
   /** The name of the binary that Go or Cargo builds from it. */
   binary: string | undefined;
 }
@@ -36,15 +37,20 @@ export class Sources {
     this.#programs = found
       .filter(({ kind }) => kind !== "foreign" && kind !== "other")
       .filter(({ path }) => isReallyInside(folder, path))
-      .map(({ path }) => {
-        const place = join(ROOT, nameIn(folder, path));
-        const home = place.replace(MAIN_FILE, "");
-        return { path, place, home, binary: this.#binaryName(home) };
+      .map(({ path: realPath }) => {
+        const path = join(ROOT, nameIn(folder, realPath));
+        const packagePath = path.replace(MAIN_FILE, "");
+        return {
+          realPath,
+          path,
+          packagePath,
+          binary: this.#binaryName(packagePath),
+        };
       });
   }
 
   /**
-   * Returns the path of the program that a word of a command names, if that is clear.
+   * Returns the real path of the program that a word of a command names, if that is clear.
    *
    * @param builds The builds in the command's file.
    */
@@ -75,9 +81,9 @@ export class Sources {
   }
 
   /** Returns the text of a file below `ROOT`, or "" for anything else. */
-  textAt(place: string): string {
-    if (!place.startsWith(`${ROOT}/`)) return "";
-    const text = smallText(this.#folder, place.slice(ROOT.length));
+  textAt(path: string): string {
+    if (!path.startsWith(`${ROOT}/`)) return "";
+    const text = smallText(this.#folder, path.slice(ROOT.length));
     return text.includes("\0") ? "" : text;
   }
 
@@ -96,48 +102,60 @@ export class Sources {
     path: string,
     folders: readonly (string | undefined)[],
   ): string | undefined {
-    const named = this.#programs.filter(({ place, binary }) => {
-      const isEndOfPath = place !== ROOT &&
-        path.endsWith(place.slice(ROOT.length));
-      return isEndOfPath || binary === basename(path);
+    const named = this.#programs.filter((program) => {
+      const isEndOfPath = program.path !== ROOT &&
+        path.endsWith(program.path.slice(ROOT.length));
+      return isEndOfPath || program.binary === basename(path);
     });
     for (const folder of folders) {
-      const inside = named.filter(({ place }) =>
-        `${place}/`.startsWith(`${folder}/`)
+      const inside = named.filter(({ path }) =>
+        `${path}/`.startsWith(`${folder}/`)
       );
       const program = onlyItem(inside);
-      if (program) return program.path;
+      if (program) return program.realPath;
     }
     return undefined;
   }
 
-  /** Returns the program at a path, or the one in its package or crate. */
+  /** Returns the real path of the program at a path, or of the one in its package or crate. */
   #at(path: string): string | undefined {
-    const home = path.replace(MAIN_FILE, "");
-    const exact = this.#programs.filter((program) => program.place === path);
-    const nearby = this.#programs.filter((program) => program.home === home);
-    return (onlyItem(exact) ?? onlyItem(nearby))?.path;
+    const packagePath = path.replace(MAIN_FILE, "");
+    const exact = this.#programs.filter((program) => program.path === path);
+    const nearby = this.#programs.filter((program) =>
+      program.packagePath === packagePath
+    );
+    return (onlyItem(exact) ?? onlyItem(nearby))?.realPath;
   }
 
-  #binaryName(home: string): string | undefined {
-    const declared = this.#nameInCargoToml(home) ??
-      /^module (\S+)/m.exec(this.textAt(`${home}/go.mod`))?.[1];
+  #binaryName(packagePath: string): string | undefined {
+    const declared = this.#nameInCargoToml(packagePath) ??
+      /^module (\S+)/m.exec(this.textAt(`${packagePath}/go.mod`))?.[1];
     if (declared) return basename(declared);
-    const { name, ext } = parse(home);
+    const { name, ext } = parse(packagePath);
     return ext === "" || ext === ".rs" ? name : undefined;
   }
 
   /** Returns the name in the `[[bin]]` of a file, or that of the crate's package. */
-  #nameInCargoToml(home: string): string | undefined {
-    const crate = home.replace(/\/src\/.*/, "");
-    const file = home.slice(crate.length + 1) || "src/main.rs";
-    // Each table loses its first bracket.
-    const tables = this.textAt(`${crate}/Cargo.toml`).split(/^\[/m);
-    const binTable = tables.find((table) =>
-      table.startsWith("[bin]") && table.includes(file)
+  #nameInCargoToml(packagePath: string): string | undefined {
+    const crate = packagePath.replace(/\/src\/.*/, "");
+    const file = packagePath.slice(crate.length + 1) || "src/main.rs";
+    const tables = readCargoTables(this.textAt(`${crate}/Cargo.toml`));
+    const binTable = tables.find(({ header, text }) =>
+      header === "[[bin]]" && text.includes(file)
     );
-    const packageTable = tables.find((table) => table.startsWith("package]"));
-    const table = binTable ?? (home === crate ? packageTable : undefined);
-    return /^name *= *"(.*)"/m.exec(table ?? "")?.[1];
+    const packageTable = tables.find(({ header }) => header === "[package]");
+    return (binTable ?? (packagePath === crate ? packageTable : undefined))
+      ?.name;
   }
+}
+
+/** Splits a `Cargo.toml` into its tables. It reads only the usual layout, which `cargo new` writes. */
+function readCargoTables(
+  toml: string,
+): { header: string | undefined; name: string | undefined; text: string }[] {
+  return toml.split(/^(?=\[)/m).map((text) => ({
+    header: /^\[+[^\]]*\]+/.exec(text)?.[0],
+    name: /^name *= *"(.*)"/m.exec(text)?.[1],
+    text,
+  }));
 }

@@ -7,7 +7,7 @@ import { readPathClues } from "../path_clues.ts";
 import { type BuildCommand, readBuild } from "./builds.ts";
 import { type CommandFile, commandFilesIn } from "./files.ts";
 import { ROOT, UNKNOWN } from "./line.ts";
-import type { Statement } from "./pick.ts";
+import type { StatedCommand } from "./pick.ts";
 import { pathFrom } from "./shell.ts";
 import { Sources } from "./sources.ts";
 import { type Step, stepReader } from "./steps.ts";
@@ -49,7 +49,7 @@ export async function statementsIn(
   folder: string,
   found: readonly Found[],
   warn: (text: string) => void,
-): Promise<Statement[]> {
+): Promise<StatedCommand[]> {
   const files = found.length > 0 ? commandFilesIn(folder) : [];
   if (files.length === 0) return [];
   const readSteps = await loadStepReader();
@@ -63,7 +63,7 @@ export async function statementsIn(
   const tests = files.flatMap((file) => findTests(readSteps(file)));
   return tests.slice(0, MAX_COMMANDS).flatMap((test) => {
     const start = findStart(test, sources, readSteps);
-    return createStatement(test, start, sources, folder) ?? [];
+    return createStatedCommand(test, start, sources, folder) ?? [];
   });
 }
 
@@ -110,12 +110,12 @@ function findStart(
   return { ...wrapped, words: [...wrapped.words.slice(first), ...passed] };
 }
 
-function createStatement(
+function createStatedCommand(
   { ids, step, builds }: FoundTest,
   start: Step,
   sources: Sources,
   folder: string,
-): Statement | undefined {
+): StatedCommand | undefined {
   const [bin = UNKNOWN, ...args] = start.words;
   const isWrapped = start.file !== step.file;
   const program = sources.find(bin, start, isWrapped ? [] : builds);

@@ -1,0 +1,36 @@
+/** The command with which the user has started Gyre. */
+import { registerSecrets } from "../../util/shorten.ts";
+import type { NodeCommand } from "../languages/runtime.ts";
+
+/** The facts about a command that its run doesn't have. */
+export interface Invocation {
+  /** The words that start Gyre, for a shell. */
+  gyre: string;
+  /** The value of `--bin` or `--node`. */
+  program: string | undefined;
+  /** The time at which the command started, before any build, in ms since 1970. */
+  startedMs: number;
+  /** The variables from `--env`, or from a script. A report hides their values. */
+  env?: NodeCommand["env"];
+  isVerbose?: boolean;
+}
+
+/** Records a command and its start, and registers its secrets: from now on, shortened texts keep no part of them. */
+export function startInvocation(
+  gyre: string,
+  program: string | undefined,
+  { env, verbose }: {
+    env: Iterable<readonly [string, string]>;
+    verbose?: boolean;
+  },
+): Invocation {
+  const variables = Object.fromEntries(env);
+  registerSecrets(variables);
+  return {
+    gyre,
+    program,
+    startedMs: Date.now(),
+    env: variables,
+    isVerbose: verbose ?? false,
+  };
+}
