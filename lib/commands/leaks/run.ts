@@ -99,7 +99,8 @@ function createLoad(test: Experiment["test"]): LeakOptions["load"] {
   const workload = createWorkload(test.workload, test);
   const { leakLoad } = workload;
   if (!leakLoad) throw new Error(`${test.workload} has no load for leaks`);
-  return { ...workload, leakLoad };
+  // A copy would lose the getters of the workload.
+  return Object.assign(workload, { leakLoad });
 }
 
 /** A leak that needs a faulty service fails only with `--strict`, because Maelstrom's services always answer. */
