@@ -1,5 +1,7 @@
 /** Stand-ins for the globals of a browser that the page's state uses. */
 import "../../support/without_env.ts";
+// Unless the pinned Preact is loaded first, the signals get its latest version as a second copy.
+import "preact";
 import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { strip } from "../../../playground/editor/strip.ts";
 import type { WorkerCall, WorkerReply } from "../../../playground/protocol.ts";
