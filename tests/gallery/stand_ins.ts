@@ -13,6 +13,6 @@ export function lackOfNative(): Promise<undefined> {
   return Promise.resolve(undefined);
 }
 
-export function interpreted(bin: string): InterpretedScript {
+export function findInterpreter(bin: string): InterpretedScript {
   return { interpreter: "node", bin, args: [], forMaelstrom: "" };
 }
