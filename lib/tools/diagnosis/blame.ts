@@ -27,7 +27,10 @@ import { STACK_RULES } from "./stacks/rules.ts";
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;
 
-/** A blame, and a filter for `gyre show` if the blamed operations don't show the failure. */
+/**
+ * A blame, and a filter for `gyre show` in case the blamed operations don't
+ * show the failure.
+ */
 type BlameWithFilter = Blame & RuleBlame;
 
 /** Returns the node at fault, if anything points to one, and the events that show the failure. */
@@ -35,9 +38,10 @@ export function assignBlame(
   run: Case,
   summary: Summary,
 ): { blame?: Blame; filter: Conditions } {
-  const found = findBlame(run, summary);
-  if (!found) return { filter: filterByLimits(summary) };
-  const { filter = filterByBlame(found, run.result), ...blame } = found;
+  const blameAndFilter = findBlame(run, summary);
+  if (!blameAndFilter) return { filter: filterByLimits(summary) };
+  const { filter = filterByBlame(blameAndFilter, run.result), ...blame } =
+    blameAndFilter;
   const isRace = STACK_RULES.some((rule) => rule.isRace?.(run, blame));
   return { blame: isRace ? { ...blame, isRace } : blame, filter };
 }
@@ -50,6 +54,10 @@ function findBlame(
   return strict ? blameHint(run) : undefined;
 }
 
+/**
+ * Blames a crash first, then rejected output, and then the cause or an uncaught
+ * error.
+ */
 function blameFailure(run: Case): BlameWithFilter | undefined {
   const { result, main: cause } = run;
   const { rejections: [rejection], threadError, startUs = 0 } = result;
@@ -62,6 +70,8 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
   if (rejection) return blameOutput(rejection, result);
 
   const blame = cause ? blameCause(cause, run) : blameByLastMessage(result);
+  // The cause's rule says whether the cause matters more than an uncaught
+  // error: always, or only if the error was in another node.
   const outranksError = cause && ALL_RULES[cause.kind].outranksError;
   if (!threadError || outranksError === "always") return blame;
   const { node, atMs } = threadError;
@@ -103,6 +113,7 @@ function blameOutput(rejection: Rejection, { history }: TestResult): Blame {
   };
 }
 
+/** Chooses the symptom that a replay must show to count as a reproduction. */
 function chooseReplayCheck(
   { kind, goneClient, line }: Rejection,
   operation: HistoryEntry | undefined,
@@ -128,7 +139,10 @@ function blameCause(cause: AnyCause, subject: Subject): BlameWithFilter {
   };
 }
 
-/** Without a cause, as in a failed set-up or an endless loop, the last exchange with a client is the best clue. */
+/**
+ * Blames a node although the messages show no cause, as after a failed set-up
+ * or an endless loop. The time of the last message is then the best clue.
+ */
 function blameByLastMessage(result: TestResult): Blame | undefined {
   const { looping, stacks, messages, history } = result;
   const last = messages.at(-1);
@@ -139,7 +153,7 @@ function blameByLastMessage(result: TestResult): Blame | undefined {
   return blameNode(node, last ? last.sentUs / 1000 : 0);
 }
 
-/** Selects the blamed operations, or else the node. */
+/** Returns a filter for the blamed operations, or else for the blamed node. */
 function filterByBlame(
   blame: Blame,
   { history, rejections }: TestResult,
@@ -152,11 +166,15 @@ function filterByBlame(
   const lacksReply = entries.some(({ unanswered }) => unanswered) &&
     rejections.length === 0;
   if (!lacksReply) return { operations };
-  // `--operation` prints events until the reply. Without one, stop at the client's timeout.
+  // `--operation` prints the events up to the reply. As there is no reply, stop
+  // at the client's timeout.
   return { operations, toMs: lastItem(entries).invokedAt + CLIENT_TIMEOUT_MS };
 }
 
-/** Selects the slowest value after a missed latency, and the most frequent type after too many messages. */
+/**
+ * Returns a filter for a missed limit. It selects the slowest value if a
+ * latency was too high, and else the most frequent type of message.
+ */
 function filterByLimits({ limits, traffic }: Summary): Conditions {
   const missed = limits.filter(({ met }) => !met).map(({ figure }) => figure);
   const { slowest, typical, types: [frequent] = [] } = traffic ?? {};

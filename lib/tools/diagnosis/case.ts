@@ -1,4 +1,7 @@
-/** Selects the problem that a verdict starts with, and finds its causes. */
+/**
+ * Builds the case of a run: the problem with which its verdict starts, the
+ * operations behind that problem, and the causes that the run's messages show.
+ */
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { findCauses } from "../../testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
@@ -29,9 +32,15 @@ export interface Case extends Subject {
   result: TestResult;
   /** The causes that the messages show. In a valid run, they are only risks. */
   causes: readonly AnyCause[];
-  /** The first cause that concerns the failed operations. There is none after a crash or wrong output, which matter more. */
+  /**
+   * The first cause that concerns the failed operations. It is `undefined`
+   * after a crash or wrong output, because those matter more than any cause.
+   */
   main: AnyCause | undefined;
-  /** The messages that led to a wrong result. It is empty if a cause explains that. */
+  /**
+   * The messages that led to a wrong result. The trail is empty if a cause
+   * already explains the result.
+   */
   trail: Trail;
   /** The operation for which a node made each call, where that is certain. */
   owners: Owners;
@@ -58,6 +67,10 @@ export function caseOf(result: TestResult): Case {
   return { ...run, result, causes, main, trail, owners };
 }
 
+/**
+ * Returns the first cause that concerns the failure. A cause of last resort
+ * counts only if there is no other.
+ */
 function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
   const related = causes.filter(({ kind, isUnrelated }) =>
     !isUnrelated && ALL_RULES[kind].label !== "Hint"
@@ -66,7 +79,10 @@ function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
     related[0];
 }
 
-/** Returns the kind of the cause that a run's messages prove. A smaller run must still show it. */
+/**
+ * Returns the kind of the first cause that a run's messages prove. Shrinking
+ * uses it to check that a smaller run still shows the same cause.
+ */
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
   return causesOf(result).find(isProven)?.kind;
 }
@@ -81,6 +97,7 @@ export function isFlood({ kind }: AnyCause): boolean {
   return ALL_RULES[kind].sourceToShow === "frequent";
 }
 
+/** Whether any cause of a run says that the nodes sent too many messages. */
 export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
   return causes.some(isFlood);
 }
@@ -90,7 +107,10 @@ function toSubject(result: TestResult): Subject {
   return createSubject(tableOf(result), problemsOf(result), { isTruncated });
 }
 
-/** Returns the causes that a run's messages show. A simulation has already found its own. */
+/**
+ * Returns the causes that a run's messages show. The result of a simulation
+ * already lists its causes.
+ */
 export function causesOf(
   result: TestResult,
   subject: Subject = toSubject(result),
@@ -121,6 +141,7 @@ function findProgramCauses(result: TestResult, subject: Subject): AnyCause[] {
     : findCauses(ALL_RULES, subject);
 }
 
+/** Whether a node's rejected output is enough to explain the run's problem. */
 function explainsProblem(
   { kind, nodes, operations = [] }: Rejection,
   { problem }: Subject,

@@ -1,4 +1,7 @@
-/** Turns a finished run of either engine into one value, which all outputs only render. */
+/**
+ * Diagnoses a finished run, whether it ran in real or in virtual time. The
+ * result is plain data, which the terminal and the report only render.
+ */
 import type {
   Blame,
   Conditions,
@@ -21,7 +24,11 @@ export interface Diagnosed extends Summary {
   diagnosis: Diagnosis;
 }
 
-/** Users' scripts rely on the fields up to `marks`. All but `story` describe the first run. */
+/**
+ * Gyre's conclusions about a run. Users' scripts rely on the fields from
+ * `grade` to `marks`. `story` may describe a repeat, in which Gyre looked for
+ * source lines. All other fields describe the original run.
+ */
 export interface Diagnosis {
   /** The outcome that the exit code shows. */
   grade: TestResult["outcome"];
@@ -41,7 +48,9 @@ export interface Diagnosis {
   marks: readonly StoredMark[];
   /** The keys and values that the first problem concerns. */
   values: readonly unknown[];
+  /** The node and the moment at which to start debugging. */
   blame: Blame | undefined;
+  /** The filter with which `gyre show` lists the failure's events. */
   filter: Conditions;
   /** The crash or uncaught error in a run that did not pass. */
   nodeError: NodeError | undefined;
@@ -50,7 +59,10 @@ export interface Diagnosis {
   story: Story;
 }
 
-/** The `kind` of a strict check's hint is the name of that check. */
+/**
+ * A note as `results.json` stores it. For a hint from a strict check, `kind` is
+ * the name of the check.
+ */
 type StoredNote = Pick<Note, "label" | "text" | "rows" | "evidence"> & {
   kind: string;
 };
@@ -58,16 +70,18 @@ type StoredNote = Pick<Note, "label" | "text" | "rows" | "evidence"> & {
 /**
  * Diagnoses a finished run.
  *
- * @param found The lines that a repeat has shown, if Gyre has looked for them.
- * @param examined The examination of `ended`, if the caller has it. It takes long for many messages.
+ * @param repeatLines The lines that a repeat has shown, if Gyre has looked for
+ * them.
+ * @param examined The examination of `ended`, if the caller has it. Examining a
+ * run with many messages is slow.
  */
 export function diagnose(
   ended: EndedRun,
-  found?: FoundLines,
+  repeatLines?: FoundLines,
   examined: Examination = examine(ended),
 ): Diagnosed {
   // If the repeat differed, its senders belong to other messages.
-  const senders = found?.other ? undefined : found?.senders;
+  const senders = repeatLines?.other ? undefined : repeatLines?.senders;
   const run = senders ? splitMarksByLine(examined, senders) : examined;
   const { result, summary, notes } = run;
   const { headline, details, others } = run.problems;
@@ -94,7 +108,7 @@ export function diagnose(
       filter: run.filter,
       nodeError: summary.passed ? undefined : ownErrorOf(result),
       needsLines: run.needsLines,
-      story: createStory(ended, run, found),
+      story: createStory(ended, run, repeatLines),
     },
   };
   return withoutHuge(diagnosed);

@@ -1,4 +1,8 @@
-/** Draws the conclusions about one run that need no source lines. */
+/**
+ * Examines a finished run: grades it, blames a node, and selects the messages
+ * and notes that show its first problem. Source lines are not part of the
+ * examination. Gyre finds those later, in a repeat of the run.
+ */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import type {
   Blame,
@@ -30,7 +34,10 @@ import type { LogLine } from "./words/event_words.ts";
 import type { Note, Statement } from "./words/note.ts";
 import { describeRun, type ProblemWords } from "./words/problem_words.ts";
 
-/** A run of either engine, and the facts of its command. */
+/**
+ * A finished run, in real or virtual time, and the facts about the command that
+ * started it.
+ */
 export interface EndedRun {
   result: TestResult;
   options: TestOptions;
@@ -45,16 +52,24 @@ export interface EndedRun {
   search?: SearchWords | undefined;
 }
 
-/** The facts that come from the other runs of a search. */
+/**
+ * The texts that a search over many seeds adds to the verdict of one of its
+ * runs.
+ */
 export interface SearchWords {
   /** The start of the headline, such as "Seed 1 fails". For a pass, it is the whole headline. */
   verdict: string;
   /** The statements directly below the headline. */
   opening?: readonly Statement[];
-  /** The heading of the timeline. A run that has passed or hung has none. */
+  /**
+   * The heading of the timeline. A run that has passed or hung has no timeline.
+   */
   title?: string | undefined;
   remarks?: readonly Note[];
-  /** The reservations of a search that has passed. They replace those of its run. */
+  /**
+   * The reservations of a search that has passed. They replace the reservations
+   * of the single run.
+   */
   reservations?: readonly Reservation[];
 }
 
@@ -64,13 +79,13 @@ export interface Logs {
   echoes: number;
 }
 
-/** A case with all conclusions that need no source lines. */
+/** The conclusions about a run that need no source lines. */
 export interface Examination extends BlamedCase {
   summary: Summary;
   problems: ProblemWords;
   notes: readonly Note[];
   marks: readonly Mark[];
-  /** The events that show the failure. */
+  /** The filter with which `gyre show` lists the failure's events. */
   filter: Conditions;
   /** The way in which the run fails, or `undefined` if it shows no mistake of a node. */
   symptoms: Symptoms | undefined;
@@ -161,7 +176,11 @@ function toBlamedCase(
   return { ...run, cause, blame, involved };
 }
 
-/** If the verdict leads with a stuck node, the trail of an earlier wrong read doesn't matter. */
+/**
+ * Narrows a case down to the request that a stuck node left unanswered. The
+ * verdict leads with that node, so the trail of an earlier wrong read would
+ * only distract.
+ */
 function focusOnStuckRequest(
   run: BlamedCase,
   stuckRequest: HistoryEntry | undefined,

@@ -1,4 +1,7 @@
-/** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+/**
+ * Writes the hints of a valid test. A hint points out a bug or a risk that
+ * Maelstrom overlooks.
+ */
 import { formatValue } from "../../testing/explain/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
@@ -33,9 +36,9 @@ export function mistakeHints({ result, causes }: Case): Note[] {
 }
 
 /**
- * Returns the hints that are only warnings. They don't prove a
- * mistake, so they don't fail a test even with `--strict`, unless `stuckOf`
- * finds a node.
+ * Returns the hints that are only warnings. They don't prove a mistake, so they
+ * don't fail a test even with `--strict`. A stuck node does fail a strict test,
+ * but the summary decides that separately.
  */
 export function cautionsOf(result: TestResult): Note[] {
   return [
@@ -59,6 +62,7 @@ export function replicationHints(exercised: Exercised): string[] {
     : [];
 }
 
+/** Returns the hint of {@linkcode replicationHints} for a single run. */
 export function replicationNotes(result: TestResult): Note[] {
   return hint("replication", replicationHints(new Exercised().add(result)));
 }
@@ -109,6 +113,7 @@ function nullReadsHint({ history, hints }: TestResult): Hint {
     : [];
 }
 
+/** Names the nodes whose final read failed or got no reply. */
 function finalReadHint({ history }: TestResult): Hint {
   const refused = history.filter(({ final, f, status }) =>
     final && f === "read" && status !== "ok"

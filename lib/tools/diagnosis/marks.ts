@@ -1,4 +1,14 @@
-/** Gives the messages that show a run's first problem or hint their roles and labels. */
+/**
+ * Marks the messages that show a run's first problem or hint. A mark has the
+ * number of a message (`m`), its role in the failure, and the labels that a
+ * timeline prints beside it.
+ *
+ * The marks come from four sources:
+ * - The trail: the messages that led to a wrong result.
+ * - The evidence: the messages that prove a cause.
+ * - The leads: the messages whose senders may be the faulty code.
+ * - The context: other messages for which the screen has room.
+ */
 import {
   mark,
   markReplies,
@@ -32,7 +42,7 @@ import {
   type Copies,
   lostCopies,
 } from "./selection.ts";
-import { roleOf } from "./trail/calls.ts";
+import { classifyCall } from "./trail/calls.ts";
 
 export const LOST: Label = { kind: "lost", text: "lost" };
 const NODE_CALL: Label = {
@@ -60,7 +70,10 @@ export function markFailure(run: BlamedCase): Mark[] {
   );
 }
 
-/** Marks the messages that may lead to the faulty code: those of the cause's rule, and the operations' calls. */
+/**
+ * Marks the leads: the messages that the cause's rule points to, and the calls
+ * to services that the involved operations made.
+ */
 function markLeads(run: BlamedCase, evidence: readonly Mark[]): Mark[] {
   const { cause, table, involved, owners } = run;
   const ruleMarks = cause
@@ -71,9 +84,10 @@ function markLeads(run: BlamedCase, evidence: readonly Mark[]): Mark[] {
     .filter(({ dest }) => table.roleOf(dest) === "service");
   // The latest call comes first, because it decided the operation's result.
   const callMarks = serviceCalls.reverse().flatMap((call) =>
-    mark(call, roleOf(call))
+    mark(call, classifyCall(call))
   );
-  // A lost message that is not in the evidence has been folded into one that is.
+  // The evidence shows one lost message for each link and type, and leaves out
+  // the similar ones.
   const isFolded = ({ m, role }: Mark) =>
     role === "lost" && !evidence.some((shown) => shown.m === m);
   return [...waitingMarks(run), ...ruleMarks, ...callMarks].filter((lead) =>
@@ -96,7 +110,10 @@ function mergeMarks(
   return { m, role, labels, operation: operation?.index, alike };
 }
 
-/** Joins the labels of a message's marks with those that any message may get. */
+/**
+ * Joins the labels of a message's marks with the general labels, such as
+ * "lost".
+ */
 function collectLabels(
   message: TracedMessage,
   marks: NonEmpty<Mark>,
@@ -114,7 +131,10 @@ function collectLabels(
   return labels.length > 0 ? labels : labelOperation(message, run);
 }
 
-/** Whether a call was sent during one of the failure's operations, but its node was also serving another one. */
+/**
+ * Whether a node sent a call during one of the failure's operations, but may
+ * have sent it for another operation that was open at the time.
+ */
 function mayServeOtherRequest(
   call: TracedMessage,
   { history, involved, owners }: BlamedCase,
@@ -131,7 +151,10 @@ export function storedMark(mark: Mark): StoredMark {
   return { m, role, label, operation, more: alike.length || undefined };
 }
 
-/** Marks a cause's messages. One lost message stands for the later ones with the same ends and type. */
+/**
+ * Marks a cause's messages. One lost message stands for the later ones with the
+ * same sender, receiver and type.
+ */
 function markEvidence(messages: readonly TracedMessage[]): Mark[] {
   const groupKeyOf = (message: TracedMessage) =>
     isLost(message) ? `${linkOf(message)} ${message.body.type}` : message;

@@ -1,4 +1,10 @@
-/** Corrects the marks of a run once the lines that sent its messages are known. */
+/**
+ * Corrects the marks of a run once the lines that sent its messages are known.
+ *
+ * A mark highlights one message in a timeline, and may also stand for similar
+ * messages (`alike`). Messages that looked similar may turn out to come from
+ * different source lines.
+ */
 import { isLost } from "../../testing/explain/messages/message.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -10,8 +16,9 @@ import { LOST } from "./marks.ts";
 const MAX_OTHER_LINES = 2;
 
 /**
- * Lets each mark stand only for messages from its own line. Lost messages from
- * another line get their own mark, because that line may be the one that gave up.
+ * Restricts each mark to the messages from its own source line. Lost messages
+ * from another line get a new mark, because that line may be the one that gave
+ * up retrying.
  */
 export function splitMarksByLine<Run extends Examination>(
   run: Run,

@@ -1,4 +1,7 @@
-/** Looks up messages whose numbers come from the table itself, such as those of marks. */
+/**
+ * Looks up a message that must exist, because its number came from the same
+ * table.
+ */
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 

@@ -1,4 +1,8 @@
-/** Facts about a node that only the whole run shows. They claim no cause. */
+/**
+ * Points out what a node failed to do during a whole run, such as sending any
+ * message, or replying after a call. These are observations, and don't claim to
+ * be the cause of the failure.
+ */
 import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { mark } from "../../testing/explain/causes/marks.ts";
@@ -24,7 +28,10 @@ export function nodeNotes(run: Case): Note[] {
   return notes.filter((note) => note !== undefined);
 }
 
-/** Finds a node that told nobody about an operation which another node contradicts. */
+/**
+ * Points out a node that sent no message at all, although another node's reply
+ * contradicts one of its operations.
+ */
 function noteSilentNode(failed: HistoryEntry, run: Case): Note | undefined {
   const contradicted = findMissingAddition(run) ?? run.operations[1];
   if (contradicted === undefined) return undefined;
@@ -63,7 +70,10 @@ function noteIgnoredType(
   return { label: "Seen", kind: "never-answered", text };
 }
 
-/** Marks the call that followed an unanswered request, and the last one that failed while its client waited. */
+/**
+ * Marks the calls that may explain why a client got no reply: the node's first
+ * call after the request, and its last failed call while the client waited.
+ */
 export function waitingMarks(run: Case): Mark[] {
   const { table, main, operations: [entry] } = run;
   if (run.problem.kind === "no-set-up") return setUpMarks(run);

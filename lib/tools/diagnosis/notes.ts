@@ -1,4 +1,7 @@
-/** The statements below the headline of a run that is not valid. */
+/**
+ * Writes the notes below the headline of a run that is not valid: the causes,
+ * the observations and the suggested fixes.
+ */
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import {
@@ -41,12 +44,16 @@ export function failureNotes(run: Case, bin: string): Note[] {
     ...languageNotes(run, bin),
     ...adviceNotes(run),
   ].sort((a, b) => rankNote(a) - rankNote(b));
-  // The messages can't show whether a node lacks some logic, or has only lost the thread that runs it.
+  // Suggest no fix after a thread has died: the node may have the right logic,
+  // and only have lost the thread that runs it.
   const hasDeadThread = deadThreadOf(result) !== undefined;
   return hasDeadThread ? notes.filter(({ label }) => label !== "Fix") : notes;
 }
 
-/** An overtaken thread comes first, because it explains the messages. A separate bug comes last. */
+/**
+ * Returns the sort key of a note. A harmful thread switch comes first, because
+ * it explains the messages. A separate bug ("Also") comes last.
+ */
 function rankNote({ kind, label }: Note): number {
   if (kind === "thread-switch" && label === "Cause") return -1;
   return label === "Also" ? 1 : 0;
@@ -55,7 +62,8 @@ function rankNote({ kind, label }: Note): number {
 /**
  * Returns the statement of a cause, and its fix.
  *
- * @param result The run, if the notes appear above its timeline. They then have precise times.
+ * @param result The run, if the notes appear above its timeline. The notes then
+ * give times as precisely as the timeline.
  */
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isOnlyObservation, remedy } = cause;

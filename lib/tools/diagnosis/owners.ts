@@ -1,18 +1,24 @@
-/** Decides for which operation a node has called a peer or a service. */
+/**
+ * Decides for which client operation a node has called a peer or a service.
+ * That operation is the owner of the call.
+ */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import type { Links } from "../../testing/explain/messages/links.ts";
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 
-/** The operation for which a node made a call, by call. */
+/** Maps each call to the operation for which its node made it. */
 export type Owners = ReadonlyMap<TracedMessage, HistoryEntry>;
 
 /**
  * Returns the calls whose operation is certain. That requires three things:
- * - The operation's request is the only one that the node has not answered yet.
- * - The call is a reaction to that request, or to the reply to an earlier call for it.
- * - No node ever sends a call of that type in the background, without an open request.
+ * - The operation's request is the only one that the node has not answered
+ *   yet.
+ * - The call is a reaction to that request, or to the reply to an earlier
+ *   call for it.
+ * - No node ever sends a call of that type in the background, that is,
+ *   without an open request.
  */
 export function findOwners(table: Links): Owners {
   const owners = new Map<TracedMessage, HistoryEntry>();

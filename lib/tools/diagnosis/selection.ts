@@ -1,4 +1,11 @@
-/** Chooses the few messages that show a run's first problem or hint. */
+/**
+ * Chooses the few messages that show a run's first problem or hint.
+ *
+ * The candidates are listed in groups, by importance, and each group is taken
+ * if it still fits on the screen. A message is identified by its number, `m`. A
+ * shrunken run is a failed run from which a search has removed as many requests
+ * and faults as it could.
+ */
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { listExchange } from "../../testing/explain/causes/marks.ts";
@@ -24,7 +31,7 @@ import { callsOf } from "./owners.ts";
 
 /** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
-/** The number of a cause's messages that matter more than the failed operations. */
+/** This many of a cause's messages are chosen before the failed operations. */
 const LEADING_EVIDENCE = 2;
 /** The number of nodes and services that fit side by side. */
 const MAX_LANES = 5;
@@ -44,7 +51,10 @@ export interface BlamedCase extends Case {
 /** The numbers of messages that are shown together or not at all. */
 type Group = readonly number[];
 
-/** The marks that compete with those of the trail for a place on the screen. */
+/**
+ * The messages that may be shown, besides those of the trail that led to a
+ * wrong result.
+ */
 interface Candidates {
   /** The messages that may lead to the faulty code. */
   leads: readonly Mark[];
@@ -95,9 +105,9 @@ export function chooseMessages(
 }
 
 /**
- * Whether the other messages of a shrunken run would only distract. A run that
- * is still large has lost some messages by chance. Those explain no wrong
- * output, no data race, and no error long after the faults.
+ * Whether the remaining messages of a shrunken run would only distract. If such
+ * a run is still large, it has lost some messages by chance. Those losses don't
+ * explain wrong output, a data race, or an error long after the faults.
  */
 function isMostlyNoise(
   { result, history, problem, operations }: BlamedCase,
@@ -138,14 +148,18 @@ function fitsOnScreen(
   return messages.length <= MAX_MESSAGES && lanes.length <= MAX_LANES;
 }
 
-/** Returns the messages before an error, and then those of the cause or of the trail. */
+/**
+ * Returns the groups that show the failure, by importance: the messages before
+ * an error, the failed operations, and then the trail or the cause.
+ */
 function failureGroups(
   run: BlamedCase,
   { leads, evidence }: Candidates,
 ): Group[] {
   const { cause, table, trail } = run;
   const exchange = ({ m }: Mark) => listExchange(messageAt(table, m));
-  // In a flood, the replies would take the place of the repeats.
+  // In a flood, show the repeated requests without their replies, which would
+  // fill the screen.
   const toGroup = cause && isFlood(cause) ? alone : exchange;
   const evidenceGroups = evidence.map(toGroup);
   const operations = [...racingOperations(run), ...run.involved];
@@ -156,10 +170,10 @@ function failureGroups(
     ...leads.filter(({ role }) => role === "last").map(exchange),
   ];
   if (trail.marks.length > 0) {
-    const passed = trail.operations.map((entry) =>
+    const trailExchanges = trail.operations.map((entry) =>
       clientExchange(entry, table)
     );
-    return [...essential, ...passed, ...trail.marks.map(exchange)];
+    return [...essential, ...trailExchanges, ...trail.marks.map(exchange)];
   }
   // Further messages of one role and type probably come from the same line of code.
   const leadsByLine = groupBy(
@@ -174,7 +188,11 @@ function failureGroups(
   ];
 }
 
-/** Any part of a shrunken run may matter, unless a race or the evidence of a cause explains it. */
+/**
+ * Returns further groups for a shrunken run, in which any message may matter.
+ * If a race or the evidence of a cause already explains the run, it adds at
+ * most the clients' requests.
+ */
 function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   const { table, history, cause, owners } = run;
   if (racingOperations(run).length > 0) return [];
@@ -200,6 +218,7 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   ];
 }
 
+/** Returns a group that has only one message. */
 function alone({ m }: { m: number }): Group {
   return [m];
 }
@@ -237,10 +256,10 @@ function racingOperations(
     )
   );
   const failed = served.filter((entry) => involved.includes(entry));
-  const several = [failed, ...servedDuringWaits].find(({ length }) =>
+  const racing = [failed, ...servedDuringWaits].find(({ length }) =>
     length > 1
   );
-  return (several ?? servedDuringWaits[0] ?? []).slice(0, MAX_OPERATIONS);
+  return (racing ?? servedDuringWaits[0] ?? []).slice(0, MAX_OPERATIONS);
 }
 
 type Moment = Pick<Blame, "node" | "atMs">;

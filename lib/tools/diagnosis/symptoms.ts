@@ -1,4 +1,8 @@
-/** Decides which lines a failure needs, and whether a repeat has failed in the same way. */
+/**
+ * Describes the way in which a run fails. After a failure, Gyre repeats the run
+ * to find source lines. The symptoms decide which lines it looks for, and
+ * whether the repeat has failed in the same way.
+ */
 import type { FindingKind } from "../../testing/checkers/facts.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
@@ -39,7 +43,10 @@ export interface Symptoms {
   isSlow?: boolean;
 }
 
-/** Returns `undefined` if the run shows no mistake of a node. */
+/**
+ * Returns the symptoms of a run, or `undefined` if it shows no mistake of a
+ * node.
+ */
 export function findSymptoms(
   run: Case,
   summary: Summary,
@@ -88,7 +95,11 @@ function describeMissedLimits(missed: readonly CheckedLimit[]): Symptoms {
     : { key: "latency limit", isSlow: true };
 }
 
-/** A node in an endless loop matters more than the silent one, which may only be waiting for it. */
+/**
+ * Describes a node that stopped answering. If another node is in an endless
+ * loop, that node is blamed, because the silent node may only be waiting for
+ * it.
+ */
 function describeSilence(silent: string, result: TestResult): Symptoms {
   const { looping } = result;
   return {
@@ -128,7 +139,7 @@ function findFinalSilence(
 
 /**
  * Whether two runs fail in the same way. Whether the messages prove a cause
- * depends on the example, so only two different causes tell runs apart.
+ * depends on the example, so a run without a cause also matches a run with one.
  */
 export function areAlike(a: Symptoms, b: Symptoms): boolean {
   return a.key === b.key || a.key === b.unexplainedKey ||

@@ -1,4 +1,10 @@
-/** The ending of a run or a search. All outputs render this value, so that they agree on what a pass is. */
+/**
+ * Describes how a test, or a search over many seeds, has ended. The terminal,
+ * tables and reports all render an {@linkcode Ending}, so that they agree on
+ * what counts as a pass.
+ *
+ * A reservation is a fact that weakens a pass, such as a missing reply.
+ */
 import type { Caveats } from "../../languages/runtime.ts";
 import {
   byImportance,
@@ -8,7 +14,10 @@ import {
 } from "./reservations.ts";
 import { gradeOf, type Summary } from "./summary.ts";
 
-/** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
+/**
+ * The outcome of a run, or the reason why the run has no outcome. "refused"
+ * means that a command-line argument turned out to be wrong.
+ */
 export type Grade = Summary["verdict"] | "refused" | "interrupted";
 
 /** A grade, and the reservations that qualify it. */
@@ -17,7 +26,10 @@ export interface Ending {
   grade: Grade;
   /** The reservations, by importance. A run that did not pass can have only "old-build". */
   reservations: readonly Reservation[];
-  /** A key that failures share if they have the same cause, or else the same symptom. */
+  /**
+   * A key for grouping failures. It names the cause, or the symptom if the
+   * cause is unknown.
+   */
   failureKind?: string | undefined;
 }
 
@@ -32,7 +44,10 @@ export function endingOf(summary: Summary): Ending {
   return { grade: gradeOf(summary), reservations };
 }
 
-/** Runs stored by earlier versions have only the facts behind their reservations. */
+/**
+ * Recomputes the reservations of a run from an earlier version of Gyre, which
+ * stored only the facts behind them.
+ */
 function restoreReservations(summary: Summary): Reservation[] {
   if (!summary.passed) return [];
   const hints = summary.hints.length;
@@ -40,8 +55,10 @@ function restoreReservations(summary: Summary): Reservation[] {
 }
 
 /**
- * Returns the ending of a check other than a test, such as one for leaks.
+ * Returns the ending of a check that is not a test, such as the check for
+ * leaks.
  *
+ * @param program The warnings about the program, which apply to every grade.
  * @param ifPassed The reservations that apply only to a pass.
  */
 export function checkEnding(
@@ -61,18 +78,26 @@ export function isReservedPass({ grade, reservations }: Ending): boolean {
   return grade === "valid" && reservations.length > 0;
 }
 
-/** Returns the later of two passes, unless the earlier one has a more important reservation. */
+/**
+ * Returns the pass with the more important reservation. In a tie, the later
+ * pass wins.
+ */
 export function weakerPass<Pass extends { ending: Ending }>(
   earlier: Pass | undefined,
   later: Pass,
 ): Pass {
-  const [old] = earlier?.ending.reservations ?? [];
-  const [fresh] = later.ending.reservations;
-  if (!earlier || !old) return later;
-  return !fresh || byImportance(old, fresh) < 0 ? earlier : later;
+  const [earlierWorst] = earlier?.ending.reservations ?? [];
+  const [laterWorst] = later.ending.reservations;
+  if (!earlier || !earlierWorst) return later;
+  return !laterWorst || byImportance(earlierWorst, laterWorst) < 0
+    ? earlier
+    : later;
 }
 
-/** Returns the grade whose colour an ending gets. */
+/**
+ * Returns the grade that decides the colour of an ending. A pass with
+ * reservations is coloured like a run without a verdict.
+ */
 export function shadeOf(ending: Ending): Grade {
   return isReservedPass(ending) ? "unknown" : ending.grade;
 }

@@ -4,12 +4,12 @@ import { groupBy } from "../../../util/group_by.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { shortened } from "./node_error.ts";
 
-/** The requests of one type that got errors with one code. */
+/** The error replies that have the same request type and error code. */
 export interface ErrorReplies {
   type: string;
   code: number | undefined;
   count: number;
-  /** The code and the text of one of those errors. */
+  /** The code and the text of one of the replies. */
   example: string;
 }
 
@@ -34,10 +34,13 @@ export function errorRepliesOf(
 }
 
 /**
- * Adds up the counts of each type and code, and puts the largest first. The
- * input's order doesn't matter, because the seeds of a search end in any order.
+ * Adds up the counts for each type and code, and puts the largest count first.
+ * The result doesn't depend on the order of the input, because the seeds of a
+ * search finish in any order.
  */
 export function joinErrorReplies(all: readonly ErrorReplies[]): ErrorReplies[] {
+  // Sorting makes the choice of each group's example independent of the input's
+  // order.
   const sorted = all.toSorted((a, b) =>
     a.type + a.example < b.type + b.example ? -1 : 1
   );

@@ -1,4 +1,7 @@
-/** The figures of a test, computed as Maelstrom computes them. */
+/**
+ * Computes the figures of a test, such as its message counts and latencies, in
+ * the same way as Maelstrom.
+ */
 import {
   countRequests,
   type HistoryEntry,
@@ -15,7 +18,7 @@ export const POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
 /** The value at each percentile. */
 export type Percentiles = Record<typeof POINTS[number], number>;
 
-/** The figures of a test. */
+/** The counts and latencies of a test. */
 export interface Figures {
   operations: number;
   /** The number of operations that succeeded, failed, or have an unknown outcome. */
@@ -33,10 +36,10 @@ export interface Figures {
   /** The time until all reads contained a value, in whole ms. */
   stableLatenciesMs: Percentiles | undefined;
   /**
-   * Maelstrom's counts of a set's values. A stale value is a stable one whose
-   * latency isn't 0. Only the last read decides whether a value is stable or
-   * lost. The verdict checks all final reads, so it can name more missing
-   * values.
+   * Maelstrom's counts of the values that clients added to a set. A value is
+   * stable if the last read contains it, and lost otherwise. A stable value is
+   * also stale if its latency isn't 0. The verdict checks the final reads of
+   * all nodes, so it can report more missing values than `lost`.
    */
   values?: { stable: number; stale: number; lost: number };
 }
@@ -87,7 +90,11 @@ export function figuresOfSet(
   };
 }
 
-/** Picks the value at the index `floor(count * point)`, without interpolation. */
+/**
+ * Returns Maelstrom's percentiles, or `undefined` if there are no values. Each
+ * percentile is the sorted value at index `floor(count * point)`, without
+ * interpolation.
+ */
 export function percentiles(
   values: readonly number[],
 ): Percentiles | undefined {

@@ -1,4 +1,8 @@
-/** The effect of Gyre's own delays on the figures of a test. */
+/**
+ * Judges whether Gyre's own delays have distorted the figures of a test. On a
+ * busy machine, Gyre's timers fire late, so it sends fewer requests and
+ * measures longer latencies. This delay is called lag.
+ */
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import type { Lag } from "../../runner/lag.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -10,8 +14,8 @@ import type { TestResult } from "../../runner/result.ts";
  */
 export const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
 /**
- * The looser limits for a verdict that shows no latencies. There, only the
- * approximate number of requests matters.
+ * The looser limits for a verdict that shows no latencies. Such a verdict needs
+ * only roughly the planned number of requests.
  */
 const TOLERATED_FOR_COUNTS: Lag = { share: 0.1, longestMs: Infinity };
 /**
@@ -54,8 +58,8 @@ export function findLateRun(
 
 /**
  * Whether a figure is so far over its limit that Gyre's lag can't explain it.
- * This applies only if the machine was otherwise idle: then the nodes' own
- * traffic probably caused the lag, which must not excuse them.
+ * That requires an otherwise idle machine. On such a machine, the nodes' own
+ * traffic probably caused the lag, so the lag must not excuse the nodes.
  */
 export function isClearMiss(
   figure: keyof Limits,
@@ -64,5 +68,8 @@ export function isClearMiss(
   { share, longestMs, wasFree }: LateRun,
 ): boolean {
   const delayMs = figure === "messagesPerOperation" ? 0 : longestMs;
-  return wasFree && (value - delayMs) * (1 - share) >= CLEAR_MISS * limit;
+  // Assume the best for the nodes: take off the longest delay, and then the
+  // share of the time that Gyre has lost.
+  const valueWithoutLag = (value - delayMs) * (1 - share);
+  return wasFree && valueWithoutLag >= CLEAR_MISS * limit;
 }

@@ -8,9 +8,9 @@ export interface MissingReplies {
   type: string;
   /** The number of requests that got no reply in time. */
   count: number;
-  /** The number of those that got a reply later. */
+  /** The number of the timed-out requests that got a reply later. */
   late: number;
-  /** The number of all requests of that type. */
+  /** The number of all requests of this type, as in "3 of 50". */
   of: number;
 }
 
@@ -26,7 +26,10 @@ export function replyCountsOf({ history }: TestResult): MissingReplies[] {
   );
 }
 
-/** Adds up the counts of each type, and puts the largest first, whatever the input's order. */
+/**
+ * Adds up the counts for each type. The type with the most missing replies
+ * comes first, and ties are sorted by name.
+ */
 export function joinReplyCounts(
   all: readonly MissingReplies[],
 ): MissingReplies[] {

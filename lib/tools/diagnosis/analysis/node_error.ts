@@ -7,7 +7,7 @@ import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
   text: string;
-  /** Whether it has ended the process, and not only a thread. */
+  /** Whether the error ended the whole process, and not only a thread. */
   isCrash: boolean;
 }
 
@@ -25,7 +25,10 @@ export function exitOf({ pipeEvents }: NodeErrors): ExitEvent | undefined {
   return pipeEvents.find((event): event is ExitEvent => event.e === "exit");
 }
 
-/** Returns the error that has ended a node, or else one of its threads. */
+/**
+ * Returns the error that ended a node's process, or else the error that ended a
+ * thread.
+ */
 export function nodeErrorOf(
   errors: NodeErrors,
 ): NodeError | undefined {
@@ -35,7 +38,11 @@ export function nodeErrorOf(
   return threadError && { text: shortened(threadError.text), isCrash: false };
 }
 
-/** Returns a node's crash, unless Gyre has caused it: it ends a node that loops, and refuses some system calls. */
+/**
+ * Returns a node's crash, unless Gyre caused it. Gyre kills a node that loops
+ * forever. It also refuses some system calls, and the outcome is then
+ * "unknown".
+ */
 export function crashOf(
   { crash, looping, outcome }: TestResult,
 ): NodeCrash | undefined {
@@ -59,8 +66,8 @@ export function ownErrorOf(result: TestResult): NodeError | undefined {
 }
 
 /**
- * Cuts out the middle of a long error, because its source location may be at
- * either end.
+ * Cuts out the middle of a long error. Both ends stay, because either may
+ * contain the source location.
  */
 export function shortened(text: string): string {
   return shortenMiddle(text, KEPT_LENGTH);

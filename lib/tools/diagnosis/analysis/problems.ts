@@ -1,4 +1,7 @@
-/** Selects the problems of a run. */
+/**
+ * Selects the problems of a run. A problem is a finding of a checker that keeps
+ * the run from being valid.
+ */
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { LoggedError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -7,7 +10,10 @@ import { exitOf } from "./node_error.ts";
 /** Matches a decimal number, or an address such as "0xc000012345". */
 const NUMBER = /0x[\da-f]+|\d+/g;
 
-/** Returns the findings behind a test's outcome. Those that may have caused others come first. */
+/**
+ * Returns the findings behind a test's outcome. The finding that no request
+ * succeeded comes first, because it may explain the others.
+ */
 export function problemsOf({ findings, outcome }: TestResult): Finding[] {
   const wanted = outcome === "unknown" ? "unknown" : "fail";
   const rank = ({ kind }: Finding) => kind === "none-succeeded" ? 0 : 1;
@@ -28,7 +34,10 @@ export function silentNode(result: TestResult): string | undefined {
   return request?.node;
 }
 
-/** Returns an error that a node has caught and logged, if a reply is missing. It prefers the problem's node. */
+/**
+ * Returns an error that a node caught and logged, if the run's first problem is
+ * a missing reply. An error from the node that the problem names is preferred.
+ */
 export function loggedErrorOf(
   result: TestResult,
 ): LoggedError & { node: string } | undefined {
@@ -59,5 +68,6 @@ export function natureOf(result: TestResult): string {
     value === null ? null : typeof value
   );
   const defect = kind === "malformed-reply" && [type, keys, valueTypes];
+  // Numbers and addresses in the text of a crash vary between runs.
   return JSON.stringify([crash, kind, defect]).replace(NUMBER, "0");
 }

@@ -1,4 +1,7 @@
-/** Finds the remedies that need no cause, because the problem itself names the mistake. */
+/**
+ * Suggests a fix for the mistakes that are evident from the failure itself,
+ * such as a node's crash message or an error code.
+ */
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
 import {
   clientOf,
@@ -23,21 +26,26 @@ export function findRemedy(
   const { result, history, table, operations: [failed] } = run;
   const exit = exitOf(result);
   if (exit) {
-    if (MISSING_KEY.test(exit.text)) return forMissingKey(table, exit.node);
+    if (MISSING_KEY.test(exit.text)) return remedyMissingKey(table, exit.node);
     const [, replyType] = UNHANDLED_REPLY.exec(exit.text) ?? [];
-    if (replyType) return forUnhandledReply(table, exit.node, replyType);
+    if (replyType) return remedyUnhandledReply(table, exit.node, replyType);
   }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
-  // Only the clients of registers expect a store's error 20.
+  // Only the clients of a register accept the error "key does not exist".
   const isRegister = history.some(({ f }) => f === "write" || f === "cas");
   if (failed?.code !== ErrorCode.keyDoesNotExist || isRegister) {
     return undefined;
   }
-  return forMissingKey(table, failed.node, failed.completedAt);
+  return remedyMissingKey(table, failed.node, failed.completedAt);
 }
 
-/** A reply goes to a handler if it has no `in_reply_to`. Either the request or the reply has left out an id. */
-function forUnhandledReply(
+/**
+ * Chooses a remedy for a node that crashed because it had no handler for a
+ * reply. Maelstrom's library looks for a handler only if a reply has no
+ * `in_reply_to`. So either the request lacked a `msg_id`, or the peer didn't
+ * copy that id into the reply.
+ */
+function remedyUnhandledReply(
   table: MessageTable,
   node: string,
   type: string,
@@ -76,11 +84,15 @@ function waitedForPeer(result: TestResult, table: MessageTable): boolean {
   );
 }
 
-/** Chooses a remedy by the request for which a node last got error 20 from a store. */
-function forMissingKey(
+/**
+ * Chooses a remedy for the last "key does not exist" error that a node got from
+ * a store until `untilMs`. The remedy depends on whether the request was a cas.
+ */
+function remedyMissingKey(
   table: MessageTable,
   node: string,
-  // Unlike `Infinity`, the default excludes messages that never arrived.
+  // A message that never arrived has the arrival time `Infinity`, which this
+  // default excludes.
   untilMs: number = Number.MAX_VALUE,
 ): Remedy | undefined {
   const error = table.messages.findLast((message) =>

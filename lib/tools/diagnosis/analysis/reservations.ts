@@ -1,4 +1,8 @@
-/** Decides what keeps a pass from being a plain one, for tests and searches alike. */
+/**
+ * Finds the reservations of a test or a search that has passed. A reservation
+ * is a fact that weakens the pass, such as a hint, a missing reply, or an
+ * option that differs from the official challenge.
+ */
 import { officialValue } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
@@ -16,7 +20,10 @@ export type Reservation =
   | { kind: "service-leak" }
   /** At least one of the hints shows a mistake. */
   | { kind: "mistake"; hints: number }
-  /** A row of a table failed beside others, and passed alone. */
+  /**
+   * The test failed while other tests ran in parallel, and passed when it ran
+   * alone.
+   */
   | { kind: "unconfirmed" }
   | { kind: "missing-replies"; count: number; late: number }
   | { kind: "errors"; count: number; code: number | undefined }
@@ -29,7 +36,10 @@ export type Reservation =
   | { kind: "other-size"; nodes: number; official: number }
   | { kind: "changed-options"; flags: readonly string[] };
 
-/** Signs of a bug come before the things that a run has not tried. */
+/**
+ * The rank of each kind, where 0 is the most important. Signs of a bug rank
+ * above conditions that the run has not tried.
+ */
 const RANKS: Readonly<Record<Reservation["kind"], number>> = {
   "old-build": 0,
   "stuck": 1,
@@ -48,7 +58,10 @@ const RANKS: Readonly<Record<Reservation["kind"], number>> = {
   "changed-options": 14,
 };
 
-/** The facts of a test that has passed, as its `Summary` has them, or the sums of a search. */
+/**
+ * The facts from which reservations follow. A test takes them from its
+ * `Summary`, and a search adds them up over its seeds.
+ */
 export interface PassFacts extends Pick<Caveats, "staleBuild"> {
   workload: string;
   challenge: { id: string; changed: readonly string[] } | undefined;
@@ -57,8 +70,14 @@ export interface PassFacts extends Pick<Caveats, "staleBuild"> {
   gap?: Gap | undefined;
   errorReplies?: readonly ErrorReplies[] | undefined;
   missingReplies?: readonly MissingReplies[] | undefined;
+  /**
+   * Set if a missed limit was ignored, because the test's options inflate the
+   * figure.
+   */
   inflated?: object | undefined;
+  /** Set if no partition cut the cluster in two. */
   lacksSplit?: true | undefined;
+  /** The number of hints. */
   hints: number;
   /** Whether one of the hints shows a mistake. */
   hasMistake: boolean;
@@ -71,7 +90,7 @@ export function byImportance(a: Reservation, b: Reservation): number {
   return RANKS[a.kind] - RANKS[b.kind];
 }
 
-/** Returns the reservations that hold however a run has ended. */
+/** Returns the reservations that apply to passes and failures alike. */
 export function warningsOf(
   { staleBuild: build }: Pick<Caveats, "staleBuild">,
 ): Reservation[] {
@@ -81,20 +100,22 @@ export function warningsOf(
 /** Returns the reservations of a pass, by importance. */
 export function reservationsOf(facts: PassFacts): Reservation[] {
   const { stuck, gap, hints, hasMistake } = facts;
-  const found = [
+  const reservations = [
     ...warningsOf(facts),
     ...forMissingReplies(facts.missingReplies),
     ...forErrors(facts.workload, facts.errorReplies),
     ...forChallenge(facts),
   ];
-  if (stuck) found.push({ kind: "stuck", stuck });
-  if (gap) found.push({ kind: "proves-little", gap });
-  if (hints > 0) found.push({ kind: hasMistake ? "mistake" : "risk", hints });
-  if (facts.inflated) found.push({ kind: "unjudged-limit" });
-  if (facts.lacksRaceDetector) found.push({ kind: "no-race-detector" });
-  if (facts.lacksSplit) found.push({ kind: "no-split" });
-  if (facts.hasFewSeeds) found.push({ kind: "few-seeds" });
-  return found.sort(byImportance);
+  if (stuck) reservations.push({ kind: "stuck", stuck });
+  if (gap) reservations.push({ kind: "proves-little", gap });
+  if (hints > 0) {
+    reservations.push({ kind: hasMistake ? "mistake" : "risk", hints });
+  }
+  if (facts.inflated) reservations.push({ kind: "unjudged-limit" });
+  if (facts.lacksRaceDetector) reservations.push({ kind: "no-race-detector" });
+  if (facts.lacksSplit) reservations.push({ kind: "no-split" });
+  if (facts.hasFewSeeds) reservations.push({ kind: "few-seeds" });
+  return reservations.sort(byImportance);
 }
 
 /** Returns the reservation of one kind, if there is one. */
@@ -103,7 +124,7 @@ export function findReservation<Kind extends Reservation["kind"]>(
   kind: Kind,
 ): Extract<Reservation, { kind: Kind }> | undefined {
   type Wanted = Extract<Reservation, { kind: Kind }>;
-  return reservations.find((found): found is Wanted => found.kind === kind);
+  return reservations.find((item): item is Wanted => item.kind === kind);
 }
 
 function forMissingReplies(
@@ -113,7 +134,10 @@ function forMissingReplies(
   return [{ kind: "missing-replies", ...totalMissing(missing) }];
 }
 
-/** Leaves out the errors with which a correct node must answer some requests. */
+/**
+ * Returns a reservation for error replies, except for the errors that the
+ * workload expects from a correct node.
+ */
 function forErrors(
   workload: string,
   replies: readonly ErrorReplies[] = [],
@@ -126,15 +150,19 @@ function forErrors(
   return [{ kind: "errors", count: totalOf(errors), code: commonCode(errors) }];
 }
 
+/**
+ * Returns a reservation for each way in which a run differs from the official
+ * challenge.
+ */
 function forChallenge({ challenge, nodeCount }: PassFacts): Reservation[] {
   if (challenge === undefined) return [];
-  const found: Reservation[] = [];
+  const reservations: Reservation[] = [];
   const official = officialValue(challenge.id, "node-count");
   if (nodeCount !== undefined && nodeCount !== official) {
-    found.push({ kind: "other-size", nodes: nodeCount, official });
+    reservations.push({ kind: "other-size", nodes: nodeCount, official });
   }
   if (challenge.changed.length > 0) {
-    found.push({ kind: "changed-options", flags: challenge.changed });
+    reservations.push({ kind: "changed-options", flags: challenge.changed });
   }
-  return found;
+  return reservations;
 }

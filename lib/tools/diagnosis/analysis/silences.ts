@@ -73,6 +73,9 @@ function wereOthersActive(
   return activeCount > 0 && activeCount >= otherCount / 2;
 }
 
+/**
+ * Whether a node sent a message in each of the `PARTS` equal parts of a gap.
+ */
 function wasActive(
   timesUs: readonly number[],
   { fromUs, untilUs }: Gap,

@@ -1,18 +1,28 @@
-/** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
+/**
+ * The lines of the user's code that are involved in a failure. Gyre finds them
+ * in a repeat: a second run of the failed test, in which it records stacks and
+ * counts lines. `results.json` stores them in its field `lines`.
+ */
 import type { Role } from "../../../testing/explain/pointers.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
 
+/** The source lines that a repeat has found. */
 export interface SourceLines {
+  /** The lines that sent the messages of the failure's timeline. */
   sent: SentBy[];
-  /** The lines that sent the most messages, if there were too many. */
+  /** The lines that sent the most messages, if the nodes sent too many. */
   frequent: FrequentLine[];
   /** The blocks that ran in no node. */
   neverRan: Block[];
   /** The handlers of the failure's messages, and the functions that they call, by importance. */
   functions?: Block[];
+  /** The places at which nodes were stuck. */
   stuck: StuckAt[];
-  /** An error that has ended a task, if only the repeat shows it or its line. */
+  /**
+   * An error that ended a task, if the first run showed no such error or no
+   * line for it.
+   */
   uncaught?: Uncaught | undefined;
   /** The lines that took a lock, and returned without releasing it. */
   unreleased?: { node: string; stack: Stack }[] | undefined;
@@ -24,7 +34,10 @@ export interface SourceLines {
   lack?: Lack | undefined;
 }
 
-/** Whether a repeat has found any place besides that of an error. */
+/**
+ * Whether a repeat has found any source line, apart from that of an uncaught
+ * error.
+ */
 export function hasPlaces(lines: SourceLines): boolean {
   const { sent, frequent, neverRan, stuck, unreleased = [], functions = [] } =
     lines;
@@ -32,17 +45,23 @@ export function hasPlaces(lines: SourceLines): boolean {
   return lists.some((list) => list.length > 0);
 }
 
-/** A marked message, and the calls that sent it. */
+/** A message of the failure's timeline, and the calls that sent it. */
 export interface SentBy {
   role: Exclude<Role, "evidence" | "context">;
   src: string;
-  /** Its number among the stored messages, or those of the other run. A rejected line has no number, receiver or type. */
+  /**
+   * The number of the message in the run from which the lines come. Output that
+   * Maelstrom rejected has no `m`, `dest` or `type`.
+   */
   m?: number;
   dest?: string;
   type?: string;
   operation?: number | undefined;
   stack: Stack;
-  /** Whether the stack is that of an equal line before the rejected one. */
+  /**
+   * Set if the stack belongs to an earlier, identical copy of the rejected
+   * output.
+   */
   isEarlierCopy?: true;
 }
 
@@ -51,7 +70,10 @@ export interface FrequentLine {
   stack: Stack;
   type: string;
   count: number;
-  /** Its share of the messages between nodes, and with services. */
+  /**
+   * The line's share of all messages between nodes and with services, from 0 to
+   * 1.
+   */
   share: number;
 }
 
@@ -65,12 +87,15 @@ export interface Block extends Place {
 /** The place at which a node was when it should have replied. */
 export interface StuckAt {
   node: string;
-  /** Whether it was computing, and not waiting. */
+  /** Whether the node was computing, and not waiting. */
   isRunning: boolean;
   stack: Stack;
-  /** The type of the request that it has sent just before. */
+  /** The type of the last request that the node sent before it got stuck. */
   sent?: string;
-  /** The type of the request without a reply, if the stack is only that of its handler. */
+  /**
+   * The type of the unanswered request. It is set if the stack only points to
+   * the handler of that request.
+   */
   handles?: string;
 }
 
@@ -94,7 +119,10 @@ export type Lack =
 
 /** The stacks of a run's messages. */
 export interface Senders {
-  /** The distinct stacks. Each starts with the call that distinguishes its messages from the others. */
+  /**
+   * The distinct stacks. Each starts with the call that distinguishes its
+   * messages from those of the other stacks.
+   */
   stacks: readonly Stack[];
   /** For each message, including those of the set-up: the index of its stack, if that is known. */
   byMessage: readonly (number | undefined)[];

@@ -1,4 +1,7 @@
-/** Finds the nodes that have stopped answering, which Maelstrom's checks accept. */
+/**
+ * Finds the nodes that have stopped answering. Maelstrom's checks may accept
+ * such a run, so Gyre points the nodes out itself.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -13,7 +16,10 @@ export interface Stuck {
   waitsForLock: boolean;
 }
 
-/** Whether Maelstrom ignores a node's output. That node then only seems to be stuck, and so may its peers. */
+/**
+ * Whether a node printed an invalid line, after which Maelstrom ignores its
+ * output. Such a node only seems to be stuck, and so may its peers.
+ */
 export function hasIgnoredNode({ rejections }: TestResult): boolean {
   return rejections.some(({ kind }) => kind === "invalid-output");
 }
@@ -39,16 +45,16 @@ export function stuckOf(result: TestResult): Stuck | undefined {
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const waitsForLock = nodes.some((node) => lockWaitsOf(result, node));
   // Another failure matters more, unless a deadlock has left nothing to check.
-  const hasLeftNothing = waitsForLock && unansweredFinals.length > 0 &&
+  const isTotalDeadlock = waitsForLock && unansweredFinals.length > 0 &&
     !finals.some(({ status }) => status === "ok");
-  const leadsVerdict = result.outcome === "valid" || hasLeftNothing;
+  const leadsVerdict = result.outcome === "valid" || isTotalDeadlock;
   return leadsVerdict ? { nodes, waitsForLock } : undefined;
 }
 
 /**
  * Returns the last requests of one type that a node never answered, although no
- * fault explains that. A single one may just have been dropped, so it counts
- * only if a thread waits for a lock.
+ * fault explains that. A single unanswered request may just have been dropped,
+ * so it counts only if a thread waits for a lock.
  */
 function findAbandonedRequests(result: TestResult): HistoryEntry[] {
   return findUnanswered(result)
@@ -60,7 +66,11 @@ function findAbandonedRequests(result: TestResult): HistoryEntry[] {
     );
 }
 
-/** Returns the stacks that say most about a run that did not pass. */
+/**
+ * Returns the most telling stacks of a run that did not pass: those of a node
+ * in an endless loop, else of a node with blocked threads, else of any stuck
+ * node.
+ */
 export function firstStuck(result: TestResult): Stacks | undefined {
   if (hasIgnoredNode(result) && !result.looping) return undefined;
   const stuck = stuckNodes(result);
@@ -76,14 +86,14 @@ export function firstStuck(result: TestResult): Stacks | undefined {
  */
 export function stuckNodes(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
-  const silent = history.filter(({ unanswered }) => unanswered);
+  const timedOut = history.filter(({ unanswered }) => unanswered);
   const [operation] = problemsOf(result)[0]?.operations ?? [];
-  const first = silent.find(({ index }) => index === operation)?.node;
+  const firstNode = timedOut.find(({ index }) => index === operation)?.node;
   const isStuck = (id: string) =>
     causedFaults.length === 0 || failure !== undefined ||
-    silent.some(({ node, final }) => node === id && final);
+    timedOut.some(({ node, final }) => node === id && final);
   return [
-    ...stacks.filter(({ node }) => node === first),
-    ...stacks.filter(({ node }) => node !== first && isStuck(node)),
+    ...stacks.filter(({ node }) => node === firstNode),
+    ...stacks.filter(({ node }) => node !== firstNode && isStuck(node)),
   ];
 }

@@ -29,11 +29,11 @@ export interface ChosenChallenge {
 /** A figure, compared with the limit of a challenge. */
 export interface CheckedLimit {
   figure: keyof Limits;
-  /** Undefined if the figure could not be measured. */
+  /** The measured value, or `undefined` if the figure could not be measured. */
   value: number | undefined;
   limit: number;
   met: boolean;
-  /** It is set if the limit was missed, but Gyre's own delays may be the reason. */
+  /** Set if the limit was missed, but Gyre's own delays may be the reason. */
   doubtful?: true;
 }
 
@@ -46,14 +46,18 @@ export interface Summary {
   date: string | undefined;
   workload: string;
   challenge: ChosenChallenge | undefined;
-  /** Runs stored by earlier versions lack it. */
+  /** The number of nodes. Earlier versions of Gyre did not store it. */
   nodeCount?: number;
+  /** Whether the test ran with `--strict`. */
   strict: boolean;
   /** Maelstrom's verdict, which ignores limits and hints. */
   verdict: TestResult["outcome"];
   /** Whether the run is valid, meets all limits, and, if it is strict, has no stuck node and no hint that shows a mistake. */
   passed: boolean;
-  /** The facts below that qualify a pass, by importance. Runs stored by earlier versions lack it. */
+  /**
+   * The facts that weaken a pass, by importance. Earlier versions of Gyre did
+   * not store them.
+   */
   reservations?: readonly Reservation[];
   /** The reason why the test ended early. */
   failure: string | undefined;
@@ -83,7 +87,10 @@ export interface Summary {
    */
   traffic?: TrafficFigures;
   limits: readonly CheckedLimit[];
-  /** A missed limit that is not among those, because the test's options inflate its figure. */
+  /**
+   * A missed limit that is left out of `limits`, because the test's options
+   * inflate its figure.
+   */
   inflated?: CheckedLimit | undefined;
   /** Gyre's own delays, if they were long enough to change the figures. */
   late?: LateRun | undefined;

@@ -1,4 +1,8 @@
-/** Grades a run. */
+/**
+ * Turns the raw result of a test into its {@linkcode Summary}. It computes the
+ * figures, compares them with the limits of the challenge, and decides whether
+ * the test has passed.
+ */
 import {
   CHALLENGES,
   type Limits,
@@ -30,7 +34,10 @@ import { trafficOf } from "./traffic_figures.ts";
 export interface Grading {
   /** The command line, for a shell. */
   command: string;
-  /** The seed that repeats the run, if it is not that of the options. */
+  /**
+   * The seed that repeats the run, if it differs from the seed in the test's
+   * options.
+   */
   seed?: number;
   challenge: ChosenChallenge | undefined;
   /** Whether hints fail the test. */
@@ -52,7 +59,10 @@ interface Circumstances {
   hasMistake: boolean;
 }
 
-/** Grades a test. The diagnosis adds the hints in words, and the reservations. */
+/**
+ * Grades a test. The summary has no `hints` and no `reservations` yet: the
+ * caller adds those.
+ */
 export function summaryOf(
   result: TestResult,
   options: TestOptions,
@@ -118,7 +128,10 @@ export function summaryOf(
   };
 }
 
-/** Compares the figures with a challenge's limits. It sets aside a miss that the test's options explain. */
+/**
+ * Compares the figures with a challenge's limits. A miss that the test's
+ * options explain is returned as `inflated`, and doesn't count.
+ */
 function judgeLimits(
   figures: Figures,
   challenge: ChosenChallenge | undefined,
@@ -144,7 +157,11 @@ export function limitsOf(
     : undefined;
 }
 
-/** The nodes' timers keep sending between requests and during the recovery, so fewer requests mean more messages for each. */
+/**
+ * Whether the options raise the number of messages per operation. The nodes'
+ * timers keep sending between requests and during the recovery, so a shorter or
+ * slower test, or a longer recovery, raises that figure.
+ */
 function inflatesMessages(
   { timeLimitMs, rate, recoveryMs }: TestOptions,
   challenge: ChosenChallenge,
@@ -154,6 +171,7 @@ function inflatesMessages(
     recoveryMs > RECOVERY_SECONDS * 1000;
 }
 
+/** Checks each limit. If Gyre lagged, a narrow miss is marked as doubtful. */
 function checkLimits(
   figures: Figures,
   limits: Limits,

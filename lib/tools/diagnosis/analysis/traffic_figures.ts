@@ -14,9 +14,15 @@ import {
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 
-/** The largest number of types in the results. A faulty node may invent one for each message. */
+/**
+ * The largest number of message types in the results. A faulty node may invent
+ * a new type for each message.
+ */
 const MAX_TYPES = 20;
-/** Figures about fewer values than this say little. */
+/**
+ * The smallest number of added values for which routes are traced. Fewer values
+ * say too little.
+ */
 const MIN_VALUES = 20;
 
 /** A breakdown of a test's messages. */
@@ -33,7 +39,10 @@ export interface TrafficFigures {
   types: MessageTypeStats[];
   /** The number of messages without those to and from services. */
   betweenNodes: number;
-  /** Whether the values of a set were found in the messages. It is missing if they were not looked for. */
+  /**
+   * Whether the values of a set were found in the messages. The field is
+   * missing if Gyre did not look for values.
+   */
   hasValues?: boolean;
   /**
    * The routes of the values that took the median and the longest time to reach
@@ -75,7 +84,10 @@ export function trafficOf(
   return traffic;
 }
 
-/** A restarted node forgets the values that it had, which would distort their routes. */
+/**
+ * Whether a run has enough values, and no restart. A restarted node forgets its
+ * values, which would distort their routes.
+ */
 function canTraceValues({ history, causedFaults }: TestResult): boolean {
   const additions = history.filter(({ f }) => f === "add");
   const hadRestart = causedFaults.some(({ kind }) =>

@@ -68,7 +68,10 @@ export interface Contrast extends Omit<Expectation, "found"> {
   found: readonly { operation: number; part: string; origin: string }[];
 }
 
-/** Returns `undefined` unless one or two replies suffice to show the problem. */
+/**
+ * Contrasts the expected reply with the actual one. Returns `undefined` unless
+ * one or two replies suffice to show the problem.
+ */
 export function findContrast(
   finding: Finding,
   history: readonly HistoryEntry[],

@@ -8,12 +8,19 @@ const MAX_VALUE_LENGTH = 30;
 
 /** The result that a check expected, and the result that it found instead. */
 export interface Expectation {
-  /** The mistake in the challenge's words, if the checker's sentence is harder to read. */
+  /**
+   * A headline in the terms of the challenge, in case the checker's own
+   * sentence is harder to read.
+   */
   headline?: string;
+  /** The expected result in words, such as "rising offsets". */
   expected: string;
   /** The rule of the workload from which `expected` follows. */
   rule: string;
-  /** The wrong part of a reply. If there are two, they contradict each other, and either may be right. */
+  /**
+   * The wrong replies, each with its wrong part. Two replies contradict each
+   * other, and either may be the right one.
+   */
   found: readonly (readonly [reply: HistoryEntry, part: string])[];
   /** The offsets that prove the problem, which a shortened reply must keep. */
   proof?: readonly number[];

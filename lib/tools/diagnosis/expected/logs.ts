@@ -1,4 +1,7 @@
-/** The rules for the logs of challenge 5. */
+/**
+ * Says what a check of the Kafka-style logs (challenge 5) expected, and which
+ * part of a reply contradicts that.
+ */
 import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -9,8 +12,13 @@ import {
   type Expectations,
 } from "./expectation.ts";
 
+/** An entry of a log, as a poll returns it. */
 type Pair = readonly [offset: number, message: unknown];
 
+/**
+ * The rule for each kind of finding. A poll that is wrong by itself is the
+ * simplest explanation, so it is tried first.
+ */
 export const LOGS: Expectations = {
   "disagreement": (breach) => findWrongPoll(breach) ?? findSharedOffset(breach),
   "duplicate": (breach) => findWrongPoll(breach) ?? findTwoOffsets(breach),
@@ -27,10 +35,10 @@ export const LOGS: Expectations = {
       found: [[first, brief(pair ?? message)]],
     };
   },
-  "stale-read": ({ first, other, values: [said, least] }) => ({
+  "stale-read": ({ first, other, values: [actual, least] }) => ({
     expected: `${least} or more`,
     rule: `${other.node} had confirmed that offset in operation ${other.index}`,
-    found: [[first, brief(said)]],
+    found: [[first, brief(actual)]],
   }),
 };
 
@@ -82,6 +90,7 @@ function findWrongPoll({ first, other, key }: Breach): Expectation | undefined {
   return undefined;
 }
 
+/** Finds a poll whose first offset is below the requested offset. */
 function findEarlyStart(
   poll: HistoryEntry,
   key: unknown,
@@ -101,6 +110,7 @@ function findEarlyStart(
   };
 }
 
+/** Finds two neighbouring entries of a poll whose offsets don't rise. */
 function findDisorder(
   poll: HistoryEntry,
   key: unknown,
@@ -160,21 +170,24 @@ function findSharedOffset(breach: Breach): Expectation | undefined {
   return undefined;
 }
 
+/**
+ * Finds a message at two offsets, either within one reply or in two replies.
+ */
 function findTwoOffsets(
   { first, other, key, values: [message] }: Breach,
 ): Expectation | undefined {
-  const own = pairsWithMessage(first, key, message);
-  const [earlier] = own.length > 1
-    ? own
+  const pairsInFirst = pairsWithMessage(first, key, message);
+  const [earlier] = pairsInFirst.length > 1
+    ? pairsInFirst
     : pairsWithMessage(other, key, message);
-  const later = own.at(-1);
+  const later = pairsInFirst.at(-1);
   if (!earlier || !later) return undefined;
   const name = `message ${brief(message)} of key ${brief(key)}`;
   return {
     headline: `${name} is at two offsets`,
     expected: "one offset",
     rule: "a message keeps the offset that its send_ok gave it",
-    found: own.length > 1
+    found: pairsInFirst.length > 1
       ? [[first, `${brief(earlier)} and ${brief(later)}`]]
       : [[other, formatPair(other, earlier)], [
         first,
@@ -196,6 +209,7 @@ function describeLowerOffset({ first, other, key }: Breach): Expectation {
 /** Finds the place in a poll's reply at which a message should have been. */
 function findMissingMessage(breach: Breach): Expectation | undefined {
   const { first, other, key, values: [message] } = breach;
+  // `source` is the operation that revealed the offset of the message.
   const [poll, source] = first.f === "send" ? [other, first] : [first, other];
   const [missing] = pairsWithMessage(source, key, message);
   if (poll.f !== "poll" || !missing) return undefined;

@@ -1,4 +1,8 @@
-/** The rules for echoes, ids, sets, counters and registers. */
+/**
+ * Says what a check expected, and which part of a reply contradicts that, for
+ * the workloads that have a single check. Each table has a rule for each kind
+ * of finding.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -11,6 +15,7 @@ import {
   type Expectations,
 } from "./expectation.ts";
 
+/** The rules for the workload "echo". */
 export const ECHO: Expectations = {
   "wrong-value": ({ first }) => ({
     expected: brief(first.value),
@@ -19,6 +24,7 @@ export const ECHO: Expectations = {
   }),
 };
 
+/** The rules for the workload "unique-ids". */
 export const IDS: Expectations = {
   "duplicate": ({ first, other }) => ({
     expected: "different ids",
@@ -27,6 +33,7 @@ export const IDS: Expectations = {
   }),
 };
 
+/** The rules for sets, such as the messages of a broadcast. */
 export const SET: Expectations = {
   "missing-values": (breach) =>
     expectValue(breach, "every message must reach every node"),
@@ -52,6 +59,7 @@ export const SET: Expectations = {
   },
 };
 
+/** The rules for counters. */
 export const COUNTER: Expectations = {
   "wrong-sum"({ first, values: [result, least, most] }) {
     // Additions with an unknown outcome allow only some of the sums in the range.
@@ -75,11 +83,13 @@ export const COUNTER: Expectations = {
   }),
 };
 
+/** The rules for the number of callbacks that a node keeps for its RPCs. */
 export const CALLBACKS: Expectations = {
   "wrong-value": expectCount,
   "kept-callback": expectCount,
 };
 
+/** The rules for linearizable registers. */
 export const REGISTER: Expectations = {
   "not-linearizable": ({ first, other }) => ({
     expected: "the latest value",

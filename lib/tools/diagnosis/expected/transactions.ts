@@ -1,4 +1,7 @@
-/** The rules for transactions over registers and lists. */
+/**
+ * Says what a check of transactions over registers or lists expected, and which
+ * part of a reply contradicts that.
+ */
 import { briefDifference, briefValue } from "../story/brief_body.ts";
 import {
   type Breach,
@@ -7,12 +10,14 @@ import {
   type Expectations,
 } from "./expectation.ts";
 
+/** The rule for each kind of finding. */
 export const TRANSACTIONS: Expectations = {
   "wrong-value"(breach) {
     const { key, values } = breach;
     const rule = "a transaction sees its own earlier writes and reads";
     const expectation = expectOtherValue(breach, rule);
-    // The second value, if there is one, is the one that it should have read.
+    // A second value, if present, is the value that the transaction should have
+    // read.
     if (values.length > 1) expectation.expected = brief(values[1]);
     const headline = `a transaction contradicted itself on key ${brief(key)}`;
     return { ...expectation, headline };

@@ -1,4 +1,7 @@
-/** The rule for the data races that a node's detector has reported. */
+/**
+ * Turns the reports of a node's race detector into notes and marked source
+ * lines.
+ */
 import type { Blame } from "../../../testing/explain/pointers.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
@@ -18,6 +21,10 @@ import type { StackRule } from "./rule.ts";
 
 const CAUSE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
+/**
+ * The note for a verdict that describes a repeat, in which no race was
+ * detected.
+ */
 const IN_FIRST_RUN: Note = {
   label: "Also",
   kind: "data-race",
@@ -25,6 +32,10 @@ const IN_FIRST_RUN: Note = {
   only: "terminal",
 };
 
+/**
+ * A data race is the cause if it is the run's first problem. Beside another
+ * failure, it is reported as a separate bug.
+ */
 export const DATA_RACE: StackRule = {
   notes({ result: { races = [] }, problem }) {
     const [first] = races;
@@ -70,7 +81,10 @@ export const DATA_RACE: StackRule = {
     hasCrashedOfRace(result),
 };
 
-/** A runtime may itself end a program that races, as Go does after concurrent writes to a map. */
+/**
+ * Whether a runtime ended a node because of a race, as Go does after concurrent
+ * writes to a map.
+ */
 function hasCrashedOfRace(result: TestResult): boolean {
   const exit = exitOf(result);
   return exit !== undefined &&
@@ -85,7 +99,11 @@ function unmarkedLines(races: readonly Race[], markedCount: number): string[] {
   return raceLines({ races: unmarked });
 }
 
-/** Marks both accesses of a race, and their locks. `number` counts from 1 to `total`. */
+/**
+ * Marks both accesses of a race, and their locks.
+ *
+ * @param number The position of the race, from 1 to `total`.
+ */
 function accessMarks(race: Race, number: number, total: number): SourceMark[] {
   const name = total > 1 ? `Data race ${number}` : "Data race";
   const label = total > 1 ? `${name} of ${total}` : name;
@@ -144,6 +162,7 @@ export function raceLines(
   return lines;
 }
 
+/** Says which logs have the full stacks of some races. */
 function pointToLogs(races: readonly Race[]): string {
   const nodes = [...new Set(races.map(({ node }) => node))];
   const pointer = nodes.length === 1

@@ -1,4 +1,10 @@
-/** The rules for a crash, an uncaught error that has ended only a thread or a task, and a logged error. */
+/**
+ * Turns a node's errors into notes, timeline events and marked source lines.
+ * The errors are crashes, uncaught errors that end only a thread or a task, and
+ * errors that the node has logged.
+ *
+ * A repeat is a second run of a failed test, in which Gyre records stacks.
+ */
 import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
@@ -29,14 +35,14 @@ export const CRASH: StackRule = {
         "No lines of your code: Gyre found no stack with them in the node's log.",
       )
       : [],
-  // Gyre itself ends a node that loops.
+  // The exit of a looping node is no crash, because Gyre killed the node.
   hasLines: ({ result }) =>
     exitOf(result) !== undefined && result.looping === undefined,
 };
 
 /** An error has ended a thread or a task, but not its process. */
 export const UNCAUGHT_ERROR: StackRule = {
-  // The headline names a thread that has died.
+  // If a thread has died, the headline already says so.
   notes: ({ result }) => deadThreadOf(result) ? [] : threadErrorNotes(result),
   cautions: ({ threadError: error }) =>
     error ? [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }] : [],
@@ -64,7 +70,10 @@ export const LOGGED_ERROR: StackRule = {
   },
 };
 
-/** The messages may prove a mistake of another node. The error then comes after its lines. */
+/**
+ * An uncaught error is in another node than the one that the messages blame.
+ * This separate rule lets the error's lines follow those of the blamed node.
+ */
 export const ERROR_ELSEWHERE: StackRule = {
   places: (run) =>
     isElsewhere(run) ? unblamed(errorMarks(errorWithLines(run))) : [],
@@ -74,7 +83,10 @@ function hasStack(error: UntimedError | undefined): boolean {
   return error?.stack !== undefined && error.stack.length > 0;
 }
 
-/** Returns the run's uncaught error if its stack is known, or else that of the repeat. */
+/**
+ * Returns the run's uncaught error if its stack is known, or else the repeat's
+ * uncaught error.
+ */
 function errorWithLines(
   { result, lines }: StackedRun,
 ): UntimedError | undefined {

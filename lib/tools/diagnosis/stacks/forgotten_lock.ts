@@ -1,4 +1,8 @@
-/** The rule for a lock that a node has taken, and never released. */
+/**
+ * Marks the source line at which a node took a lock that it never released.
+ * Only a repeat of the run can find that line. Without it, the verdict warns
+ * that the waiting lines may be correct.
+ */
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import { lockWaitsOf } from "../analysis/stuck.ts";
 import { notesOf } from "../words/note.ts";
@@ -8,6 +12,7 @@ import type { StackRule } from "./rule.ts";
 const WAITS_MAY_BE_INNOCENT =
   "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it.";
 
+/** The rule for a lock that was never released. */
 export const FORGOTTEN_LOCK: StackRule = {
   places: ({ lines }) =>
     (lines?.unreleased ?? []).slice(0, MAX_PLACES).flatMap(({ node, stack }) =>

@@ -51,6 +51,7 @@ export function hangLines(result: TestResult): string[] {
   return [];
 }
 
+/** Returns the first sentence of the hint. */
 function describeHang(
   first: HistoryEntry,
   { entries, isStuck }: Unanswered,

@@ -1,4 +1,7 @@
-/** The rule for nodes that have stopped while each needs a reply from the next. */
+/**
+ * Detects a deadlock between nodes: each node has stopped, and waits for a
+ * reply from the next node in a cycle.
+ */
 import {
   isBetweenNodes,
   type TracedMessage,
@@ -15,12 +18,19 @@ import type { StackRule } from "./rule.ts";
 /** A node has stopped if it has sent nothing for this long at the end of a run, in ms. */
 const SILENT_MS = 4000;
 
+/**
+ * Reports such a cycle as an observation in a failed run, and as a hint in a
+ * valid run.
+ */
 export const MUTUAL_WAIT: StackRule = {
   notes: ({ result }) => mutualWaitNotes(result, "Seen"),
   cautions: (result) => mutualWaitNotes(result, "Hint"),
 };
 
-/** Returns a node's last message, if that is a request to a peer or a service, and nothing has followed. */
+/**
+ * Returns the request at which a node has stopped: its last message, if that is
+ * a request and the node then stayed silent for long.
+ */
 export function lastRequestOf(
   result: TestResult,
   node: string,
@@ -40,13 +50,13 @@ export function lastRequestOf(
 
 function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
   if (hasIgnoredNode(result)) return [];
-  const silent = result.history.filter(({ unanswered }) => unanswered);
-  const nodes = [...new Set(silent.map(({ node }) => node))];
-  const circle = nodes.map((node) => findCircle(result, node)).find(Boolean);
-  if (circle === undefined) return [];
-  const senders = joinWithAnd(circle.map(({ src }) => src));
+  const timedOut = result.history.filter(({ unanswered }) => unanswered);
+  const nodes = [...new Set(timedOut.map(({ node }) => node))];
+  const cycle = nodes.map((node) => findCycle(result, node)).find(Boolean);
+  if (cycle === undefined) return [];
+  const senders = joinWithAnd(cycle.map(({ src }) => src));
   const sends = joinWithAnd(
-    circle.map((request) =>
+    cycle.map((request) =>
       `${request.src} sent ${formatType(request)} to ${request.dest}`
     ),
   );
@@ -56,7 +66,7 @@ function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
 }
 
 /** Follows each node's last request to its receiver. Returns the requests if they lead back to the first node. */
-function findCircle(
+function findCycle(
   result: TestResult,
   firstNode: string,
 ): TracedMessage[] | undefined {
@@ -76,12 +86,13 @@ function awaitsReply(request: TracedMessage, result: TestResult): boolean {
   const isPending = isBetweenNodes(request) && request.arrivals > 0 &&
     request.reply === undefined;
   if (!isPending) return false;
-  // A node that went on after an unanswered message of this type doesn't wait for such replies.
-  const wentOnBefore = tableOf(result).internal.some((
+  // If the node has kept working after an earlier unanswered message of this
+  // type, it doesn't wait for such replies.
+  const hasSkippedReplyBefore = tableOf(result).internal.some((
     { src, body, reply, sentMs },
   ) =>
     src === request.src && body.type === request.body.type &&
     reply === undefined && sentMs < request.sentMs - REACTION_MS
   );
-  return !wentOnBefore;
+  return !hasSkippedReplyBefore;
 }

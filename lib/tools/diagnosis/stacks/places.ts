@@ -9,7 +9,7 @@ export const MAX_CALLS = 3;
 /** The largest number of places at which threads wait or run, and of data races. */
 export const MAX_PLACES = 4;
 
-/** The words at the innermost call of a stack. */
+/** The label and the texts that are shown at the innermost call of a stack. */
 export type Remark = Omit<SourceMark, keyof Place | "tone">;
 
 /** Marks the innermost call of a stack, and its callers. */
@@ -40,17 +40,26 @@ function callerMark(place: Place, callee: Place): SourceMark {
   };
 }
 
-/** Like {@linkcode stackMarks}, but for a stack from a repeat, whose source may have changed. */
+/**
+ * Like {@linkcode stackMarks}, but for a stack from a repeat of the run. The
+ * user may have edited the source since the program was built.
+ */
 export function repeatMarks(stack: Stack, remark: Remark): SourceMark[] {
   return stackMarks(stack, remark).map(flagIfChanged);
 }
 
-/** Flags a mark whose file is newer than the program. A repeat omits the `code` of such lines. */
+/**
+ * Flags a mark whose file is newer than the program. A repeat signals that by
+ * leaving out the line's `code`.
+ */
 export function flagIfChanged(mark: SourceMark): SourceMark {
   return mark.code === undefined ? { ...mark, lack: "changed" } : mark;
 }
 
-/** Keeps marks from being shown as the mistake. */
+/**
+ * Returns copies of marks that are shown as related to the mistake, and not as
+ * the mistake itself.
+ */
 export function unblamed(marks: readonly SourceMark[]): SourceMark[] {
   return marks.map((mark) => ({ ...mark, tone: "related" }));
 }

@@ -1,4 +1,9 @@
-/** The rule for the lines that a repeat has found: those that sent the marked messages, wait, or never ran. */
+/**
+ * Turns the source lines that a repeat has found into marks, or explains why
+ * there are none. A repeat is a second run of a failed test, in which Gyre
+ * records stacks and counts lines. It finds the lines that sent the failure's
+ * messages, the lines at which nodes wait, and the code that never ran.
+ */
 import { formatValue } from "../../../testing/explain/phrases.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
@@ -39,13 +44,17 @@ const RANK_PER_CALLER = 1.5;
 const NO_REPEAT =
   "Gyre has not looked for lines: it skips that in a table, and after Ctrl-C. The command “Repeat this run” looks for them.";
 
-/** A stack, and the words at its innermost call. */
+/** A stack to show, with the label and the texts for its innermost call. */
 interface Item extends Remark {
   stack: Stack;
-  /** Whether it only accompanies the first item, as the reply that follows a stale read does. */
+  /**
+   * Whether the item only accompanies the first item, like the reply that
+   * follows a stale read. A minor item is not blamed.
+   */
   isMinor?: boolean;
 }
 
+/** The rule that shows the lines of a repeat. */
 export const REPEAT_LINES: StackRule = {
   places({ lines }) {
     if (lines === undefined) return [];
@@ -60,7 +69,7 @@ export const REPEAT_LINES: StackRule = {
   },
 };
 
-/** Says why a repeat has added no lines, or which limits they have. */
+/** Says why a repeat has added no lines, or what its lines can't show. */
 function lackNotes(
   lines: SourceLines,
   places: readonly Place[],

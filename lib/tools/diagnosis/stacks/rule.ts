@@ -1,4 +1,10 @@
-/** The declaration of something that a node's stacks can show, such as a forgotten lock. */
+/**
+ * Defines the interface of a stack rule. Each rule handles one thing that a
+ * node's stacks can show, such as a crash or a forgotten lock.
+ *
+ * A repeat is a second run of a failed test, in which Gyre looks for source
+ * lines.
+ */
 import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
 import type { Blame } from "../../../testing/explain/pointers.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -20,7 +26,10 @@ export interface StackedRun {
   lines: SourceLines | undefined;
   /** Whether a repeat could find lines. */
   awaitsLines: boolean;
-  /** The first run. It differs from `result` if that is the repeat's. */
+  /**
+   * The original run. It differs from `result` if the verdict describes the
+   * repeat.
+   */
   first: TestResult;
 }
 

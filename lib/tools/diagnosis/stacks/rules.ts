@@ -1,4 +1,6 @@
-/** The rules for stacks. Their order is that of their notes and of their source lines. */
+/**
+ * Lists the rules that turn a node's stacks into notes and marked source lines.
+ */
 import type { StackRule } from "./rule.ts";
 import { MUTUAL_WAIT } from "./mutual_wait.ts";
 import { THREAD_SWITCH } from "./thread_switch.ts";
@@ -13,6 +15,9 @@ import { STUCK_THREADS } from "./stuck_threads.ts";
 import { REPEAT_LINES } from "./repeat_lines.ts";
 import { DATA_RACE } from "./data_race.ts";
 
+/**
+ * All rules. A verdict shows their notes and their source lines in this order.
+ */
 export const STACK_RULES: readonly StackRule[] = [
   MUTUAL_WAIT,
   THREAD_SWITCH,

@@ -16,6 +16,7 @@ import type { StackRule } from "./rule.ts";
 /** Matches the function that Go's compiler makes of a `go` statement. */
 const GO_STATEMENT = /\.gowrap\d+$/;
 
+/** Shows where a stuck node's threads wait, or where its endless loop runs. */
 export const STUCK_THREADS: StackRule = {
   notes({ result, causes }) {
     const stacks = firstStuck(result);
@@ -64,6 +65,10 @@ function blockedLines({ stacks = [], history }: TestResult): string[] {
   ];
 }
 
+/**
+ * Marks the running threads of a looping node, or all of its threads if their
+ * states are unknown.
+ */
 function loopMarks({ node, unit, threads, running }: Stacks): SourceMark[] {
   const label = running ? "Still runs here" : "Was here";
   return (running ?? threads).slice(0, MAX_PLACES).flatMap((stack) =>
@@ -71,6 +76,10 @@ function loopMarks({ node, unit, threads, running }: Stacks): SourceMark[] {
   );
 }
 
+/**
+ * Marks each source line at which threads wait, with the number of those
+ * threads.
+ */
 function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
   const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
   return [...byLine.values()].slice(0, MAX_PLACES).flatMap((group) => {

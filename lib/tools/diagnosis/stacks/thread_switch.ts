@@ -1,4 +1,8 @@
-/** The rule for the thread switch that triggers a failure. */
+/**
+ * Explains a failure that a thread switch triggers. A search has delayed one
+ * thread at one place, so that other threads overtook it. This module turns
+ * that place into a note, marked source lines, and waits in the timeline.
+ */
 import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
@@ -12,9 +16,9 @@ import { stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
 /**
- * Matches a source line that takes a lock, or that is truncated and so might.
- * Not every switch is at a lock: Gyre also delays goroutines before channel and
- * atomic operations.
+ * Matches a source line that takes a lock, or that is truncated and so might
+ * take one. "block" and "clock" don't match. Not every switch is at a lock:
+ * Gyre also delays goroutines before channel and atomic operations.
  */
 const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
 
@@ -27,6 +31,7 @@ const MAX_WAITS = 2;
 /** The recorded end of a wait can be a µs after the message that follows it. */
 const ROUNDING_MS = 0.002;
 
+/** The rule for a failure that depends on a thread switch. */
 export const THREAD_SWITCH: StackRule = {
   notes: ({ result: { threadSwitch, hasPauses = false } }) =>
     threadSwitch ? [switchNote(threadSwitch, { hasPauses })] : [],
@@ -50,7 +55,12 @@ export const THREAD_SWITCH: StackRule = {
   isRace: ({ result }) => result.threadSwitch !== undefined,
 };
 
-/** With `hasPauses`, Gyre paused Python within a line. Otherwise it delayed a compiled program before a lock. */
+/**
+ * Describes the switch that triggers a failure.
+ *
+ * @param options.hasPauses Whether Gyre paused Python within a line. Otherwise
+ * it delayed a compiled program before a lock.
+ */
 function switchNote(
   { unit, place }: ThreadSwitch,
   { hasPauses }: { hasPauses: boolean },
@@ -88,7 +98,10 @@ function evidenceLines(frames: Stack): string[] {
   return lines;
 }
 
-/** Returns the waits of overtaken threads during which most of the shown messages were sent. */
+/**
+ * Returns the waits to draw in a timeline. The wait that spans the most shown
+ * messages is always drawn. A further wait must span at least one message.
+ */
 function waitPeriods(
   { threadSwitch }: TestResult,
   messages: readonly TracedMessage[],
@@ -97,10 +110,14 @@ function waitPeriods(
   const { unit, place: { node, frames: [frame], waits } } = threadSwitch;
   const where = frame?.line ? fileAndLine(frame) : frame?.name ?? "a lock";
   const times = messages.map(({ sentMs }) => sentMs);
-  const countIn = ({ fromMs, untilMs }: typeof waits[number]) =>
+  const countMessagesDuring = ({ fromMs, untilMs }: typeof waits[number]) =>
     times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
-  return waits.toSorted((a, b) => countIn(b) - countIn(a))
-    .filter((wait, i) => i === 0 || (i < MAX_WAITS && countIn(wait) > 0))
+  return waits.toSorted((a, b) =>
+    countMessagesDuring(b) - countMessagesDuring(a)
+  )
+    .filter((wait, i) =>
+      i === 0 || (i < MAX_WAITS && countMessagesDuring(wait) > 0)
+    )
     .map(({ fromMs, untilMs }) => {
       const ms = Number((untilMs - fromMs).toPrecision(2));
       const text = `a ${unit} waits ${ms} ms at ${where}`;

@@ -1,4 +1,7 @@
-/** Describes the marked messages for the timeline and the diagram. */
+/**
+ * Turns the messages that show a failure into arrows: plain data from which the
+ * terminal's timeline and the report's diagram are drawn.
+ */
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import {
   bySendOrder,
@@ -34,7 +37,7 @@ const STORE_ERRORS: Readonly<Record<string, string>> = {
   22: "error 22 (conflict)",
 };
 
-/** The facts about a failure on which all of its arrows depend. */
+/** The facts about a failure that all of its arrows share. */
 interface Scene {
   table: MessageTable;
   /** The marked messages. */
@@ -42,6 +45,7 @@ interface Scene {
   senders: Senders | undefined;
   /** The index of the operation whose reply is wrong, if a single one can be blamed. */
   wrongOperation: number | undefined;
+  /** The values that a shortened message must keep. */
   focus: Focus;
   /** The focus for the wrong reply, which must keep the values that prove it wrong. */
   wrongReplyFocus: Focus;
@@ -96,6 +100,8 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
   const focus = isOfWrongOperation && isClient(dest)
     ? scene.wrongReplyFocus
     : scene.focus;
+  // Every label points out a fault, with two exceptions: the number of an
+  // operation that isn't the wrong one, and "may serve another request".
   const blames = ({ kind }: Label) =>
     kind === "operation" ? isOfWrongOperation : kind !== "node-call";
   const stack = senders ? senderStackOf(m, senders) : [];
@@ -130,7 +136,11 @@ function labelsWithCount({ labels, alike = [] }: Mark): readonly Label[] {
   return [...labels, { kind: "similar", text }];
 }
 
-/** Returns the request of an operation. A crash or wrong output has none, but may leave a marked request unanswered. */
+/**
+ * Returns the marked request of the failed operation. After a crash or wrong
+ * output there is no such operation, so it returns the first unanswered
+ * request.
+ */
 function findFailedRequest(
   operation: number | undefined,
   marked: readonly TracedMessage[],
@@ -145,7 +155,10 @@ function findFailedRequest(
   );
 }
 
-/** Formats a message's fields. Those of a store need few names, as in `"sum" from 1 to 3`. */
+/**
+ * Formats a message's fields. A store's messages leave out the obvious names,
+ * as in `"sum" from 1 to 3`.
+ */
 function formatFields(
   message: TracedMessage,
   focus: Focus,
@@ -163,7 +176,11 @@ function formatFields(
   }).join(" ");
 }
 
-/** Returns the values of a field in the marked messages of one type, or all marked values of one key of a store. */
+/**
+ * Returns the values with which a field is compared, so that its short form
+ * keeps the differences. These are the field's values in the marked messages of
+ * the same type. For a store, they are all marked values of the same key.
+ */
 function findVersions(
   field: string,
   message: TracedMessage,

@@ -43,6 +43,10 @@ interface Entries {
 /** A list or a map from a related message, with which a value is compared. */
 type Version = Record<string, unknown>;
 
+/**
+ * Returns the keys and values of a run's problem that shortened messages must
+ * keep.
+ */
 export function focusOn(subject: Subject): Focus {
   const { kind, values = [], keys = [] } = subject.problem;
   const wrong = values.some(Array.isArray) ? findWrongValues(subject) : values;
@@ -112,7 +116,10 @@ function isVersion(value: unknown): value is Version {
   return isCollection(value);
 }
 
-/** Formats some items of a list. It counts the others, so that all positions are clear. */
+/**
+ * Formats the `shown` items of a list, and counts the items between them, as in
+ * `[<14 items>,16]`.
+ */
 function formatList(
   length: number,
   shown: readonly number[],
@@ -166,14 +173,17 @@ function selectPositions(
     ...findChanged(entries, others),
   ]);
   const isList = Array.isArray(collection);
-  // If other versions only extend this list, its length says enough.
+  // If another version of this list is longer, the count of items already shows
+  // the difference.
   const isPrefix = isList &&
     others.some(({ length }) => Number(length) > all.length);
+  // If no entry stands out, show the first two and the last.
   if (kept.size === 0 && !isPrefix) return [0, 1, all.length - 1];
-  // A single item is usually shorter than "<1 item>".
-  const endsGap = (i: number) => kept.has(i) || i < 0 || i === all.length;
-  const isSingle = (i: number) => isList && endsGap(i - 1) && endsGap(i + 1);
-  return all.filter((i) => kept.has(i) || isSingle(i));
+  // Also show a gap of one item, which is usually shorter than "<1 item>".
+  const bordersGap = (i: number) => kept.has(i) || i < 0 || i === all.length;
+  const isGapOfOne = (i: number) =>
+    isList && bordersGap(i - 1) && bordersGap(i + 1);
+  return all.filter((i) => kept.has(i) || isGapOfOne(i));
 }
 
 /** Returns the positions of the entries that have one of `values` as their key or in their value. */
@@ -229,7 +239,10 @@ function commonPrefixLength(text: string, others: readonly string[]): number {
   return length;
 }
 
-/** Nodes often store JSON in a string, which is easier to read in single quotes. */
+/**
+ * Quotes a string. Nodes often store JSON in a string, which is easier to read
+ * in single quotes.
+ */
 function quote(text: string): string {
   const suitsSingleQuotes = text.includes('"') && !/['\\]/.test(text);
   return suitsSingleQuotes ? `'${text}'` : JSON.stringify(text);

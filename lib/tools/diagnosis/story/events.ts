@@ -56,8 +56,9 @@ function unstoredOperations({ involved, table }: Examination): Aside[] {
 }
 
 /**
- * Shows the first errors that a node logged while it failed an operation. In a
- * shrunken run, any error may matter, and so may the other lines if they are few.
+ * Selects the log lines of a timeline: the first errors that a node logged
+ * while it failed an operation. In a short run from a search, errors from any
+ * time count, and a log of only a few lines is shown whole.
  */
 function relatedLogs(run: Examination, logs: readonly LogLine[]): Aside[] {
   const { isShort } = run.result;
@@ -86,7 +87,10 @@ function logsDuringFailure(
   );
 }
 
-/** Stack dumps and the library's warnings are shown in notes instead. */
+/**
+ * Whether a log line belongs in a timeline. Stack dumps and the library's
+ * warnings are shown in notes instead.
+ */
 function isInformative({ isDump, text }: LogLine): boolean {
   return !isDump && !STARTED.test(text) && !isMistake(text);
 }

@@ -1,4 +1,8 @@
-/** Selects the faults, waits and errors among the marked messages. */
+/**
+ * Selects the periods that a failure's timeline draws beside its messages:
+ * faults, the waits of threads, and errors. A lane is the column of one node,
+ * service or client.
+ */
 import {
   isBetweenNodes,
   type TracedMessage,
@@ -58,8 +62,8 @@ function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
   const firstMs = messages[0].sentMs;
   const lastMs = lastItem(messages).sentMs;
   // With latency, a partition can begin while a message is in flight.
-  const cut = messages.filter(({ lost }) => lost === "partition");
-  const cuttingPartitions = cut.map(({ src, dest, sentMs }) =>
+  const cutOffMessages = messages.filter(({ lost }) => lost === "partition");
+  const cuttingPartitions = cutOffMessages.map(({ src, dest, sentMs }) =>
     faults.find((fault) =>
       fault.kind === "partition" && sentMs <= fault.until &&
       fault.drops?.[dest]?.includes(src)
@@ -76,7 +80,10 @@ function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
   });
 }
 
-/** Describes a fault as far as it concerns the shown nodes, if it does. */
+/**
+ * Describes a fault. A partition is reduced to the links between the shown
+ * lanes, and is left out if it cuts none of them.
+ */
 function faultPeriod(
   fault: Fault,
   lanes: readonly string[],
@@ -97,6 +104,10 @@ function faultPeriod(
   return { ...period, text: faultText({ ...fault, drops }), drops };
 }
 
+/**
+ * Returns the moment from which Maelstrom ignored a node because of invalid
+ * output.
+ */
 function rejectionPeriods({ rejections: [first] }: TestResult): Period[] {
   if (first?.atUs === undefined) return [];
   const { nodes: [node], line, atUs } = first;

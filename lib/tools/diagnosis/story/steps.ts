@@ -1,4 +1,10 @@
-/** Turns the faults, requests, messages and log lines of a run into the steps of its timeline. */
+/**
+ * Turns the faults, requests, messages and log lines of a run into the steps of
+ * its timeline.
+ *
+ * A long timeline is folded: one step then stands for a group of similar steps,
+ * and only counts the others.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import {
   formatBody,
@@ -70,7 +76,10 @@ export const Weight = {
 } as const;
 export type Weight = typeof Weight[keyof typeof Weight];
 
-/** It can take this many identical lines to show a race. */
+/**
+ * Up to this many similar steps aren't folded, because a race may need that
+ * many to show.
+ */
 const MAX_UNFOLDED = 3;
 /** Up to this many waits of a thread aren't folded. */
 const MAX_UNFOLDED_WAITS = 6;
@@ -131,6 +140,8 @@ function logStep(
     maxUnfolded: MAX_UNFOLDED,
     weight: isTrouble(words) ? Weight.unusual : Weight.plain,
   };
+  // A line is part of the set-up if it lies between the first message and the
+  // first request, or if it precedes the start of the clock.
   const isSetUp = (atMs < startMs && sent > 0) || atMs <= Math.min(0, startMs);
   if (!isSetUp) return step;
   // All nodes log the same while they start. A negative time is shown as "set-up".
@@ -146,7 +157,10 @@ function sameKeys(key: string): FoldingKeys {
   return { exact: key, anyValue: key, anyNode: key };
 }
 
-/** Only a search shows a whole run, and all of its faults are scripted. */
+/**
+ * Returns the step of a scripted fault. Other faults need none: only a search
+ * prints a whole run, and all of its faults are scripted.
+ */
 function faultSteps({ fromUs, untilUs, nodes, scripted }: CausedFault): Step[] {
   if (scripted === undefined) return [];
   const description = faultText(scripted);
@@ -154,7 +168,7 @@ function faultSteps({ fromUs, untilUs, nodes, scripted }: CausedFault): Step[] {
   const text = `until ${formatPreciseSeconds(untilMs)}, ${description}`;
   return [{
     atMs: fromUs / 1000,
-    order: -1,
+    order: -1, // before the messages of the same time
     text,
     node: nodes[0],
     keys: { exact: text, anyValue: description, anyNode: scripted.kind },
@@ -231,6 +245,10 @@ function trafficSteps(run: Examination): Step[] {
   });
 }
 
+/**
+ * Whether a message gets a step, instead of being left out or shown with its
+ * request.
+ */
 function needsOwnLine(
   message: TracedMessage,
   { table, history }: Examination,

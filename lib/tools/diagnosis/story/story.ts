@@ -1,4 +1,10 @@
-/** All that the outputs show about a run, as plain data. It survives a round trip through JSON. */
+/**
+ * Defines the story of a run: everything that the terminal and the report show
+ * about it. A story is plain data, and survives a round trip through JSON.
+ *
+ * A search runs a program with many seeds. A repeat is a second run of a failed
+ * test, in which Gyre looks for source lines.
+ */
 import type { Label } from "../../../testing/explain/pointers.ts";
 import type { NodeCommand, StaleBuild } from "../../languages/runtime.ts";
 import type { Place } from "../../languages/shared/place.ts";
@@ -10,12 +16,15 @@ import type { ProblemWords } from "../words/problem_words.ts";
 
 /** The content of a verdict, which the terminal, a table and the report lay out. */
 export interface Story {
-  /** Whether the run is one of a search. */
+  /** Whether the run is part of a search. */
   isSearch: boolean;
   headline: Headline;
   /** The statements that are printed with the headline: the hints and limits of a valid test, or the lines of a search. */
   opening: readonly Statement[];
-  /** Whether the terminal adds only source lines to the opening. */
+  /**
+   * Whether the opening is the terminal's whole verdict, apart from source
+   * lines.
+   */
   isComplete: boolean;
   /** The run that the notes, the events and the places describe. */
   run: "first" | "repeat";
@@ -35,7 +44,7 @@ export interface Story {
   drawnOperations: readonly number[];
   /** The source lines, by importance. */
   places: readonly SourceMark[];
-  /** The notes on what those lines can't show. */
+  /** The notes on what the source lines can't show. */
   caveats: readonly Note[];
   /** The functions to quote, by importance. */
   functions: readonly Block[];
@@ -67,15 +76,15 @@ export interface Headline {
   rest: string | undefined;
 }
 
-/** A marked message. */
+/** A message in the timeline of a failure. */
 export interface Arrow {
   /** The message's number in `messages.jsonl`. */
   m: number;
-  /** The number of its reply. */
+  /** The number of the message's reply. */
   reply: number | undefined;
-  /** The time at which it was sent. */
+  /** The time at which the message was sent. */
   atMs: number;
-  /** The time at which it first arrived. */
+  /** The time at which the message first arrived. */
   arrivedMs: number | undefined;
   src: string;
   dest: string;
@@ -91,15 +100,19 @@ export interface Arrow {
   isReply: boolean;
   isLost: boolean;
   isFromService: boolean;
-  /** The index of the operation to which it belongs. */
+  /** The index of the operation to which the message belongs. */
   operation: number | undefined;
-  /** Whether it is the request or the reply of a final operation. */
+  /** Whether the message is the request or the reply of a final operation. */
   isFinal: boolean;
-  /** Whether it is the request that has failed, its reply, or the call for which it has waited. Stories of earlier versions lack it. */
+  /**
+   * Whether the message is the failed request, its reply, or the call for which
+   * the request waited. Earlier versions of Gyre did not store this field.
+   */
   isEssential?: boolean;
   labels: readonly Label[];
+  /** Whether a label points out something wrong with the message. */
   isBlamed: boolean;
-  /** The calls that sent it, innermost first. */
+  /** The calls that sent the message, innermost first. */
   senders: readonly SourceMark[];
 }
 
@@ -111,7 +124,7 @@ export interface Period {
   /** The period's end. It is missing if the period never ended, or is only a moment. */
   end?: { atMs: number; text: string } | undefined;
   isMoment?: true;
-  /** The node that it affects. */
+  /** The affected node. A fault of the network has none. */
   node?: string | undefined;
   /** By receiver: the senders whose messages a partition drops. */
   drops?: Readonly<Record<string, readonly string[]>>;
@@ -120,7 +133,7 @@ export interface Period {
 /** A log line, or an operation whose messages were not kept. */
 export interface Aside {
   atMs: number;
-  /** The number of messages sent before it, if that is known. */
+  /** The number of messages sent before this event, if that is known. */
   sent?: number | undefined;
   text: string;
 }
@@ -129,7 +142,10 @@ export interface Aside {
 export interface SourceMark extends Place {
   kind: PlaceKind;
   lastLine?: number;
-  /** Whether the lines after it matter more, as those that hold a lock do. */
+  /**
+   * Whether the following lines matter more than the preceding lines, as they
+   * do where a lock is taken.
+   */
   looksAhead?: boolean | undefined;
   tone: "blamed" | "related" | "unused";
   /** The event at that line, such as "Sent here". */
@@ -137,10 +153,13 @@ export interface SourceMark extends Place {
   text?: string | undefined;
   /** The terminal's remark, if the label says too little. */
   brief?: string | undefined;
-  /** Whether the timeline already says what it did. */
+  /** Whether the timeline already says what this line did. */
   isInTimeline?: boolean | undefined;
 
-  /** The reason why its file must not be quoted, if the run knows one. */
+  /**
+   * The reason why the file must not be quoted: it is not the user's own, or it
+   * has changed since the build.
+   */
   lack?: "foreign" | "changed" | undefined;
 }
 

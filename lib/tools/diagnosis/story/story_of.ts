@@ -1,4 +1,8 @@
-/** Puts the story of a run together. */
+/**
+ * Assembles the {@linkcode Story} of a run, which is everything that the
+ * terminal and the report show about it. A repeat is a second run of a failed
+ * test, in which Gyre looks for source lines.
+ */
 import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { Senders, SourceLines } from "../analysis/source_lines.ts";
@@ -23,11 +27,14 @@ import type { RunProgram, Story } from "./story.ts";
 import { listUnchecked, uncheckedNotes } from "./unchecked.ts";
 import { wholeRunLines } from "./whole_run.ts";
 
-/** The result of the search for lines. */
+/** The source lines that a repeat has found. */
 export interface FoundLines {
   lines: SourceLines;
   senders?: Senders;
-  /** The repeat, if it differs from the failed run. The lines and senders are then its own. */
+  /**
+   * The repeat, if its messages differ from those of the failed run. The lines
+   * and senders then belong to the repeat.
+   */
   other?: Examination;
 }
 
@@ -35,21 +42,21 @@ export interface FoundLines {
 export function createStory(
   ended: EndedRun,
   first: Examination,
-  found: FoundLines | undefined,
+  repeat: FoundLines | undefined,
 ): Story {
   const { options, search, last } = ended;
   const { summary, result: { history, causedFaults } } = first;
 
-  const run = found?.other ?? first;
+  const run = repeat?.other ?? first;
   const stacked: StackedRun = {
     ...run,
-    lines: found?.lines,
+    lines: repeat?.lines,
     awaitsLines: options.named !== undefined && first.needsLines,
     first: first.result,
   };
   const places = STACK_RULES.flatMap((rule) => rule.places?.(stacked) ?? []);
-  const logs = found?.other ? [] : ended.logs.lines; // a repeat keeps none
-  const events = selectEvents(run, found?.senders, logs);
+  const logs = repeat?.other ? [] : ended.logs.lines; // a repeat keeps no logs
+  const events = selectEvents(run, repeat?.senders, logs);
   const allPlaces = [
     ...places,
     ...events.arrows.flatMap(({ senders }) => senders),
@@ -64,8 +71,8 @@ export function createStory(
     headline: createHeadline(first, ended),
     opening: listOpening(first, ended),
     isComplete: search ? search.title === undefined : isValid,
-    run: found?.other ? "repeat" : "first",
-    aboutRepeat: repeatSentences(first, found, options),
+    run: repeat?.other ? "repeat" : "first",
+    aboutRepeat: repeatSentences(first, repeat, options),
     problems: run.problems,
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
@@ -78,8 +85,8 @@ export function createStory(
     caveats: STACK_RULES.flatMap((rule) =>
       rule.caveats?.(stacked, allPlaces) ?? []
     ),
-    functions: found?.lines.functions ?? [],
-    hasLookedForLines: found !== undefined,
+    functions: repeat?.lines.functions ?? [],
+    hasLookedForLines: repeat !== undefined,
     remarks: listRemarks(summary, ended),
     extras: listExtras(first, ended),
     unchecked: isValid ? listUnchecked(ended) : [],
@@ -97,7 +104,10 @@ function listOpening(
   return summary.passed ? [...notes, ...uncheckedNotes(ended)] : notes;
 }
 
-/** Leaves out the program's environment variables, which may be secret. */
+/**
+ * Describes the tested program, without its environment variables, which may be
+ * secret.
+ */
 function describeProgram({ options, invocation }: EndedRun): RunProgram {
   const { bin, named, staleBuild } = options;
   return {
@@ -108,15 +118,19 @@ function describeProgram({ options, invocation }: EndedRun): RunProgram {
   };
 }
 
-/** Says that the repeat is described, if it is. Its problem follows if that has other words. */
+/**
+ * Tells the reader that the rest of the verdict describes the repeat, if it
+ * does. The repeat's headline follows if it differs from the first run's
+ * headline.
+ */
 function repeatSentences(
   first: Examination,
-  found: FoundLines | undefined,
+  repeat: FoundLines | undefined,
   options: TestOptions,
 ): string[] {
-  if (!found?.other) return [];
-  const { headline } = found.other.problems;
-  const time = found.lines.isRealTime ? "real" : "virtual";
+  if (!repeat?.other) return [];
+  const { headline } = repeat.other.problems;
+  const time = repeat.lines.isRealTime ? "real" : "virtual";
   const start = options.pace
     ? "The rest describes a repeat that differed, but failed in the same way"
     : `The rest describes a repeat in ${time} time, which failed in the same way`;
@@ -158,6 +172,7 @@ function programNotes({ staleBuild, substitute }: TestOptions): Note[] {
   return notes;
 }
 
+/** Returns the lines that only `--verbose` prints. */
 function listExtras(run: Examination, { search, logs }: EndedRun): string[] {
   const { summary } = run;
   if (search) {

@@ -1,4 +1,8 @@
-/** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
+/**
+ * Formats the timeline of a whole run: its faults, requests, messages and log
+ * lines. To keep the timeline short, similar steps are folded: the first step
+ * is shown, and the others are only counted.
+ */
 import { formatTimelineLine } from "../../../testing/explain/evidence_lines.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -23,7 +27,10 @@ interface Line {
   folded: readonly Step[];
 }
 
-/** Returns at most `maxLines` lines about the events of a run, and one about those that it leaves out. */
+/**
+ * Returns at most `maxLines` lines about the events of a run, followed by a
+ * line that counts the omitted events.
+ */
 export function wholeRunLines(
   run: Examination,
   logs: Logs,
@@ -74,6 +81,7 @@ function fold(steps: readonly Step[], level: keyof FoldingKeys): Line[] {
   });
 }
 
+/** Keeps the `maxLines` most important lines, in their original order. */
 function keepHeaviest(lines: readonly Line[], maxLines: number): Line[] {
   const byWeight = lines.toSorted((a, b) => b.step.weight - a.step.weight);
   const kept = new Set(byWeight.slice(0, maxLines));

@@ -1,4 +1,8 @@
-/** Selects the messages that a node sent while it served an operation. */
+/**
+ * Selects the calls that may explain an operation's wrong result. A call is a
+ * message that a node sent to a peer or a store while it served the operation.
+ * Similar calls are folded: one example stands for the others.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import {
@@ -34,7 +38,10 @@ export interface CallMarks {
   decisive: Mark[];
   /** The successful reads from stores. */
   reads: Mark[];
-  /** The write whose value the node read last. If it found none: the last write of that key, in any store. */
+  /**
+   * The write whose value the node read last. If no write stored that value,
+   * this is the last write of the same key in any store.
+   */
   earlierWrite: Mark[];
 }
 
@@ -60,14 +67,14 @@ export function callMarks(
   const calls = foldCalls(listCalls(operation, ownCalls, subject), subject);
   const latestFirst = calls.toReversed();
   const isPlainRead = ({ call }: FoldedCall) =>
-    roleOf(call) === "read" && !table.errorOf(call);
+    classifyCall(call) === "read" && !table.errorOf(call);
   const decisive = latestFirst
     .filter((folded) => !isPlainRead(folded))
     .sort((a, b) =>
       Number(isStore(a.call.dest)) - Number(isStore(b.call.dest))
     );
   const toMarks = ({ call, alike }: FoldedCall) => [
-    ...mark(call, roleOf(call), { alike }),
+    ...mark(call, classifyCall(call), { alike }),
     ...markAnswer(call, subject),
   ];
   const shown = new Set(calls.map(({ call }) => call));
@@ -79,11 +86,15 @@ export function callMarks(
 }
 
 /** Returns the role of a node's call to a peer or a service. */
-export function roleOf({ dest, body }: TracedMessage): Role {
+export function classifyCall({ dest, body }: TracedMessage): Role {
   if (!isStore(dest)) return "call";
   return body.type === "read" ? "read" : "write";
 }
 
+/**
+ * Returns the calls of an operation's node, and the store accesses of the peers
+ * that it called.
+ */
 function listCalls(
   operation: HistoryEntry,
   ownCalls: readonly TracedMessage[],
@@ -92,7 +103,7 @@ function listCalls(
   const { table } = subject;
   const request = table.requestOf(operation);
   if (request === undefined) return [];
-  // Once its client has given up, the next request begins.
+  // Calls after the client's timeout may already serve the next request.
   const direct = listCallsDuring(request, ownCalls, subject)
     .filter(({ sentMs }) =>
       !operation.unanswered || sentMs < operation.completedAt
@@ -147,8 +158,9 @@ function listCallsDuring(
   const isDuringRequest = ({ m, src, sentMs }: TracedMessage) =>
     request.m < m && m < reply.m && src === request.dest &&
     sentMs >= request.arrivedMs;
-  // A wrong reply can't depend on a peer that has not answered. An earlier
-  // write, however, may spread through such a peer.
+  // A wrong reply can't depend on a peer that has not answered, so such calls
+  // are left out. They stay for an earlier write, which may spread through such
+  // a peer.
   const mayBeWrong = key === undefined ||
     table.operationOf(request) === operations[0];
   const needsAnswer = mayBeWrong && !table.errorOf(request);
@@ -177,11 +189,11 @@ function concernsKey(
   const isMapWithKey = (value: unknown) =>
     !Array.isArray(value) && Object.hasOwn(Object(value), name);
   return guessKeyName(call) === name ||
-    storedValuesOf(call, table).some(isMapWithKey);
+    listStoredValues(call, table).some(isMapWithKey);
 }
 
 /** Returns the values that a request to a store has stored or read. */
-function storedValuesOf(call: TracedMessage, table: MessageTable): unknown[] {
+function listStoredValues(call: TracedMessage, table: MessageTable): unknown[] {
   const reply = table.at(call.reply);
   return [call.body["value"], call.body["to"], reply?.body["value"]];
 }
@@ -191,7 +203,7 @@ function foldCalls(
   calls: readonly TracedMessage[],
   subject: Subject,
 ): FoldedCall[] {
-  const groups = groupBy(calls, (call) => shapeOf(call, subject.table));
+  const groups = groupBy(calls, (call) => toSimilarityKey(call, subject.table));
   const folded = [...groups.values()].flatMap((group) => {
     const examples = selectExamples(group, subject);
     const rest = group.filter((call) => !examples.includes(call)).map(({ m }) =>
@@ -202,8 +214,11 @@ function foldCalls(
   return folded.sort((a, b) => a.call.m - b.call.m);
 }
 
-/** Calls are similar if they differ only in their values and in the numbers in their keys. */
-function shapeOf(call: TracedMessage, table: MessageTable): string {
+/**
+ * Returns a key that is equal for similar calls, which differ only in their
+ * values and in the numbers in their keys.
+ */
+function toSimilarityKey(call: TracedMessage, table: MessageTable): string {
   const keyWithoutNumbers = canonical(call.body["key"]).replace(/\d+/g, "");
   const errorCode = table.errorOf(call)?.["code"];
   return canonical([call.src, call.body.type, keyWithoutNumbers, errorCode]);
@@ -215,20 +230,23 @@ function selectExamples(
   subject: Subject,
 ): TracedMessage[] {
   const { table } = subject;
-  const byContent = groupBy(calls, (call) => exchangeKeyOf(call, table));
+  const byContent = groupBy(calls, (call) => toExchangeKey(call, table));
   if (byContent.size <= MAX_ALIKE) {
     return [...byContent.values()].map(([first]) => first);
   }
   const wrongValues = findWrongValues(subject);
   const withWrongValue = calls.find((call) =>
-    wrongValues.some((value) => contains(storedValuesOf(call, table), value))
+    wrongValues.some((value) => contains(listStoredValues(call, table), value))
   );
   const examples = new Set([calls[0], withWrongValue, lastItem(calls)]);
   return [...examples].filter((call) => call !== undefined);
 }
 
-/** Returns a key that is equal for calls with the same ends, content and reply. */
-function exchangeKeyOf(call: TracedMessage, table: MessageTable): string {
+/**
+ * Returns a key that is equal for calls with the same sender, receiver, content
+ * and reply.
+ */
+function toExchangeKey(call: TracedMessage, table: MessageTable): string {
   const contentOf = (message: TracedMessage) =>
     isStore(message.dest)
       ? table.contentOf(message)

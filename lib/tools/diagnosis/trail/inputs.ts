@@ -21,7 +21,10 @@ import type { Mark } from "../../../testing/explain/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem } from "../../../util/non_empty.ts";
 
-/** The largest number of sources whose last message is marked. */
+/**
+ * The largest number of sources whose last message is marked. A source is a
+ * peer, or one key of a store.
+ */
 const MAX_SOURCES = 3;
 /** Maps each of Kafka's reading operations to the one that writes its data. A `txn` both reads and writes. */
 const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
@@ -29,6 +32,7 @@ const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
   ["committed", "commit"],
 ]);
 
+/** The marks of the messages that a node got before its wrong reply. */
 export interface InputMarks {
   /** The last messages from peers that had a wrong value. */
   withValue: Mark[];
@@ -147,7 +151,8 @@ function selectLatest(
     .sort((a, b) => byArrival(lastItem(b), lastItem(a)))
     .slice(0, MAX_SOURCES);
   const latest = recent.map((messages) => lastItem(messages));
-  // Two messages from one source show what it repeats.
+  // Add the previous message of the latest source, so that a reader sees what
+  // that source repeats.
   const previous = recent[0]?.at(-2);
   return previous ? [...latest, previous] : latest;
 }
@@ -155,12 +160,16 @@ function selectLatest(
 function markInput(input: TracedMessage, table: MessageTable): Mark[] {
   return [
     ...mark(input, isBetweenNodes(input) ? "input" : "context"),
-    // The line of an acknowledgement is in the handler that took the input.
+    // Mark the acknowledgement, too: the line that sent it is in the handler of
+    // the input.
     ...mark(table.at(input.reply), "receipt"),
   ];
 }
 
-/** If peers send data on their own, their replies are probably acknowledgements, whatever fields those have. */
+/**
+ * Drops the peers' replies if the peers also send data unasked. The replies are
+ * then probably mere acknowledgements, whatever fields they have.
+ */
 function preferRequests(
   messages: readonly TracedMessage[],
   table: MessageTable,

@@ -38,7 +38,10 @@ export interface Losses {
   count: number;
 }
 
-/** Finds the losses before `reply`, the wrong reply to `operation`. It prefers final ones. */
+/**
+ * Finds the losses before `reply`, the wrong reply to `operation`. It prefers
+ * losses that no later message can have replaced.
+ */
 export function findLosses(
   operation: HistoryEntry,
   reply: TracedMessage,
@@ -59,7 +62,10 @@ export function findLosses(
   return candidates.find(({ isFinal }) => isFinal) ?? candidates[0];
 }
 
-/** A loss can explain only a result that lacks something. */
+/**
+ * Whether the wrong result lacks something. A lost message can't explain any
+ * other kind of result.
+ */
 function lacksSomething({ problem: { kind, values = [] } }: Subject): boolean {
   if (kind !== "wrong-sum") return KINDS_WITH_LACK.includes(kind);
   const [result, least] = values;
@@ -104,8 +110,9 @@ function findLossesAmong(
 
   const sum = findMissingSum(sent, subject);
   if (sum !== undefined) {
-    // All lost amounts are missing, so an equal message had another addition.
-    // A message without such a twin is the clearer example, so it comes first.
+    // The lost messages add up to the missing amount, so an equal message that
+    // arrived must have carried another addition. A message without such a twin
+    // is the clearer example, so it comes first.
     const messages = lost.sort((a, b) =>
       Number(hasTwin(a)) - Number(hasTwin(b))
     );
@@ -125,9 +132,11 @@ function findLossesAmong(
 }
 
 /**
- * A later message may make up for a lost one, if it has its sender's whole state.
- * The `lasting` losses have no later message. The `doubtful` ones also include
- * those whose later messages may or may not have the whole state.
+ * Sorts lost messages by whether a later message may have made up for them. A
+ * later message does so if it carries the sender's whole state.
+ * - `lasting`: the losses after which the sender got no message through.
+ * - `doubtful`: all losses that were not clearly made up for, including the
+ *   lasting ones.
  */
 function compareWithLaterMessages(
   lost: readonly TracedMessage[],
@@ -171,7 +180,10 @@ function findSumWithoutCopies(
   return { messages, count: lostGroups.length, sum };
 }
 
-/** Returns the amount that a counter lacks, if the lost ones among these messages carried it. */
+/**
+ * Returns the amount that a counter lacks, if one field of the lost messages in
+ * `sent` adds up to that amount.
+ */
 function findMissingSum(
   sent: readonly TracedMessage[],
   { table, problem: { kind, values = [] } }: Subject,
@@ -182,7 +194,7 @@ function findMissingSum(
   const payloads = sent.filter(isLost).map((lost) => table.payloadOf(lost));
   if (!isNonEmpty(payloads)) return undefined;
   const addsUp = (field: string) =>
-    amountOf(payloads.map((payload) => payload[field])) === missing &&
+    sumNumbers(payloads.map((payload) => payload[field])) === missing &&
     passesOnAdditions(field, sent, table);
   return Object.keys(payloads[0]).some(addsUp) ? missing : undefined;
 }
@@ -209,12 +221,15 @@ function passesOnAdditions(
 /** Returns the sum of each prefix of `values`, starting with the empty one. */
 function runningTotals(values: readonly unknown[]): number[] {
   let total = 0;
-  return [0, ...values.map((value) => total += amountOf(value))];
+  return [0, ...values.map((value) => total += sumNumbers(value))];
 }
 
-/** Adds up the numbers in a field. A missing one is 0, and other text is `NaN`. */
-function amountOf(value: unknown): number {
+/**
+ * Adds up the numbers in a field. A missing value counts as 0, and text that
+ * isn't a number is `NaN`.
+ */
+function sumNumbers(value: unknown): number {
   return isCollection(value)
-    ? Object.values(value).reduce((sum, item) => sum + amountOf(item), 0)
+    ? Object.values(value).reduce((sum, item) => sum + sumNumbers(item), 0)
     : Number(value ?? 0);
 }

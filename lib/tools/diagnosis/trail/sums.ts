@@ -1,4 +1,7 @@
-/** Finds the operation at which a wrong sum began. */
+/**
+ * Finds the first read at which a counter was too large. That read is closer to
+ * the mistake than the final read that failed the check.
+ */
 import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
@@ -10,7 +13,11 @@ export interface Excess {
   most: number;
 }
 
-/** Returns the first read that exceeds all additions so far, unless that is the failed one. */
+/**
+ * Returns the first read that exceeds the sum of all additions begun so far.
+ * Returns `undefined` if there is no such read, or if it is the failed read
+ * itself.
+ */
 export function findFirstExcess(
   { problem, operations: [failed], history }: Subject,
 ): Excess | undefined {

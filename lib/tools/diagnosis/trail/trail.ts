@@ -1,4 +1,8 @@
-/** Follows a wrong result one step back through the messages. It only observes, and proves no cause. */
+/**
+ * Follows a wrong result one step back through the messages: to the calls that
+ * its node made, the inputs that the node got, and the messages that it missed.
+ * This trail shows where to look, but proves no cause.
+ */
 import { isRefused } from "../../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
@@ -12,6 +16,7 @@ import { inputMarks } from "./inputs.ts";
 import { findLosses, type Losses } from "./losses.ts";
 import { type Excess, findFirstExcess } from "./sums.ts";
 
+/** The messages and operations that led to a wrong result. */
 export interface Trail {
   /** The operations on the trail, apart from those of the problem. */
   operations: readonly HistoryEntry[];
@@ -21,6 +26,7 @@ export interface Trail {
   losses?: Losses | undefined;
 }
 
+/** The empty trail. */
 export const NO_TRAIL: Trail = { operations: [], marks: [] };
 
 /** Returns the trail of the problem's first operation. It is empty if that operation got no reply. */
@@ -49,6 +55,8 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
   const inputs = isRefused(wrong)
     ? { withValue: [], latest: [] }
     : inputMarks(wrong, reply, subject);
+  // The order is that of importance, because a screen may have room only for
+  // the first marks.
   const marks = [
     ...finalLosses,
     ...inputs.withValue,

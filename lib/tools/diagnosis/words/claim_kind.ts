@@ -1,10 +1,14 @@
-/** The kinds of all that Gyre claims about a run: its notes, the labels of its messages, and its marked source lines. */
+/**
+ * Names each kind of claim that Gyre makes about a run. A claim is a note below
+ * the verdict, the label of a message, or a marked source line.
+ */
 import type {
   AnyCause,
   Remedy,
 } from "../../../testing/explain/detectors/cause.ts";
 import type { Label } from "../../../testing/explain/pointers.ts";
 
+/** The kind of any claim. */
 export type ClaimKind =
   | AnyCause["kind"]
   | Remedy["kind"]
@@ -31,7 +35,7 @@ export type PlaceKind =
   | "caller"
   | "growth";
 
-/** The notes that no rule for messages makes. */
+/** The notes that don't come from a rule about the run's messages. */
 type NoteKind =
   | "library-warning"
   | "lost-inputs"
@@ -55,7 +59,7 @@ type NoteKind =
   | "replication"
   | "leaky-library";
 
-/** The limits of a verdict or of its lines. */
+/** The notes on what a verdict or its source lines can't show. */
 type CaveatKind =
   | "unchecked"
   | "innocent-waits"

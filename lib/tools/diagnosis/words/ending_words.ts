@@ -1,4 +1,8 @@
-/** The few words with which every output qualifies a pass. */
+/**
+ * Puts the reservations of a pass into words, as in "passed, but 3 requests got
+ * no reply". A reservation is a fact that weakens a pass. All outputs share
+ * these words.
+ */
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Ending } from "../analysis/ending.ts";
@@ -64,19 +68,28 @@ export function reservationText(reservation: Reservation): string {
   return words;
 }
 
-/** Puts the warning about an old build before a verdict. It comes first, because a table cuts off the end of a row. */
+/**
+ * Puts the warning about an old build before a verdict. The warning comes
+ * first, because a table cuts off the end of a row.
+ */
 export function withWarning(verdict: string, { reservations }: Ending): string {
   const build = findReservation(reservations, "old-build");
   return build ? `(${reservationText(build)}) ${verdict}` : verdict;
 }
 
-/** Returns the words right after "passed" if the challenge has another number of nodes. */
+/**
+ * Returns words such as " on 3 nodes instead of 5", or "" if the run had the
+ * official number of nodes.
+ */
 export function sizeQualifier(reservations: readonly Reservation[]): string {
   const size = findReservation(reservations, "other-size");
   return size ? ` on ${reservationText(size)}` : "";
 }
 
-/** Returns the clause for the most important reservation, unless {@linkcode withWarning} or {@linkcode sizeQualifier} names that. */
+/**
+ * Returns the clause for the most important reservation, unless {@linkcode
+ * withWarning} or {@linkcode sizeQualifier} already names that reservation.
+ */
 export function mainQualifier(reservations: readonly Reservation[]): string {
   const main = reservations.find(({ kind }) => kind !== "old-build");
   if (main === undefined || main.kind === "other-size") return "";
@@ -84,7 +97,10 @@ export function mainQualifier(reservations: readonly Reservation[]): string {
   return `, ${conjunction} ${words}`;
 }
 
-/** Returns the verdict of a pass, such as "passed, with 1 hint". A stuck node matters more than that word. */
+/**
+ * Returns the verdict of a pass, such as "passed, with 1 hint". If a node is
+ * stuck, the verdict starts with that node instead of `word`.
+ */
 export function passText(
   reservations: readonly Reservation[],
   word = "passed",
@@ -96,7 +112,7 @@ export function passText(
     : word + size + mainQualifier(reservations);
 }
 
-/** The ending of a challenge among others. */
+/** The name and the ending of one of several challenges. */
 export interface NamedEnding {
   name: string;
   ending: Ending;
@@ -116,11 +132,11 @@ export function reservedPassesText(passes: readonly NamedEnding[]): string {
 
 /** Names the stuck nodes. Only a wait for a lock proves that they aren't just slow. */
 export function stuckText({ nodes, waitsForLock }: Stuck): string {
-  const who = nodes.length > MAX_STUCK
+  const subject = nodes.length > MAX_STUCK
     ? `${nodes[0]} and ${nodes.length - 1} other nodes`
     : joinWithAnd(nodes);
   const [singular, several] = waitsForLock
     ? ["is", "are"]
     : ["seems to be", "seem to be"];
-  return `${who} ${nodes.length === 1 ? singular : several} stuck`;
+  return `${subject} ${nodes.length === 1 ? singular : several} stuck`;
 }

@@ -47,7 +47,10 @@ export interface LogLine {
    * the same time.
    */
   sent?: number;
-  /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
+  /**
+   * Whether the line is part of a race report or a stack dump, which the
+   * timeline leaves out.
+   */
   isDump?: boolean;
 }
 

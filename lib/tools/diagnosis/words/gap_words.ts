@@ -1,4 +1,7 @@
-/** Says what a valid test has shown, and what it hasn't. */
+/**
+ * Says what a valid test has shown, and what it hasn't. A gap is a reason why a
+ * valid test proves little, such as that no request was sent.
+ */
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";

@@ -1,4 +1,9 @@
-/** The verdict of a run in words, for each output. */
+/**
+ * Writes the headline of a run for the terminal, for the row of a table, and
+ * for the report. A headline has the verdict and the first problem. For a pass,
+ * it may instead name a stuck node, or a gap: a reason why the run proves
+ * little.
+ */
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -10,7 +15,10 @@ import type { EndedRun, Examination, SearchWords } from "../examine.ts";
 import type { Headline } from "../story/story.ts";
 import { passText, sizeQualifier, stuckText } from "./ending_words.ts";
 
-/** The heading of a run that did not pass. A valid one has then missed a limit, or has failed `--strict`. */
+/**
+ * The heading of a run that did not pass. If such a run is valid, it has missed
+ * a limit, or has failed `--strict`.
+ */
 const FAILURE_HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   valid: "Invalid",
   invalid: "Invalid",
@@ -85,8 +93,8 @@ function hasReservation(summary: Summary, kind: Reservation["kind"]): boolean {
 /**
  * Writes the headline for a pass that has a gap.
  *
- * @param claim It starts with the words of the gap, so the verdict must not
- * repeat them.
+ * @param claim The claim of the run. It starts with the words of the gap, so
+ * the verdict must not repeat them.
  */
 function gapLine(word: string, summary: Summary, claim: string): string {
   const size = sizeQualifier(endingOf(summary).reservations);
@@ -109,7 +117,10 @@ function testRow(summary: Summary, problem: string): string {
   return needsProblem ? `${text}: ${problem}` : text;
 }
 
-/** Returns the start of a row, which needs only the stored results. */
+/**
+ * Returns the verdict for a table's row, such as "failed: over a limit". It
+ * needs only the stored summary.
+ */
 export function briefVerdict(summary: Summary): string {
   const { verdict, passed, hints, limits, stuck } = summary;
   if (passed || stuck || verdict !== "valid") return verdictWords(summary);

@@ -11,13 +11,21 @@ export interface Note {
   rows?: readonly string[];
   /** Stacks, laid out for the terminal. A report shows their source instead. */
   evidence?: readonly string[];
-  /** The check that has found it, if that is stricter than Maelstrom's. */
+  /**
+   * The name of the check behind the note, if that check is stricter than
+   * Maelstrom's.
+   */
   check?: string;
-  /** If the text ends with a node's error: the words before that. */
+  /**
+   * The part of `text` before a node's error, if the text ends with such an
+   * error.
+   */
   intro?: string;
-  /** The only output that has it. */
+  /** The only output that shows the note. By default, both do. */
   only?: "terminal" | "report";
-  /** Whether it helps too rarely to be shown without `--verbose`. */
+  /**
+   * Whether the note is shown only with `--verbose`, because it rarely helps.
+   */
   isOptional?: boolean;
 }
 
@@ -48,15 +56,17 @@ export function onlyIn(
   return notes.map((note) => ({ ...note, only }));
 }
 
-/** Returns the note in which a pass names its limits. */
+/** Returns the note that lists what a pass has not checked. */
 export function uncheckedNote(limits: string): Note {
   return { label: "Not checked", kind: "unchecked", text: `${limits}.` };
 }
 
+/** Whether a statement is a note with the label "Hint". */
 export function isHint(statement: Statement): statement is Note {
   return typeof statement !== "string" && statement.label === "Hint";
 }
 
+/** Whether a statement is a note from {@linkcode uncheckedNote}. */
 export function isUnchecked(statement: Statement): boolean {
   return typeof statement !== "string" && statement.kind === "unchecked";
 }

@@ -1,4 +1,7 @@
-/** The problems of a run in words. */
+/**
+ * Puts the problems of a run into words: a headline for the first problem, its
+ * details, and one example of each other kind of problem.
+ */
 import { isFromCheck } from "../../../testing/checkers/check_name.ts";
 import type {
   Finding,
@@ -34,7 +37,7 @@ export interface ProblemWords {
   contrast?: Contrast | undefined;
   /** The lines of the first problem of each other kind. */
   others: string[];
-  /** The number of those other kinds. */
+  /** The number of kinds of problem in `others`. */
   count: number;
 }
 

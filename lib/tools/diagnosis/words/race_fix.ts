@@ -6,6 +6,7 @@ const ONE_MUTEX = "hold the same mutex at both accesses";
 
 /** Returns the text after "Fix:", without a full stop. */
 export function raceFixText({ accesses }: Race): string {
+  // A race has two accesses, and each may hold a lock.
   const locks = accesses.flatMap(({ lock }) => lock ?? []);
   const [first, second] = locks;
   if (first === undefined) return ONE_MUTEX;

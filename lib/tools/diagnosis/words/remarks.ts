@@ -1,4 +1,7 @@
-/** The facts about a run as a whole: its size, its cost, its shortfalls, and Gyre's own delays. */
+/**
+ * Puts facts about a whole run into words: its size, its cost, its error
+ * replies and missing replies, and Gyre's own delays.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { formatValue } from "../../../testing/explain/phrases.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
@@ -71,7 +74,10 @@ function missingText(missing: readonly MissingReplies[]): string | undefined {
   return `${briefMissingText(totalMissing(missing))}: ${kinds.join(", ")}.`;
 }
 
-/** Says why a limit was not applied, if one wasn't. */
+/**
+ * Explains that the limit on messages was ignored, if the test's options
+ * inflated that figure.
+ */
 export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
   if (inflated === undefined) return [];
   const { value = 0, limit } = inflated;
@@ -100,7 +106,10 @@ export function sizeText(
     .join(", ");
 }
 
-/** Counts the requests that shrinking could remove. */
+/**
+ * Counts the clients' own requests. Final reads, probes and follow-up requests
+ * don't count, because a search can't remove them to shrink a run.
+ */
 export function requestCount(history: readonly HistoryEntry[]): number {
   return history.filter(({ final, probe, follows }) =>
     !final && !probe && follows === undefined

@@ -1,4 +1,6 @@
-/** Running and blocked threads in words. */
+/**
+ * Formats the stacks of a node's running and blocked threads for the terminal.
+ */
 import { basename, isAbsolute, relative } from "node:path";
 import { alignColumns, indentedTable } from "../../../util/columns.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -20,7 +22,8 @@ const RUST_CLOSURE = /::\{+[^{}]*\}+/g;
 /**
  * Shows where a node's threads run or are blocked, or else points to its log.
  *
- * @param looping The node that was seen to keep running. In any other, a running thread is no evidence.
+ * @param looping The node that was seen to keep running. In any other node, a
+ * running thread is no evidence.
  */
 export function stacksLines(stacks: Stacks, looping?: string): string[] {
   const loop = stacks.node === looping ? loopLines(stacks) : [];
@@ -102,11 +105,14 @@ function describeWaits({ node, unit, waits, isPartial }: Stacks): string {
   return `${count} ${unit}s of ${node} ${state}:`;
 }
 
-/** Returns the name of a place's function. In Rust, that has no modules, traits, closures or type arguments. */
+/**
+ * Returns the name of a place's function. A Rust name loses its modules,
+ * traits, closures and type arguments.
+ */
 export function shortName({ name = "", file = "" }: Place): string {
   if (!file.endsWith(".rs")) return name;
   const path = withoutTypeArguments(
-    unqualified(name.replace(RUST_CLOSURE, "")),
+    removeTraitSyntax(name.replace(RUST_CLOSURE, "")),
   );
   const segments = path.split("::");
   // A method keeps its type, which is capitalized, unlike a module.
@@ -115,7 +121,7 @@ export function shortName({ name = "", file = "" }: Place): string {
 }
 
 /** Turns "<Type as Trait>::f" into "Type<Trait>::f", and "<Type>::f" into "Type::f". */
-function unqualified(name: string): string {
+function removeTraitSyntax(name: string): string {
   const path = name.replace(/^<(.*?) as /, "$1<");
   return path.startsWith("<") ? path.slice(1).replace(/>(?=::\w)/, "") : path;
 }
