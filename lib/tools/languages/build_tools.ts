@@ -1,14 +1,22 @@
-/** The build commands of the languages that Gyre doesn't build itself. */
+/**
+ * Finds the command with which the user builds a program, in the languages that
+ * Gyre doesn't build itself. Gyre only suggests these commands, and never runs
+ * them.
+ */
 import { basename, dirname, parse } from "node:path";
 import { quoted } from "../../util/shell.ts";
 import { ancestorsOf, hasAny, pathsIn, textOf } from "./shared/folders.ts";
 
-/** Source that Gyre can neither build nor start. */
+/** Matches the names of source files that Gyre can neither build nor start. */
 export const FOREIGN =
   /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ex|erl|gleam|hs|ml|zig|nim|swift|dart|cr|roc|odin|scm|lisp)$/;
-const C = /\.(c|cc|cpp|h|hpp)$/;
+const C_SOURCE = /\.(c|cc|cpp|h|hpp)$/;
 
-/** A kind of project. "MANIFEST" in its command stands for the name of the manifest. */
+/**
+ * A kind of project: the patterns for the names of its source files and its
+ * manifest, and its build command. "MANIFEST" in the command stands for the
+ * name of the manifest.
+ */
 type ToolRow = [
   sources: RegExp,
   manifest: RegExp,
@@ -17,7 +25,7 @@ type ToolRow = [
   requiredText?: RegExp,
 ];
 
-/** Earlier rows take precedence. */
+/** The known kinds of project. Earlier rows take precedence. */
 // deno-fmt-ignore
 const TOOLS: readonly ToolRow[] = [
   [/\.[cf]s$/, /\.slnx?$/, "dotnet build MANIFEST"],
@@ -32,13 +40,13 @@ const TOOLS: readonly ToolRow[] = [
   [/\.swift$/, /^Package\.swift$/, "swift build"],
   [/\.nim$/, /.\.nimble$/, "nimble build"],
   [/\.cr$/, /^shard\.yml$/, "shards build"],
-  [C, /^conanfile\./, "conan install . -of build -b missing && cmake --preset conan-release && cmake --build --preset conan-release", /CMakeToolchain/],
-  [C, /^CMakeLists\.txt$/, "cmake -B build && cmake --build build"],
-  [C, /^meson\.build$/, "meson setup build && meson compile -C build"],
-  [C, /^(GNUm|M|m)akefile$/, "make", /\b(g?cc|cxx|clang|c(xx)?flags)\b|\+\+|\.(c|cpp|o)\b/i],
+  [C_SOURCE, /^conanfile\./, "conan install . -of build -b missing && cmake --preset conan-release && cmake --build --preset conan-release", /CMakeToolchain/],
+  [C_SOURCE, /^CMakeLists\.txt$/, "cmake -B build && cmake --build build"],
+  [C_SOURCE, /^meson\.build$/, "meson setup build && meson compile -C build"],
+  [C_SOURCE, /^(GNUm|M|m)akefile$/, "make", /\b(g?cc|cxx|clang|c(xx)?flags)\b|\+\+|\.(c|cpp|o)\b/i],
 ];
 /** A project has these manifests in its subfolders, too, so the outermost one counts. */
-const NESTED = /CMakeLists\.txt$|meson\.build$/;
+const NESTED_MANIFEST = /CMakeLists\.txt$|meson\.build$/;
 /** The compilers for a file without a project. */
 const COMPILERS: Readonly<Record<string, string>> = {
   ".c": "cc -pthread",
@@ -47,10 +55,12 @@ const COMPILERS: Readonly<Record<string, string>> = {
   ".hs": "ghc -threaded",
 };
 
+/** The way in which one project is built. */
 export interface BuildTool {
   /** The folder in which the command runs. */
   root: string;
   command: string;
+  /** Matches the names of the project's source files. */
   sources: RegExp;
 }
 
@@ -64,7 +74,7 @@ export function toolsFor(folder: string): BuildTool[] {
       manifestName.test(basename(path)) &&
       (!requiredText || requiredText.test(textOf(path)))
     );
-    const manifest = manifests.findLast((path) => NESTED.test(path)) ??
+    const manifest = manifests.findLast((path) => NESTED_MANIFEST.test(path)) ??
       manifests[0];
     if (manifest === undefined) return [];
     const command = template.replace(
@@ -75,7 +85,10 @@ export function toolsFor(folder: string): BuildTool[] {
   });
 }
 
-/** Returns a folder and those that contain it, up to the root of its Git repository if it has one. */
+/**
+ * Returns a folder and its ancestors, up to the root of its Git repository if
+ * it has one.
+ */
 function ancestorsInRepository(folder: string): string[] {
   const ancestors = ancestorsOf(folder);
   const top = ancestors.findIndex((ancestor) => hasAny(ancestor, [".git"]));
@@ -89,11 +102,14 @@ export function compilerCommand(source: string): string | undefined {
   const shared = pathsIn(dirname(source)).filter((path) =>
     path.endsWith(ext) && !hasMain(path)
   );
-  const files = [name, source, ...shared].map((path) => quoted(basename(path)));
-  return `${COMPILERS[ext]} -o ${files.join(" ")}`;
+  const inputs = [source, ...shared].map((path) => quoted(basename(path)));
+  return `${COMPILERS[ext]} -o ${quoted(name)} ${inputs.join(" ")}`;
 }
 
-/** Whether a program starts in a source file. In .NET, the name of the file tells. */
+/**
+ * Whether a source file has a program's entry point. For .NET, the file's name
+ * decides.
+ */
 export function hasMain(source: string): boolean {
   return /Program\.[cf]s$/.test(source) ||
     /^main\b|\b(int|void|auto|fn) main\s*\(/m.test(textOf(source));

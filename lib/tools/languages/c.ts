@@ -1,4 +1,7 @@
-/** C and C++. Any other native program is treated like them. */
+/**
+ * Gyre's support for C and C++. A native program in an unknown language is
+ * treated like a C program.
+ */
 import type { BlindSpot, Coverage, Frame, Runtime } from "./runtime.ts";
 import { atLocks } from "./shared/blind_spots.ts";
 import { mutexSites } from "./shared/machine_code.ts";
@@ -17,24 +20,27 @@ const DATA_RACES: BlindSpot = {
   step: "build with -g -fsanitize=thread",
 };
 
+/** The runtime for C and C++. It accepts any ELF file. */
 export const c: Runtime = {
   name: "C and C++",
   recognizes: ({ has }) => has("\x7fELF"),
   blindSpots,
   races: {
     heading: "WARNING: ThreadSanitizer: data race",
-    framesOf,
+    framesOf: parseRaceFrames,
     forLines: "build with -g",
   },
   lockSites: (elf) => mutexSites(elf),
 };
 
+/** Returns the kinds of bugs that a search could not have found. */
 function blindSpots(search: Coverage): BlindSpot[] {
   const mayHideRaces = search.hasThreads && !search.detectsRaces;
   return mayHideRaces ? [DATA_RACES, ...atLocks(search)] : atLocks(search);
 }
 
-function framesOf(lines: readonly string[]): Frame[] {
+/** Parses the frames in a report of ThreadSanitizer. */
+function parseRaceFrames(lines: readonly string[]): Frame[] {
   return lines.flatMap((text) => {
     const [, signature, file, line, module] = FRAME.exec(text) ?? [];
     if (signature === undefined || module === undefined) return [];

@@ -1,11 +1,16 @@
-/** C#, and the other languages of .NET. */
+/** Gyre's support for C# and the other languages of .NET. */
 import type { Crash, Runtime, Variables, VirtualRun } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { findExceptions } from "./shared/stacks.ts";
 
-/** Only the user's frames have a place, as libraries come without debug information. */
+/**
+ * Captures the file and the line in a frame such as "   at Node.Run() in
+ * /src/Node.cs:line 12". Only the user's frames have both, because libraries
+ * come without debug information.
+ */
 const PLACE = /^\s+at .*?\) in (.+):line (\d+)$/;
 
+/** The runtime for .NET. */
 export const dotnet: Runtime = {
   name: ".NET",
   recognizes: ({ name, has }) => name === "dotnet" || has("hostfxr_main"),
@@ -19,11 +24,16 @@ export const dotnet: Runtime = {
   errors: { find: (log) => findExceptions(log, (_, below) => placesIn(below)) },
 };
 
+/**
+ * Adds the variables that .NET needs in virtual time. The user's own values
+ * win.
+ */
 function variables(env: Variables, virtual?: VirtualRun): Variables {
   if (virtual === undefined) return env;
   // With diagnostics, the runtime would wait for a debugger on a named pipe.
   const defaults: Record<string, string> = { DOTNET_EnableDiagnostics: "0" };
-  // The size of the youngest generation is in hexadecimal: 4 MiB.
+  // A small youngest generation triggers collections early. The value is 4 MiB,
+  // in hexadecimal.
   if (virtual.collectsEarly) defaults["DOTNET_GCgen0size"] = "400000";
   return { ...defaults, ...env };
 }

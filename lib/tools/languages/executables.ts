@@ -1,4 +1,7 @@
-/** Finds the executables that the user has built, in the languages that Gyre doesn't build. */
+/**
+ * Finds the executables that the user has built, in the languages that Gyre
+ * doesn't build, and checks whether they are older than their source.
+ */
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, relative } from "node:path";
 import process from "node:process";
@@ -24,7 +27,11 @@ import {
 import { isOlder, staleBuild } from "./shared/stale.ts";
 import { ProgramError, shownPath, UnreadyProgram } from "./shared/toolchain.ts";
 
-/** Folders with dependencies, tests, or a build tool's own programs. */
+/**
+ * Matches the names of folders with dependencies, tests, or a build tool's own
+ * programs. Hidden folders match too, except for the output folders of Stack
+ * and Swift.
+ */
 const SKIPPED =
   /^(\.(?!stack-work$|build$).*|node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?)$/;
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
@@ -41,17 +48,23 @@ const MAGIC: Readonly<Record<string, string>> = {
   win32: "MZ",
 };
 const ELF_MAGIC = "\x7fELF";
-/** Erlang and Elixir build archives that start with such a line. */
+/**
+ * Matches the first line of an escript, the archive that Erlang and Elixir
+ * build.
+ */
 const ESCRIPT = /^#!.*\bescript/;
 /** The number of bytes that tell the format of a file. */
 const FORMAT_BYTES = 80;
 const EXECUTE_BITS = 0o111;
-/** Cabal's output is this many folders deep. */
+/** The depth to which folders are searched. Cabal's output is the deepest. */
 const MAX_DEPTH = 11;
 
+/** A built program. */
 export interface Executable {
   path: string;
-  /** Its path without the output folders, which names the program for people. */
+  /**
+   * The path without the output folders. Gyre shows it as the program's name.
+   */
   alias: string;
 }
 
@@ -69,7 +82,10 @@ export function executablesIn(folder: string): Executable[] {
   });
 }
 
-/** Says whether an executable is older than its source. */
+/**
+ * Describes an executable that is older than its source. Returns `undefined` if
+ * it is up to date.
+ */
 export function staleExecutable(path: string): StaleBuild | undefined {
   const { sources, command, root } = findSources(path);
   if (!isOlder(path, sources, builtMs(path))) return undefined;
@@ -101,7 +117,8 @@ function editedSince(
   { root, sources }: BuildTool,
 ): string[] {
   const sinceMs = builtMs(executable);
-  // A build generates source in its output folders. Only bin/ may have the user's.
+  // A build generates source in its output folders. Only bin/ may also hold the
+  // user's own source.
   const isGenerated = (file: string) =>
     withoutOutput(root, file) !== file && basename(dirname(file)) !== "bin";
   return ownFiles(root).filter((file) =>
@@ -144,9 +161,11 @@ function listedSources(path: string): string[] {
 }
 
 /**
- * Returns the executable for a source file or a project's folder; `undefined` for any other path.
+ * Returns the executable for a source file or a project's folder; `undefined`
+ * for any other path.
  *
- * @throws {UnreadyProgram} It isn't built.
+ * @throws {UnreadyProgram} The program isn't built.
+ * @throws {ProgramError} The path belongs to several programs, or to none.
  */
 export function executableFor(path: string): string | undefined {
   const isSource = isFile(path);
@@ -194,6 +213,7 @@ function countMains({ root, sources }: BuildTool): number {
     .length;
 }
 
+/** Lists the files below a folder, without dependencies and tests. */
 function ownFiles(folder: string): string[] {
   return filesIn(
     folder,
@@ -203,12 +223,19 @@ function ownFiles(folder: string): string[] {
     .filter((path) => !TEST.test(relative(folder, path)));
 }
 
+/**
+ * Removes the output folders from a path below `folder`, so that "build/echo"
+ * becomes "echo".
+ */
 function withoutOutput(folder: string, path: string): string {
   const inner = relative(folder, path).replaceAll("\\", "/");
   return join(folder, inner.replace(OUTPUT, ""));
 }
 
-/** Programs in Go and Rust don't count, because Gyre builds their source. */
+/**
+ * Whether a file is an executable for this system. Programs in Go and Rust
+ * don't count, because Gyre builds them from their source.
+ */
 function isExecutable(path: string): boolean {
   try {
     const mayRun = process.platform === "win32"

@@ -1,6 +1,10 @@
-/** Haskell. Its runtime switches the user's threads itself. */
+/**
+ * Gyre's support for Haskell. GHC's runtime schedules the user's threads
+ * itself, so Gyre can't vary their order, and can only warn of races.
+ */
 import type { Runtime } from "./runtime.ts";
 
+/** The runtime for Haskell. */
 export const haskell: Runtime = {
   name: "Haskell",
   recognizes: ({ has }) => has("GHC RTS") || has("libHSrts"),

@@ -1,9 +1,14 @@
-/** Ruby, Perl, Erlang and other interpreters. Their locks aren't the user's. */
+/**
+ * Gyre's basic support for Ruby, Perl, Erlang and other interpreted languages.
+ * Gyre starts their scripts, but doesn't switch threads at locks, because the
+ * locks in an interpreter aren't the user's.
+ */
 import { extname, posix } from "node:path";
 import type { Launch, Runtime, ScriptFile } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
 import { notInPath, shownPath } from "./shared/toolchain.ts";
 
+/** The interpreter for each file extension. */
 const INTERPRETERS: Readonly<Record<string, string>> = {
   rb: "ruby",
   pl: "perl",
@@ -13,6 +18,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
   jl: "julia",
   rkt: "racket",
 };
+/** Matches the names of scripts in those languages. */
 export const OTHER_SCRIPT = new RegExp(
   `\\.(${Object.keys(INTERPRETERS).join("|")})$`,
 );
@@ -20,6 +26,7 @@ export const OTHER_SCRIPT = new RegExp(
 /** An exception of Ruby has its place, its message and its class in one line. */
 const EXCEPTION = /^\S.*:\d+:in .* \([A-Z][\w:]*\)$/;
 
+/** The runtime that these languages share. */
 export const otherInterpreter: Runtime = {
   name: "another interpreter",
   recognizes: ({ name }) => /^(ruby|perl|beam\.smp)[\d.]*$/.test(name),

@@ -14,7 +14,10 @@ import {
   type SourceFile,
 } from "./source_file.ts";
 
-/** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
+/**
+ * Matches the names of folders with other people's code, or with build output.
+ * `demo` has Maelstrom's own nodes.
+ */
 const SKIPPED =
   /^(\..*|node_modules|vendor|venv|site-packages|target|dist|store|demo|CMakeFiles|_deps|_build|dist-newstyle)$/;
 const MAX_DEPTH = 6;
@@ -25,20 +28,27 @@ const MAIN_FILE = /([/\\]src)?[/\\]main\.\w+$/;
 
 /** A file or package that could be a node. */
 export interface Found {
-  /** The path with which `--bin` names it. */
+  /** The path to pass to `--bin`. */
   path: string;
   /**
-   * The kind of its file, or "module" for a script that another one imports. A script
-   * that reads stdin is a "program" if a manifest or its name marks it as an entry point.
+   * The kind of the file, or "module" for a script that another script imports.
+   * A script that reads stdin is a "program" if a manifest or its name marks it
+   * as an entry point.
    */
   kind: SourceFile["kind"] | "module";
   /** Set for a program that the user builds: its path without the output folders. */
   alias?: string;
-  /** Whether it is compiled source at the top of the folder, so that the folder may be its package. */
+  /**
+   * Whether the file is Go or Rust at the top of the searched folder, so that
+   * the folder may be its package.
+   */
   isAtTop?: boolean;
-  /** Whether the manifest of a project names it as a program. */
+  /** Whether a project's manifest names the file as a program. */
   isDeclared?: boolean;
-  /** Whether it is Python or JavaScript that doesn't seem to read stdin, not even through its imports. */
+  /**
+   * Whether the file is Python or JavaScript that doesn't seem to read stdin,
+   * not even through its imports.
+   */
   ignoresInput?: boolean;
 }
 
@@ -49,7 +59,7 @@ export function programsIn(folder: string): Found[] {
     MAX_DEPTH,
     (path) => SKIPPED.test(basename(path)) || isCopyOfGyre(path),
   );
-  const projects = projectsAmong(paths);
+  const projects = findProjects(paths);
   const declared = new Set(
     projects.flatMap((project) => project.programsOf(project.folder)),
   );
@@ -76,7 +86,7 @@ function classify(
   folder: string,
 ): Found[] {
   const mains = files.filter(({ kind }) => kind === "program");
-  const readers = readersAmong(files);
+  const readers = findStdinReaders(files);
   // A test may import the script that it tests.
   const importers = files.filter(({ path, imports }) =>
     imports.size > 0 && !/test|spec/.test(relative(folder, path))
@@ -113,23 +123,23 @@ function shortestPath(file: string, mains: readonly SourceFile[]): string {
 }
 
 /** Replaces source that Gyre can't build with the executables that the user has built from it. */
-function withExecutables(found: Found[], folder: string): Found[] {
+function withExecutables(candidates: Found[], folder: string): Found[] {
   const isForeign = ({ kind }: Found) => kind === "foreign";
-  if (!found.some(isForeign)) return found;
+  if (!candidates.some(isForeign)) return candidates;
   // The folder is a program in Go or Rust, which an old executable must not replace.
-  if (found.some(({ kind, isAtTop }) => kind === "program" && isAtTop)) {
-    return found.map((file) =>
+  if (candidates.some(({ kind, isAtTop }) => kind === "program" && isAtTop)) {
+    return candidates.map((file) =>
       isForeign(file) ? { ...file, kind: "other" } : file
     );
   }
   const executables = executablesIn(folder);
   const replaced = new Set(executables.map(({ path }) => path));
   // The executables are the folder's nodes, unless it has other programs that read stdin.
-  const isDeclared = !found.some(({ kind, path, ignoresInput }) =>
+  const isDeclared = !candidates.some(({ kind, path, ignoresInput }) =>
     kind === "program" && !ignoresInput && !replaced.has(path)
   );
   const projects = groupBy(
-    found.filter(isForeign).map(({ path }) => path),
+    candidates.filter(isForeign).map(({ path }) => path),
     projectRootOf,
   );
   for (const [root, sources] of projects) {
@@ -146,11 +156,11 @@ function withExecutables(found: Found[], folder: string): Found[] {
     ) {
       // The whole project needs its build, whatever its files are called.
       const project: Found = { path, alias: path, kind: "program", isDeclared };
-      return [...found.filter((file) => !isForeign(file)), project];
+      return [...candidates.filter((file) => !isForeign(file)), project];
     }
   }
   return [
-    ...found.filter(({ path }) => !replaced.has(path)),
+    ...candidates.filter(({ path }) => !replaced.has(path)),
     ...executables.map((executable): Found => ({
       ...executable,
       kind: "program",
@@ -165,8 +175,9 @@ function projectRootOf(source: string): string | undefined {
 }
 
 /**
- * Returns the sources that a project's executables stand for. If some programs
- * aren't built, no main file is among them.
+ * Returns the sources that a project's executables replace in the list. If the
+ * project has more main files than executables, the main files stay in the
+ * list, because some are not built yet.
  */
 function builtSources(
   sources: readonly string[],
@@ -180,7 +191,7 @@ function builtSources(
   return sources.filter((source) => !mains.includes(source));
 }
 
-function projectsAmong(
+function findProjects(
   paths: readonly string[],
 ): (Projects & { folder: string })[] {
   return all("projects").flatMap((kind) =>
@@ -195,8 +206,11 @@ function hasEntryName(path: string): boolean {
   );
 }
 
-/** Returns the paths of the scripts that read stdin, or import one that does. */
-function readersAmong(files: readonly SourceFile[]): Set<string> {
+/**
+ * Returns the paths of the scripts that read stdin, or that import such a
+ * script.
+ */
+function findStdinReaders(files: readonly SourceFile[]): Set<string> {
   const readers = new Set(
     files.filter(({ path, ignoresInput }) => isScript(path) && !ignoresInput)
       .map(({ path }) => path),
@@ -213,7 +227,10 @@ function readersAmong(files: readonly SourceFile[]): Set<string> {
   return readers;
 }
 
-/** `gyre new` copies the package into a project, with its templates. */
+/**
+ * Whether a folder is the copy of Gyre that `gyre new` puts into a project. Its
+ * templates would look like nodes.
+ */
 function isCopyOfGyre(folder: string): boolean {
   return basename(folder) === "gyre" && hasGyreManifest(folder);
 }

@@ -1,4 +1,12 @@
-/** The interface between Gyre and a language. */
+/**
+ * Defines {@linkcode Runtime}, the interface through which Gyre supports a
+ * language. These terms appear throughout:
+ * - A search runs a program with many seeds. Its blind spots are the kinds of
+ *   bugs that it can't find.
+ * - A probe is code in a node that reports its memory to `gyre leaks`.
+ * - An observer records stacks and line counts when Gyre repeats a failed
+ *   run, to find the source lines of the failure.
+ */
 import type { Buffer } from "node:buffer";
 import type { Memory, MemoryReader, Report } from "./shared/observer.ts";
 import type { Place } from "./shared/place.ts";
@@ -26,22 +34,33 @@ export interface Runtime {
    * @param virtual Missing in real time.
    */
   variables?(env: Variables, virtual?: VirtualRun): Variables;
+  /** The format of the language's exceptions or panics. */
   errors?: ErrorFormat;
+  /** The format of the stacks that a node prints on a signal. */
   stacks?: StackFormat;
+  /** The format of the race detector's reports. */
   races?: RaceFormat;
-  /** Returns the places at which a program takes the user's locks. Those of an interpreter aren't the user's. */
+  /**
+   * Returns the places at which a program takes the user's locks. An
+   * interpreted language lacks this method, because the interpreter's locks
+   * aren't the user's.
+   */
   lockSites?(elf: Elf): LockSites;
   /** Returns the user's functions in a program. */
   ownFunctions?(elf: Elf): Span[];
   /** Whether a program surely behaves the same with a non-blocking stdin, and starts no other program. */
   canPollInput?(elf: Elf): boolean;
-  /** Whether each of its functions keeps a frame pointer, however it was built. */
+  /**
+   * Whether every function keeps a frame pointer, however the program was
+   * built.
+   */
   hasFramePointers?: boolean;
   probe?: Probe;
   observer?: Observer;
   advice?: Advice;
 }
 
+/** Environment variables, by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** An executable. Its bytes are read on first use, because its name often suffices. */
@@ -49,7 +68,7 @@ export interface ProgramFile {
   /** The name of the file, without its folder. */
   name: string;
   bytes(): Buffer;
-  /** Whether its bytes contain a text in Latin-1. */
+  /** Whether the file's bytes contain a text in Latin-1. */
   has(text: string): boolean;
 }
 
@@ -57,13 +76,22 @@ export interface ProgramFile {
 export interface Coverage {
   /** The name of the program's runtime, if Gyre knows that. */
   runtime: string | undefined;
+  /**
+   * The way in which the program ran: natively under Gyre's tracer, as
+   * WebAssembly, or in real time.
+   */
   machine: "traced" | "wasm" | "real";
   /** Whether the program was built with a race detector. */
   detectsRaces: boolean;
-  /** Whether it has started a second thread. A real process may always have. */
+  /**
+   * Whether the program has started a second thread. In real time, Gyre assumes
+   * that it has.
+   */
   hasThreads: boolean;
   locks: LockCoverage;
-  /** It is missing unless a search has tried to pause Python's threads. */
+  /**
+   * The places at which threads were paused. Only a search in Python sets it.
+   */
   pauses?: PauseCoverage | undefined;
 }
 
@@ -73,7 +101,9 @@ export interface Coverage {
  */
 export type PauseCoverage = "none" | "at-calls" | "anywhere";
 
-/** The states of the search at locks, from the worst to the best. */
+/**
+ * The results of trying to switch threads at locks, from the worst to the best.
+ */
 export const LOCK_COVERAGES = [
   "none-found",
   "no-breakpoints",
@@ -84,10 +114,18 @@ export type LockCoverage = typeof LOCK_COVERAGES[number];
 
 /** A kind of bug that a search can't show. */
 export interface BlindSpot {
-  /** "data-races" need a race detector. No search finds "thread-races" that lack a system call. */
+  /**
+   * Set for two common kinds: "data-races" need a race detector, and
+   * "thread-races" happen between system calls, where a search can't switch
+   * threads.
+   */
   kind?: "data-races" | "thread-races";
+  /** The bugs in words, such as "data races". */
   bugs: string;
-  /** The way to check for them, or else the reason. */
+  /**
+   * Advice on how to check for these bugs, or else the reason why the search
+   * missed them.
+   */
   step: string;
 }
 
@@ -127,6 +165,7 @@ export const HOLD_IMPORT = {
   printStack: -2,
 } as const;
 
+/** A request to build a program. */
 export interface BuildOrder {
   source: Source;
   target: Target;
@@ -144,7 +183,9 @@ export interface Compiler {
   main: RegExp;
   /** The names of the files that define a project. */
   manifests: readonly string[];
-  /** The command for the target "wasm", if it has that. */
+  /**
+   * The command for the target "wasm", if the compiler supports that target.
+   */
   wasmCommand?: string;
   /** Whether only the target "debug" has the lines and the callers of a lock. */
   needsDebugForLines?: boolean;
@@ -201,17 +242,19 @@ export interface Scripts {
   printsPath?: string;
 }
 
+/** The settings with which a script finds the modules of its project. */
 export interface ImportRoot {
   env: Variables;
   /** The interpreter's arguments in place of the script's path. */
   args?: readonly string[];
 }
 
+/** A script that is to be started. */
 export interface ScriptFile {
   path: string;
   /** The program after `#!` and its arguments, without `env`. */
   named: readonly string[];
-  /** Whether the system can start it. */
+  /** Whether the system can start the script directly. */
   isStartable: boolean;
   /** The variables of `--env`. */
   env?: Variables;
@@ -239,9 +282,9 @@ export interface Caveats {
 /** A build that is older than its source. */
 export interface StaleBuild {
   file: string;
-  /** The command that builds it again, and its folder, in words. */
+  /** The advice on how to rebuild it, with the command and its folder. */
   step: string;
-  /** The script from which it was compiled. */
+  /** The script from which the file was compiled. */
   source?: string | undefined;
 }
 
@@ -249,7 +292,10 @@ export interface StaleBuild {
 export interface Projects {
   /** The names of the files that define a project. */
   manifests: readonly string[];
-  /** Returns the paths with which `--bin` names a project's programs. That may be its folder. */
+  /**
+   * Returns the paths with which `--bin` names a project's programs. A path may
+   * be the project's folder.
+   */
   programsOf(folder: string): string[];
   /** Matches the paths in a project that are only parts of its programs, such as classes. */
   parts?: RegExp;
@@ -260,7 +306,8 @@ export interface Projects {
    */
   commandOf?(folder: string): NodeCommand & { file: string };
   /**
-   * Says whether a file is, or imports, a build of such a project that is older than its source.
+   * Describes the stale build if a file, or a module that it imports, is older
+   * than its source.
    *
    * @param runner The interpreter's name and flags, if Gyre has chosen them.
    */
@@ -283,15 +330,21 @@ export interface VirtualRun {
 /** A call in a stack. */
 export interface Frame extends Place {
   name: string;
-  /** Whether it is the user's code, and not that of the language or of a library. */
+  /**
+   * Whether the frame is in the user's code, and not in the language or a
+   * library.
+   */
   isOwn: boolean;
 }
 
 /** The exceptions or panics that a runtime prints. */
 export interface ErrorFormat {
-  /** Returns those in a part of a log. A line that only mentions an error is none. */
+  /**
+   * Returns the errors in a part of a log. A line that only mentions an error
+   * doesn't count.
+   */
   find(log: readonly string[]): Crash[];
-  /** Matches the lines of its stacks that are not indented. */
+  /** Matches those lines of a stack that are not indented. */
   stackLine?: RegExp;
   /** Matches the first line of an uncaught error that ends only a thread or a task. */
   inThread?: RegExp;
@@ -301,10 +354,13 @@ export interface ErrorFormat {
 
 /** An exception or a panic. */
 export interface Crash {
-  /** The position of its first line in the log. */
+  /** The index of the error's first line in the log. */
   at: number;
   text: string;
-  /** Its places, innermost first. A `text` such as "main.py:3" is missing if the error's own text has it. */
+  /**
+   * The places in the error's stack, innermost first. `text`, such as
+   * "main.py:3", is missing if the error's own text names the place.
+   */
   places: readonly (Place & { text?: string; isOwn: boolean })[];
   /** The number of places that belong to the failed thread, if others follow. */
   depth?: number;
@@ -322,9 +378,15 @@ export interface Wait {
 /** The stacks that a runtime prints on a signal. */
 export interface StackFormat {
   signal: "SIGQUIT" | "SIGABRT";
-  /** Whether it also prints them when it can't poll or read the clock. WebAssembly has no signals. */
+  /**
+   * Whether the runtime also prints the stacks when a call to poll or to read
+   * the clock fails. Gyre uses that in WebAssembly, which has no signals.
+   */
   followsFailedCall?: boolean;
-  /** Whether it also prints them after a SIGTRAP, starting with the thread that has got it. */
+  /**
+   * Whether the runtime also prints the stacks after a SIGTRAP, starting with
+   * the thread that got the signal.
+   */
   followsTrap?: boolean;
   /** The language's word for a thread, such as "goroutine". */
   unit: string;
@@ -333,8 +395,9 @@ export interface StackFormat {
   /** Returns the frames in a thread's lines, innermost first. */
   framesOf(lines: readonly string[]): Frame[];
   /**
-   * Returns the wait of a blocked thread. One that sleeps, or waits for input or for
-   * work, is no evidence: it does so in a healthy node, too.
+   * Returns the wait of a blocked thread. A thread that sleeps, or waits for
+   * input or for work, has no such wait, because threads do that in a healthy
+   * node, too.
    *
    * @param isDeadlocked Whether the runtime has reported a deadlock.
    */
@@ -351,7 +414,7 @@ export interface StackFormat {
 
 /** The reports of a race detector. They have the layout of ThreadSanitizer. */
 export interface RaceFormat {
-  /** The first line of a report starts with this. */
+  /** The start of a report's first line. */
   heading: string;
   /** Returns the frames of one access, innermost first; `undefined` if the user can't avoid the race. */
   framesOf(lines: readonly string[]): Frame[] | undefined;
@@ -369,9 +432,9 @@ export interface RaceFormat {
 export interface HeldLock {
   file: string;
   line: number;
-  /** Such as "s.mu". */
+  /** The mutex as the source names it, such as "s.mu". */
   mutex: string;
-  /** Whether it lets other readers in. */
+  /** Whether the lock is a read lock, which lets other readers in. */
   isShared: boolean;
   /** The line that declares a method with a value receiver, if the mutex is a field of that copy. */
   copiedAt?: number | undefined;
@@ -383,9 +446,10 @@ export type LockSites = readonly (readonly number[])[];
 /** Code inside a node that reports its live memory to `gyre leaks`. `shared/probe.ts` has the protocol. */
 export interface Probe {
   /**
-   * Writes the probe into a folder. A compiler may have built it into the program instead.
+   * Writes the probe into a folder. A compiler may have built it into the
+   * program instead.
    *
-   * @returns Adds the variables that load it.
+   * @returns A function that adds the variables which load the probe.
    */
   install?(
     folder: string,
@@ -411,18 +475,23 @@ export interface Probe {
  * or reads the program's memory. `shared/observer.ts` describes its report.
  */
 export interface Observer extends Pick<Probe, "install" | "wrap"> {
-  /** On this signal, it writes its report and ends the process. */
+  /**
+   * The signal on which the observer writes its report and ends the process.
+   */
   signal?: "SIGABRT" | "SIGQUIT" | "SIGURG";
-  /** Whether it also works in real time, on all systems. */
+  /** Whether the observer also works in real time, on all systems. */
   isPortable?: boolean;
-  /** Whether its reports have the locks that were never released. */
+  /** Whether the reports list the locks that were never released. */
   findsLocks?: boolean;
-  /** Returns `undefined` if the program's tables have an unknown format. */
+  /**
+   * Creates a reader for a program's memory. Returns `undefined` if the
+   * program's tables have an unknown format.
+   */
   reader?(memory: Memory): MemoryReader | undefined;
   /**
    * Turns the contents of a file into a report, if they aren't one already.
    *
-   * @param path The file.
+   * @param path The file from which the contents were read.
    */
   translate?(
     contents: unknown,
@@ -433,15 +502,17 @@ export interface Observer extends Pick<Probe, "install" | "wrap"> {
   functionStart: RegExp;
 }
 
+/** The command that starts a node. */
 export interface NodeCommand {
   readonly bin: string;
   readonly args: readonly string[];
-  /** The variables that it gets besides those of Gyre. */
+  /** The variables that the node gets in addition to Gyre's own. */
   readonly env?: Variables | undefined;
 }
 
+/** A program that gets a probe or an observer. */
 export interface ProbedProgram extends NodeCommand {
-  /** The source that it was built from. */
+  /** The source from which Gyre built the program, if it did. */
   readonly source: Source | undefined;
   /** Whether a node has stopped answering. Only then does an observer need to report loops. */
   readonly isStuck?: boolean;
@@ -462,7 +533,10 @@ export interface Site extends Place {
    * its full path only if the memory is a leaky library's table of calls, or an entry in it.
    */
   calls?: string;
-  /** The word for its objects, if they are never data, such as "goroutine" or "task". */
+  /**
+   * The word for the site's objects if they aren't data, such as "goroutine" or
+   * "task".
+   */
   unit?: string;
   /** The package or crate inside which the memory was allocated. Other code may hold that memory. */
   dependency?: string | undefined;
@@ -470,8 +544,9 @@ export interface Site extends Place {
   variable?: string;
 }
 
+/** A parsed line of a probe's report. */
 export type ProbeLine =
-  /** A probe that only samples has no number of objects. */
+  /** The live memory of one site. `objects` is 0 if the probe only samples. */
   | { site: Site; objects: number; bytes: number }
   /** The end of a report, and the name of its runtime. */
   | { end: string }

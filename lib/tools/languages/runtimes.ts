@@ -1,4 +1,9 @@
-/** The registry of languages. */
+/**
+ * Lists the supported languages, and answers questions that concern all of
+ * them, such as which language an executable is written in.
+ *
+ * A probe is code in a node that reports its memory to `gyre leaks`.
+ */
 import type { Buffer } from "node:buffer";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { adaptEnvAssignments } from "../../util/shell.ts";
@@ -22,8 +27,8 @@ import type {
 import { rust } from "./rust/rust.ts";
 
 /**
- * The first runtime that recognizes a file wins. Interpreters come first, as they
- * are written in the other languages.
+ * All runtimes. The first one that recognizes a file wins. Interpreters come
+ * first, as they are themselves written in the compiled languages.
  */
 export const RUNTIMES: readonly Runtime[] = [
   python,
@@ -60,6 +65,7 @@ function includes(bytes: Buffer, text: string): boolean {
   return false;
 }
 
+/** Returns the runtime that recognizes an executable, if any does. */
 export function runtimeOf(file: ProgramFile): Runtime | undefined {
   return RUNTIMES.find((runtime) => runtime.recognizes(file));
 }
@@ -99,7 +105,10 @@ export function compiledLanguages(): string {
     .join(" or ");
 }
 
-/** Shows how to build WebAssembly. */
+/**
+ * Returns an example of a command that builds WebAssembly, for an error
+ * message.
+ */
 export function wasmExample(): string {
   const [command] = all("compiler").flatMap((compiler) =>
     compiler.wasmCommand ?? []

@@ -1,4 +1,7 @@
-/** Recognizes source code that was given in place of a program. */
+/**
+ * Recognizes a `--bin` that names source code which Gyre must build, instead of
+ * a program that can run as it is.
+ */
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Compiler, Source } from "./runtime.ts";
@@ -10,13 +13,18 @@ import { all } from "./runtimes.ts";
  */
 const RUNNABLE = /^(#!\s*\/|\/\/+usr\/bin\/)|\0/;
 
-/** Returns the source at a path; `undefined` for anything else. */
+/**
+ * Describes the source file or project folder at a path. Returns `undefined`
+ * for anything else.
+ *
+ * @param typed The path as the user typed it.
+ */
 export function sourceAt(typed: string): Source | undefined {
   try {
     const path = realpathSync(typed);
     const isFolder = statSync(path).isDirectory();
     const name = basename(path);
-    const compiler = compilerOf(isFolder ? readdirSync(path) : [name]);
+    const compiler = chooseCompiler(isFolder ? readdirSync(path) : [name]);
     if (compiler === undefined) return undefined;
     if (isFolder) return { compiler, typed, folder: path, file: undefined };
     if (RUNNABLE.test(readFileSync(path, "latin1"))) return undefined;
@@ -28,7 +36,7 @@ export function sourceAt(typed: string): Source | undefined {
 }
 
 /** Chooses the compiler for the names of some files. A manifest takes precedence over a source file. */
-function compilerOf(names: readonly string[]): Compiler | undefined {
+function chooseCompiler(names: readonly string[]): Compiler | undefined {
   const compilers = all("compiler");
   return compilers.find(({ manifests }) =>
     names.some((name) => manifests.includes(name))

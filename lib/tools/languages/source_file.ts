@@ -20,6 +20,7 @@ const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b| of console\)/i;
 /** The names of libraries that read stdin for a script. */
 const NODE_LIBRARY = /^node$|maelstrom|gyre/i;
 
+/** The facts about one file that help to decide whether it is a node. */
 export interface SourceFile {
   path: string;
   /**
@@ -29,13 +30,19 @@ export interface SourceFile {
    * - "other": a binary, a shell script, or Go or Rust without `main`.
    */
   kind: "program" | "script" | "foreign" | "other";
-  /** The words in its import statements. */
+  /** The words in the file's import statements. */
   imports: ReadonlySet<string>;
-  /** Whether it is Python or JavaScript that neither reads stdin nor imports a library for nodes. */
+  /**
+   * Whether the file is Python or JavaScript that neither reads stdin nor
+   * imports a library for nodes.
+   */
   ignoresInput: boolean;
 }
 
-/** Returns `undefined` for a file that can't be a node or a part of one. */
+/**
+ * Reads and classifies a file. Returns `undefined` if it can't be a node or a
+ * part of one.
+ */
 export function readSourceFile(path: string): SourceFile | undefined {
   const language = [...all("compiler"), ...all("scripts")]
     .find(({ files }) => files.test(path));
@@ -78,7 +85,10 @@ export function isCompiled(path: string): boolean {
   return all("compiler").some(({ files }) => files.test(path));
 }
 
-/** Leaves the text empty unless it will be searched, for `main` or for a line with `#!`. */
+/**
+ * Reads a file's mode and text. The text stays empty unless it will be
+ * searched, for `main` or for a line with `#!`.
+ */
 function readContents(
   path: string,
   main: RegExp | undefined,

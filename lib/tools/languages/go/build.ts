@@ -1,4 +1,10 @@
-/** Builds a package or a file of Go. */
+/**
+ * Builds a Go package or file for one of Gyre's targets. The user's files never
+ * change: Gyre adds its code through an overlay.
+ *
+ * Some targets have extras: the race detector, or code at each lock. A probe is
+ * code that reports a node's memory to `gyre leaks`.
+ */
 import { dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
@@ -23,7 +29,9 @@ const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
 /** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
 const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
 
+/** Matches a call that takes a mutex. */
 const LOCK = /\bR?Lock\(\)/;
+/** The settings that a build reads with `go env`. */
 const SETTINGS = [
   "GOHOSTOS",
   "GOHOSTARCH",
@@ -43,13 +51,14 @@ const TARGETS_WITH_EXTRAS: readonly Target[] = [
   "wasm-observed",
 ];
 
+/** One try at building a program. */
 interface Attempt {
   inputs: Inputs;
   /** Whether to add the target's race detector, or its code at locks. */
   hasExtras: boolean;
 }
 
-/** An order, and what all attempts to build it share. */
+/** A build order, and the settings that all of its attempts share. */
 interface Job extends BuildOrder {
   settings: Settings;
   /** The variables that build a tool for this machine. */
@@ -63,6 +72,7 @@ interface Job extends BuildOrder {
   library: ReadonlyMap<string, string>;
 }
 
+/** The compiler for Go. */
 export const compiler: Compiler = {
   files: /\.go$/,
   main: MAIN,
@@ -72,12 +82,15 @@ export const compiler: Compiler = {
   build,
 };
 
-/** A program that doesn't build with the probe goes without. */
+/**
+ * Builds a program, and returns the command for the user. If the program
+ * doesn't build with the probe, it is built without.
+ */
 async function build(order: BuildOrder): Promise<string> {
   const command = await buildTarget(order).catch(async (error) => {
     if (!order.isProbed || !(error instanceof BuildFailure)) throw error;
     const plain = await buildTarget({ ...order, isProbed: false });
-    const reason = reasonOf(error);
+    const reason = firstError(error);
     return `${plain} but without a probe (adding it failed: ${reason})`;
   });
   const { target, output } = order;
@@ -90,13 +103,14 @@ async function build(order: BuildOrder): Promise<string> {
 }
 
 /** Returns the compiler's first error. The lines with "#" only name a package. */
-function reasonOf({ output }: BuildFailure): string | undefined {
+function firstError({ output }: BuildFailure): string | undefined {
   return output.split("\n").find((line) => line[0] !== "#");
 }
 
 /**
- * The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An
- * observed one may only count lines.
+ * Builds a target with its extras, or else without them. So "race" falls back
+ * to "plain", "wasm-with-switches" falls back to "wasm", and an observed target
+ * then only counts lines.
  */
 async function buildTarget(order: BuildOrder): Promise<string> {
   const { target } = order;
@@ -124,7 +138,7 @@ async function buildTarget(order: BuildOrder): Promise<string> {
  */
 function commandText(target: Target, failure?: BuildFailure): string {
   const command = target.startsWith("wasm") ? WASM_COMMAND : "go build";
-  const reason = failure && reasonOf(failure);
+  const reason = failure && firstError(failure);
   switch (target) {
     case "debug":
       return `${command} without optimization`;
@@ -141,6 +155,7 @@ function commandText(target: Target, failure?: BuildFailure): string {
   }
 }
 
+/** Asks Go for its settings, and finds the files of the program. */
 async function prepare(order: BuildOrder): Promise<Job> {
   const { source, target } = order;
   const isWasm = target.startsWith("wasm");
@@ -164,6 +179,7 @@ async function prepare(order: BuildOrder): Promise<Job> {
   return { ...order, settings, host, env, choices, root, library };
 }
 
+/** Runs `go build` once. */
 async function compile(job: Job, attempt: Attempt): Promise<void> {
   const { source, output, isProbed, settings, root } = job;
   const files = await changedFiles(job, attempt);
@@ -233,7 +249,7 @@ async function isOutsideWorkspace(
 }
 
 /** Returns the module cache and the vendor folders. Go's stacks have forward slashes on all systems. */
-function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
+function listLibraryFolders({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
   const vendors = [GOMOD, GOWORK].filter(isManifest)
     .map((manifest) => join(dirname(manifest), "vendor"));
   return [GOMODCACHE, ...vendors].filter((folder) => folder !== "")
@@ -241,17 +257,25 @@ function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
 }
 
 function probeSource(settings: Settings): string {
-  const list = librariesOf(settings).map((folder) => JSON.stringify(folder))
+  const list = listLibraryFolders(settings).map((folder) =>
+    JSON.stringify(folder)
+  )
     .join();
   return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
 }
 
-/** Without such a file, `go env` prints nothing, "off", or the null device. */
+/**
+ * Whether the value of GOMOD or GOWORK names a file. Without a file, `go env`
+ * prints nothing, "off", or the null device.
+ */
 function isManifest(path: string): boolean {
   return /\.(mod|work)$/.test(path);
 }
 
-/** Tries each choice in turn. If none builds, it throws the failure of the first. */
+/**
+ * Builds each choice in turn, until one succeeds. If all fail, it throws the
+ * first failure.
+ */
 async function withFirstThatBuilds(
   choices: readonly Inputs[],
   build: (inputs: Inputs) => Promise<void>,

@@ -1,6 +1,10 @@
 /**
- * Counts lines with `go tool cover`. Gyre reads the counters from memory, because
- * nodes are killed, and a goroutine that wrote them would change the run.
+ * Counts lines with `go tool cover`. Gyre reads the counters from memory,
+ * because nodes are killed, and a goroutine that wrote them would change the
+ * run.
+ *
+ * For each of the user's files, the build adds a record: a struct with a fixed
+ * mark, the file's name, its counters and their line ranges.
  */
 import { Buffer } from "node:buffer";
 import { join, sep } from "node:path";
@@ -67,7 +71,10 @@ export async function filesWithCounters(
   return files;
 }
 
-/** Returns the code that describes a file's counters. Without its `init`, the linker would drop it. */
+/**
+ * Returns the code that describes a file's counters. The `init` function also
+ * keeps the linker from dropping the record.
+ */
 function declareRecord(name: string, file: string): string {
   return `
 var ${name}Record = struct {
@@ -83,7 +90,10 @@ func init() {
 `;
 }
 
-/** Returns `undefined` if the program has no counters. */
+/**
+ * Reads the line counts of a stopped program. Returns `undefined` if it has no
+ * counters.
+ */
 export function readCounters(memory: Memory): LineCounts[] | undefined {
   const files: LineCounts[] = [];
   for (const offset of findMarks(readImage(memory), MARK)) {
@@ -97,7 +107,10 @@ export function readCounters(memory: Memory): LineCounts[] | undefined {
   return files.length > 0 ? files : undefined;
 }
 
-/** Reads the contents of a slice or a string of Go, which starts with a pointer and a length. */
+/**
+ * Reads the contents of a slice or a string of Go, given the address of its
+ * pointer and length.
+ */
 function readSlice(memory: Memory, address: number, itemBytes: number): Buffer {
   const length = memory.word(address + POINTER_BYTES);
   return memory.read(memory.word(address), length * itemBytes);

@@ -1,4 +1,7 @@
-/** Go. */
+/**
+ * Gyre's support for Go: building, reading stacks and race reports, and advice
+ * on common mistakes.
+ */
 import type { BlindSpot, Coverage, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { compiler } from "./build.ts";
@@ -9,6 +12,7 @@ import { sourcesOf } from "./sources.ts";
 import { errors, races, stacks } from "./stacks.ts";
 import { canPollInput } from "./stdin.ts";
 
+/** The runtime for Go. */
 export const go: Runtime = {
   name: "Go",
   recognizes: ({ has }) => has("\xff Go buildinf:") || has("go:buildid"),
@@ -17,7 +21,8 @@ export const go: Runtime = {
   sourcesOf,
   variables: (env, virtual) =>
     virtual === undefined ? env : {
-      // Each further processor spins and sleeps, which costs stops.
+      // Each further processor spins and sleeps, and the tracer must stop the
+      // program at each of those system calls.
       GOMAXPROCS: virtual.interleaves ? "2" : "1",
       // A thread is stopped only at system calls, so a signal can't preempt it sooner.
       GODEBUG: "asyncpreemptoff=1",
@@ -48,6 +53,7 @@ export const go: Runtime = {
   },
 };
 
+/** Returns the kinds of bugs that a search could not have found. */
 function blindSpots(search: Coverage): BlindSpot[] {
   if (search.detectsRaces) return atLocks(search);
   const step = search.machine === "wasm"

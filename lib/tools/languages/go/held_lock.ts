@@ -1,7 +1,15 @@
-/** Finds the mutex that a goroutine holds at a line. The race detector doesn't say, so this reads the source. */
+/**
+ * Finds the mutex that a goroutine holds at a source line. Go's race detector
+ * doesn't report that, so this module reads the source, and relies on the
+ * indentation of gofmt.
+ */
 import type { Frame, HeldLock } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
 
+/**
+ * Captures the mutex in a call such as "s.mu.RLock()", and the "R" of a read
+ * lock.
+ */
 const LOCK = /^([\w.[\]]+)\.(R?)Lock\(\)/;
 const UNLOCK = /^([\w.[\]]+)\.R?Unlock\(\)/;
 /** Matches a statement that leaves its block. An unlock just before it doesn't affect the code below. */
@@ -14,7 +22,10 @@ const VALUE_RECEIVER = /^func \((\w+) \w/;
 /** Matches a call that runs later, when the lock may be gone. */
 const RUNS_LATER = /^(go |defer |\})/;
 
-/** Looks in the function of an access, and then in its callers. */
+/**
+ * Returns the lock that is held at the innermost of the user's frames. It
+ * searches that frame's function, and then the callers.
+ */
 export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
   const released = new Set<string>();
   const own = frames.filter(({ isOwn }) => isOwn);
@@ -40,28 +51,30 @@ function lockAbove(
   line: number,
   released: Set<string>,
 ): Omit<HeldLock, "file"> | undefined {
-  const textAt = (at: number) => source[at - 1]?.trim() ?? "";
-  const depthAt = (at: number) => source[at - 1]?.search(/\S/) ?? -1;
-  let found: Omit<HeldLock, "file"> | undefined;
-  // Only the lines of the blocks around the access have certainly run before it.
+  const textAt = (lineNumber: number) => source[lineNumber - 1]?.trim() ?? "";
+  const depthAt = (lineNumber: number) =>
+    source[lineNumber - 1]?.search(/\S/) ?? -1;
+  let held: Omit<HeldLock, "file"> | undefined;
+  // `depth` is the smallest indentation so far. A line with a deeper one is in
+  // a block that doesn't surround the access, so it may not have run.
   let depth = depthAt(line);
-  for (let at = line - 1; at > 0; at--) {
-    const text = textAt(at);
+  for (let lineNumber = line - 1; lineNumber > 0; lineNumber--) {
+    const text = textAt(lineNumber);
     if (HAS_NO_DEPTH.test(text)) continue;
-    const hasRun = depthAt(at) <= depth;
-    if (depthAt(at) < depth && FUNCTION_START.test(text)) {
+    const hasRun = depthAt(lineNumber) <= depth;
+    if (depthAt(lineNumber) < depth && FUNCTION_START.test(text)) {
       const [, receiver] = VALUE_RECEIVER.exec(text) ?? [];
-      const isCopied = receiver && found?.mutex.split(".")[0] === receiver;
-      return found && { ...found, copiedAt: isCopied ? at : undefined };
+      const isCopied = receiver && held?.mutex.split(".")[0] === receiver;
+      return held && { ...held, copiedAt: isCopied ? lineNumber : undefined };
     }
-    depth = Math.min(depth, depthAt(at));
+    depth = Math.min(depth, depthAt(lineNumber));
     const [, unlocked] = UNLOCK.exec(text) ?? [];
-    if (unlocked && (hasRun || !LEAVES.test(textAt(at + 1)))) {
+    if (unlocked && (hasRun || !LEAVES.test(textAt(lineNumber + 1)))) {
       released.add(unlocked);
     }
-    const [, mutex, reading] = LOCK.exec(text) ?? [];
+    const [, mutex, readPrefix] = LOCK.exec(text) ?? [];
     if (mutex && hasRun && !released.has(mutex)) {
-      found ??= { line: at, mutex, isShared: reading === "R" };
+      held ??= { line: lineNumber, mutex, isShared: readPrefix === "R" };
     }
   }
   return undefined;

@@ -16,11 +16,11 @@ const MAIN_FILES =
 /** The arguments of `go build` that name a program: one package, or some files. */
 export type Inputs = Readonly<NonEmpty<string>>;
 
-/** Go's view of the source's folder. */
+/** Access to Go's information about the source's folder. */
 export interface Packages {
   /** Whether the folder is part of a module. */
   isModule: boolean;
-  /** Runs `go list` there, and returns its output. */
+  /** Runs `go list` in the folder, and returns its output. */
   list(
     args: readonly string[],
     variables?: Record<string, string>,
@@ -28,7 +28,8 @@ export interface Packages {
 }
 
 /**
- * Returns the inputs that may name the program, the best ones first.
+ * Returns the arguments with which `go build` may be able to build the program.
+ * The caller tries them in order.
  *
  * @throws {NotOneProgram} The source has no program, or several.
  */

@@ -1,10 +1,14 @@
-/** The leak of Maelstrom's Go library, and its fix. */
+/**
+ * Describes a known leak in Maelstrom's Go library: the callback of an RPC
+ * stays forever if its reply is lost.
+ */
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { LeakyLibrary } from "../runtime.ts";
 
+/** The patterns that recognize the leak, and the texts that explain its fix. */
 export const leakyLibrary: LeakyLibrary = {
   language: "Go",
-  // The linker keeps this name only if the program uses the method.
+  // The linker keeps this symbol only if the program calls `RPC`.
   mark: "maelstrom/demo/go.(*Node).RPC",
   calls:
     /\/maelstrom\/demo\/go\.\(\*(?:Node|KV)\)\.((?:Sync)?RPC|Read\w*|Write|CompareAndSwap)$/,

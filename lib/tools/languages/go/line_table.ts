@@ -1,6 +1,12 @@
 /**
- * Reads the tables with which Go 1.20 and later print their stacks. They are in the memory
- * of every Go program, also if it is stripped or WebAssembly.
+ * Maps the addresses of a Go program to functions, files and lines. It reads
+ * the tables with which Go 1.20 and later print their stacks. Those are in the
+ * memory of every Go program, even a stripped one or one in WebAssembly.
+ *
+ * The layout is that of `runtime/symtab.go`. In this file, the module is
+ * `runtime.moduledata`, which points to all tables. A record is the
+ * `runtime._func` of one function. The image is the memory into which the
+ * executable is loaded.
  */
 import { Buffer } from "node:buffer";
 import { dirname } from "node:path";
@@ -42,10 +48,23 @@ const FUNCTION = {
 const CALL = { size: 16, name: 4, parent: 8 };
 /** The positions of the inlined calls among a function's tables, and among its data. */
 const INLINED = { table: 2, data: 3 };
+/** The offset that stands for missing data. */
 const NO_DATA = 0xffffffff;
-/** The number of functions on which a guess at the address of their data is tested. */
+const INT_BYTES = 4;
+const WORD_BYTES = 8;
+/** An entry of the function table has two integers: the offsets of a function's code and of its record. */
+const ENTRY_BYTES = 2 * INT_BYTES;
+/** A varint has seven bits in each byte. The eighth says that more bytes follow. */
+const VARINT_BASE = 128;
+/**
+ * The pointer to the functions' data has no fixed position in the module. Each
+ * candidate is tested on this many functions.
+ */
 const SAMPLES = 100;
-/** The guess is right if more than this share of them have an inlined call with a name. */
+/**
+ * A candidate is right if it gives more than this share of the samples an
+ * inlined call with a name.
+ */
 const MIN_NAMED_SHARE = 0.8;
 /** In WebAssembly, each function has this many addresses. */
 const WASM_FUNCTION_SIZE = 1 << 16;
@@ -66,13 +85,19 @@ export function lineTableOf(memory: Memory): LineTable | undefined {
   return undefined;
 }
 
-/** Looks up instructions. Its private members use offsets in the image in place of addresses. */
+/**
+ * Finds the function, the file and the line of an address. The private members
+ * work with offsets in the image, and not with addresses.
+ */
 export class LineTable {
   readonly #image: Buffer;
   readonly #start: number;
   /** The offset of `runtime.moduledata`. */
   readonly #module: number;
-  /** The number of functions. One more entry has the end of the last. */
+  /**
+   * The number of functions. The table has one further entry, which marks the
+   * end of the last function.
+   */
   readonly #count: number;
   /** The unit of a function's offset. In recent versions, WebAssembly counts functions instead of addresses. */
   readonly #scale: number;
@@ -97,19 +122,19 @@ export class LineTable {
 
   /** Returns the distance from the stack pointer to the return address; `undefined` outside the code. */
   frameSizeAt(address: number): number | undefined {
-    const found = this.#functionAt(address);
-    return found &&
-      this.#value(found.record + FUNCTION.frameSizes, found.offset);
+    const located = this.#functionAt(address);
+    return located &&
+      this.#value(located.record + FUNCTION.frameSizes, located.offset);
   }
 
   /** Returns the calls at an instruction, inlined ones first. */
   framesAt(address: number): GoFrame[] {
-    const found = this.#functionAt(address);
-    if (found === undefined) return [];
-    const { record } = found;
-    let { offset } = found;
+    const located = this.#functionAt(address);
+    if (located === undefined) return [];
+    const { record } = located;
+    let { offset } = located;
     const calls = this.#inlinedCalls(record);
-    const indices = record + FUNCTION.tables + 4 * INLINED.table;
+    const indices = record + FUNCTION.tables + INT_BYTES * INLINED.table;
     const frames: GoFrame[] = [];
     // Each inlined call leads to an instruction of its caller.
     while (calls !== undefined) {
@@ -123,8 +148,9 @@ export class LineTable {
   }
 
   /**
-   * Returns the files of the user's packages. One whose functions are all inlined
-   * is only in the table of files.
+   * Returns the files of the user's packages. A file whose functions are all
+   * inlined has no record, so the files are taken from the table of files, by
+   * their folders.
    */
   ownFiles(): string[] {
     const frames = this.#records().filter((record) =>
@@ -148,11 +174,15 @@ export class LineTable {
       this.#value(record + FUNCTION.files, offset);
     return frameOf(
       this.#text(MODULE.names, nameField),
-      this.#text(MODULE.files, this.#table(MODULE.units) + 4 * file),
+      this.#text(MODULE.files, this.#table(MODULE.units) + INT_BYTES * file),
       this.#value(record + FUNCTION.lines, offset),
     );
   }
 
+  /**
+   * Finds the function that contains an address, by binary search. `offset` is
+   * the distance from the function's start.
+   */
   #functionAt(address: number): { record: number; offset: number } | undefined {
     const offsetIn = (index: number) =>
       address - this.#word(MODULE.text) -
@@ -197,21 +227,27 @@ export class LineTable {
     const dataCount = this.#image.readUint8(record + FUNCTION.dataCount);
     if (tables <= INLINED.table || dataCount <= INLINED.data) return undefined;
     const offset = this.#int(
-      record + FUNCTION.tables + 4 * (tables + INLINED.data),
+      record + FUNCTION.tables + INT_BYTES * (tables + INLINED.data),
     );
     return offset === NO_DATA ? undefined : offset;
   }
 
   /**
-   * Looks up an instruction in a table. Each entry has a change of the value, and
-   * the length for which that holds.
+   * Returns the value that a pc-value table has at `offset` in its function, or
+   * -1 if it has none. The table is a series of pairs of varints: a change of
+   * the value, and the number of bytes of code for which the new value holds.
+   *
+   * @param tableField The offset of the record's field that points to the
+   * table.
    */
   #value(tableField: number, offset: number): number {
     if (this.#int(tableField) === 0) return -1;
     let at = this.#table(MODULE.values) + this.#int(tableField);
     const varint = (): number => {
       const byte = this.#image.readUint8(at++);
-      return byte < 128 ? byte : byte - 128 + 128 * varint();
+      return byte < VARINT_BASE
+        ? byte
+        : byte - VARINT_BASE + VARINT_BASE * varint();
     };
     let value = -1;
     for (let end = 0; end <= offset; end += varint()) {
@@ -222,15 +258,20 @@ export class LineTable {
     return value;
   }
 
-  /** An entry has the offset of a function's code, and that of its record. */
+  /** Returns the offset of an entry in the function table. */
   #entry(index: number): number {
-    return this.#table(MODULE.functions) + 8 * index;
+    return this.#table(MODULE.functions) + ENTRY_BYTES * index;
   }
 
   #record(index: number): number {
-    return this.#table(MODULE.functions) + this.#int(this.#entry(index) + 4);
+    return this.#table(MODULE.functions) +
+      this.#int(this.#entry(index) + INT_BYTES);
   }
 
+  /**
+   * Reads a null-terminated string from a table. `field` is the offset of the
+   * integer that has the string's position.
+   */
   #text(table: number, field: number): string {
     const at = this.#table(table) + this.#int(field);
     return this.#image.toString("utf8", at, this.#image.indexOf(0, at));
@@ -245,8 +286,9 @@ export class LineTable {
     return this.#word(position) - this.#start;
   }
 
+  /** Reads a word of the module. */
   #word(position: number): number {
-    return longAt(this.#image, this.#module + 8 * position);
+    return longAt(this.#image, this.#module + WORD_BYTES * position);
   }
 
   #int(at: number): number {

@@ -1,4 +1,7 @@
-/** Finds the user's locks in a Go program. */
+/**
+ * Finds the addresses at which a Go program's own code takes a lock. A search
+ * sets breakpoints there, to switch goroutines.
+ */
 import type { LockSites } from "../runtime.ts";
 import type { Elf, Section, Span } from "../shared/elf.ts";
 import {
@@ -18,7 +21,10 @@ import { buildInfoOf, functionsOf } from "./tables.ts";
  */
 const OWN_MODULE =
   /^(?:mod\t(\S+)|dep\t(\S+)\t(?:\(devel\)|.*\n=>\t[^\t]+\t\(devel\)))/gm;
-/** `lock xadd`, with which Go takes a read lock. With a -1 just before, it releases a lock. */
+/**
+ * Matches the bytes of `lock xadd`, with which Go takes a read lock. If a -1 is
+ * loaded just before, the instruction releases a lock instead.
+ */
 const ADD = /^f0(4.)?0fc1/;
 const MINUS_ONE = "ffffffff";
 /** The -1 is within this many bytes before the instruction. */
@@ -28,7 +34,11 @@ const CALL_OPCODE = 0xe8;
 const LOCK =
   /^(internal\/)?sync(\.\(\*(RW)?Mutex\)\.R?Lock$|\.\(\*(HashTrie)?Map\b|\/atomic\.)|^runtime\.(chansend1|chanrecv[12]|selectgo)$/;
 
-/** Go inlines most locks, and its runtime has hundreds, so only the user's functions count. */
+/**
+ * Returns the addresses of the locks in the user's functions, as one group. Go
+ * inlines most locks, and its runtime has hundreds, so other functions don't
+ * count.
+ */
 export function lockSites(elf: Elf): LockSites {
   const code = elf.section(".text");
   if (!code) return [];
@@ -36,7 +46,7 @@ export function lockSites(elf: Elf): LockSites {
   const locks = startsOf(functions, LOCK);
   const callsLock = (at: number) =>
     locks.includes(code.start + targetOf(code.bytes, at + 1));
-  const sites = functions.filter(ownCode(elf)).flatMap((own) => [
+  const sites = functions.filter(createOwnCodeTest(elf)).flatMap((own) => [
     ...scan(code, own, LOCK_PREFIX, (at) => isInlinedLock(code, at)),
     ...scan(code, own, CALL_OPCODE, callsLock),
   ]);
@@ -50,12 +60,13 @@ function isInlinedLock({ bytes }: Section, at: number): boolean {
   return ADD.test(instruction) && !before.includes(MINUS_ONE);
 }
 
+/** Returns the functions of the user's own packages. */
 export function ownFunctions(elf: Elf): Span[] {
-  return functionsOf(elf).filter(ownCode(elf));
+  return functionsOf(elf).filter(createOwnCodeTest(elf));
 }
 
 /** Returns a test of whether a function belongs to the user's own packages. */
-function ownCode(elf: Elf): (span: Span) => boolean {
+function createOwnCodeTest(elf: Elf): (span: Span) => boolean {
   const info = buildInfoOf(elf);
   const modules = [...info.matchAll(OWN_MODULE)].flatMap((
     [, main, dependency],

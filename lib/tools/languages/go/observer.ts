@@ -1,4 +1,8 @@
-/** Observes Go from outside, so that a repeat runs the same program in the same way. */
+/**
+ * Reads stacks, line counts and held locks from the memory of a Go program.
+ * Gyre uses them to find the source lines of a failure. Observing from outside
+ * has the advantage that the repeated run behaves exactly like the failed one.
+ */
 import { memoized } from "../../../util/memoized.ts";
 import type { Memory, MemoryReader, Writer } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
@@ -6,6 +10,7 @@ import { readCounters } from "./counters.ts";
 import { lineTableOf } from "./line_table.ts";
 import { readUnreleased } from "./unreleased.ts";
 
+/** The largest number of frames that are read from a stack. */
 const MAX_DEPTH = 100;
 /** In WebAssembly, the arguments of a write lie at most this far below its result, in bytes. */
 const MAX_FRAME = 256;
@@ -14,6 +19,7 @@ const WORD_BYTES = 8;
 /** The offsets of two arguments of `fd_write` on Go's stack. */
 const ARGUMENTS = { buffers: 8, result: 24 };
 
+/** The observer for Go. */
 export const observer: Observer = {
   reader,
   findsLocks: true,
@@ -64,8 +70,10 @@ function unwind(
 }
 
 /**
- * WebAssembly hides its stack pointer. But the result of a write is a local variable,
- * and below it on the stack lie the arguments and the return address.
+ * Finds the frame that has called `fd_write` in WebAssembly, which hides its
+ * stack pointer. The address of the write's result is that of a local variable.
+ * So the search goes down the stack from there, until it meets the call's
+ * arguments. The return address lies just below them.
  */
 function callerOfWrite(
   memory: Memory,

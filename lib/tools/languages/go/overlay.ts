@@ -1,12 +1,17 @@
-/** Adds and replaces files in a build, while the user's own stay as they are. */
+/**
+ * Adds files to a Go build, or replaces some, without touching the user's own
+ * files. It uses the flag `-overlay` of `go build`.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /**
- * Calls a function with the flags of `go build` for an overlay.
+ * Writes an overlay to a temporary folder, calls `build` with the flags that
+ * select it, and then removes the folder.
  *
- * @param files The texts, by the absolute paths at which the compiler sees them.
+ * @param files The texts, by the absolute paths at which the compiler sees
+ * them.
  */
 export async function withOverlay<T>(
   files: ReadonlyMap<string, string>,

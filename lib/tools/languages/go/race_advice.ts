@@ -6,6 +6,10 @@ const SETTINGS = ["CC", "CGO_ENABLED", "GOHOSTOS"] as const;
 
 type Settings = Record<typeof SETTINGS[number], string>;
 
+/**
+ * Inspects Go's settings and the C compiler, and returns advice on getting the
+ * race detector.
+ */
 export async function adviseOnRaces(source: Source): Promise<string> {
   const json = await runTool(source, ["go", "env", "-json", ...SETTINGS]);
   const settings: Settings = JSON.parse(json);
@@ -18,6 +22,7 @@ export async function adviseOnRaces(source: Source): Promise<string> {
   return raceAdvice(settings, hasCompiler);
 }
 
+/** Chooses the advice for given settings. */
 export function raceAdvice(
   { CGO_ENABLED, GOHOSTOS }: Omit<Settings, "CC">,
   hasCompiler: boolean,

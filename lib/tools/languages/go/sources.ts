@@ -7,13 +7,17 @@ import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
 const IN_RUNTIME = "runtime/proc.go";
 /** Captures the main module in a program's build information. */
 const MAIN_MODULE = /path\t.*\nmod\t(\S+)/;
-/** The folder of a downloaded module has its version. */
+/**
+ * Matches the path of a downloaded module, whose folder name includes a
+ * version.
+ */
 const DOWNLOADED = /@v\d/;
 
 /** Returns the user's source files of the program at a path. */
 export function sourcesOf(path: string, file: ProgramFile): string[] {
   const bytes = file.bytes();
   const text = bytes.toString("latin1");
+  // The table of files is a series of null-terminated paths.
   const names = [...text.matchAll(/\.go\0/g)].map(({ index }) => {
     const start = text.lastIndexOf("\0", index) + 1;
     return bytes.toString("utf8", start, index + ".go".length);
@@ -50,7 +54,10 @@ function findModule(module: string, program: string): string | undefined {
   );
 }
 
-/** Returns the files that exist. Their module, which is now in `root`, may have been built elsewhere. */
+/**
+ * Returns the current paths of the listed files that still exist. The program
+ * may have been built in another folder than `root`, where its module is now.
+ */
 function locate(names: readonly string[], root: string | undefined): string[] {
   const isInPlace = root === undefined ||
     names.some((name) => isAbsolute(name) && ancestorsOf(name).includes(root));
@@ -60,7 +67,10 @@ function locate(names: readonly string[], root: string | undefined): string[] {
   );
 }
 
-/** A file with a build constraint doesn't count, because it may not be part of the program. */
+/**
+ * Whether a Go file has no functions. Tests don't count, and neither does a
+ * file with a build constraint, which may not be part of the program.
+ */
 function hasOnlyDeclarations(path: string): boolean {
   return /(?<!_test)\.go$/.test(path) &&
     !/^(func |\/\/go:build )/m.test(textOf(path));

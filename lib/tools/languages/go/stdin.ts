@@ -18,19 +18,29 @@ const UNSAFE_ANYWHERE =
 /** These functions can read or change a descriptor behind the back of `os.Stdin`. Most programs contain some. */
 const RAW_ACCESS =
   /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall\b/i;
-/** Beside a loop that yields, the scheduler looks at its poller only every 10 ms. A blocked read would go on at once. */
+/**
+ * Matches the functions that yield. While a goroutine yields in a loop, the
+ * scheduler checks its poller only every 10 ms, whereas a blocking read would
+ * return at once.
+ */
 const YIELD = /^runtime\.(Gosched|gosched_m)$/;
 /** The packages that use those functions only for their own descriptors, or on behalf of their callers. */
 const TRUSTED =
   /^(runtime|internal|syscall|os|time|net|crypto|golang\.org\/x\/sys\/unix)[./]/;
 /** The sections with variables and function values. Go 1.27 keeps the latter in `.go.func`. */
 const DATA = /^\.(data|rodata|go\.func)/;
-/** Every program uses this function as a value. A search that misses it would miss others, too. */
+/**
+ * Matches a function that every program uses as a value. If the search for
+ * function values misses this function, the search is unreliable.
+ */
 const KNOWN_VALUE = /^runtime\.forcegchelper$/;
 /** The opcodes of `call` and `lea`, and the offsets of their relative addresses. */
 const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
 
-/** Returns false in case of doubt, which only costs speed. */
+/**
+ * Whether a program certainly works with a non-blocking stdin. In case of doubt
+ * it returns false, which only costs speed.
+ */
 export function canPollInput(elf: Elf): boolean {
   const code = elf.section(".text");
   const [, minor = 0] = /go1\.(\d+)/.exec(buildInfoOf(elf)) ?? [];
@@ -41,15 +51,15 @@ export function canPollInput(elf: Elf): boolean {
   if (functions.some(({ name }) => UNSAFE_ANYWHERE.test(name))) return false;
 
   // A function value is the address of a constant that points to the function.
-  const starts = [RAW_ACCESS, YIELD].flatMap((name) =>
+  const riskyFunctions = [RAW_ACCESS, YIELD].flatMap((name) =>
     startsOf(functions, name)
   );
   const data = elf.sections.filter(({ name }) => DATA.test(name));
-  const known = pointersTo(startsOf(functions, KNOWN_VALUE), data);
-  if (known.length === 0) return false;
-  const values = pointersTo(starts, data);
-  const isInVariable = pointersTo(values, data).length > 0;
-  const targets = new Set([...starts, ...values]);
+  const sentinelValues = pointersTo(startsOf(functions, KNOWN_VALUE), data);
+  if (sentinelValues.length === 0) return false;
+  const functionValues = pointersTo(riskyFunctions, data);
+  const isInVariable = pointersTo(functionValues, data).length > 0;
+  const targets = new Set([...riskyFunctions, ...functionValues]);
   return !isInVariable &&
     functions.every((caller) =>
       TRUSTED.test(caller.name) || !refersTo(code, caller, targets)
@@ -57,8 +67,9 @@ export function canPollInput(elf: Elf): boolean {
 }
 
 /**
- * Tries the search on a call that every node has. It fails if the names are obfuscated or
- * Go has changed them, and if the addresses are wrong, as in a stripped program with cgo.
+ * Checks the search for calls on a call that every node has. The check fails if
+ * the names are obfuscated or have changed, or if the addresses are wrong, as
+ * in a stripped program with cgo.
  */
 function findsKnownCall(code: Section, functions: readonly Span[]): boolean {
   const caller = functions.find(({ name }) => name === "syscall.read");
@@ -85,12 +96,12 @@ function pointersTo(
   sections: readonly Section[],
 ): number[] {
   const wanted = new Set(targets);
-  const found: number[] = [];
+  const pointers: number[] = [];
   for (const { bytes, start } of sections) {
     for (let at = 0; at + 8 <= bytes.length; at += 8) {
       if (!wanted.has(bytes.readUint32LE(at))) continue;
-      if (bytes.readUint32LE(at + 4) === 0) found.push(start + at);
+      if (bytes.readUint32LE(at + 4) === 0) pointers.push(start + at);
     }
   }
-  return found;
+  return pointers;
 }

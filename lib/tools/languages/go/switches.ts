@@ -1,4 +1,8 @@
-/** Adds code at the user's locks: a chance to switch goroutines, or a record of the locks that are left held. */
+/**
+ * Rewrites the user's Go files to add code at each lock. The code either lets
+ * another goroutine run first, or records the locks that a call leaves held.
+ * The rewriter is a Go program in `embedded/rewriter/`.
+ */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
@@ -9,6 +13,10 @@ import { runTool } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
 import { MAELSTROM } from "./stacks.ts";
 
+/**
+ * The code that each mode adds: "hold" may delay a goroutine, and "held"
+ * records locks.
+ */
 const CODE = {
   hold: EMBEDDED["go/hold/hold.go"],
   held: EMBEDDED["go/held/held.go"],
@@ -31,7 +39,8 @@ export const filesWithHeldLocks = rewrite.bind(null, "held");
  * Returns the new texts of the files that have locks, by their paths.
  *
  * @param inputs The arguments of `go build` that name the program.
- * @param env The variables for this system, and those for the program's.
+ * @param env The variables for this system, and those for the system that the
+ * program is built for.
  * @throws {BuildFailure}
  */
 async function rewrite(

@@ -1,4 +1,7 @@
-/** Reads the tables that even a stripped Go program keeps. */
+/**
+ * Reads the function table and the build information of a Go executable. Even a
+ * stripped program keeps both.
+ */
 import { type Elf, longAt, type Span, textAt } from "../shared/elf.ts";
 
 /** The first bytes of the function table since Go 1.18. */

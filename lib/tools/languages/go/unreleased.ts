@@ -1,7 +1,8 @@
 /**
- * Reads the locks that calls have left held. embedded/held/held.go records
- * them. It misses a lock that is taken through `sync.Locker`, or left held by a
- * panic.
+ * Finds the locks that a stopped Go program has taken and never released. The
+ * code in `embedded/held/held.go` keeps a linked list of records in the
+ * program's memory, one for each lock that a call has left held. It misses a
+ * lock that is taken through `sync.Locker`, or left held by a panic.
  */
 import { Buffer } from "node:buffer";
 import { longAt } from "../shared/elf.ts";
@@ -21,9 +22,15 @@ const RECORD = {
   isRW: 56,
   size: 64,
 };
-/** Read locks may be left at every request. The newest records come first. */
+/**
+ * The largest number of records that are read from a list, newest first. A node
+ * may leave a read lock held at every request.
+ */
 const MAX_RECORDS = 10_000;
-/** The state of a `sync.Mutex` counts its waiters above this bit. An `RWMutex` starts with one for its writers. */
+/**
+ * The state of a `sync.Mutex`, shifted right by this many bits, is its number
+ * of waiters. An `RWMutex` starts with such a mutex, for its writers.
+ */
 const WAITER_SHIFT = 3;
 /** The offset of `readerCount` in an `RWMutex`, and the amount that a writer subtracts from it. */
 const READERS = { offset: 16, writer: 2 ** 30 };
@@ -54,7 +61,8 @@ function hasWaiters(memory: Memory, record: Buffer): boolean {
   const waiters = mutex.readInt32LE(0) >> WAITER_SHIFT;
   if (waiters > 0) return true;
   if (!record[RECORD.isRW]) return false;
-  // With a writer and a reader, one of them waits.
+  // A negative count shows a writer, and a count above `-READERS.writer` shows
+  // a reader as well. One of the two must be waiting.
   const readers = mutex.readInt32LE(READERS.offset);
   return readers < 0 && readers > -READERS.writer;
 }

@@ -6,7 +6,11 @@ import { workFolder } from "../shared/cache.ts";
 import { textOf } from "../shared/folders.ts";
 import { BuildFailure } from "../shared/toolchain.ts";
 
-/** New first statements of functions, by file. They add no lines. */
+/**
+ * The statements to insert at the start of functions, by file and function
+ * name. They go on the function's first line, so that all line numbers stay the
+ * same.
+ */
 const STATEMENTS: Readonly<Record<string, Record<string, string>>> = {
   "syscall/syscall_wasip1.go": { Getpid: "return int(gyreGetpid())" },
   "syscall/env_unix.go": {
@@ -15,7 +19,8 @@ const STATEMENTS: Readonly<Record<string, Record<string, string>>> = {
     Unsetenv: "gyreLoaded[key] = true",
   },
   "os/executable.go": { Executable: 'return "/" + Args[0], nil' },
-  // As in the tracer. A pool with a single worker may block itself.
+  // Report four CPUs, as in native virtual time. A pool with a single worker
+  // may block itself.
   "runtime/debug.go": { NumCPU: "return 4" },
   // Go polls stdin only when no goroutine can run, so a loop that yields must also sleep.
   "runtime/proc.go": {
@@ -38,6 +43,7 @@ const STATEMENTS: Readonly<Record<string, Record<string, string>>> = {
   "net/dial.go": { DialContext: "syscall.GyreDial(address)" },
 };
 
+/** The files to add to the standard library, by their paths. */
 const NEW_FILES: Readonly<Record<string, string>> = {
   "syscall/gyre.go": EMBEDDED["go/host/host.go"],
   "runtime/gyre.go": `package runtime
@@ -60,8 +66,9 @@ const MISSING: readonly string[] = [
 ];
 
 /**
- * Returns a GOROOT whose files an overlay may replace. Go forbids that in the module
- * cache, where it keeps the toolchains that it downloads, so those get a link.
+ * Returns a GOROOT whose files an overlay may replace. Go forbids overlays in
+ * the module cache, where it keeps downloaded toolchains. For such a toolchain,
+ * this creates a link outside the cache.
  */
 export function replaceableRoot(root: string, moduleCache: string): string {
   if (!root.startsWith(join(moduleCache, sep))) return root;
@@ -101,7 +108,10 @@ export function libraryFiles(root: string): Map<string, string> {
   return files;
 }
 
-/** Returns a missing function that a built program may call. The linker drops the names of unused ones. */
+/**
+ * Returns the name of a function that a built program may call, although it
+ * doesn't work in WebAssembly. The linker drops the names of unused functions.
+ */
 export function missingFunction(path: string): string | undefined {
   const text = readFileSync(path, "latin1");
   return MISSING.find((name) => text.includes(`\0${name}\0`));

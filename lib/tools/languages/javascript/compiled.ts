@@ -1,4 +1,7 @@
-/** Finds the TypeScript from which a file of JavaScript was compiled. */
+/**
+ * Checks whether a JavaScript file is older than the TypeScript from which it
+ * was compiled.
+ */
 import { dirname, join, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
 import { ancestorsOf, isFile, nearestWith, textOf } from "../shared/folders.ts";
@@ -12,15 +15,20 @@ const OUTPUT_FOLDERS = ["dist", "build", "out"];
 const IMPORT = /\b(?:from|import|require)[ (]*["'](\.[^"'\n]*)/g;
 const TYPE_IMPORT = /^(import|export) type\b[\w\s{},*$]*\bfrom\b/gm;
 
-/** Says whether a script, or a module that it imports, is older than its source. */
+/**
+ * Describes the stale build if a script, or a module that it imports, is older
+ * than its source.
+ *
+ * @param runner The name and the flags of the interpreter.
+ */
 export function staleBuildOf(
   script: string,
   runner: readonly string[] = [],
 ): StaleBuild | undefined {
   if (!/\.[cm]?[jt]s$/.test(script)) return undefined;
-  const files = modulesOf(script, runner);
+  const files = listOwnModules(script, runner);
   const isStale = (file: string) => {
-    const sources = sourcesOf(file, { mayBeBundle: files.length === 1 });
+    const sources = listSources(file, { mayBeBundle: files.length === 1 });
     return isOlder(file, sources.filter((source) => !files.includes(source)));
   };
   const stale = files.filter((file) => file.endsWith("js")).find(isStale);
@@ -30,16 +38,16 @@ export function staleBuildOf(
   const build = script.endsWith("js") ? script : stale;
   return {
     ...staleBuild(build, scripts["build"] && `${run} build`, folder),
-    source: sourceOf(script),
+    source: findTypeScript(script),
   };
 }
 
 /** Returns the files from which a file of JavaScript was compiled. */
-function sourcesOf(
+function listSources(
   file: string,
   { mayBeBundle }: { mayBeBundle: boolean },
 ): string[] {
-  const source = sourceOf(file);
+  const source = findTypeScript(file);
   if (source === undefined) return mappedFiles(file);
   // A bundle also contains those imports of its source that have no output of their own.
   const hasOwnOutput = (module: string) =>
@@ -51,20 +59,23 @@ function sourcesOf(
 }
 
 /** Returns a script and its own modules, as its runner finds them. */
-function modulesOf(script: string, runner: readonly string[]): string[] {
+function listOwnModules(script: string, runner: readonly string[]): string[] {
   const files = new Set([script]);
   // The loop also visits the files that it adds.
   for (const file of files) {
     const text = textOf(file).replace(TYPE_IMPORT, "");
     for (const [, name] of text.matchAll(IMPORT)) {
-      const found = name && resolveImport(name, file, runner);
-      if (found) files.add(found);
+      const imported = name && resolveImport(name, file, runner);
+      if (imported) files.add(imported);
     }
   }
   return [...files];
 }
 
-/** Runners differ in their choice between TypeScript and the JavaScript beside it. */
+/**
+ * Returns the file that a relative import loads. If both TypeScript and
+ * JavaScript exist, tsx prefers the TypeScript, and ts-node the JavaScript.
+ */
 function resolveImport(
   name: string,
   importer: string,
@@ -85,7 +96,7 @@ function resolveImport(
 }
 
 /** Returns the TypeScript file that corresponds to a file of JavaScript, if there is one. */
-function sourceOf(file: string): string | undefined {
+function findTypeScript(file: string): string | undefined {
   if (!file.endsWith("js")) return undefined;
   return inSourceFolders(file)
     .flatMap((

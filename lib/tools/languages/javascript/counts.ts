@@ -4,22 +4,29 @@ import { textOf } from "../shared/folders.ts";
 import type { LineCounts } from "../shared/observer.ts";
 import type { Origin } from "./source_map.ts";
 
-/** V8 counts these lines as a part of the branch that they open. */
+/**
+ * Matches a line that only opens a branch. V8 counts it as part of that branch.
+ */
 const OPENER = /^[\s}]*(else|case|default|catch|finally)\b/;
 /** The end of a function's signature. */
 const BODY_START = /\)\s*\{|=>|$/;
 /** A line of code, with any of JavaScript's line breaks. */
 const LINE = /.*(\r\n|[^]|$)/g;
 
-// The states of a character of the code.
+// The coverage of a character in the running code.
 const UNKNOWN = 0;
 const MISSED = 1;
 const RAN = 2;
 
+/** A script with V8's coverage. */
 export interface CountedScript {
   code: string;
+  /** For each line of `code`: the source lines from which its columns come. */
   origins: readonly Origin[][];
-  /** Outer functions and ranges come first. A function's first range is all of it. */
+  /**
+   * Outer functions and ranges come first. A function's first range spans the
+   * whole function.
+   */
   functions?: {
     ranges: { startOffset: number; endOffset: number; count: number }[];
   }[];
@@ -32,7 +39,10 @@ interface Word {
   state: number | undefined;
 }
 
-/** A line is missed only if no part of it ran. */
+/**
+ * Returns the lines that ran and the lines that were missed, for each source
+ * file. A line is missed only if no part of it ran.
+ */
 export function countsOf(scripts: readonly CountedScript[]): LineCounts[] {
   const wordsByFile = groupBy(scripts.flatMap(listWords), ({ file }) => file);
   return [...wordsByFile].map(([file, words]) => countLines(file, words));
@@ -64,6 +74,10 @@ function listWords(script: CountedScript): Word[] {
   );
 }
 
+/**
+ * Returns the coverage of each character. Inner ranges come later, so they
+ * overwrite outer ranges.
+ */
 function characterStates({ code, functions = [] }: CountedScript): Uint8Array {
   const states = new Uint8Array(code.length).fill(UNKNOWN);
   for (const { ranges } of functions) {

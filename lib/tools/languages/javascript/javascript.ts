@@ -1,4 +1,4 @@
-/** JavaScript and TypeScript, in Node.js, Deno and Bun. */
+/** Gyre's support for JavaScript and TypeScript, in Node.js, Deno and Bun. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
@@ -28,10 +28,12 @@ const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
 
+/** The runtime for JavaScript and TypeScript. */
 export const javascript: Runtime = {
   name: "JavaScript",
-  // Programs in any language may be called "node", and compiled ones have any name.
-  // Deno's name saves reading 100 MB.
+  // The name "node" proves nothing, as users give it to programs in any
+  // language. So look for a text that Node.js and Deno contain. Checking for
+  // "deno" first saves reading 100 MB.
   recognizes: ({ name, has }) =>
     name === "deno" || has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
@@ -45,26 +47,30 @@ export const javascript: Runtime = {
   },
   projects: { ...projects, staleBuildOf },
   variables,
-  errors: { find: errorsIn, inThread: LIBRARY_ERROR },
+  errors: { find: findErrors, inThread: LIBRARY_ERROR },
   probe,
   observer,
 };
 
+/**
+ * Adds the variables that make a run in virtual time repeatable. It also
+ * creates the run's cache for Deno.
+ */
 function variables(env: Variables, virtual?: VirtualRun): Variables {
   if (virtual === undefined) return env;
   const repeatable = {
     DENO_NO_UPDATE_CHECK: "1",
-    // The first run would differ from those that find its cache.
+    // With a cache, the first run would differ from the later ones.
     TSX_DISABLE_CACHE: "1",
     ...env,
-    DENO_DIR: newDenoCache(join(virtual.directory, "deno"), env),
+    DENO_DIR: createDenoCache(join(virtual.directory, "deno"), env),
   };
   if (!virtual.collectsEarly) return repeatable;
   const NODE_OPTIONS = `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`;
   return { ...repeatable, NODE_OPTIONS };
 }
 
-function errorsIn(log: readonly string[]): Crash[] {
+function findErrors(log: readonly string[]): Crash[] {
   const logged = log.flatMap((line, at) => {
     const [, text] = LIBRARY_ERROR.exec(line) ?? [];
     if (text === undefined) return [];
@@ -106,8 +112,12 @@ function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
   });
 }
 
-/** Each start of Deno changes the databases in its cache, so a run gets one with only the downloads. */
-function newDenoCache(
+/**
+ * Creates a cache for Deno at `path`, which links only to the downloads of the
+ * usual cache. Each start of Deno changes the databases in its cache, and that
+ * would make runs differ.
+ */
+function createDenoCache(
   path: string,
   { DENO_DIR, XDG_CACHE_HOME }: Variables,
 ): string {

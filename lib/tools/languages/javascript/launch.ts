@@ -1,4 +1,11 @@
-/** Starts JavaScript and TypeScript as their project does: with Deno, Bun, Node.js, tsx or ts-node. */
+/**
+ * Starts JavaScript and TypeScript as their project does: with Deno, Bun,
+ * Node.js, tsx or ts-node.
+ *
+ * The program that runs a script is called its runner. If the project's runner
+ * is missing, Gyre uses a substitute, and says so. Choosing a command may start
+ * the runner once, to check the script's imports.
+ */
 import { isAbsolute, posix } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { IS_SOURCE, LIB_URL } from "../../../util/installation.ts";
@@ -49,12 +56,12 @@ export function launch(file: ScriptFile): Launch | undefined {
     start: findStartCommand(file, project),
   };
   if (!isStartable && isNodeModule(path)) {
-    return withStartOptions(script, asNodeModule(script));
+    return withStartOptions(script, launchNodeModule(script));
   }
   if (!followsFirstLine(script)) {
-    return withStartOptions(script, asProject(script));
+    return withStartOptions(script, launchAsProject(script));
   }
-  const launched = asFirstLine(script);
+  const launched = launchByFirstLine(script);
   return isStartable ? undefined : launched;
 }
 
@@ -70,7 +77,7 @@ function withStartOptions({ start }: Script, launched: Launch): Launch {
 }
 
 /** Starts a script as its line with `#!` says, and checks its imports. */
-function asFirstLine(script: Script): Launch {
+function launchByFirstLine(script: Script): Launch {
   const { named: [program = "", ...args], isStartable } = script;
   const name = posix.basename(program);
   // A bare "deno" would give a script that nobody has made executable no permissions.
@@ -88,8 +95,9 @@ function asFirstLine(script: Script): Launch {
 }
 
 /**
- * Returns the project's command for a script. The start script also lends its
- * flags to other files in its language.
+ * Returns the project's command for a script. If no command names the script,
+ * it gets the flags of the "start" command, provided that both files are in the
+ * same language.
  */
 function findStartCommand(
   { path, named }: ScriptFile,
@@ -136,7 +144,8 @@ function followsFirstLine(script: Script): boolean {
   if (name === "" || RUNNER_NAME.test([name, ...args].join(" "))) return false;
   if (name === "node" && args.length === 0) {
     if (hasOptions(start) || (start && RUNNERS[start.runner])) return false;
-    // The line is often meant for the compiler's output.
+    // In TypeScript, "#!/usr/bin/env node" is often meant for the compiler's
+    // output.
     if (isTypeScript) return isStartable && stripsTypes(script, []);
   }
   return isStartable || ["deno", "bun"].includes(name) ||
@@ -153,11 +162,11 @@ function stripsTypes({ locate }: Script, flags: readonly Flag[]): boolean {
 }
 
 /** Starts a script with the runner of its project, or else with a substitute. */
-function asProject(script: Script): Launch {
+function launchAsProject(script: Script): Launch {
   const { needs, locate, start } = script;
-  const wanted = runnerOf(script);
+  const wanted = chooseRunner(script);
   const flags = start?.runner === wanted ? start.flags : [];
-  if (wanted === "deno") return withDeno(script, flags);
+  if (wanted === "deno") return launchWithDeno(script, flags);
   if (wanted === "bun" && (needs.bun || locate("bun"))) {
     const launched = withInterpreter(script, "bun", flags.flatMap(wordsOfFlag));
     checkPackages(script, launched);
@@ -165,18 +174,24 @@ function asProject(script: Script): Launch {
   }
   const launched = wanted === ""
     ? undefined
-    : withRunner(script, wanted, flags);
-  return launched ?? withSubstitute(script, wanted, flags);
+    : launchWithRunner(script, wanted, flags);
+  return launched ?? launchWithSubstitute(script, wanted, flags);
 }
 
-/** Prefers the project's copy of Gyre, because the node must share its classes with the module. */
-function asNodeModule(script: Script): Launch {
+/**
+ * Starts a module that only exports a node. It prefers the project's copy of
+ * Gyre, because the code that serves the node must share its classes with the
+ * module.
+ */
+function launchNodeModule(script: Script): Launch {
   const { path, project } = script;
   const stdio = stdioOf(project);
-  if (stdio !== undefined) return servingNode(path, asProject(script), stdio);
+  if (stdio !== undefined) {
+    return servingNode(path, launchAsProject(script), stdio);
+  }
   if (IS_SOURCE) {
     const config = fileURLToPath(new URL("../deno.json", LIB_URL));
-    return servingNode(path, withDeno(script, [["--config", config]]));
+    return servingNode(path, launchWithDeno(script, [["--config", config]]));
   }
   const shown = shownPath(path);
   throw new ProgramError(
@@ -185,7 +200,7 @@ function asNodeModule(script: Script): Launch {
 }
 
 /** Starts a script whose project names no runner, or one that is missing. */
-function withSubstitute(
+function launchWithSubstitute(
   script: Script,
   wanted: string,
   flags: readonly Flag[],
@@ -193,8 +208,11 @@ function withSubstitute(
   const { path, project } = script;
   const missing = wanted === "bun" ? wanted : findUninstalledRunner(project);
   const command = installCommand(project, missing);
-  const withNodeOrFail = (): Launch => {
-    const launched = withAnyRunner(script, wanted === "node" ? flags : []);
+  const launchWithNodeOrFail = (): Launch => {
+    const launched = launchWithAnyRunner(
+      script,
+      wanted === "node" ? flags : [],
+    );
     if (launched) return launched;
     checkPackages(script);
     throw new UnreadyProgram(path, missing ?? "tsx", command, project.folder);
@@ -204,12 +222,12 @@ function withSubstitute(
   let launched: Launch;
   try {
     launched = prefersDeno(script, flags)
-      ? withDeno(script, [])
-      : withNodeOrFail();
+      ? launchWithDeno(script, [])
+      : launchWithNodeOrFail();
   } catch (error) {
     // Only the runners know some imports, such as the `paths` of tsconfig.json.
     if (!(error instanceof UnbuiltProgram && isForNode)) throw error;
-    launched = withNodeOrFail();
+    launched = launchWithNodeOrFail();
   }
   const used = launched.interpreter;
   const needsCaveat = isForNode && (missing !== undefined || used !== "tsx");
@@ -249,24 +267,25 @@ function prefersDeno(
 }
 
 /** Starts JavaScript with Node.js, and TypeScript with tsx or else with ts-node. */
-function withAnyRunner(
+function launchWithAnyRunner(
   script: Script,
   nodeFlags: readonly Flag[],
 ): Launch | undefined {
   const flags = nodeFlags.filter(([name]) => !TYPES_FLAG.test(name));
-  if (!script.isTypeScript) return withRunner(script, "node", flags);
-  return withRunner(script, "tsx", flags) ?? withRunner(script, "ts-node", []);
+  if (!script.isTypeScript) return launchWithRunner(script, "node", flags);
+  return launchWithRunner(script, "tsx", flags) ??
+    launchWithRunner(script, "ts-node", []);
 }
 
 /** Returns the runner that a project is written for, or "" if it names none. */
-function runnerOf(script: Script): string {
+function chooseRunner(script: Script): string {
   const { project, needs, isTypeScript, locate, start } = script;
   if (needs.deno) return "deno";
   if (needs.bun) return "bun";
   if (start?.runner) return start.runner;
-  const isOfDeno = isTypeScript ||
+  const suitsDeno = isTypeScript ||
     (!project.hasPackageJson && !needs.commonJs && locate("deno"));
-  if (project.hasDenoJson && isOfDeno) return "deno";
+  if (project.hasDenoJson && suitsDeno) return "deno";
   if (project.manager === "bun") return "bun";
   if (!isTypeScript) return "node";
   if (project.packages.includes("tsx")) return "tsx";
@@ -277,7 +296,7 @@ function runnerOf(script: Script): string {
     : "";
 }
 
-function withDeno(script: Script, flags: readonly Flag[]): Launch {
+function launchWithDeno(script: Script, flags: readonly Flag[]): Launch {
   const own = flags.filter(([name]) =>
     !PERMISSION.test(name) && !name.endsWith("sloppy-imports")
   );
@@ -287,8 +306,11 @@ function withDeno(script: Script, flags: readonly Flag[]): Launch {
   return launched;
 }
 
-/** Starts Node.js, tsx or ts-node. Returns `undefined` if the installed ones can't run the script. */
-function withRunner(
+/**
+ * Starts Node.js, tsx or ts-node. Returns `undefined` if the installed version
+ * can't run the script.
+ */
+function launchWithRunner(
   script: Script,
   runner: string,
   given: readonly Flag[],

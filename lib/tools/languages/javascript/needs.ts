@@ -1,4 +1,7 @@
-/** Finds out which runtime and packages a script needs, from its text and that of its own modules. */
+/**
+ * Finds out which runtime and which packages a script needs. It searches the
+ * text of the script, and of the user's modules that the script imports.
+ */
 import { dirname, resolve } from "node:path";
 import { isFile, textOf } from "../shared/folders.ts";
 
@@ -11,18 +14,24 @@ const PACKAGE = /^(@[^/]*\/)?[^/]*/;
 /** Matches the globals that only CommonJS has. */
 const COMMON_JS =
   /(?<![\w.])(require\(["']|require\.main\b|module\.exports\b|__(dir|file)name\b)/;
+/** The endings that an import may leave out. */
 const ENDINGS = ["", ".ts", ".js", "/index.ts", "/index.js"];
 
+/** The requirements of a script. */
 export interface Needs {
   /** The script, and its own modules. */
   files: string[];
   /** The names of the imported packages. */
   packages: string[];
+  /** Whether the code runs only in Deno. */
   deno: boolean;
+  /** Whether the code runs only in Bun. */
   bun: boolean;
+  /** Whether the code uses the globals of CommonJS. */
   commonJs: boolean;
 }
 
+/** Reads a script and its own modules, and returns their requirements. */
 export function needsOf(script: string): Needs {
   const { files, texts, specifiers } = readModules(script);
   const imports = (pattern: RegExp) =>

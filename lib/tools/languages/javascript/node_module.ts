@@ -1,4 +1,7 @@
-/** Makes a program of a module that only exports its node, as `node.ts` of `gyre new` does. */
+/**
+ * Runs a module that only exports its node, and doesn't start it. The file
+ * `node.ts` from `gyre new` is such a module.
+ */
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -49,8 +52,9 @@ function providesGyre(manifest: string): boolean {
 }
 
 /**
- * Adds a preload that runs the module's node. The module stays the entry point,
- * because Deno looks for the project's settings from there.
+ * Adds a script to a command, which the runtime loads first, and which serves
+ * the module's node over stdio. The module stays the entry point, because Deno
+ * looks for the project's settings from there.
  */
 export function servingNode(
   path: string,

@@ -1,4 +1,11 @@
-/** Makes Node.js and Deno load a script before the program, whichever command starts them. */
+/**
+ * Makes Node.js and Deno load a script before the program, whichever command
+ * starts them.
+ *
+ * The script is loaded through `NODE_OPTIONS`. In addition, shell scripts
+ * called wrappers take the place of `deno` and `node`, so that their
+ * permissions don't block the script.
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
@@ -11,14 +18,20 @@ import {
   withPermissions,
 } from "./wrappers.ts";
 
+/** A script to load before the program. */
 export interface Preload {
   /** The script. The wrappers go into its folder. */
   file: string;
+  /** The permissions that the script needs. */
   access: Access;
 }
 
-/** Returns the command with a wrapper in place of Deno or Node.js, or on Windows with further permissions. */
-export function wrapped(
+/**
+ * Writes a wrapper for a program that is Deno or Node.js, and returns the
+ * command that starts the wrapper. On Windows, it adds permissions to Deno's
+ * arguments instead. Returns `undefined` for any other program.
+ */
+export function wrapCommand(
   { bin, args, source }: ProbedProgram,
   preload: Preload,
 ): NodeCommand | undefined {
@@ -32,7 +45,7 @@ export function wrapped(
 }
 
 /** Writes the wrappers for the PATH. Returns a function that adds the variables which load the script. */
-export function loaderOf(preload: Preload): (env: Variables) => Variables {
+export function installLoader(preload: Preload): (env: Variables) => Variables {
   const paths = (process.env["PATH"] ?? "").split(delimiter);
   const wrappers = ["deno", "node"].flatMap((name) => {
     const path = paths.map((folder) => join(folder, name)).find(isFile);

@@ -1,13 +1,20 @@
-/** The probe for Node.js and Deno: V8's sampling heap profiler, which knows functions but no lines. */
+/**
+ * The probe that reports the memory of a node in Node.js or Deno to `gyre
+ * leaks`. It uses V8's sampling heap profiler, which knows the function of an
+ * allocation, but not its line.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE } from "../shared/probe.ts";
-import { loaderOf, type Preload, wrapped } from "./preload.ts";
+import { installLoader, type Preload, wrapCommand } from "./preload.ts";
 import { heapLineOf } from "./probe_sites.ts";
 
-/** Compiled code would be memory of the user's functions that appears late, and inlining moves allocations. */
+/**
+ * These flags turn off V8's compilers. Compiled code appears late and would
+ * look like growing memory, and inlining moves allocations to other functions.
+ */
 const V8_FLAGS = [
   "--no-opt",
   "--no-maglev",
@@ -16,16 +23,23 @@ const V8_FLAGS = [
   "--no-lazy-feedback-allocation",
 ];
 
-/** Gyre's binary ignores `NODE_OPTIONS`, so `deno_host.ts` loads this file from beside that of the requests. */
+/**
+ * The name of the probe's script. Gyre's binary ignores `NODE_OPTIONS`, so
+ * `deno_host.ts` looks for this name beside the file through which Gyre
+ * requests reports.
+ */
 const FILE = "gyre_probe.cjs";
 
+/**
+ * Writes the probe's script, and makes the runtime load it before the program.
+ */
 export const probe: Probe = {
   condition: "in Node.js or Deno",
   reader: () => heapLineOf,
-  wrap: (folder, program) => wrapped(program, preloadIn(folder)),
+  wrap: (folder, program) => wrapCommand(program, preloadIn(folder)),
   install(folder) {
     writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));
-    const load = loaderOf(preloadIn(folder));
+    const load = installLoader(preloadIn(folder));
     return (env) => ({
       ...load(env),
       // V8 refuses an empty flag.

@@ -1,4 +1,8 @@
-/** Reads the lines in which `embedded/probe.cjs` reports the memory of each stack. */
+/**
+ * Parses the log lines in which `embedded/probe.cjs` reports the memory that
+ * each stack has allocated. Each stack is reduced to a site: the function that
+ * the memory is attributed to.
+ */
 import { ANONYMOUS, type ProbeLine, type Site } from "../runtime.ts";
 import {
   GYRE_PACKAGE,
@@ -7,6 +11,7 @@ import {
   pathOf,
 } from "../shared/own_files.ts";
 
+/** Captures the number of bytes, and the stack as JSON. */
 const STACK_LINE = /gyre-heap\t(\d+)\t(\[.*\])$/;
 /** These match the URL of a dependency's module, and capture the dependency's name. */
 const DEPENDENCIES = [
@@ -17,15 +22,22 @@ const DEPENDENCIES = [
   /.*\/([^/]+)\//, // the module's folder
 ];
 
-/** A function, and its first line. That is 0 if it is unknown. */
+/**
+ * A function in a stack. `line` is the function's first line, or 0 if that is
+ * unknown.
+ */
 type Call = [url: string, line: number, name: string];
 
+/**
+ * Parses a line of a node's log. Returns `undefined` if the line is not from
+ * the probe.
+ */
 export function heapLineOf(text: string): ProbeLine | undefined {
   const [, bytes, calls] = STACK_LINE.exec(text) ?? [];
   if (calls === undefined) return undefined;
   try {
     return {
-      site: siteOf(JSON.parse(calls)),
+      site: toSite(JSON.parse(calls)),
       objects: 0,
       bytes: Number(bytes),
     };
@@ -35,13 +47,14 @@ export function heapLineOf(text: string): ProbeLine | undefined {
 }
 
 /**
- * Returns the user's innermost function, with the function of a dependency that it has called.
+ * Returns the user's innermost function, with the function of a dependency that
+ * it has called.
  *
- * @param calls The outermost comes first.
+ * @param calls The stack, with the outermost call first.
  */
-function siteOf(calls: readonly Call[]): Site {
+function toSite(calls: readonly Call[]): Site {
   const ownAt = calls.findLastIndex(([url]) => isOwnFile(url));
-  // Without a function of the user's, the innermost one of a dependency stands in.
+  // If the stack has none of the user's functions, use its innermost function.
   const call = ownAt === -1 ? calls.at(-1) : calls[ownAt];
   if (call === undefined) throw new RangeError("the stack is empty");
   const [url, line, name] = call;

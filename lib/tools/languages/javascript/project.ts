@@ -34,6 +34,7 @@ export interface Project {
   folder: string;
   hasDenoJson: boolean;
   hasPackageJson: boolean;
+  /** The package manager, such as "npm". */
   manager: string;
   /** The names of the packages in its `package.json`, and in that of its workspace. */
   packages: readonly string[];
@@ -43,13 +44,17 @@ export interface Project {
   scripts: Readonly<Record<string, string>>;
 }
 
+/** Finds the programs in projects for Deno, Bun and Node.js. */
 export const projects: Projects = { manifests: MANIFESTS, programsOf };
 
-/** Returns the scripts of the first field that names an existing one. */
+/**
+ * Returns a project's programs: the scripts in the first field of its manifests
+ * that names an existing file.
+ */
 function programsOf(folder: string): string[] {
   for (const field of entryFields(folder)) {
     const names = stringsIn(field).flatMap((text) => text.match(SCRIPT) ?? []);
-    const scripts = names.flatMap((name) => sourceOf(folder, name) ?? []);
+    const scripts = names.flatMap((name) => findSource(folder, name) ?? []);
     if (scripts.length > 0) return scripts;
   }
   return [];
@@ -77,13 +82,18 @@ function stringsIn(value: unknown): string[] {
   return isObject(value) ? Object.entries(value).flatMap(stringsIn) : [];
 }
 
-/** A manifest may name the compiler's output, which can be missing or out of date. */
-function sourceOf(folder: string, name: string): string | undefined {
+/**
+ * Returns the existing file for a name in a manifest. The name may be that of
+ * the compiler's output, which can be missing or out of date, so the TypeScript
+ * source is preferred.
+ */
+function findSource(folder: string, name: string): string | undefined {
   const [, stem] = OUTPUT.exec(name) ?? [];
   const sources = stem ? [`${stem}.ts`, `src/${stem}.ts`] : [];
   return [...sources, name].map((path) => join(folder, path)).find(isFile);
 }
 
+/** Finds and describes the project that a script belongs to. */
 export function projectOf(script: string): Project {
   const scriptFolder = resolve(dirname(script));
   const folder = nearestWith(scriptFolder, MANIFESTS) ?? scriptFolder;
@@ -109,7 +119,10 @@ export function projectOf(script: string): Project {
   };
 }
 
-/** Returns the package manager of the nearest lock file. A workspace has that at its top. */
+/**
+ * Returns the package manager of the nearest lock file. A workspace has its
+ * lock file in its top folder.
+ */
 function findManager(folder: string): string | undefined {
   for (const ancestor of ancestorsOf(folder)) {
     for (const [manager, files] of Object.entries(MANAGERS)) {
@@ -142,7 +155,9 @@ export function installed(
   );
 }
 
-/** Reads a file of JSON with comments. A missing or damaged one has no fields. */
+/**
+ * Reads a file of JSON with comments. A missing or damaged file has no fields.
+ */
 export function manifestAt(path: string): Record<string, unknown> {
   const json = textOf(path).replace(JSONC, "$1");
   return orElse(() => Object(JSON.parse(json)), {}); // the interpreter reports a damaged manifest

@@ -1,4 +1,8 @@
-/** Translates the observer's report from positions in the running code to the user's lines. */
+/**
+ * Translates the report of the JavaScript observer. The observer runs inside a
+ * node, and records stacks and coverage as positions in the running code. This
+ * module maps those positions to the lines of the user's source.
+ */
 import { memoized } from "../../../util/memoized.ts";
 import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
@@ -9,14 +13,20 @@ import { type Origin, originsOf, type Script } from "./source_map.ts";
 /** Matches the first line of a function, an arrow function or a method, such as "async read(key) {". */
 export const FUNCTION_START =
   /\bfunction\b|=>( [{(])?( *\/\/.*)?$|^(?!(if|else|for|while|switch|catch|return|await)\b)(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
-/** Matches code that starts a thread or a process. Those have their own counters. */
+/**
+ * Matches code that starts a thread or a process. Their coverage is missing
+ * from the report.
+ */
 const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
 const AWAIT = /\bawait\b/;
 const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
 
-/** Lines and columns count from 1. An asynchronous caller awaits the result. */
+/**
+ * A frame of a stack. Lines and columns count from 1. `isAsync` marks a caller
+ * that only awaits the result.
+ */
 type Call = [file: string, line: number, column: number, isAsync: boolean];
 
 /** The contents of the file that `embedded/observer/main.cjs` writes. Numbers are indices of stacks. */
@@ -27,9 +37,12 @@ export interface RawReport extends Pick<Report, "runtime" | "writes"> {
   isMapped: boolean;
   /** Whether the process has ended with this report. */
   isFinal?: boolean;
+  /** The handlers that had not finished. */
   waiting?: number[];
+  /** All calls that were still waiting. */
   parked?: number[];
   handlers?: [type: string, stack: number][];
+  /** The code that was computing at the end. */
   running?: number;
 }
 
@@ -45,7 +58,7 @@ export function translate(raw: RawReport): Report {
   const files = counts.map(({ file }) => file);
   const stacks = translateStacks(raw, scripts, files);
   const stackAt = (index: number) => stacks[index] ?? [];
-  const linesUpTo = sourceReader();
+  const linesUpTo = createSourceReader();
   const isAtAwait = ([innermost]: Stack) =>
     innermost && AWAIT.test(linesUpTo(innermost)[0] ?? "");
   const waitsAmong = (indices: number[] = []) =>
@@ -74,7 +87,7 @@ function translateStacks(
   files: readonly string[],
 ): Stack[] {
   const placeOf = (call: Call): Place | undefined => {
-    if (!raw.isMapped) return originOf(call, scripts);
+    if (!raw.isMapped) return mapToSource(call, scripts);
     const [file, line] = call;
     return files.includes(file) ? { file, line } : undefined;
   };
@@ -90,7 +103,7 @@ function isAsync([, , , isAsync]: Call): boolean {
 }
 
 /** Maps a position in the running code to the user's line. */
-function originOf(
+function mapToSource(
   [path, row, column]: Call,
   scripts: readonly MappedScript[],
 ): Place | undefined {
@@ -103,7 +116,10 @@ function originOf(
   return file ? { file, line } : undefined;
 }
 
-/** Leaves out the waits that a healthy node has, too, and those that only wait for another of the stacks. */
+/**
+ * Keeps the waits that suggest a hang. It drops the waits that a healthy node
+ * has too, and those that only await another of the stacks.
+ */
 function keepBlocked(
   waits: readonly Stack[],
   linesUpTo: SourceReader,
@@ -138,8 +154,11 @@ function isIdle(lines: readonly string[]): boolean {
 /** Returns a line and those above it, the nearest first, without comments. */
 type SourceReader = (place: Place) => string[];
 
-/** Reads each file only once, however many calls wait in it. */
-function sourceReader(): SourceReader {
+/**
+ * Creates a reader that reads each file only once, however many calls wait in
+ * it.
+ */
+function createSourceReader(): SourceReader {
   const readLines = memoized((file: string) =>
     textOf(file).replace(/\/\/.*/g, "").split("\n")
   );

@@ -1,4 +1,7 @@
-/** The packages with which Node.js runs TypeScript. */
+/**
+ * Builds the commands for tsx and ts-node, the packages with which Node.js runs
+ * TypeScript.
+ */
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -19,35 +22,43 @@ type Runner = (
   global?: string,
 ) => string[] | undefined;
 
+/** The supported runners, by the names of their packages. */
 export const RUNNERS: Readonly<Record<string, Runner>> = {
   // The command tsx opens a socket, which virtual time refuses, so only its loader is used.
   "tsx"(project, flags, global) {
     const loader = installed(project, "tsx/dist/loader.mjs") ??
       (global && join(realpathSync(global), "../loader.mjs"));
     if (!loader || !isFile(loader)) return undefined;
-    const own = flags.filter(([name]) => !/^--(tsconfig|no-cache)$/.test(name));
+    const keptFlags = flags.filter(([name]) =>
+      !/^--(tsconfig|no-cache)$/.test(name)
+    );
     return [
       "--import",
       pathToFileURL(loader).href,
-      ...own.flatMap(wordsOfFlag),
+      ...keptFlags.flatMap(wordsOfFlag),
     ];
   },
   "ts-node"(project, flags) {
     const command = installed(project, "ts-node/dist/bin.js");
     if (command === undefined) return undefined;
     if (!project.isModule) {
-      const own = flags.filter(([name]) => name !== "--esm");
-      return [command, "--transpile-only", ...own.flatMap(wordsOfFlag)];
+      const keptFlags = flags.filter(([name]) => name !== "--esm");
+      return [command, "--transpile-only", ...keptFlags.flatMap(wordsOfFlag)];
     }
     const loader = pathToFileURL(join(command, "../../esm.mjs")).href;
-    const own = flags.filter(([name]) => /^(-r|--require)$/.test(name));
-    return ["--no-warnings", "--loader", loader, ...own.flatMap(wordsOfFlag)];
+    const keptFlags = flags.filter(([name]) => /^(-r|--require)$/.test(name));
+    return [
+      "--no-warnings",
+      "--loader",
+      loader,
+      ...keptFlags.flatMap(wordsOfFlag),
+    ];
   },
 };
 
 /**
- * Returns the variables that name a project's settings. Tools look for those in
- * the working directory, but a node starts elsewhere.
+ * Returns the variables that name a project's settings. Tools look for the
+ * settings in the working directory, but a node starts elsewhere.
  */
 export function settingsOf(
   { folder }: Project,

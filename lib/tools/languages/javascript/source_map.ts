@@ -12,7 +12,10 @@ const BASE_64 =
 const VLQ_BASE = 32;
 /** A number in Base64 VLQ. The digits up to "f" end it. */
 const VLQ_NUMBER = /.*?[A-Za-f]/g;
-/** Copying a project gives its files different times, up to this many ms. */
+/**
+ * A source file may be this much newer than its output, in ms, and still count
+ * as current. Copying a project gives its files slightly different times.
+ */
 const COPY_MS = 1000;
 
 /** A column of the running code, from 0, and its line in the source, from 1. Generated code has no file. */
@@ -29,10 +32,12 @@ interface SourceMap {
   mappings: string;
 }
 
+/** A script that V8 has run. */
 export interface Script {
   file: string;
   /** The running code, after the removal of types. */
   code: string;
+  /** The URL of the script's source map, or "" if it has none. */
   mapUrl: string;
   /** The origins of each line, if Deno has mapped them. */
   origins?: Origin[][];
@@ -42,7 +47,7 @@ export interface Script {
 export function originsOf(script: Script): Origin[][] {
   try {
     const lines = script.origins ??
-      (script.mapUrl ? fromMap(script) : unmoved(script));
+      (script.mapUrl ? decodeSourceMap(script) : mapWithoutSourceMap(script));
     const latestMs = statSync(script.file).mtimeMs + COPY_MS;
     const isCurrent = (file: string) =>
       isOwn(file) && statSync(file).mtimeMs <= latestMs;
@@ -62,8 +67,12 @@ function isOwn(file: string): boolean {
   return isFile(file) && isOwnFile(file);
 }
 
-/** Node.js replaces types with spaces. A loader that moves any word needs a source map. */
-function unmoved({ file, code }: Script): Origin[][] {
+/**
+ * Maps each word to its own line, for a script without a source map. Node.js
+ * replaces types with spaces, so no word moves. If any word has moved, there
+ * are no origins.
+ */
+function mapWithoutSourceMap({ file, code }: Script): Origin[][] {
   const source = textOf(file).split("\n");
   const lines = code.replace(/^\uFEFF|\/\/# sourceURL=.*\s*$/g, "").split("\n")
     .map((text) => [...text.matchAll(/\w+/g)]);
@@ -101,9 +110,10 @@ function readMap(
   return { files, mappings };
 }
 
-function fromMap({ file, mapUrl }: Script): Origin[][] {
+function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {
   const { files, mappings } = readMap(file, mapUrl);
-  // The numbers of a segment are differences. Only the column starts again in each line.
+  // Each number in a segment is relative to the previous segment. Only the
+  // column starts again at 0 in each line.
   let source = 0;
   let line = 1;
   return mappings.split(";").map((segments) => {

@@ -1,8 +1,13 @@
-/** Reads the command with which a project starts a script. Gyre never runs it in a shell. */
+/**
+ * Parses the command with which a project starts a script, such as the "start"
+ * script in `package.json`. Gyre never runs that command in a shell. The runner
+ * is the program in the command that runs the script, such as `node` or `tsx`.
+ */
 import { posix, resolve } from "node:path";
 import { isFile } from "../shared/folders.ts";
 import { moduleAt } from "./needs.ts";
 
+/** Matches a word of a command, which may have quoted parts. */
 const WORD = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
 const NEEDS_SHELL = /[$`|;&<>\\]/;
 const RUNNER = /^(node|deno|bun|tsx|ts-node)(-esm|-script|-transpile-only)?$/;
@@ -16,11 +21,16 @@ const TAKES_VALUE =
   /^(-[rcCPO]|--(require|import|(experimental-)?loader|preload|(ts)?config|project|import-map|conditions|env-file|watch-path))$/;
 /** In Deno, the value of these flags is optional, and needs a "=". */
 const OPTIONAL_IN_DENO = /^(-[rP]|--env-file)$/;
-/** A node must neither restart nor wait for a debugger. */
+/**
+ * Matches the subcommands and flags that Gyre drops. A node must neither
+ * restart nor wait for a debugger.
+ */
 const DROPPED = /^(run$|watch$|--(watch|hot|inspect|clear-screen))/;
 
+/** A flag of a runner, and its value if it has one. */
 export type Flag = readonly [name: string, value?: string | undefined];
 
+/** The parts of a start command. */
 export interface StartCommand {
   runner: string;
   flags: Flag[];

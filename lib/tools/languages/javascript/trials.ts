@@ -27,7 +27,10 @@ const ALLOW_ALL = /^(-[a-zA-Z]*A[a-zA-Z]*|--allow-all)$/;
 /** A script that still runs after this time has loaded, in ms. */
 const LOAD_MS = 5000;
 
-/** The errors of trial starts, by their commands. A table of challenges would repeat a trial for each row. */
+/**
+ * The error output of each trial start, by its command. Without this cache, a
+ * table of challenges would repeat the trial for each row.
+ */
 const loadErrors = new Map<string, string>();
 
 /** A script, and all that Gyre has found out about it. */
@@ -40,9 +43,11 @@ export interface Script extends ScriptFile {
 }
 
 /**
- * Checks that the packages which a script imports from its `package.json` are installed.
+ * Checks that the packages which a script imports from its `package.json` are
+ * installed.
  *
- * @param launched If it is given, a package counts as missing only if this command fails to load it.
+ * @param launched If given, a package counts as missing only if this command
+ * fails to load it.
  * @throws {UnreadyProgram} A package is missing.
  */
 export function checkPackages(script: Script, launched?: Launch): void {
@@ -50,7 +55,7 @@ export function checkPackages(script: Script, launched?: Launch): void {
   const missing = needs.packages.find((name) =>
     project.packages.includes(name) && !isBuiltin(name) &&
     !installed(project, `${name}/package.json`) &&
-    (!launched || failsWith(name, script, launched))
+    (!launched || trialFailsWith(name, script, launched))
   );
   if (missing === undefined) return;
   const manager = project.hasDenoJson ? "deno" : project.manager;
@@ -75,8 +80,8 @@ export function cacheImports(script: Script, launched: Launch): void {
   });
   if (!status) return;
   const [error] = /^error: .*/m.exec(stderr) ?? [];
-  // The node may not need what is missing, such as a module with types.
-  if (!error || !failsWith(error, script, launched)) return;
+  // The node may not need the missing module, which may have only types.
+  if (!error || !trialFailsWith(error, script, launched)) return;
   checkPackages(script, launched);
   throw new UnbuiltProgram(
     `Deno can't load ${shownPath(path)} and its imports`,
@@ -95,7 +100,11 @@ export function flagsForCache(args: readonly string[]): string[] {
 }
 
 /** Starts a script without input. Returns whether it fails with an error that contains a text. */
-function failsWith(text: string, script: Script, launched: Launch): boolean {
+function trialFailsWith(
+  text: string,
+  script: Script,
+  launched: Launch,
+): boolean {
   const env = { ...launched.env, ...script.start?.env, ...script.env };
   const error = getOrInsert(loadErrors, JSON.stringify([launched, env]), () => {
     const { status, stderr } = run(launched.bin, launched.args, {

@@ -1,6 +1,7 @@
 /**
- * Shell scripts that take the place of `deno` and `node`, as their permissions
- * would stop a probe or an observer.
+ * Writes the text of shell scripts that take the place of `deno` and `node`.
+ * Gyre loads its own code into a node, to measure memory or to record stacks.
+ * Without these wrappers, the runtime's permissions would block that code.
  */
 import { quotedForSh } from "../../../util/shell.ts";
 
@@ -15,10 +16,11 @@ export interface Access {
 const PERMISSIONS = [["read", "R"], ["write", "W"], ["env", "E"]] as const;
 
 /**
- * Returns a script that starts Deno with further permissions: `--allow-sys`, and those
- * for `access`. Deno joins the lists of repeated `--allow-read` flags, so a further
- * one is harmless unless the node has the whole permission. Deno 2.7 refuses a second
- * `--allow-sys`. In doubt, the script adds less: then the node runs without a probe.
+ * Returns a script that starts Deno with further permissions: `--allow-sys`,
+ * and those for `access`. Deno joins the lists of repeated `--allow-read`
+ * flags, so a further flag is harmless unless the node already has the
+ * unrestricted permission. Deno 2.7 refuses a second `--allow-sys`. In doubt,
+ * the script adds less: then the node runs without a probe.
  */
 export function denoWrapper(deno: string, access: Access): string {
   const flag = (name: keyof Access) =>
@@ -90,7 +92,8 @@ exec ${quotedForSh(node)} "$@"
 
 /**
  * Adds permissions to Deno's arguments, for Windows, which can't run the script
- * above. A node that has chosen some of them keeps its choice.
+ * of {@linkcode denoWrapper}. Permissions that the arguments already set stay
+ * as they are.
  */
 export function withPermissions(
   args: readonly string[],

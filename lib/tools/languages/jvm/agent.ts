@@ -1,4 +1,8 @@
-/** Java's probe for Windows, which has no SIGQUIT: an agent that prints the same histogram of classes. */
+/**
+ * Builds a Java agent that prints a histogram of the heap's classes for `gyre
+ * leaks`. Only Windows needs it: elsewhere, the JVM prints the same histogram
+ * on SIGQUIT.
+ */
 import { execFileSync } from "node:child_process";
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,12 +16,14 @@ export const AGENT_HEADING = "Histogram for Gyre";
 const SOURCE = EMBEDDED["jvm/GyreProbe.java"];
 
 /**
- * Builds the agent once, and returns its path. Without a JDK, it returns `undefined`.
+ * Builds the agent once, and returns its path. Without a JDK, it returns
+ * `undefined`.
  *
  * @param scratch A folder for intermediate files.
- * @param bin The node's program. If that is part of a JDK, the PATH needs none.
+ * @param bin The node's program. If it is part of a JDK, that JDK's tools are
+ * used instead of those in the PATH.
  */
-export function agentFor(scratch: string, bin: string): string | undefined {
+export function buildAgent(scratch: string, bin: string): string | undefined {
   const tools = existsSync(join(dirname(bin), "javac.exe")) ? dirname(bin) : "";
   const run = (tool: string, ...args: string[]) =>
     execFileSync(join(tools, tool), args, { cwd: scratch, stdio: "ignore" });

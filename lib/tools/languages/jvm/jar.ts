@@ -1,4 +1,7 @@
-/** Tells the jars that `java -jar` can start from libraries, and from jars that lack their dependencies. */
+/**
+ * Reads a jar to find out whether `java -jar` can start it. That needs a main
+ * class, and all classes that the user's code refers to.
+ */
 import type { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { inflateRawSync } from "node:zlib";
@@ -15,20 +18,46 @@ const CONSTANTS = { count: 8, first: 10 };
 /** The tags of some kinds of constants. */
 const TAG = { text: 1, long: 5, double: 6, class: 7 };
 /** The size of each kind of constant in a class file, by its tag. */
-const SIZES = [0, 3, 0, 5, 5, 9, 9, 3, 3, 5, 5, 5, 5, 0, 0, 4, 3, 5, 5, 3, 3];
+const CONSTANT_SIZES = [
+  0,
+  3,
+  0,
+  5,
+  5,
+  9,
+  9,
+  3,
+  3,
+  5,
+  5,
+  5,
+  5,
+  0,
+  0,
+  4,
+  3,
+  5,
+  5,
+  3,
+  3,
+];
 /** Arrays, and the classes of the JDK. */
 const BUILT_IN = /^(\[|(javax?|jdk|sun|com\/sun|org\/(w3c|xml))\/)/;
 
+/** A jar that has a main class. */
 export interface Jar {
   mainClass: string;
-  /** Whether it has the classes that the user's code refers to, or names other jars. */
+  /**
+   * Whether the jar has all classes that the user's code refers to, or names
+   * other jars that may have them.
+   */
   isComplete: boolean;
 }
 
 /** A function that reads each file of a ZIP archive, by its name. */
 type ZipFiles = ReadonlyMap<string, () => Buffer>;
 
-/** Returns `undefined` if a jar has no main class. */
+/** Reads a jar. Returns `undefined` if it has no main class, or is damaged. */
 export function readJar(path: string): Jar | undefined {
   try {
     const files = readZip(readFileSync(path));
@@ -70,6 +99,9 @@ function organizationOf(className: string): string {
   return packageParts.slice(0, 2).join(".");
 }
 
+/**
+ * Lists the files of a ZIP archive. Their contents are inflated only on demand.
+ */
 function readZip(bytes: Buffer): ZipFiles {
   const files = new Map<string, () => Buffer>();
   // The directory is at the end, so its entries replace those of nested archives.
@@ -97,7 +129,7 @@ function classesIn(bytes: Buffer): string[] {
   for (let index = 1; index < bytes.readUint16BE(CONSTANTS.count); index++) {
     const tag = bytes.readUint8(at);
     const value = bytes.readUint16BE(at + 1);
-    const size = SIZES[tag];
+    const size = CONSTANT_SIZES[tag];
     if (size === undefined) throw new RangeError(`unknown constant ${tag}`);
     at += size;
     if (tag === TAG.text) {
@@ -106,7 +138,7 @@ function classesIn(bytes: Buffer): string[] {
     } else if (tag === TAG.class) {
       nameIndices.push(value);
     } else if (tag === TAG.long || tag === TAG.double) {
-      index++; // they take two slots
+      index++; // a long or a double takes two slots
     }
   }
   return nameIndices.flatMap((index) => texts.get(index) ?? []);

@@ -1,4 +1,4 @@
-/** Java, and the other languages of its virtual machine. */
+/** Gyre's support for Java and the other languages of the JVM. */
 import type {
   Crash,
   Frame,
@@ -20,14 +20,21 @@ const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
-/** The launcher prints this without a stack, below a line that gives no reason. */
+/**
+ * Matches the error for a class from a newer Java. The launcher prints it
+ * without a stack, below a line that gives no reason.
+ */
 const WRONG_VERSION = /^\tjava\.lang\.UnsupportedClassVersionError: /;
 /** Captures a method that takes a lock, such as "ReentrantLock.lock". */
 const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
 
-/** Without these, the JVM would read the machine's load, and name a file after its process id. */
+/**
+ * Without these options, the JVM would read the machine's load, and name a file
+ * after its process id. Both would make runs differ.
+ */
 const REPEATABLE = "-XX:-UsePerfData -XX:-UseContainerSupport";
 
+/** The runtime for the JVM. */
 export const jvm: Runtime = {
   name: JAVA,
   recognizes: ({ name }) => name === "java",
@@ -40,7 +47,7 @@ export const jvm: Runtime = {
   projects,
   variables,
   errors: {
-    find: errorsIn,
+    find: findErrors,
     stackLine: /^Caused by: /,
     inThread: /^Exception in thread "/,
   },
@@ -60,6 +67,7 @@ export const jvm: Runtime = {
   probe,
 };
 
+/** Adds the options that the JVM needs in virtual time. */
 function variables(env: Variables, virtual?: VirtualRun): Variables {
   if (virtual === undefined) return env;
   const { JAVA_TOOL_OPTIONS = REPEATABLE, TMPDIR } = env;
@@ -69,7 +77,7 @@ function variables(env: Variables, virtual?: VirtualRun): Variables {
   return { ...env, JAVA_TOOL_OPTIONS: heap + folder + JAVA_TOOL_OPTIONS };
 }
 
-function errorsIn(log: readonly string[]): Crash[] {
+function findErrors(log: readonly string[]): Crash[] {
   // A message may have several lines, and other threads may log before the stack.
   const thrown = findExceptions(
     log,
@@ -92,6 +100,7 @@ function framesOf(lines: readonly string[]): Frame[] {
   });
 }
 
+/** Describes the wait of a thread that is blocked on a monitor or a lock. */
 function waitOf(lines: readonly string[]): Wait | undefined {
   const [frame, called] = borderOf(framesOf(lines));
   if (frame === undefined) return undefined;

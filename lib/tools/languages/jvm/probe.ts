@@ -1,13 +1,19 @@
-/** Java's probe: the histogram of classes that the JVM prints on SIGQUIT. */
+/**
+ * Measures the memory of a Java node for `gyre leaks`. It makes the JVM print a
+ * histogram of its classes on SIGQUIT, and parses that histogram from the
+ * node's log.
+ */
 import { isWindows } from "../../system/system.ts";
 import type { Probe, ProbeLine } from "../runtime.ts";
-import { AGENT_HEADING, agentFor } from "./agent.ts";
+import { AGENT_HEADING, buildAgent } from "./agent.ts";
 
+/** The name of the runtime, as users see it. */
 export const JAVA = "Java";
 
 /**
- * With these, SIGQUIT also collects garbage and counts the objects of each class.
- * After `-Xrs`, it would end the node.
+ * With these options, SIGQUIT also collects garbage and counts the objects of
+ * each class. `-ReduceSignalUsage` overrides a user's `-Xrs`, with which the
+ * signal would end the node.
  */
 const HISTOGRAM =
   "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
@@ -16,7 +22,9 @@ const CLASS = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
 /** The lines before and after such a report. */
 const REPORT_START = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
 const REPORT_END = /^Total +\d+ +\d+$/;
-/** The garbage collector fills gaps with these. */
+/**
+ * Matches the classes with which the garbage collector fills gaps in the heap.
+ */
 const FILLER = /Filler|^\[I$/;
 /** Captures the outer class and the suffix of a lambda or an anonymous class, such as "Node$1". */
 const UNNAMED = /^(.+?)(\$\$Lambda.*|(?:\$\d+)+)$/;
@@ -34,9 +42,10 @@ const PRIMITIVES: Readonly<Record<string, string>> = {
   Z: "boolean",
 };
 
+/** The probe for Java. */
 export const probe: Probe = {
   install(folder, { bin, source }) {
-    const agent = isWindows && !source && agentFor(folder, bin);
+    const agent = isWindows && !source && buildAgent(folder, bin);
     const options = agent ? `${HISTOGRAM} "-javaagent:${agent}"` : HISTOGRAM;
     return (env) => ({
       ...env,
@@ -45,11 +54,15 @@ export const probe: Probe = {
     });
   },
   signal: "SIGQUIT",
-  reader: histogramReader,
+  reader: createHistogramReader,
   condition: isWindows ? "with a JDK, whose javac is in the PATH" : undefined,
 };
 
-function histogramReader(): (line: string) => ProbeLine | undefined {
+/**
+ * Creates a parser for the lines of one log. The parser remembers whether it is
+ * inside a report, and returns `undefined` for the node's own lines.
+ */
+function createHistogramReader(): (line: string) => ProbeLine | undefined {
   let isInReport = false;
   return (line) => {
     isInReport ||= line.startsWith("Full thread dump ") ||
@@ -59,7 +72,7 @@ function histogramReader(): (line: string) => ProbeLine | undefined {
     }
     const [, objects, bytes, name] = CLASS.exec(line) ?? [];
     if (name && !FILLER.test(name)) {
-      const site = { name: asInSource(name) };
+      const site = { name: toSourceName(name) };
       return { site, objects: Number(objects), bytes: Number(bytes) };
     }
     isInReport = !REPORT_END.test(line);
@@ -68,17 +81,17 @@ function histogramReader(): (line: string) => ProbeLine | undefined {
 }
 
 /** Turns the JVM's name of a class, such as "[Ljava.util.HashMap$Node;", into "HashMap.Node[]". */
-function asInSource(name: string): string {
+function toSourceName(name: string): string {
   if (name.startsWith("[")) {
     const element = name.slice(1);
     const type = PRIMITIVES[element] ??
-      asInSource(element.replace(/^L|;$/g, ""));
+      toSourceName(element.replace(/^L|;$/g, ""));
     return `${type}[]`;
   }
   const [, outer, suffix] = UNNAMED.exec(name) ?? [];
   if (outer && suffix) {
     const kind = suffix.startsWith("$$") ? "lambda" : "anonymous class";
-    return `${kind} in ${asInSource(outer)}`;
+    return `${kind} in ${toSourceName(outer)}`;
   }
   // A hidden class ends with its address.
   const withoutAddress = name.replace(/\/.*/, "");

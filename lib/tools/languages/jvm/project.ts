@@ -27,7 +27,10 @@ const MAIN = /\b(void|fun|def)\s+main\s*\(/;
 /** The parts of a file's name that differ between builds of one program, as in "echo-1.0-all.jar". */
 const VARIANT =
   /^original-|(-\d+\..*|-all|-fat|-shaded|-standalone|-jar-with-dependencies)?\.(jar|bat)$/g;
-/** Gradle writes a start script even for a project without a main class. */
+/**
+ * Matches a start script without a main class. Gradle writes such a script for
+ * a project that has none.
+ */
 const NO_MAIN_CLASS = /CLASSPATH%?"[\s\\]*("\$@"|%\*)/;
 /** Captures the main class in a start script. */
 const MAIN_CLASS = /CLASSPATH%?"[\s\\]+([\w.]+)/;
@@ -50,6 +53,7 @@ interface Build extends Jar {
   file: string;
 }
 
+/** Finds the programs in Maven and Gradle projects. */
 export const projects: Projects = {
   manifests: MANIFESTS,
   parts: /\.(java|kts?|scala|groovy|jar)$|^(build[/\\]|gradlew|mvnw)/,
@@ -58,17 +62,26 @@ export const projects: Projects = {
   staleBuildOf,
 };
 
+/**
+ * Returns the built files if a module has several programs, or else the
+ * module's folder if it has one program.
+ */
 function programsOf(folder: string): string[] {
-  const built = builtIn(folder);
+  const built = findBuilds(folder);
   if (built.length > 1) return built.map(({ file }) => file);
   const isProgram = built.length === 1 ||
     sourcesIn(folder).some((source) => MAIN.test(textOf(source)));
   return isProgram ? [folder] : [];
 }
 
+/**
+ * Returns the command that starts a module's program.
+ *
+ * @throws {ProgramError} The module has no usable build.
+ */
 function commandOf(folder: string): NodeCommand & { file: string } {
-  const [build] = builtIn(folder);
-  const settings = buildSettingsOf(folder);
+  const [build] = findBuilds(folder);
+  const settings = readBuildSettings(folder);
   // A jar without its dependencies will do, unless Gradle can make a start script.
   if (
     !build || (!build.isComplete && settings.command.endsWith("installDist"))
@@ -104,10 +117,14 @@ function findJava(): string {
   return isFile(java) ? java : "java";
 }
 
+/**
+ * Describes a build that is older than the source of its module, or of a module
+ * that it depends on.
+ */
 function staleBuildOf(file: string): StaleBuild | undefined {
   const folder = nearestWith(dirname(file), MANIFESTS);
   if (!folder || !BUILT.test(relative(folder, file))) return undefined;
-  const { root, command } = buildSettingsOf(folder);
+  const { root, command } = readBuildSettings(folder);
   const names = readManifests(folder).match(MODULE_NAME) ?? [];
   const modules = [folder, ...names.map((name) => join(root, name))];
   return isOlder(file, modules.flatMap(sourcesIn), builtMs(file))
@@ -115,8 +132,11 @@ function staleBuildOf(file: string): StaleBuild | undefined {
     : undefined;
 }
 
-/** Returns the newest build of each program. One that lacks its dependencies is the last choice. */
-function builtIn(folder: string): Build[] {
+/**
+ * Returns the newest build of each program. A build that lacks its dependencies
+ * is the last choice.
+ */
+function findBuilds(folder: string): Build[] {
   const scripts = pathsIn(join(folder, "build", "install"))
     .flatMap((application) => pathsIn(join(application, "bin")))
     .filter((path) =>
@@ -145,7 +165,10 @@ function builtIn(folder: string): Build[] {
   );
 }
 
-/** A start script is as new as the jars that it starts. */
+/**
+ * Returns the time of a build. A start script counts as being as new as the
+ * jars that it starts.
+ */
 function builtMs(file: string): number {
   const jars = file.endsWith(".jar") ? [] : pathsIn(join(file, "../../lib"));
   return lastChangedMs(jars.length > 0 ? jars : [file]);
@@ -165,7 +188,7 @@ function sourcesIn(folder: string): string[] {
   ) => SOURCE.test(path) && isFile(path));
 }
 
-function buildSettingsOf(folder: string): BuildSettings {
+function readBuildSettings(folder: string): BuildSettings {
   const isMaven = hasAny(folder, ["pom.xml"]);
   const isRoot = (ancestor: string) =>
     isMaven

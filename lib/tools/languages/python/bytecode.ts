@@ -1,7 +1,8 @@
 /**
- * Removes old `.pyc` files. Python compares only the size of the source and the
- * whole seconds of its time, so it can miss an edit. Turning its cache off
- * would slow down each start.
+ * Removes `.pyc` files that may be older than their source. Python compares
+ * only the size of the source and the whole seconds of its modification time,
+ * so it can miss a quick edit. Turning the cache off instead would slow down
+ * each start.
  */
 import { readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { homedir } from "node:os";
@@ -14,7 +15,6 @@ import {
   relative,
   resolve,
 } from "node:path";
-import { orElse } from "../../../util/or_else.ts";
 import type { Variables } from "../runtime.ts";
 import { filesIn, isFile, pathsIn } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
@@ -42,26 +42,33 @@ export function removeStaleCaches(program: string, env: Variables): void {
   if (!isFile(program) || !PYTHON_OR_WRAPPER.test(basename(program))) return;
   const imported = env["PYTHONPATH"]?.split(delimiter) ?? [];
   const roots = [dirname(realpathSync(program)), ".", ...imported];
-  const prefixes = prefixesOf(env);
+  const prefixes = listCachePrefixes(env);
   for (const root of new Set(roots.map((path) => resolve(path)))) {
-    const found = [
+    const candidates = [
       ...bytecodeIn(root),
       ...prefixes.flatMap((prefix) => bytecodeUnder(prefix, root)),
     ];
-    for (const bytecode of found.filter(({ file }) => isOwnFile(file))) {
-      orElse(() => mayHideEdit(bytecode) && rmSync(bytecode.file), undefined);
+    for (const bytecode of candidates.filter(({ file }) => isOwnFile(file))) {
+      try {
+        if (mayHideEdit(bytecode)) rmSync(bytecode.file);
+      } catch {
+        // The source is gone, or the cache is read-only.
+      }
     }
   }
 }
 
 /** Returns the folders that may take the place of `__pycache__`. A wrapper may start any Python, so both count. */
-function prefixesOf(env: Variables): string[] {
+function listCachePrefixes(env: Variables): string[] {
   const apple = join(env["HOME"] ?? homedir(), APPLE_PREFIX);
   const chosen = env["PYTHONPYCACHEPREFIX"];
   return chosen ? [chosen, apple] : [apple];
 }
 
-/** Under a prefix, Python repeats the absolute path of each source, without its drive. */
+/**
+ * Lists the bytecode for `root` in a cache prefix. Under a prefix, Python
+ * repeats the absolute path of each source, without its drive.
+ */
 function bytecodeUnder(prefix: string, root: string): Bytecode[] {
   const mirror = join(prefix, root.slice(parse(root).root.length));
   return filesIn(mirror, MAX_DEPTH, (folder) => SKIPPED.test(basename(folder)))
@@ -72,7 +79,11 @@ function bytecodeUnder(prefix: string, root: string): Bytecode[] {
     });
 }
 
-/** A root may be as large as the user's home. So below its subfolders, the search follows only Python's files. */
+/**
+ * Lists the bytecode in the `__pycache__` folders below `root`. A root may be
+ * as large as the user's home, so beyond its direct subfolders, the search
+ * enters only folders with Python files.
+ */
 function bytecodeIn(root: string): Bytecode[] {
   const hasPython = (folder: string) =>
     pathsIn(folder).some((path) => /\.pyc?$/.test(path));

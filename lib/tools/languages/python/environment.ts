@@ -9,7 +9,11 @@ const PYTHON = process.platform === "win32"
   ? ".venv/Scripts/python.exe"
   : ".venv/bin/python";
 
-/** Returns the interpreter in the nearest `.venv`, unless the user has activated an environment. */
+/**
+ * Returns the interpreter in the nearest `.venv`, unless the user has activated
+ * an environment. The search ends at the root of the Git repository, or below
+ * the user's home.
+ */
 export function interpreterOf(
   script: string,
   env: Variables,

@@ -1,4 +1,8 @@
-/** Finds the folder from which a script's project imports its own modules. */
+/**
+ * Makes a Python script's imports work although the script is in a subfolder of
+ * its project. It finds the folder from which the project's modules are
+ * imported, and adds that to `PYTHONPATH`.
+ */
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
@@ -11,10 +15,15 @@ const IMPORT = /^(?:from|import) (\w*)/gm;
 
 const MODULE_MISSING = 3;
 /** Exits with {@linkcode MODULE_MISSING} if the interpreter lacks one of the modules in its arguments. */
-const FIND =
+const FIND_MODULES =
   `import sys, importlib.util as u; sys.exit(0 if all(map(u.find_spec, sys.argv[1:])) else ${MODULE_MISSING})`;
 
-/** Returns `undefined` if the script finds its imports by itself, or if they aren't in the working directory. */
+/**
+ * Returns the settings with which a script can import the modules of its
+ * project. Returns `undefined` if the script finds its imports by itself, or if
+ * they aren't below the working directory. It may start `python` to check for a
+ * module.
+ */
 export function importRootOf(
   path: string,
   env: Variables,
@@ -22,28 +31,35 @@ export function importRootOf(
 ): ImportRoot | undefined {
   const text = textOf(path);
   if (text.includes("sys.path")) return undefined;
-  const own = resolve(dirname(path));
-  const outer = ancestorsOf(own).slice(1);
+  const scriptFolder = resolve(dirname(path));
+  const ancestors = ancestorsOf(scriptFolder).slice(1);
   const names = [...text.matchAll(IMPORT)].flatMap(([, name]) => name ?? []);
   const hasRelativeImport = names.includes("");
   if (hasRelativeImport) {
     // The script must run as a module of its outermost package.
     const isPackage = (folder: string) => isFile(join(folder, "__init__.py"));
-    const root = outer.find((folder) => !isPackage(folder)) ?? own;
+    const root = ancestors.find((folder) => !isPackage(folder)) ?? scriptFolder;
     const module = relative(root, path).replace(/\.py$/, "").replaceAll(
       sep,
       ".",
     );
     return { env: variablesFor(root, env), args: ["-m", module] };
   }
-  const wanted = (folder: string) =>
-    names.filter((name) => hasModule(folder, name) && !hasModule(own, name));
-  const root = outer.find((folder) =>
-    ancestorsOf(folder).includes(resolve(".")) && wanted(folder).length > 0
+  const importsOnlyIn = (folder: string) =>
+    names.filter((name) =>
+      hasModule(folder, name) && !hasModule(scriptFolder, name)
+    );
+  const root = ancestors.find((folder) =>
+    ancestorsOf(folder).includes(resolve(".")) &&
+    importsOnlyIn(folder).length > 0
   );
   if (root === undefined) return undefined;
   // A file such as uuid.py must not hide the module that the script means.
-  const { status } = spawnSync(python, ["-c", FIND, ...wanted(root)], {
+  const { status } = spawnSync(python, [
+    "-c",
+    FIND_MODULES,
+    ...importsOnlyIn(root),
+  ], {
     cwd: tmpdir(),
     env,
   });

@@ -6,19 +6,20 @@ import { isOwnFile } from "../shared/own_files.ts";
 import { MODULES } from "./probe.ts";
 
 /** The usual places of the standard library, for a node in a container. */
-const ELSEWHERE = /[/\\]lib(64)?[/\\](python|pypy)\d/;
+const USUAL_LIBRARY_PATH = /[/\\]lib(64)?[/\\](python|pypy)\d/;
 
 /**
- * Whether a file in a traceback belongs to the standard library, to an installed package or to Gyre.
- * The interpreter has ended by then, and a wrapper may have chosen it. So this finds its
- * library as the interpreter itself does: that is the folder with `os.py`.
+ * Whether a file in a traceback belongs to the standard library, to an
+ * installed package or to Gyre. The interpreter can't be asked, because it has
+ * ended, and a wrapper may have chosen it. So this recognizes the standard
+ * library as Python does: by the file `os.py`.
  */
 export function isLibrary(file: string): boolean {
   if (!isOwnFile(file) || file.startsWith("<frozen")) return true;
   if (file.split(/[/\\]/).includes(MODULES)) return true;
   return isAbsolute(file) && existsSync(file)
     ? isStandard(dirname(file))
-    : ELSEWHERE.test(file);
+    : USUAL_LIBRARY_PATH.test(file);
 }
 
 function isStandard(folder: string): boolean {

@@ -1,9 +1,14 @@
-/** The exchange with the code that pauses Python's threads, in `embedded/_gyre_pauses/`. */
+/**
+ * Controls the code that pauses Python's threads, so that a search can provoke
+ * races. That code is in `embedded/_gyre_pauses/`. Gyre passes it a plan in an
+ * environment variable, and reads its reports from stderr.
+ */
 import { orElse } from "../../../util/or_else.ts";
 import type { PauseCoverage, Variables } from "../runtime.ts";
 import type { Place } from "../shared/place.ts";
 import { installModules } from "./probe.ts";
 
+/** Matches the embedded files that the pauses need. */
 const FILES = /sitecustomize|_gyre_(files|pauses)/;
 const VARIABLE = "GYRE_PAUSES";
 /** A report is a line of stderr with this text, and then JSON. */
@@ -14,22 +19,36 @@ export interface PausePlan {
   seed: number;
   /** The share of the source lines at which threads pause. */
   share: number;
-  /** A pause takes at least half of this time, and in an experiment all of it. */
+  /**
+   * The longest pause. A pause takes at least half of this time, and in an
+   * experiment the whole time.
+   */
   maxMs: number;
-  /** It replaces the lines that the seed has chosen, and asks for all kinds of reports. */
+  /**
+   * An experiment tests one explanation of a failure. Its `place` replaces the
+   * lines that the seed would choose, and it turns on all kinds of reports.
+   */
   experiment?: {
-    /** During a stall, the other threads wait, too. */
+    /**
+     * "hold" pauses only the thread at the line. "stall" makes the other
+     * threads wait, too. `null` pauses nothing.
+     */
     action: "hold" | "stall" | null;
-    /** The only line with pauses. By default, all have some. */
+    /** The only line with pauses, or `null` for all lines. */
     place: [file: string, line: number] | null;
   } | undefined;
 }
 
+/** A report from the code in the node. */
 export type PauseReport =
   /** The program has started its first thread. */
   | { switches: Exclude<PauseCoverage, "none"> }
-  /** A thread has come to a line for the first time. The seed may have chosen that line. */
+  /**
+   * A thread has come to a line for the first time. `isChosen` says whether the
+   * seed has chosen that line for pauses.
+   */
   | { place: Place & { file: string; line: number }; isChosen: boolean }
+  /** A thread pauses for this long. */
   | { waitMs: number };
 
 /** Writes the code into a folder. Returns a function that makes Python load it, and follow a plan. */
@@ -40,7 +59,10 @@ export function installPauses(
   return (env, plan) => ({ ...load(env), [VARIABLE]: JSON.stringify(plan) });
 }
 
-/** Returns `undefined` for a line of the program's own log. Another thread may have begun the line. */
+/**
+ * Parses a line of stderr. Returns `undefined` for the program's own log lines.
+ * A report may start in the middle of a line that another thread has begun.
+ */
 export function readReport(line: string): PauseReport | undefined {
   const at = line.indexOf(MARKER);
   if (at === -1) return undefined;

@@ -1,5 +1,6 @@
 /**
- * Installs the probe for Python, whose code is in `embedded/`. The probe only
+ * Installs Gyre's Python modules, whose code is in `embedded/`. They include
+ * the probe, which reports a node's memory to `gyre leaks`. The probe only
  * estimates sizes, and doesn't see memory that greenlets hold.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -10,6 +11,7 @@ import type { Probe, Variables } from "../runtime.ts";
 /** The name of the folder with Gyre's modules. */
 export const MODULES = "gyre-python";
 
+/** The probe for Python. */
 export const probe: Required<Pick<Probe, "install">> = {
   install: (folder) => installModules(folder),
 };
@@ -18,7 +20,8 @@ export const probe: Required<Pick<Probe, "install">> = {
  * Writes Gyre's modules into a folder.
  *
  * @param needed Matches the paths of the files to write.
- * @returns Makes Python load them, unless it loads another copy already.
+ * @returns A function that adds the modules to `PYTHONPATH`, unless that
+ * already has a copy of them.
  */
 export function installModules(
   folder: string,

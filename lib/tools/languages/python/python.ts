@@ -1,4 +1,7 @@
-/** Python. */
+/**
+ * Gyre's support for Python: starting scripts, and reading tracebacks and the
+ * stacks of threads.
+ */
 import process from "node:process";
 import type {
   BlindSpot,
@@ -25,7 +28,7 @@ const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
 const EXCEPTION = /^[\w.<>]+(:|$)/;
 /** The margin of the tracebacks in a group of exceptions. */
 const MARGIN = /^ +\| /;
-/** This follows an exception that another one has replaced. */
+/** Matches the line after an exception that a later exception has replaced. */
 const CHAINED = /^(During handling of the above|The above exception was)/;
 /** A line that may take a lock, such as "with self.lock:". */
 const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
@@ -33,6 +36,7 @@ const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
 const IDLE =
   /\bstdin\b|\b(sleep|input|readline|acquire|select|poll|control)\(|\.(get|join)\((\)|block|timeout)/;
 
+/** The runtime for CPython and PyPy. */
 export const python: Runtime = {
   name: "Python",
   recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
@@ -53,7 +57,7 @@ export const python: Runtime = {
   },
   variables,
   errors: {
-    find: errorsIn,
+    find: findErrors,
     endsThread: /^Exception (in|ignored in) thread /,
     inThread:
       /^Exception (in|ignored in) thread |^(\S*asyncio\S*)?(Exception in callback |(Task|Future) exception was never retrieved)/,
@@ -65,7 +69,7 @@ export const python: Runtime = {
     framesOf,
     waitOf,
     running: (threads) => threads.filter(isRunning),
-    // It prints this after 100 threads.
+    // `faulthandler` prints "..." after 100 threads.
     isPartial: (dump) => dump.includes("..."),
   },
   probe,
@@ -89,7 +93,7 @@ function variables(env: Variables, virtual?: VirtualRun): Variables {
   const defaults: Record<string, string> = { PYTHONFAULTHANDLER: "1" };
   // On Windows, the paths in a traceback would be in a local code page.
   if (process.platform === "win32") defaults["PYTHONIOENCODING"] = "utf-8";
-  // The first run would differ from those that find its cache.
+  // With a bytecode cache, the first run would differ from the later ones.
   if (virtual) defaults["PYTHONDONTWRITEBYTECODE"] = "1";
   return { ...defaults, ...env };
 }
@@ -104,8 +108,11 @@ function blindSpots(search: Coverage): BlindSpot[] {
   return [{ bugs, step: "look for shared data without a lock" }];
 }
 
-/** Leaves out groups, and exceptions that another one has replaced. */
-function errorsIn(lines: readonly string[]): Crash[] {
+/**
+ * Finds the exceptions in a log. It leaves out exception groups, and exceptions
+ * that a later exception has replaced.
+ */
+function findErrors(lines: readonly string[]): Crash[] {
   const log = lines.map((line) => line.replace(MARGIN, ""));
   return findExceptions(
     log,
@@ -127,13 +134,17 @@ function framesOf(lines: readonly string[]): Frame[] {
   });
 }
 
-/** Locks have no frames, so only the source shows that a line takes one. */
+/**
+ * Describes the wait of a thread that is blocked on a lock. Locks have no
+ * frames, so only the source line shows that a thread is taking one.
+ */
 function waitOf(lines: readonly string[]): Wait | undefined {
   const [frame, called] = borderOf(framesOf(lines));
   if (frame === undefined) return undefined;
-  // Only a semaphore has such a frame, and idle workers wait for those.
+  // Only a semaphore has a frame called "acquire", and idle workers wait for
+  // semaphores.
   if (called?.name === "acquire") return undefined;
-  const [call] = LOCK.exec(sourceOf(frame)) ?? [];
+  const [call] = LOCK.exec(readSourceLine(frame)) ?? [];
   if (call === undefined) return undefined;
   return { frame, call: call.replace(/:$/, ""), isLock: true };
 }
@@ -141,10 +152,13 @@ function waitOf(lines: readonly string[]): Wait | undefined {
 function isRunning(lines: readonly string[]): boolean {
   const [innermost] = framesOf(lines);
   return innermost !== undefined && !waitOf(lines) &&
-    !IDLE.test(sourceOf(innermost));
+    !IDLE.test(readSourceLine(innermost));
 }
 
-/** Returns "" if there is no such file, as for python -c. */
-function sourceOf({ file = "", line = 0 }: Frame): string {
+/**
+ * Reads the source line of a frame. Returns "" if there is no such file, as
+ * with `python -c`.
+ */
+function readSourceLine({ file = "", line = 0 }: Frame): string {
   return textOf(file).split("\n")[line - 1]?.trim() ?? "";
 }

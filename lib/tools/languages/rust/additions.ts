@@ -1,4 +1,8 @@
-/** Adds the probe or the observer to a program, whose files stay as they are. */
+/**
+ * Builds the code that Gyre adds to a Rust program: the probe, which reports
+ * memory, or the observer, which records stacks and line counts. Both come as a
+ * crate that takes the place of `std`, so the user's files stay unchanged.
+ */
 import {
   existsSync,
   mkdtempSync,
@@ -16,7 +20,10 @@ import { runTool } from "../shared/toolchain.ts";
 const ALLOCATOR = EMBEDDED["rust/allocator.rs"];
 const PROBE = EMBEDDED["rust/probe.rs"];
 const OBSERVER = EMBEDDED["rust/observer.rs"];
-/** Only Windows cares about the extension of a shared library. */
+/**
+ * The probe's shared library. Only Windows cares about its extension, so all
+ * systems use this name.
+ */
 const LIBRARY = "probe.dll";
 const CRATE = "libgyre_std.rlib";
 const WRAPPER = "wrapper.sh";
@@ -30,6 +37,7 @@ const WRAPPED = [
   "__llvm_profile_initialize",
 ];
 
+/** The means to add the probe or the observer to a build. */
 export interface Addition {
   /** The flags of `rustc` for the program's own crate. */
   flags: string[];
@@ -111,7 +119,11 @@ type Compile = (
   ...flags: string[]
 ) => Promise<unknown>;
 
-/** Fills a folder once for each compiler and key, and returns it. */
+/**
+ * Returns a cached folder, which `fill` fills once for each compiler version
+ * and key. `fill` writes to a draft folder, which is then renamed, so that
+ * other commands never see a partial build.
+ */
 async function buildOnce(
   source: Source,
   key: string,

@@ -1,4 +1,9 @@
-/** Builds a program of a Cargo project, or a single file of Rust. */
+/**
+ * Builds a program of a Cargo project, or a single file of Rust.
+ *
+ * A build may have an addition: the probe that reports memory, or the observer
+ * that records stacks and line counts.
+ */
 import { copyFileSync, cpSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
@@ -15,7 +20,9 @@ import {
   readArtifact,
 } from "./cargo.ts";
 
-/** The probe needs the lines of the code. */
+/**
+ * The settings that keep line numbers in a release build. The probe needs them.
+ */
 const WITH_LINES = {
   CARGO_PROFILE_RELEASE_DEBUG: "1",
   CARGO_PROFILE_RELEASE_STRIP: "false",
@@ -23,6 +30,7 @@ const WITH_LINES = {
 /** With this flag, Gyre can read the callers of a lock. */
 const FRAME_POINTERS = "-Cforce-frame-pointers=yes";
 
+/** The compiler for Rust. */
 export const compiler: Compiler = {
   files: /\.rs$/,
   main: /^(#\[.*\] *)?(pub(\(.*?\))? +)?(async +)?fn +main\s*\(/m,
@@ -31,7 +39,11 @@ export const compiler: Compiler = {
   build,
 };
 
-/** A program that can't be built with the probe, such as one with its own allocator, is built without. */
+/**
+ * Builds a program, and returns the command for the user. If the program
+ * doesn't build with the probe, as when it has its own allocator, it is built
+ * without.
+ */
 async function build(order: BuildOrder): Promise<string> {
   const { source, target, isProbed } = order;
   const isInProject =
@@ -51,7 +63,10 @@ async function build(order: BuildOrder): Promise<string> {
   }
 }
 
-/** A program with an addition also gets debug information. */
+/**
+ * Builds a single file with `rustc`. A program with an addition also gets debug
+ * information.
+ */
 async function buildFile(
   { source, target, output }: BuildOrder,
   addition?: Addition,
@@ -83,6 +98,7 @@ async function readMetadata(source: BuildOrder["source"]): Promise<Metadata> {
   return JSON.parse(json);
 }
 
+/** Builds one program of a Cargo project. */
 async function buildProject(
   { source, target, output }: BuildOrder,
   addition?: Addition,

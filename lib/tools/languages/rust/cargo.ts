@@ -1,4 +1,7 @@
-/** Reads what Cargo prints about a project's programs, and about a build. */
+/**
+ * Parses the output of Cargo: the list of a project's programs, and the result
+ * of a build.
+ */
 import { dirname, join, sep } from "node:path";
 import type { Source } from "../runtime.ts";
 import { BuildFailure, onlyProgram } from "../shared/toolchain.ts";
@@ -23,6 +26,7 @@ export interface Metadata {
   }[];
 }
 
+/** A binary or an example of a Cargo project. */
 export interface Program {
   kind: "bin" | "example";
   name: string;
@@ -30,6 +34,7 @@ export interface Program {
   /** The file with its function `main`. */
   file: string;
   manifest: string;
+  /** Whether its package names the program as `default-run`. */
   isDefault: boolean;
   /** The features without which Cargo refuses to build it. */
   features: string[];
@@ -45,7 +50,7 @@ export interface Artifact {
 /**
  * Returns the program that a source names.
  *
- * @throws {NotOneProgram} It names none, or several.
+ * @throws {NotOneProgram} The source names no program, or several.
  */
 export function chooseProgram(source: Source, metadata: Metadata): Program {
   const candidates = namedBy(source, listPrograms(metadata));

@@ -1,8 +1,12 @@
 /**
- * Reads line counts with LLVM's tools.
+ * Finds the lines of a Rust program that ran, and those that didn't, with
+ * LLVM's coverage tools.
  *
- * The compiler counts only some blocks. It derives the others by subtraction, and assumes that each call
- * returns. So each unfinished call can put the counts of its function off by one: a block that ran once may get 0.
+ * The compiler gives only some blocks a counter. It derives the counts of the
+ * others by subtraction, and assumes that each call returns. So each unfinished
+ * call can put the counts of its function off by one, and a block that ran once
+ * may get 0. To detect that, the profile is read a second time with scrambled
+ * counters. Only a block whose count is still 0 has certainly not run.
  */
 import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -28,7 +32,10 @@ const SIGNATURE = /\bfn \w/;
 /** Scrambled counters stay below this, so that their sums don't look negative. */
 const MAX_SCRAMBLED = 2 ** 40;
 
-/** A range of code with one count. The file 0 is the function's own; the others have its macros. */
+/**
+ * A range of code with one count. The file 0 is the function's own; the other
+ * files define its macros.
+ */
 type Region = [
   line: number,
   column: number,
@@ -48,7 +55,8 @@ export interface CountedFunction {
 type Llvm = (tool: string, ...args: string[]) => Promise<string>;
 
 /**
- * Returns `undefined` if no installed tools can read the profile.
+ * Turns a profile into line counts. Returns `undefined` if no installed tools
+ * can read the profile.
  *
  * @param path A path for temporary files.
  * @param unfinished The calls of all threads.
@@ -60,7 +68,7 @@ export async function countsOf(
   unfinished: readonly Place[],
 ): Promise<LineCounts[] | undefined> {
   if (source === undefined) return undefined; // only Gyre's own builds have counters
-  for (const llvm of await findLlvms(source)) {
+  for (const llvm of await listLlvmInstallations(source)) {
     const read = async (
       contents: Uint8Array | string,
     ): Promise<CountedFunction[]> => {
@@ -98,7 +106,7 @@ export async function countsOf(
  * Returns the installations of LLVM to try: the toolchain's llvm-tools, Debian's
  * packages, and any other in the PATH.
  */
-async function findLlvms(source: Source): Promise<Llvm[]> {
+async function listLlvmInstallations(source: Source): Promise<Llvm[]> {
   const libraries = await runTool(source, ["rustc", "--print=target-libdir"]);
   const versions = await runTool(source, ["rustc", "-vV"]);
   const [, version] = /LLVM version: (\d+)/.exec(versions) ?? [];
@@ -140,6 +148,10 @@ export function countLines(
   );
 }
 
+/**
+ * Sorts the lines of a function by whether they ran. In case of doubt, a line
+ * counts as run.
+ */
 function countFunction(
   { filenames, regions }: CountedFunction,
   scrambled: CountedFunction | undefined,
@@ -176,7 +188,10 @@ function countOf([, , , , count]: Region): number {
   return count;
 }
 
-/** A region of one character is only a `?` or a brace. */
+/**
+ * Whether a region has a statement. A region of one character is only a `?` or
+ * a brace.
+ */
 function hasStatement([line, column, lastLine, lastColumn]: Region): boolean {
   return lastLine > line || lastColumn > column + 1;
 }

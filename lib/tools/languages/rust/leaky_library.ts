@@ -1,7 +1,11 @@
-/** The leak of the crate `maelstrom-node`, and its fix. */
+/**
+ * Describes a known leak in the crate `maelstrom-node`: a call stays in the
+ * crate's table forever if its reply is lost.
+ */
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { LeakyLibrary } from "../runtime.ts";
 
+/** The patterns that recognize the leak, and the texts that explain its fix. */
 export const leakyLibrary: LeakyLibrary = {
   language: "Rust",
   // The crate's panics name this file, and the linker keeps them only if the program makes calls.

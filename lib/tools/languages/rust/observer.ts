@@ -1,4 +1,9 @@
-/** Turns the records of embedded/observer.rs into a report. */
+/**
+ * Turns the log of the Rust observer into a report. The observer, in
+ * `embedded/observer.rs`, runs inside a node. It writes a binary record with a
+ * stack of addresses for each write to stdout, and for each thread at the end
+ * of the run.
+ */
 import { Buffer } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
@@ -38,11 +43,16 @@ export interface Entry {
   data: Buffer;
 }
 
-/** The frames at each address. Looking them up is slow, and the nodes of a run share most. */
-const knownFrames = new WeakMap<ProbedProgram, Map<number, Frame[]>>();
+/**
+ * A cache of the frames at each address. Looking them up is slow, and the nodes
+ * of a run share most addresses.
+ */
+const frameCaches = new WeakMap<ProbedProgram, Map<number, Frame[]>>();
 
+/** The observer for Rust. */
 export const observer: Observer = {
-  // Programs without the observer must ignore it. Launchers such as uv are written in Rust.
+  // Programs without the observer must ignore the signal, because launchers
+  // such as uv are written in Rust, too.
   signal: "SIGURG",
   translate,
   functionStart: FUNCTION_START,
@@ -81,32 +91,36 @@ async function translate(
   };
 }
 
-/** Returns the frames at all addresses of the entries, and at those of earlier calls. */
+/**
+ * Adds the frames at the entries' addresses to the program's cache, and returns
+ * that cache.
+ */
 async function lookUpFrames(
   program: ProbedProgram,
   entries: readonly Entry[],
 ): Promise<ReadonlyMap<number, Frame[]>> {
-  const known = getOrInsert(knownFrames, program, () => new Map());
-  const unknown = entries.flatMap(({ addresses }) => addresses).filter((
+  const cache = getOrInsert(frameCaches, program, () => new Map());
+  const newAddresses = entries.flatMap(({ addresses }) => addresses).filter((
     address,
-  ) => !known.has(address));
-  if (unknown.length > 0) {
-    for (const [address, frames] of await framesAt(program.bin, unknown)) {
-      known.set(address, frames);
+  ) => !cache.has(address));
+  if (newAddresses.length > 0) {
+    for (const [address, frames] of await framesAt(program.bin, newAddresses)) {
+      cache.set(address, frames);
     }
   }
-  if (known.size === 0) {
+  if (cache.size === 0) {
     throw new Error("addr2line is missing or has failed: install binutils");
   }
-  return known;
+  return cache;
 }
 
+/** Splits the observer's log into its records. */
 export function parseLog(log: Buffer): Entry[] {
   const entries: Entry[] = [];
   let rest = log;
   while (rest.length > 0) {
     const kind = KINDS[rest.readUint32LE(RECORD.kind) - 1];
-    if (kind === undefined) break; // the signal came while a thread added it
+    if (kind === undefined) break; // the signal interrupted this record
     const addresses = Array.from(
       { length: rest.readUint32LE(RECORD.addressCount) },
       (_, i) => rest.readUint32LE(RECORD.addresses + i * ADDRESS_BYTES),
@@ -119,6 +133,7 @@ export function parseLog(log: Buffer): Entry[] {
   return entries;
 }
 
+/** Returns the threads that the observer saw at the end of the run. */
 export function threadsIn(
   entries: readonly Entry[],
   framesOf: (entry: Entry) => Frame[],
@@ -133,8 +148,9 @@ export function threadsIn(
 }
 
 /**
- * Joins the writes to whole lines. Rust buffers a short line until its end, so a
- * long line gets the stack of its end, too.
+ * Joins the writes into whole lines, each with the stack of its last write.
+ * Rust buffers a short line until its end, so a long line is treated in the
+ * same way.
  */
 export function writesIn(
   entries: readonly Entry[],
@@ -170,7 +186,9 @@ function outputIn(
     const line = entry.data.toString().trimEnd();
     return { ...entry, data: Buffer.from(`${line}\n`) };
   });
-  // Tokio's stderr uses the same function. Only the last copy for stdout may be unwritten.
+  // Tokio copies output for stderr in the same function. At most one copy for
+  // stdout can still be unwritten, so more copies mean that some were for
+  // stderr, and can't be trusted.
   const writtenLines = written.filter(({ data }) => data.includes("\n")).length;
   if (copied.length > writtenLines + 1) return written;
   // The first write of a text gives its stack, so the copies come first.

@@ -1,4 +1,7 @@
-/** Rust. */
+/**
+ * Gyre's support for Rust: building, reading panics, and finding locks in the
+ * machine code.
+ */
 import type { BlindSpot, Crash, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
@@ -10,17 +13,26 @@ import { observer } from "./observer.ts";
 import { FOREIGN } from "./stacks.ts";
 import { pathsOf } from "./symbols.ts";
 
-/** The locks of the standard library and of `parking_lot`, and the semaphore in those of Tokio. */
+/**
+ * Matches the mangled symbols of the locks in the standard library and
+ * `parking_lot`, and of the semaphore inside Tokio's locks.
+ */
 const LOCK =
   /(Mutex|RwLock)\$LT\$\S*\$GT\$(4lock|4read|5write)17h|_(5Mutex|6RwLock)\w*E(4lock|4read|5write)|batch_semaphore.*Acquire.*4poll/;
 const LIBRARY_CRATE = /^(std|core|alloc|tokio|parking_lot(_core)?)(::|$)/;
-/** The modules whose locks are their own. The user's code may be inlined in any other, such as Tokio's tasks. */
+/**
+ * Matches the library modules that contain none of the user's code. The user's
+ * code may be inlined in any other module, such as Tokio's tasks.
+ */
 const OWN_LOCKS =
   /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)|^parking_lot(_core)?::|^tokio::(?!(.*::)?task)/;
 const PANIC = /^thread '.*panicked at/;
 /** The end of a heading such as "thread 'main' panicked at src/main.rs:3:5:". */
 const PANIC_PLACE = /panicked at (.+\.rs):(\d+):\d+:$/;
-/** The id differs in each run, so equal errors would look different. */
+/**
+ * Matches the thread's id in a panic. It differs in each run, so equal errors
+ * would look different.
+ */
 const THREAD_ID = / \(\d+\)(?= panicked at)/;
 
 const ATOMIC_RACES: BlindSpot = {
@@ -28,6 +40,7 @@ const ATOMIC_RACES: BlindSpot = {
   step: "look for a load followed by a store, in place of fetch_add",
 };
 
+/** The runtime for Rust. */
 export const rust: Runtime = {
   name: "Rust",
   recognizes: ({ has }) => has("/rustc/") || has("RUST_BACKTRACE"),
@@ -51,7 +64,10 @@ export const rust: Runtime = {
   advice: { launcher: "cargo run" },
 };
 
-/** Cargo writes a rule for Make beside each program. A program of `rustc` is named after its file. */
+/**
+ * Returns the source files of a built program. Cargo lists them in a Make rule
+ * beside the program. A program from plain `rustc` is named after its file.
+ */
 function sourcesOf(path: string): string[] {
   const stem = path.replace(/\.(exe|wasm)$/, "");
   const [_target, ...words] = textOf(`${stem}.d`).match(/(\\ |\S)+/g) ?? [];

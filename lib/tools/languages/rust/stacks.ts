@@ -7,7 +7,10 @@ import type { Stack } from "../shared/observer.ts";
 export const FUNCTION_START = /\bfn \w|(\|( -> .*)?|\basync( move)?) \{$/;
 /** Matches the files of copied crates, and those that build scripts have generated. */
 export const FOREIGN = /\/vendor\/[^/]+\/src\/|\/build\/[^/]+\/out\//;
-/** The frames outside of these files have only started Tokio. */
+/**
+ * Matches the files of Tokio's executor. The frames above it have only started
+ * Tokio.
+ */
 const EXECUTOR = /\/tokio[^/]*\/src\/runtime\/(task\/|park|runtime)/;
 
 // These match the names of the calls inside libraries.
@@ -23,12 +26,13 @@ const NEW_CHANNEL = /(channel|bounded|rpc|call|request|send)\w*(::<.*>)?\(/;
 /** The number of lines that a chain of calls such as `.lock().unwrap().recv()` may take. */
 const STATEMENT_LINES = 3;
 
+/** A thread at the end of a run. */
 export interface Thread {
-  /** The innermost comes first. */
+  /** The thread's frames, innermost first. */
   frames: readonly Frame[];
-  /** Whether it waits for another thread, without a timeout. */
+  /** Whether the thread waits for another thread, without a timeout. */
   isBlocked: boolean;
-  /** Whether it was the last to read stdin. */
+  /** Whether the thread was the last to read stdin. */
   readsInput: boolean;
 }
 
@@ -59,8 +63,9 @@ export function waitingOf(threads: readonly Thread[]): Stack[] {
 }
 
 /**
- * Returns the stack that computes. With several functions, any of them may be the
- * one that loops, so there is no answer.
+ * Returns the stack of the thread that is computing. If threads are computing
+ * in several functions, any of them may be the one that loops, so it returns
+ * `undefined`.
  */
 export function runningOf(threads: readonly Thread[]): Stack | undefined {
   const stacks = threads
@@ -73,6 +78,9 @@ export function runningOf(threads: readonly Thread[]): Stack | undefined {
   return functions.size === 1 ? stacks[0] : undefined;
 }
 
+/**
+ * Whether a thread is blocked in a way that a healthy node's threads are not.
+ */
 function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
   const [place, caller] = ownCalls(frames);
   const calls = libraryCalls(frames);
@@ -95,8 +103,9 @@ function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
 }
 
 /**
- * Whether the last line receives from a channel that was made for one use. A
- * channel for work is older than its loop.
+ * Whether the last line receives from a channel that was made for a single
+ * reply. Such a channel is created in the same loop or function. A channel for
+ * work is created before the loop that reads it.
  */
 function awaitsReply(lines: readonly string[]): boolean {
   const start = lines.findLastIndex((text) =>
@@ -128,7 +137,10 @@ function ownCalls(frames: readonly Frame[]): OwnCall[] {
     }));
 }
 
-/** Returns the calls inside the user's innermost one, each on a line. */
+/**
+ * Returns the names of the library calls that the user's innermost frame has
+ * made, one on each line.
+ */
 function libraryCalls(frames: readonly Frame[]): string {
   const calls = frames.slice(0, frames.findIndex(isOwn));
   return calls.map(({ name }) => name).join("\n");

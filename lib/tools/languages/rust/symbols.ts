@@ -1,7 +1,11 @@
-/** Reads the crate and the modules in Rust's symbols. */
+/**
+ * Reads the crate and the modules from Rust's mangled symbols. It supports both
+ * schemes: legacy, and v0.
+ */
 
-/** The symbols up to Rust 1.96, and the later ones up to the name of their crate. */
+/** Matches the start of a legacy symbol, which Rust uses up to version 1.96. */
 const LEGACY = /^_ZN/;
+/** Matches the start of a v0 symbol, up to the name of its crate. */
 const V0 = /^_R(?:N[a-zA-Z]|I|Y|[MX](?:s\w*?_)?)*C/;
 /** The length of a name. In v0, a disambiguator may come before it, and an underscore after it. */
 const LENGTHS = { legacy: /^([1-9]\d*)/, v0: /^(?:s[^_]*_)?([1-9]\d*)_?/ };
@@ -24,7 +28,10 @@ export function pathsOf(symbol: string): [path: string, trait?: string] {
     : [type.replaceAll("..", "::"), trait.replaceAll("..", "::")];
 }
 
-/** Reads names that start with their lengths, up to the first other part. */
+/**
+ * Reads consecutive names that are prefixed with their lengths, so that
+ * "3std4sync" gives "std" and "sync".
+ */
 function namesIn(text: string, scheme: keyof typeof LENGTHS): string[] {
   const [start, length] = LENGTHS[scheme].exec(text) ?? [];
   if (start === undefined) return [];

@@ -1,6 +1,13 @@
-/** The blind spots that several languages share. */
+/**
+ * Describes the blind spots that several languages share. A blind spot is a
+ * kind of bug that a search over many seeds can't find.
+ */
 import type { BlindSpot, Coverage } from "../runtime.ts";
 
+/**
+ * The explanation for each way in which switching threads at locks can fall
+ * short.
+ */
 const LOCK_STEPS = {
   "none-found": "Gyre has found no lock in your code",
   "no-breakpoints":

@@ -1,6 +1,9 @@
 /**
- * The folder of the programs that Gyre builds. A program's path is part of its runs, so it
- * depends only on the program's contents. A file named after a process id marks it as in use.
+ * Manages Gyre's cache of built programs and of compilers' intermediate files.
+ *
+ * A program's path can affect its runs, so the path depends only on the
+ * program's contents. Each process that uses a program puts a marker in its
+ * folder: a file named after the process id.
  */
 import { createHash } from "node:crypto";
 import {
@@ -24,8 +27,9 @@ const MAX_UNUSED_MS = 14 * 24 * 3600_000;
 const PROGRAM = process.platform === "win32" ? "node.exe" : "node";
 
 /**
- * Lets a function write a program, and keeps that for as long as this process runs.
- * It also removes the programs that no process uses any more. Calls must not overlap.
+ * Lets `write` create a program, and keeps the program in the cache for as long
+ * as this process runs. It also removes the programs that no process uses any
+ * more. Calls must not overlap.
  *
  * @returns The program's path.
  */
@@ -33,7 +37,8 @@ export async function keepProgram(
   write: (path: string) => Promise<void>,
 ): Promise<string> {
   const programs = cacheFolder("programs");
-  // Each folder is created with its mark, or its name, so that no other command removes it.
+  // A folder is in use if its own name, or a file in it, is the id of a running
+  // process. So no other command removes the draft.
   const draft = join(programs, String(process.pid));
   removeFrom(
     programs,
@@ -59,7 +64,11 @@ export async function keepProgram(
   }
 }
 
-/** Returns the folder for a tool's intermediate files. Each key, such as a workspace, has its own. */
+/**
+ * Creates or reuses a folder for a tool's intermediate files, and returns it.
+ * Each key, such as a workspace, has its own folder. The tool's folders that
+ * have long been unused are removed.
+ */
 export function workFolder(tool: string, key: string): string {
   const all = cacheFolder(tool);
   const folder = join(all, hashOf(key));

@@ -8,6 +8,7 @@ export interface Span {
   end: number;
 }
 
+/** A section of an executable, with its contents. */
 export interface Section extends Span {
   bytes: Buffer;
   /** The index of a related section. A table of symbols links to their names. */
@@ -40,7 +41,7 @@ export function textAt(bytes: Buffer, at: number): string {
 
 /** An executable. Its addresses are those in the file; the system may load it at an offset. */
 export class Elf {
-  /** The address of its first instruction. */
+  /** The address of the program's first instruction. */
   readonly entry: number;
   readonly sections: readonly Section[];
 

@@ -15,7 +15,7 @@ import { orElse } from "../../../util/or_else.ts";
 /** Gyre reads at most this many bytes of a script's first line. */
 const MAX_FIRST_LINE = 256;
 
-/** Returns a folder and those that contain it, the nearest first. */
+/** Returns a folder and its ancestors, the nearest first. */
 export function ancestorsOf(folder: string): string[] {
   const path = resolve(folder);
   return dirname(path) === path
@@ -30,6 +30,7 @@ export function isInside(folder: string, path: string): boolean {
   return relativePath.split(sep)[0] !== ".." && !isAbsolute(relativePath);
 }
 
+/** Whether a folder has an entry with one of the names. */
 export function hasAny(folder: string, names: readonly string[]): boolean {
   return names.some((name) => existsSync(join(folder, name)));
 }
@@ -51,13 +52,15 @@ export function textOf(path: string): string {
 export function readFileStart(path: string): Buffer {
   if (!isFile(path)) return Buffer.alloc(0);
   const file = orElse(() => openSync(path, "r"), undefined);
-  if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
+  // An unreadable file may still be executable, so let it pass as a script.
+  if (file === undefined) return Buffer.from("#!");
   const bytes = Buffer.alloc(MAX_FIRST_LINE);
   const length = readSync(file, bytes, 0, bytes.length, 0);
   closeSync(file);
   return bytes.subarray(0, length);
 }
 
+/** Whether a path is a regular file, or a link to one. */
 export function isFile(path: string): boolean {
   return orElse(() => statSync(path).isFile(), false);
 }
@@ -71,7 +74,12 @@ export function pathsIn(
     .sort().map((name) => join(folder, name));
 }
 
-/** Returns the files below a folder. It follows no links to folders. */
+/**
+ * Returns the files below a folder. It follows no links to folders.
+ *
+ * @param depth The number of levels of subfolders to enter.
+ * @param skips Whether to leave out a subfolder.
+ */
 export function filesIn(
   folder: string,
   depth: number,

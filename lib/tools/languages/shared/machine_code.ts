@@ -1,6 +1,8 @@
 /**
- * Finds the addresses at which a program for x86-64 takes locks. The search is for bytes, so
- * some may be inside other instructions. A hardware breakpoint never triggers there.
+ * Finds the addresses at which an x86-64 program takes locks, so that Gyre can
+ * set hardware breakpoints there. It searches for bytes without decoding
+ * instructions, so a match may be inside another instruction. That is harmless,
+ * because a breakpoint never triggers there.
  */
 import type { Buffer } from "node:buffer";
 import type { LockSites } from "../runtime.ts";
@@ -8,6 +10,7 @@ import type { Elf, Section, Span } from "./elf.ts";
 
 /** `lock cmpxchg` with up to 32 bits, which takes a mutex. Larger operands are pointers and counters. */
 export const TAKE_MUTEX = /^f0(4[0-7])?0fb[01]/;
+/** The byte that makes an instruction atomic. */
 export const LOCK_PREFIX = 0xf0;
 /** A jump or a call through the address of a function in a shared library. */
 const INDIRECT = /^ff[12]5/;
@@ -23,7 +26,10 @@ export interface LanguageLocks {
   isLibrary(symbol: string): boolean;
 }
 
-/** Returns the functions that take a lock, and the places where one is inlined. */
+/**
+ * Returns two groups of addresses: the functions that take a lock, and the
+ * places where a lock is inlined.
+ */
 export function mutexSites(elf: Elf, language?: LanguageLocks): LockSites {
   const code = elf.section(".text");
   if (code === undefined) return [];
@@ -70,20 +76,24 @@ export function scan(
   byte: number,
   test: (at: number) => boolean,
 ): number[] {
-  const found: number[] = [];
+  const addresses: number[] = [];
   for (let at = part.start - start; at < part.end - start; at++) {
-    if (bytes[at] === byte && test(at)) found.push(start + at);
+    if (bytes[at] === byte && test(at)) addresses.push(start + at);
   }
-  return found;
+  return addresses;
 }
 
+/**
+ * Returns some bytes in hexadecimal, so that a regular expression can match an
+ * instruction.
+ */
 export function hexAt(bytes: Buffer, at: number, length = 4): string {
   return bytes.toString("hex", at, at + length);
 }
 
 /**
  * Resolves the relative address in the last four bytes of an instruction to an
- * offset in `bytes`. It is NaN if they are cut off.
+ * offset in `bytes`. The result is NaN if those bytes are cut off.
  */
 export function targetOf(bytes: Buffer, at: number): number {
   return at + 4 > bytes.length ? NaN : at + 4 + bytes.readInt32LE(at);

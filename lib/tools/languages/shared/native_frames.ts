@@ -1,4 +1,7 @@
-/** The frames of programs in C, C++ and Rust. */
+/**
+ * Creates the stack frames of programs in C, C++ and Rust, and tells the user's
+ * frames from those of libraries.
+ */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Frame } from "../runtime.ts";
@@ -19,6 +22,7 @@ const ADDR2LINE_FLAGS = [
 ];
 const MAX_OUTPUT_BYTES = 1 << 26;
 
+/** Creates a frame from the texts that a tool has printed for it. */
 export function nativeFrame(
   signature: string,
   file: string | undefined,
@@ -32,7 +36,8 @@ export function nativeFrame(
 /**
  * Looks up addresses with `addr2line`, which is installed with the linker.
  *
- * @returns The frames of each address, inlined ones first. It is empty if the tool is missing or fails.
+ * @returns The frames of each address, inlined ones first. The map is empty if
+ * the tool is missing or fails.
  */
 export async function framesAt(
   program: string,

@@ -1,10 +1,13 @@
 /**
- * Observers record what a program does in the repeat of a failed run. Each writes one report when
- * its process ends: a file `*.json` in the folder that `GYRE_REPORTS` names.
+ * Defines the protocol of observers. When a run fails, Gyre repeats it with an
+ * observer, which records the stack behind each output and the lines that ran.
+ * An observer writes one report when its process ends: a file `*.json` in the
+ * folder that `GYRE_REPORTS` names.
  *
- * In virtual time, a signal asks for the report. Until then, an observer should make no system call
- * and not read the clock, because either changes the run. In real time, it creates the file
- * "watching" in that folder at its start, and reports as soon as the file "end" appears there.
+ * In virtual time, a signal asks for the report. Until then, an observer should
+ * make no system call and not read the clock, because either changes the run.
+ * In real time, an observer creates the file "watching" in that folder at its
+ * start, and reports as soon as the file "end" appears there.
  */
 import type { Buffer } from "node:buffer";
 import type { Place } from "./place.ts";
@@ -22,6 +25,7 @@ export const MAX_RECORDED = 100_000_000;
 /** The user's calls, innermost first. Those of libraries are left out. */
 export type Stack = readonly Place[];
 
+/** The observations about one process. */
 export interface Report {
   /** The name of the runtime. */
   runtime: string;
@@ -32,7 +36,10 @@ export interface Report {
   files?: readonly string[];
   /** The counts of the user's files. They are missing if they may be incomplete. */
   counts?: readonly LineCounts[] | undefined;
-  /** The advice if the counts are missing because a tool is. */
+  /**
+   * Advice on the tool to install, if the counts are missing for lack of that
+   * tool.
+   */
   needsTool?: string | undefined;
   /** The handlers that were blocked at the end. Threads that sleep, or wait for input or work, don't count. */
   waiting?: readonly Stack[];
@@ -52,7 +59,10 @@ export interface Report {
   builtMs?: number;
 }
 
-/** Keeps the line that has registered a handler. Its callers only set up the node. */
+/**
+ * Reduces a stack to the line that registered a handler. The callers of that
+ * line only set up the node.
+ */
 export function asHandler(stack: Stack): Stack {
   return stack.slice(0, 1).map((place) => ({ ...place, isHandler: true }));
 }
@@ -61,7 +71,10 @@ export function asHandler(stack: Stack): Stack {
 export interface LineCounts {
   file: string;
   ran: readonly number[];
-  /** Of a function or a branch that was never entered, this has the body, but not the line that opens it. */
+  /**
+   * The lines that never ran. They include the body of a function or a branch
+   * that was never entered, but not the line that opens it.
+   */
   missed: readonly number[];
 }
 
@@ -70,7 +83,7 @@ export interface Memory {
   /** The addresses between which its file is loaded. */
   start: number;
   end: number;
-  /** Bytes that can't be read are 0. */
+  /** Reads a range of memory. Bytes that can't be read are 0. */
   read(address: number, length: number): Buffer;
   /** Reads a 64-bit number. */
   word(address: number): number;
@@ -81,14 +94,18 @@ export type Writer = { instruction: number; stack: number } | {
   args: readonly number[];
 };
 
+/** An observer that reads the memory of a stopped program from outside. */
 export interface MemoryReader {
   /** Returns the addresses of a thread's calls, innermost first. */
   unwind(writer: Writer): number[];
-  /** Returns the user's calls at an address. Inlining can make them several. */
+  /**
+   * Returns the user's calls at an address. With inlining, there may be
+   * several.
+   */
   placesAt(address: number): Stack;
   /** Returns the user's source files. */
   files(): string[];
-  /** Returns `undefined` if the program has no counters. */
+  /** Returns the line counts, or `undefined` if the program has no counters. */
   counts(): LineCounts[] | undefined;
   /** Returns the calls that left a lock held for which a thread waits. */
   unreleased(): Place[];

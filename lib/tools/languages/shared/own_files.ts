@@ -1,4 +1,7 @@
-/** The one rule that tells the user's source files from installed packages, and from any copy of Gyre. */
+/**
+ * Tells the user's source files from installed packages, and from any copy of
+ * Gyre. All languages share this rule.
+ */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { memoized } from "../../../util/memoized.ts";
@@ -6,6 +9,7 @@ import { LIB_URL } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
 
+/** The name of Gyre's package. */
 export const GYRE_PACKAGE = "@gyre/node";
 /** Matches a URL on the web, and the folders in which package managers keep other people's code. */
 const INSTALLED =
@@ -13,7 +17,7 @@ const INSTALLED =
 /** The library's folder in a checkout, and in the npm package. */
 const IN_GYRE = /\/(dist\/npm|lib)\//;
 
-/** Whether each folder is a checkout or a package of Gyre. */
+/** A cached {@linkcode hasGyreManifest}. */
 const isGyreRoot = memoized(hasGyreManifest);
 
 /** Whether a path or a URL from a stack belongs to the user's own code. */

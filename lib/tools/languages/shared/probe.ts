@@ -1,7 +1,8 @@
 /**
- * The protocol of probes. A probe looks at the size of the file that `GYRE_PROBE` names
- * twice a second. When that has grown, it collects garbage, and writes a line for each
- * site to stderr. Tabs separate the fields:
+ * Defines the protocol of probes. A probe is code in a node that reports the
+ * node's memory to `gyre leaks`. Twice a second, the probe checks the size of
+ * the file that `GYRE_PROBE` names. When the file has grown, the probe collects
+ * garbage, and writes a line for each site to stderr. Tabs separate the fields:
  *
  *     gyre-probe  OBJECTS  BYTES  FILE  LINE  NAME  CALLS  UNIT  DEPENDENCY  VARIABLE
  *     gyre-probe  end  RUNTIME
@@ -18,14 +19,17 @@ export const PROBE_VARIABLE = "GYRE_PROBE";
 export const PROBE_FILE = "requests";
 export const PROBE_POLL_MS = 500;
 
-/** Reads a line of a log. It may start with a part of the node's own output. */
+/**
+ * Parses a line of a node's log. Returns `undefined` if it is not from the
+ * probe. A probe's line may start with a part of the node's own output.
+ */
 export function parseProbeLine(text: string): ProbeLine | undefined {
   const at = text.indexOf(PROBE_MARK);
   if (at === -1) return undefined;
-  const [objects, bytes = "", ...fields] = text
+  const [first, second = "", ...fields] = text
     .slice(at + PROBE_MARK.length).split("\t");
-  if (objects === "end") return { end: bytes };
-  if (objects === "failed") return { failed: bytes };
+  if (first === "end") return { end: second };
+  if (first === "failed") return { failed: second };
   const [file, line, name, calls, unit, dependency, variable] = fields;
   // An empty field is unknown.
   const site: Site = {};
@@ -36,5 +40,5 @@ export function parseProbeLine(text: string): ProbeLine | undefined {
   if (unit) site.unit = unit;
   if (dependency) site.dependency = dependency;
   if (variable) site.variable = variable;
-  return { site, objects: Number(objects), bytes: Number(bytes) };
+  return { site, objects: Number(first), bytes: Number(second) };
 }

@@ -1,4 +1,7 @@
-/** Helpers for the stacks and exceptions that runtimes print. */
+/**
+ * Functions that several languages share for parsing stacks and exceptions in a
+ * node's log.
+ */
 import type { Crash, Frame } from "../runtime.ts";
 
 /** Gyre adds this line to the log of a WebAssembly program, after the last of its stacks. */
@@ -20,9 +23,12 @@ export function placesOf(frames: readonly Frame[]): Crash["places"] {
 }
 
 /**
- * Finds the exceptions that have a place.
+ * Finds the exceptions in a log that have at least one source location.
  *
- * @param placesAround Gets the lines between an exception and its neighbours: those above it, the nearest first, and those below it.
+ * @param placesAround Returns the places of an exception. It gets the lines up
+ * to the neighbouring exceptions: those above, the nearest first, and those
+ * below.
+ * @param isHeading Whether a line is the first line of an exception.
  */
 export function findExceptions(
   log: readonly string[],

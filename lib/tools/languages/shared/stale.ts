@@ -20,7 +20,12 @@ export function isOlder(
   return newer.length > 0 && !areAsCommitted(build, newer);
 }
 
-/** Describes a stale build. `command` builds it again, if it runs in `folder`. */
+/**
+ * Describes a stale build.
+ *
+ * @param command The command that rebuilds the program.
+ * @param folder The folder in which that command must run.
+ */
 export function staleBuild(
   path: string,
   command?: string,
@@ -31,8 +36,8 @@ export function staleBuild(
 }
 
 /**
- * Whether no file has changed since the build was committed. Their times then show
- * only the order of a checkout.
+ * Whether no file has changed since the build was committed. The files' times
+ * then show only the order in which Git checked them out.
  */
 function areAsCommitted(build: string, sources: readonly string[]): boolean {
   const cwd = nearestWith(dirname(build), [".git"]);

@@ -14,9 +14,9 @@ import { isFile } from "./folders.ts";
 /** Matches a path before a line number: Go puts it at the start of a line, and Rust after an arrow. */
 const ERROR_PATH = /^([ \t]*(?:--> |::: )?)([^:\n]+)(?=:\d)/gm;
 
-/** A tool has refused the source. */
+/** A compiler or another build tool has failed. */
 export class BuildFailure extends Error {
-  /** The tool's own words. */
+  /** The tool's error output. */
   readonly output: string;
 
   constructor(tool: string, output: string) {
@@ -25,12 +25,15 @@ export class BuildFailure extends Error {
   }
 }
 
-/** A signal has ended a tool. The command must end, too. */
+/** A signal has ended a build tool. Gyre's command must end, too. */
 export class InterruptedBuild extends Error {}
 
 /** A program can't be used. The message names no flag, because Gyre or `gyre.json` may have chosen the program. */
 export class ProgramError extends UsageError {}
 
+/**
+ * Creates the error for a program whose interpreter or tool is not installed.
+ */
 export function notInPath(program: string, tool: string): ProgramError {
   return new ProgramError(`${program} needs ${tool}, which is not in the PATH`);
 }
@@ -40,7 +43,7 @@ export class NotOneProgram extends ProgramError {}
 
 /** A program can start only after the user has run a command. */
 export class UnreadyProgram extends ProgramError {
-  /** For example "a build". */
+  /** The thing that the program lacks, such as "a build". */
   readonly lack: string;
   /** The command and its folder, in words. */
   readonly step: string;
@@ -58,7 +61,7 @@ export class UnreadyProgram extends ProgramError {
   }
 }
 
-/** Tells the user to run a command in a folder. */
+/** Returns the sentence that asks the user to run a command in a folder. */
 export function stepOf(command: string | undefined, folder = "."): string {
   if (command === undefined) {
     return "Build an executable program or script, and name that with --bin";
@@ -72,9 +75,9 @@ export function shownPath(path: string): string {
   return quoted(relative(".", path) || ".");
 }
 
-/** A source has errors. */
+/** A program can't be built, because its source has errors. */
 export class UnbuiltProgram extends ProgramError {
-  /** The compiler's own words. */
+  /** The compiler's error output. */
   declare readonly output: string;
 
   constructor(problem: string, output: string) {
@@ -87,11 +90,13 @@ type Command = readonly [string, ...string[]];
 type Variables = Readonly<Record<string, string>>;
 
 /**
- * Runs a tool in the source's folder, whose files may choose its version and settings.
+ * Runs a tool in the source's folder, whose files may choose its version and
+ * settings.
  *
  * @param root The folder to which the paths in the tool's errors are relative.
- * @returns Its stdout.
- * @throws {BuildFailure | ProgramError | InterruptedBuild} It fails, is not installed, or is ended.
+ * @returns The tool's stdout.
+ * @throws {BuildFailure | ProgramError | InterruptedBuild} The tool fails, is
+ * not installed, or is ended by a signal.
  */
 export async function runTool(
   { folder, typed }: Source,
