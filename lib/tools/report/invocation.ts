@@ -1,8 +1,11 @@
-/** The command with which the user has started Gyre. */
+/**
+ * Records the facts about the user's command that a report needs: how to start
+ * Gyre again, which program was named, and which variables must stay secret.
+ */
 import { registerSecrets } from "../../util/shorten.ts";
 import type { NodeCommand } from "../languages/runtime.ts";
 
-/** The facts about a command that its run doesn't have. */
+/** The facts about a command that are not part of its run's result. */
 export interface Invocation {
   /** The words that start Gyre, for a shell. */
   gyre: string;

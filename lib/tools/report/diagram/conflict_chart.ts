@@ -1,4 +1,7 @@
-/** Draws operations on a register as bars, from their requests to their replies. */
+/**
+ * Draws the operations that show a register to be not linearizable. Each
+ * operation is a bar on a time axis, from its request to its reply.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { clientOf } from "../../../testing/explain/messages/message.ts";
 import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
@@ -7,7 +10,10 @@ import { shortened } from "../../diagnosis/analysis/node_error.ts";
 
 // All sizes are in px.
 const WIDTH = 900;
-/** The margins beside the bars. The left one has the clients and nodes. */
+/**
+ * The margins beside the bars. The left margin has the names of the clients and
+ * nodes.
+ */
 const LEFT = 130;
 const RIGHT = 40;
 const ROW_HEIGHT = 52;
@@ -18,9 +24,16 @@ const MIN_BAR_WIDTH = 2;
 /** The space between the last row and the axis. */
 const BOTTOM = 10;
 const AXIS_HEIGHT = 36;
-/** The width of a label on the axis. If they are closer, every other one is drawn lower. */
+/**
+ * The width of a label on the axis. If the ticks are closer than this, every
+ * other label is drawn lower.
+ */
 const LABEL_WIDTH = 70;
 const LABEL_OFFSETS = { upper: 16, lower: 30 };
+/** The baselines of the texts beside and above a bar, relative to its top. */
+const BASELINES = { ends: 13, label: -6 };
+/** The bar of an operation with an unknown outcome is faded. */
+const UNKNOWN_OPACITY = 0.4;
 
 /**
  * Returns the chart as SVG. The first operation contradicts the others, and is red.
@@ -70,10 +83,10 @@ function drawBar(
   const ends = escape(`${clientOf(entry)} → ${entry.node}`);
   const label = escape(shortened(describeOperation(entry)));
   const width = Math.max(MIN_BAR_WIDTH, to - from);
-  const opacity = entry.status === "info" ? 0.4 : 1;
+  const opacity = entry.status === "info" ? UNKNOWN_OPACITY : 1;
   // The label extends towards the middle, where there is room.
   const [labelX, anchor] = from < WIDTH / 2 ? [from, "start"] : [to, "end"];
-  const [endsY, labelY] = [y + 13, y - 6];
+  const [endsY, labelY] = [y + BASELINES.ends, y + BASELINES.label];
   return `<text x="0" y="${endsY}">${ends}</text>
 <rect data-operation="${entry.index}" x="${from}" y="${y}" width="${width}" height="${BAR_HEIGHT}" rx="3" fill="${colour}" opacity="${opacity}"/>
 <text x="${labelX}" y="${labelY}" text-anchor="${anchor}" fill="${colour}">${label}</text>`;

@@ -1,15 +1,22 @@
-/** The columns of a sequence diagram. */
+/**
+ * Arranges the lanes of a sequence diagram. A lane is the column of one client,
+ * node or service.
+ */
 import { SERVICES } from "../../../core/node/services.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
 
-/** With more lanes, all clients share one. */
+/** If a diagram would have more lanes than this, all clients share one lane. */
 const MAX_LANES = 6;
 const CLIENTS = "clients";
 
+/** The lanes for the senders and receivers of some messages. */
 export class Lanes {
-  /** Clients come first, and services last. */
+  /**
+   * The names of the lanes, from left to right: clients, nodes, and services.
+   */
   readonly names: readonly string[];
+  /** Whether all clients share one lane. */
   readonly sharesClients: boolean;
 
   constructor(arrows: readonly Pick<Arrow, "src" | "dest">[]) {
@@ -36,6 +43,10 @@ export class Lanes {
   }
 }
 
+/**
+ * Returns the sort key of a lane: 0 for a client, 1 for a node, and 2 for a
+ * service.
+ */
 function rankOf(id: string): number {
   if (isClient(id)) return 0;
   return SERVICES.has(id) ? 2 : 1;

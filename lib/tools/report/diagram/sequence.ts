@@ -1,6 +1,7 @@
 /**
- * Draws a few messages as rows of HTML, each of which the reader can select.
- * Unlike an SVG, it keeps its text legible at any width.
+ * Draws a sequence diagram of a few messages, and of the periods between them:
+ * faults, waits and errors. Each row is HTML, and the reader can select it.
+ * Unlike an SVG, HTML keeps its text legible at any width.
  */
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
@@ -17,6 +18,10 @@ const MIDDLE = 50;
  */
 const TIES = { end: -2, fault: -1, message: 0, thread: 1 };
 
+/**
+ * A row of the diagram: a message, or the start or end of a period. `tie` is a
+ * value of `TIES`.
+ */
 type Row =
   & { atMs: number; tie: number }
   & ({ arrow: Arrow } | { period: Period; edge: "start" | "end" });
@@ -74,12 +79,19 @@ function listRows(
   return rows.sort((a, b) => a.atMs - b.atMs || a.tie - b.tie);
 }
 
-/** Returns the class of a bar in the row in which its period starts or ends. */
+/**
+ * Returns the CSS class "start" or "end" if a period starts or ends in a row,
+ * and otherwise "".
+ */
 function edgeOf(period: Period, row: Row): string {
   return "period" in row && row.period === period ? row.edge : "";
 }
 
-/** Draws a period as a bar on its node's lane, or as a band with a wall between separated lanes. */
+/**
+ * Draws a period in one row. A node's period is a bar on its lane. A fault of
+ * the network is a band across all lanes, with a wall between the neighbours
+ * that it separates.
+ */
 function drawPeriod(
   { kind, node, drops = {} }: Period,
   lanes: Lanes,

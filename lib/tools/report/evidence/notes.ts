@@ -1,23 +1,32 @@
-/** Chooses the notes that the terminal shows, and sorts them into the parts of a story. */
+/**
+ * Chooses the notes about a run that the terminal shows, and sorts them into
+ * the sections of the verdict.
+ */
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 
+/** The notes of each section. */
 export interface ChosenNotes {
   /** The proven causes, or else the observations. */
   cause: Note[];
   /** The notes without a label. */
   facts: Note[];
-  /** The errors that only the repeat has shown. */
+  /** The uncaught errors that appeared only when Gyre repeated the run. */
   uncaught: Note[];
+  /** The fixes, the hints, and the notes on separate bugs. */
   advice: Note[];
 }
 
+/**
+ * Sorts a story's notes into sections. Optional notes are included only with
+ * `isVerbose`.
+ */
 export function chooseNotes(
   story: Pick<Story, "notes" | "isComplete">,
   { isVerbose }: { isVerbose: boolean },
 ): ChosenNotes {
   const uncaught = story.notes.filter(({ kind }) => kind === "repeat-error");
-  // A complete opening already has the other notes.
+  // The opening lines of such a story have already printed the other notes.
   if (story.isComplete) return { cause: [], facts: [], uncaught, advice: [] };
 
   const notes = story.notes.filter((note) =>
@@ -26,7 +35,8 @@ export function chooseNotes(
   const labelled = (...labels: Note["label"][]) =>
     notes.filter(({ label }) => labels.includes(label));
   const hasCause = labelled("Cause").some(hasContent);
-  // Beside a proven cause, an observation is only a side note. It keeps its place before its fix.
+  // Beside a proven cause, an observation ("Seen") is only a side note. It goes
+  // with the fixes, in the original order, so that it stays before its own fix.
   const fixes = hasCause ? labelled("Fix", "Seen") : labelled("Fix");
   return {
     cause: labelled(hasCause ? "Cause" : "Seen"),

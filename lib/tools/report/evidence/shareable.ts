@@ -2,6 +2,10 @@
 import type { Story } from "../../diagnosis/story/story.ts";
 import { hasForeignCode, type Sources } from "../../source/sources.ts";
 
+/**
+ * Returns a copy of a story in which the quoted lines from outside the project
+ * are replaced by "…".
+ */
 export function withoutForeignCode<T extends Pick<Story, "places" | "notes">>(
   story: T,
   sources: Sources,

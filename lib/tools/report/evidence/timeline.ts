@@ -1,4 +1,9 @@
-/** Decides which events a timeline keeps if not all of them fit. */
+/**
+ * Decides which events a timeline keeps if not all of them fit.
+ *
+ * The essential events are always kept: the failed request, its reply, and the
+ * call that it waited for. A blamed event is one that shows the mistake.
+ */
 import { groupBy } from "../../../util/group_by.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { TimelineEvent } from "../story/events.ts";
@@ -7,11 +12,13 @@ import type { TimelineEvent } from "../story/events.ts";
 const RANKS = { blamed: 0, internal: 1, request: 2, reply: 3 };
 
 /**
- * The rows that a timeline keeps besides its essential ones, however long
- * the quoted functions are. In a shrunken run, nearly all events matter.
+ * The number of rows that a timeline keeps for its other events, however long
+ * the quoted source is. A run that a search has shrunk gets the most, because
+ * nearly all of its events matter.
  */
 const RESERVED_ROWS = { shrunken: 6, blamed: 3, other: 2 };
 
+/** Returns the events that a timeline always keeps. */
 export function essentialEvents(
   events: readonly TimelineEvent[],
 ): TimelineEvent[] {
@@ -23,6 +30,7 @@ export function reservedRows(
   events: readonly TimelineEvent[],
   { title, problems }: Pick<Story, "title" | "problems">,
 ): number {
+  // Only the shrunken run of a search has a title.
   if (title) return RESERVED_ROWS.shrunken;
   const internal = events.filter(({ ends, hasClient }) => ends && !hasClient);
   if (internal.some(({ isBlamed }) => isBlamed)) return RESERVED_ROWS.blamed;
@@ -49,8 +57,9 @@ export function* shorterTimelines(
 }
 
 /**
- * Sorts events by importance: the essential ones, the blamed ones, and then the
- * nodes' own messages, going back in time from the first blamed one.
+ * Sorts events by importance: first the essential events, and then the others
+ * by `RANKS`. Within a rank, the order goes back in time from the first blamed
+ * event.
  */
 export function rankEvents(events: readonly TimelineEvent[]): TimelineEvent[] {
   const firstBlamed = events.findIndex(({ isBlamed }) => isBlamed);
@@ -60,7 +69,8 @@ export function rankEvents(events: readonly TimelineEvent[]): TimelineEvent[] {
     ...events.slice(0, afterAnchor).reverse(),
     ...events.slice(afterAnchor).reverse(),
   ].sort((a, b) => rankOf(a) - rankOf(b));
-  // A second message of one type, link and line says less than any new one.
+  // A second message with the same type, link and source line says less than
+  // any new message, so the first of each kind moves ahead.
   const alike = groupBy(
     ranked.filter((event) => rankOf(event) <= RANKS.internal),
     likenessKey,

@@ -1,4 +1,6 @@
-/** The charts of a test's latencies and throughput. */
+/**
+ * Draws the SVG charts of a test's latencies and throughput, for its report.
+ */
 import type {
   HistoryEntry,
   OperationStatus,
@@ -17,10 +19,14 @@ const VIEW_BOX = `0 -10 ${WIDTH + 10} ${HEIGHT + 40}`;
 const LATENCY_SCALE = { least: 0.1, most: 10_000, decades: 5 };
 /** With more requests, the latency chart shows only every nth one. */
 const MAX_POINTS = 5000;
-/** Fewer requests get no charts. */
+/** A test with fewer requests gets no charts. */
 const MIN_POINTS = 10;
-/** A shorter test gets no chart of its throughput. */
+/** A test of fewer seconds gets no chart of its throughput. */
 const MIN_SECONDS = 2;
+/** The offsets of a label from the left end of its grid line, in px. */
+const GRID_LABEL = { x: -6, y: 4 };
+/** The distance from the plot to the baseline of the time labels, in px. */
+const TIME_LABEL_GAP = 20;
 
 const COLOURS: Readonly<Record<OperationStatus, string>> = {
   ok: "var(--good)",
@@ -45,6 +51,9 @@ export function drawCharts(result: Charted): Record<string, Html> {
   return { Latency, Throughput: new Html(throughputChart(result, requests)) };
 }
 
+/**
+ * Draws a point for each request. A request that never completed is at the top.
+ */
 function latencyChart(
   result: Charted,
   requests: readonly HistoryEntry[],
@@ -111,11 +120,11 @@ function timeChart(
     return `<rect x="${x}" y="0" width="${width}" height="${HEIGHT}" fill="var(--line)"><title>${kind}</title></rect>`;
   });
   const grid = gridLines.map(({ y, label }) => {
-    const [labelX, labelY] = [LEFT - 6, y + 4];
+    const [labelX, labelY] = [LEFT + GRID_LABEL.x, y + GRID_LABEL.y];
     return `<line x1="${LEFT}" x2="${WIDTH}" y1="${y}" y2="${y}" stroke="var(--edge)" stroke-width=".5"/>` +
       `<text x="${labelX}" y="${labelY}" text-anchor="end">${label}</text>`;
   });
-  const axisY = HEIGHT + 20;
+  const axisY = HEIGHT + TIME_LABEL_GAP;
   const seconds = Number((result.loadMs / 1000).toPrecision(3));
   return `<div class="wide"><svg viewBox="${VIEW_BOX}" font-size="12">
 ${[...faults, ...grid, ...shapes].join("")}

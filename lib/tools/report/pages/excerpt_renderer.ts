@@ -1,4 +1,8 @@
-/** Renders the functions around marked lines as HTML, with a remark at each mark. */
+/**
+ * Renders excerpts of the user's source for an HTML report. An excerpt is the
+ * function around a marked line, with a remark below the mark, such as "Sent
+ * here".
+ */
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { memoized } from "../../../util/memoized.ts";
 import type { Block } from "../../diagnosis/analysis/source_lines.ts";
@@ -37,7 +41,8 @@ export class ExcerptRenderer {
   }
 
   /**
-   * Renders marks in the order of their importance. Those of one function share an excerpt.
+   * Renders marks in the order of their importance. The marks of one function
+   * share an excerpt.
    *
    * @param room The number of rows that fit on the screen.
    * @param functions The functions to quote besides those around the marks.
@@ -72,7 +77,7 @@ export class ExcerptRenderer {
 
   async #bodyHtml(quote: Quote): Promise<Content> {
     const source = findSource(this.#sources, quote.place);
-    if (typeof source === "string") return lackHtml(quote, source);
+    if (typeof source === "string") return missingSourceHtml(quote, source);
     const isDoubtful = source.mayDiffer && !quote.place.code;
     return [
       isDoubtful && markup`<p class="doubt">${MAY_DIFFER}</p>`,
@@ -114,7 +119,7 @@ function captionHtml(name: string, { place, title }: Quote): Html {
 }
 
 /** Shows the remarks of a place whose file can't be quoted, and the reason. */
-function lackHtml({ place, marks }: Quote, lack: NoSource): Content {
+function missingSourceHtml({ place, marks }: Quote, lack: NoSource): Content {
   const code = lack !== "foreign" && place.code;
   const reason = place.line ? NO_SOURCE[lack] : NO_LINE;
   return [

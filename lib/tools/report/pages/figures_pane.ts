@@ -1,4 +1,7 @@
-/** The figures of a valid test, beside the limits of its challenge. */
+/**
+ * Renders the pane of a report that shows a valid test's figures beside the
+ * limits of its challenge.
+ */
 import { formatThousands } from "../../../util/format_thousands.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import {
@@ -16,6 +19,7 @@ const LIMIT_AT = 70;
 
 type Measured = Pick<Summary, "figures" | "limits" | "traffic">;
 
+/** Returns the pane, with an explanation of each missed limit. */
 export function figuresPane(run: Measured): Html {
   const hasLimits = run.limits.length > 0;
   const remark = !hasLimits &&

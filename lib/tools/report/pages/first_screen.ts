@@ -1,4 +1,9 @@
-/** The top of every report: what failed, why, and where. It needs no JavaScript. */
+/**
+ * Provides the frame that all HTML reports share. A report's first screen says
+ * what failed, why, and where: it has the verdict, up to two panes, and
+ * commands to copy. Further sections follow below. The first screen needs no
+ * JavaScript.
+ */
 import { basename, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
@@ -23,15 +28,20 @@ const LAPTOP = {
 /** A note on a page, which may also have a label of the page's own. */
 export type PageNote = Pick<Note, "text" | "rows"> & { label?: string };
 
+/** The verdict at the top of a report. */
 export interface Verdict {
-  /** The class that gives it its colour. */
+  /** The CSS class that gives the verdict its colour. */
   shade: string;
-  /** The terminal's word for it, such as "failed", unless the headline has its own. */
+  /**
+   * The verdict in one word, such as "failed". It is missing if the headline
+   * already states the verdict.
+   */
   word?: string | undefined;
   headline: string;
   notes: readonly PageNote[];
 }
 
+/** The contents of a report. */
 export interface Report extends Verdict {
   invocation: Invocation;
   /** The challenge, the program, the seed, and so on. */
@@ -52,9 +62,9 @@ export function namesOf(
   workload: string,
   { program }: Invocation,
 ): (string | undefined)[] {
-  const known = challenge && CHALLENGES.get(challenge.id);
+  const official = challenge && CHALLENGES.get(challenge.id);
   return [
-    known ? `Challenge ${challenge.id}, ${known.title}` : workload,
+    official ? `Challenge ${challenge.id}, ${official.title}` : workload,
     // A path such as "." would say nothing.
     program && basename(resolve(program)),
   ];

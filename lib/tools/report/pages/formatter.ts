@@ -46,7 +46,8 @@ hljs.registerAliases("c", { languageName: "cpp" });
 /**
  * Returns code as HTML, with the classes of highlight.js.
  *
- * @param language A name, or a file's extension. An unknown one gets no colours.
+ * @param language A name, or a file's extension. An unknown language gets no
+ * colours.
  */
 export function coloured(code: string, language: string): string {
   return hljs.getLanguage(language)

@@ -8,9 +8,13 @@ interface Formatter {
   formatted(markdown: string): string;
 }
 
-/** The time for a checkout's first download of the libraries, in ms. The verdict waits for it. */
+/**
+ * The longest wait for the libraries, in ms. A checkout of Gyre must first
+ * download them, and that delays the verdict.
+ */
 const LOAD_MS = 10_000;
 
+/** The fallback, which only escapes its input. */
 const PLAIN: Formatter = {
   coloured: escape,
   formatted: (markdown) => `<pre>${escape(markdown)}</pre>`,
@@ -18,11 +22,15 @@ const PLAIN: Formatter = {
 
 let loaded: Promise<Formatter> | undefined;
 
-/** Never rejects: without the libraries, a report shows plain text. */
+/**
+ * Loads the formatter once. It never rejects: if the libraries can't be loaded
+ * in time, it resolves to a formatter for plain text.
+ */
 export function loadFormatter(): Promise<Formatter> {
   return loaded ??= new Promise((resolve) => {
     const timer = setTimeout(() => resolve(PLAIN), LOAD_MS);
-    // Not a literal: Deno would download the packages for every test.
+    // With a literal specifier, Deno would download the packages for every
+    // test.
     import(moduleUrl("tools/report/pages/formatter")).catch(() => PLAIN)
       .then(resolve).finally(() => clearTimeout(timer));
   });

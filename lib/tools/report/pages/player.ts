@@ -1,4 +1,7 @@
-/** The player in a report: it shows the messages of a test in an animated picture of the network. */
+/**
+ * Embeds the player in a report. The player replays the messages of a test as
+ * an animation of the network.
+ */
 import { gzipSync } from "node:zlib";
 import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
@@ -24,7 +27,7 @@ export function playerPart(
   hide: Hide | undefined,
 ): string {
   if (result.messages.length === 0) return "<p>No messages were sent.</p>";
-  const page = readPlayer();
+  const page = loadPlayerOrWarn();
   if (page === undefined) {
     return "<p>The player could not be built. In a clone, the first build needs access to an npm registry.</p>";
   }
@@ -84,11 +87,18 @@ export function focusOf(
   };
 }
 
-/** The page is read only once, as a checkout looks at all its sources to check that it is current. */
+/**
+ * The cached page of the player. Reading it is slow in a checkout, which first
+ * checks that none of its sources has changed.
+ */
 let playerPage: string | undefined;
 
-/** Returns the player's compressed page. A report is still useful without it. */
-function readPlayer(): string | undefined {
+/**
+ * Returns the player's compressed page. If that can't be built, it prints a
+ * warning and returns `undefined`, because a report is still useful without a
+ * player.
+ */
+function loadPlayerOrWarn(): string | undefined {
   try {
     return playerPage ??= readAsset("player.txt").toString();
   } catch (error) {

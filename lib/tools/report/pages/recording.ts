@@ -10,7 +10,10 @@ import type { Hide } from "./secrets.ts";
 const MAX_MESSAGES = 20_000;
 /** The largest number of characters of these messages. */
 const MAX_CHARACTERS = 10_000_000;
-/** A shortened recording begins this long before its start time, in µs. */
+/**
+ * A shortened recording begins this long before the moment at which the player
+ * opens, in µs.
+ */
 const LEAD_US = 1_000_000;
 /** Matches a string or a number in JSON. */
 const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -30,10 +33,14 @@ export interface TimeRange {
   untilUs: number;
 }
 
+/** The data that the player gets. */
 export interface Recording {
   messages: RecordedMessage[];
   logs: RecordedLog[];
-  /** It is missing if the recording has all messages of the run. */
+  /**
+   * The period that a shortened recording covers, or `undefined` if the
+   * recording has all messages of the run.
+   */
   range: TimeRange | undefined;
 }
 
@@ -59,7 +66,10 @@ export function record(
   };
 }
 
-/** Returns the messages that fit into a report. If not all do, they begin shortly before a time. */
+/**
+ * Returns the messages that fit into a report. If not all fit, the selection
+ * begins shortly before `startUs`.
+ */
 function selectMessages(
   messages: readonly SentMessage[],
   startUs: number,
@@ -75,7 +85,10 @@ function selectMessages(
   });
 }
 
-/** The range is empty if not even one message fits. */
+/**
+ * Returns the period that some messages span. It is empty if there are no
+ * messages.
+ */
 function rangeOf(messages: readonly SentMessage[]): TimeRange {
   return {
     fromUs: messages[0]?.sentUs ?? 0,

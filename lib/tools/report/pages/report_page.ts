@@ -1,4 +1,8 @@
-/** Renders the report of a test as one self-contained HTML file. Only the parts below its first screen read the run. */
+/**
+ * Renders the report of a test as one self-contained HTML file. The first
+ * screen shows the diagnosis. The sections below it show the run itself: its
+ * messages, charts and logs.
+ */
 import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
@@ -21,7 +25,10 @@ export interface ReportContext
   extends Pick<EndedRun, "result" | "options" | "logs"> {
   invocation: Invocation;
   commands: Report["commands"];
-  /** The result of the repeat, if the story describes that. */
+  /**
+   * The result of the second run in which Gyre looked for source lines, if the
+   * verdict describes that run.
+   */
   repeat?: TestResult | undefined;
   /** The end of each node's log, by node id. */
   logEnds: Readonly<Record<string, string>>;

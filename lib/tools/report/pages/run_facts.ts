@@ -1,6 +1,10 @@
-/** Says which program a stored run has tested, and how. */
+/**
+ * Describes a stored run for the list of `gyre serve`: its program, its command
+ * and its challenge.
+ */
 import type { StoredLeaks, StoredResults } from "../store/store.ts";
 
+/** The texts that identify a run in the list. */
 export interface RunFacts {
   program: string;
   /** The command, such as "sim" or "test, virtual time". */
@@ -21,6 +25,7 @@ const FLAG_SEPARATOR = /(?<=^--\w+)=/;
 const COMMAND = /^(test|sim|leaks|.*\/sim\/cli)$/;
 const CHALLENGE_ID = /^\d[a-z]?$/i;
 
+/** Reads the facts from a run's `results.json`. */
 export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
   const { kind, program, challenge, command } = results;
   // Earlier versions stored only the command line.
@@ -36,6 +41,7 @@ export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
   };
 }
 
+/** Recovers the facts from a command line. */
 function parseCommand(command: string): RunFacts {
   const words = splitOwnWords(command);
   const nameAt = words.findIndex((word) => COMMAND.test(word));

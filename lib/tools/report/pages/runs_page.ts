@@ -1,4 +1,7 @@
-/** The pages of `gyre serve`: the list of stored runs, and the files of one. */
+/**
+ * Renders the pages of `gyre serve`: the list of stored runs, and the list of a
+ * directory's files.
+ */
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
@@ -17,7 +20,9 @@ import { serviceFaultOf } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
 import { describeRun } from "./run_facts.ts";
 
-/** A run in the list. Those of Maelstrom, and unfinished ones, have no results. */
+/**
+ * A run in the list. Maelstrom's own runs and unfinished runs have no results.
+ */
 export interface ListedRun extends StoredRun {
   results: StoredResults | StoredLeaks | undefined;
 }
@@ -58,7 +63,10 @@ function storePage(title: string, contents: Html): string {
   return page(title, body.text, STYLE);
 }
 
-/** A damaged `results.json` must not hide the other runs. */
+/**
+ * Renders a run's row. A damaged `results.json` counts as missing, so that it
+ * doesn't hide the other runs.
+ */
 function safeRunRow(run: ListedRun): Html {
   try {
     return runRow(run);
@@ -71,7 +79,9 @@ function runRow({ workload, time, results }: ListedRun): Html {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
   const facts = results && describeRun(results);
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
-  const [word, shade] = results ? verdictOf(results) : ["no results.json"];
+  const [word, shade] = results
+    ? describeVerdict(results)
+    : ["no results.json"];
   const { command, text: [headline] = [] } = results ?? {};
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
@@ -85,7 +95,7 @@ function runRow({ workload, time, results }: ListedRun): Html {
 }
 
 /** Returns the terminal's words for a verdict, and its colour. */
-function verdictOf(
+function describeVerdict(
   results: StoredResults | StoredLeaks,
 ): [word: string, shade: string] {
   const [words, ending] = results.kind === "leaks"
@@ -126,6 +136,8 @@ function numberCells(results: ListedRun["results"]): Content {
 function timeText(time: string): string {
   const date = new Date(time.replace(COMPACT_TIME, "$1-$2-$3T$4:$5:"));
   if (Number.isNaN(date.getTime())) return time;
+  // Shift the time by the zone's offset, so that `toISOString` prints local
+  // time.
   const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
   return local.toISOString().replace(/T(.*)\..*/, " $1");
 }

@@ -1,6 +1,7 @@
 /**
- * Hides the values of variables, because people share reports. Those of `--env` count
- * too, as the commands that Gyre suggests pass on a script's variables in that way.
+ * Hides the values of environment variables in reports, because people share
+ * reports. The values from `--env` are hidden too, because the commands that
+ * Gyre suggests use that flag to pass on a script's variables.
  */
 import { SERVICES } from "../../../core/node/services.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
@@ -8,7 +9,10 @@ import { HIDDEN, listSpellings } from "../../../util/secrets.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 
-/** A part of this length is hidden, too, because a node may shorten what it prints. */
+/**
+ * Any part of a secret with this many characters is hidden too, because a node
+ * may print only a part.
+ */
 const PART_LENGTH = 12;
 
 /** Replaces the secret parts of a text. */
@@ -28,7 +32,7 @@ interface Variables {
 export function findSecrets(
   { env = {}, program }: Variables,
 ): Secret[] {
-  // A report names these anyway.
+  // A report names the workload, the services and the program anyway.
   const isPublic = (value: string) =>
     Object.hasOwn(WORKLOADS, value) || SERVICES.has(value) || value === program;
   return Object.entries(env).flatMap(([name, value]) =>
@@ -48,9 +52,12 @@ export function hiderOf(variables: Variables): Hide | undefined {
 
 /** Hides the value in `NAME=value`, even if a command has quoted that for a shell. */
 function hideAssignment(text: string, { name, value }: Secret): string {
-  const open = `${name}=${value}`;
+  const visible = `${name}=${value}`;
   const hidden = `${name}=${HIDDEN}`;
-  return text.replaceAll(quoted(open), quoted(hidden)).replaceAll(open, hidden);
+  return text.replaceAll(quoted(visible), quoted(hidden)).replaceAll(
+    visible,
+    hidden,
+  );
 }
 
 /** Returns all substrings of `PART_LENGTH` characters, or a shorter value itself. */
@@ -59,7 +66,10 @@ function listParts(value: string): string[] {
   return Array.from({ length }, (_, i) => value.slice(i, i + PART_LENGTH));
 }
 
-/** Replaces each series of overlapping parts once. */
+/**
+ * Hides each occurrence of a part in a text. Overlapping parts are replaced
+ * together, by one placeholder.
+ */
 function withoutParts(text: string, parts: ReadonlySet<string>): string {
   const ranges: [from: number, to: number][] = [];
   for (const part of parts) {

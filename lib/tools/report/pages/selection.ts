@@ -1,4 +1,8 @@
-/** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
+/**
+ * Renders a view for each message in a report's diagram, with the message's
+ * body and the code that sent it. When the reader selects a message, its view
+ * replaces the failure's source lines.
+ */
 import { SERVICES } from "../../../core/node/services.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
@@ -10,7 +14,12 @@ import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 /** The rows that a short body and its heading take from the code. */
 const BODY_ROWS = 7;
 
-/** Returns the views, and the rules that show each while its radio button is checked. */
+/**
+ * Returns the views, and the CSS rules that show a view while its message's
+ * radio button is checked.
+ *
+ * @param room The number of rows that fit on the screen.
+ */
 export async function renderMessageViews(
   arrows: readonly Arrow[],
   excerpts: ExcerptRenderer,

@@ -34,30 +34,30 @@ export async function answer(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const start = (status: number, type: string) =>
+  const writeHead = (status: number, type: string) =>
     response.writeHead(status, {
       "content-type": type,
       "cache-control": "no-store",
       "x-content-type-options": "nosniff",
     });
   if (!LOCAL.test(request.headers.host ?? "")) {
-    start(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
+    writeHead(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
     return;
   }
   const [path = "", query] = (request.url ?? "").split("?");
   try {
-    const found = findContent(store, path, { wantsFiles: query === "files" });
-    if (found === undefined) {
-      start(404, TEXT).end("There is no such file. / lists the runs.");
-    } else if ("html" in found) {
-      start(200, HTML).end(found.html);
+    const content = findContent(store, path, { wantsFiles: query === "files" });
+    if (content === undefined) {
+      writeHead(404, TEXT).end("There is no such file. / lists the runs.");
+    } else if ("html" in content) {
+      writeHead(200, HTML).end(content.html);
     } else {
-      const type = TYPES[extname(found.file)] ?? TEXT;
-      await pipeline(createReadStream(found.file), start(200, type));
+      const type = TYPES[extname(content.file)] ?? TEXT;
+      await pipeline(createReadStream(content.file), writeHead(200, type));
     }
   } catch (error) {
     if (response.headersSent) response.destroy();
-    else start(500, TEXT).end(errorMessage(error));
+    else writeHead(500, TEXT).end(errorMessage(error));
   }
 }
 

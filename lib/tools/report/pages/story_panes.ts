@@ -1,4 +1,8 @@
-/** Lays a story out as the first screen of a report: the verdict, and two panes below it. */
+/**
+ * Lays out the first screen of a test's report: the verdict, and two panes
+ * below it. A failure gets the user's code and the messages. A pass gets its
+ * figures, and the list of what was not checked.
+ */
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
@@ -36,11 +40,11 @@ export async function layOutPanes(
 ): Promise<Omit<Report, "commands">> {
   const { story } = run.diagnosis;
   const { arrows, places, functions } = story;
-  const verdict = verdictOf(run);
+  const verdict = describeVerdict(run);
   const room = roomBelow(verdict);
   const excerpts = new ExcerptRenderer(sources);
   const { views, style } = await renderMessageViews(arrows, excerpts, room);
-  const caveats = caveatsOf(story);
+  const caveats = listCaveats(story);
   const codeRows = functions.length > 0 ? SCROLLED_ROWS : room - caveats.length;
   const code = await excerpts.render(places, codeRows, functions);
 
@@ -69,15 +73,18 @@ function listFacts(run: Diagnosed, invocation: Invocation): Report["facts"] {
   ];
 }
 
-/** Returns the limits of the source lines. The pane of the code is never empty. */
-function caveatsOf({ places, functions, caveats }: Story): string[] {
+/**
+ * Returns the notes on what the source lines can't show. If the pane would
+ * otherwise be empty, a note says that no line is known.
+ */
+function listCaveats({ places, functions, caveats }: Story): string[] {
   const texts = reportTexts(caveats);
   const isEmpty = places.length + functions.length + texts.length === 0;
   return isEmpty ? [NO_LINE] : texts;
 }
 
 /** Returns the headline and the notes below it. */
-function verdictOf(run: Diagnosed): Verdict {
+function describeVerdict(run: Diagnosed): Verdict {
   const { story } = run.diagnosis;
   const { heading, word, error, rest = "" } = story.headline;
   const rows = [...story.problems.details, ...story.problems.others];

@@ -1,4 +1,7 @@
-/** The first screen of a test's report. */
+/**
+ * Creates the first screen of a test's report. This module reads the source
+ * files, so that the layout itself needs no disk access.
+ */
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { readSources } from "../../source/own_source.ts";
 import type { Invocation } from "../invocation.ts";

@@ -1,6 +1,6 @@
 /**
- * The sections of a report that explain its figures, and draw the route of the
- * slowest value.
+ * Renders the sections of a report that explain its figures: the messages by
+ * type, and the route on which the slowest value reached all nodes.
  */
 import type { Route } from "../../../testing/explain/messages/spread.ts";
 import { type Content, escape, Html, markup } from "../../../util/html.ts";

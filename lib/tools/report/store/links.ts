@@ -1,4 +1,7 @@
-/** The links to the latest run, such as `store/latest`. They are optional, because some file systems have no links. */
+/**
+ * Maintains the links to the latest run, such as `store/latest`. All failures
+ * are ignored, because some file systems have no links.
+ */
 import {
   readlinkSync,
   realpathSync,
@@ -29,17 +32,21 @@ export function setLink(link: string, target: string): void {
   const isLinked = createLink(link, target, "dir") ||
     createLink(link, resolve(dirname(link), target), "junction");
   // On a file system without junctions, the attempt leaves an empty folder.
-  if (!isLinked) succeeds(() => rmdirSync(link));
+  if (!isLinked) attempt(() => rmdirSync(link));
 }
 
+/** Removes a link, and ignores any failure. */
 export function removeLink(link: string): void {
-  succeeds(() => unlinkSync(link));
+  attempt(() => unlinkSync(link));
 }
 
-/** With a rename, other processes never find the link missing. */
+/**
+ * Replaces a link by a rename, so that other processes never find it missing.
+ * Returns whether that worked.
+ */
 function replaceAtomically(link: string, target: string): boolean {
   const temporary = `${link}.${crypto.randomUUID()}`;
-  const isReplaced = succeeds(() => {
+  const isReplaced = attempt(() => {
     symlinkSync(target, temporary);
     renameSync(temporary, link);
   });
@@ -47,18 +54,20 @@ function replaceAtomically(link: string, target: string): boolean {
   return isReplaced;
 }
 
+/** Creates a link, and returns whether it can be read back. */
 function createLink(
   link: string,
   target: string,
   type: "dir" | "junction",
 ): boolean {
-  return succeeds(() => {
+  return attempt(() => {
     symlinkSync(target, link, type);
     readlinkSync(link);
   });
 }
 
-function succeeds(call: () => void): boolean {
+/** Calls a function, and returns whether it finished without an error. */
+function attempt(call: () => void): boolean {
   try {
     call();
     return true;

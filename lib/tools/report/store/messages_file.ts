@@ -16,13 +16,17 @@ import type { TestResult } from "../../runner/result.ts";
 import { plainFaults, tableOf } from "../../runner/trace.ts";
 import type { TimedLogs } from "./timed_logs.ts";
 
+/** The name of the file in a run's directory. */
 export const MESSAGES_FILE = "messages.jsonl";
-/** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
+/**
+ * The file for the messages of a second run, in which Gyre found the user's
+ * source lines. It exists only if those messages differ from the first run's.
+ */
 export const REPEAT_FILE = "repeat.jsonl";
 /** The version of the format, which the header names. */
 export const FORMAT = 1;
 /** The number of characters in one write. Larger strings each need fresh pages of memory. */
-const BATCH = 1 << 15;
+const BATCH_LENGTH = 1 << 15;
 /** This encodes several times as fast as `writeFileSync` does in Deno. */
 const ENCODER = new TextEncoder();
 
@@ -38,11 +42,14 @@ export interface RunHeader {
   program?: NodeCommand | undefined;
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
-  /** The marks of the diagnosis. Earlier runs lack them, too. */
+  /** The marks of the diagnosis. Runs of earlier versions lack them. */
   marks?: readonly StoredMark[] | undefined;
   /** The calls that sent messages, if Gyre knows them. */
   stacks?: Senders["stacks"] | undefined;
-  /** The times at which a node's input was closed, and its output without a line break. Earlier runs lack them. */
+  /**
+   * The times at which a node's input was closed, and its output without a line
+   * break. Runs of earlier versions lack them.
+   */
   pipes?: readonly PipeEvent[] | undefined;
   /**
    * Counts what the file omits: messages and log lines beyond the size limits,
@@ -51,6 +58,9 @@ export interface RunHeader {
   leftOut: { messages: number; logs: number; echoes: number };
 }
 
+/**
+ * The closing of a node's input, or output of the node that lacks a line break.
+ */
 export interface PipeEvent {
   t: number;
   /** Either "eof" or "unfinished". */
@@ -59,6 +69,7 @@ export interface PipeEvent {
   text: string | undefined;
 }
 
+/** The line of a message. `m` is the message's number in the run. */
 export interface StoredMessage extends AddressedBody {
   e: "send";
   m: number;
@@ -72,7 +83,7 @@ export interface StoredMessage extends AddressedBody {
   lost?: string;
   /** The operation that a client's request starts. */
   op?: number;
-  /** The index of its stack in the header. */
+  /** The index of the message's stack in the header's `stacks`. */
   stack?: number;
 }
 
@@ -95,7 +106,7 @@ type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
  * An event other than a message, with the number of messages sent before it.
  * That number places it among messages that have the same time.
  */
-type Between = readonly [event: StoredEvent, sent: number];
+type OtherEvent = readonly [event: StoredEvent, sent: number];
 
 /** Writes a run's messages, with the stacks of their `senders` if those are known. */
 export function writeMessages(
@@ -109,7 +120,7 @@ export function writeMessages(
     name?: string;
   } = {},
 ): void {
-  const others = eventsBetween(result, logs);
+  const others = listOtherEvents(result, logs);
   const header: RunHeader = {
     e: "run",
     format: FORMAT,
@@ -148,7 +159,7 @@ function writeInBatches(
     let batch = `${header}\n`;
     for (const line of lines) {
       batch += `${line}\n`;
-      if (batch.length < BATCH) continue;
+      if (batch.length < BATCH_LENGTH) continue;
       writeFileSync(file, ENCODER.encode(batch));
       batch = "";
     }
@@ -167,7 +178,7 @@ export function* storedEvents(
   logs: TimedLogs,
   fromMs: number,
 ): Generator<StoredEvent> {
-  const others = eventsBetween(result, logs);
+  const others = listOtherEvents(result, logs);
   for (const line of formatEvents(result, others, fromMs)) {
     yield parseExact(line) as StoredEvent;
   }
@@ -176,7 +187,7 @@ export function* storedEvents(
 /** Merges the messages with the other events, and yields each as a line of JSON. */
 function* formatEvents(
   result: TestResult,
-  others: readonly Between[],
+  others: readonly OtherEvent[],
   fromMs: number,
   senders?: Senders,
 ): Generator<string> {
@@ -199,11 +210,11 @@ function* formatEvents(
 }
 
 /** Returns the log lines, faults and rejections in order. At one time, faults come first and rejections last. */
-function eventsBetween(
+function listOtherEvents(
   { causedFaults, rejections }: TestResult,
   logs: TimedLogs,
-): Between[] {
-  const events: Between[] = logs.lines.map((
+): OtherEvent[] {
+  const events: OtherEvent[] = logs.lines.map((
     { atMs: t, node, text, sent = 0 },
   ) => [{ t, e: "log", node, text }, sent]);
   for (const { at: t, ...fault } of plainFaults(causedFaults)) {

@@ -14,6 +14,7 @@ interface EdnMap {
   [keyword: string]: EdnMap | string | number | undefined;
 }
 
+/** The value of `:valid?` for each verdict. */
 const VALID = {
   valid: "true",
   invalid: "false",
@@ -25,7 +26,7 @@ const VALID = {
 export function resultsEdn({ verdict, figures, findings }: Summary): string {
   const { operations, ok, messages, serverMessages } = figures;
   const perOperation = (count: number) =>
-    operations === 0 ? undefined : float(count / operations);
+    operations === 0 ? undefined : formatFloat(count / operations);
   const traffic = (count: number) => ({
     "send-count": count,
     "msg-count": count,
@@ -34,7 +35,7 @@ export function resultsEdn({ verdict, figures, findings }: Summary): string {
   const isUnavailable = findings.some(({ check, outcome }) =>
     check === "availability" && outcome === "fail"
   );
-  return format({
+  return formatMap({
     stats: {
       count: operations,
       "ok-count": ok,
@@ -67,18 +68,18 @@ function workloadMap(
 }
 
 /** Formats a number with a decimal point, and about the precision of Java's floats. */
-function float(value: number): string {
+function formatFloat(value: number): string {
   const rounded = Number(value.toPrecision(8));
   return Number.isInteger(rounded) ? rounded.toFixed(1) : String(rounded);
 }
 
 /** Formats a map that starts in `column`, with one key per line. */
-function format(map: EdnMap, column: number): string {
+function formatMap(map: EdnMap, column: number): string {
   const entries = Object.entries(map).flatMap(([key, value]) => {
     if (value === undefined) return [];
     const start = `:${key} `;
     return typeof value === "object"
-      ? start + format(value, column + 1 + start.length)
+      ? start + formatMap(value, column + 1 + start.length)
       : start + value;
   });
   return `{${entries.join(`,\n${" ".repeat(column + 1)}`)}}`;

@@ -70,7 +70,10 @@ export async function saveRun(
   writeFileSync(join(directory, "index.html"), page);
 }
 
-/** Writes the files of a run's nodes. One that can't be written is only counted, unless the disk is full. */
+/**
+ * Writes the files of a run's nodes. A file that can't be written is only
+ * counted, but a full disk throws.
+ */
 export function saveNodeFiles(
   directory: string,
   { kept, dropped }: NodeFiles,
@@ -94,19 +97,19 @@ export async function saveLines(
   directory: string,
   run: StorableRun,
   conclusion: Conclusion,
-  found: FoundLines,
+  repeatLines: FoundLines,
 ): Promise<void> {
   const { results } = conclusion;
   const page = await renderReport(
     directory,
     run,
     conclusion,
-    found.other?.result,
+    repeatLines.other?.result,
   );
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
     writeResults(draft, results, run.result.history);
-    writeMessagesWithStacks(draft, run, results, found);
+    writeMessagesWithStacks(draft, run, results, repeatLines);
     writeFileSync(join(draft, "index.html"), page);
     for (const name of readdirSync(draft)) {
       renameSync(join(draft, name), join(directory, name));
@@ -116,7 +119,11 @@ export async function saveLines(
   }
 }
 
-/** The stacks belong to the repeat's messages if those differ from the run's own. */
+/**
+ * Writes the messages again, now with the stacks that sent them. Gyre got the
+ * stacks from a second run. If that run's messages differ, they go into a file
+ * of their own.
+ */
 function writeMessagesWithStacks(
   directory: string,
   { result, options, logs }: StorableRun,

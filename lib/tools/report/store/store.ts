@@ -34,7 +34,7 @@ const RUN_NAME = /^\d{8}T\d{6}/;
  * The number of operations per write. A whole history may exceed the maximum
  * length of a string.
  */
-const BATCH = 200;
+const BATCH_SIZE = 200;
 
 const CHOOSE_WRITABLE = "Start the test in a directory that you may write to";
 
@@ -43,7 +43,10 @@ const STORE_LINKS: readonly string[] = ["latest", "current"];
 
 /** The contents of `results.json`. */
 export interface StoredResults extends Summary {
-  /** The command. Runs of earlier versions lack it, and `program`. */
+  /**
+   * The command that made the run. Runs of earlier versions lack `kind` and
+   * `program`.
+   */
   kind?: "test" | "sim";
   /** The value of `--bin` or `--node`. */
   program?: string | undefined;
@@ -63,7 +66,7 @@ export const LEAK_GRADES = {
   "unknown": "unknown",
 } as const;
 
-/** The terminal's words for those verdicts. */
+/** The terminal's words for the verdicts of `gyre leaks`. */
 export const LEAK_WORDS = {
   "leak": "leak",
   "no-leak": "no leak",
@@ -83,14 +86,20 @@ export interface StoredLeaks
   date: string;
 }
 
-/** Runs stored by earlier versions lack `reservations`, and some lack `passed`. */
+/**
+ * Returns the ending of a stored run of `gyre leaks`. Runs of earlier versions
+ * lack `reservations`, and some lack `passed`.
+ */
 export function leakEnding(
   { verdict, passed, reservations = [] }: StoredLeaks,
 ): Ending {
   return { grade: passed ? "valid" : LEAK_GRADES[verdict], reservations };
 }
 
-/** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */
+/**
+ * The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom names its
+ * directories in the same way.
+ */
 export interface StoredRun {
   workload: string;
   /** The start, such as "20261226T043953.123Z". */
@@ -108,18 +117,19 @@ export function isDiskFull(error: unknown): boolean {
 
 /** The directory of a test. */
 export interface Store {
-  /** Its path. */
+  /** The path of the directory. */
   directory: string;
   /** Returns the path to tell the user: `store/latest` if that still leads here, or else the directory. */
   shown(): string;
 }
 
 /**
- * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`, `store/current` and
- * `store/WORKLOAD/latest` lead there.
+ * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`,
+ * `store/current` and `store/WORKLOAD/latest` lead there.
  *
- * @param parent The directory that contains `store`; by default the working directory.
- * @throws {StoreError} It can't be created.
+ * @param parent The directory that contains `store`; by default the working
+ * directory.
+ * @throws {StoreError} The directory can't be created.
  */
 export function createStore(workload: string, parent = ""): Store {
   const store = join(parent, "store");
@@ -220,8 +230,8 @@ export function writeResults(
 function writeHistory(path: string, history: readonly HistoryEntry[]): void {
   const file = openSync(path, "w");
   try {
-    for (let i = 0; i < history.length; i += BATCH) {
-      const lines = history.slice(i, i + BATCH).map((entry) =>
+    for (let i = 0; i < history.length; i += BATCH_SIZE) {
+      const lines = history.slice(i, i + BATCH_SIZE).map((entry) =>
         stringifyExact(
           isComplete([entry]) ? entry : { ...entry, result: undefined },
         )
@@ -257,16 +267,19 @@ export function readResults(
   const file = join(store, workload, time, "results.json");
   try {
     const results = JSON.parse(readFileSync(file, "utf8"));
-    return isWhole(results) ? results : undefined;
+    return hasRequiredFields(results) ? results : undefined;
   } catch {
-    // Reading, parsing and `isWhole` can each throw, and all mean that the file
+    // Reading, parsing and `hasRequiredFields` can each throw, and all mean that the file
     // is unusable.
     return undefined;
   }
 }
 
-/** Checks the fields that readers rely on. It throws if one that it looks into is missing. */
-function isWhole(results: StoredResults | StoredLeaks): boolean {
+/**
+ * Checks the fields that readers rely on. It may throw if `figures` or `limits`
+ * is missing.
+ */
+function hasRequiredFields(results: StoredResults | StoredLeaks): boolean {
   if (!Array.isArray(results.text)) return false;
   if (results.kind === "leaks") return true;
   const { figures, limits, traffic } = results;

@@ -1,4 +1,7 @@
-/** The nodes' log lines with their times, as far as they fit into memory. */
+/**
+ * Collects the nodes' log lines with their times, up to a limit that keeps them
+ * in memory.
+ */
 import {
   type LogLine,
   repeatsMessage,
@@ -13,8 +16,8 @@ const MAX_LINES = 500_000;
 const MAX_CHARACTERS = 50_000_000;
 
 /**
- * Collects log lines, except those that only repeat a message. Those are only
- * in `node-logs/`.
+ * The log lines of a run. Lines that only repeat a message are counted, and not
+ * kept. The files in `node-logs/` still have them.
  */
 export class TimedLogs {
   readonly lines: LogLine[] = [];
@@ -28,6 +31,7 @@ export class TimedLogs {
     for (const line of lines) this.add(line);
   }
 
+  /** Keeps a line, or counts it as an echo or as dropped. */
   add(line: LogLine): void {
     if (repeatsMessage(line.text)) {
       this.echoes++;
@@ -42,8 +46,8 @@ export class TimedLogs {
 }
 
 /**
- * Shifts the times of log lines so that the test's first request is at 0, as it
- * is for messages.
+ * Shifts the times of log lines in place, so that the test's first request is
+ * at 0, as it is for messages.
  */
 export function countFrom(
   { startUs = 0 }: TestResult,

@@ -4,6 +4,10 @@ import type { Contrast } from "../../diagnosis/expected/contrast.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { sentenceRows, type Style } from "./style.ts";
 
+/**
+ * Returns a small table with a row "expected", and a row "found" for each wrong
+ * reply.
+ */
 export function contrastRows(
   contrast: Contrast | undefined,
   style: Pick<Style, "columns"> = {},

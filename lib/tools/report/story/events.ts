@@ -1,4 +1,7 @@
-/** Turns the events of a story into the rows of its timeline. */
+/**
+ * Merges the messages, faults and log lines of a failure into the events of the
+ * terminal's timeline. A short reply shares the event of its request.
+ */
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import type {
@@ -9,22 +12,31 @@ import type {
 } from "../../diagnosis/story/story.ts";
 import type { Place } from "../../languages/shared/place.ts";
 
+/** One entry of a timeline. */
 export interface TimelineEvent {
   atMs: number;
-  /** Orders events with the same time: it is the number of messages sent before. */
+  /**
+   * The number of messages sent before the event. It orders events with the
+   * same time.
+   */
   order: number;
   /** A message's sender and receiver. Other events have none. */
   ends?: string;
   hasClient?: boolean;
-  /** Whether it is a call that may belong to any of several requests. */
+  /**
+   * Whether the event is a call that may serve any of several open requests.
+   */
   isUnowned?: boolean;
-  /** Whether it is the request that has failed, its reply, or the call for which it has waited. */
+  /**
+   * Whether the event is the failed request, its reply, or the call for which
+   * the request waited.
+   */
   isEssential?: boolean | undefined;
   text: string;
-  /** The role that it plays in the failure. */
+  /** The event's role in the failure, such as "lost". */
   remark?: string | undefined;
   isBlamed?: boolean | undefined;
-  /** The operation that it starts, or the line that sent it. */
+  /** The operation that the message starts, or the source line that sent it. */
   origin?: string | Place | undefined;
 }
 
@@ -56,9 +68,11 @@ function sharesRow(request: Arrow, reply: Arrow): boolean {
 
 function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
   const { src, dest } = arrow;
-  // The order in which a service has handled its requests is the one that counts.
+  // Use the time of a service's reply, because that shows the order in which
+  // the service handled its requests.
   const moment = reply?.isFromService ? reply : arrow;
-  // The origin and the marker of the row already show these two kinds.
+  // The row already shows the operation in its origin, and an unowned call by
+  // its marker.
   const labels = [...arrow.labels, ...reply?.labels ?? []]
     .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
   return {
@@ -90,7 +104,10 @@ function answerText(reply: Arrow): string {
   return reply.type.endsWith("_ok") ? reply.fields || "ok" : contentOf(reply);
 }
 
-/** An aside comes between the last message before it and the next one. */
+/**
+ * Converts a log line or an operation whose messages were not kept. The half
+ * step sorts it between the last message before it and the next message.
+ */
 function asideEvent({ atMs, text, sent = Infinity }: Aside): TimelineEvent {
   return { atMs, order: sent - 0.5, text };
 }

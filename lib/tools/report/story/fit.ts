@@ -1,11 +1,17 @@
-/** Shortens the parts of a story, so that its first line stays on a small screen. */
+/**
+ * Shortens the parts of a verdict to a number of rows, so that its headline
+ * doesn't scroll off a small screen.
+ */
 import { plural } from "../../../util/plural.ts";
 import { essentialEvents, shorterTimelines } from "../evidence/timeline.ts";
 import type { TimelineEvent } from "./events.ts";
 import { rowsOf, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
 
-/** Returns the first lines that fit some rows, and a row that counts the others. */
+/**
+ * Returns the first lines that fit into `rows`, and a row that counts the
+ * others.
+ */
 export function firstLines(
   lines: readonly string[],
   rows: number,
@@ -22,9 +28,11 @@ export function firstLines(
 }
 
 /**
- * Returns as much of a timeline as fits some rows, or nothing if its essential events don't.
+ * Returns as much of a timeline as fits into `rows`, or nothing if its
+ * essential events don't.
  *
- * @param options.countsRest Whether a last row counts the events that are left out.
+ * @param options.countsRest Whether a last row counts the events that are left
+ * out.
  */
 export function shortTimeline(
   events: readonly TimelineEvent[],

@@ -1,4 +1,8 @@
-/** Divides the rows of a terminal among the parts of a story. */
+/**
+ * Divides the rows of a terminal among the parts of a run's story. The story is
+ * everything below the verdict's opening lines: the cause, the timeline, the
+ * quoted source and the advice.
+ */
 import { stripVTControlCharacters } from "node:util";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
@@ -13,7 +17,10 @@ import { timelineRows } from "./timeline_rows.ts";
 
 /** Placeholders for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
-/** The share of a small screen that one part may take. `leastRows` fit a whole sentence. */
+/**
+ * One part may take the share `most` of a small screen, but always gets
+ * `leastRows`, which fit a whole sentence.
+ */
 const PART_SHARE = { most: 0.4, leastRows: 4 };
 /** The largest number of rows of source, which `--verbose` shows. */
 const MAX_SOURCE_ROWS = 200;
@@ -42,6 +49,10 @@ function hasOnlyCaveats({ isComplete, hasLookedForLines }: Story): boolean {
   return isComplete && !hasLookedForLines;
 }
 
+/**
+ * Chooses the timeline and the source that fit on the screen together. If both
+ * don't fit, the timeline is shortened first.
+ */
 function fitEvidence(run: Diagnosed, parts: Parts, style: Style): Evidence {
   const { below = USUAL_END, rows: height = 0 } = style;
   const opening = statementLines(openingOf(run));
@@ -96,7 +107,10 @@ function joinParts(
   ];
 }
 
-/** Lays out as much of a story as fits some rows. The parts take their rows in the order of their importance. */
+/**
+ * Lays out as much of a story as fits into `rows`. The parts take their rows in
+ * the order of their importance.
+ */
 export function layOutWithin(
   run: Diagnosed,
   sources: Sources,
@@ -112,33 +126,34 @@ export function layOutWithin(
     PART_SHARE.leastRows,
     Math.floor(rows * PART_SHARE.most),
   );
-  let left = rows;
-  const take = (lines: readonly string[], most = left) => {
-    const limit = Math.min(most, left);
+  let rowsLeft = rows;
+  // Takes up to `most` of the remaining rows for a part.
+  const take = (lines: readonly string[], most = rowsLeft) => {
+    const limit = Math.min(most, rowsLeft);
     const taken = firstLines(wrapLongLines(lines, style), limit, style);
-    left -= rowsOf(taken, style);
+    rowsLeft -= rowsOf(taken, style);
     return taken;
   };
 
   // Without this sentence, the other parts would seem to describe the first run.
   const repeat = take(parts.repeat, share);
   if (repeat.length === 0 && parts.repeat.length > 0) return [];
-  const keptForTimeline = Math.min(left, countEssentialRows(parts, style));
-  left -= keptForTimeline;
-  const source = take(parts.source({ room: Math.min(share, left) }));
+  const keptForTimeline = Math.min(rowsLeft, countEssentialRows(parts, style));
+  rowsLeft -= keptForTimeline;
+  const source = take(parts.source({ room: Math.min(share, rowsLeft) }));
   const caveats = take(parts.caveats, share);
   const cause = take(parts.cause, share);
   const advice = take(parts.advice, share);
   const uncaught = take(parts.uncaught, share);
   const details = take(parts.details, share);
   const facts = take(parts.facts, share);
-  left += keptForTimeline;
-  const timeline = take(shortTimeline(parts.events, left, style));
+  rowsLeft += keptForTimeline;
+  const timeline = take(shortTimeline(parts.events, rowsLeft, style));
   const end = [...caveats, ...take(parts.remarks({ isFolded: false }))];
 
   const below = [cause, timeline, facts, uncaught, source, advice, end];
   const blanks = [repeat, ...below].filter((part) => part.length > 0).length;
-  return blanks <= left
+  return blanks <= rowsLeft
     ? [...spaced([repeat]), ...details, ...spaced(below)]
     : [repeat, details, ...below].flat();
 }
@@ -147,7 +162,10 @@ function countEssentialRows({ events }: Parts, style: Style): number {
   return timelineRows(essentialEvents(events), style).length;
 }
 
-/** Splits the lines that the terminal would wrap, so that they can be cut. Those lose their colours. */
+/**
+ * Splits the lines that the terminal would wrap, so that they can be cut. Split
+ * lines lose their colours.
+ */
 function wrapLongLines(lines: readonly string[], style: Style): string[] {
   return lines.flatMap((line) =>
     rowsOf([line], style) > 1

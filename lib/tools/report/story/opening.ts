@@ -1,4 +1,8 @@
-/** The lines of a verdict that are printed at once: a failure's first line, or all of a valid test's verdict. */
+/**
+ * Writes the opening of a verdict: the lines that Gyre prints at once, before
+ * it looks for source lines. For a failure that is the headline. For a valid
+ * test it is the whole verdict.
+ */
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
@@ -16,6 +20,7 @@ import { figureLines, lackLines, serviceLines } from "../text/traffic_lines.ts";
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
 
+/** Returns the opening lines of a run's verdict. */
 export function openingOf(run: Diagnosed): Statement[] {
   const { headline: { line }, opening, isSearch } = run.diagnosis.story;
   if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
@@ -46,7 +51,11 @@ function shortfallLines(run: Diagnosed): Statement[] {
   return [...reasons, ...inflatedLines(run), costOf(run)];
 }
 
-/** The limit doesn't apply, but the kinds of messages may still show what to improve. */
+/**
+ * Explains a limit that was ignored because the test's options inflate its
+ * figure. The types of messages are still listed, as they may show what to
+ * improve.
+ */
 function inflatedLines({ inflated, traffic }: Diagnosed): Statement[] {
   if (inflated === undefined) return [];
   const kinds = traffic ? figureLines(inflated.figure, traffic) : [];

@@ -1,4 +1,7 @@
-/** Renders each part of a story for the terminal: its cause, its messages, the source, and the fix. */
+/**
+ * Renders each part of a run's story for the terminal: the cause, the messages,
+ * the source, and the fix. The caller decides how many rows each part gets.
+ */
 import { plural } from "../../../util/plural.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
@@ -24,7 +27,10 @@ const LABEL_TONES: Readonly<Partial<Record<NonNullable<Note["label"]>, Tone>>> =
 
 /** The parts of a story, in their order on the screen. */
 export interface Parts {
-  /** Says that the story is about a repeat of the run. */
+  /**
+   * The sentence that says that the story describes a repeat of the run, if it
+   * does.
+   */
   repeat: string[];
   /** The lines that continue the first problem. */
   details: string[];
@@ -33,12 +39,16 @@ export interface Parts {
   events: TimelineEvent[];
   /** The notes without a label. */
   facts: string[];
+  /** The uncaught errors that only the repeat has shown. */
   uncaught: string[];
+  /** Returns the quoted source that fits into the given room. */
   source(room: SourceRoom): string[];
   advice: string[];
   /** The lines that only `--verbose` adds. */
   extras: string[];
-  /** The limits of the source lines, or the reason why there are none. */
+  /**
+   * The notes on what the source lines can't show, or on why there are none.
+   */
   caveats: string[];
   /**
    * Returns the lines that close the story.
@@ -48,6 +58,7 @@ export interface Parts {
   remarks(layout: { isFolded: boolean }): string[];
 }
 
+/** Renders all parts of a run's story. */
 export function renderParts(
   run: Diagnosed,
   sources: Sources,

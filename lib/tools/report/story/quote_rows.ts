@@ -63,7 +63,10 @@ export function quoteRows(quote: Quote, name: string, style: Style): string[] {
   return [heading, ...rows];
 }
 
-/** The function's title is left out if the row would get too long. */
+/**
+ * Renders the heading of a quote. The function's title is left out if the row
+ * would get too long.
+ */
 function headingRow(title: string, name: string, style: Style): string {
   const place = `  ${style.paint(plainText(name), "place")}`;
   const fits = `  ${name}, in ${title}`.length <= widthOf(style);

@@ -12,13 +12,17 @@ const OPENS_BRANCH = /^\s*(if|elif|else|except)\b.*[{:]$/;
 const OPENS_LIST = /([([]|\S\{|[=,] \{)$/;
 /** Matches a line that only closes blocks, such as `});`. */
 const CLOSES = /^\s*[)\]}]+[;,]?$/;
-/** A comment would seem to swallow the code that is joined to it. */
+/**
+ * Matches a comment. A block with a comment is not joined, because the comment
+ * would seem to swallow the code after it.
+ */
 const COMMENT = /\/\/|#/;
 /** The largest length of a joined row. */
 const MAX_JOINED = 90;
 
+/** One row of a quote, with one source line or several joined lines. */
 export interface SourceRow {
-  /** The number of its first line. */
+  /** The number of the row's first line. */
   at: number;
   text: string;
 }
@@ -31,13 +35,16 @@ interface JoinedBlock {
 
 /** Returns the rows of a quote. A marked line is never joined to an earlier one. */
 export function joinShortBlocks({ lines, marks }: Quote): SourceRow[] {
-  const left = lines.map((line) => ({ ...line, text: withSpaces(line.text) }));
+  const remaining = lines.map((line) => ({
+    ...line,
+    text: withSpaces(line.text),
+  }));
   const rows: SourceRow[] = [];
-  for (let first = left.shift(); first; first = left.shift()) {
+  for (let first = remaining.shift(); first; first = remaining.shift()) {
     const { at, text, fold } = first;
-    const block = fold ? undefined : joinBlock(first, left);
+    const block = fold ? undefined : joinBlock(first, remaining);
     if (block && block.lines.every((line) => !markAt(marks, line.at))) {
-      left.splice(0, block.lines.length);
+      remaining.splice(0, block.lines.length);
       rows.push({ at, text: block.text });
     } else {
       rows.push({ at, text: text + fold });
@@ -71,11 +78,16 @@ function joinBlock(
   return joinLines(opener, body, closer);
 }
 
+/** Whether a line only closes the block of `opener`. */
 function closes(opener: QuotedLine, text: string): boolean {
   return CLOSES.test(text) &&
     depthOf(withSpaces(text)) === depthOf(opener.text);
 }
 
+/**
+ * Joins lines into one row, unless they have a gap or a comment, or are too
+ * long.
+ */
 function joinLines(
   opener: QuotedLine,
   lines: Readonly<NonEmpty<QuotedLine>>,

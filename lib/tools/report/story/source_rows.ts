@@ -30,7 +30,7 @@ export function sourceRows(
 ): string[] {
   const marks = places.filter(({ file, line }) => file && line);
   const allPlaces = [...marks, ...functions];
-  const nameOf = pathNamer(allPlaces, sources, style);
+  const nameOf = createPathNamer(allPlaces, sources, style);
   const render = (quote: Quote) => quoteRows(quote, nameOf(quote.place), style);
   const choose = (room: number) =>
     chooseQuotes(marks, functions, {
@@ -41,7 +41,7 @@ export function sourceRows(
       sourceAt(place) {
         const source = findSource(sources, place);
         const isQuotable = typeof source !== "string" &&
-          explainLack(sources, place) === undefined;
+          explainMissingSource(sources, place) === undefined;
         return isQuotable ? source : undefined;
       },
     });
@@ -58,22 +58,27 @@ export function sourceRows(
   const rows = shown.flatMap(render);
   if (shown.some(({ lines }) => lines.length > 0)) return rows;
   const first = shown[0]?.place ?? functions[0];
-  const reason = first && explainLack(sources, first);
+  const reason = first && explainMissingSource(sources, first);
   return reason ? [...rows, style.paint(`  ${reason}`, "soft")] : rows;
 }
 
 /** Returns the reason why the terminal doesn't quote a place, if there is one. */
-function explainLack(sources: Sources, place: Quotable): string | undefined {
+function explainMissingSource(
+  sources: Sources,
+  place: Quotable,
+): string | undefined {
   const source = findSource(sources, place);
   if (typeof source === "string") return NO_SOURCE[source];
-  // A place only has its code if the run has checked the file's age.
+  // A place has its `code` only if Gyre has checked that the file is not newer
+  // than the build.
   return source.mayDiffer && place.code === undefined ? MAY_DIFFER : undefined;
 }
 
 /**
- * Names as many of the functions that got no room as fit into one row.
+ * Names as many of the functions that were left out as fit into one row.
  *
- * @param places All places of the story. If they have one file, its name is left out.
+ * @param places All places of the story. If they have one file, its name is
+ * left out.
  */
 function leftOutRow(
   functions: readonly NamedFunction[],
@@ -101,7 +106,7 @@ function leftOutRow(
  * Names places by paths that an editor can open. If the output is a file or a
  * pipe, a source outside the working directory gets only a short name.
  */
-function pathNamer(
+function createPathNamer(
   places: readonly Quotable[],
   sources: Sources,
   { columns }: Style,

@@ -1,4 +1,8 @@
-/** The story of a run for the terminal. These functions read its source files, and then lay it out. */
+/**
+ * Renders the verdict of a run for the terminal. A verdict has opening lines,
+ * and then a story: the cause, the timeline, the quoted source and the advice.
+ * These functions read the source files that the story quotes.
+ */
 import { endingOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";

@@ -1,4 +1,7 @@
-/** The width and the colours of a failure in the terminal. */
+/**
+ * Defines how a failure is printed in the terminal: the width, the colours, and
+ * the wrapping of long lines.
+ */
 import { stripVTControlCharacters } from "node:util";
 import { type Paint, PLAIN } from "../terminal/verdict_colour.ts";
 
@@ -10,12 +13,16 @@ const WIDTH = { least: 60, most: 160 };
 /** Matches a space, except that in a count such as "<14 items>", which stays together. */
 const BREAKABLE_SPACE = / (?!items?>)/g;
 
+/** The settings for printing a verdict. */
 export interface Style {
   isVerbose: boolean;
   paint: Paint;
   /** The width of the terminal. In a file or a pipe, sentences are not wrapped. */
   columns?: number | undefined;
-  /** The height of the terminal. A story uses the rows that it has beyond those of {@linkcode SCREEN}. */
+  /**
+   * The height of the terminal. A verdict may use all of its rows, and at least
+   * those of {@linkcode SCREEN}.
+   */
   rows?: number | undefined;
   /** The lines that are printed after the story. */
   below?: readonly string[];
@@ -27,6 +34,7 @@ export interface Style {
   sameErrorAs?: string | undefined;
 }
 
+/** The style without colours and without the details of `--verbose`. */
 export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
 
 /** Returns the width of the timeline and of the source. */

@@ -1,4 +1,11 @@
-/** Lays the timeline of a failure out in columns: time, sender and receiver, contents, and origin. */
+/**
+ * Lays out the timeline of a failure in columns: time, sender and receiver,
+ * contents, and origin. The origin is the operation that a message starts, or
+ * the source line that sent it.
+ *
+ * A marker precedes the row: ">" for a blamed event, which shows the mistake,
+ * and "?" for an unowned call, which may serve another request.
+ */
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { formatEventTime } from "../text/event_time.ts";
@@ -26,7 +33,7 @@ interface Cell {
 /** An event with the texts of its columns. */
 interface Entry {
   event: TimelineEvent;
-  /** It is empty if the event before has the same time. */
+  /** The time, or "" if the previous event has the same time. */
   time: string;
   cells: Cell[];
   origin: string;
@@ -39,6 +46,10 @@ interface Widths {
   contents: number;
 }
 
+/**
+ * Returns the rows of a timeline, and a key for the marker "?" if a row has
+ * one.
+ */
 export function timelineRows(
   events: readonly TimelineEvent[],
   style: Style,
@@ -47,7 +58,7 @@ export function timelineRows(
   const timeWidth = widest(times);
   const endsWidth = widest(events.map(({ ends = "" }) => ends)) + GAP.length;
   const room = widthOf(style) - INDENT - timeWidth - GAP.length;
-  const nameOrigin = originNamer(events);
+  const nameOrigin = createOriginNamer(events);
   const entries = events.map((event, i): Entry => {
     const time = formatEventTime(event.atMs);
     const origin = nameOrigin(event);
@@ -111,6 +122,7 @@ function widest(texts: readonly string[]): number {
 /** Breaks an event's text into rows. Its remark follows in the last one, if it fits there. */
 function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
   const rows = wrapped(plainText(event.text), width);
+  // Keep the first row and the last rows, with "…" for those in between.
   const texts = rows.length > MAX_ROWS
     ? rows.toSpliced(1, rows.length - MAX_ROWS + 1, "…")
     : rows;
@@ -127,7 +139,7 @@ function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
 }
 
 /** Returns a function that names the operation which an event starts, or the line that sent it. */
-function originNamer(
+function createOriginNamer(
   events: readonly TimelineEvent[],
 ): (event: TimelineEvent) => string {
   const places = events.flatMap(({ origin }) =>

@@ -10,6 +10,7 @@ import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Statement } from "../../diagnosis/words/note.ts";
 import type { FileCounts } from "../../process/node_files.ts";
 
+/** Any result of a command. `kind` tells the variants apart. */
 export type CommandResult =
   | PlainResult
   | RunResult
@@ -17,6 +18,7 @@ export type CommandResult =
   | CheckResult
   | ErrorResult;
 
+/** The fields that all results have. */
 interface Verdict {
   ending: Ending;
   /** The result in one line, for a table. */
@@ -30,24 +32,34 @@ export interface PlainResult extends Verdict {
   kind: "plain";
 }
 
-interface Played extends Verdict {
+/** The fields of a result for which nodes were run. */
+interface PlayedVerdict extends Verdict {
   /** The command, or the flags to add, that repeat the run. */
   repeat: string | undefined;
-  /** It is missing until the run is stored. Samples store nothing. */
+  /**
+   * The run's files, once it has been stored. A check of sample cases stores
+   * nothing.
+   */
   stored: StoredRun | undefined;
   /** The crash or uncaught error of a node. A table prints it only once if several rows have the same one. */
   nodeError: NodeError | undefined;
 }
 
-/** A test, or the run that a search shows. Its story follows the lines. */
-export interface RunResult extends Played {
+/**
+ * A test, or the run that a search shows. The run's cause, timeline and source
+ * are printed after `lines`.
+ */
+export interface RunResult extends PlayedVerdict {
   kind: "run";
   /** The contents of `results.json`. */
   json: Diagnosed;
   /** Whether the user wants the whole story. */
   isVerbose: boolean;
   search: SearchFacts | undefined;
-  /** In a table: the arguments of `gyre` that show the lines of the user's code, for a shell. */
+  /**
+   * The arguments of `gyre` that show the lines of the user's code, quoted for
+   * a shell. Only the rows of a table have them.
+   */
   forLines: string | undefined;
 }
 
@@ -58,7 +70,7 @@ export interface SearchResult extends Verdict {
 }
 
 /** The verdict on samples or on leaks. */
-export interface CheckResult extends Played {
+export interface CheckResult extends PlayedVerdict {
   kind: "check";
   /** The fields of `--json`. */
   json: object;
@@ -73,22 +85,28 @@ export interface ErrorResult extends Verdict {
   verdict: RunResult | CheckResult | undefined;
 }
 
+/** The facts about a search over many seeds. */
 export interface SearchFacts {
   /** The lines before the verdict, such as statistics. */
   preface: readonly string[];
   /** The kinds of bugs that a search which passed could not find. */
   blindSpots: readonly string[];
-  /** These two are fields of `--json`. */
+  /** The field `verdict` of `--json`. */
   verdict: Summary["verdict"];
+  /** The field `seeds` of `--json`. */
   seeds: { first: number; passed: number; failed: readonly number[] };
 }
 
+/** The place at which a run was stored. */
 export interface StoredRun {
-  /** Its directory, as the user should see it. */
+  /**
+   * The run's directory as the user should see it, which may be the link
+   * `store/latest`.
+   */
   directory: string;
-  /** Its own path, which no later run replaces. */
+  /** The directory's own path, which no later run replaces. */
   path: string;
-  /** The files that its nodes have written, if there are any. */
+  /** The counts of the files that the nodes have written, if there are any. */
   files: FileCounts | undefined;
   /** The commands to suggest for investigating a failure. */
   nextSteps: NextSteps | undefined;
@@ -106,6 +124,7 @@ export interface NextSteps {
   replay?: string | undefined;
 }
 
+/** Creates a verdict without details. */
 export function plainResult(
   grade: Grade,
   summary: string,
@@ -114,6 +133,7 @@ export function plainResult(
   return { kind: "plain", ending: plainEnding(grade), summary, lines };
 }
 
+/** Creates the result for an error of Gyre or of the system. */
 export function errorResult(
   grade: Grade,
   summary: string,
@@ -146,6 +166,7 @@ export function runOf(
   return shown.kind === "run" || shown.kind === "check" ? shown : undefined;
 }
 
+/** Returns the facts of a result's search, if it has one. */
 export function searchOf(result: CommandResult): SearchFacts | undefined {
   const shown = verdictOf(result);
   return "search" in shown ? shown.search : undefined;
@@ -165,7 +186,7 @@ export class LateError extends Error {
 }
 
 /**
- * Stores a run, and returns its result with the place.
+ * Stores a run, and returns its result with the field `stored`.
  *
  * @throws {LateError}
  */

@@ -32,7 +32,10 @@ export function nextCommands(
   };
 }
 
-/** Returns the next step, or with `isVerbose` all of those commands. */
+/**
+ * Returns the line that suggests the next command. With `isVerbose`, it
+ * suggests all commands.
+ */
 export function nextStepLines(
   result: CommandResult,
   gyre: string | undefined,

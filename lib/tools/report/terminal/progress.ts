@@ -2,6 +2,7 @@
 import { plural } from "../../../util/plural.ts";
 import type { TestProgress } from "../../runner/run.ts";
 
+/** The words for each kind of active fault. */
 const FAULTS: ReadonlyMap<string, string> = new Map([
   ["partition", "network partitioned"],
   ["kill", "nodes killed"],
@@ -15,7 +16,8 @@ export function progressText(progress: Progress, limitMs: number): string {
   const { nowMs, requests, faults, malformed } = progress;
   if (nowMs === 0 && requests === 0) return "starting the nodes";
   const phase = describePhase(progress, limitMs);
-  // Such a reply rarely stops a test, as enough others may be right. The user needn't wait, though.
+  // A malformed reply rarely stops a test, because enough other replies may be
+  // right. Show it at once, so that the user needn't wait for the verdict.
   if (malformed) {
     return `${phase}, malformed reply to "${malformed.type}": ${malformed.detail}`;
   }

@@ -16,7 +16,10 @@ import {
 } from "./command_result.ts";
 import { detailsLines } from "./details.ts";
 
-/** Returns the result of a test, as far as its diagnosis decides that. */
+/**
+ * Creates the result of a test from its diagnosis. The caller fills in the
+ * other fields, such as `repeat` and `stored`.
+ */
 export function diagnosedResult(json: Diagnosed): RunResult {
   const { story, nodeError } = json.diagnosis;
   return {
@@ -57,7 +60,10 @@ export function resultText(
   return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];
 }
 
-/** Returns the output of `--json`, unless the task has neither run nor searched. */
+/**
+ * Returns the output of `--json`, or `undefined` if the result has neither a
+ * run nor a search.
+ */
 export function resultJson(result: CommandResult): object | undefined {
   const { grade, reservations } = verdictOf(result).ending;
   const staleBuild = findReservation(reservations, "old-build")?.build;

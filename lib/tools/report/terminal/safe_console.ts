@@ -1,4 +1,8 @@
-/** Filters all that a command prints to the console, because any line may quote a node or a file name. */
+/**
+ * Keeps control characters out of a command's console output. Any line may
+ * quote a node's output or a file name, and those must not manipulate the
+ * terminal.
+ */
 import process from "node:process";
 import { format } from "node:util";
 import { errorCode } from "../../../util/describe_error.ts";
@@ -8,10 +12,16 @@ import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 // deno-lint-ignore no-control-regex
 const COLOURED = /(\x1b\[\d+m[^\x1b]*\x1b\[0m)/;
 
-/** The results of {@linkcode coloured}. A node's colours look the same, so only these exact texts pass. */
+/**
+ * All texts that {@linkcode coloured} has returned. A node could print the same
+ * escape codes, so only these exact texts keep their colours.
+ */
 const ownTexts = new Set<string>();
 
-/** Gives a text an ANSI colour that the console keeps. */
+/**
+ * Gives a text an ANSI colour, and registers the result, so that the guarded
+ * console keeps the colour.
+ */
 export function coloured(text: string, code: number): string {
   const own = `\x1b[${code}m${sanitizeForTerminal(text)}\x1b[0m`;
   ownTexts.add(own);

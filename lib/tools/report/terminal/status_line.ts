@@ -26,6 +26,9 @@ export class StatusLine {
     this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
   }
 
+  /**
+   * Updates the progress text. Updates that come too quickly are not printed.
+   */
   show(text: string): void {
     if (this.#intervalMs === undefined) return;
     this.#unshown = text;

@@ -1,18 +1,25 @@
 /**
- * Reports the errors that no command handles. None comes from the user's code, which
- * runs only in other processes and in the simulator's workers.
+ * Reports the errors that no command handles. Such an error never comes from
+ * the user's code, which runs only in other processes and in the simulator's
+ * workers.
  */
 import process from "node:process";
 import { errorCode } from "../../../util/describe_error.ts";
 
-/** The runtime throws these for a mistake in the code. Gyre throws others for the problems that it foresees. */
+/**
+ * The names of the errors that the runtime throws for a mistake in the code.
+ * Gyre uses other classes for the problems that it foresees.
+ */
 const BUG_NAMES: readonly string[] = [
   "TypeError",
   "RangeError",
   "ReferenceError",
   "SyntaxError",
 ];
-/** These codes mean a wrong system call. Others, such as EACCES, concern the machine. */
+/**
+ * The error codes that mean a wrong system call. Other codes, such as EACCES,
+ * concern the machine.
+ */
 const BUG_CODES: readonly string[] = ["EISDIR", "EBADF"];
 
 /** Returns an error's message. A bug gets its stack, and a line that blames Gyre. */

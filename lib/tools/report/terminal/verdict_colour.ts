@@ -2,7 +2,10 @@
 import type { Grade } from "../../diagnosis/analysis/ending.ts";
 import { coloured } from "./safe_console.ts";
 
-/** A text has the colour of a grade, is of minor importance, or names a place in the source. */
+/**
+ * The colour of a text: that of a grade, "soft" for minor text, or "place" for
+ * a place in the source.
+ */
 export type Tone = Grade | "soft" | "place";
 
 /** ANSI codes: green, red, yellow, dim and cyan. */
@@ -20,6 +23,7 @@ const CODES: Readonly<Record<Tone, number>> = {
 /** Gives a text a colour, if its output has colours. */
 export type Paint = (text: string, tone: Tone) => string;
 
+/** Leaves every text without colour. */
 export const PLAIN: Paint = (text) => text;
 
 /** Chooses colours for a colour terminal, unless `NO_COLOR` is set. */

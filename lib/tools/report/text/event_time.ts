@@ -1,7 +1,10 @@
-/** The time of an event, in timelines and diagrams. */
+/** Formats the time of an event, for timelines and diagrams. */
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 
-/** Times count from the first request, so those of the set-up are negative. */
+/**
+ * Formats a time in seconds. Times count from the first request, so a negative
+ * time is shown as "set-up".
+ */
 export function formatEventTime(ms: number): string {
   return ms < 0 ? "set-up" : formatPreciseSeconds(ms);
 }

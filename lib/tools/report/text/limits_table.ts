@@ -1,4 +1,7 @@
-/** The table of a challenge's limits. */
+/**
+ * Formats the table that compares the figures of a run with the limits of its
+ * challenge.
+ */
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";

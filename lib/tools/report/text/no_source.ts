@@ -1,6 +1,7 @@
-/** The reasons why Gyre doesn't quote a file. */
+/** Explains to the user why Gyre doesn't quote a source file. */
 import { MAX_BYTES, type NoSource } from "../../source/sources.ts";
 
+/** The sentence for each reason. */
 export const NO_SOURCE: Readonly<Record<NoSource, string>> = {
   missing: "Gyre didn't find this file.",
   foreign: "Gyre quotes only the source files of your project.",

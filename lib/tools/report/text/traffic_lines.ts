@@ -1,6 +1,9 @@
 /**
  * Describes the traffic that explains a test's figures. These lines state
  * facts, and give no advice.
+ *
+ * A route is the chain of messages, or hops, by which one value reached the
+ * last node.
  */
 import type { MessageTypeStats } from "../../../testing/explain/messages/message_types.ts";
 import type { Route } from "../../../testing/explain/messages/spread.ts";
@@ -32,6 +35,7 @@ const NEARLY = 0.9;
 
 /** The layout of the tables that compare figures with those of the last run. */
 export const FIGURE_LAYOUT = { indent: "  ", gap: "", alignsRight: true };
+/** The widths of the columns in those tables, in characters. */
 export const COLUMN_WIDTHS = { name: 22, thisRun: 10, lastRun: 11, limit: 8 };
 
 /** Returns the lines that explain a figure of a challenge. */
@@ -96,7 +100,9 @@ export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
 
 function typeLines({ types, operations }: TrafficFigures): string[] {
   const rows = alignColumns(
-    types.map((type) => [typeLabel(type), amount(type.count, operations)]),
+    types.map((
+      type,
+    ) => [typeLabel(type), formatAmount(type.count, operations)]),
     { gap: " ", widths: [undefined, 5], alignsRight: true },
   );
   return types.map((type, i) => rows[i] + describeUse(type));
@@ -109,9 +115,9 @@ function describeUse(type: MessageTypeStats): string {
   if (values) {
     const mean = Number((values / count).toFixed(1));
     text += `, with ${plural(mean, "value")} each`;
-    text += `; ${percent(nothingNew, count)} brought nothing new`;
+    text += `; ${formatPercent(nothingNew, count)} brought nothing new`;
   }
-  if (failed) text += `; ${percent(failed, count)} got an error`;
+  if (failed) text += `; ${formatPercent(failed, count)} got an error`;
   return text;
 }
 
@@ -131,7 +137,7 @@ function routeLines(subject: string, route: Route | undefined): string[] {
 function describeDelays(hops: Route["hops"], totalMs: number): string {
   const waitedMs = Math.round(hops.reduce((sum, hop) => sum + hop.keptMs, 0));
   const travelled = msText(totalMs - waitedMs);
-  const waited = `${msText(waitedMs)} (${percent(waitedMs, totalMs)})`;
+  const waited = `${msText(waitedMs)} (${formatPercent(waitedMs, totalMs)})`;
   const start =
     `It spent ${travelled} on the network, and waited in nodes for ${waited}`;
   const keepers = hops
@@ -159,7 +165,7 @@ export function serviceLines(
     requestRows(label, runs)
   );
   const betweenNodes = runs.map(({ betweenNodes, operations }) =>
-    amount(betweenNodes, operations, 2)
+    formatAmount(betweenNodes, operations, 2)
   );
   const { name, thisRun, lastRun } = COLUMN_WIDTHS;
   return alignColumns(
@@ -178,12 +184,12 @@ function requestRows(
     operations,
   }));
   const counts = columns.map(({ stats, operations }) =>
-    amount(stats?.count ?? 0, operations, 2)
+    formatAmount(stats?.count ?? 0, operations, 2)
   );
   const isCas = columns.some(({ stats }) => stats?.type === "cas");
   if (!isCas) return [[label, ...counts]];
   const failures = columns.map(({ stats }) =>
-    stats ? percent(stats.failed, stats.count) : "-"
+    stats ? formatPercent(stats.failed, stats.count) : "-"
   );
   return [[label, ...counts], ["  failed", ...failures]];
 }
@@ -197,7 +203,7 @@ function typeLabel({ service, type }: MessageTypeStats): string {
  * Formats a count per operation, or the plain count if there is no number of
  * operations, as in a short run.
  */
-function amount(count: number, operations = 0, digits = 1): string {
+function formatAmount(count: number, operations = 0, digits = 1): string {
   if (operations === 0) return String(count);
   const least = 10 ** -digits;
   const mean = count / operations;
@@ -205,7 +211,7 @@ function amount(count: number, operations = 0, digits = 1): string {
 }
 
 /** Formats a percentage, without ever rounding it to 0 % or 100 %. */
-function percent(part: number, whole: number): string {
+function formatPercent(part: number, whole: number): string {
   const share = Math.round(100 * part / whole) || 0;
   if (share === 0 && part > 0) return "<1 %";
   return share === 100 && part < whole ? ">99 %" : `${share} %`;
