@@ -1,4 +1,7 @@
-/** A quote whose lines are still being chosen. */
+/**
+ * Defines the draft of a quote: a function of the user's source, with the lines
+ * that have been chosen for display so far.
+ */
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import type { Definition } from "./functions.ts";
 import type { QuotedLine } from "./quote.ts";
@@ -9,10 +12,13 @@ const CLOSER = /^[)\]}]+[;,]?$/;
 /** Captures "main" in "main.func1.2". The rest of such a name only numbers a closure. */
 const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
 
+/** The text and the functions of a file that may be quoted. */
 export type QuotedFile = Pick<OutlinedSource, "lines" | "functions">;
 
+/** A mark whose line number is known. */
 export type MarkWithLine = SourceMark & { line: number };
 
+/** A function whose quoted lines are still being chosen. */
 export interface Draft {
   /** The place for which the function was first looked up. */
   readonly place: Quotable;
@@ -20,7 +26,7 @@ export interface Draft {
   readonly definition: Definition;
   /** All marks in the function. */
   readonly marks: readonly MarkWithLine[];
-  /** The lines that have got room so far. */
+  /** The numbers of the lines that have been chosen so far. */
   chosen: ReadonlySet<number>;
 }
 
@@ -30,6 +36,10 @@ export function quoteChosenLines(draft: Draft): QuotedLine[] {
     .map((at) => quoteLine(at, draft));
 }
 
+/**
+ * Quotes one line. It gets an ellipsis if the function's next line of code is
+ * left out.
+ */
 function quoteLine(at: number, draft: Draft): QuotedLine {
   const { source: { lines, functions }, definition, chosen } = draft;
   const nextCode = functions.outline.nextCode(at);
@@ -44,7 +54,10 @@ function quoteLine(at: number, draft: Draft): QuotedLine {
   };
 }
 
-/** Names a function as its source does, or else as a stack does. */
+/**
+ * Returns the title of a quote: the function's name in the source, or else its
+ * name in a stack.
+ */
 export function titleOf(nameInStack: string, definition?: Definition): string {
   if (definition?.name) return definition.name;
   if (definition?.handles) return `the ${definition.handles} handler`;

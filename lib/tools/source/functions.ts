@@ -28,13 +28,14 @@ export const REGISTRATION =
 export interface Definition extends Span {
   /** Anonymous functions and statements have no name. */
   name?: string | undefined;
-  /** The type of message for which it is registered. */
+  /** The type of message for which the function is registered as a handler. */
   handles?: string | undefined;
 }
 
 /**
- * The functions of a file. A closure counts as a part of the function around it, unless
- * that function only sets the node up: it is `main`, or it registers handlers.
+ * The functions of a file. A closure counts as a part of the function around
+ * it, unless that function only sets the node up: that is, it is `main`, or it
+ * registers handlers.
  */
 export class Functions {
   readonly outline: Outline;
@@ -51,12 +52,14 @@ export class Functions {
   constructor(file: string, lines: readonly string[]) {
     this.outline = new Outline(lines.join("\n"));
     const functionStart = functionStartIn(file);
-    const found = linesOf({ from: 1, to: lines.length })
+    const candidates = linesOf({ from: 1, to: lines.length })
       .filter((line) => this.#opensFunction(line, functionStart))
       .map((line) => this.#definitionAt(line));
-    const laterHandlers = found.filter(({ handles }) => handles).reverse();
+    // The handlers after the current definition, with the nearest one last.
+    const laterHandlers = candidates.filter(({ handles }) => handles).reverse();
+    // A definition that starts at or before this line is only a closure.
     let enclosedUntil = 0;
-    for (const definition of found) {
+    for (const definition of candidates) {
       const { from, to, name } = definition;
       if (laterHandlers.at(-1) === definition) laterHandlers.pop();
       if (from <= enclosedUntil) continue;
@@ -74,8 +77,8 @@ export class Functions {
 
   /** Returns the function around a line, or else its outermost statement, such as a script's loop. */
   around(line: number): Definition {
-    const found = this.#byLine.get(line);
-    if (found) return found;
+    const definition = this.#byLine.get(line);
+    if (definition) return definition;
     let from = line;
     while (this.outline.parent(from) > 0) from = this.outline.parent(from);
     const { to, handles } = this.#definitionAt(from);

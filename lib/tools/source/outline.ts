@@ -1,4 +1,8 @@
-/** The nesting of a source file, as its indentation shows it. Lines count from 1. */
+/**
+ * Finds the blocks of a source file from its indentation alone, so that it
+ * works for any language. A block's opener is its first line, such as an `if`
+ * or a function's signature. Lines count from 1.
+ */
 
 /** Matches the start of a comment's line, but not a private method such as `#send(`. */
 const COMMENT = /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\())/;
@@ -37,10 +41,14 @@ const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 interface Line {
   /** The text without its indentation. */
   text: string;
-  /** The length of its indentation; -1 if it is blank. */
+  /** The length of the line's indentation, or -1 if the line is blank. */
   depth: number;
   hasCode: boolean;
+  /** The opener of the block that contains the line, or 0. */
   parent: number;
+  /**
+   * The last line of the block that the line opens, or else the line itself.
+   */
   end: number;
 }
 
@@ -49,17 +57,20 @@ export class Outline {
   readonly #lines: readonly Line[];
 
   constructor(text: string) {
-    // The further lines of a long text become comments.
+    // Turn the continuation lines of long strings and comments into line
+    // comments.
     const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
     this.#lines = ["", ...code.split("\n")].map(readLine);
     linkParents(this.#lines);
     linkEnds(this.#lines);
   }
 
+  /** Returns a line without its indentation. */
   text(line: number): string {
     return this.#lines[line]?.text ?? "";
   }
 
+  /** Whether a line has more than a comment, a label or brackets. */
   hasCode(line: number): boolean {
     return this.#lines[line]?.hasCode ?? false;
   }
@@ -99,7 +110,10 @@ export class Outline {
     return parent > 0 ? this.end(parent) : this.#lines.length - 1;
   }
 
-  /** Returns the opener of the innermost block around a line that matches a pattern, or 0. */
+  /**
+   * Walks outwards through the blocks around a line, and returns the first
+   * opener that matches `pattern`, or 0 if none does.
+   */
   findOpener(line: number, pattern: RegExp): number {
     let opener = this.parent(line);
     while (opener > 0 && !pattern.test(this.text(opener))) {
@@ -123,6 +137,10 @@ function isCommentOrLabel(text: string): boolean {
   return COMMENT.test(text) || LABEL.test(text);
 }
 
+/**
+ * Sets the `parent` of each line: the nearest earlier line of code that is
+ * indented less.
+ */
 function linkParents(lines: readonly Line[]): void {
   /** The lines that may still get children, the outermost first. */
   const open: { number: number; depth: number }[] = [];
@@ -137,6 +155,10 @@ function linkParents(lines: readonly Line[]): void {
   }
 }
 
+/**
+ * Sets the `end` of each line. A block ends before the next line that is
+ * indented no more than its opener, unless that line continues the block.
+ */
 function linkEnds(lines: readonly Line[]): void {
   /** The lines whose blocks have not ended yet, the outermost first. */
   const open: Line[] = [];

@@ -34,7 +34,10 @@ const MAX_LINE = 240;
 const SOURCE_FILE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
 /** The compiled languages that Gyre doesn't build. */
 const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
-/** Control characters but the tab, and those that would reorder the text. */
+/**
+ * Matches control characters other than the tab, and the characters that would
+ * reorder the text.
+ */
 const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 /** Reads and outlines the files of some places, each of them once. */
@@ -73,7 +76,7 @@ export function readOwnSource(
     const stats = statSync(path);
     if (!isOwnSource(path, program) || !stats.isFile()) return "foreign";
     if (stats.size > MAX_BYTES) return "large";
-    const builtMs = builtMsOf(path, program);
+    const builtMs = findBuildTime(path, program);
     const isNewerThanBuild = builtMs !== undefined && stats.mtimeMs > builtMs;
     if (isNewerThanBuild || isDuringCommand(stats.mtimeMs, program)) {
       return "changed";
@@ -99,7 +102,10 @@ function isOwnSource(path: string, { named, bin }: RunProgram): boolean {
     .some((program) => isInProject(path, program));
 }
 
-/** A time in the future doesn't count: it comes from another clock, as on a shared folder. */
+/**
+ * Whether a file was changed while the command ran. A time in the future
+ * doesn't count: it comes from another clock, as on a shared folder.
+ */
 function isDuringCommand(ms: number, { startedMs }: RunProgram): boolean {
   // `Date.now()` rounds down, but the times of files have fractions.
   return startedMs < ms && ms <= Date.now() + 1;
@@ -110,7 +116,11 @@ export function isForeign({ file }: Place, program: RunProgram): boolean {
   return file !== undefined && readOwnSource(file, program) === "foreign";
 }
 
-/** Rust names a file by its path in the workspace, which contains the program. */
+/**
+ * Turns the name of a file in a stack into a path. Rust gives a path relative
+ * to its workspace, so a relative name is looked up in the folders above the
+ * program.
+ */
 function locate(file: string, { named, bin }: RunProgram): string {
   if (file.startsWith("file:")) return fileURLToPath(file);
   if (isAbsolute(file)) return file;
@@ -122,7 +132,7 @@ function locate(file: string, { named, bin }: RunProgram): string {
  * Returns the time of the build that contains a file. It is `Infinity` if the run has
  * used the file itself, and `undefined` if a script has started an unknown build.
  */
-function builtMsOf(
+function findBuildTime(
   path: string,
   { bin, named, staleBuild }: RunProgram,
 ): number | undefined {

@@ -1,4 +1,4 @@
-/** Short names for places in the source. */
+/** Gives places in the source short names that are still unambiguous. */
 import type { Place } from "../languages/shared/place.ts";
 
 /**

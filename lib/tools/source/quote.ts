@@ -1,22 +1,32 @@
-/** A quote of the user's source, as the plain data that renderers get. */
+/**
+ * Defines a quote: some lines of one function in the user's source, as the
+ * plain data that the terminal and the report render. A mark points to a line,
+ * and says what happened there.
+ */
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import type { Quotable } from "./sources.ts";
 
+/** A function, and the title under which it is shown. */
 export interface NamedFunction {
   place: Quotable;
-  /** Such as "append" or "the poll handler". It is empty for code outside of functions. */
+  /**
+   * The title, such as "append" or "the poll handler". It is empty for code
+   * outside of functions.
+   */
   title: string;
 }
 
 /**
- * A function with its marks. Its place is the first mark, or else its first line.
- * A mark whose source can't be shown gets a quote without lines.
+ * A function with its marks and its quoted lines. `place` is the first mark, or
+ * else the function's first line. If a mark's source can't be shown, its quote
+ * has no lines.
  */
 export interface Quote extends NamedFunction {
   marks: readonly SourceMark[];
   lines: QuotedLine[];
 }
 
+/** One line of a quote. */
 export interface QuotedLine {
   /** The line's number. */
   at: number;

@@ -1,12 +1,17 @@
-/** Chooses the source lines to show: whole functions, folded as far as the room demands. */
+/**
+ * Chooses the lines of the user's source that a verdict quotes. It shows whole
+ * functions if they fit, and otherwise leaves out the least important lines. A
+ * mark points to a line, and says what happened there.
+ */
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import type { NamedFunction, Quote } from "./quote.ts";
 import { Sheet, type Space } from "./sheet.ts";
 
+/** The chosen quotes. */
 export interface Quotes {
   shown: Quote[];
-  /** The functions that got no room, by importance. */
+  /** The functions that didn't fit, by importance. */
   leftOut: NamedFunction[];
 }
 
@@ -18,10 +23,12 @@ const MINOR_KINDS: readonly SourceMark["kind"][] = [
 ];
 
 /**
- * Gives the room to the marked lines, then to the essential lines of one function after
- * the other, and then to their remaining lines. Both lists are ordered by importance.
+ * Chooses the quotes that fit into `space`. The marked lines come first, then
+ * the essential lines of each function in turn, and then the remaining lines.
+ * `marks` and `blocks` must be ordered by importance.
  *
- * @param blocks The functions and branches to quote, besides those around the marks.
+ * @param blocks The functions and branches to quote, besides those around the
+ * marks.
  */
 export function chooseQuotes(
   marks: readonly SourceMark[],
@@ -52,8 +59,9 @@ function isMinor({ kind, tone }: SourceMark): boolean {
 }
 
 /**
- * The timeline names the lines that sent messages, and a note names the error of a node
- * that is not blamed. Such marks annotate the blocks, but get no quote of their own.
+ * Whether the verdict already names a mark's line: the timeline names the lines
+ * that sent messages, and a note names the error of a node that is not blamed.
+ * Such a mark gets no quote of its own.
  */
 function isNamedElsewhere({ isInTimeline, kind, tone }: SourceMark): boolean {
   return isInTimeline || kind === "thread-error" && tone === "related";

@@ -1,4 +1,8 @@
-/** Tells the lines that compute something from routine ones, which an excerpt folds first. */
+/**
+ * Tells the essential lines of a function from routine lines, such as logging
+ * or passing on an error. A quote that must be shortened leaves out the routine
+ * lines first.
+ */
 import { memoized } from "../../util/memoized.ts";
 import type { Functions } from "./functions.ts";
 import type { Outline } from "./outline.ts";
@@ -28,9 +32,11 @@ const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
 const PASSES_ERROR = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
 
 /**
- * Returns the lines of a span without its signature, comments, brackets, logging and the passing on of errors.
+ * Returns the lines of a span without its signature, comments, brackets,
+ * logging and the passing on of errors.
  *
- * @param blamed A line whose error matters, so that the test after it is essential.
+ * @param blamed The line that is blamed for the failure. The error check right
+ * after it stays essential.
  */
 export function essentialLines(
   functions: Functions,
@@ -64,6 +70,10 @@ function isInert(outline: Outline, line: number): boolean {
   return !outline.hasCode(line) || INERT.some((pattern) => pattern.test(text));
 }
 
+/**
+ * Whether the block of an `if` does nothing but return its error, or panic with
+ * it.
+ */
 function onlyPassesError(outline: Outline, opener: number): boolean {
   const statements = linesOf({ from: opener + 1, to: outline.end(opener) })
     .filter((line) => !isInert(outline, line))

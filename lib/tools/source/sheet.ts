@@ -1,4 +1,9 @@
-/** Collects quoted lines until the rows of a screen are used up. */
+/**
+ * Collects quoted source lines until the rows of a screen are used up. Each
+ * function has a draft with the lines chosen so far. A mark points to a line,
+ * and says what happened there. The essential lines of a function are those
+ * that do more than log or pass on an error.
+ */
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { isSameList } from "../../util/is_same_list.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
@@ -16,9 +21,15 @@ import { essentialLines } from "./routine.ts";
 import type { Quotable, Sources } from "./sources.ts";
 import { isWithin, type Span } from "./span.ts";
 
-/** A function is left out unless this many of its lines fit. The first one gets them even on a full screen. */
+/**
+ * A function is left out unless this many of its lines fit. The first function
+ * gets that many lines even on a full screen.
+ */
 const LEAST_LINES = 3;
-/** No renderer joins more lines into a row, so a huge function is rejected without measuring it. */
+/**
+ * No renderer joins more than this many lines into one row. A huge function can
+ * therefore be rejected without measuring it.
+ */
 const MAX_LINES_IN_ROW = 50;
 
 /** The room for quotes on a terminal or a page. */
@@ -41,6 +52,7 @@ interface Measurement {
   rows: number;
 }
 
+/** The quotes of one screen, while their lines are being chosen. */
 export class Sheet {
   readonly #marks: readonly SourceMark[];
   readonly #space: Space;
@@ -62,7 +74,7 @@ export class Sheet {
 
   /** Shows a marked line, whether it fits or not. */
   pin(mark: SourceMark): void {
-    const draft = this.#draftAt(mark);
+    const draft = this.#getOrCreateDraft(mark);
     if (draft && hasLine(mark)) {
       addLines(draft, [mark.line]);
       return;
@@ -74,12 +86,13 @@ export class Sheet {
   }
 
   /**
-   * Adds the essential lines of a place's function, or of a part of it, as far as they fit.
+   * Adds the essential lines of a place's function, or of a part of it, as far
+   * as they fit.
    *
-   * @returns Whether all of them did.
+   * @returns Whether all essential lines fit.
    */
   fill(place: Quotable, part?: Span): boolean {
-    const draft = this.#draftAt(place);
+    const draft = this.#getOrCreateDraft(place);
     if (draft === undefined) return true;
     const lines = this.#rankLines(draft, part ?? draft.definition);
     const least = lines.slice(0, LEAST_LINES);
@@ -105,7 +118,10 @@ export class Sheet {
     }
   }
 
-  /** Returns the quotes. Those without source come last, unless the main mark is among them. */
+  /**
+   * Returns the quotes. Quotes without source come last, unless the most
+   * important mark is among them.
+   */
   quotes(): Quote[] {
     const visible = this.#visibleMarks();
     const quotes = this.#shownDrafts().map((draft) =>
@@ -118,7 +134,9 @@ export class Sheet {
 
   /** Names those functions of the blocks that have no line on the sheet. */
   leftOut(blocks: readonly Block[]): NamedFunction[] {
-    const drafts = blocks.flatMap((block) => this.#draftAt(block) ?? []);
+    const drafts = blocks.flatMap((block) =>
+      this.#getOrCreateDraft(block) ?? []
+    );
     return [...new Set(drafts)]
       .filter(({ chosen }) => chosen.size === 0)
       .map(({ place: { file }, definition }) => {
@@ -160,7 +178,10 @@ export class Sheet {
     return [...this.#drafts.values()].filter(({ chosen }) => chosen.size > 0);
   }
 
-  /** A caller's mark refers to the mark before it, so it is only visible together with that one. */
+  /**
+   * Returns the marks whose lines are on the sheet. A caller's mark refers to
+   * the mark before it, so it is visible only together with that mark.
+   */
   #visibleMarks(): Set<SourceMark> {
     const onSheet = new Set<SourceMark | undefined>(
       this.#shownDrafts().flatMap(({ marks, chosen }) =>
@@ -193,7 +214,10 @@ export class Sheet {
     );
   }
 
-  /** Lays a draft out only if it has changed, because this runs for each added line. */
+  /**
+   * Returns the number of rows that a draft takes. The result is cached,
+   * because this runs for each added line.
+   */
   #measure(draft: Draft, visible: ReadonlySet<SourceMark>): number {
     const { chosen } = draft;
     const marks = draft.marks.filter((mark) => visible.has(mark));
@@ -206,8 +230,11 @@ export class Sheet {
     return rows;
   }
 
-  /** Returns the draft of the function around a place, unless its file can't be quoted. */
-  #draftAt(place: Quotable): Draft | undefined {
+  /**
+   * Returns the draft of the function around a place, and creates it on first
+   * use. Returns `undefined` if the file can't be quoted.
+   */
+  #getOrCreateDraft(place: Quotable): Draft | undefined {
     const source = this.#space.sourceAt(place);
     if (source === undefined || !hasLine(place)) return undefined;
     const { functions } = source;
@@ -230,7 +257,11 @@ function addLines(draft: Draft, lines: readonly number[]): void {
   draft.chosen = new Set([...draft.chosen, ...lines]);
 }
 
-/** The lines before a mark lead to it, so those after it count double. It is the reverse if the mark looks ahead. */
+/**
+ * Returns the distance of line `at` from a mark. The lines before a mark lead
+ * up to it, so the lines after it count as twice as far. With `looksAhead`, it
+ * is the other way round.
+ */
 function distanceFrom(
   { line, looksAhead = false }: Pick<MarkWithLine, "line" | "looksAhead">,
   at: number,

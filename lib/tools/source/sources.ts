@@ -1,16 +1,24 @@
-/** The source files of a failure, after they have been read. Nothing here touches the disk. */
+/**
+ * Holds the source files of a failure after they have been read, so that
+ * renderers need no disk access.
+ */
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import type { Place } from "../languages/shared/place.ts";
 import type { Functions } from "./functions.ts";
 
+/** The text of a source file. */
 export interface SourceFile {
   /** The file's extension. */
   language: string;
   lines: readonly string[];
-  /** Whether the program was built from it at an unknown time, because a script started the program. */
+  /**
+   * Whether the file may differ from the code that ran. That is the case if a
+   * script started the program, because the time of its build is then unknown.
+   */
   mayDiffer: boolean;
 }
 
+/** A source file with its functions. */
 export interface OutlinedSource extends SourceFile {
   functions: Functions;
 }

@@ -6,6 +6,7 @@ export interface Span {
   to: number;
 }
 
+/** Whether a span contains a line. */
 export function isWithin(line: number, { from, to }: Span): boolean {
   return from <= line && line <= to;
 }

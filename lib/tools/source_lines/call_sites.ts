@@ -1,14 +1,24 @@
-/** Tells the calls that are specific to one type of message from shared helpers and the main loop. */
+/**
+ * Finds the part of a stack that says most about the message that it sent.
+ * Shared helpers and the main loop send many types of messages, so the calls
+ * through which the fewest types were sent are the most telling.
+ */
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { keyOf } from "./place_key.ts";
 
-/** Programs often answer `init` in their main loop, before their usual way of sending exists. */
+/**
+ * The reply to `init` is special: programs often send it from their main loop,
+ * and not in their usual way.
+ */
 const INIT_REPLY = "init_ok";
 
-/** The type of a printed line. A rejected line has none. */
+/**
+ * The type of the message in a line of output. A line that Maelstrom rejected
+ * has none.
+ */
 export type LineType = string | undefined;
 
 /** The calls in all stacks of a run, with the types of the messages that were sent through each. */
@@ -25,8 +35,8 @@ export class CallSites {
     const isUsual = types.some((type) => type !== INIT_REPLY);
     if (isUsual) this.#usualStacks.push(stack);
     for (const key of new Set(stack.map((place) => keyOf(place)))) {
-      const known = getOrInsert(this.#typesByPlace, key, () => new Set());
-      for (const type of types) known.add(type);
+      const typesSeen = getOrInsert(this.#typesByPlace, key, () => new Set());
+      for (const type of types) typesSeen.add(type);
       if (!isUsual) continue;
       this.#usualCounts.set(key, (this.#usualCounts.get(key) ?? 0) + 1);
     }
@@ -56,7 +66,10 @@ export class CallSites {
       .filter((file) => !ownFiles.has(file));
   }
 
-  /** Starts a stack at the call that the fewest types of messages share, and drops the calls of the main loop. */
+  /**
+   * Returns the telling part of a stack. It starts at the call that the fewest
+   * types of messages share, and leaves out the calls of the main loop.
+   */
   trim(stack: Stack): Stack {
     if (!isNonEmpty(stack)) return [];
     const typeCount = (place: Place) => this.#typesAt(place).size;
@@ -88,8 +101,9 @@ export class CallSites {
 }
 
 /**
- * The file with a shared `send` may also have a helper that only one type uses,
- * such as `rpc`. A call from another file says more.
+ * Chooses the call at which a trimmed stack starts. It prefers a call outside
+ * the file of the innermost call, because the file with a shared `send` may
+ * also have a helper that only one type uses, such as `rpc`.
  */
 function chooseLead(innermost: Place, specific: NonEmpty<Place>): Place {
   const [first] = specific;

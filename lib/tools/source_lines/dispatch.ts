@@ -1,8 +1,15 @@
-/** Recognises the types of messages in source text: in the branches of a dispatcher, and in the names of handlers. */
+/**
+ * Recognises the types of messages in source text: in the names of handlers,
+ * and in the branches of a dispatcher. A dispatcher is a `switch`, a `match` or
+ * a chain of `if`s on the type of a message.
+ */
 import type { Definition } from "../source/functions.ts";
 import type { Outline } from "../source/outline.ts";
 
-/** These match a line that opens one branch of a dispatcher, and capture what it tests for. */
+/**
+ * These match a line that opens one branch of a dispatcher, and capture the
+ * value that the branch tests for.
+ */
 const BRANCHES: readonly RegExp[] = [
   // case "read":
   /^case (.*):/,

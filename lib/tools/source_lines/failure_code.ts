@@ -1,4 +1,11 @@
-/** Finds the functions behind a failure: the handlers of its requests, and the user's functions that they call. */
+/**
+ * Finds the functions behind a failure: the handlers of its requests, and the
+ * user's functions that those call. It combines the stacks that were recorded
+ * in the run with a search of the source text.
+ *
+ * A lead is a step of the failure whose code is worth reading. A part is a
+ * function, or one branch of a dispatcher. A helper only passes messages on.
+ */
 import {
   isClient,
   type TracedMessage,
@@ -19,12 +26,14 @@ import { idOf, type Part, ProgramText } from "./program_text.ts";
 import type { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 
+/** The largest number of functions that are returned. */
 const MAX_FUNCTIONS = 12;
 /** The largest number of pieces into which the branches of a dispatcher cut a function. */
 const MAX_PIECES = 50;
 /** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
 const MAX_TYPES = 50;
 
+/** The user's code that is involved in one failed run. */
 export class FailureCode {
   readonly #run: Failed;
   readonly #index: SenderIndex;
@@ -74,6 +83,7 @@ export class FailureCode {
     );
   }
 
+  /** Returns the code that a lead points to. */
   #follow(lead: Lead): Part[] {
     if (lead === "loop") return this.#findMainLoops();
     if (lead === "background") {
@@ -89,7 +99,10 @@ export class FailureCode {
     }
   }
 
-  /** Returns the functions that some code calls, directly or not. Those that decide something are more likely to be wrong, and come first. */
+  /**
+   * Returns the functions that some code calls, directly or not. Functions with
+   * a condition or a loop are more likely to be wrong, and come first.
+   */
   #findCallees(parts: readonly Part[]): Part[] {
     // A set's iterator also visits the items that are added on the way.
     const reached = new Set(parts);
@@ -128,25 +141,30 @@ export class FailureCode {
       .filter(({ file }) => !this.#helpers.hasFile(file));
   }
 
-  /** Combines the text of the program with the stack of a successful reply to a request of the same type. */
+  /**
+   * Finds the handlers of a request. It searches the program's text, and also
+   * uses the stack of a successful reply to a request of the same type.
+   */
   #findHandlers({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
     const answered = table.messages.filter((request) =>
       !table.errorOf(request) && this.#index.wholeOf(request.reply).length > 0
     );
-    const alike = answered.find((request) =>
+    const similarRequest = answered.find((request) =>
       request.body.type === body.type && isClient(request.src) === isClient(src)
     );
-    const replying = this.#findSenders(alike?.reply);
-    const anyReply = this.#index.wholeOf((alike ?? answered.at(-1))?.reply);
+    const replying = this.#findSenders(similarRequest?.reply);
+    const anyReply = this.#index.wholeOf(
+      (similarRequest ?? answered.at(-1))?.reply,
+    );
     const nearFile = replying[0]?.file ?? anyReply.at(-1)?.file ?? "";
     const named = this.#text.handlersOf(typeLabelOf(body), nearFile);
-    // The stack shows a handler for certain, so it settles between several names.
+    // A stack is certain, so it wins if the text has several candidates.
     if (replying.length > 0 && named.length > 1) return replying;
-    const found = [...named, ...replying];
-    const isAnsweredInLoop = found.length === 0 && alike &&
-      table.operationOf(alike);
-    return isAnsweredInLoop ? this.#findMainLoops() : found;
+    const handlers = [...named, ...replying];
+    const isAnsweredInLoop = handlers.length === 0 && similarRequest &&
+      table.operationOf(similarRequest);
+    return isAnsweredInLoop ? this.#findMainLoops() : handlers;
   }
 
   #findMainLoops(): Part[] {

@@ -1,4 +1,8 @@
-/** Finds the lines of the user's code behind a failed run. In virtual time, that takes at most two runs and one build. */
+/**
+ * Finds the lines of the user's code behind a failed run. It repeats the run
+ * with an observer, which records stacks and counts lines. In virtual time,
+ * that takes at most two runs and one build.
+ */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { FoundLines } from "../diagnosis/story/story_of.ts";
 import { lackOfNative } from "../process/native/open.ts";
@@ -22,32 +26,36 @@ import { withUnusedCode } from "./unused_code.ts";
 /** A repeat runs in real time, or in virtual time with the same program or with a build that has an observer. */
 type Way = "real-time" | "same-program" | "new-build";
 
-/** Never throws, because nothing here may change the verdict. */
+/**
+ * Repeats a failed run, and returns the lines that it shows. It never throws,
+ * because the search for lines must not change the verdict. Instead,
+ * `lines.lack` says why lines are missing.
+ */
 export async function findLines(
   failed: FailedRun,
   signal: AbortSignal,
 ): Promise<FoundLines> {
   const { first, source } = failed;
-  let found: FoundLines = { lines: NO_LINES };
+  let result: FoundLines = { lines: NO_LINES };
   let isRealTime: true | undefined;
   let lack: Lack | undefined;
   try {
-    const way = await wayToRepeat(failed);
+    const way = await chooseWayToRepeat(failed);
     if (way === "real-time") isRealTime = true;
     const run = await repeatIn(way, failed, signal);
     const files = openSourceFiles();
-    found = inFailedRun(first, run, findPlaces(run, files));
+    result = inFailedRun(first, run, findPlaces(run, files));
     if (wantsUnusedCode(failed)) {
       // A compiled program only counts its lines after a build with counters.
       const counted = source && way === "same-program"
         ? await repeatIn("new-build", failed, signal)
         : run;
-      found = withUnusedCode(failed, counted, files) ?? found;
+      result = withUnusedCode(failed, counted, files) ?? result;
     }
   } catch (error) {
     lack = lackAfter(error);
   }
-  return { ...found, lines: { ...found.lines, isRealTime, lack } };
+  return { ...result, lines: { ...result.lines, isRealTime, lack } };
 }
 
 /**
@@ -56,7 +64,7 @@ export async function findLines(
  *
  * @throws {NoLines} No observer can follow the program on this machine.
  */
-async function wayToRepeat(
+async function chooseWayToRepeat(
   { first, options: { bin }, source }: FailedRun,
 ): Promise<Way> {
   const { waitsForLock } = first.symptoms;

@@ -1,4 +1,8 @@
-/** Recognises the code that only sends or dispatches messages, and so says nothing about a failure. */
+/**
+ * Recognises helpers: the functions and files that only send or dispatch
+ * messages, and so say nothing about a failure. A part is a function, or one
+ * branch of a dispatcher.
+ */
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -6,6 +10,7 @@ import { keyOf } from "./place_key.ts";
 import { idOf, type Part, type ProgramText } from "./program_text.ts";
 import type { SenderIndex } from "./senders.ts";
 
+/** The helpers of one program, as the stacks of its messages show them. */
 export class Helpers {
   readonly #text: ProgramText;
   readonly #index: SenderIndex;
@@ -13,6 +18,7 @@ export class Helpers {
   readonly #calls = new Set<string>();
   /** The ids of the helpers, including the main loops. */
   readonly #parts = new Set<string>();
+  /** The files that only pass messages on. */
   readonly #files: ReadonlySet<string>;
 
   constructor(table: MessageTable, index: SenderIndex, text: ProgramText) {
@@ -34,6 +40,7 @@ export class Helpers {
     }
   }
 
+  /** Whether a part is a helper, or is in a file of helpers. */
   has(part: Part): boolean {
     return this.#parts.has(idOf(part)) || this.hasFile(part.file);
   }

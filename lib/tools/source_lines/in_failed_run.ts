@@ -1,4 +1,8 @@
-/** Carries the places of a repeat over to the failed run, whose story the user sees. */
+/**
+ * Carries the source lines that a repeat has found over to the failed run. The
+ * repeat is a second run with observers. It may have other messages than the
+ * failed run, which is the one that the user sees.
+ */
 import {
   hasPlaces,
   type SourceLines,
@@ -10,6 +14,7 @@ import type { Places, Repeat } from "./places.ts";
 import { keepsProof, NoLines } from "./repeat.ts";
 import { matchMessages } from "./same_run.ts";
 
+/** The result of a search that has found no lines. */
 export const NO_LINES: SourceLines = {
   sent: [],
   frequent: [],
@@ -18,10 +23,11 @@ export const NO_LINES: SourceLines = {
 };
 
 /**
- * Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same.
- * Otherwise, the repeat takes that run's place in the story, if it has more to say.
+ * Attaches a repeat's lines to the failed run if both runs had the same
+ * messages. Otherwise the verdict describes the repeat instead, provided that
+ * the repeat has found lines.
  *
- * @throws {NoLines} Only the failed run proves a cause.
+ * @throws {NoLines} The failed run proves a cause, but the repeat doesn't.
  */
 export function inFailedRun(
   first: Failed,

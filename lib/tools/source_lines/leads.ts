@@ -1,4 +1,7 @@
-/** Orders the steps of a failure whose code is worth reading. */
+/**
+ * Lists the leads of a failure. A lead is a step whose code is worth reading,
+ * such as the handling of the failed request or the sending of a lost message.
+ */
 import { isFromCheck } from "../../testing/checkers/check_name.ts";
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
@@ -19,7 +22,10 @@ import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 
-/** With "could-send", the code could have passed a request on, but has never sent anything. */
+/**
+ * The thing that some code did with a message. "could-send" stands for code
+ * that could have passed a request on, but has never sent anything.
+ */
 type Verb = "sent" | "handled" | "could-send";
 
 /** The code that did something with a message, that runs in the background, or that reads the input. */
@@ -28,7 +34,7 @@ export type Lead =
   | "background"
   | "loop";
 
-/** For each kind of read: the operation that writes what it returns. */
+/** Maps each kind of read to the operation that writes its data. */
 const WRITERS: ReadonlyMap<string, string> = new Map([
   ["read", "add"],
   ["poll", "send"],
@@ -38,16 +44,16 @@ const WRITERS: ReadonlyMap<string, string> = new Map([
 /** Returns the leads of a failure, the most promising first. */
 export function findLeads(run: Failed): Lead[] {
   const blamed = findBlamedMarks(run);
-  const blamedLeads = blamed.flatMap((mark) => leadsOfMark(mark, run));
+  const blamedLeads = blamed.flatMap((mark) => markLeads(mark, run));
   // The messages prove a wrong use of a store, so no other code matters.
   if (blamed[0]?.role === "access") {
     const served = findServedOperation(blamed[0], run);
-    return [...blamedLeads, ...handlingOf(served, run)];
+    return [...blamedLeads, ...handlerLeads(served, run)];
   }
 
   const failed = findFailedOperations(run);
   const writers = failed.flatMap((read) =>
-    handlingOf(findWrite(read, run), run)
+    handlerLeads(findWrite(read, run), run)
   );
   // A request of the set-up is no operation, so it is not among the failed ones.
   const unanswered = leadTo("handled", findUnansweredRequest(run));
@@ -70,8 +76,8 @@ export function findLeads(run: Failed): Lead[] {
     ...blamedLeads,
     ...upstream,
     ...refusals,
-    ...failed.flatMap((entry) => handlingOf(entry, run)),
-    ...run.marks.flatMap((mark) => leadsOfMark(mark, run)),
+    ...failed.flatMap((entry) => handlerLeads(entry, run)),
+    ...run.marks.flatMap((mark) => markLeads(mark, run)),
     ...rest,
   ];
 }
@@ -79,7 +85,8 @@ export function findLeads(run: Failed): Lead[] {
 function findBlamedMarks({ marks }: Failed): Mark[] {
   const withRoles = (...roles: Role[]) =>
     marks.filter(({ role }) => roles.includes(role));
-  // The code that has made the last try is the one that gave up.
+  // The latest loss comes first, because the code that made the last attempt is
+  // the code that gave up.
   const lost = withRoles("lost", "missed").sort((a, b) => b.m - a.m);
   return [...withRoles("access"), ...lost, ...withRoles("carrier")];
 }
@@ -93,7 +100,10 @@ function findFailedOperations(
   return wrong.length > 0 ? wrong : involved.slice(0, 1);
 }
 
-/** Returns any write of the kind that a read depends on. They all have the same handler. */
+/**
+ * Returns any write of the kind that a read depends on. All such writes have
+ * the same handler.
+ */
 function findWrite(
   read: HistoryEntry,
   { history }: Failed,
@@ -116,20 +126,20 @@ function leadTo(verb: Verb, message: TracedMessage | undefined): Lead[] {
   return message ? [{ verb, message }] : [];
 }
 
-function handlingOf(
+function handlerLeads(
   entry: HistoryEntry | undefined,
   { table }: Failed,
 ): Lead[] {
   return leadTo("handled", entry && table.requestOf(entry));
 }
 
-function leadsOfMark(mark: Mark, { table }: Failed): Lead[] {
+function markLeads(mark: Mark, { table }: Failed): Lead[] {
   const message = table.at(mark.m);
   if (message === undefined) return [];
   const isHandled = message.arrivals > 0 &&
     (isBetweenNodes(message) || isClient(message.src));
   const handled = isHandled ? leadTo("handled", message) : [];
-  // The sender of a value that has arrived did its job.
+  // If the value has arrived, its sender is not at fault.
   if (deliversValue(mark)) return handled;
   return [...leadTo("sent", message), ...handled];
 }
@@ -148,7 +158,11 @@ function unusedSenderLeads(
   );
 }
 
-/** Returns the code that spreads a write: that of each type between nodes, and the set-up, which names the peers. */
+/**
+ * Returns the leads to the code that spreads a write: the senders and handlers
+ * of each type of message between nodes. If something failed to happen, it adds
+ * the background work, and the handlers of the set-up, which names the peers.
+ */
 function replicationLeads(
   { table, symptoms, operations: [first], result: { setUp = [] } }: Failed,
 ): Lead[] {
@@ -168,7 +182,10 @@ function replicationLeads(
   return [...exchanges, "background", ...setUpHandlers];
 }
 
-/** Whether a reply agrees with what stores and peers gave its node, as far as the wrong value goes. */
+/**
+ * Whether a wrong reply only repeats what stores and peers gave its node during
+ * the request. The mistake then happened earlier.
+ */
 function repeatsInput(
   entry: HistoryEntry,
   { table, problem, marks }: Failed,

@@ -1,4 +1,8 @@
-/** Finds the blocks that ran in no node: in a reaper, or in the functions of a failure. */
+/**
+ * Finds the blocks of the user's code that ran in no node. It looks either in
+ * the functions of a failure, or in a reaper: code that should remove the
+ * callbacks of RPCs that timed out.
+ */
 import { groupBy } from "../../util/group_by.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { LineCounts } from "../languages/shared/observer.ts";
@@ -32,7 +36,7 @@ export function neverRan(
     .flatMap(([file, group]) =>
       findMissedBlocks(file, sources(file).functions.outline, group)
     )
-    .filter((block) => essentialLinesOf(block, sources).length > 0);
+    .filter((block) => listEssentialLines(block, sources).length > 0);
   if (within === "reaper") {
     return blocks.filter((block) => seemsToReap(block, sources))
       .slice(0, MAX_REAPER_BLOCKS);
@@ -56,8 +60,10 @@ function findMissedBlocks(
   const missed = counts.flatMap((count) => count.missed);
   const counted = [...new Set([...ran, ...missed])]
     .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
+  // The lines that ran and are still ahead, with the nearest one last.
   const laterRuns = counted.filter((line) => ran.has(line)).reverse();
   const blocks: Block[] = [];
+  // Missed lines up to this one extend the last block.
   let blockEnd = 0;
   for (const line of counted) {
     const block = blocks.at(-1);
@@ -67,7 +73,8 @@ function findMissedBlocks(
     } else if (block && line <= blockEnd) {
       block.lastLine = line;
     } else if (outline.endAround(line) < nextRun) {
-      // Had later code of its block run, the line would only be a part of a statement, or miscounted.
+      // Start a block only if nothing later in the same source block ran.
+      // Otherwise the line is only a part of a statement, or was miscounted.
       blocks.push({ file, line, lastLine: line });
       blockEnd = outline.endAround(line);
     }
@@ -75,7 +82,7 @@ function findMissedBlocks(
   return blocks;
 }
 
-function essentialLinesOf(
+function listEssentialLines(
   { file, line, lastLine }: Block,
   sources: SourceFiles,
 ): number[] {
@@ -86,7 +93,7 @@ function essentialLinesOf(
 function seemsToReap(block: Block, sources: SourceFiles): boolean {
   const { outline } = sources(block.file).functions;
   const opener = outline.parent(block.line);
-  return [opener, ...essentialLinesOf(block, sources)].some((line) =>
+  return [opener, ...listEssentialLines(block, sources)].some((line) =>
     REAPING.test(outline.text(line).replace(INNER_WORD_BOUNDARY, " "))
   );
 }

@@ -1,4 +1,8 @@
-/** Decides which observers a program may have, and whether they work on this machine. */
+/**
+ * Decides whether Gyre can find the source lines of a program's failure on this
+ * machine. That needs an observer for the program's language, which records
+ * stacks and counts lines while the run is repeated.
+ */
 import { readFileSync } from "node:fs";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { Runtime, Source } from "../languages/runtime.ts";
@@ -36,11 +40,14 @@ export function needsBuild({ compiler, observer }: Runtime): boolean {
   return compiler !== undefined && observer?.reader === undefined;
 }
 
-/** Returns the runtimes with an observer that a program may have. A script may start any. */
+/**
+ * Returns the runtimes with an observer that a program may have. A shell script
+ * may start a program in any language.
+ */
 export function runtimesOf(bin: string, source: Source | undefined): Runtime[] {
-  const observed = RUNTIMES.filter(({ observer }) => observer);
+  const observable = RUNTIMES.filter(({ observer }) => observer);
   if (source) {
-    return observed.filter(({ compiler }) => compiler === source.compiler);
+    return observable.filter(({ compiler }) => compiler === source.compiler);
   }
   const file = programFile(bin, () => readFileSync(bin));
   const isScript = firstLine(bin).startsWith("#!") || SHELL.test(file.name);
@@ -49,6 +56,6 @@ export function runtimesOf(bin: string, source: Source | undefined): Runtime[] {
     return runtime?.observer ? [runtime] : [];
   }
   const byExtension = RUNTIMES.find(({ scripts }) => scripts?.files.test(bin));
-  if (byExtension === undefined) return observed;
+  if (byExtension === undefined) return observable;
   return byExtension.observer ? [byExtension] : [];
 }

@@ -1,4 +1,8 @@
-/** Repeats a run with observers, and reads their reports. */
+/**
+ * Plays a run in which each node has an observer, and reads the observers'
+ * reports. An observer records the stack behind each line of output, and counts
+ * the source lines that ran.
+ */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -32,12 +36,19 @@ import { startInRealTime, startWithStacks } from "./watched_process.ts";
 /** One start of a node's program. */
 export interface ObservedProcess {
   node: string;
-  /** It is missing if the program had no observer, and may be if it crashed. */
+  /**
+   * The observer's report. It is missing if the program had no observer, and
+   * may be missing after a crash.
+   */
   report?: Report | undefined;
-  /** The stacks that its runtime has printed at the end, if it may wait for a reply. */
+  /**
+   * The stacks that the runtime printed at the end. Gyre asks for them only if
+   * a node may be waiting for a reply.
+   */
   stacks?: Stacks | undefined;
 }
 
+/** A run with the reports of its observers. */
 export interface ObservedRun {
   result: TestResult;
   processes: readonly ObservedProcess[];
@@ -45,6 +56,7 @@ export interface ObservedRun {
   printed: readonly { process: ObservedProcess; text: string }[];
 }
 
+/** The settings for the observers of a run. */
 export interface ObserverOptions {
   source: Source | undefined;
   /** The runtimes that the program may have. */
@@ -102,7 +114,10 @@ export async function observedRun(
 
 /** The observers of one run, and the processes that were started with them. */
 export class Observation {
-  /** The command that starts a node. An observer may have wrapped the user's. */
+  /**
+   * The command that starts a node. An observer may have wrapped the user's
+   * command.
+   */
   readonly command: Pick<TestOptions, "bin" | "args">;
   /** Holds the observers' files, and a numbered folder for the reports of each process. */
   readonly #folder: string;
@@ -110,6 +125,7 @@ export class Observation {
   readonly #program: ProbedProgram & { mayWait: boolean; isRealTime: boolean };
   /** The observers that run inside the program, and are asked by a signal. */
   readonly #inside: readonly Observer[];
+  /** The functions that add the variables which load each observer. */
   readonly #loaders: readonly ((env: Variables) => Variables)[];
   readonly #processes: ObservedProcess[] = [];
   readonly #printed: ObservedRun["printed"][number][] = [];
@@ -136,6 +152,7 @@ export class Observation {
     this.command = { bin: wrapped.bin, args: wrapped.args };
   }
 
+  /** Starts a node's process with its observers, and records its output. */
   start(machine: Machine, usual: ProcessOptions): Promise<NodeProcess> {
     const process: ObservedProcess = { node: usual.node ?? "" };
     const reports = this.#reportFolder(this.#processes.length);
@@ -186,7 +203,10 @@ export class Observation {
     });
   }
 
-  /** A launcher such as npm may report, too. The node is the process that wrote the most. */
+  /**
+   * Reads the node's report from a folder. A launcher such as npm may write a
+   * report too, so the one with the most output wins.
+   */
   async #readMainReport(folder: string): Promise<Report | undefined> {
     const paths = pathsIn(folder).filter((path) => path.endsWith(".json"));
     const reports: Report[] = [];

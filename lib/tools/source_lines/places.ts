@@ -1,4 +1,8 @@
-/** Collects the places at which a repeat sent its blamed messages, or was stuck. */
+/**
+ * Collects the source lines of a failure from a repeat, which is a second run
+ * with observers. These are the lines that sent the failure's messages, the
+ * lines at which nodes are stuck, and the functions to quote.
+ */
 import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 import {
   isClient,
@@ -34,11 +38,13 @@ const MAX_OPEN = 2;
 /** A failed run with the reports of its observers. */
 export type Repeat = ObservedRun & Failed;
 
+/** The source lines of a failure, and the stacks of all messages. */
 export interface Places {
   lines: SourceLines;
   senders: Senders;
 }
 
+/** Collects the source lines that a repeat shows. */
 export function findPlaces(examined: Repeat, files: SourceFiles): Places {
   const index = new SenderIndex(examined);
   const { stacks, byMessage } = index.all();
@@ -95,7 +101,10 @@ function findBlamedSends(
   });
 }
 
-/** Each stack keeps its first call even in a helper, because that call was counted. */
+/**
+ * Returns the lines that sent many messages. Each stack keeps its first call
+ * even if that is in a helper, because the messages were counted by that call.
+ */
 function findFrequentSends(
   index: SenderIndex,
   code: FailureCode,
@@ -162,7 +171,10 @@ function findUncaught(
   return errors.find(({ node }) => node === blame?.node) ?? errors[0];
 }
 
-/** A lock that is still held only matters in a node that has stopped answering. */
+/**
+ * Returns the locks that were never released. They matter only in a node that
+ * has stopped answering.
+ */
 function findUnreleasedLocks(run: Repeat): SourceLines["unreleased"] {
   const { silent: node } = run.symptoms;
   if (!node) return undefined;
@@ -170,7 +182,11 @@ function findUnreleasedLocks(run: Repeat): SourceLines["unreleased"] {
     ?.map((place) => ({ node, stack: [place] }));
 }
 
-/** Removes the calls with which an earlier item's stack starts, too, and then the items without any. */
+/**
+ * Avoids showing a call twice. If an item's stack starts with the same calls as
+ * an earlier stack, those calls are removed. An item with no calls left is
+ * dropped.
+ */
 function withoutRepeatedCalls<T extends { stack: Stack }>(
   items: readonly T[],
 ): T[] {

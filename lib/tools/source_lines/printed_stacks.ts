@@ -1,4 +1,8 @@
-/** Matches the lines that the nodes printed with the writes that their observers recorded. */
+/**
+ * Finds the stack behind each line that a node printed. An observer in the node
+ * records each write to stdout with its stack, but a write may have part of a
+ * line, or several lines.
+ */
 import { groupBy } from "../../util/group_by.ts";
 import { memoized } from "../../util/memoized.ts";
 import type { Report, Stack } from "../languages/shared/observer.ts";
@@ -42,7 +46,10 @@ function joinWrites({ stacks, writes }: Report): WrittenLine[] {
   return lines;
 }
 
-/** A write of several messages only empties a buffer, so its stack has sent none of them. */
+/**
+ * Whether a write has several messages. Such a write only flushes a buffer, so
+ * its stack is not the one that sent them.
+ */
 function flushesBuffer(pieces: readonly string[]): boolean {
   const isIndentedJson = pieces[0] === "{\n";
   return !isIndentedJson &&

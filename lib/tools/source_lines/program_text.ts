@@ -1,4 +1,10 @@
-/** Looks up handlers and callees in the text of the program's files. A wrong match only costs rows, as no sentence rests on it. */
+/**
+ * Looks up handlers and called functions in the text of a program's files, with
+ * regular expressions. The results only choose which code to quote, so a wrong
+ * match wastes some rows, but makes no claim false.
+ *
+ * A dispatcher is a `switch` or a chain of `if`s on the type of a message.
+ */
 import { dirname } from "node:path";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -32,7 +38,7 @@ const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 const UNFINISHED = /[,([{]$/;
 /** A plain function has at most this many statements. */
 const MAX_PLAIN_STATEMENTS = 2;
-/** A name with more definitions than this says nothing. */
+/** A name with more definitions than this is too ambiguous to follow. */
 const MAX_NAMESAKES = 2;
 
 /** A function, a branch of a dispatcher, or the loop of a script. */
@@ -51,6 +57,9 @@ export function idOf({ file, from }: Part): string {
   return `${file}:${from}`;
 }
 
+/**
+ * An index of the functions and the dispatchers' branches in a program's files.
+ */
 export class ProgramText {
   readonly #sources: SourceFiles;
   readonly #files = new Set<string>();
@@ -198,13 +207,17 @@ export class ProgramText {
       )
       .flatMap((code) => {
         const { file, text } = code;
-        // `Functions` knows neither Python's lambdas, nor the closures in a table.
+        // `Functions` doesn't list Python's lambdas or the closures in a table,
+        // so quote the code around such a handler.
         if (CLOSURE.test(text)) return this.#functionAround(code);
         return this.#findNamedIn(text.slice(text.indexOf(type)), file);
       });
   }
 
-  /** A function with the bare name of a type only counts if it has a decorator. */
+  /**
+   * Whether a function is named after a type, as `on_read` is. A function with
+   * just the type's name counts only if it has a decorator.
+   */
   #isNamedAfter({ file, from, name = "" }: Part, type: string): boolean {
     if (!mentionsType(name, type)) return false;
     return isHandlerName(name) || this.#textAt(file, from - 1).startsWith("@");
@@ -243,7 +256,11 @@ export class ProgramText {
     );
   }
 
-  /** A bare name is no method. After a dot, it is a method, or a function of another file. */
+  /**
+   * Returns the functions that a name may refer to. A name without `.` or `::`
+   * before it can't be a method. After a dot, it is a method, or a function of
+   * another file.
+   */
   #resolve(
     name: string | undefined,
     accessor: string | undefined,

@@ -1,10 +1,11 @@
-/** Adds the text of their source lines to places. */
+/** Adds the text of a source line to a place, as its field `code`. */
 import { statSync } from "node:fs";
 import type { Place } from "../languages/shared/place.ts";
 import { quoteLines } from "../source/source_line.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import type { OutlinedFile, SourceFiles } from "./source_files.ts";
 
+/** Returns a place with the text of its line, if that text is known. */
 export type Quoter = <T extends Place>(place: T) => T;
 
 /** Returns a function that adds the text of a place's line, unless the file has changed since the build. */
@@ -24,7 +25,10 @@ export function quoter(
   };
 }
 
-/** A line such as `.await;` says little, so its quote starts with the call before it. */
+/**
+ * Quotes the statement at a line. A line such as `.await;` says little, so its
+ * quote starts with the call that it continues.
+ */
 function quoteStatement(
   { lines, functions: { outline } }: OutlinedFile,
   line: number,

@@ -1,4 +1,10 @@
-/** Repeats a failed run with observers, in virtual or real time, and checks that it fails in the same way. */
+/**
+ * Repeats a failed run with observers, in virtual or real time, and checks that
+ * it fails in the same way.
+ *
+ * An observer records stacks and counts lines in a node, so that Gyre can show
+ * the source lines of the failure.
+ */
 import { errorMessage } from "../../util/describe_error.ts";
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import { hadFlood } from "../diagnosis/case.ts";
@@ -22,12 +28,18 @@ import {
 import type { Repeat } from "./places.ts";
 import { openRequests } from "./waiting_senders.ts";
 
-/** A repeat may take this many times as long as the failed run, or else this many ms. */
+/**
+ * A repeat may take this many times as long as the failed run, but gets at
+ * least `leastMs`.
+ */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
-/** In real time, a failure may not come again. So a short run gets several attempts within this time, in ms. */
+/**
+ * In real time, a failure may not recur. So a short run gets up to `most`
+ * attempts, as many as fit into `withinMs`.
+ */
 const ATTEMPTS = { most: 4, withinMs: 12_000 };
 
-/** After these, another attempt may still show the failure. */
+/** The outcomes after which another attempt may still show the failure. */
 const WORTH_RETRYING: readonly Lack["kind"][] = [
   "passed",
   "other-failure",
@@ -46,7 +58,10 @@ const WITHOUT_SYMPTOMS = {
 export interface FailedRun {
   ended: EndedRun;
   first: Failed;
-  /** The options of a repeat in virtual time. One in real time leaves out the `pace`. */
+  /**
+   * The options of a repeat in virtual time. A repeat in real time leaves out
+   * the `pace`.
+   */
   options: TestOptions;
   source: Source | undefined;
   holdMs?: ObserverOptions["holdMs"];
@@ -62,7 +77,7 @@ export interface FailedRun {
   ): Promise<TestResult>;
 }
 
-/** Ends the search for lines. */
+/** The error that ends the search for source lines. `lack` has the reason. */
 export class NoLines extends Error {
   readonly lack: Lack;
 
@@ -140,7 +155,10 @@ export async function repeat(
   return examineRepeat(failed, run);
 }
 
-/** Observers cost time and may change a run, so they record only what the failure needs. */
+/**
+ * Chooses what the observers record. They cost time and may change a run, so
+ * they record only what the failure needs.
+ */
 export function chooseObservations(
   failed: Pick<FailedRun, "ended" | "first">,
   { pace }: Pick<TestOptions, "pace">,
@@ -180,7 +198,11 @@ export function examineRepeat(
   return { ...run, ...examined, symptoms };
 }
 
-/** Except in a reaper, most code that never ran is innocent, so only `--verbose` looks for it. */
+/**
+ * Whether to look for code that never ran. Such code is usually innocent, so
+ * only `--verbose` asks for it. The exception is a callback that was never
+ * removed, because the code that should remove it may never have run.
+ */
 export function wantsUnusedCode(
   { first, ended }: Pick<FailedRun, "ended" | "first">,
 ): boolean {
@@ -189,7 +211,10 @@ export function wantsUnusedCode(
   return !waitsForLock && Boolean(keepsCallback || isAsked);
 }
 
-/** Whether a repeat proves a cause if the failed run does. */
+/**
+ * Whether a repeat is as conclusive as the failed run: if the failed run proves
+ * a cause, the repeat must prove one too.
+ */
 export function keepsProof(first: Failed, run: Repeat): boolean {
   const proves = ({ notes }: Failed) =>
     notes.some(({ label }) => label === "Cause");
@@ -206,7 +231,10 @@ export function lackAfter(error: unknown): Lack {
   return { kind: "error", reason: firstTellingLine(errorMessage(error)) };
 }
 
-/** Skips the lines such as "# package" with which Go's compiler starts. */
+/**
+ * Returns the first line of an error, without the lines such as "# package"
+ * with which Go's compiler starts.
+ */
 function firstTellingLine(text: string): string {
   return text.split("\n").find((line) => !line.startsWith("#")) ?? "";
 }

@@ -1,8 +1,12 @@
-/** Compares a failed run with its repeat. */
+/**
+ * Checks whether the repeat of a failed run had the same messages. Only then do
+ * the stacks from the repeat apply to the failed run.
+ */
 import { groupBy } from "../../util/group_by.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 
+/** Matches the fields of a body that have a message id. */
 const IDS = /"(msg_id|in_reply_to)": ?\d+/g;
 
 /**
@@ -16,12 +20,20 @@ export function matchMessages(
   first: TestResult,
   second: TestResult,
 ): number[] | undefined {
-  const ours = allMessages(first);
-  const theirs = allMessages(second).map((message, m) => ({ message, m }));
-  if (ours.length !== theirs.length) return undefined;
-  const unmatched = groupBy(theirs.reverse(), ({ message }) => message.src);
+  const firstMessages = allMessages(first);
+  const secondMessages = allMessages(second).map((message, m) => ({
+    message,
+    m,
+  }));
+  if (firstMessages.length !== secondMessages.length) return undefined;
+  // Each sender's messages are reversed, so that `pop` returns its earliest
+  // one.
+  const unmatched = groupBy(
+    secondMessages.reverse(),
+    ({ message }) => message.src,
+  );
   const numbers: number[] = [];
-  for (const message of ours) {
+  for (const message of firstMessages) {
     const next = unmatched.get(message.src)?.pop();
     if (!next || !isSameMessage(message, next.message)) return undefined;
     numbers.push(next.m);

@@ -1,4 +1,8 @@
-/** Looks up the calls that sent each message of an observed run. */
+/**
+ * Looks up the calls that sent each message of a run. The stacks come from
+ * observers, which record each write to stdout inside the nodes. A message is
+ * identified by its number, `m`.
+ */
 import {
   isInternal,
   typeLabelOf,
@@ -32,12 +36,15 @@ const COUNTED_CALLS = 2;
 interface PrintedLine {
   readonly process: ObservedProcess;
   readonly text: string;
-  /** All calls that printed it. */
+  /** All calls that printed the line. */
   stack: Stack | undefined;
+  /** The type of the line's message, if Maelstrom accepted it. */
   type: LineType;
 }
 
-/** Returns the line that has given Gyre's library the handler of a type. */
+/**
+ * Returns the line that registered the handler of a type with Gyre's library.
+ */
 export function handlerOf(
   { report }: ObservedProcess,
   type: unknown,
@@ -45,6 +52,7 @@ export function handlerOf(
   return report?.handlers?.find(([handled]) => handled === type)?.[1];
 }
 
+/** The stacks of all messages in one run. */
 export class SenderIndex {
   readonly sites = new CallSites();
   readonly #lines: readonly PrintedLine[];
@@ -69,7 +77,10 @@ export class SenderIndex {
     }
   }
 
-  /** Returns the calls that tell a message from others. It is empty if they are unknown. */
+  /**
+   * Returns the calls that distinguish a message from the others, without
+   * shared helpers and the main loop. The stack is empty if it is unknown.
+   */
   ofMessage(m: number | undefined): Stack {
     return this.#trimmedStack(this.#lineOfNumber(m));
   }
@@ -79,7 +90,11 @@ export class SenderIndex {
     return this.#lineOfNumber(m)?.stack ?? [];
   }
 
-  /** A library may have repeated a reply that the user's code had sent. The stack is then that of the earlier copy. */
+  /**
+   * Returns the calls that printed a rejected line. If a library has only
+   * repeated a reply that the user's code had sent, it returns the stack of
+   * that earlier copy.
+   */
   ofRejection(rejection: Rejection): Pick<SentBy, "stack" | "isEarlierCopy"> {
     const line = this.#findRejectedLine(rejection);
     if (line === undefined) return { stack: [] };

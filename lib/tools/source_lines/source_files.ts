@@ -1,16 +1,21 @@
-/** The user's files during one search for lines. Each is read and outlined once. */
+/**
+ * Reads the user's source files while Gyre looks for the lines behind a
+ * failure. Each file is read, and searched for functions, only once.
+ */
 import { memoized } from "../../util/memoized.ts";
 import { textOf } from "../languages/shared/folders.ts";
 import { Functions } from "../source/functions.ts";
 import { printableLine } from "../source/own_source.ts";
 import { MAX_BYTES } from "../source/sources.ts";
 
+/** The lines and the functions of a file. */
 export interface OutlinedFile {
   lines: readonly string[];
-  /** A file that is too large to quote seems to have no functions. */
+  /** The file's functions. A file that is too large to quote has none. */
   functions: Functions;
 }
 
+/** Returns the file at a path. */
 export type SourceFiles = (file: string) => OutlinedFile;
 
 /** Returns a reader with an empty cache. A missing file reads as empty. */

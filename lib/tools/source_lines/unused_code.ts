@@ -10,8 +10,9 @@ import { type FailedRun, NoLines } from "./repeat.ts";
 import type { SourceFiles } from "./source_files.ts";
 
 /**
- * Returns a run's places with the blocks that never ran, if there are any. Another
- * build may have run differently, so all places come from the run that has counted.
+ * Returns the source lines of a run together with the blocks that never ran, or
+ * `undefined` if there are no such blocks. All lines come from `run`, which has
+ * counted its lines, because another build may have run differently.
  *
  * @throws {NoLines} The run could not count its lines.
  */

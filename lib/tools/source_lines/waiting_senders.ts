@@ -1,4 +1,8 @@
-/** Finds the place at which the sender of an unanswered request still waits. */
+/**
+ * Finds the source line at which a node still waits for the reply to a request
+ * that it sent. It compares the stack that sent the request with the stacks of
+ * the node's threads at the end of the run.
+ */
 import {
   isClient,
   isLost,
@@ -37,9 +41,11 @@ export function openRequests(run: Failed): TracedMessage[] {
 }
 
 /**
- * No observer can tell which thread has sent a message. So a wait counts if it follows the send in
- * the same function, and as many threads wait there as requests from that line are unanswered.
- * After a stuck node's last message, a wait with a time limit counts, too.
+ * Returns the place at which the sender of a request waits. Gyre doesn't know
+ * which thread sent a message. So a wait counts if it follows the send in the
+ * same function, and if the number of threads that wait there equals the number
+ * of unanswered requests from that line. After a stuck node's last message, a
+ * wait with a time limit counts too.
  */
 export function findWaitingSender(
   run: ObservedRun & Failed,
@@ -59,7 +65,8 @@ export function findWaitingSender(
     const sent = run.table.messages.filter((message) =>
       message.src === node && hasCall(index.wholeOf(message.m), call)
     );
-    // A shared helper says nothing, and a main loop waits in a healthy node, too.
+    // Skip a call that also replies to clients. It is a shared helper, or the
+    // main loop, which also waits in a healthy node.
     if (sent.some(({ dest }) => isClient(dest))) continue;
     const unanswered = sent.filter((message) =>
       message === request || isOpen(message, run.table)
@@ -88,7 +95,10 @@ function findLastOfStuckNode(
   return hasArrived || isOpen(last, table) ? last : undefined;
 }
 
-/** Whether a node's request will never be answered. One that is still in flight at the end may be. */
+/**
+ * Whether a node's request will never be answered. A request that is still in
+ * flight at the end doesn't count.
+ */
 function isOpen(message: TracedMessage, table: MessageTable): boolean {
   if (isClient(message.src) || !table.isRequest(message)) return false;
   const reply = table.firstReplyTo(message);
@@ -110,7 +120,8 @@ function findWaitsAfter(
   files: SourceFiles,
   functionStart: RegExp,
 ): Wait[] {
-  // `Functions` counts a closure as a part of its function, but it may run in another thread.
+  // A closure may run in another thread, so it must count as a function of its
+  // own here. `Functions` would merge it with the function around it.
   const { outline } = files(file).functions;
   const functionAt = (line: number) => outline.findOpener(line, functionStart);
   const follows = (place: Place) =>

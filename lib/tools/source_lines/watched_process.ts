@@ -1,4 +1,8 @@
-/** Starts one process of a repeat, and makes sure that it reports before it ends. */
+/**
+ * Starts a node's process with an observer, which records stacks and counts
+ * lines. It makes sure that the process reports its observations before it is
+ * ended.
+ */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { END_FILE, WATCHING_FILE } from "../languages/shared/observer.ts";
@@ -24,20 +28,20 @@ export async function startInRealTime(
   onUnobserved: () => void,
 ): Promise<NodeProcess> {
   let hasSent = false;
-  let ending: Promise<void> | undefined;
+  let reporting: Promise<void> | undefined;
   const process = await machine.start({
     ...options,
     onLine(line) {
       if (!hasSent && !isObserved(options.reports)) onUnobserved();
       hasSent = true;
       // A node that has been killed only lives on for its report.
-      if (!ending) options.onLine(line);
+      if (!reporting) options.onLine(line);
     },
   });
   const signal = process.signal.bind(process);
   const stop = process.stop.bind(process);
   const report = () =>
-    ending ??= askForReport(process.exited, options.reports, signal);
+    reporting ??= askForReport(process.exited, options.reports, signal);
   let isKilled = false;
   process.signal = (name) => {
     // The first kill waits for the report. A second one doesn't.
@@ -50,6 +54,7 @@ export async function startInRealTime(
   return process;
 }
 
+/** Whether an observer has announced itself in its folder for reports. */
 function isObserved(reports: string): boolean {
   return existsSync(join(reports, WATCHING_FILE));
 }
