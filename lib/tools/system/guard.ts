@@ -4,8 +4,9 @@ import { once } from "node:events";
 import type { Writable } from "node:stream";
 
 /**
- * Reads process groups from stdin, `+ PID` or `- PID` in each line. The end of
- * stdin means that this process has ended: it kills those that are left.
+ * A shell script that reads lines from stdin: `+ PID` adds a process group, and
+ * `- PID` removes one. Its stdin closes when this process ends, and the script
+ * then kills the remaining groups.
  */
 const SCRIPT = `groups=
 while read -r change group; do
@@ -27,9 +28,9 @@ let shell: Shell | undefined;
 const groups = new Set<number>();
 
 /**
- * Guards a process group: it is killed when this process ends.
+ * Makes sure that a process group is killed when this process ends.
  *
- * @param pid The id of its leader.
+ * @param pid The id of the group's leader.
  */
 export function guard(pid: number): void {
   groups.add(pid);
@@ -38,10 +39,10 @@ export function guard(pid: number): void {
 }
 
 /**
- * Releases a process group that has ended. After the last one, it waits for the
- * shell to end, so that no process is left.
+ * Stops guarding a process group that has ended. After the last group, this
+ * waits for the shell to exit, so that no process is left behind.
  *
- * @param pid The id of its leader.
+ * @param pid The id of the group's leader.
  */
 export async function release(pid: number): Promise<void> {
   groups.delete(pid);
@@ -54,10 +55,13 @@ export async function release(pid: number): Promise<void> {
   await ended;
 }
 
-/** Ignores errors, because nodes can run without a guard on a system that has no shell. */
+/**
+ * Starts the script. Errors are ignored, because nodes can run unguarded on a
+ * system that has no shell.
+ */
 function startShell(): Shell {
   const child = spawn("/bin/sh", ["-c", SCRIPT], {
-    detached: true, // Ctrl-C must not reach it
+    detached: true, // Ctrl-C must not reach the shell
     stdio: ["pipe", "ignore", "ignore"],
   });
   const ended = once(child, "exit").catch(() => {});

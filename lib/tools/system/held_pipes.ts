@@ -1,7 +1,8 @@
 /**
- * Pipes for Deno on Windows. Deno panics if a child closes a pipe just as a read begins
- * (https://github.com/tokio-rs/mio/issues/1819). So Gyre holds the child's end open too,
- * and closes it on the thread that reads, which can't be in the middle of a read then.
+ * Works around a panic of Deno on Windows, which happens if a child closes a
+ * pipe just as a read begins (https://github.com/tokio-rs/mio/issues/1819).
+ * Gyre keeps its own copy of the child's end of each pipe open, and closes that
+ * copy from the main thread, which can't be starting a read at the same moment.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, openSync } from "node:fs";
@@ -44,7 +45,10 @@ interface Pipe {
   close(): void;
 }
 
-/** Returns `undefined` if Deno refuses: a named pipe needs all permissions. */
+/**
+ * Opens a named pipe. Returns `undefined` if Deno refuses, as it does unless it
+ * has all permissions.
+ */
 function openPipe(): Pipe | undefined {
   const path = `\\\\.\\pipe\\gyre-${randomUUID()}`;
   const read = new PassThrough();
@@ -52,7 +56,7 @@ function openPipe(): Pipe | undefined {
     server.close();
     socket.on("error", () => read.end()).pipe(read);
   });
-  server.on("error", () => {}); // then the pipe can't be opened either
+  server.on("error", () => {}); // `openSync` below reports the failure
   try {
     server.listen(path);
     const write = openSync(path, constants.O_WRONLY);

@@ -1,4 +1,7 @@
-/** All that differs between operating systems when Gyre starts and ends real processes. */
+/**
+ * The interface behind which Gyre hides how operating systems differ in
+ * starting and ending processes.
+ */
 import type {
   ChildProcess,
   SpawnOptions,
@@ -6,10 +9,12 @@ import type {
 } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 
+/** The process operations of one operating system. */
 export interface System {
   /**
-   * Returns a command that starts a program only after its input has ended. A
-   * fast program would otherwise handle its lines before Gyre has closed stdin.
+   * Wraps a command so that the program starts only after its input has ended.
+   * A fast program would otherwise handle its lines before Gyre has closed
+   * stdin.
    */
   piped(command: SystemCommand): SystemCommand;
   /** Whether a process can be paused, asked to end, or asked for its stacks. */
@@ -18,14 +23,21 @@ export interface System {
   extensions: readonly string[];
   /** Returns the arguments of `spawn` or `spawnSync` for a program. */
   commandOf(file: string, args: readonly string[]): SystemCommand;
-  /** Starts a program. Its `child` has no id if that fails, and then emits an error. */
+  /**
+   * Starts a program. If that fails, the returned `child` has no `pid`, and
+   * emits an "error" event.
+   */
   spawn(file: string, args: readonly string[], options: SpawnOptions): Spawned;
-  /** Takes charge of a process that has just started, and of all that it will start. */
+  /**
+   * Starts tracking a process that has just been spawned, together with all its
+   * future descendants.
+   */
   treeOf(child: ChildProcess): ProcessTree;
   /** Returns the number of files that this process may have open. */
   maxOpenFiles(): number;
 }
 
+/** A program and its arguments, in the form that `spawn` takes. */
 export interface SystemCommand {
   file: string;
   args: readonly string[];
@@ -42,6 +54,7 @@ export interface Streams {
 /** Starts a child with the given standard streams. */
 export type Spawn = (stdio: StdioOptions) => ChildProcess;
 
+/** A child process and its standard streams. */
 export interface Spawned {
   child: ChildProcess;
   streams: Streams;
@@ -49,10 +62,16 @@ export interface Spawned {
 
 /** A process and its descendants. */
 export interface ProcessTree {
-  /** Sends a signal to all of them. A system without signals obeys only SIGKILL. */
+  /**
+   * Sends a signal to all processes of the tree. A system without signals obeys
+   * only SIGKILL.
+   */
   signal(name: NodeJS.Signals): void;
-  /** Lists those that run. Some systems give only the name of a program in place of its path. */
+  /**
+   * Lists the running processes of the tree. Some systems give only the name of
+   * a program in place of its path.
+   */
   programs(): [pid: number, path: string][];
-  /** Frees its resources, after all of them have ended. */
+  /** Frees the tree's resources. Call it after all processes have ended. */
   release(): void | Promise<void>;
 }

@@ -1,19 +1,25 @@
-/** The signals that end a command, and its nodes. */
+/**
+ * Turns Ctrl-C and other terminating signals into an `AbortSignal`, so that a
+ * command can stop its nodes before it exits.
+ */
 import process from "node:process";
 import { onAbort } from "../../util/on_abort.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-const everything = new AbortController();
+const globalInterrupt = new AbortController();
 
-/** Interrupts the work of this process as a signal would, and also all work that starts later. */
+/**
+ * Aborts all running and future calls of {@linkcode interruptibly}, as if the
+ * user had interrupted them.
+ */
 export function interruptAll(): void {
-  everything.abort();
+  globalInterrupt.abort();
 }
 
 /**
- * Calls a function when the user interrupts, in place of ending the process.
- * Returns a function that undoes this.
+ * Calls `listener` when the user interrupts, instead of ending the process.
+ * Returns a function that removes the listener.
  */
 export function onInterrupt(listener: () => void): () => void {
   for (const signal of SIGNALS) process.once(signal, listener);
@@ -22,16 +28,22 @@ export function onInterrupt(listener: () => void): () => void {
   };
 }
 
-/** Keeps repeated signals from ending this process, which must then end itself in time. */
+/**
+ * Ignores all further interrupts. The caller must make sure that the process
+ * exits by itself.
+ */
 export function outlastInterrupts(): void {
   for (const signal of SIGNALS) process.on(signal, () => {});
 }
 
-/** Lets work that can't watch a signal be interrupted. */
+/**
+ * Switches the handling of interrupts off and on. Work that can't watch an
+ * `AbortSignal` switches it off, so that Ctrl-C still has an effect.
+ */
 export interface Listening {
-  /** Lets an interrupt end the process. */
+  /** Restores the default, in which an interrupt ends the process. */
   stop(): void;
-  /** Lets an interrupt abort the signal again. */
+  /** Makes an interrupt abort the `AbortSignal` again. */
   resume(): void;
 }
 
@@ -51,7 +63,7 @@ export function interruptibly<T>(
       removeListener ??= onInterrupt(abort);
     },
   };
-  const forget = onAbort(everything.signal, abort);
+  const removeGlobalListener = onAbort(globalInterrupt.signal, abort);
   return run(controller.signal, listening).finally(listening.stop)
-    .finally(forget);
+    .finally(removeGlobalListener);
 }

@@ -7,12 +7,16 @@ import process from "node:process";
 import type { ProcessTree } from "./interface.ts";
 import { type Kernel32, loadKernel32 } from "./kernel32.ts";
 
-/** The rights to a process. */
+/** Access rights to a process, for `OpenProcess`. */
 const TERMINATE = 0x1;
 const SET_QUOTA = 0x100;
 const QUERY_LIMITED_INFORMATION = 0x1000;
 
-/** JOBOBJECT_EXTENDED_LIMIT_INFORMATION and JOBOBJECT_BASIC_PROCESS_ID_LIST, for 64 bits. */
+/**
+ * The layouts of JOBOBJECT_EXTENDED_LIMIT_INFORMATION and
+ * JOBOBJECT_BASIC_PROCESS_ID_LIST on 64-bit Windows: the id of the information
+ * class, and sizes and offsets in bytes.
+ */
 const LIMITS = { id: 9, bytes: 144, flagsAt: 16 };
 const PROCESS_IDS = { id: 3, countAt: 4, listAt: 8, entryBytes: 8 };
 const KILL_ON_JOB_CLOSE = 0x2000;
@@ -25,30 +29,35 @@ const MAX_PATH = 32_768;
 let hasOwnJob = false;
 
 /**
- * Puts Gyre itself into a job. Call it before a start: a process can't start in a job of
- * its own, so on a busy machine it may have a child before it gets one.
+ * Puts Gyre itself into a job. Call it before spawning a process. A process
+ * gets its own job only after it has started, and on a busy machine it may have
+ * children by then. Gyre's job catches those children.
  */
 export function guardDescendants(): void {
   const api = loadKernel32();
-  if (api && !hasOwnJob) newJob(api, process.pid);
+  if (api && !hasOwnJob) createJobHandle(api, process.pid);
   hasOwnJob = true;
 }
 
 /**
- * Puts a process into a new job. Call it right after the start, as the job gets only later children.
+ * Puts a process into a new job. Call it right after spawning the process,
+ * because the job only gets the children that start later.
  *
  * @returns `undefined` if Windows refuses.
  */
-export function jobOf(api: Kernel32, pid: number): ProcessTree | undefined {
-  const job = newJob(api, pid);
+export function assignToNewJob(
+  api: Kernel32,
+  pid: number,
+): ProcessTree | undefined {
+  const job = createJobHandle(api, pid);
   if (job === undefined) return undefined;
-  // A closed handle may already stand for another job.
+  // Windows reuses handles, so a closed handle may refer to another job.
   let isOpen = true;
   return {
     signal(name) {
       if (isOpen && name === "SIGKILL") api.TerminateJobObject(job, 1);
     },
-    programs: () => isOpen ? programsOf(api, job) : [],
+    programs: () => isOpen ? listPrograms(api, job) : [],
     release() {
       if (isOpen) api.CloseHandle(job);
       isOpen = false;
@@ -57,7 +66,7 @@ export function jobOf(api: Kernel32, pid: number): ProcessTree | undefined {
 }
 
 /** Returns the handle of a new job with one process. Closing it kills all processes of the job. */
-function newJob(api: Kernel32, pid: number): bigint | undefined {
+function createJobHandle(api: Kernel32, pid: number): bigint | undefined {
   const job = api.CreateJobObjectW(null, null);
   if (!job) return undefined;
   const limits = Buffer.alloc(LIMITS.bytes);
@@ -75,17 +84,20 @@ function newJob(api: Kernel32, pid: number): bigint | undefined {
   return undefined;
 }
 
-function programsOf(api: Kernel32, job: bigint): [pid: number, path: string][] {
+function listPrograms(
+  api: Kernel32,
+  job: bigint,
+): [pid: number, path: string][] {
   const { id, countAt, listAt, entryBytes } = PROCESS_IDS;
   const list = Buffer.alloc(listAt + MAX_LISTED * entryBytes);
   api.QueryInformationJobObject(job, id, list, list.length, null);
   return Array.from({ length: list.readUInt32LE(countAt) }, (_, i) => {
     const pid = list.readUInt32LE(listAt + i * entryBytes);
-    return [pid, pathOf(api, pid) ?? ""];
+    return [pid, queryProgramPath(api, pid) ?? ""];
   });
 }
 
-function pathOf(api: Kernel32, pid: number): string | undefined {
+function queryProgramPath(api: Kernel32, pid: number): string | undefined {
   const text = Buffer.alloc(2 * MAX_PATH);
   // The call replaces the size of the buffer with the length of the path.
   const length = Buffer.alloc(4);

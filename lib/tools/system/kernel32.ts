@@ -1,7 +1,13 @@
-/** The functions of Windows that jobs need, through Deno's FFI, or through Koffi in Node.js. */
+/**
+ * Loads the functions of kernel32.dll that Windows job objects need: through
+ * Deno's FFI, or through the Koffi addon in Node.js.
+ */
 import { createRequire } from "node:module";
 
-/** The result and the parameters of each function. A result of 0 means that it has failed. */
+/**
+ * The type of each function's result, followed by the types of its parameters.
+ * A result of 0 means that the call has failed.
+ */
 const SIGNATURES = {
   CreateJobObjectW: ["usize", "buffer", "buffer"],
   SetInformationJobObject: ["i32", "usize", "i32", "buffer", "u32"],
@@ -13,7 +19,10 @@ const SIGNATURES = {
   CloseHandle: ["i32", "usize"],
 } as const;
 
-/** The value for each type of a signature. A handle is a `usize`. */
+/**
+ * The JavaScript type for each native type in a signature. A handle is a
+ * `usize`.
+ */
 interface Values {
   usize: bigint;
   i32: number;
@@ -21,6 +30,7 @@ interface Values {
   buffer: ArrayBufferView | null;
 }
 type Type = keyof Values;
+/** Turns an entry of `SIGNATURES` into the type of a function. */
 type FunctionOf<Signature> = Signature extends
   readonly [infer Result extends Type, ...infer Parameters extends Type[]] ? (
     ...args: { [At in keyof Parameters]: Values[Parameters[At]] }
@@ -31,7 +41,10 @@ export type Kernel32 = {
   [Name in keyof typeof SIGNATURES]: FunctionOf<typeof SIGNATURES[Name]>;
 };
 
-/** Returns a function of the library. */
+/**
+ * Binds a native function of the library, and returns it as a JavaScript
+ * function.
+ */
 type Binder = (name: string, result: Type, parameters: Type[]) => unknown;
 
 const LIBRARY = "kernel32.dll";
@@ -42,11 +55,19 @@ const KOFFI_TYPES: Readonly<Record<Type, string>> = {
   buffer: "void *",
 };
 
+/** The cached result of the first attempt to load, including a failed one. */
 let loaded: { api: Kernel32 | undefined } | undefined;
 
-/** Returns `undefined` if Deno lacks the permission, or if Node.js can't load Koffi. */
+/**
+ * Loads the library once. Returns `undefined` if Deno lacks the FFI permission,
+ * or if Node.js can't load Koffi.
+ */
 export function loadKernel32(): Kernel32 | undefined {
-  loaded ??= { api: bindAll("Deno" in globalThis ? inDeno() : inNode()) };
+  loaded ??= {
+    api: bindAll(
+      "Deno" in globalThis ? createDenoBinder() : createKoffiBinder(),
+    ),
+  };
   return loaded.api;
 }
 
@@ -58,15 +79,18 @@ function bindAll(bind: Binder | undefined): Kernel32 | undefined {
   return Object.fromEntries(functions);
 }
 
-function inDeno(): Binder | undefined {
+function createDenoBinder(): Binder | undefined {
   const { state } = Deno.permissions.querySync({ name: "ffi" });
   if (state !== "granted") return undefined;
   return (name, result, parameters) =>
     Deno.dlopen(LIBRARY, { call: { name, result, parameters } }).symbols.call;
 }
 
-/** The npm package has Koffi's build for x86-64 beside this file. */
-function inNode(): Binder | undefined {
+/**
+ * Loads Koffi, whose build for x86-64 Gyre's npm package ships beside this
+ * file.
+ */
+function createKoffiBinder(): Binder | undefined {
   try {
     const require = createRequire(import.meta.url);
     const koffi = require("./koffi.node");

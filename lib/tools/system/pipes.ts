@@ -8,31 +8,31 @@ import process from "node:process";
 import type { Spawn, Spawned, Streams } from "./interface.ts";
 
 /**
- * Starts a child with pipes. Node.js would give it sockets, on which a program
- * can't open `/dev/stderr`, so there the pipes are named ones.
+ * Starts a child with pipes. Node.js would give the child sockets, with which a
+ * program can't open `/dev/stderr`, so named pipes are used in Node.js.
  */
 export function withPipes(spawn: Spawn): Spawned {
   const hasSockets = !("deno" in process.versions || "bun" in process.versions);
-  const pipes = hasSockets ? namedPipes() : undefined;
+  const pipes = hasSockets ? openNamedPipes() : undefined;
   if (pipes === undefined) {
     const child = spawn("pipe");
     return { child, streams: child as Streams };
   }
   const { stdin, stdout, stderr } = pipes;
-  const theirs = [stdin.read, stdout.write, stderr.write];
+  const childEnds = [stdin.read, stdout.write, stderr.write];
   const streams = {
     stdin: new Socket({ fd: stdin.write, readable: false }),
     stdout: new Socket({ fd: stdout.read, writable: false }),
     stderr: new Socket({ fd: stderr.read, writable: false }),
   };
   try {
-    const child = spawn(theirs);
+    const child = spawn(childEnds);
     for (const event of ["exit", "error"]) {
       child.once(event, () => streams.stdin.destroy());
     }
     return { child, streams };
   } finally {
-    for (const fd of theirs) closeSync(fd);
+    for (const fd of childEnds) closeSync(fd);
   }
 }
 
@@ -43,13 +43,14 @@ interface Pipe {
 }
 
 /** Opens three pipes; `undefined` if the system has no `mkfifo`. */
-function namedPipes(): Record<keyof Streams, Pipe> | undefined {
+function openNamedPipes(): Record<keyof Streams, Pipe> | undefined {
   const dir = mkdtempSync(join(tmpdir(), "gyre-pipes-"));
   try {
     const pathOf = (name: string) => join(dir, name);
     execFileSync("mkfifo", ["0", "1", "2"].map(pathOf), { stdio: "ignore" });
     const open = (name: string): Pipe => ({
-      // Opening doesn't wait for a writer. The child's end blocks again once it has started.
+      // With O_NONBLOCK, opening doesn't wait for a writer. Spawning the child
+      // makes its end of the pipe blocking again.
       read: openSync(pathOf(name), constants.O_RDONLY | constants.O_NONBLOCK),
       write: openSync(pathOf(name), constants.O_WRONLY),
     });

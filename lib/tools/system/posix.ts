@@ -7,7 +7,11 @@ import type { ProcessTree, System } from "./interface.ts";
 import { pidOf } from "./pid.ts";
 import { withPipes } from "./pipes.ts";
 
-/** Reads all input before it starts the program. The dot keeps the last line break. */
+/**
+ * A shell script that reads all input before it starts the program. `$(…)`
+ * strips trailing line breaks, so a dot is appended to the input and then
+ * removed.
+ */
 const PIPELINE =
   'gyre_input=$(command -p cat; echo .); printf %s "${gyre_input%.}" | "$@"';
 
@@ -32,21 +36,23 @@ function treeOf(leader: ChildProcess): ProcessTree {
   guard(group);
   return {
     signal(name) {
-      orElse(() => process.kill(-group, name), false); // all of them may have ended
+      orElse(() => process.kill(-group, name), false); // the group may be gone
     },
-    programs: () => programsOf(group),
+    programs: () => listPrograms(group),
     release: () => release(group),
   };
 }
 
 /** Lists the processes of a group. Deno needs all permissions to read `/proc`, so a shell does that. */
-function programsOf(group: number): [pid: number, path: string][] {
-  const list = process.platform === "linux"
+function listPrograms(group: number): [pid: number, path: string][] {
+  // Both scripts print "GROUP PID PATH" for each process. A `stat` file has the
+  // form "PID (NAME) STATE PARENT GROUP …".
+  const script = process.platform === "linux"
     ? `for stat in $(grep -ls ") . [0-9]* ${group} " /proc/[0-9]*/stat); do
         pid=\${stat#/proc/}; pid=\${pid%/stat}; echo ${group} $pid "$(readlink /proc/$pid/exe)"
       done`
     : "ps -A -o pgid= -o pid= -o comm=";
-  const rows = [...shellOutput(list).matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)];
+  const rows = [...shellOutput(script).matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)];
   return rows.flatMap(([, rowGroup, pid, path]): [number, string][] =>
     Number(rowGroup) === group && path ? [[Number(pid), path]] : []
   );

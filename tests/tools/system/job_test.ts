@@ -1,7 +1,7 @@
 /** Job objects, with a fake in place of Windows. */
 import { assertEquals } from "@std/assert";
 import type { Buffer } from "node:buffer";
-import { jobOf } from "../../../lib/tools/system/job.ts";
+import { assignToNewJob } from "../../../lib/tools/system/job.ts";
 import type { Kernel32 } from "../../../lib/tools/system/kernel32.ts";
 
 const JOB = 1n;
@@ -42,7 +42,7 @@ function fakeWindows(changes: Partial<Kernel32> = {}) {
 
 Deno.test("a job kills its processes when it is closed, obeys only SIGKILL, and is unused after its release", () => {
   const { api, calls } = fakeWindows();
-  const job = jobOf(api, 7)!;
+  const job = assignToNewJob(api, 7)!;
   assertEquals(calls.splice(0), [
     "limit 9 144 2000",
     "open 7 101 0",
@@ -59,7 +59,7 @@ Deno.test("a job kills its processes when it is closed, obeys only SIGKILL, and 
 
 Deno.test("a job lists its processes, also those whose path it can't read", () => {
   const { api, calls } = fakeWindows();
-  assertEquals(jobOf(api, 7)!.programs(), [[7, "é.exe"], [8, ""]]);
+  assertEquals(assignToNewJob(api, 7)!.programs(), [[7, "é.exe"], [8, ""]]);
   assertEquals(calls.slice(4), [
     "list 3 2056",
     "open 7 1000 0",
@@ -75,8 +75,11 @@ Deno.test("a job that Windows refuses at any step is closed", () => {
     }, { AssignProcessToJobObject: () => 0 }]
   ) {
     const { api, calls } = fakeWindows(refusal);
-    assertEquals([jobOf(api, 7), calls.at(-1)], [undefined, "close 1"]);
+    assertEquals([assignToNewJob(api, 7), calls.at(-1)], [
+      undefined,
+      "close 1",
+    ]);
   }
   const { api, calls } = fakeWindows({ CreateJobObjectW: () => 0n });
-  assertEquals([jobOf(api, 7), calls], [undefined, []]);
+  assertEquals([assignToNewJob(api, 7), calls], [undefined, []]);
 });
