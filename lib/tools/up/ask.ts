@@ -18,9 +18,9 @@ const PING_MS = 3000;
  *
  * @param connection The connection to the server.
  * @param subjects The cluster's subjects.
- * @param dest The node.
+ * @param dest The id of the node.
  * @param body The request's body, without its `msg_id`.
- * @returns The reply's body, also if it is an error.
+ * @returns The reply's body, even if it is an error.
  */
 export async function ask(
   connection: Connection,
@@ -29,7 +29,7 @@ export async function ask(
   body: Record<string, unknown>,
 ): Promise<Body> {
   const src = `c${crypto.randomUUID().slice(0, 8)}`;
-  const { promise, resolve } = deferred<Body>();
+  const { promise: reply, resolve } = deferred<Body>();
   const fail = (code: number, text: string) =>
     resolve({ type: "error", code, text });
   const endpoint = new Endpoint(
@@ -39,13 +39,15 @@ export async function ask(
     (line) => resolve(decode(line).body),
   );
   await openForReplies(endpoint, connection);
-  // The server reports a missing node only if nobody watches its subjects, so silence
-  // must count, too. That error is definite, so a ping goes first, and not the request.
+  // The server reports a missing node only if nobody subscribes to its
+  // subjects, so silence must also count as "not running". That error promises
+  // that the request had no effect, so the request is sent only after a ping
+  // has succeeded.
   let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
   try {
-    const alive = signOfLife(connection, subjects, endpoint, dest);
-    const early = await Promise.race([promise, alive]);
-    if (early !== undefined) return early;
+    const alive = pingNode(connection, subjects, endpoint, dest);
+    const earlyResult = await Promise.race([reply, alive]);
+    if (earlyResult !== undefined) return earlyResult;
     clearTimeout(timer);
     timer = setTimeout(
       () => fail(ErrorCode.timeout, noReplyText(dest)),
@@ -53,11 +55,11 @@ export async function ask(
     );
     const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
-    return await promise;
+    return await reply;
   } catch (error) {
     const { code, message } = error as RpcError;
     fail(code, message);
-    return await promise;
+    return await reply;
   } finally {
     clearTimeout(timer);
     endpoint.close();
@@ -84,8 +86,11 @@ function noReplyText(dest: string): string {
   return `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
 }
 
-/** Resolves if a node answers a ping, or the request for its presence that earlier versions of Gyre answer. */
-function signOfLife(
+/**
+ * Pings a node, and resolves when it answers. Nodes of earlier Gyre versions
+ * don't answer pings, so this also requests the node's presence.
+ */
+function pingNode(
   { client }: Connection,
   subjects: Subjects,
   endpoint: Endpoint,

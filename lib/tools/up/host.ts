@@ -31,24 +31,32 @@ export interface HostOptions
   cluster: string;
   /** The nodes to run here. */
   only: readonly string[];
-  /** The journal to continue from, with `--recover`. It needs `journals`. */
+  /**
+   * The value of `--recover`, which names the journal to continue from. It
+   * requires `journals`.
+   */
   source: RecoverValue | undefined;
   /** The directory of the nodes' journals, if it is known. */
   journals: string | undefined;
-  /** Prints a line of the summary of the start. */
+  /** Prints a line of the summary that is shown at start-up. */
   report(topic: string, text: string): void;
   /** Prints a line of the log about a node, or about "nats". */
   log(source: string, text: string): void;
-  /** Called if the last node here must stop. */
+  /**
+   * Called when the last node on this host has been evicted from the cluster.
+   */
   onFailure(error: Error): void;
 }
 
 /** The parts of a node that runs here. */
 interface HostedNode {
   launcher: Launcher;
-  /** It is missing if the directory of the journals is unknown. */
+  /**
+   * The used-up values of `--recover`. Absent if the directory of the journals
+   * is unknown.
+   */
   spentValues?: SpentValues;
-  /** It is missing without `--recover`. */
+  /** Absent without `--recover`. */
   recovery?: Recovery | undefined;
 }
 
@@ -104,7 +112,8 @@ export class Host {
       stateOf: (id) => {
         const { launcher, spentValues, recovery } = this.#node(id);
         const state = { ...launcher.state, spent: spentValues?.numbers };
-        // Once the replica reports, its state replaces that of the journal.
+        // Until the node's Raft replica reports its state, announce the state
+        // found in the journal.
         return state.replica ? state : { ...state, ...recovery?.state };
       },
       observe: (own, running) =>
@@ -147,7 +156,10 @@ export class Host {
     return node;
   }
 
-  /** Maelstrom's services run beside the cluster's first node. */
+  /**
+   * Starts Maelstrom's services, such as `lin-kv`, if this host runs the
+   * cluster's first node.
+   */
   async #startServices(
     connection: Connection,
     subjects: Subjects,
@@ -172,7 +184,9 @@ export class Host {
   async #connect(): Promise<Connection> {
     const { login, nodeIds, only, report, log } = this.#options;
     const address = showServers(login);
-    // A server of its own would have no login, and other machines can't reach it.
+    // Gyre starts a server only for a cluster that runs entirely on this
+    // machine and needs no login, because that server has no authentication and
+    // listens only locally.
     const mayStart = /^(127\.0\.0\.1|localhost):\d+$/.test(address) &&
       only.length === nodeIds.length && !hasCredentialsOrTls(login);
     const print = (text: string) => log("nats", text);

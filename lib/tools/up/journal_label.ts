@@ -1,12 +1,19 @@
-/** Records the workload of a journal, in a file beside it. A replica doesn't know its workload's name. */
+/**
+ * Records the workload of a Raft journal in a file beside it, so that a node
+ * never starts on the data of another workload, whose commands it would
+ * misread. The journal itself doesn't contain the workload's name.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Labels the journal of a node. Another workload would misread its commands.
+ * Checks that a node's journal belongs to `workload`, and writes that name to
+ * the journal's label file.
  *
- * @param isNew Whether the journal is about to be set aside.
- * @throws {Error} The journal is that of another workload, or the directory can't be used.
+ * @param isNew Whether the user starts an empty cluster, so that the old
+ * journal won't be read.
+ * @throws {Error} The journal belongs to another workload, or the directory
+ * can't be used.
  */
 export function labelJournal(
   directory: string,

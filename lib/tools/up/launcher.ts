@@ -17,7 +17,7 @@ import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
 const MAX_UNREAD_MIB = 16;
 /** The pause before a crashed node is started again, in ms. It doubles with each crash in a row. */
 const MIN_PAUSE_MS = 200;
-/** The longest such pause, in ms. */
+/** The longest pause before a restart, in ms. */
 const MAX_PAUSE_MS = 10_000;
 /** The log reports a node that has not replied to `init` within this time, in ms. */
 const SILENT_MS = 5000;
@@ -36,11 +36,14 @@ export interface LauncherOptions extends Settings {
   isNew: boolean;
   /** The path of the program. */
   file: string;
-  /** Its arguments. */
+  /** The program's arguments. */
   args: readonly string[];
   /** Prints a line about the node. */
   print(line: string): void;
-  /** Returns whether a message may reach the node. It may answer through the endpoint instead. */
+  /**
+   * Decides whether a message may reach the node. If not, this function may
+   * send a refusal through the endpoint.
+   */
   admits(line: string, endpoint: Endpoint): boolean;
   /** Called when the node's replica reports a new cluster or leader. */
   onChange(): void;
@@ -91,7 +94,7 @@ export class Launcher {
     this.ready = new Promise((resolve) => this.#onReady = resolve);
   }
 
-  /** The state of the node, for its announcements. */
+  /** The state of the node, which is announced to the other hosts. */
   get state(): NodeState {
     const state = {
       pid: this.#process?.pid ?? process.pid,
@@ -107,8 +110,9 @@ export class Launcher {
   /**
    * Starts the node.
    *
-   * @param isRestarted Whether it is known to have run before.
-   * @throws {Error} The server refuses the node, or the program can't be started.
+   * @param isRestarted Whether the node is known to have run before.
+   * @throws {Error} The server refuses the node, or the program can't be
+   * started.
    */
   async start(isRestarted: boolean): Promise<void> {
     if (this.#isStopping) return;
@@ -143,7 +147,7 @@ export class Launcher {
         if (line.trim() !== "") this.#send(line);
       },
       onLog: print,
-      onExit: (exit) => this.#ended(exit),
+      onExit: (exit) => this.#handleExit(exit),
     });
     this.#startedAt = performance.now();
     clearTimeout(this.#silence);
@@ -155,7 +159,10 @@ export class Launcher {
     this.#write(initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes }));
   }
 
-  /** Writes a line to the node, unless too much is unread. */
+  /**
+   * Writes a line to the node's stdin, or drops the line if the node has too
+   * much unread input.
+   */
   #write(line: string): void {
     if ((this.#process?.unread ?? 0) <= MAX_UNREAD_MIB * 2 ** 20) {
       return this.#process?.send(line);
@@ -176,7 +183,8 @@ export class Launcher {
     }, DROP_LOG_MS);
   }
 
-  #ended({ code, signal }: ProcessExit): void {
+  /** Schedules a restart after a crash, with exponential backoff. */
+  #handleExit({ code, signal }: ProcessExit): void {
     clearTimeout(this.#silence);
     if (this.#isStopping) return;
     this.#process = undefined;
@@ -186,20 +194,26 @@ export class Launcher {
       ? MIN_PAUSE_MS
       : Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
     const { print } = this.#options;
-    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-    print(`ended ${how}; it starts again in ${this.#pauseMs / 1000} s`);
+    const cause = signal === null ? `with exit code ${code}` : `by ${signal}`;
+    print(`ended ${cause}; it starts again in ${this.#pauseMs / 1000} s`);
     this.#restart = setTimeout(() => {
       this.#launch().catch((error) => print(error.message));
     }, this.#pauseMs);
   }
 
-  /** Passes a message on to the node. While there is none, requests get an error. */
+  /**
+   * Passes a message on to the node. While the node's process is down, requests
+   * get an error.
+   */
   #receive(line: string): void {
     if (this.#process !== undefined) return this.#write(line);
     this.#endpoint.refuse(line, notRunning(this.#options.id));
   }
 
-  /** Sends a line of the node's output. */
+  /**
+   * Handles a line of the node's stdout: routes a message, or logs why the line
+   * is dropped.
+   */
   #send(line: string): void {
     const { id, print } = this.#options;
     const start = line.slice(0, QUOTED_LENGTH);
@@ -210,7 +224,7 @@ export class Launcher {
       return print(`not a message: ${(error as Error).message}: ${start}`);
     }
     const { src, dest, body } = message;
-    if (dest === INIT_SENDER) return this.#initialized(message);
+    if (dest === INIT_SENDER) return this.#handleInitReply(message);
     if (dest === LAUNCHER) return this.#watch?.handleStatus(body);
     if (src !== id) {
       return print(`sent a message as ${src}, which is dropped: ${start}`);
@@ -223,7 +237,7 @@ export class Launcher {
     }
   }
 
-  #initialized({ body }: Message): void {
+  #handleInitReply({ body }: Message): void {
     clearTimeout(this.#silence);
     if (body.type !== "init_ok") {
       return this.#options.print(`init failed: ${JSON.stringify(body)}`);
@@ -245,7 +259,8 @@ export class Launcher {
       const reply = { ...error, in_reply_to: body.msg_id };
       this.#write(JSON.stringify({ src: dest, dest: id, body: reply }));
     } else if (code === ErrorCode.malformedRequest) {
-      // The request may have had an effect.
+      // The reply is unsendable, but its request may have had an effect. So
+      // report `crash`, which leaves the outcome open.
       const { in_reply_to } = body;
       this.#endpoint.reply(dest, {
         ...error,

@@ -1,6 +1,11 @@
 /**
- * `gyre up --recover`: a cluster that can't elect a leader continues from one
- * journal, under a new id. `spent_values.ts` keeps a value from acting later.
+ * `gyre up --recover`: a Raft cluster that can't elect a leader any more
+ * continues from the journal of one node, under a new cluster id.
+ *
+ * The value of `--recover` names that node (the "source") and the failed
+ * cluster (the "old cluster"). The new cluster is the "successor". A "stranger"
+ * is a node that runs in any cluster but the old one. Each value is meant for
+ * one failure, and is "spent" once the cluster has served clients again.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { journalsIn } from "../../protocols/raft/file_journal.ts";
@@ -33,7 +38,7 @@ import {
 } from "../../protocols/nats/recover_value.ts";
 import type { SpentValuesOptions } from "./spent_values.ts";
 
-/** The time between two looks at the other nodes, in ms. */
+/** The time between two checks of the other nodes, in ms. */
 const POLL_MS = 100;
 /**
  * The time that the source waits for further nodes once it has a majority, in ms.
@@ -53,17 +58,17 @@ export interface RecoveryOptions extends SpentValuesOptions {
 export function describeWait(
   { missing, awaited, strangers }: RecoveryWait,
 ): string {
-  const who = missing < awaited.length
+  const nodes = missing < awaited.length
     ? `${missing} more of ${awaited}`
     : awaited;
-  const text = `waits for ${who} to start with the same --recover`;
+  const text = `waits for ${nodes} to start with the same --recover`;
   if (strangers.length === 0) return text;
   const others = joinWithAnd(strangers);
   return `${text}. Another cluster runs on ${others}: to give up its data, stop it, then use new directories there`;
 }
 
 /** Examines the old cluster as if the waiting nodes had started with their journals. */
-function oldCluster(
+function examineOldCluster(
   { cluster }: RecoverValue,
   running: readonly Presence[],
 ): RaftCluster | undefined {
@@ -75,28 +80,31 @@ function oldCluster(
 
 /** The next step of a node with `--recover`. */
 type Step =
-  /** The old cluster can elect a leader. */
+  /** The old cluster can elect a leader, so the node keeps its journal. */
   | "keep"
-  /** The old cluster's successor runs. */
+  /** A successor runs already, and the node joins it. */
   | "join"
   /** The value was for an earlier failure. */
   | "spent"
-  /** The source may continue. */
+  /** The source may found the successor. */
   | "recover"
-  /** The source may continue, but further nodes may still start. */
+  /** The source may found the successor once `GRACE_MS` has passed. */
   | "soon"
   /** All nodes run, and neither the source's data nor a successor exists. */
   | "fail"
   | RecoveryWait;
 
-/** Decides the next step of a node that has a journal of the old cluster, or of the source without data. */
+/**
+ * Decides the next step of a node that has a journal of the old cluster, or of
+ * a source that has no data.
+ */
 export function stepOf(
   own: Presence,
   source: RecoverValue,
   running: readonly Presence[],
 ): Step {
   const { cluster } = source;
-  if (oldCluster(source, running)?.canElect) return "keep";
+  if (examineOldCluster(source, running)?.canElect) return "keep";
   if (isSpent(source, [own])) return "spent";
   if (running.some((node) => recoverySourceOf(node)?.cluster === cluster)) {
     return "join";
@@ -106,7 +114,10 @@ export function stepOf(
     : stepWithoutJournal(own, source, running);
 }
 
-/** Decides for the source if it has no data. It can only join another cluster. */
+/**
+ * Decides the next step of a source that has no data. Such a source can only
+ * join another cluster.
+ */
 function stepWithoutJournal(
   own: Presence,
   source: RecoverValue,
@@ -128,7 +139,8 @@ function stepWithJournal(
   const { nodeIds } = own;
   const { cluster, number } = source;
   const strangers = findStrangers(own, source, running);
-  // A node with a journal consents by having the same value. One without data has nothing to lose.
+  // A node with a journal consents by having the same `--recover`. A node
+  // without data has nothing to lose, so it consents by waiting to join.
   const consents = (node: Presence) =>
     node.journal
       ? node.source?.cluster === cluster && node.source.number === number
@@ -137,6 +149,7 @@ function stepWithJournal(
   if (awaited.includes(source.id)) {
     return { missing: 1, awaited: [source.id], strangers };
   }
+  // A majority suffices, so a minority of the nodes may stay away.
   const minority = Math.floor((nodeIds.length - 1) / 2);
   const missing = awaited.length - minority;
   if (missing > 0) return { missing, awaited, strangers };
@@ -170,9 +183,12 @@ function runsAs(
   return running.some((node) => node.id === id && test(node));
 }
 
-/** Prepares the journal of a node before its start. The others keep theirs until the source has continued. */
+/**
+ * Prepares the journal of a node with `--recover` before the node starts. Nodes
+ * other than the source keep their journals until the successor exists.
+ */
 export class Recovery {
-  /** The fields of the node's announcements. */
+  /** The fields that the recovery adds to the node's announcements. */
   readonly state: Pick<NodeState, "journal" | "recovery"> = {};
   readonly #options: RecoveryOptions;
   /** The state in the node's journal, if it has one. */
@@ -188,7 +204,7 @@ export class Recovery {
     try {
       this.#stored = toRaftState(this.#read());
     } catch (error) {
-      if (id === source.id) throw error; // other nodes report it themselves
+      if (id === source.id) throw error; // any other node reports the error when it starts
     }
     const isOld = clusterNameOf(this.#stored?.cluster) === source.cluster;
     if (isOld) this.state.journal = this.#stored;
@@ -208,7 +224,10 @@ export class Recovery {
     if (hasOldJournal || id === source.id) await this.#awaitDecision();
   }
 
-  /** Watches the other nodes until it is clear what becomes of this one's journal. */
+  /**
+   * Polls the other nodes until the next step is clear, and then takes that
+   * step.
+   */
   async #awaitDecision(): Promise<void> {
     const { id, source, directory, running, print } = this.#options;
     const noData = `--recover finds no data of ${id} in ${directory}`;
@@ -218,7 +237,7 @@ export class Recovery {
     while (true) {
       const nodes = running();
       const own = nodes.find((node) => node.id === id);
-      if (own === undefined) return; // it has been evicted
+      if (own === undefined) return; // the node has been evicted
       const step = stepOf(own, source, nodes);
       this.state.recovery = typeof step === "object" ? step : undefined;
       switch (step) {
@@ -231,14 +250,16 @@ export class Recovery {
             "the running nodes can elect a leader: leave it out",
           );
         case "spent":
-          return; // `SpentValues` has logged it
+          return; // `SpentValues` has logged the reason
         case "join":
           return this.#join();
         case "soon":
         case "recover":
           graceMs -= POLL_MS;
           if (id === source.id && (step === "recover" || graceMs < 0)) {
-            return this.#continue(oldCluster(source, [own, ...nodes])?.recover);
+            return this.#createSuccessor(
+              examineOldCluster(source, [own, ...nodes])?.recover,
+            );
           }
           break;
         default: {
@@ -255,7 +276,9 @@ export class Recovery {
     this.#options.print(`--recover has no effect, as ${reason}`);
   }
 
-  /** Explains that the journal is not of the cluster that the value names. */
+  /**
+   * Logs that the journal doesn't belong to the cluster that `--recover` names.
+   */
   #skipOtherCluster({ cluster, founders }: RaftState): void {
     const { id, source, running } = this.#options;
     const name = clusterNameOf(cluster);
@@ -281,8 +304,13 @@ export class Recovery {
     journalsIn(directory)(id).setAside(print);
   }
 
-  /** Makes the journal that of the successor. `newest` is the value of `--recover` with the newest journal. */
-  #continue(newest: string | undefined): void {
+  /**
+   * Replaces the node's journal with the first journal of the successor.
+   *
+   * @param newest The value of `--recover` ("NODE@…") that would name the
+   * newest journal, for the warning.
+   */
+  #createSuccessor(newest: string | undefined): void {
     const { id, directory, nodeIds, print } = this.#options;
     const old = this.#read();
     journalsIn(directory)(id).setAside(

@@ -5,7 +5,10 @@ import { LineProcess } from "../process/line_process.ts";
 import { findProgram } from "../process/find_program.ts";
 import { deferred } from "../../util/deferred.ts";
 
-/** The program of Debian's package. Its directory is not in the PATH of all users. */
+/**
+ * The path at which Debian installs the server. `/usr/sbin` is not in every
+ * user's PATH.
+ */
 const DEBIAN_SERVER = "/usr/sbin/nats-server";
 
 /** The time within which a server must accept connections, in ms. */
@@ -18,10 +21,10 @@ export function findServer(): string | undefined {
 }
 
 /**
- * Starts a server. It ends with this process.
+ * Starts a server, which runs until it is stopped or this process ends.
  *
- * @param address Host and port to listen at.
- * @throws {Error} It is not installed, or doesn't start.
+ * @param address The host and port to listen on, as "HOST:PORT".
+ * @throws {Error} The server is not installed, or doesn't start.
  */
 export async function startServer(address: string): Promise<LineProcess> {
   const file = findServer();

@@ -1,6 +1,10 @@
 /**
- * A value of `--recover` is for one failure. The values of a cluster are numbered,
- * so one number for each cluster says which of them are spent.
+ * Keeps an old value of `gyre up --recover` from causing a second recovery.
+ *
+ * A value names a failed Raft cluster, the node to continue from, and a number
+ * that grows with each failure of that cluster. The value is "spent" once the
+ * cluster, or the "successor" that the recovery creates, has served clients. So
+ * the highest spent number of each cluster is all that must be stored.
  */
 import { join } from "node:path";
 import { FileJournal } from "../../protocols/raft/file_journal.ts";
@@ -17,11 +21,12 @@ import {
   type Spent,
 } from "../../protocols/nats/recover_value.ts";
 
-/** A node with a journal, and the value that it was started with. */
+/** Options of {@linkcode SpentValues}. */
 export interface SpentValuesOptions {
   id: string;
   /** The directory of the journals. */
   directory: string;
+  /** The node's value of `--recover`, if it has one. */
   source: RecoverValue | undefined;
   /** Prints a line about the node. */
   print(text: string): void;
@@ -33,10 +38,14 @@ export interface SpentValuesOptions {
  * later, or be the only ones to remember it after a disk is lost.
  */
 export class SpentValues {
-  /** The numbers for the node's announcements. */
+  /**
+   * The highest spent number of each cluster, which the node announces to the
+   * others.
+   */
   readonly numbers: Spent = {};
   readonly #options: SpentValuesOptions;
   readonly #path: string;
+  /** Whether the log has said that the node's value is spent. */
   #isExplained = false;
 
   /**
@@ -51,7 +60,7 @@ export class SpentValues {
       const [line = "{}"] = new FileJournal(this.#path).read();
       Object.assign(this.numbers, JSON.parse(line));
     } catch (error) {
-      if (source?.id !== id) return; // it gets the numbers from the others again
+      if (source?.id !== id) return; // the other nodes will supply the numbers
       const { message } = error as Error;
       throw new Error(
         `--recover can't read ${this.#path} (${message}): leave the option out, or remove the file if the value is for the present failure`,
@@ -59,12 +68,16 @@ export class SpentValues {
     }
   }
 
-  /** Spends the node's value if its cluster serves, and copies the numbers of other nodes. */
+  /**
+   * Copies the spent numbers of other nodes, and marks this node's own value as
+   * spent if its cluster serves. Changes are written to the file.
+   */
   observe(own: Presence, running: readonly Presence[]): void {
     for (const { spent } of trustedNodes(own, running)) this.#add(spent);
     const { source, print } = this.#options;
     if (source === undefined || this.#isExplained) return;
-    // `gyre status` prints a number only after the one before it is spent.
+    // `gyre status` suggests a number only after the previous number is spent,
+    // so `number - 1` is spent in any case.
     const { cluster, number } = source;
     const last = seesServing(own, source, running) ? number : number - 1;
     this.#add({ [cluster]: last });
@@ -76,6 +89,10 @@ export class SpentValues {
     );
   }
 
+  /**
+   * Raises the stored numbers to the given ones, and rewrites the file if any
+   * has changed.
+   */
   #add(numbers: Spent = {}): void {
     const higher = Object.entries(numbers)
       .filter(([cluster, number]) => number > (this.numbers[cluster] ?? 0));
@@ -93,9 +110,10 @@ export class SpentValues {
 }
 
 /**
- * Returns the nodes whose numbers a node copies. A successor that serves has spent
- * its value, but an old member still needs that value to join. So a node that may
- * be such a member copies nothing that may come from a successor.
+ * Returns the nodes whose numbers `own` may copy. A successor that serves has
+ * spent its value, but a member of the old cluster still needs that value to
+ * join. So a node that may be such a member copies nothing that may come from a
+ * successor.
  */
 function trustedNodes(
   own: Presence,
@@ -110,14 +128,18 @@ function trustedNodes(
   return isKnown(own) && !hasSuccessor ? running.filter(isKnown) : [];
 }
 
-/** Whether a node sees the cluster of a value serve, or is in a successor that serves. */
+/**
+ * Whether the cluster that a value names serves clients, or `own` is in a
+ * successor that does.
+ */
 function seesServing(
   own: Presence,
   { cluster }: RecoverValue,
   running: readonly Presence[],
 ): boolean {
-  // The node knows its leader up to a second before the others announce theirs.
-  // A successor has a leader before it has enough members to serve.
+  // Check the node's own state first, because it knows its leader up to a
+  // second before the others announce theirs. A leader alone is not enough: a
+  // successor serves only once a majority has joined.
   const { leader, log } = own.replica?.raft ?? {};
   const size = log?.members.length ?? 0;
   if (leader && 2 * size > own.nodeIds.length) {

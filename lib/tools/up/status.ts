@@ -22,9 +22,12 @@ import { describeWait } from "./recovery.ts";
 
 /** The time to wait for silent nodes, in ms. */
 const SILENCE_MS = 1.5 * ANNOUNCE_INTERVAL_MS;
-/** The time to wait for further processes once all nodes have answered, in ms. */
+/**
+ * The extra time to wait once all nodes have answered, in ms. It reveals a node
+ * that runs twice.
+ */
 const RIVALS_MS = 250;
-/** A replica whose last report is older has frozen. In ms. */
+/** A replica counts as frozen if its last report is older than this, in ms. */
 const FROZEN_MS = 2000;
 
 /** The status of a node. Unknown fields are absent. */
@@ -38,15 +41,18 @@ export interface NodeStatus {
   pendingRpcs?: number | undefined;
   /** The number of messages that were dropped because the node didn't read them. */
   dropped?: number | undefined;
-  /** The id of its Raft cluster. */
+  /** The id of the node's Raft cluster. */
   cluster?: string | undefined;
   role?: Role | "joining" | "waiting" | undefined;
   term?: number | undefined;
-  /** The id of its leader. */
+  /** The id of the node's leader. */
   leader?: string | undefined;
-  /** The number of committed entries that it doesn't know to be committed. */
+  /**
+   * The number of entries by which the node's commit index trails the highest
+   * one in its cluster.
+   */
   lag?: number | undefined;
-  /** The reason why it takes no part. */
+  /** The reason why the node takes no part in the cluster. */
   problem?: string | undefined;
 }
 
@@ -63,20 +69,20 @@ export interface ClusterStatus {
 /**
  * Asks the nodes of a cluster for their status.
  *
- * @throws {Error} This user may not ask.
+ * @throws {Error} The NATS user lacks the permission to watch nodes.
  */
 export async function fetchStatus(
   connection: Connection,
   subjects: Subjects,
 ): Promise<ClusterStatus> {
-  const found = new Map<string, Presence>();
+  const announcements = new Map<string, Presence>();
   const { promise: complete, resolve } = deferred<void>();
   const isAllowed = await listen(connection, subjects, "*", {
     onAnnouncement(presence) {
       if (presence.isStarting) return;
-      found.set(`${presence.owner} ${presence.id}`, presence);
-      const all = [...found.values()];
-      if (idsOf(all).every((id) => all.some((node) => node.id === id))) {
+      announcements.set(`${presence.owner} ${presence.id}`, presence);
+      const all = [...announcements.values()];
+      if (listNodeIds(all).every((id) => all.some((node) => node.id === id))) {
         resolve();
       }
     },
@@ -91,29 +97,36 @@ export async function fetchStatus(
   await complete;
   clearTimeout(timer);
   await delay(RIVALS_MS);
-  return summarize([...found.values()]);
+  return summarize([...announcements.values()]);
 }
 
-function idsOf(found: readonly Presence[]): string[] {
-  const listed = found.flatMap(({ nodeIds }) => nodeIds);
-  return [...new Set([...listed, ...found.map(({ id }) => id)])];
+/**
+ * Returns the ids of the nodes that have announced themselves, or that any
+ * announcement lists as members.
+ */
+function listNodeIds(announcements: readonly Presence[]): string[] {
+  const listed = announcements.flatMap(({ nodeIds }) => nodeIds);
+  return [...new Set([...listed, ...announcements.map(({ id }) => id)])];
 }
 
 /** Makes the status of a cluster from the announcements of its nodes. A node that runs twice is listed twice. */
-export function summarize(found: readonly Presence[]): ClusterStatus {
-  const ids = idsOf(found);
-  const processesOf = (id: string) => found.filter((node) => node.id === id);
+export function summarize(announcements: readonly Presence[]): ClusterStatus {
+  const ids = listNodeIds(announcements);
+  const processesOf = (id: string) =>
+    announcements.filter((node) => node.id === id);
   const nodes = ids.flatMap((id): NodeStatus[] =>
     processesOf(id).length === 0
       ? [{ id, state: "not running" }]
-      : processesOf(id).map((node) => nodeStatusOf(node, found))
+      : processesOf(id).map((node) => toNodeStatus(node, announcements))
   );
   const running = ids.flatMap(processesOf)
     .filter((node) => stateOf(node) === "running");
   const clusters = examineClusters(running);
   const status: ClusterStatus = { canServe: canServeClients(running), nodes };
   if (clusters.length > 0) status.clusters = clusters;
-  if (found.some(({ recovery }) => recovery)) status.isRecovering = true;
+  if (announcements.some(({ recovery }) => recovery)) {
+    status.isRecovering = true;
+  }
   return status;
 }
 
@@ -122,7 +135,7 @@ function stateOf({ uptimeMs, replica }: Presence): NodeStatus["state"] {
   return (replica?.ageMs ?? 0) > FROZEN_MS ? "frozen" : "running";
 }
 
-function nodeStatusOf(
+function toNodeStatus(
   presence: Presence,
   all: readonly Presence[],
 ): NodeStatus {
