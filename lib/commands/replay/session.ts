@@ -43,7 +43,7 @@ export class Session {
     this.#program = program;
     const print = (line: string) => void process.stdout.write(`${line}\n`);
     const paint = paintFor(process.stdout, process.env);
-    this.#view = new ReplayView(script, print, all, paint);
+    this.#view = new ReplayView(script, print, { showsAll: all, paint });
     this.#keyboard = wait ? createInterface(process.stdin) : undefined;
     this.#typedLines = this.#keyboard?.[Symbol.asyncIterator]();
     // A debugger may stop the node for any time.
@@ -63,7 +63,7 @@ export class Session {
     process.stdout.on("error", cancel);
     try {
       const end = await this.#replay.run();
-      const isSame = this.#view.conclude(end, this.#wasWatched);
+      const isSame = this.#view.conclude(end, { wasWatched: this.#wasWatched });
       if (end.isCancelled) return EXIT_INTERRUPTED;
       return isSame ? 0 : 1;
     } finally {

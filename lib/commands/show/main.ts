@@ -99,7 +99,7 @@ async function printEvents(
   function add(event: StoredEvent, line: string): void {
     nowMs = event.t;
     if (!json) return listing.add(event);
-    if (filter.matches(event) && filter.overlaps(event.t, endOf(event))) {
+    if (filter.consume(event) && filter.overlaps(event.t, endOf(event))) {
       // JSON permits tabs and carriage returns between its tokens.
       output.add(withSender(line, event, run).replace(/[\t\r]/g, " "));
     }

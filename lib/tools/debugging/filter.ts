@@ -23,11 +23,14 @@ interface WantedValue {
   text: string;
   /** Finds the value in a log line. */
   pattern: RegExp;
-  /** The forms that it may have in a message: a string and, for an integer, a number. */
+  /**
+   * The JSON values to look for in a message: the text and, for an integer, the
+   * number.
+   */
   forms: readonly unknown[];
 }
 
-/** The first item of a transaction's step, such as `["w", 9, 16]`. */
+/** The possible first items of a transaction's step, such as `["w", 9, 16]`. */
 const STEP_TYPES: readonly unknown[] = ["r", "w", "append"];
 
 /**
@@ -47,7 +50,10 @@ export class Filter {
   readonly #conditions: Conditions;
   readonly #value: WantedValue | undefined;
   readonly #key: RegExp | undefined;
-  /** The requests of the selected operations or key. Their replies rarely contain the key. */
+  /**
+   * Links replies to the requests of the selected operations or key. A reply
+   * rarely contains the key, so it is selected through its request.
+   */
   readonly #linker = new Linker<StoredMessage>();
   readonly #table: MessageTable | undefined;
   #toMs: number;
@@ -55,8 +61,8 @@ export class Filter {
   /**
    * Creates a filter from the user's conditions.
    *
-   * @param table The run's table. With it, a set's value matches no
-   * bookkeeping.
+   * @param table The run's messages. If given, `--value` skips messages that
+   * contain the value only by coincidence, such as in a counter.
    */
   constructor(conditions: Conditions, table?: MessageTable) {
     this.#table = table;
@@ -92,10 +98,11 @@ export class Filter {
   }
 
   /**
-   * Checks all conditions except the time range. The caller checks that with
-   * `overlaps`, because a message is sent and received at different times.
+   * Records the run's next event, and returns whether it meets all conditions
+   * except the time range. The caller checks the range with `overlaps`, because
+   * a message is sent and received at different times.
    */
-  matches(event: StoredEvent): boolean {
+  consume(event: StoredEvent): boolean {
     const hasOwnKey = this.#hasKey(event);
     // These two steps track open requests, so they must run for every event.
     const request = event.e === "send"
@@ -105,7 +112,7 @@ export class Filter {
     const hasKey = hasOwnKey ||
       (request !== undefined && this.#hasKey(request));
     return isOfOperation && hasKey && this.#hasType(event) &&
-      this.#hasValue(event) && this.#hasEnd(event);
+      this.#hasValue(event) && this.#hasParticipant(event);
   }
 
   /** Remembers a selected request. For a reply to such a request, it returns that request. */
@@ -120,8 +127,9 @@ export class Filter {
   }
 
   /**
-   * Returns whether an event belongs to a selected operation: its request, its
-   * reply, or anything that happened at its node in between.
+   * Updates the open requests of the selected operations, and returns whether
+   * the event belongs to such an operation: as its request, as its reply, or as
+   * anything that happened at its node in between.
    *
    * @param answered The request that the event answers, if it is a reply.
    */
@@ -145,7 +153,7 @@ export class Filter {
     return isOfOperation;
   }
 
-  #hasEnd(event: StoredEvent): boolean {
+  #hasParticipant(event: StoredEvent): boolean {
     const { ends = [] } = this.#conditions;
     return ends.length === 0 || ends.some((id) => concerns(event, id));
   }
@@ -161,7 +169,7 @@ export class Filter {
     const { text, pattern, forms } = this.#value;
     if (event.e !== "send") return pattern.test(logText(event.text));
     if (!forms.some((form) => contains(event.body, form))) return false;
-    return !this.#table || !isBookkeeping(text, event.m, this.#table);
+    return !this.#table || !isCoincidence(text, event.m, this.#table);
   }
 
   #hasKey(event: StoredEvent | StoredMessage): boolean {
@@ -173,10 +181,10 @@ export class Filter {
 }
 
 /**
- * Whether a set's value appears in the message numbered `m` only by coincidence,
- * for example as a counter or an id.
+ * Whether a value that a client added to a set appears in the message numbered
+ * `m` only by coincidence, for example as a counter or an id.
  */
-function isBookkeeping(value: string, m: number, table: MessageTable): boolean {
+function isCoincidence(value: string, m: number, table: MessageTable): boolean {
   const { values } = table;
   const message = table.at(m);
   if (!message || !values.has(value)) return false;
@@ -186,6 +194,9 @@ function isBookkeeping(value: string, m: number, table: MessageTable): boolean {
     const readValues = [body["messages"], body["value"]].flat().map(String);
     return !contains(readValues, value);
   }
+  // The fields that carry values between nodes are known, and this message has
+  // the value in none of them. It counts as a coincidence unless its type has a
+  // field that may carry values too.
   const knowsValueFields = values.isTraceable && values.valueFields.length > 0;
   const mayCarryValues = !table.isAcknowledgement(message) &&
     values.unconfirmedFields.some(({ field }) => field.type === body.type);
@@ -226,7 +237,8 @@ function keysIn(value: unknown, depth = 0): string[] {
       return [inner].flat().map(canonical);
     }
     const innerKeys = keysIn(inner, depth + 1);
-    // The body's own fields are no keys.
+    // At depth 0, the fields are those of the protocol, such as `type`, rather
+    // than keys.
     return depth > 0 ? [field, ...innerKeys] : innerKeys;
   });
 }

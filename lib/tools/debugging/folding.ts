@@ -1,8 +1,15 @@
-/** Hides the lines of a replay that are far from the failure. */
+/**
+ * Shortens the output of `gyre replay`, which feeds a node the messages that it
+ * received in a stored run. Lines far from the run's failure are "folded": a
+ * single line that counts them is printed in their place.
+ */
 import { plural } from "../../util/plural.ts";
 import type { Input, NodeScript } from "./node_script.ts";
 
-/** The number of inputs that are shown before and after each part of the failure. */
+/**
+ * The numbers of inputs to show before and after each message that is part of
+ * the failure.
+ */
 const INPUTS_BEFORE = 5;
 const INPUTS_AFTER = 2;
 /** The number of messages that are shown after one input. A ticker may send many more. */
@@ -56,7 +63,11 @@ export class Folding {
     else this.add(line);
   }
 
-  /** Prints a line even if it is far from the failure. */
+  /**
+   * Prints a line even if it is far from the failure. The hidden lines before
+   * it are printed too if they all fit into the buffer, and are folded
+   * otherwise.
+   */
   show(line: string): void {
     if (this.#hiddenCount > MAX_BUFFERED) this.#buffered = [];
     this.reveal();
@@ -83,7 +94,10 @@ export class Folding {
   }
 }
 
-/** Returns the inputs around the blamed moment and each marked message, or `undefined` if the run has no failure. */
+/**
+ * Returns the inputs around the moment of the failure and around each message
+ * that is part of it, or `undefined` if the run has no failure.
+ */
 function findInputsNearFailure(
   { node, inputs, marked, blame }: NodeScript,
 ): Set<Input> | undefined {

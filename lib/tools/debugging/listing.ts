@@ -24,7 +24,10 @@ import type {
 import { placeNamer } from "../source/place_namer.ts";
 import type { Filter } from "./filter.ts";
 
-/** A message's line has the time of its arrival only if it took at least this long. */
+/**
+ * A delivery that takes less than this many ms is printed without its time of
+ * arrival.
+ */
 const MIN_SHOWN_DELAY_MS = 1;
 
 /** Formats a line of a timeline. `t` is its time in ms. */
@@ -37,8 +40,8 @@ export class OperationLabels {
   readonly #linker = new Linker<string>();
 
   /**
-   * Returns a message with the prefix of its line, such as "operation 5: ". A
-   * request must be added before its reply.
+   * Records a message, and returns it with the prefix of its line, such as
+   * "operation 5: ". A request must be added before its reply.
    */
   add(
     message: LinkedMessage & { op?: number },
@@ -61,14 +64,18 @@ export class Listing {
    */
   readonly #arrivals = new DeadlineHeap<HeapEntry & { text: string }>();
 
-  /** The name of the innermost call of each stack. */
+  /**
+   * The source location of each call stack's innermost call, by the stack's
+   * index in the run's header.
+   */
   readonly #places: readonly (string | undefined)[];
   readonly #marks: readonly StoredMark[];
 
   /**
    * Creates a listing that prints the events that pass a filter.
    *
-   * @param print Gets each line, and its time unless it is about a fault.
+   * @param print Receives each line and its time in ms. The line of a fault has
+   * no time, because a fault covers a period.
    */
   constructor(
     filter: Filter,
@@ -76,18 +83,23 @@ export class Listing {
     { stacks = [], marks = [] }: Pick<RunHeader, "stacks" | "marks"> = {},
   ) {
     this.#marks = marks;
-    const leads = stacks.map(([lead]) => lead);
-    const namePlace = placeNamer(leads.filter((lead) => lead !== undefined));
-    this.#places = leads.map((lead) => lead && namePlace(lead));
+    const innermostCalls = stacks.map(([call]) => call);
+    const namePlace = placeNamer(
+      innermostCalls.filter((call) => call !== undefined),
+    );
+    this.#places = innermostCalls.map((call) => call && namePlace(call));
     this.#filter = filter;
     this.#print = print;
   }
 
-  /** Takes the run's next event. */
+  /**
+   * Prints the run's next event if it passes the filter. An arrival is queued
+   * until its time has come.
+   */
   add(event: StoredEvent): void {
     this.flush(event.t);
     if (event.e === "send") return this.#addMessage(event);
-    if (!this.#filter.matches(event)) return;
+    if (!this.#filter.consume(event)) return;
     if (event.e === "fault") return this.#addFault(event);
     const { t, e, node, text } = event;
     const line = e === "log"
@@ -118,12 +130,13 @@ export class Listing {
 
   #addMessage(message: StoredMessage & { t: number }): void {
     const linked = this.#labels.add(message);
-    if (!this.#filter.matches(message)) return;
+    if (!this.#filter.consume(message)) return;
     const { t, src, dest, arrived, turn = 0 } = message;
     const annotation = this.#annotate(message);
     if (this.#filter.follows(dest) && arrived.length > 0) {
       const text = linked.label + gotText(message) + annotation;
-      // The heap orders arrivals with the same time by their `id`.
+      // The heap orders arrivals with the same time by `id`, and `turn` is the
+      // order in which the network delivered them. The heap assigns `position`.
       for (const atMs of arrived) {
         this.#arrivals.push({ id: turn, position: -1, text }, atMs);
       }
@@ -138,7 +151,8 @@ export class Listing {
     const place = stack === undefined ? undefined : this.#places[stack];
     const mark = this.#marks.find((mark) => mark.m === m && mark.label);
     const placeText = place ? `  [${place}]` : "";
-    // The line of a lost message already says what its label would.
+    // The line of a lost message already says that it was lost, so the label
+    // would only repeat that.
     return mark && !lost ? `${placeText}  <- ${mark.label}` : placeText;
   }
 

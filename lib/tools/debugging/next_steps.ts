@@ -28,11 +28,13 @@ export function nextStepsOf(
   logs: TimedLogs = new TimedLogs(),
 ): NextSteps {
   const centreMs = blame?.atMs ?? 0;
-  const ofNode = { ends: blame ? [blame.node] : [] };
-  // The excerpt may be empty, because the end of a very long run isn't stored.
-  // Then fall back to the blamed node's events.
+  const blamedNodeFilter = { ends: blame ? [blame.node] : [] };
+  // The diagnosis's filter may match nothing, because the end of a very long
+  // run isn't stored. Then fall back to the blamed node's events.
   const conditions = narrow(filter, centreMs, result, logs) ??
-    narrow(ofNode, centreMs, result, logs) ?? {};
+    narrow(blamedNodeFilter, centreMs, result, logs) ?? {};
+  // A replay needs a program that the user has named, and can't reproduce a
+  // race between threads.
   const canReplay = blame && named && !blame.isRace &&
     nodeIds.includes(blame.node);
   return {
@@ -42,8 +44,8 @@ export function nextStepsOf(
 }
 
 /**
- * Narrows an excerpt's time range to the `MAX_LINES` lines around `centreMs`.
- * Returns `undefined` if nothing matches the excerpt.
+ * Narrows the time range of the conditions to the `MAX_LINES` lines around
+ * `centreMs`. Returns `undefined` if no event meets the conditions.
  */
 function narrow(
   conditions: Conditions,
@@ -57,6 +59,7 @@ function narrow(
   if (!nearest) return conditions;
   const [fromMs] = nearest;
   const toMs = lastItem(nearest);
+  // `--from` is only needed if it cuts off some lines.
   return fromMs > times[0]
     ? { ...conditions, fromMs, toMs }
     : { ...conditions, toMs };
@@ -87,7 +90,10 @@ function listLineTimes(
   return times;
 }
 
-/** Returns the times that are nearest to `centreMs` and fit, or `undefined` if all of them fit. */
+/**
+ * Returns the times of the `MAX_LINES` or so lines that are nearest to
+ * `centreMs`, or `undefined` if there are no more lines than that.
+ */
 function selectNearest(
   times: readonly number[],
   centreMs: number,

@@ -1,4 +1,7 @@
-/** Extracts one node's inputs and outputs from a stored run, for a replay. */
+/**
+ * Extracts one node's "script" from a stored run, for `gyre replay`: the
+ * messages that the node received (inputs) and those that it sent (outputs).
+ */
 import {
   type AddressedBody,
   isReply,
@@ -60,7 +63,8 @@ export interface NodeScript {
  * for a stored one only if they have the same role.
  */
 export function roleOf({ dest, body }: AddressedBody): string {
-  // Go writes 0 for a missing id, but a client may really have used that id.
+  // Go writes `in_reply_to: 0` for a missing id. In a message to a client, 0
+  // counts as an id, because a client may really have used it.
   const isAnswer = isReply({ body }) ||
     (isClient(dest) && body.in_reply_to === 0);
   return isAnswer
@@ -153,32 +157,42 @@ function byArrival(a: Input, b: Input): number {
   return a.atMs - b.atMs || (a.message.turn ?? 0) - (b.message.turn ?? 0);
 }
 
-/** Returns the role of the reply to a request. */
+/**
+ * Returns the role that the reply to this request will have; see {@linkcode
+ * roleOf}.
+ */
 export function replyRoleOf({ src, body }: AddressedBody): string {
   return canonical([src, body.msg_id ?? 0]);
 }
 
+/**
+ * Selects the node's messages that are part of the failure; see {@linkcode
+ * NodeScript.marked}.
+ */
 function selectMarked(
   blame: Blame | undefined,
   inputs: readonly Input[],
   outputs: readonly TimedMessage[],
 ): Set<TimedMessage> {
   const { operations = [], messages = [] } = blame ?? {};
-  const got = inputs.map(({ message }) => message)
+  const received = inputs.map(({ message }) => message)
     .filter(({ m, op }) =>
       messages.includes(m) || (op !== undefined && operations.includes(op))
     );
-  const replies = got.filter(({ src }) => isClient(src)).map(replyRoleOf);
+  const replyRoles = received.filter(({ src }) => isClient(src)).map(
+    replyRoleOf,
+  );
   const sent = outputs.filter((output) =>
     messages.includes(output.m) ||
-    (isClient(output.dest) && replies.includes(roleOf(output)))
+    (isClient(output.dest) && replyRoles.includes(roleOf(output)))
   );
-  return new Set([...got, ...sent]);
+  return new Set([...received, ...sent]);
 }
 
 /**
- * Delays the messages from peers that arrived while the node was starting,
- * until just after its first output. The test held them back in the same way.
+ * Changes the times of the peers' messages that arrived while the node was
+ * starting, to just after the node's first output. The test held these messages
+ * back in the same way.
  *
  * @param downMs The time of the crash before this start, or `-Infinity` for the
  * first start.
@@ -208,6 +222,7 @@ function selectAwaited(
   inputs: readonly Input[],
   marked: ReadonlySet<TimedMessage>,
 ): TimedMessage[] {
+  // For each role, the number of the last request that received a reply.
   const lastAnswered = new Map<string, number>();
   for (const { request } of inputs) {
     if (request === undefined) continue;

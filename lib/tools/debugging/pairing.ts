@@ -1,4 +1,8 @@
-/** Pairs the messages that a node sends now with those that it sent in a stored run. */
+/**
+ * Pairs the messages that a node sends in a replay with those that it sent in
+ * the stored run. Two messages can be paired if they have the same "role": the
+ * same receiver, and either the same type and key or the same `in_reply_to`.
+ */
 import {
   type AddressedBody,
   isReply,
@@ -8,9 +12,10 @@ import { canonical } from "../../util/canonical.ts";
 import { roleOf, type TimedMessage } from "./node_script.ts";
 
 /**
- * Returns a key for comparing message bodies. It ignores `msg_id` and the order
- * of elements in sets, which both vary between runs. It does tell whether a
- * reply's `msg_id` has a wrong type, because that may be the failure.
+ * Returns a key for comparing message bodies. The key ignores the value of
+ * `msg_id` and the order of elements in sets, which both vary between runs. It
+ * records whether a reply's `msg_id` has a wrong type, because that may be the
+ * failure.
  */
 export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
   // Treat arrays as sets in replies to reads, and in requests, which list
@@ -27,6 +32,7 @@ export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
   ]);
 }
 
+/** A message from the replay that is not paired yet. */
 interface Candidate {
   body: TracedBody;
   /** The message's role and content, from {@linkcode identityOf}. */
@@ -38,7 +44,10 @@ export function identityOf(message: AddressedBody): string {
   return roleOf(message) + contentOf(message.body);
 }
 
-/** Matches the messages of a replay with the awaited ones, each at most once. */
+/**
+ * Pairs the messages of a replay with the stored messages that the replay waits
+ * for. Each message is paired at most once.
+ */
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
   readonly bodies: Map<TimedMessage, TracedBody> = new Map();
@@ -52,7 +61,7 @@ export class Pairing {
     for (const message of awaited) {
       // Messages with other roles can never be paired, so `offer` drops them.
       this.#candidates.set(roleOf(message), []);
-      this.#count(identityOf(message), 1);
+      this.#adjustUnpaired(identityOf(message), 1);
     }
   }
 
@@ -86,7 +95,7 @@ export class Pairing {
     candidates.splice(candidates.indexOf(match), 1);
     this.bodies.set(stored, match.body);
     this.#paired.add(match.body);
-    this.#count(identity, -1);
+    this.#adjustUnpaired(identity, -1);
     return equal ? "equal" : "similar";
   }
 
@@ -95,7 +104,7 @@ export class Pairing {
     return this.#paired.has(body);
   }
 
-  #count(identity: string, change: number): void {
+  #adjustUnpaired(identity: string, change: number): void {
     this.#unpaired.set(identity, (this.#unpaired.get(identity) ?? 0) + change);
   }
 }

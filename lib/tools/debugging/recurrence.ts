@@ -1,4 +1,11 @@
-/** Decides whether a replay has reproduced the failure of the stored run. */
+/**
+ * Decides whether a replay has reproduced the failure of the stored run.
+ *
+ * The run's diagnosis names a "symptom", which is the behaviour of the blamed
+ * node to look for, and "marks" the messages that are part of the failure. If
+ * the symptom is that the node withheld a value from a peer, that value is
+ * called the "lost value".
+ */
 import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { contains } from "../../testing/explain/messages/relevance.ts";
@@ -15,7 +22,7 @@ import { identityOf } from "./pairing.ts";
 import { withoutNumbers, WrongLine } from "./wrong_line.ts";
 
 /**
- * How long to watch a node before concluding that it won't send a message, in
+ * The time to watch a node before concluding that it won't send a message, in
  * ms. This is longer than the timeouts that nodes commonly use.
  */
 export const WATCH_MS = 6000;
@@ -109,9 +116,9 @@ export class Recurrence {
    * Records a line of stdout. `message` is its parsed form, if it is a valid
    * message.
    */
-  printed(line: string, message?: AddressedBody): void {
+  recordOutput(line: string, message?: AddressedBody): void {
     if (message) this.#sent.push(message);
-    this.misprint?.check(line);
+    this.misprint?.consume(line);
   }
 
   /**
@@ -121,7 +128,8 @@ export class Recurrence {
     { hasExited, wasWatched, wasMisled }: ReplayCourse,
   ): boolean | undefined {
     const symptom = symptomOf(this.#script);
-    // Whether a message that hasn't come by now can be taken as missing.
+    // A message that hasn't come by now counts as missing only if the node had
+    // enough time, and has tried nothing new.
     const provesAbsence = wasWatched && !this.#hasNewType();
     switch (symptom?.kind) {
       case "crash":
@@ -180,9 +188,11 @@ export class Recurrence {
    * has no replies for it.
    */
   #hasNewType(): boolean {
-    const known = new Set(this.#script.outputs.map(({ body }) => body.type));
+    const storedTypes = new Set(
+      this.#script.outputs.map(({ body }) => body.type),
+    );
     return this.#sent.some(({ dest, body }) =>
-      !isClient(dest) && !known.has(body.type)
+      !isClient(dest) && !storedTypes.has(body.type)
     );
   }
 }

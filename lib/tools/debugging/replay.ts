@@ -89,7 +89,10 @@ export interface ReplayEnd {
   exit?: ProcessExit | undefined;
   /** The first request to a service for which the stored run had no reply. */
   surplus?: AddressedBody | undefined;
-  /** The stored request that equals `surplus`, but came after `missing`. */
+  /**
+   * The stored request that equals `surplus` but came after `missing`. It is
+   * set if the node has only sent that request too early.
+   */
   early?: TimedMessage | undefined;
   isCancelled: boolean;
 }
@@ -106,7 +109,7 @@ export class Replay {
   #exit: ProcessExit | undefined;
   #isCancelled = false;
   /** Resolves when the node sends its next message. */
-  #change = deferred<void>();
+  #nextMessage = deferred<void>();
   readonly #end = deferred<void>();
   /** The index of the first message in `script.awaited` that isn't due yet. */
   #dueIndex = 0;
@@ -171,7 +174,7 @@ export class Replay {
   async #play(): Promise<TimedMessage | undefined> {
     for (const input of this.#script.inputs) {
       const { src, body } = input.message;
-      // Output from before the first "init" is awaited once the process runs.
+      // Nothing is due before the first "init", because no process runs yet.
       const due = this.#process
         ? this.#takeDue(input.atMs, input.message.m)
         : [];
@@ -216,6 +219,8 @@ export class Replay {
   ): Promise<TimedMessage | undefined> {
     const startMs = performance.now();
     for (const stored of messages) {
+      // Allow the time that the stored run took between the latest input and
+      // this message.
       const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
       if (await this.#pairUntil(stored, lateMs)) continue;
       if (this.isOver) return stored;
@@ -261,8 +266,8 @@ export class Replay {
       if (match !== undefined) return true;
       const leftMs = untilMs - performance.now();
       if (this.isOver || leftMs <= 0) return false;
-      this.#change = deferred();
-      await this.#sleep(Math.min(leftMs, LATE_MS), this.#change.promise);
+      this.#nextMessage = deferred();
+      await this.#sleep(Math.min(leftMs, LATE_MS), this.#nextMessage.promise);
     }
   }
 
@@ -294,7 +299,8 @@ export class Replay {
     const { bin: file, args, env } = this.#program;
     this.#folder ??= createRunFolder();
     const place = nodeWorkplaceIn(this.#folder);
-    // A process that is being stopped may still print lines, and exits.
+    // A process that is being stopped still prints lines and reports its exit.
+    // Ignore these events.
     const isCurrent = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({
       file,
@@ -327,6 +333,6 @@ export class Replay {
     this.#listener.sent(parsed.message, line);
     if (asksForReply(parsed.message)) this.#requests.push(parsed.message);
     this.#pairing.offer(parsed.message);
-    this.#change.resolve();
+    this.#nextMessage.resolve();
   }
 }

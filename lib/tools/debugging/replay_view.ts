@@ -1,4 +1,10 @@
-/** Prints a replay, and compares the node's replies to clients with the stored ones. */
+/**
+ * Prints a replay, which feeds a node the messages that it received in a stored
+ * run, and compares the node's replies to clients with the stored replies.
+ *
+ * A message is "marked" if it is part of the stored run's failure. A message's
+ * "role" is a key that is equal for corresponding messages of the two runs.
+ */
 import { SERVICES } from "../../core/node/services.ts";
 import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
@@ -45,6 +51,14 @@ const NO_TIME = " ".repeat(11);
 /** The longest excerpt of a crash's error, in characters. */
 const MAX_ERROR_LENGTH = 2 * MAX_QUOTED_LINE_LENGTH;
 
+/** Options of a {@linkcode ReplayView}. */
+export interface ReplayViewOptions {
+  /** Whether to also print the lines that are far from the failure. */
+  showsAll?: boolean | undefined;
+  /** Colours the markers and differences. By default, the text is plain. */
+  paint?: Paint;
+}
+
 /** Prints the events of a replay as they happen, and then its result. */
 export class ReplayView implements ReplayListener {
   readonly #node: string;
@@ -52,6 +66,9 @@ export class ReplayView implements ReplayListener {
   readonly #lines: Folding;
   readonly #paint: Paint;
   readonly #recurrence: Recurrence;
+  /**
+   * Recognizes the line after which the stored run ignored the node's output.
+   */
   readonly #rejected: WrongLine | undefined;
   /** The marked messages that the node has not sent again yet. */
   readonly #expected: Set<TimedMessage>;
@@ -66,17 +83,11 @@ export class ReplayView implements ReplayListener {
   #givenCount = 0;
   #firstDifferent: TimedMessage | undefined;
 
-  /**
-   * Creates a view that prints the replay of one node's script.
-   *
-   * @param showsAll Whether to print the lines that are far from the failure,
-   * too.
-   */
+  /** Creates a view that prints the replay of one node's script. */
   constructor(
     script: NodeScript,
     print: (line: string) => void,
-    showsAll = false,
-    paint: Paint = PLAIN,
+    { showsAll = false, paint = PLAIN }: ReplayViewOptions = {},
   ) {
     const { node, awaited, marked, rejected } = script;
     this.#script = script;
@@ -121,7 +132,7 @@ export class ReplayView implements ReplayListener {
   }
 
   sent(message: AddressedBody, printed: string): void {
-    this.#recurrence.printed(printed, message);
+    this.#recurrence.recordOutput(printed, message);
     const role = roleOf(message);
     const request = this.unanswered.get(role);
     this.#printSent(message, printed, request);
@@ -147,7 +158,7 @@ export class ReplayView implements ReplayListener {
       this.#isDue(stored) && isRepeatOf(this.#script, stored, message)
     );
     if (expected) this.#expected.delete(expected);
-    const isRejected = this.#rejected?.check(printed);
+    const isRejected = this.#rejected?.consume(printed);
     if (expected || isRejected) {
       this.#lines.show(line + this.#marker(request?.op, expected?.lost));
     } else if (request) {
@@ -202,8 +213,8 @@ export class ReplayView implements ReplayListener {
 
   misprinted(line: string, problem: string): void {
     this.#counts.misprinted++;
-    this.#recurrence.printed(line);
-    this.#rejected?.check(line);
+    this.#recurrence.recordOutput(line);
+    this.#rejected?.consume(line);
     const start = line.slice(0, MAX_QUOTED_LINE_LENGTH);
     this.note(`${NO_TIME}${this.#node} printed ${start}`);
     this.note(`${NO_TIME}That is ${problem}.`);
@@ -242,19 +253,26 @@ export class ReplayView implements ReplayListener {
   }
 
   /**
-   * Prints the result. Returns whether the node did the same as in the stored run.
-   *
-   * @param wasWatched Whether the node has run for {@linkcode WATCH_MS} after its last input.
+   * Prints the result, and returns whether the node behaved as in the stored
+   * run.
    */
-  conclude(end: ReplayEnd, wasWatched = false): boolean {
+  conclude(
+    end: ReplayEnd,
+    { wasWatched = false }: Partial<Pick<ReplayCourse, "wasWatched">> = {},
+  ): boolean {
     const { missing, exit, isCancelled } = end;
     const { different, misprinted } = this.#counts;
     const isSame = !exit && !missing && different + misprinted === 0 &&
       !isCancelled;
     if (exit) this.#noteExit(exit);
-    this.#noteDepartures(end, isSame);
+    // An extra request is only worth mentioning if something else differs.
+    this.#noteDepartures(isSame ? { ...end, surplus: undefined } : end);
     this.#noteReplies();
-    this.#noteOutcome(end, wasWatched);
+    this.#noteOutcome(end, {
+      hasExited: exit !== undefined,
+      wasWatched,
+      wasMisled: this.#firstReplaced !== undefined,
+    });
     return isSame;
   }
 
@@ -269,10 +287,12 @@ export class ReplayView implements ReplayListener {
     }
   }
 
-  /** Says where the node's messages have left the stored run. */
+  /**
+   * Prints the points at which the node's messages departed from the stored
+   * run.
+   */
   #noteDepartures(
     { missing, surplus, early }: ReplayEnd,
-    isSame: boolean,
   ): void {
     if (missing) {
       const place = describeStored(missing);
@@ -280,7 +300,7 @@ export class ReplayView implements ReplayListener {
         `${this.#node} has left the stored run at ${place}. This time, it did not.`,
       );
     }
-    if (surplus && !isSame) {
+    if (surplus) {
       const reason = early
         ? `the stored run has that request only later, as message ${early.m}, and a replay keeps the stored order`
         : "a replay has only those of the stored run";
@@ -314,25 +334,26 @@ export class ReplayView implements ReplayListener {
     );
   }
 
-  /** Says whether the failure has shown again, and how much that proves. */
-  #noteOutcome(end: ReplayEnd, wasWatched: boolean): void {
+  /**
+   * Prints whether the failure has occurred again, and how much that proves.
+   */
+  #noteOutcome(end: ReplayEnd, course: ReplayCourse): void {
     const { missing, exit, surplus, isCancelled } = end;
     // After a crash or Ctrl-C, the node may just have had no time for a message.
     const hasSkippedMessage = missing !== undefined && !exit &&
       (!isCancelled || surplus !== undefined);
-    const hasLeft = this.#counts.different > 0 || hasSkippedMessage;
-    const wasMisled = this.#firstReplaced !== undefined;
-    const course = { hasExited: exit !== undefined, wasWatched, wasMisled };
+    const hasDeparted = this.#counts.different > 0 || hasSkippedMessage;
+    const { wasMisled } = course;
     const hasRecurred = isCancelled ? undefined : this.#hasRecurred(course);
-    const isFaithful = !hasLeft && !wasMisled && this.#counts.ignored === 0;
+    const isFaithful = !hasDeparted && !wasMisled && this.#counts.ignored === 0;
     const failure = describeOutcome(this.#script, { hasRecurred, isFaithful });
     if (failure && !isCancelled) this.note(failure);
-    if (hasLeft && !surplus) {
+    if (hasDeparted && !surplus) {
       this.note(
         "Differences come from changes to the program, or from its clock, threads and random numbers. A replay skips the pauses between inputs.",
       );
     }
-    if (hasLeft || wasMisled || hasRecurred === false) {
+    if (hasDeparted || wasMisled || hasRecurred === false) {
       this.note("Only a new run can check a fix.");
     }
     if (isCancelled) this.note("The replay was interrupted.");
@@ -340,7 +361,8 @@ export class ReplayView implements ReplayListener {
 
   #hasRecurred(course: ReplayCourse): boolean | undefined {
     const hasShown = this.#recurrence.hasRecurred(course);
-    // A node that has left the run may not have got the input that makes it fail.
+    // A node that departed from the stored run may never have received the
+    // input that makes it fail.
     const lacksInput = !course.hasExited &&
       this.#givenCount < this.#script.inputs.length;
     return lacksInput && hasShown === false ? undefined : hasShown;

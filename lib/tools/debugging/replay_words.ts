@@ -60,7 +60,10 @@ function describeSymptom(symptom: ReplayCheck): string {
   }
 }
 
-/** A replay runs no checkers, and different messages may be just as wrong. So this says only what has changed. */
+/**
+ * Says that the failure has not recurred. The text doesn't claim a fix, because
+ * a replay runs no checkers and the new messages may be just as wrong.
+ */
 function describeAbsence(
   node: string,
   symptom: ReplayCheck | undefined,
@@ -108,6 +111,6 @@ function subtract(
   values: readonly unknown[],
   others: readonly unknown[],
 ): unknown[] {
-  const known = new Set(others.map(canonical));
-  return values.filter((value) => !known.has(canonical(value)));
+  const excluded = new Set(others.map(canonical));
+  return values.filter((value) => !excluded.has(canonical(value)));
 }

@@ -53,9 +53,15 @@ export interface OpenRun extends RunHeader {
    * no results, as with a copy of its messages.
    */
   title: string | undefined;
-  /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
+  /**
+   * Whether the run is in `store/` of the working directory. Any other run may
+   * have been written by someone else.
+   */
   isOwn: boolean;
-  /** The file of another run, whose messages have the lines that sent them. */
+  /**
+   * The messages file of a repetition of this run, in which Gyre recorded the
+   * source line that sent each message.
+   */
   repeat?: string | undefined;
 }
 
@@ -64,21 +70,24 @@ export interface OpenRun extends RunHeader {
  *
  * @throws {UsageError} The run can't be read.
  */
-export async function openRun(name: string = latestRun()): Promise<OpenRun> {
+export async function openRun(
+  name: string = findLatestRun(),
+): Promise<OpenRun> {
   const path = resolveName(name);
   if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
   const folder = statSync(path).isDirectory() ? path : dirname(path);
-  // Follow a link only once, because another run may replace `store/latest`.
+  // Resolve a symbolic link once, up front, because another run may replace
+  // `store/latest` at any time.
   const shown = lstatSync(resolve(folder)).isSymbolicLink()
     ? withoutLinks(folder)
     : folder;
   const isCopy = folder !== path && basename(path) !== MESSAGES_FILE &&
     !OTHER_FILES.includes(basename(path));
   const file = isCopy ? path : join(shown, MESSAGES_FILE);
-  if (!existsSync(file)) throw new UsageError(whyMissing(shown));
+  if (!existsSync(file)) throw new UsageError(explainMissingMessages(shown));
   const header = await readHeader(file);
   if (header === undefined) {
-    if (!isCopy) throw damaged(file, 1);
+    if (!isCopy) throw damagedLineError(file, 1);
     throw new UsageError(
       `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
     );
@@ -103,7 +112,7 @@ function resolveName(name: string): string {
   const id = name.toLowerCase();
   const isChallenge = CHALLENGES.has(id) &&
     !existsSync(join(name, MESSAGES_FILE));
-  return isChallenge ? latestRunOf(id) : name;
+  return isChallenge ? findLatestChallengeRun(id) : name;
 }
 
 /**
@@ -142,7 +151,7 @@ function hasHeaderFields(
  * Returns the directory of the latest run, even on a file system without links,
  * where `store/latest` doesn't exist.
  */
-function latestRun(): string {
+function findLatestRun(): string {
   const link = join(STORE, "latest");
   if (existsSync(link)) return link;
   const [run] = storedRuns(STORE);
@@ -152,7 +161,7 @@ function latestRun(): string {
   );
 }
 
-function latestRunOf(id: string): string {
+function findLatestChallengeRun(id: string): string {
   const run = storedRuns(STORE).find((stored) => {
     if (stored.workload !== workloadOf(id)) return false;
     const results = readResults(STORE, stored);
@@ -169,13 +178,13 @@ function withoutLinks(directory: string): string {
   return relative(realpathSync("."), realpathSync(directory)) || ".";
 }
 
-function resultsIn(directory: string): ReturnType<typeof readResults> {
+function readResultsIn(directory: string): ReturnType<typeof readResults> {
   const path = realpathSync(directory);
   return readResults(dirname(path), { workload: "", time: basename(path) });
 }
 
 function describeRun(directory: string): string | undefined {
-  const results = resultsIn(directory);
+  const results = readResultsIn(directory);
   if (results === undefined || results.kind === "leaks") return undefined;
   const path = withoutLinks(directory);
   const outcome = results.passed ? "passed" : "did not pass";
@@ -190,7 +199,7 @@ function describeRun(directory: string): string | undefined {
 function isIncomplete(directory: string): boolean {
   const has = (name: string) => existsSync(join(directory, name));
   if (!has("results.json") || has("index.html")) return false;
-  const results = resultsIn(directory);
+  const results = readResultsIn(directory);
   return results === undefined || "traffic" in results;
 }
 
@@ -198,8 +207,8 @@ function incompleteText(directory: string): string {
   return `${directory} was not stored completely, as happens if the disk is full or Gyre is killed. Check the free space, and repeat the run`;
 }
 
-function whyMissing(directory: string): string {
-  const results = resultsIn(directory);
+function explainMissingMessages(directory: string): string {
+  const results = readResultsIn(directory);
   if (isIncomplete(directory)) return incompleteText(directory);
   if (results === undefined) {
     return `${directory} is not a finished run of gyre test or gyre sim: it has no ${MESSAGES_FILE}`;
@@ -229,9 +238,10 @@ export function checkNode({ nodes }: OpenRun, node: string): void {
 }
 
 /**
- * Calls a function for each event of a run.
+ * Calls `take` for each event of a run, in order.
  *
- * @param pause Is awaited after each piece of the file. It may return `false` to end early.
+ * @param pause Is awaited after each chunk of the file. If it returns `false`,
+ * the rest of the file is skipped.
  * @throws {UsageError} A line is damaged or missing.
  */
 export async function eachEvent(
@@ -248,18 +258,24 @@ export async function eachEvent(
       const isHeader = lineNumber === 1;
       if (isHeader || line.trim() === "") continue;
       const event = events[i];
-      if (!isWellFormed(event)) throw damaged(file, lineNumber);
+      if (!isWellFormed(event)) throw damagedLineError(file, lineNumber);
       take(event, line);
       taken++;
     }
     if (!await pause()) return;
   }
   if (taken < total) {
-    throw unreadable(file, `${file} has only ${taken} of its ${total} events`);
+    throw unreadableFileError(
+      file,
+      `${file} has only ${taken} of its ${total} events`,
+    );
   }
 }
 
-/** Reads the table of a run's messages up to a time. It has no operations or faults. */
+/**
+ * Reads a run's messages up to a time into a table. The table has no operations
+ * or faults.
+ */
 export async function readMessageTable(
   run: OpenRun,
   untilMs: number,
@@ -299,11 +315,11 @@ function parseLines(lines: readonly string[]): unknown[] {
     : lines.map(tryParseExact);
 }
 
-function damaged(file: string, line: number): UsageError {
-  return unreadable(file, `line ${line} of ${file} is damaged`);
+function damagedLineError(file: string, line: number): UsageError {
+  return unreadableFileError(file, `line ${line} of ${file} is damaged`);
 }
 
-function unreadable(file: string, problem: string): UsageError {
+function unreadableFileError(file: string, problem: string): UsageError {
   const directory = dirname(file);
   const isCutOff = basename(file) === MESSAGES_FILE && isIncomplete(directory);
   return new UsageError(
@@ -318,8 +334,8 @@ async function* readLines(file: string): AsyncGenerator<string[]> {
   const closed = new Promise<void>((resolve) => stream.on("close", resolve));
   let rest = "";
   try {
-    for await (const piece of stream) {
-      const lines = decoder.decode(piece, { stream: true }).split("\n");
+    for await (const chunk of stream) {
+      const lines = decoder.decode(chunk, { stream: true }).split("\n");
       lines[0] = rest + lines[0];
       // The last line of a chunk is incomplete, or empty.
       rest = lines.pop() ?? "";

@@ -1,4 +1,9 @@
-/** Recognizes a wrong line of a stored run in a replay, where its ids may differ. */
+/**
+ * Recognizes when a replayed node repeats a line of stdout that made the stored
+ * run fail, such as invalid JSON or a second reply to one request. Ids and
+ * other numbers may differ between the two runs, so lines are compared without
+ * them.
+ */
 import { stringifyExact } from "../../util/exact_json.ts";
 import { MAX_SHOWN } from "../runner/network.ts";
 import { parseLine } from "../runner/parse_line.ts";
@@ -15,7 +20,10 @@ export class WrongLine {
   /** Whether the node has printed the wrong line again. */
   hasRecurred = false;
   readonly #matches: (line: string) => boolean;
-  /** The number of equal lines that are still valid, such as a first `init_ok`. */
+  /**
+   * The number of matching lines to let pass before one counts as wrong. For
+   * example, if the wrong line is a second `init_ok`, the first one is valid.
+   */
   #validCopies = 0;
 
   /**
@@ -35,8 +43,8 @@ export class WrongLine {
     this.#validCopies = validLines.filter(this.#matches).length;
   }
 
-  /** Takes the node's next line, and returns whether it is the wrong one. */
-  check(line: string): boolean {
+  /** Records the node's next line, and returns whether it is the wrong line. */
+  consume(line: string): boolean {
     if (!this.#matches(line)) return false;
     if (this.#validCopies > 0) {
       this.#validCopies--;
@@ -58,7 +66,10 @@ function createMatcher(storedLine: string): (line: string) => boolean {
       : keyOf(line).startsWith(key);
 }
 
-/** Returns a key for comparing lines. A message keeps its numbers in it, because one of them may be the mistake. */
+/**
+ * Returns a key for comparing lines. The key of a valid message keeps the
+ * numbers in its content, because one of them may be the mistake.
+ */
 function keyOf(line: string): string {
   const parsed = parseLine(line);
   if ("problem" in parsed) return withoutNumbers(withoutIds(line));

@@ -8,7 +8,7 @@ import { numbered, read, send } from "./events.ts";
 
 function selected(conditions: Conditions, events: StoredEvent[]): number[] {
   const filter = new Filter(conditions);
-  return numbered(events).filter((event) => filter.matches(event)).map((
+  return numbered(events).filter((event) => filter.consume(event)).map((
     { t },
   ) => t);
 }
@@ -109,7 +109,7 @@ Deno.test("filter: an operation has all events of its node until its reply, afte
   ];
   assertEquals(selected({ operations: [1] }, events), [10, 10.5, 11]);
   const filter = new Filter({ operations: [0, 1] });
-  for (const event of numbered(events)) filter.matches(event);
+  for (const event of numbered(events)) filter.consume(event);
   assertEquals([filter.isOver(11), filter.isOver(11.1)], [false, true]);
 });
 

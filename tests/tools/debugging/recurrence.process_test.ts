@@ -43,7 +43,7 @@ async function replay(
     const view = new ReplayView(
       script,
       (line) => lines.push(plainText(line)),
-      showsAll,
+      { showsAll },
     );
     const program = {
       bin: Deno.execPath(),
@@ -53,7 +53,7 @@ async function replay(
     const waits = { timeoutMs: 30_000, started: now, finished: now };
     view.conclude(
       await new Replay(script, program, view, waits).run(),
-      wasWatched,
+      { wasWatched },
     );
   });
   return lines.join("\n");

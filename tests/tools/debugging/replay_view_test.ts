@@ -82,7 +82,7 @@ Deno.test("replay view: a silence recurs only after a watch, and without a new t
       scriptOf([request], { symptom: { kind: "silence" } }),
       () => sent,
     );
-    view.conclude(ENDED, wasWatched);
+    view.conclude(ENDED, { wasWatched });
     return lines;
   };
   assertEquals(linesAfter([], true).slice(1), [
@@ -110,7 +110,7 @@ Deno.test("replay view: a lost value is marked in any batch, and a further attem
   });
   const linesAfter = (...sent: TimedMessage[]) => {
     const { view, lines } = replay(script, () => sent);
-    view.conclude(ENDED, true);
+    view.conclude(ENDED, { wasWatched: true });
     return lines;
   };
   const once = linesAfter(gossip(8), gossip(7, 8), {

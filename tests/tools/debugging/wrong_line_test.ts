@@ -44,7 +44,7 @@ Deno.test("a wrong line recurs with other ids, but not once it is corrected", ()
     const rejected = stored.slice(0, MAX_SHOWN);
     const wrong = new WrongLine(rejected, { outputs: [], rejected });
     assertEquals(
-      [wrong.check(other), wrong.check(same)],
+      [wrong.consume(other), wrong.consume(same)],
       [false, true],
       stored,
     );
@@ -57,5 +57,8 @@ Deno.test("only the second init_ok is wrong", () => {
     outputs: [JSON.parse(rejected)],
     rejected,
   });
-  assertEquals([wrong.check(rejected), wrong.check(rejected)], [false, true]);
+  assertEquals([wrong.consume(rejected), wrong.consume(rejected)], [
+    false,
+    true,
+  ]);
 });

@@ -63,7 +63,7 @@ Deno.test("a constant is no value, neither for causes nor for gyre show", () => 
   );
   const filter = new Filter({ value: "1" }, table);
   const shown = table.messages.filter(({ m, src, dest, body }) =>
-    filter.matches({ m, src, dest, body, e: "send", t: 0, arrived: [] })
+    filter.consume({ m, src, dest, body, e: "send", t: 0, arrived: [] })
   );
   assertEquals(shown.map(({ m }) => m), [1, 4]);
   assertEquals(table.messages.filter((one) => table.carries(one, 1)), shown);
