@@ -1,22 +1,34 @@
-/** The data of one animation frame, which the worker sends to the page. */
+/**
+ * The data of one animation frame. The simulation runs in a web worker, which
+ * sends such frames to the page. All times are simulated, in ms.
+ */
 import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { Linked } from "./linked.ts";
 
 /** A message in flight. */
 export interface Flying {
-  /** Its number in the trace. */
+  /** The message's number in the trace. */
   m: number;
   src: string;
   dest: string;
   type: string;
   sentMs: number;
   arrivesMs: number;
-  /** The last time it was delayed, and the part of its way that it had covered by then, from 0 to 1. */
+  /**
+   * The last time the message was delayed, and the fraction of its way that it
+   * had covered by then, from 0 to 1.
+   */
   delayed?: { atMs: number; part: number } | undefined;
   isReply: boolean;
-  /** Whether it will be lost, unless its link is restored before it arrives. */
+  /**
+   * Whether the message will be lost, unless its link is restored before it
+   * arrives.
+   */
   isCut?: boolean;
-  /** The kind of error: "refused" is definite, "failed" is not. */
+  /**
+   * Set for an error reply: "refused" if the request definitely had no effect,
+   * and "failed" if it may have had one.
+   */
   error: "failed" | "refused" | undefined;
   /** The sender's term, if the message has one. */
   term: number | undefined;
@@ -25,15 +37,18 @@ export interface Flying {
 /** A message that was lost. */
 export interface Lost extends Pick<Flying, "m" | "src" | "dest"> {
   atMs: number;
-  /** The fraction of its way that it had covered, from 0 to 1. Earlier frames may show a more exact position. */
+  /**
+   * The fraction of its way that the message had covered, from 0 to 1. This is
+   * an estimate; earlier frames may have a more exact position.
+   */
   part: number;
-  /** Whether the user has dropped it. */
+  /** Whether the user dropped the message. */
   isDropped?: boolean;
 }
 
-/** A pending callback. */
+/** An RPC whose callback is waiting for the reply. */
 export interface Waiting {
-  /** The `msg_id` of its RPC. */
+  /** The `msg_id` of the request. */
   id: number;
   dest: string;
   sinceMs: number;
@@ -44,11 +59,11 @@ export interface Waiting {
 export interface Timer {
   sinceMs: number;
   untilMs: number;
-  /** Whether it is the time limit of a request. */
+  /** Whether the timer is the timeout of a request. */
   isRequest?: boolean;
 }
 
-/** The result of an RPC. */
+/** The way in which an RPC ended. "reaped" means that it timed out. */
 export type RpcOutcome = "replied" | "reaped" | "cancelled";
 
 /** A callback that ended recently. */
@@ -87,44 +102,59 @@ export type NodeCounts = Record<typeof COUNTERS[number], number>;
 export interface NodeView {
   id: string;
   state: NodeState;
-  /** The speed of its monotonic clock: 1 is correct. */
+  /** The speed of the node's monotonic clock; 1 is the correct speed. */
   rate: number;
-  /** The offset of its wall clock, in ms. */
+  /** The offset of the node's wall clock, in ms. */
   wallAheadMs: number;
-  /** The pending callbacks, ordered by deadline. Only the first one if there are more than {@linkcode MAX_RINGS}. */
+  /**
+   * The pending callbacks, ordered by deadline. If there are more than
+   * {@linkcode MAX_RINGS}, only the first is listed.
+   */
   waiting: readonly Waiting[];
   /** The number of pending callbacks. */
   pending: number;
-  /** A histogram of their remaining time, with 20 bins. Only if there are more than {@linkcode MAX_RINGS}. */
+  /**
+   * A histogram of the pending callbacks' remaining time, with 20 bins. Present
+   * only if there are more than {@linkcode MAX_RINGS} callbacks.
+   */
   left: readonly number[] | undefined;
-  /** The time of the reaper's timer; `undefined` if it is not set. */
+  /**
+   * The time at which the node next checks for timed-out RPCs, if that is
+   * scheduled.
+   */
   reaperMs: number | undefined;
   counts: NodeCounts;
-  /** Its role, such as "leader", if its code shows one. */
+  /** The role, such as "leader", that the node's code passes to `show`. */
   role: string | undefined;
-  /** Its term, if its code shows one. */
+  /** The term that the node's code passes to `show`. */
   term: number | undefined;
-  /** The timers that its code shows, instead of its pending callbacks. */
+  /**
+   * The timers that the node's code passes to `show`. They are drawn instead of
+   * the pending callbacks.
+   */
   timers: readonly Timer[] | undefined;
-  /** Other data that its code shows. */
+  /** The text that the node's code passes to `show`. */
   shown: string | undefined;
-  /** Whether its code shows that something is wrong. */
+  /** Whether the node's code reports through `show` that something is wrong. */
   alert: boolean;
-  /** More of its state, if it is one of Gyre's Raft replicas. */
+  /** Further state, if the node is one of Gyre's Raft replicas. */
   replica?:
     | Pick<
       ReplicaSnapshot,
       "votedFor" | "lastIndex" | "commitIndex" | "followers"
     >
     | undefined;
-  /** The number of messages that have arrived, and that it hasn't read yet. */
+  /**
+   * The number of messages that have arrived, but that the node hasn't read
+   * yet.
+   */
   unread?: number;
 }
 
 /** A client that waits for a reply. */
 export interface WaitingClient {
   id: string;
-  /** The node that it has asked. */
+  /** The node that the client has asked. */
   node: string;
   sinceMs: number;
   /** Whether the node was restarted since, and has lost the request. */
@@ -144,11 +174,11 @@ export interface Cut {
 export interface Elected {
   node: string;
   term: number;
-  /** The time of its first message as the leader, in ms. */
+  /** The time of the node's first message as the leader. */
   atMs: number;
 }
 
-/** A violation, as the page describes it. */
+/** A violation of one of the run's checks, as the page describes it. */
 export interface Broken {
   check: string;
   /** A sentence for people who don't know the check. */
@@ -157,12 +187,15 @@ export interface Broken {
   title: string;
   /** The explanation; empty if there is no more to say. */
   details: readonly Linked[];
-  /** The number of the trace's event. */
+  /** The index of the trace event at which the check failed. */
   event: number;
   atMs: number;
-  /** An earlier time that shows it better than a message, in ms. */
+  /**
+   * An earlier time at which the picture shows the cause, if no single message
+   * does.
+   */
   seenMs?: number | undefined;
-  /** The nodes that it concerns. */
+  /** The nodes that the violation concerns. */
   nodes: readonly string[];
 }
 
@@ -170,7 +203,9 @@ export interface Broken {
 export interface Verdict {
   /** The name of the check. */
   name: string;
-  /** Whether it checks the exercise, not the library. */
+  /**
+   * Whether the check is about the workload, rather than about Gyre's library.
+   */
   isOwn: boolean;
   /** "unknown" means that the check could not be decided yet. */
   outcome: "holds" | "broken" | "unknown";
@@ -184,7 +219,10 @@ export interface Recorded {
   hasLog: boolean;
   /** Whether a node sends a message to a node or a service. */
   hasPeers: boolean;
-  /** The clients of a node share one box, under the id of the first. This maps it to the latest sender. */
+  /**
+   * The clients of a node share one box in the picture. This maps the id of
+   * each box to the client that sent its latest request.
+   */
   senders: Readonly<Record<string, string | undefined>>;
 }
 
@@ -201,18 +239,18 @@ export interface Frame {
   nextMs: number | undefined;
   ended: boolean;
   nodes: readonly NodeView[];
-  /** The clients of the workload, and others once they have sent a request. */
+  /** The workload's clients, and any other clients that have sent a request. */
   clients: readonly string[];
   /** In a recording: the node that each client sends its first request to. */
   homes?: Readonly<Record<string, string>>;
-  /** Only a recording has this. */
+  /** Present only if the frame is from a recording. */
   recorded?: Recorded;
   waitingClients: readonly WaitingClient[];
   /** The clients that have given up their latest request. */
   unanswered: readonly string[];
   /** The receivers that are neither nodes nor clients: services, and ids that don't exist. */
   services: readonly string[];
-  /** The latest number under the main key of a store. */
+  /** The latest number that a key-value service holds under its main key. */
   stored?: { store: string; key: string; value: number } | undefined;
   flying: readonly Flying[];
   /** The messages that were lost since the last frame. */
@@ -229,6 +267,6 @@ export interface Frame {
   hasError: boolean;
   /** The description of the last step, after a single step. */
   stepText?: string | undefined;
-  /** The decision of a Raft node in that step. */
+  /** The decision that a Raft node made in the last step. */
   decision?: string | undefined;
 }

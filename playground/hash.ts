@@ -1,4 +1,8 @@
-/** Returns a short hash of a text. It must never change, because old links are recognized by it. */
+/**
+ * Returns a short hash of a text, in base 36. It uses the formula of Java's
+ * `String.hashCode`, on code points. The formula must never change, because
+ * published links are recognized by their hashes.
+ */
 export function shortHash(text: string): string {
   let hash = 0;
   for (const char of text) {

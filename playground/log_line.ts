@@ -10,8 +10,8 @@ export interface LogLine {
   node: string;
   level: LogLevel;
   text: string;
-  /** Whether the user's code has written it to the console. */
+  /** Whether the line comes from a `console` call in the user's code. */
   isOwn: boolean;
-  /** The line in the user's code that caused it. */
+  /** The number of the source line in the user's code that caused the entry. */
   line: number | undefined;
 }

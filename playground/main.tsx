@@ -8,7 +8,11 @@ import { tick } from "./page/run.ts";
 import { reportUnhandledErrors } from "./page/trouble.ts";
 import { App } from "./views/app.tsx";
 
-/** The most time that one animation frame may advance the run by, in ms. A hidden tab gets no frames. */
+/**
+ * The most real time that counts for one animation frame, in ms. A hidden tab
+ * gets no frames, so without a limit the run would jump ahead when the tab is
+ * shown again.
+ */
 const MAX_FRAME_MS = 100;
 
 reportUnhandledErrors();

@@ -1,17 +1,25 @@
-/** The data of the panels. */
+/**
+ * The data of the page's side panels, which the simulation worker computes on
+ * request. All times are simulated, in ms.
+ */
 import type { InterventionOutcome } from "../lib/testing/sim/cluster/intervention.ts";
 import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { Verdict } from "./frame.ts";
 import type { Failure } from "./failure.ts";
 import type { LogLine } from "./log_line.ts";
 
-/** The visible parts of the panels. The worker computes no others. */
+/** The parts of the panels that are visible. The worker computes only these. */
 export interface PanelQuery {
-  /** Selects the messages whose text contains this. */
+  /**
+   * If set, requests the list of messages, filtered to those that contain this
+   * text.
+   */
   messages?: string | undefined;
+  /** Whether to include the nodes' log lines. */
   log?: boolean;
-  /** Whether to show the logs of Raft replicas. */
+  /** Whether to include the replicated logs of the Raft nodes. */
   logs?: boolean;
+  /** Whether to include the chart of pending callbacks. */
   chart?: boolean;
   /** Whether the workload's checker may run even if it takes long. */
   mayBeLong?: boolean;
@@ -41,16 +49,19 @@ export interface MessageRow {
   isReply: boolean;
   error: "failed" | "refused" | undefined;
   fate: Fate;
-  /** The reason if it was lost, or how often it arrived if not once. */
+  /**
+   * The reason why the message was lost, or the number of its arrivals if it
+   * was duplicated.
+   */
   why: string | undefined;
-  /** The start of its body. */
+  /** The start of the message's body. */
   body: string;
 }
 
 /** A message with its whole body. */
 export interface MessageDetails extends MessageRow {
   body: string;
-  /** The time at which it arrived or was lost. */
+  /** The time at which the message arrived or was lost. */
   endedMs: number | undefined;
 }
 
@@ -60,7 +71,10 @@ export interface LogEntry {
   term: number;
   /** Describes the entry. */
   text: string;
-  /** Whether an earlier entry has the same request, so that this one changes nothing. */
+  /**
+   * Whether an earlier entry has the same request, so that this entry changes
+   * nothing.
+   */
   isAgain: boolean;
 }
 
@@ -74,27 +88,27 @@ export interface NodeLog extends Omit<ReplicaSnapshot, "entries" | "role"> {
 /** The number of pending callbacks over time. */
 export interface Chart {
   curves: readonly Curve[];
-  /** The highest number. */
+  /** The highest value on any curve. */
   most: number;
 }
 
 /** A line of the chart. */
 export interface Curve {
-  /** `undefined` for the sum over all nodes. */
+  /** The node, or `undefined` for the sum over all nodes. */
   node: string | undefined;
   points: readonly (readonly [atMs: number, pending: number])[];
 }
 
 /** A fault that the run has reached. */
 export interface PastFault {
-  /** The number of its trace line. */
+  /** The index of the fault's line in the trace. */
   line: number;
   kind: string;
   node: string | undefined;
-  /** Its description, such as "crash of n1". */
+  /** A description, such as "crash of n1". */
   text: string;
   fromMs: number;
-  /** `Infinity` if it has not ended yet. */
+  /** The end of the fault, or `Infinity` if it has not ended yet. */
   untilMs: number;
 }
 
@@ -104,10 +118,17 @@ export interface AskedByHand {
   number: number;
   client: string;
   node: string;
+  /** The operation's name, such as "read". */
   f: string;
-  /** The time of the intervention, in ms. The client sends the request after its current one has ended. */
+  /**
+   * The time of the intervention. The client sends the request once its current
+   * request has ended.
+   */
   askedMs: number;
-  /** Whether it is a write that another node has put into Raft's log. */
+  /**
+   * Whether the request is a write that a node other than `node` has put into
+   * Raft's log.
+   */
   isPassedOn: boolean;
   outcome: "waits" | "answered" | "failed" | "unanswered";
   /** Describes the outcome. */
@@ -130,7 +151,10 @@ export interface Panels {
   remark: string | undefined;
   /** Whether the workload's checker has yet to run for this state, because it takes long. */
   isCheckDue: boolean;
-  /** Whether the workload's checker fails, and the first failure has not been looked for. */
+  /**
+   * Whether the workload's checker fails, but the first failing event has not
+   * been searched for yet.
+   */
   breaks: boolean;
   /** The diagram as SVG. */
   diagram: string | undefined;

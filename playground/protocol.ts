@@ -8,17 +8,23 @@ import type { Failure } from "./failure.ts";
 import type { Frame } from "./frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "./panels.ts";
 
-/** A point of a run: a number of steps, or a time in ms. With both, it is the earlier one. */
+/**
+ * A point of a run: a number of steps, or a time in ms. If both are given, the
+ * point is whichever comes first.
+ */
 export type Point = { step: number } | { atMs: number; step?: number };
 
-/** Returns the point that a frame shows. Its step is only necessary if more follow at the same time. */
+/**
+ * Returns the point that a frame shows. The step is included only if more steps
+ * follow at the same time.
+ */
 export function pointOf(
   { nowMs: atMs, step, nextMs }: Frame,
 ): { atMs: number; step?: number } {
   return nextMs === atMs ? { atMs, step } : { atMs };
 }
 
-/** The functions of the worker. */
+/** The functions that the page can call in the worker. */
 export interface Session {
   /**
    * Starts a run, and goes to a point of it.
@@ -31,12 +37,15 @@ export interface Session {
     script: string | undefined,
   ): Promise<Frame>;
   /**
-   * Makes a run longer. Its past stays the same.
+   * Returns a longer version of a run, whose course up to now stays the same.
    *
-   * @param untilMs The time until which clients send requests, at least, in ms.
+   * @param untilMs Clients send requests at least until this time, in ms.
    */
   extended(run: LinkedRun, untilMs: number): Promise<LinkedRun>;
-  /** Advances to a time, but for no longer than a frame. */
+  /**
+   * Advances towards a time, but computes for no longer than one animation
+   * frame.
+   */
   advance(toMs: number): Promise<Frame>;
   /** Goes forward or back to a point. */
   seek(to: Point): Promise<Frame>;
@@ -46,7 +55,12 @@ export interface Session {
    * @param isDecision Whether to go on until a Raft node has another role, term, number of votes or log.
    */
   step(isDecision?: boolean): Promise<Frame>;
-  /** Goes to the event before, usually one step back, or to the decision before. */
+  /**
+   * Goes to the previous event, usually one step back.
+   *
+   * @param isDecision Whether to go back to the previous decision of a Raft
+   * node instead.
+   */
   back(isDecision?: boolean): Promise<Frame>;
   /** Makes an intervention at the current time. */
   intervene(action: InterventionAction): Promise<Intervened>;
@@ -54,7 +68,10 @@ export interface Session {
   panels(wanted: PanelQuery): Promise<Panels>;
   /** Goes back to the first event after which the workload's checker fails. */
   goToBreak(): Promise<Frame>;
-  /** Looks for a violation in the whole run, for a limited time. Goes to it, or to the start if there is none. */
+  /**
+   * Looks for a violation in the whole run, for at most `forMs` of real time.
+   * Goes to the violation, or to the start if none is found.
+   */
   survey(forMs: number): Promise<Frame>;
   /** Returns a message with its whole body. */
   message(m: number): Promise<MessageDetails | undefined>;
@@ -66,7 +83,10 @@ export interface Session {
   cause(event: number): Promise<MessageDetails | undefined>;
   /** Runs to the end, and returns the hash of the trace. */
   hash(): Promise<string>;
-  /** Works for a moment on making going back faster. Returns whether more remains to be done. */
+  /**
+   * Does a short piece of background work that makes going back faster. Returns
+   * whether more work remains.
+   */
   prepare(): Promise<boolean>;
 }
 

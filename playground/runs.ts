@@ -1,4 +1,7 @@
-/** Creates the runs that the page shows. */
+/**
+ * The workloads that the playground offers, and the default options of its
+ * simulated runs.
+ */
 import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/mod.ts";
 
 /** The workloads whose nodes replicate by Raft. */
@@ -30,7 +33,7 @@ export const WORKLOADS: readonly string[] = [
   "callbacks",
 ];
 
-/** Returns a workload's name for a list. */
+/** Returns a workload's title for a menu, such as "echo (challenge 1)". */
 export function workloadTitle(workload: string): string {
   if (workload === "lin-kv") return "lin-kv (key-value)";
   const challenge = WORKLOADS.indexOf(workload) + 1;
@@ -99,7 +102,10 @@ export function createRun(workload: string, choices: Choices = {}): LinkedRun {
   return source === undefined ? run : { ...run, source };
 }
 
-/** Creates the first run of a user's node. With slower messages, nodes that share a key would often time out. */
+/**
+ * Creates the first run of a user's node. Counters get a faster network,
+ * because their nodes compete for one key and would often time out.
+ */
 export function ownRun(workload: string): LinkedRun {
   const usesStore = workload.endsWith("counter");
   return createRun(
@@ -114,7 +120,10 @@ export function withoutInterventions(run: LinkedRun): LinkedRun {
   return interventions === undefined ? run : { ...rest, options };
 }
 
-/** The library's nodes as the page runs them: without disturbances, and Raft with disks, as in its paper. */
+/**
+ * The settings with which the page runs Gyre's own nodes: no random
+ * disturbances, and Raft with disks, as in its paper.
+ */
 export const TEXTBOOK = { isCalm: true, hasDisks: true } as const;
 
 /** The run of the first visit: five nodes that elect a leader and serve a client. The `__PURE__` marks let the bundler leave it out of the worker. */

@@ -1,4 +1,7 @@
-/** Completion and help for the API. */
+/**
+ * Code completion and hover help for Gyre's node API in the playground's
+ * editor.
+ */
 import {
   autocompletion,
   type Completion,
@@ -12,15 +15,20 @@ import { hoverTooltip } from "@codemirror/view";
 import type { ApiName } from "../../scripts/playground/api_name.ts";
 import { CompletionKeys } from "./completion_keys.ts";
 
-/** The names of the API, which the build adds to the script. */
+/**
+ * The entries of the API, which the build script injects as a global variable.
+ */
 const { gyreApi = [] } = globalThis as { gyreApi?: readonly ApiName[] };
-/** The object before a dot, and the start of a name. */
+/** Matches a member access that is being typed, such as "node.ev". */
 const MEMBER = /([\w$]+)\.([\w$]*)$/;
-/** The syntax nodes that contain text instead of code. */
+/** Matches the names of syntax nodes that contain text instead of code. */
 const TEXT = /String|Comment|RegExp|Escape/;
 /** A list of completions stays valid while the user types these characters. */
 const WORD = /^\w*$/;
-/** The minimum length of a name that is completed without being asked. */
+/**
+ * Completions appear automatically once the user has typed this many characters
+ * of a name.
+ */
 const MIN_TYPED = 2;
 /** The objects of the API, and the names of variables that usually hold them. */
 const OBJECTS = [
@@ -29,32 +37,38 @@ const OBJECTS = [
   { object: "process", variables: /^process$/ },
 ];
 
-/** Opens the documentation of a name. */
+/** A callback that opens the documentation of an API name. */
 type Explain = (name: string) => void;
 
-/** Returns the members of the object that a variable probably holds, or else the names that belong to no object. */
-function namesAfter(variable: string | undefined): readonly ApiName[] {
+/**
+ * Returns the members of the API object that a variable probably holds. Without
+ * a variable, returns the API's top-level names.
+ */
+function listApiNames(variable: string | undefined): readonly ApiName[] {
   const object = variable === undefined
     ? ""
     : OBJECTS.find(({ variables }) => variables.test(variable))?.object;
   return gyreApi.filter(({ of }) => of === object);
 }
 
-function codeElement(text: string): HTMLElement {
+function createCodeElement(text: string): HTMLElement {
   const code = document.createElement("code");
   code.textContent = text;
   return code;
 }
 
-/** Creates the help of a name, with a button that opens its documentation. */
-function helpElement(
+/**
+ * Creates the help box for an API name, with a button that opens its
+ * documentation.
+ */
+function createHelpElement(
   { name, of, parameters, text }: ApiName,
   explain: Explain,
 ): HTMLElement {
   const fullName = of === "" ? name : `${of}.${name}`;
-  // Every second part is between backticks.
+  // Splitting at backticks puts the inline code at the odd indexes.
   const description = text.split("`").map((part, index) =>
-    index % 2 === 0 ? part : codeElement(part)
+    index % 2 === 0 ? part : createCodeElement(part)
   );
   const more = document.createElement("button");
   more.type = "button";
@@ -65,7 +79,12 @@ function helpElement(
   };
   const help = document.createElement("div");
   help.className = "api-help";
-  help.append(codeElement(fullName + parameters), ...description, " ", more);
+  help.append(
+    createCodeElement(fullName + parameters),
+    ...description,
+    " ",
+    more,
+  );
   return help;
 }
 
@@ -75,11 +94,11 @@ function complete(
   explain: Explain,
 ): CompletionResult | null {
   const apiOptions = (variable: string | undefined) =>
-    namesAfter(variable).map((api): Completion => ({
+    listApiNames(variable).map((api): Completion => ({
       label: api.name,
       detail: api.parameters,
       type: api.kind,
-      info: () => helpElement(api, explain),
+      info: () => createHelpElement(api, explain),
     }));
   const syntax = syntaxTree(context.state).resolveInner(context.pos, -1);
   if (TEXT.test(syntax.name)) return null;
@@ -93,7 +112,8 @@ function complete(
   const word = context.matchBefore(/\w+/);
   if (word === null) return null;
   if (word.text.length < MIN_TYPED && !context.explicit) return null;
-  // There are no local names where the code defines a new one.
+  // `local` is null where the user is declaring a new name. Offer nothing
+  // there, except in an import.
   const local = localCompletionSource(context);
   if (local === null && syntax.parent?.name !== "ImportGroup") return null;
   const all = [...apiOptions(undefined), ...local?.options ?? []];
@@ -103,7 +123,10 @@ function complete(
   return { from: word.from, options, validFor: WORD };
 }
 
-/** Returns the name of the API at a column of a line, with the columns of its start and its end. */
+/**
+ * Returns the API name at a column of a line, with the columns of its start and
+ * its end.
+ */
 function apiNameAt(
   line: string,
   column: number,
@@ -111,7 +134,7 @@ function apiNameAt(
   const start = line.slice(0, column).search(/[\w$]*$/);
   const end = column + line.slice(column).search(/[^\w$]|$/);
   const variable = /([\w$]+)\.$/.exec(line.slice(0, start))?.[1];
-  const api = namesAfter(variable).find(({ name }) =>
+  const api = listApiNames(variable).find(({ name }) =>
     name === line.slice(start, end)
   );
   return api && { api, start, end };
@@ -122,22 +145,23 @@ export function apiHelp(explain: Explain): Extension {
   const keys = new CompletionKeys();
   const completion = autocompletion({
     override: [(context) => {
-      keys.isAsked = context.explicit;
+      keys.isExplicit = context.explicit;
       return complete(context, explain);
     }],
     icons: false,
     defaultKeymap: false,
-    interactionDelay: 0, // only keys that choose an entry complete
+    // No delay is needed: `CompletionKeys` prevents accidental completions.
+    interactionDelay: 0,
   });
   const tooltip = hoverTooltip((view, position) => {
     const line = view.state.doc.lineAt(position);
-    const found = apiNameAt(line.text, position - line.from);
-    if (found === undefined) return null;
+    const match = apiNameAt(line.text, position - line.from);
+    if (match === undefined) return null;
     return {
-      pos: line.from + found.start,
-      end: line.from + found.end,
+      pos: line.from + match.start,
+      end: line.from + match.end,
       above: true,
-      create: () => ({ dom: helpElement(found.api, explain) }),
+      create: () => ({ dom: createHelpElement(match.api, explain) }),
     };
   });
   return [completion, keys.extension, tooltip];

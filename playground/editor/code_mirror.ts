@@ -23,27 +23,30 @@ import { apiHelp } from "./api.ts";
 import { differences, highlightChanges } from "./differences.ts";
 import { LOOK } from "./theme.ts";
 
-/** The code that an editor shows. */
-export interface Shown {
+/** A file to show in the editor. */
+export interface EditorFile {
   /** Identifies the file. Each file has its own undo history. */
   id: string;
   code: string;
-  /** An earlier version. The editor highlights the changes. */
+  /**
+   * An earlier version of the code. If given, the editor highlights the
+   * differences.
+   */
   before?: string;
 }
 
 /** A code editor. */
 export interface EditorHandle {
   /** Shows a file. */
-  show(file: Shown): void;
+  show(file: EditorFile): void;
   /** Marks an error at its line, or removes the mark. */
   mark(failure: Failure | undefined): void;
-  /** Removes the editor. */
+  /** Saves the undo history, and removes the editor from the page. */
   end(): void;
 }
 
-/** The functions that an editor calls. */
-export interface EditorCalls {
+/** The callbacks through which an editor reports the user's actions. */
+export interface EditorCallbacks {
   /**
    * Called when the user has changed the code.
    *
@@ -64,14 +67,14 @@ const SAVED_FIELDS = { history: historyField };
 /** Creates an editor inside an element. */
 export function createEditor(
   parent: HTMLElement,
-  first: Shown,
-  calls: EditorCalls,
+  first: EditorFile,
+  callbacks: EditorCallbacks,
 ): EditorHandle {
   let { id, before } = first;
   const extensions = [
-    editorExtensions(calls),
+    editorExtensions(callbacks),
     EditorView.updateListener.of(({ docChanged, state }) => {
-      if (docChanged) id = calls.edited(state.doc.toString());
+      if (docChanged) id = callbacks.edited(state.doc.toString());
     }),
   ];
   const view = new EditorView({
@@ -83,7 +86,8 @@ export function createEditor(
   return {
     show(file) {
       const isSame = file.id === id && file.code === view.state.doc.toString();
-      // Any change would close the list of completions.
+      // Skip a needless update, because any update closes the list of
+      // completions.
       if (isSame && file.before === before) return;
       if (!isSame) {
         saveState();
@@ -101,10 +105,10 @@ export function createEditor(
   };
 }
 
-function editorExtensions(calls: EditorCalls): Extension {
+function editorExtensions(callbacks: EditorCallbacks): Extension {
   const run = (view: EditorView) => {
     closeCompletion(view);
-    calls.run();
+    callbacks.run();
     return true;
   };
   return [
@@ -118,7 +122,7 @@ function editorExtensions(calls: EditorCalls): Extension {
     javascript({ typescript: true }),
     LOOK,
     EditorView.lineWrapping,
-    apiHelp((name) => calls.explain(name)),
+    apiHelp((name) => callbacks.explain(name)),
     differences,
     EditorView.contentAttributes.of({
       "aria-label": "The node's code. Escape, then Tab leaves the editor.",
@@ -133,8 +137,14 @@ function editorExtensions(calls: EditorCalls): Extension {
   ];
 }
 
-/** Returns the last state of a file, with its undo history, unless its code has changed elsewhere. */
-function restoreState({ id, code }: Shown, extensions: Extension): EditorState {
+/**
+ * Returns the saved editor state of a file, with its undo history. If the
+ * file's code has changed since, returns a fresh state.
+ */
+function restoreState(
+  { id, code }: EditorFile,
+  extensions: Extension,
+): EditorState {
   const saved = savedStates.get(id);
   return saved?.doc === code
     ? EditorState.fromJSON(saved, { extensions }, SAVED_FIELDS)

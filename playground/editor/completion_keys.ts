@@ -1,4 +1,4 @@
-/** The keys for the list of completions. */
+/** The key bindings for the editor's list of completions. */
 import {
   acceptCompletion,
   type Completion,
@@ -14,12 +14,14 @@ import {
 } from "@codemirror/view";
 
 /**
- * The list opens while the user types, so Enter completes only what the user has
- * chosen. Otherwise it adds a line. Tab completes the highlighted entry.
+ * Keeps Enter from accepting a completion by accident. The list opens by itself
+ * while the user types, so Enter accepts an entry only if the user has opened
+ * the list or moved within it; otherwise Enter inserts a line break. Tab always
+ * accepts the highlighted entry.
  */
 export class CompletionKeys {
-  /** Whether the user has opened the list with a key. */
-  isAsked = false;
+  /** Whether the user opened the list explicitly, with a shortcut. */
+  isExplicit = false;
   /** The entry that the user has moved to. */
   #chosen: Completion | null = null;
 
@@ -43,7 +45,7 @@ export class CompletionKeys {
 
   #acceptChosen(view: EditorView): boolean {
     const selected = selectedCompletion(view.state);
-    const isChosen = this.isAsked || selected === this.#chosen;
+    const isChosen = this.isExplicit || selected === this.#chosen;
     return selected !== null && isChosen && acceptCompletion(view);
   }
 

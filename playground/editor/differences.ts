@@ -1,4 +1,7 @@
-/** Highlights the lines that differ from an earlier version. */
+/**
+ * A CodeMirror extension that highlights the lines that differ from an earlier
+ * version of the code.
+ */
 import {
   type EditorState,
   type Extension,
@@ -14,7 +17,7 @@ import {
 } from "@codemirror/view";
 import { changesBetween } from "./line_changes.ts";
 
-/** Shows lines that are gone. */
+/** A widget that shows removed lines. */
 class Removed extends WidgetType {
   readonly #lines: readonly string[];
 
@@ -35,9 +38,13 @@ class Removed extends WidgetType {
   }
 }
 
+/** Sets the earlier version to compare with, or clears it. */
 const compareWith = StateEffect.define<string | undefined>();
 
-/** Highlights the differences to a text, or removes the highlights. */
+/**
+ * Highlights the differences from `before`, and scrolls to the first. If
+ * `before` is `undefined`, removes the highlights.
+ */
 export function highlightChanges(
   view: EditorView,
   before: string | undefined,
@@ -55,10 +62,13 @@ function decorate(state: EditorState, before: string): DecorationSet {
   const { doc } = state;
   const builder = new RangeSetBuilder<Decoration>();
   for (const { at, added, removed } of changesBetween(before, doc.toString())) {
+    // `at` counts lines from 0, and CodeMirror counts them from 1.
     const isEnd = at >= doc.lines;
     const from = isEnd ? doc.length : doc.line(at + 1).from;
     if (removed.length > 0) {
       const widget = new Removed(removed);
+      // Removed lines go above the line that follows them, or below the last
+      // line.
       const side = isEnd ? 1 : -1;
       builder.add(from, from, Decoration.widget({ widget, side, block: true }));
     }
@@ -70,17 +80,20 @@ function decorate(state: EditorState, before: string): DecorationSet {
   return builder.finish();
 }
 
-/** The highlights. They disappear when the text changes. */
+/**
+ * The state field that holds the highlights. They disappear when the text
+ * changes.
+ */
 export const differences: Extension = StateField.define<DecorationSet>({
   create: () => Decoration.none,
-  update(now, { state, docChanged, effects }) {
+  update(decorations, { state, docChanged, effects }) {
     for (const effect of effects) {
       if (!effect.is(compareWith)) continue;
       return effect.value === undefined
         ? Decoration.none
         : decorate(state, effect.value);
     }
-    return docChanged ? Decoration.none : now;
+    return docChanged ? Decoration.none : decorations;
   },
   provide: (field) => EditorView.decorations.from(field),
 });

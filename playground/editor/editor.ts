@@ -1,9 +1,12 @@
-/** The script with the code editor. It is loaded separately, and stores its functions in a global variable. */
+/**
+ * The entry point of the editor's bundle. The page loads this bundle on demand,
+ * and finds its exports in the global variable `gyreEditor`.
+ */
 import { createEditor } from "./code_mirror.ts";
 import { guideFor } from "./guide.ts";
 import { strip } from "./strip.ts";
 
-/** The contents of the script. */
+/** The exports of the editor's bundle. */
 export interface EditorModule {
   createEditor: typeof createEditor;
   strip: typeof strip;

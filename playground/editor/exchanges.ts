@@ -1,11 +1,11 @@
-/** The requests that the clients of each workload send, and their replies. */
+/** Example requests and replies of each workload, for the editor's guide. */
 
 /** A request, and a possible reply. */
 export interface Exchange {
   request: { type: string } & Readonly<Record<string, unknown>>;
   /** The reply without its type. */
   reply: Readonly<Record<string, unknown>>;
-  /** The node's task. */
+  /** Tells the user what a node must do with the request. */
   task: string;
 }
 
@@ -20,7 +20,7 @@ const COUNT: Exchange = {
   task: "Return the sum of all additions.",
 };
 
-/** The exchanges by workload. */
+/** The example exchanges of each workload, by the workload's name. */
 export const EXCHANGES: Readonly<Record<string, readonly Exchange[]>> = {
   echo: [ECHO],
   "unique-ids": [{
@@ -144,7 +144,7 @@ export const EXCHANGES: Readonly<Record<string, readonly Exchange[]>> = {
   ],
 };
 
-/** Formats a value like code. */
+/** Formats a JSON value as a JavaScript literal, such as `{ type: "read" }`. */
 export function formatAsCode(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatAsCode).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);

@@ -1,7 +1,10 @@
-/** The first part of the help: how to write a node, and the requests that it gets. */
+/**
+ * The guide at the top of the editor's documentation. It shows how to write a
+ * node, and which requests a node must answer.
+ */
 import { EXCHANGES, formatAsCode } from "./exchanges.ts";
 
-const NODE = `<h1>Your node</h1>
+const NODE_SECTION = `<h1>Your node</h1>
 <pre>export function setUp(node, { show }) {
   let count = 0;
   show(() => count + " echoes");
@@ -19,11 +22,11 @@ const NODE = `<h1>Your node</h1>
 </ul>`;
 
 /** The workloads whose clients add numbers to a set. */
-const HAS_ELEMENTS = ["broadcast", "g-set"];
-const ELEMENTS =
+const SET_WORKLOADS = ["broadcast", "g-set"];
+const SET_NOTE =
   "<p>It is normal that the numbers have gaps, and that the last ones are above 1,000,000 and come from extra clients.</p>";
 
-const OTHERS = `<h2>Other nodes, and a store that all share</h2>
+const PEERS_SECTION = `<h2>Other nodes, and a store that all share</h2>
 <pre>node.send("n1", { type: "news", value: 7 }); // no answer
 node.every(500, () => { /* every 500 ms */ });
 // Throws if no answer comes within 2 s.
@@ -37,21 +40,24 @@ await kv.createIfNotExists("key", 0);
 await kv.cas("key", 0, 1); // throws unless it is 0
 await kv.update("key", (now = 0) => now + 1);</pre>`;
 
-const END =
+const CLOSING_NOTE =
   "<p>The rest is the documentation of nodes and stores. Its parts on processes and tests are for projects outside this page.</p>";
 
-/** Returns the guide as HTML. It starts with the requests of a workload, and ends with those of the others. */
+/**
+ * Returns the guide as HTML. It starts with the requests of `workload`, and
+ * ends with the requests of all other workloads.
+ */
 export function guideFor(workload: string): string {
   const others = Object.keys(EXCHANGES).filter((name) => name !== workload);
   return [
     "<h1>Requests to answer</h1>",
     `<details open>${describeRequests(workload)}</details>`,
-    HAS_ELEMENTS.includes(workload) ? ELEMENTS : "",
-    NODE,
-    OTHERS,
+    SET_WORKLOADS.includes(workload) ? SET_NOTE : "",
+    NODE_SECTION,
+    PEERS_SECTION,
     "<h2>Other workloads</h2>",
     ...others.map((name) => `<details>${describeRequests(name)}</details>`),
-    END,
+    CLOSING_NOTE,
   ].join("");
 }
 

@@ -2,15 +2,18 @@
 
 /** A group of lines that differ. */
 export interface Change {
-  /** The number of the first new line, from 0. */
+  /** The position of the change in the new text, as a line index from 0. */
   at: number;
-  /** The number of new lines. */
+  /** The number of lines that were added at that position. */
   added: number;
-  /** The lines that are gone. */
+  /** The lines that were removed at that position. */
   removed: readonly string[];
 }
 
-/** Returns the fewest lines to remove and to add. */
+/**
+ * Returns the changes that turn `before` into `after` with the fewest removed
+ * and added lines.
+ */
 export function changesBetween(before: string, after: string): Change[] {
   const [oldLines, newLines] = [before.split("\n"), after.split("\n")];
   const common = countCommonLines(oldLines, newLines);
@@ -19,7 +22,9 @@ export function changesBetween(before: string, after: string): Change[] {
   // Each round passes over one change, and the equal line after it.
   while (oldAt < oldLines.length || newAt < newLines.length) {
     const [oldStart, newStart] = [oldAt, newAt];
-    // At the end of both texts, both lines are `undefined`.
+    // Skip lines until both texts agree again, always in the text where that
+    // leaves the most lines in common. This also stops at the end of both
+    // texts, where both lines are `undefined`.
     while (oldLines[oldAt] !== newLines[newAt]) {
       const isRemoved = oldAt < oldLines.length &&
         common(oldAt + 1, newAt) >= common(oldAt, newAt + 1);
@@ -36,7 +41,11 @@ export function changesBetween(before: string, after: string): Change[] {
   return changes;
 }
 
-/** Returns a function that gives the length of the longest common subsequence from a pair of lines on. */
+/**
+ * Returns a function that gives the length of the longest common subsequence of
+ * `oldLines.slice(oldAt)` and `newLines.slice(newAt)`. All results are computed
+ * in advance, by dynamic programming.
+ */
 function countCommonLines(
   oldLines: readonly string[],
   newLines: readonly string[],

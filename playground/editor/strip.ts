@@ -1,4 +1,4 @@
-/** Turns TypeScript into JavaScript. */
+/** Compiles the TypeScript of a user's node to JavaScript, in the browser. */
 import { transform } from "sucrase";
 import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Failure } from "../failure.ts";
@@ -7,23 +7,27 @@ import { firstSyntaxError, guardLoops, type Place } from "./syntax.ts";
 /** The JavaScript of a node's code. */
 export interface Script {
   script: string;
-  /** The position of the error if the browser refuses the script. */
+  /**
+   * The position of the first apparent syntax error. Browsers don't say where a
+   * syntax error is, so this position is shown if they reject the script.
+   */
   suspect: Place | undefined;
 }
 
 /** The JavaScript, or the error in the code. */
 export type Stripped = Script | { failure: Failure };
 
-/** The start of some of sucrase's error messages. */
-const START = /^Error transforming [^:]*: /;
-/** An error message with its line and column. */
-const ERROR = /^(.*?) \((\d+):(\d+)\)$/s;
+/** Matches the prefix of some of sucrase's error messages. */
+const ERROR_PREFIX = /^Error transforming [^:]*: /;
+/** Matches an error message that ends in "(LINE:COLUMN)". */
+const ERROR_WITH_POSITION = /^(.*?) \((\d+):(\d+)\)$/s;
 
 /**
  * Removes types, and turns imports and exports into CommonJS. Lines keep their
  * numbers.
  *
- * @param guard The name of a function that each loop calls with its line.
+ * @param guard The name of a function to call in each iteration of each loop,
+ * so that endless loops can be detected. It gets the loop's line number.
  */
 export function strip(code: string, guard?: string): Stripped {
   const suspect = firstSyntaxError(code);
@@ -40,14 +44,15 @@ export function strip(code: string, guard?: string): Stripped {
     );
     return { script, suspect };
   } catch (error) {
-    // Our own place wins: sucrase reports an error in an arrow function at the function's start.
+    // Prefer `suspect` to sucrase's position, because sucrase reports an error
+    // inside an arrow function at the function's start.
     return { failure: { ...parseSucraseError(error), ...suspect } };
   }
 }
 
 function parseSucraseError(error: unknown): Failure {
-  const text = errorMessage(error).replace(START, "");
-  const [, message, line, column] = ERROR.exec(text) ?? [];
+  const text = errorMessage(error).replace(ERROR_PREFIX, "");
+  const [, message, line, column] = ERROR_WITH_POSITION.exec(text) ?? [];
   if (message === undefined) return { message: text };
   return { message, line: Number(line), column: Number(column) };
 }

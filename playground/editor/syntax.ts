@@ -1,16 +1,19 @@
-/** Reads the syntax of a node's code. */
+/**
+ * Parses the code of a user's node, to locate and explain syntax errors and to
+ * instrument loops.
+ */
 import { parser } from "@lezer/javascript";
 
 const typescript = parser.configure({ dialect: "ts" });
 
-/** A string with both quotes. */
+/** Matches a string literal that has its closing quote. */
 const STRING = /^(["'])(?:\\[^]|(?!\1)[^\\\n])*\1$/;
-/** The start of a statement that is no expression. */
+/** Matches a keyword that can only start a statement. */
 const STATEMENT = /^(const|let|return|if|for|while|throw|try)\b/;
-/** The kinds of functions. */
+/** Matches the names of the syntax nodes for functions. */
 const FUNCTION =
   /^(ArrowFunction|Function(Expression|Declaration)|MethodDeclaration)$/;
-/** The brackets that close others. */
+/** The closing bracket for each kind of opening syntax node. */
 const CLOSING: Readonly<Record<string, string>> = {
   "{": "}",
   "(": ")",
@@ -24,14 +27,13 @@ type SyntaxNode = ReturnType<typeof typescript.parse>["topNode"];
 export interface Place {
   line: number;
   column: number;
-  /** The error, if the syntax tree shows what is missing. */
+  /** A description of the error, if the syntax tree shows what is missing. */
   message?: string;
 }
 
 /**
- * Returns the position of the first syntax error; `undefined` if there is none.
- *
- * @param code TypeScript.
+ * Returns the position of the first syntax error in TypeScript code, or
+ * `undefined` if there is none.
  */
 export function firstSyntaxError(code: string): Place | undefined {
   let first: SyntaxNode | undefined;
@@ -42,13 +44,16 @@ export function firstSyntaxError(code: string): Place | undefined {
     },
   });
   if (first === undefined) return undefined;
-  // A missing token is reported after the white space that follows.
+  // The parser places a missing token after the white space that follows it.
   const place = placeAt(code, first.from);
   const message = describeMistake(first, code);
   return message === undefined ? place : { ...place, message };
 }
 
-/** Whether a node is an error. The parser accepts some that browsers refuse. */
+/**
+ * Whether a syntax node is an error. The parser tolerates unclosed strings and
+ * a misplaced `await`, so these are checked here.
+ */
 function isMistake(node: SyntaxNode, code: string): boolean {
   switch (node.name) {
     case "String":
@@ -56,7 +61,7 @@ function isMistake(node: SyntaxNode, code: string): boolean {
     case "TemplateString":
       return lacksEnd(node);
     case "AwaitExpression":
-      return functionOf(node)?.isAsync === false;
+      return findEnclosingFunction(node)?.isAsync === false;
     default:
       return node.type.isError;
   }
@@ -70,14 +75,17 @@ function placeAt(code: string, offset: number): Place {
   };
 }
 
-/** Whether a template has no closing backtick. The error may also be inside its last `${…}`. */
+/**
+ * Whether a template literal has no closing backtick. An error inside its last
+ * `${…}` doesn't count.
+ */
 function lacksEnd({ lastChild }: SyntaxNode): boolean {
   return lastChild !== null && lastChild.type.isError &&
     !lastChild.prevSibling?.lastChild?.type.isError;
 }
 
 /** Returns the start of the function that contains an expression, and whether it is async. */
-function functionOf(
+function findEnclosingFunction(
   node: SyntaxNode,
 ): { from: number; isAsync: boolean } | undefined {
   let around = node.parent;
@@ -97,7 +105,10 @@ function describeMistake(
   if (mistake.name !== "AwaitExpression") {
     return "This string has no closing quote";
   }
-  const { line } = placeAt(code, functionOf(mistake)?.from ?? mistake.from);
+  const { line } = placeAt(
+    code,
+    findEnclosingFunction(mistake)?.from ?? mistake.from,
+  );
   return `“await” only works in an async function: write “async” before the function in line ${line}`;
 }
 
@@ -114,7 +125,10 @@ function describeMissingBracket(
   return `“${closing}” is missing for the “${bracket}” in line ${line}`;
 }
 
-/** Whether only a closing bracket can be missing at an error. Otherwise, it may be a comma or an operator. */
+/**
+ * Whether the token that is missing at an error must be the closing bracket,
+ * rather than a comma or an operator.
+ */
 function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
   const previous = code.slice(0, error.from).trimEnd();
   const next = code.slice(error.from).trimStart();
@@ -124,6 +138,8 @@ function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
     (previous.endsWith("}") || STATEMENT.test(next));
   if (closing === ")" && startsStatement) return true;
   if (error.nextSibling) return false;
+  // The bracket's contents end at another closing bracket, at the end of the
+  // code, or at a semicolon within parentheses.
   return /^(?:[)\]}]|$)/.test(next) ||
     (closing === ")" && next.startsWith(";"));
 }
@@ -136,7 +152,7 @@ function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
  * @param name The name of the function to call with the loop's line.
  */
 export function guardLoops(code: string, name: string): string {
-  const added: { at: number; text: string }[] = [];
+  const insertions: { at: number; text: string }[] = [];
   typescript.parse(code).iterate({
     enter({ type, node, from }) {
       if (!/^(For|While|Do)Statement$/.test(type.name)) return;
@@ -146,16 +162,16 @@ export function guardLoops(code: string, name: string): string {
       if (!body) return;
       const { line } = placeAt(code, from);
       if (body.name === "Block") {
-        added.push({ at: body.from + 1, text: `${name}(${line});` });
+        insertions.push({ at: body.from + 1, text: `${name}(${line});` });
       } else {
-        added.push({ at: body.from, text: `{${name}(${line});` });
-        added.push({ at: body.to, text: "}" });
+        insertions.push({ at: body.from, text: `{${name}(${line});` });
+        insertions.push({ at: body.to, text: "}" });
       }
     },
   });
   let guarded = "";
   let end = 0;
-  for (const { at, text } of added.sort((a, b) => a.at - b.at)) {
+  for (const { at, text } of insertions.sort((a, b) => a.at - b.at)) {
     guarded += code.slice(end, at) + text;
     end = at;
   }

@@ -16,7 +16,7 @@ const THEME = EditorView.theme({
   "&": { color: "var(--ink)", backgroundColor: "var(--sunk)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.5" },
-  // The rest of a long line is indented.
+  // A hanging indent for lines that wrap.
   ".cm-line": { paddingLeft: "calc(4ch + 6px)", textIndent: "-4ch" },
   ".cm-content": { caretColor: "var(--ink)", minHeight: "100%" },
   ".cm-cursor": { borderLeftColor: "var(--ink)" },

@@ -1,9 +1,17 @@
 /** A lesson: a leader that is cut off must not answer reads. */
 import type { Frame } from "../frame.ts";
-import { isolate, knownLeader, type Lesson, newClient } from "./lesson.ts";
+import {
+  findSettledLeader,
+  isolate,
+  type Lesson,
+  newClientId,
+} from "./lesson.ts";
 import { raftRun } from "./raft.ts";
 
-/** Returns the node that is cut off from all others: the old leader, also after it has given up. */
+/**
+ * Returns the node that is cut off from all others. That is the old leader,
+ * even after it has stepped down.
+ */
 function findIsolated({ nodes, cuts }: Frame): string | undefined {
   return nodes.find(({ id }) =>
     cuts.filter(({ src }) => src === id).length === nodes.length - 1
@@ -33,7 +41,7 @@ export const deposed: Lesson = {
       text: "Cut the leader off",
       pauses: true,
       act: (frame) => {
-        const leader = knownLeader(frame);
+        const leader = findSettledLeader(frame);
         return leader && {
           kind: "partition",
           groups: isolate(leader.id, frame),
@@ -48,7 +56,7 @@ export const deposed: Lesson = {
         if (node === undefined) return undefined;
         return {
           kind: "ask",
-          client: newClient(frame), // it is not waiting for another reply
+          client: newClientId(frame), // an existing client may still be waiting for a reply
           node,
           operation: { f: "read", key: 0 },
         };

@@ -1,5 +1,10 @@
 /** A lesson: Raft elects a new leader after a crash. */
-import { findLeader, hasDone, knownLeader, type Lesson } from "./lesson.ts";
+import {
+  findLeader,
+  findSettledLeader,
+  hasDone,
+  type Lesson,
+} from "./lesson.ts";
 import { FIRST_TERM, raftRun } from "./raft.ts";
 
 export const election: Lesson = {
@@ -29,7 +34,7 @@ export const election: Lesson = {
           : term > FIRST_TERM;
       },
       act: (frame) => {
-        const leader = knownLeader(frame);
+        const leader = findSettledLeader(frame);
         return leader && { kind: "crash", node: leader.id };
       },
     },

@@ -1,7 +1,7 @@
 /** A lesson: gossip lets a node catch up after a partition. */
 import type { Frame, NodeView } from "../frame.ts";
 import { createRun } from "../runs.ts";
-import { isolate, type Lesson, type Seen } from "./lesson.ts";
+import { isolate, type Lesson, type LessonState } from "./lesson.ts";
 
 const GOSSIP = `import type { Node } from "@gyre/node";
 
@@ -38,13 +38,15 @@ function ranges(known: Set<number>) {
 }
 `;
 
-/** The time after which each node has got all that the others knew, in ms. */
+/** The time that one round of gossip needs to reach all nodes, in ms. */
 const ROUND_MS = 1000;
 
 /** A number or a range in a node's label, such as "5" or "0–2". */
 const RANGE = /(\d+)(?:–(\d+))?/g;
 
-/** Returns the numbers of the news that a node shows. */
+/**
+ * Parses a node's label, and returns the numbers of the news that the node has.
+ */
 function listNews({ shown = "" }: NodeView): number[] {
   const news: number[] = [];
   for (const [, first, last = first] of shown.matchAll(RANGE)) {
@@ -61,8 +63,11 @@ export function lacksNews({ nodes }: Frame): boolean {
   );
 }
 
-/** Whether all nodes know the same, a round after the user has connected them. */
-function hasCaughtUp({ frame, panels }: Seen): boolean {
+/**
+ * Whether all nodes have the same news, one round after the user has
+ * reconnected them.
+ */
+function hasCaughtUp({ frame, panels }: LessonState): boolean {
   const connectedMs = panels.interventions.findLast(
     ({ outcome, intervention: { kind } }) =>
       outcome === "done" && (kind === "partition" || kind === "mend"),
@@ -81,10 +86,12 @@ export const gossip: Lesson = {
       nodes: 5,
       clients: 1,
       operations: 120,
-      durationMs: 120_000, // enough to talk about it while n0 is cut off
+      durationMs: 120_000, // leaves time for a discussion while n0 is cut off
       source: GOSSIP,
     }),
-    leavesOut: true, // with this seed, the reads: they would leave gaps in the numbers of the news
+    // Omits some kinds of operation. With this seed it omits the reads, which
+    // would leave gaps in the numbering of the news.
+    leavesOut: true,
   },
   fromMs: 200,
   speed: 0.5,

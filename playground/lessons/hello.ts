@@ -2,7 +2,10 @@
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { createRun } from "../runs.ts";
 
-/** The end of each node's code. */
+/**
+ * The last lines of each lesson's `setUp` function: its handlers, and the
+ * closing brace.
+ */
 export const HANDLERS = `  node.on("hello", () => ({}));
   node.on("echo", ({ body }) => ({ echo: body.echo })); // for the final checks
 }
@@ -11,7 +14,7 @@ export const HANDLERS = `  node.on("hello", () => ({}));
 /**
  * Creates a run of three nodes.
  *
- * @param source Their code.
+ * @param source The nodes' code.
  * @param meanMs The time that each message takes, in ms.
  */
 export function helloRun(source: string, meanMs: number): LinkedRun {
@@ -26,10 +29,11 @@ export function helloRun(source: string, meanMs: number): LinkedRun {
 }
 
 /**
- * Returns code with which the nodes take turns to ask the next one.
+ * Returns source code with which the nodes take turns to send a request to the
+ * next node.
  *
- * @param everyMs The time between two turns.
- * @param call The code that asks `next`.
+ * @param everyMs The time between two turns, in ms.
+ * @param call The statement that sends the request to the variable `next`.
  */
 export function inTurns(everyMs: number, call: string): string {
   return `  let turn = 0;

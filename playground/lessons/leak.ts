@@ -16,7 +16,8 @@ export function setUp(node: Node, { show }) {
   node.after(30_000, stop);
 ${HANDLERS}`;
 
-// The contrast is obvious once n0 has more than twice the rings of any other node.
+// The lesson is done once n0 has more than MANY_PENDING requests while the
+// other nodes have fewer than FEW_PENDING, so that the contrast is obvious.
 const MANY_PENDING = 40;
 const FEW_PENDING = 20;
 

@@ -1,4 +1,8 @@
-/** The parts of a lesson. */
+/**
+ * The types that describe a lesson of the playground, and helpers for writing
+ * lessons. A lesson asks the user to guess an outcome, and then to change a
+ * simulated run until the picture shows the answer.
+ */
 import type {
   InterventionAction,
   LinkedRun,
@@ -7,8 +11,8 @@ import type { Flying, Frame, NodeCounts, NodeView } from "../frame.ts";
 import { isNodeId } from "../ids.ts";
 import type { Panels } from "../panels.ts";
 
-/** The state that a lesson checks. */
-export interface Seen {
+/** The state of the page, from which a lesson decides whether it is done. */
+export interface LessonState {
   frame: Frame;
   panels: Panels;
   /** The current run. Its source may have been changed. */
@@ -19,20 +23,26 @@ export interface Seen {
 export interface Question {
   text: string;
   answers: readonly string[];
-  /** The number of the right answer. */
+  /** The index of the right answer. */
   right: number;
 }
 
-/** A control inside the text of a task. */
+/** A button inside the text of a task. */
 export interface Control {
   text: string;
-  /** Returns the change to make; `undefined` while it is not possible. Then the run plays until it is. */
+  /**
+   * Returns the change that the button makes, or `undefined` if the change is
+   * not possible yet. In that case, the run plays until it is.
+   */
   act(frame: Frame): InterventionAction | undefined;
-  /** Whether the run pauses then, so that the next control can be used in time. */
+  /**
+   * Whether the run pauses after the change, so that the user has time for the
+   * next control.
+   */
   pauses?: boolean;
-  /** Whether the run pauses when it first becomes possible. */
+  /** Whether the run pauses as soon as the change becomes possible. */
   isAwaited?: boolean;
-  /** Whether it has happened, also if the user did it elsewhere. */
+  /** Whether the change has been made, by this button or in another way. */
   isOver?(frame: Frame): boolean;
 }
 
@@ -44,29 +54,36 @@ export interface Mistake {
 
 /** A lesson: one idea, a question, an action, and a picture that shows the answer. */
 export interface Lesson {
-  /** Identifies it in the page and in tests. */
+  /** Identifies the lesson in the page and in tests. */
   id: string;
   title: string;
   run: LinkedRun;
-  /** The time at which the run begins to be visible, in ms, so that the picture contains what the text describes. */
+  /**
+   * The time at which the lesson starts to show the run, in ms. It is chosen so
+   * that the picture contains what the text describes.
+   */
   fromMs?: number;
   /** The speed, in simulated ms per ms. */
   speed: number;
+  /** The introduction, which describes what the picture shows. */
   idea: string;
   question: Question;
-  /** The action: text with controls. */
+  /** The user's task, as text with buttons. */
   task: readonly (string | Control)[];
   /** Whether the picture shows the answer. The run pauses then. */
-  isDone(seen: Seen): boolean;
+  isDone(seen: LessonState): boolean;
   /** Returns the mistake that the picture shows, for lessons whose code can't notice it. */
   mistake?: (frame: Frame) => Mistake | undefined;
   /** Explains the picture. */
   answer: string;
-  /** Improved code. */
+  /** An improved version of the nodes' code. */
   better?: string;
   /** The outcome of the same run with the better code. */
   fixed?: {
-    /** The time after the action when it shows, in ms; without an action, after the mistake. */
+    /**
+     * The time until the outcome is visible, in ms. It counts from the user's
+     * action or, if the task has none, from the moment of the mistake.
+     */
     afterMs: number;
     text: string;
   };
@@ -81,10 +98,10 @@ export function onNext(
   return {
     text,
     act({ flying }) {
-      const found = flying.find((message) =>
+      const next = flying.find((message) =>
         message.type === type && isNodeId(message.src) && isNodeId(message.dest)
       );
-      return found && action(found);
+      return next && action(next);
     },
   };
 }
@@ -97,11 +114,17 @@ export function findLeader({ nodes }: Frame): NodeView | undefined {
   return leaders.sort((a, b) => (b.term ?? 0) - (a.term ?? 0))[0];
 }
 
-/** The time from which a lesson changes the leader, in ms. Before, the user can see how it leads. */
+/**
+ * A lesson leaves the leader alone for this many ms, so that the user first
+ * sees normal operation.
+ */
 const INTRO_MS = 400;
 
-/** Returns the leader once all nodes have heard of one, and the user could see it. */
-export function knownLeader(frame: Frame): NodeView | undefined {
+/**
+ * Returns the leader, but only after {@linkcode INTRO_MS} and once all nodes
+ * have joined the cluster.
+ */
+export function findSettledLeader(frame: Frame): NodeView | undefined {
   const areReady = frame.nowMs >= INTRO_MS &&
     frame.nodes.every(({ state }) =>
       state !== "starting" && state !== "joining"
@@ -116,13 +139,19 @@ export function isolate(id: string, { nodes }: Frame): string[][] {
 }
 
 /** Returns the sum of a counter over all nodes. */
-export function sumCounter({ frame }: Seen, name: keyof NodeCounts): number {
+export function sumCounter(
+  { frame }: LessonState,
+  name: keyof NodeCounts,
+): number {
   return frame.nodes.reduce((sum, { counts }) => sum + counts[name], 0);
 }
 
-/** Whether the user has made an intervention of one of some kinds, and it had an effect. */
+/**
+ * Whether the user has made a successful intervention of any of the given
+ * kinds.
+ */
 export function hasDone(
-  { panels }: Seen,
+  { panels }: LessonState,
   ...kinds: InterventionAction["kind"][]
 ): boolean {
   return panels.interventions.some(({ intervention, outcome }) =>
@@ -130,20 +159,20 @@ export function hasDone(
   );
 }
 
-/** Whether a check of the exercise has failed. */
-export function hasFailedCheck({ panels }: Seen): boolean {
+/** Whether a check of the workload has failed. */
+export function hasFailedCheck({ panels }: LessonState): boolean {
   return panels.verdicts.some(({ isOwn, outcome }) =>
     isOwn && outcome === "broken"
   );
 }
 
 /** Whether a node shows that something is wrong. */
-export function hasAlert({ frame }: Seen): boolean {
+export function hasAlert({ frame }: LessonState): boolean {
   return frame.nodes.some(({ alert }) => alert);
 }
 
-/** Returns an id that no client has. */
-export function newClient({ clients }: Pick<Frame, "clients">): string {
+/** Returns an unused client id, such as "c4" if there are three clients. */
+export function newClientId({ clients }: Pick<Frame, "clients">): string {
   const numbers = clients.map((id) => Number(id.slice(1)));
   return `c${Math.max(0, ...numbers) + 1}`;
 }

@@ -36,8 +36,11 @@ const COMPARE_AND_SET = READ_AND_WRITE.replace(
 /** A node's label after it has added more than 0, such as "3 + 2 = 5". */
 const ADDITION = /^(\d+) \+ ([1-9]\d*)/;
 
-/** Returns the nodes that have added to the same number. */
-function findRivals({ nodes }: Frame): Mistake | undefined {
+/**
+ * Finds the nodes that have added to the same value of the counter, and
+ * describes the lost update.
+ */
+function findLostUpdate({ nodes }: Frame): Mistake | undefined {
   const additions = nodes.flatMap(({ id, shown = "" }) => {
     const match = ADDITION.exec(shown);
     if (match === null) return [];
@@ -63,14 +66,14 @@ export const lostUpdates: Lesson = {
   id: "lost-updates",
   title: "A shared counter",
   run: createRun("g-counter", {
-    seed: 59, // the first loss is after 2.5 s, and more follow
+    seed: 59, // loses the first update after 2.5 s, and more later
     nodes: 3,
     operations: 80,
     meanMs: 60,
     durationMs: 20_000,
     source: READ_AND_WRITE,
   }),
-  fromMs: 2150, // no two nodes show the same number
+  fromMs: 2150, // at this time, no two nodes show the same number
   speed: 0.1,
   idea:
     "Clients (c1 to c3) send numbers to add. A node reads the counter from a shared database, the box lin-kv, and writes the sum. Then it shows its addition.",
@@ -80,8 +83,8 @@ export const lostUpdates: Lesson = {
     right: 1,
   },
   task: ["Play until two nodes have read the same number."],
-  isDone: ({ frame }) => findRivals(frame) !== undefined,
-  mistake: findRivals,
+  isDone: ({ frame }) => findLostUpdate(frame) !== undefined,
+  mistake: findLostUpdate,
   answer:
     "Two nodes have read the same number. The second one has overwritten the sum of the first, which is lost. Better code writes only if the number is still the same.",
   better: COMPARE_AND_SET,

@@ -5,7 +5,10 @@ import { shortHash } from "../hash.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS } from "./mod.ts";
 
-/** Released links contain earlier versions of the lessons' runs. This maps their hashes to the lessons' ids. */
+/**
+ * Published links contain earlier versions of the lessons' runs. This maps the
+ * hashes of those runs to the lessons' ids.
+ */
 const RELEASED_RUNS: Readonly<Record<string, string>> = {
   "htnb5v": "lost-rpc",
   "ic9k32": "leak",
@@ -20,7 +23,10 @@ const RELEASED_RUNS: Readonly<Record<string, string>> = {
   "1htpfez": "election",
   "tm481z": "deposed",
 };
-/** The lessons whose text describes data that only their own code shows. */
+/**
+ * The lessons whose text refers to labels that only the lesson's own code
+ * displays.
+ */
 const TIED_TO_CODE = [
   "wall-clock",
   "retries",
@@ -29,7 +35,9 @@ const TIED_TO_CODE = [
   "stale-reads",
 ];
 
-/** Returns the lesson that a run belongs to, regardless of its interventions. */
+/**
+ * Returns the lesson that a run belongs to. The run must have no interventions.
+ */
 export function findLessonOfRun(run: LinkedRun): Lesson | undefined {
   const text = canonical(run);
   const releasedId = RELEASED_RUNS[shortHash(text)];
@@ -39,7 +47,13 @@ export function findLessonOfRun(run: LinkedRun): Lesson | undefined {
   );
 }
 
-/** Whether the text of a run's lesson describes the run. */
-export function describes({ id, run }: Lesson, { source }: LinkedRun): boolean {
+/**
+ * Whether a lesson's text still applies to a run, whose code the user may have
+ * changed.
+ */
+export function lessonAppliesTo(
+  { id, run }: Lesson,
+  { source }: LinkedRun,
+): boolean {
   return source === run.source || !TIED_TO_CODE.includes(id);
 }

@@ -1,4 +1,4 @@
-/** Functions for the lessons about Raft. */
+/** The setup that the lessons about Raft share. */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { type Choices, createRun, TEXTBOOK } from "../runs.ts";
 

@@ -59,7 +59,9 @@ export const retries: Lesson = {
   id: "retries",
   title: "Trying again",
   run: createRun("g-counter", {
-    seed: 1055, // the first addition is alone, and none in the first 8 s is 0
+    // With this seed, the first addition overlaps no other, and no addition in
+    // the first 8 s adds 0.
+    seed: 1055,
     nodes: 3,
     clients: 1,
     operations: 60,
@@ -82,10 +84,10 @@ export const retries: Lesson = {
     {
       text: "Drop the next reply",
       act: ({ flying }) => {
-        const found = flying.find(({ type, src, dest }) =>
+        const reply = flying.find(({ type, src, dest }) =>
           type === "apply_ok" && src === "n0" && dest !== "n0"
         );
-        return found && { kind: "drop", message: found.m };
+        return reply && { kind: "drop", message: reply.m };
       },
     },
     " from n0, and watch the counter below it.",

@@ -51,7 +51,10 @@ export function setUp(node: Node, { show }) {
 }
 `;
 
-/** Whether the leader has handed out a few numbers, and all nodes know of each one. */
+/**
+ * Whether the leader has handed out at least two numbers, and all nodes have
+ * heard of them.
+ */
 function isGoodMomentToCut({ nodes, waitingClients, flying }: Frame): boolean {
   // A label such as "gave out 1, 2" ends with the latest number.
   const hasHandedOutTwo = nodes.some(({ shown = "" }) =>
@@ -91,7 +94,8 @@ export const splitBrain: Lesson = {
     },
     ", and play until the run stops.",
   ],
-  // After a crash, n0 forgets its numbers, so a single leader hands them out twice.
+  // A crash doesn't count. It makes n0 forget its numbers, so the check would
+  // fail even with a single leader.
   isDone: (seen) =>
     hasDone(seen, "partition", "cut") && !hasDone(seen, "crash") &&
     hasFailedCheck(seen),

@@ -29,7 +29,8 @@ export const staleReads: Lesson = {
   id: "stale-reads",
   title: "Reading after a write",
   run: createRun("lin-kv-proxy", {
-    seed: 62, // the old value goes to the client beside its node
+    // With this seed, the client that gets the old value is drawn beside its node.
+    seed: 62,
     nodes: 3,
     operations: 120,
     meanMs: 40,

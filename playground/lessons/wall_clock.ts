@@ -63,7 +63,8 @@ export const wallClock: Lesson = {
   task: [
     {
       text: "Set n0’s wall clock ahead",
-      // n0 looks at its clock before the reply arrives.
+      // Act just after n0 has sent a request, so that n0 checks its clock
+      // before the reply arrives.
       act: ({ flying }) =>
         flying.some(({ type, src }) => type === "hello" && src === "n0")
           ? { kind: "clock", node: "n0", wallOffsetMs: 60_000 }

@@ -1,4 +1,8 @@
-/** Goes to violations, and to the messages that show them. */
+/**
+ * Moves the run to a violation of a check, or to the message that caused the
+ * violation. A violation is identified by `event`, the index of its trace
+ * event.
+ */
 import type { Broken } from "../frame.ts";
 import type { MessageDetails } from "../panels.ts";
 import { notice, select, tab, violationNotice, violations } from "./model.ts";
@@ -22,9 +26,9 @@ export async function showCause(event: number): Promise<void> {
   await goToViolation(event);
   const atMs = findViolation(event)?.seenMs;
   if (atMs === undefined) return await showMessage(remote.call("cause", event));
-  const kept = notice.value;
+  const currentNotice = notice.value;
   await seek({ atMs });
-  notice.value = kept;
+  notice.value = currentNotice;
 }
 
 /** Goes to a message in the explanation of a violation, and selects it. */
@@ -33,11 +37,14 @@ export async function showEvidence(event: number, m: number): Promise<void> {
   await showMessage(remote.call("message", m));
 }
 
-/** Goes to a message, and keeps the notice. Without a message, it opens the log instead. */
+/**
+ * Goes to a message, and keeps the current notice. If `lookUp` finds no
+ * message, opens the log instead.
+ */
 async function showMessage(
   lookUp: Promise<MessageDetails | undefined>,
 ): Promise<void> {
-  const kept = notice.value;
+  const currentNotice = notice.value;
   const isCurrent = trackRun();
   const message = await lookUp;
   if (!isCurrent()) return;
@@ -48,10 +55,13 @@ async function showMessage(
   }
   tab.value = "messages";
   await goToMessage(message);
-  notice.value = kept;
+  notice.value = currentNotice;
 }
 
-/** Goes to a time at which a message is in flight, or is lost, and selects it. */
+/**
+ * Selects a message, and goes to the middle of its flight, or to the moment of
+ * its loss.
+ */
 export function goToMessage(
   { m, atMs, endedMs = atMs, fate }: MessageDetails,
 ): Promise<void> {

@@ -1,4 +1,7 @@
-/** Scripts that the page contains as text. */
+/**
+ * Access to the elements of the page's HTML, including the scripts that it
+ * embeds as text so that the playground is a single file.
+ */
 
 /** Returns an element that the page's HTML always has. */
 export function requireElement(id: string): HTMLElement {
@@ -8,9 +11,9 @@ export function requireElement(id: string): HTMLElement {
 }
 
 /**
- * Returns a URL for a script or worker.
+ * Returns an object URL from which an embedded script or worker can be loaded.
  *
- * @param id The id of the element that contains its code.
+ * @param id The id of the element that contains the script's code.
  */
 export function createScriptUrl(id: string): string {
   const code = requireElement(id).textContent;

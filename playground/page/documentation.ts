@@ -1,10 +1,20 @@
-/** The state of the API's documentation in the help. */
+/**
+ * Tracks which part of the API's documentation is open, and finds that part in
+ * the rendered HTML.
+ */
 import { signal } from "@preact/signals";
 
-/** The name whose documentation is open, such as "node.every"; "" for the guide at the start. */
+/**
+ * The API name whose documentation is open, such as "node.every". It is "" for
+ * the introductory guide, and `undefined` if the documentation is closed.
+ */
 export const explained = signal<string | undefined>(undefined);
 
-/** Returns the element that explains a name best; `undefined` if there is none. */
+/**
+ * Returns the `<code>` element that explains an API name best, or `undefined`
+ * if there is none. For "node.every", it tries "node.every(", "node.every" and
+ * "every(", in that order.
+ */
 export function findExplanation(
   root: Element,
   name: string,
@@ -16,11 +26,11 @@ export function findExplanation(
   const member = name.slice(name.lastIndexOf(".") + 1);
   for (const text of [`${name}(`, name, `${member}(`]) {
     // A sentence about the name says more than an example that uses it.
-    const found = inlineCodes.find(({ textContent }) =>
+    const match = inlineCodes.find(({ textContent }) =>
       textContent.startsWith(text)
     ) ??
       codes.find(({ textContent }) => textContent.includes(text));
-    if (found) return found;
+    if (match) return match;
   }
   return undefined;
 }

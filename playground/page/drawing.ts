@@ -8,7 +8,10 @@ const ATTRIBUTES = toSet(
   stroke-width stroke-dasharray stroke-opacity paint-order
   font-family font-size font-weight text-anchor`,
 );
-/** A value that may contain a URL. */
+/**
+ * Matches the characters that a URL needs in order to refer to another
+ * resource.
+ */
 const MAYBE_URL = /[:/\\]/;
 /** The id of an arrowhead, such as "a1f77b4". It can't clash with an id of the page. */
 const MARKER_ID = /^a[\da-f]{6}$/;
@@ -31,7 +34,8 @@ export function sanitizeSvg(text: string): SVGElement | undefined {
 
 function isHarmless(name: string, value: string): boolean {
   if (name === "id") return MARKER_ID.test(value);
-  // These hold names that the user has chosen, and are never read as URLs.
+  // These attributes hold names that the user has chosen, and are never read as
+  // URLs.
   if (name === "data-lane" || name === "data-legend") return true;
   return ATTRIBUTES.has(name) && !MAYBE_URL.test(value);
 }

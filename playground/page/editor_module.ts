@@ -6,12 +6,12 @@ import { SessionError } from "./remote.ts";
 
 let loaded: Promise<EditorModule> | undefined;
 
-/** Returns the editor's functions. */
-export function editorModule(): Promise<EditorModule> {
-  return loaded ??= loadEditor();
+/** Loads the editor's bundle on the first call, and returns its exports. */
+export function loadEditorModule(): Promise<EditorModule> {
+  return loaded ??= injectEditorScript();
 }
 
-function loadEditor(): Promise<EditorModule> {
+function injectEditorScript(): Promise<EditorModule> {
   return new Promise((resolve, reject) => {
     const script = document.createElement("script");
     script.src = createScriptUrl("editor-code");
@@ -28,7 +28,8 @@ function loadEditor(): Promise<EditorModule> {
  * @throws {SessionError} The code has a syntax error.
  */
 export async function compile(code: string): Promise<Script> {
-  const { strip } = await editorModule();
+  const { strip } = await loadEditorModule();
+  // The worker defines `$loop`, which stops endless loops.
   const stripped = strip(code, "$loop");
   if ("failure" in stripped) throw new SessionError(stripped.failure);
   return stripped;

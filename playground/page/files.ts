@@ -1,4 +1,11 @@
-/** The user's code. Each file is stored with each change, and none is ever overwritten by another. */
+/**
+ * The files with the user's code, which are kept in the browser's local
+ * storage.
+ *
+ * Every edit is stored at once, and no edit ever overwrites other work. Editing
+ * an "original" (the code of a lesson or a link), or a file that another tab
+ * has changed, creates a copy.
+ */
 import { computed, effect, signal } from "@preact/signals";
 import { shortHash } from "../hash.ts";
 import type { Lesson } from "../lessons/lesson.ts";
@@ -10,24 +17,30 @@ import { onStored, store, stored } from "./storage.ts";
 
 /** A file with the code of a node. */
 export interface File {
-  /** Identifies it. */
+  /** A unique key, such as "own echo" or "lesson leak". */
   id: string;
   name: string;
-  /** The requests that its clients send. */
+  /** The workload that the node is written for. */
   workload: string;
   code: string;
-  /** An earlier version. The editor highlights the changes. */
+  /**
+   * An earlier version of the code. If present, the editor highlights the
+   * differences.
+   */
   before?: string;
-  /** The id of the lesson whose code it was at first. */
+  /** The id of the lesson from which the code was copied. */
   lesson?: string;
 }
 
 /** The maximum number of stored files. Those that were edited longest ago are removed first. */
 const MAX_FILES = 60;
-/** The start of the name of code from a link. */
+/** The prefix of the file name for code that came from a link. */
 const LINK_PREFIX = "From a link: ";
 
-/** The files that the user has changed, by id. The last one was edited last. */
+/**
+ * The files that the user has edited, by id. They are ordered by their last
+ * edit, oldest first.
+ */
 const files = signal<Readonly<Record<string, File>>>(
   stored("files") ?? {},
 );
@@ -36,10 +49,13 @@ onStored<Record<string, File>>("files", (changed) => files.value = changed);
 export const lastFile = computed(() => Object.values(files.value).at(-1));
 /** The file in the editor. */
 export const file = signal<File>(
-  lastFile.value ?? fileFor("echo"), // the simplest one
+  lastFile.value ?? fileFor("echo"), // echo is the simplest workload
 );
 
-/** The code of lessons and links that was opened. It never changes: the user edits a copy. */
+/**
+ * The lessons' and links' code that was opened. These files never change,
+ * because the user edits a copy.
+ */
 export const originals = signal<readonly File[]>([]);
 
 /** All files, for a menu. */
@@ -99,12 +115,12 @@ function lessonName({ id }: Lesson): string {
   return `Lesson ${LESSONS.findIndex((lesson) => lesson.id === id) + 1}`;
 }
 
-/** Returns the name of the code that is running. */
+/** Returns a name for the running code, to display to the user. */
 export function describeSource(source: string): string {
   const { workload } = recipe.value;
-  const known = [file.value, ...allFiles.value, fileFor(workload)]
+  const match = [file.value, ...allFiles.value, fileFor(workload)]
     .find(({ code }) => code === source);
-  if (known !== undefined) return known.name;
+  if (match !== undefined) return match.name;
   if (runState.value === "changed" && isOwn.value) {
     return `${file.value.name}, before your changes`;
   }
@@ -136,10 +152,10 @@ export function newFile(workload: string): File {
   };
 }
 
-/** Opens a file again, if it is known. */
+/** Opens the file with this id, if it exists. */
 export function reopenFile(id: string): void {
-  const known = allFiles.value.find((other) => other.id === id);
-  if (known !== undefined) file.value = known;
+  const match = allFiles.value.find((other) => other.id === id);
+  if (match !== undefined) file.value = match;
 }
 
 /** Whether a file is stored. */
@@ -152,7 +168,10 @@ export function openFile(next: File): void {
   file.value = files.value[next.id] ?? next;
 }
 
-/** Opens a file whose node gets other requests from now on. */
+/**
+ * Opens a file, and assigns it to `workload` if it was for another one. That
+ * change is stored.
+ */
 export function openFor(next: File, workload: string): void {
   openFile(next);
   if (baseWorkload(file.value.workload) === baseWorkload(workload)) return;
@@ -160,12 +179,15 @@ export function openFor(next: File, workload: string): void {
   storeFiles([...otherFiles(), file.value]);
 }
 
-/** Opens the code of the current run, unless a file contains it already. */
+/**
+ * Opens the code of the current run: the user's file with that code if there is
+ * one, and otherwise a new original.
+ */
 export function openSource(source: string, workload: string): void {
-  const known = [fileFor(workload), ...Object.values(files.value)]
+  const match = [fileFor(workload), ...Object.values(files.value)]
     .find(({ code }) => code === source);
-  if (known !== undefined) {
-    file.value = known;
+  if (match !== undefined) {
+    file.value = match;
     return;
   }
   const lesson = findLessonWith(source);
@@ -200,9 +222,9 @@ export function openBetter(lesson: Lesson): void {
 }
 
 /**
- * Replaces the code in the editor, and stores it.
+ * Replaces the code of the open file, and stores the file.
  *
- * @returns The id of the file that contains it, which may be a new copy.
+ * @returns The id of the file that has the new code, which may be a new copy.
  */
 export function edit(code: string): string {
   const { id, name, workload, lesson, code: oldCode } = file.value;

@@ -1,4 +1,7 @@
-/** Makes, replaces and undoes the user's changes to the run. */
+/**
+ * Makes, replaces and undoes interventions: the user's changes to the run, such
+ * as crashing a node or dropping a message.
+ */
 import type {
   Intervention,
   InterventionAction,
@@ -20,7 +23,7 @@ import {
 } from "./model.ts";
 import { SessionError } from "./remote.ts";
 import { remote, trackRun } from "./run/connection.ts";
-import { isLoaded, load, show, showFailure } from "./run/frames.ts";
+import { load, show, showFailure, waitUntilLoaded } from "./run/frames.ts";
 import { extend, interrupt } from "./run/play.ts";
 
 function currentMs(): number {
@@ -30,15 +33,16 @@ function currentMs(): number {
 /**
  * Makes an intervention at the current time.
  *
- * @param isTry Whether to show no error if it is not possible any more.
- * @returns Whether it was possible.
+ * @param options.isQuiet Whether to show no error if the intervention is not
+ * possible any more.
+ * @returns Whether the intervention was made.
  */
 export async function intervene(
   action: InterventionAction,
-  isTry = false,
+  { isQuiet = false } = {},
 ): Promise<boolean> {
   const wasPlaying = interrupt();
-  if (!await isLoaded()) return false;
+  if (!await waitUntilLoaded()) return false;
   if (currentMs() >= activeUntil(recipe.value.options)) await extend();
   const isCurrent = trackRun();
   try {
@@ -50,20 +54,24 @@ export async function intervene(
   } catch (error) {
     if (!isCurrent()) return false;
     if (!(error instanceof SessionError)) await showFailure(error);
-    else if (!isTry) notice.value = { tone: "bad", text: error.message };
+    else if (!isQuiet) notice.value = { tone: "bad", text: error.message };
     playing.value = wasPlaying;
     return false;
   }
 }
 
-/** Forgets the future that an intervention has replaced, and makes it possible to undo. */
+/**
+ * Shows the result of an intervention, discards what was known about the run's
+ * later course, and adds an entry to the undo stack.
+ */
 function showIntervened({ frame: next, interventions: all }: Intervened): void {
   const { nowMs } = next;
   violations.value = violations.value.filter(({ atMs }) => atMs <= nowMs);
   reachedMs.value = nowMs;
   const [previous, latest] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
     .slice(-2);
-  // The list shows these two as one change, so they are undone together.
+  // Two partitions at the same time appear as one change in the list, so they
+  // are undone together.
   const continuesChange = undoStack.value.length > 0 &&
     isReplaced(previous, latest);
   if (!continuesChange) {
@@ -74,9 +82,11 @@ function showIntervened({ frame: next, interventions: all }: Intervened): void {
 }
 
 /**
- * Replaces all interventions, returns to the current time, and goes on if the run was playing.
+ * Replaces all interventions, and runs the simulation again up to the current
+ * time. A run that was playing continues to play.
  *
- * @returns Whether they are possible. If not, the run stays as it was.
+ * @returns Whether the interventions are possible. If not, the run stays as it
+ * was.
  */
 export async function changeInterventions(
   changes: readonly Intervention[],
@@ -88,7 +98,8 @@ export async function changeInterventions(
     violations: violations.value,
     reachedMs: reachedMs.value,
   };
-  // The same number of steps may now lead elsewhere, so the run returns to the time.
+  // Return to the same time rather than to the same step, because other
+  // interventions change the number of steps.
   if (await load({ atMs: currentMs() }, { changes }) === undefined) {
     violations.value = before.violations;
     reachedMs.value = before.reachedMs;
@@ -100,7 +111,10 @@ export async function changeInterventions(
   return true;
 }
 
-/** Undoes the user's last edit of the interventions. After a reload, it removes the last one so far. */
+/**
+ * Undoes the user's last edit of the interventions. A reload empties the undo
+ * stack; then this removes the last intervention up to the current time.
+ */
 export async function undo(): Promise<void> {
   const history = undoStack.value;
   const restored = history.at(-1) ?? withoutLastChange();

@@ -8,10 +8,14 @@ import {
   togglePlay,
 } from "./run.ts";
 
-/** Elements that take text. */
+/** A selector for the elements into which the user types text. */
 const TAKES_TEXT =
   "input:not([type=range], [type=checkbox], [type=radio]), textarea, .cm-editor *";
-/** Elements that use the arrow keys. On the time line, they go one step, too. */
+/**
+ * A selector for the elements that need the arrow keys themselves. The
+ * timeline's slider is not among them, so that the arrows step the run there
+ * too.
+ */
 const TAKES_ARROWS =
   `${TAKES_TEXT}, input:not([type=range]), select, [role=tab], [tabindex="0"]`;
 
@@ -50,7 +54,10 @@ function onKeyDown(event: KeyboardEvent): void {
   else shortcut.action();
 }
 
-/** Browsers press a button when Space is released. */
+/**
+ * Keeps Space from also pressing the focused button, which browsers do when the
+ * key is released.
+ */
 function onKeyUp(event: KeyboardEvent): void {
   if (event.key === " " && targetMatches(event, "button, summary")) {
     event.preventDefault();

@@ -1,4 +1,8 @@
-/** Says what the user's changes have done to the leader of Gyre's Raft. */
+/**
+ * Works out what the user's last change, such as a crash or a partition, has
+ * done to the leader of a Raft cluster. The page turns the result into a
+ * sentence.
+ */
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { Elected, Frame, NodeView } from "../frame.ts";
 import { findLeader } from "../lessons/lesson.ts";
@@ -19,14 +23,17 @@ export type Leadership =
     step: "majority";
     leader: string;
     lost: Loss | undefined;
-    /** The nodes that have begun later terms, of which the leader can't hear. */
+    /** The nodes that have begun later terms, but can't reach the leader. */
     ahead?: readonly string[];
   }
-  /** A node has come back with a later term, which ends that of a leader who is well. */
+  /**
+   * A node has come back with a later term, which ends the term of a healthy
+   * leader. `hasHeard` says whether the leader has noticed.
+   */
   | { step: "deposed"; leader: string; hasHeard: boolean }
   | {
     step: "election";
-    /** The old leader, unless it is well. */
+    /** The old leader and its problem, unless it is healthy. */
     lost: Loss | undefined;
     /** The nodes that ask whether the others would vote for them. */
     preCandidates: readonly string[];
@@ -39,7 +46,7 @@ export type Leadership =
     step: "healed";
     leader: string;
     term: number;
-    /** Whether the leader was elected while they were away. */
+    /** Whether the leader was elected while those nodes were away. */
     isNew: boolean;
     /** A leader of an earlier term that hasn't heard of the new one. */
     old: string | undefined;
@@ -54,11 +61,14 @@ interface Situation {
   /** The user's last change. */
   change: Intervention;
   changedMs: number;
-  /** If that change has brought nodes back: the time since which they were away. */
+  /**
+   * If the last change has brought nodes back, the time at which they went
+   * away.
+   */
   awaySinceMs: number | undefined;
   /** The last leader that was elected. It may have stopped leading. */
   latest: Elected;
-  /** The leader before it. */
+  /** The leader before `latest`. */
   previous: Elected | undefined;
 }
 
@@ -87,12 +97,19 @@ export function findLeadership(
     findHealing(situation);
 }
 
+/**
+ * Whether an intervention affects nodes or links, rather than a single request
+ * or message.
+ */
 function changesCluster(change: Intervention): boolean {
   return change.kind !== "ask" && change.kind !== "send" &&
     !("message" in change);
 }
 
-/** Covers a leader that has lost its office, and one that was elected since the change. */
+/**
+ * Returns the effect if the leader has stopped leading, or if a new leader was
+ * elected since the change.
+ */
 function findChangeOfLeader(
   { frame, changedMs, awaySinceMs, latest, previous }: Situation,
 ): Leadership | undefined {
@@ -126,7 +143,7 @@ function findChangeOfLeader(
   };
 }
 
-/** Covers the changes that the leader has outlasted. */
+/** Returns the effect of a change that the leader has survived. */
 function findEffectOnFollowers(
   { frame, change, latest: { node: leader, term } }: Situation,
 ): Leadership | undefined {
@@ -147,6 +164,7 @@ function findEffectOnFollowers(
     : { step: "majority", leader, lost, ahead };
 }
 
+/** Returns the effect if the change has brought nodes back. */
 function findHealing(
   { frame, awaySinceMs, latest, previous }: Situation,
 ): Leadership | undefined {

@@ -3,7 +3,7 @@ import { computed, effect, signal } from "@preact/signals";
 import type { NodeView } from "../frame.ts";
 import type { Lesson, Mistake } from "../lessons/lesson.ts";
 import { fileFor, openFile, openSource } from "./files.ts";
-import { addEntry, ownLesson } from "./links.ts";
+import { addHistoryEntry, ownLesson } from "./links.ts";
 import {
   drawer,
   frame,
@@ -20,7 +20,7 @@ import {
 import { begin, pause, seek, togglePlay } from "./run.ts";
 import { store, stored } from "./storage.ts";
 
-/** The number of the user's answer to the lesson's question. */
+/** The index of the user's answer to the lesson's question. */
 export const guess = signal<number | undefined>(undefined);
 /** The time at which the task of the current lesson was done, in ms. */
 export const doneMs = signal<number | undefined>(undefined);
@@ -28,7 +28,7 @@ export const doneMs = signal<number | undefined>(undefined);
 export const isDone = computed(() => doneMs.value !== undefined);
 /** Counts the starts of lessons, so that the views can reset their state when the same one starts again. */
 export const attempt = signal(0);
-/** The number of repeats of the lesson's action with better code. */
+/** The number of times that the lesson was repeated with its better code. */
 export const repeated = signal(0);
 /** Whether the run with better code has yet to show the difference. */
 export const isRepeating = signal(false);
@@ -48,7 +48,11 @@ export const mistake = computed((): Mistake | undefined => {
   return current && textFrame.value && current.mistake?.(textFrame.value);
 });
 
-/** An open lesson must not give its answer away. A closed one only applies to its own code. */
+/**
+ * Returns the lesson whose mistake may be shown. An open lesson must not give
+ * its answer away before it is done. A closed lesson only applies while its own
+ * code runs.
+ */
 function lessonWithMistake(): Lesson | undefined {
   if (lesson.value) return isDone.value ? lesson.value : undefined;
   const closed = ownLesson.value;
@@ -64,7 +68,7 @@ export const warnings = computed((): readonly NodeView[] =>
 
 /** Starts a lesson. */
 export async function beginLesson(next: Lesson): Promise<void> {
-  addEntry();
+  addHistoryEntry();
   panels.value = undefined; // the current run may show the answer already
   attempt.value++;
   drawer.value = undefined;
@@ -76,9 +80,12 @@ export async function beginLesson(next: Lesson): Promise<void> {
   await begin(next.run, { atMs: next.fromMs ?? 0 });
 }
 
-/** The time before a lesson's action or answer from which it is shown again, in ms of real time. */
+/**
+ * "Watch again" starts this long before the lesson's action or answer, in ms of
+ * real time.
+ */
 const LEAD_IN_MS = 2000;
-/** Whether a lesson that is done plays again, up to its answer. */
+/** Whether a finished lesson is being played again, up to its answer. */
 const isReplaying = signal(false);
 
 /** Plays the lesson again from shortly before its action. */

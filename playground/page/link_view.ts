@@ -1,7 +1,10 @@
 /**
- * The end of a link, which says what the page shows of the run: `@1500..0.25..2..1..830`
- * has the time in ms, the speed, the number of the tab, the sum of the flags, and the
- * number of steps. Zeros at the end are left out. Readers of runs skip this part.
+ * Reads and writes the "view" at the end of a playground link, which says how
+ * the page shows the run.
+ *
+ * For example, `@1500..0.25..2..1..830` has the time in ms, the speed, the
+ * index of the tab, the sum of the flags, and the number of steps. Zeros at the
+ * end are left out. Code that only reads a link's run skips this part.
  */
 import { type PanelTab, SPEEDS } from "./model.ts";
 
@@ -24,7 +27,10 @@ const FULL_SPEED = 0;
 export interface LinkView {
   /** The time to show, in ms. */
   atMs: number | undefined;
-  /** The number of steps if more of them follow at that time, or else `Infinity`. */
+  /**
+   * The step to stop at if several steps happen at `atMs`. It is `Infinity` for
+   * the last of them.
+   */
   step: number;
   speed: number | undefined;
   tab: PanelTab | undefined;
@@ -32,7 +38,7 @@ export interface LinkView {
   isClosed: boolean;
   /** Whether the diagram contains clients. */
   hasClients: boolean;
-  /** Whether the page shows the notice about a violation, at its time or at its cause. */
+  /** Whether the page shows the notice about a violation of a check. */
   isBroken: boolean;
 }
 
@@ -54,7 +60,7 @@ export function parseLinkView(link: string): LinkView {
   };
 }
 
-/** Returns the end of a link, from the `@`. */
+/** Formats the view at the end of a link, starting with the `@`. */
 export function formatLinkView(
   view: LinkView & { atMs: number; speed: number; tab: PanelTab },
 ): string {

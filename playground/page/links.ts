@@ -1,4 +1,7 @@
-/** The page's address, which contains the run and the time that the page shows. */
+/**
+ * Keeps the page's address up to date, so that it is always a link to the
+ * current run and moment.
+ */
 import { computed } from "@preact/signals";
 import { decodeLink, encodeLink } from "../../lib/testing/sim/link.ts";
 import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
@@ -26,7 +29,7 @@ export interface Link extends LinkView {
   run: LinkedRun;
 }
 
-/** The lesson of the current run. */
+/** The lesson that the current run belongs to, even if the lesson is closed. */
 export const ownLesson = computed(() => findLessonOfRun(recipe.value));
 
 /** The interventions that the next write puts into the address. */
@@ -40,19 +43,22 @@ export async function readAddress(): Promise<Link | undefined> {
   return { run: await decodeLink(hash), ...parseLinkView(hash) };
 }
 
-/** Returns the current run with interventions. */
+/** Returns a copy of the current run that has the given interventions. */
 export function withInterventions(changes: readonly Intervention[]): LinkedRun {
   const { options, ...rest } = recipe.value;
   if (changes.length === 0) return { ...rest, options };
   return { ...rest, options: { ...options, interventions: changes } };
 }
 
-/** Begins another entry in the browser's history, so that "Back" returns to the current run. */
-export function addEntry(): void {
+/**
+ * Adds an entry to the browser's history, so that "Back" returns to the current
+ * run.
+ */
+export function addHistoryEntry(): void {
   if (!isInReport()) history.pushState(history.state, "", location.href);
 }
 
-/** Opens the address again, which the user has changed. */
+/** Reloads the page, because the user has changed the address. */
 export function openAddress(): void {
   forgetView(); // this also keeps the current run from replacing the address
   location.reload();
@@ -65,7 +71,8 @@ export async function writeAddress(
   latestChanges = changes;
   if (isInReport()) return;
   const run = await encodeLink(withInterventions(changes));
-  // A reload must not stop where the run only passes.
+  // During a seek, the current frame is only an intermediate one, which a
+  // reload should not return to.
   const isSeeking = soughtMs.value !== undefined;
   if (isLeaving() || isSeeking) return;
   const hash = `#${run}${formatCurrentView()}`;

@@ -1,4 +1,10 @@
-/** The state of the page: signals that views read. */
+/**
+ * The state of the playground's page, as signals that the views read.
+ *
+ * A "run" is a simulation of a cluster. Its "recipe" is the workload, the
+ * options and the nodes' code, and "interventions" are the user's changes to
+ * it, such as crashes.
+ */
 import { computed, signal } from "@preact/signals";
 import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Failure } from "../failure.ts";
@@ -8,7 +14,7 @@ import type { Linked } from "../linked.ts";
 import type { MessageDetails, Panels } from "../panels.ts";
 import { OPENING } from "../runs.ts";
 
-/** The selected object. */
+/** The node, message or link that the user has selected. */
 export type Selected =
   | { kind: "node"; id: string }
   | { kind: "message"; m: number }
@@ -22,7 +28,9 @@ export interface Notice {
   details?: readonly Linked[];
   /** A shorter text, for a place that shows it in one line with the details. */
   title?: string;
-  /** The `event` of the violation that it describes. */
+  /**
+   * The index of the trace event of the violation that the notice describes.
+   */
   violation?: number;
   /** Whether the run has ended, and the user can extend it. */
   ended?: boolean;
@@ -42,26 +50,37 @@ export const SPEEDS = [0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, Infinity];
 
 /** The run, without its interventions. */
 export const recipe = signal<LinkedRun>(OPENING);
-/** The run as the user has set it up. Once it is continued, the recipe is a longer one. */
+/**
+ * The run as the user set it up. It differs from `recipe` once the run has been
+ * extended past its end.
+ */
 export const settings = signal<LinkedRun>(OPENING);
 export const interventions = signal<readonly Intervention[]>([]);
-/** The lists of interventions before each of the user's changes, so that these can be undone. */
+/**
+ * Earlier versions of `interventions`, one for each change that can be undone.
+ */
 export const undoStack = signal<readonly (readonly Intervention[])[]>([]);
 
-/** Returns the changes up to a time. The others are still to come if the user has gone back. */
+/**
+ * Returns the interventions up to a time. Later interventions exist if the user
+ * has gone back in time.
+ */
 export function changesUntil(nowMs: number): Intervention[] {
   return interventions.value.filter(({ atMs = 0 }) => atMs <= nowMs);
 }
 
-/** The latest frame. The picture shows it. */
+/** The latest frame, which the picture shows. */
 export const frame = signal<Frame | undefined>(undefined);
-/** The frame that texts show. It is updated less often. */
+/** The frame that the texts show. It is updated less often than `frame`. */
 export const textFrame = signal<Frame | undefined>(undefined);
-/** The facts about a recording, which the user can't change; `undefined` in the playground. */
+/**
+ * Facts about the recording in a report's player. In the playground, this is
+ * `undefined`.
+ */
 export const recorded = computed(() => textFrame.value?.recorded);
 /** The simulated time that the picture shows, in ms. */
 export const shownMs = signal(0);
-/** The time that the user has chosen while the run goes there, in ms. */
+/** The target time while the run is seeking, in ms. */
 export const soughtMs = signal<number | undefined>(undefined);
 /** The latest time that the run has reached, in ms. */
 export const reachedMs = signal(0);
@@ -81,10 +100,13 @@ export const details = signal<MessageDetails | undefined>(undefined);
 export const notice = signal<Notice | undefined>(undefined);
 /** The error in the user's code. */
 export const codeError = signal<Failure | undefined>(undefined);
-/** The violations that were found in this run. They stay when it goes back. */
+/**
+ * The violations that were found in this run. They are kept when the user goes
+ * back in time.
+ */
 export const violations = signal<readonly Broken[]>([]);
 export const tab = signal<PanelTab>("nodes");
-/** The filter of the messages. */
+/** The text by which the list of messages is filtered. */
 export const filter = signal("");
 /** The width of the diagram, in px. */
 export const diagramWidth = signal(320);
@@ -114,15 +136,25 @@ export function violationNotice(
   return { tone: "bad", text: said, title, details, violation: event };
 }
 
-/** Selects an object in all views. A recording has no menus. */
-export function select(next: Selected | undefined, opensMenu = false): void {
+/**
+ * Selects an object in all views, and optionally opens its menu. A recording
+ * has no menus.
+ */
+export function select(
+  next: Selected | undefined,
+  { opensMenu = false } = {},
+): void {
   selected.value = next;
   menuOpen.value = opensMenu && next !== undefined && !recorded.value;
   const isSameMessage = next?.kind === "message" && details.value?.m === next.m;
   if (!isSameMessage) details.value = undefined;
 }
 
-/** Whether a partition is only on the way to the next one: the user moves nodes one at a time. */
+/**
+ * Whether `next` is a partition that supersedes the partition `change` at the
+ * same time. That happens because the user moves nodes between groups one at a
+ * time.
+ */
 export function isReplaced(
   change: Intervention | undefined,
   next: Intervention | undefined,

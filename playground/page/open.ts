@@ -1,10 +1,13 @@
-/** Opens the run in the page's address, or the one of the first visit. */
+/**
+ * Starts the page with the run in its address or, if there is none, with the
+ * default run.
+ */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Broken } from "../frame.ts";
 import type { Lesson } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";
-import { describes, findLessonOfRun } from "../lessons/of_run.ts";
+import { findLessonOfRun, lessonAppliesTo } from "../lessons/of_run.ts";
 import { activeUntil, OPENING, withoutInterventions } from "../runs.ts";
 import { showCause, showEvidence } from "./causes.ts";
 import { isStored, openSource, ranId } from "./files.ts";
@@ -21,17 +24,27 @@ import {
 } from "./model.ts";
 import { begin, goToFirstViolation, seek } from "./run.ts";
 import { reducesMotion } from "./theme.ts";
-import { keepView, readViewBeforeReload, type View } from "./view.ts";
+import {
+  readViewBeforeReload,
+  restoreAndTrackView,
+  type View,
+} from "./view.ts";
 
 /** The time for which a new run may be searched for a violation, in ms. */
 const SEARCH_MS = 2000;
-/** The same if the link was made at a violation, so that there is one. */
+/**
+ * The time for that search if the link was made at a violation, so that one is
+ * known to exist, in ms.
+ */
 const LONG_SEARCH_MS = 20_000;
-/** The time before a violation from which a link shows its reply, and not an earlier cause, in ms. */
+/**
+ * If a link's time is at most this many ms before a violation, the link shows
+ * the wrong reply. Otherwise, it shows an earlier cause.
+ */
 const REPLY_MS = 1000;
 /** A link's time is rounded, so it counts as a violation's time within this distance, in ms. */
 const TOLERANCE_MS = 1;
-/** The duration up to which a run plays slowly, in ms. */
+/** A run that lasts at most this many ms plays at a lower speed. */
 const SHORT_RUN_MS = 10_000;
 
 /** Opens the page. */
@@ -50,16 +63,19 @@ export async function openPage(): Promise<void> {
 }
 
 async function openFirstRun(view: View | undefined): Promise<void> {
-  keepView(view);
+  restoreAndTrackView(view);
   await begin(OPENING);
   playing.value = !reducesMotion();
 }
 
-/** Loads the run of a link at its moment. After a reload, it also restores the `view` from before. */
+/**
+ * Loads a link's run, and goes to the link's time. After a reload, also
+ * restores the previous `view`.
+ */
 async function openLink(link: Link, view: View | undefined): Promise<void> {
   const { run, atMs, step } = link;
-  const runsLesson = findLessonOfRun(withoutInterventions(run));
-  restorePage(link, view, runsLesson);
+  const lessonOfRun = findLessonOfRun(withoutInterventions(run));
+  restorePage(link, view, lessonOfRun);
   if (link.isBroken && await openViolation(link)) return;
 
   const first = await begin(
@@ -75,7 +91,7 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
     return;
   }
   // A link without a time, such as one from the command line, is usually about a failure.
-  if (runsLesson !== undefined || atMs !== undefined) return;
+  if (lessonOfRun !== undefined || atMs !== undefined) return;
   if (await goToFirstViolation(SEARCH_MS)) return;
   if (!reducesMotion()) playing.value = true;
 }
@@ -84,29 +100,29 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
 function restorePage(
   link: Link,
   view: View | undefined,
-  runsLesson: Lesson | undefined,
+  lessonOfRun: Lesson | undefined,
 ): void {
   const { run } = link;
   // Before a reload, the user may have changed the code that runs.
   if (view && isStored(view.ran)) ranId.value = view.ran;
   else if (run.source !== undefined) openSource(run.source, run.workload);
-  const lesson = chooseLesson(link, view, runsLesson);
+  const lesson = chooseLesson(link, view, lessonOfRun);
   showLesson(lesson);
   tab.value = link.tab ?? "nodes";
   diagramClients.value = link.hasClients;
-  keepView(view);
+  restoreAndTrackView(view);
   speed.value = link.speed ?? lesson?.speed ?? defaultSpeed(run);
 }
 
 function chooseLesson(
   { run, isClosed }: Link,
   view: View | undefined,
-  runsLesson: Lesson | undefined,
+  lessonOfRun: Lesson | undefined,
 ): Lesson | undefined {
   // Before a reload, a lesson may have been open with the user's own code.
   if (view !== undefined) return LESSONS.find(({ id }) => id === view.lesson);
-  if (runsLesson === undefined || isClosed) return undefined;
-  return describes(runsLesson, run) ? runsLesson : undefined;
+  if (lessonOfRun === undefined || isClosed) return undefined;
+  return lessonAppliesTo(lessonOfRun, run) ? lessonOfRun : undefined;
 }
 
 /** Opens a link to a violation, or to its cause. Returns whether the violation was found. */
@@ -128,7 +144,10 @@ async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
   return true;
 }
 
-/** A link doesn't name the selected message, so this guesses it from the link's time. */
+/**
+ * Selects the message that a link most likely showed. Links don't store the
+ * selection, so it is guessed from the link's time.
+ */
 function selectMessageAt(atMs: number, violation: Broken): Promise<void> {
   const evidence = violation.details.find((part) =>
     typeof part === "object" && "m" in part

@@ -1,4 +1,8 @@
-/** The first exercise: crash the leader, and see the others elect another one. Other runs of Raft share what it says about changes. */
+/**
+ * The state of the "opening", the exercise that greets a first visitor: crash
+ * the Raft leader, and watch the other nodes elect a new one. Other Raft runs
+ * reuse the opening's commentary on the user's changes.
+ */
 import { computed, signal } from "@preact/signals";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { findLeader } from "../lessons/lesson.ts";
@@ -33,21 +37,25 @@ const leadership = computed((): Leadership | undefined => {
   return findLeadership(frame, changesUntil(frame.nowMs), hasDisks);
 });
 
-/** Whether there can't be a leader again without the user's help, also in a lesson. */
+/**
+ * Whether no leader can be elected until the user intervenes. This also applies
+ * during a lesson.
+ */
 export const isStuck = computed((): boolean => {
   const step = leadership.value?.step;
   return step === "too few" || step === "stopped" || step === "cut";
 });
 
-/** The leader that the exercise asks the user to crash: the first one. */
+/** The cluster's first leader, which the exercise asks the user to crash. */
 export const firstLeader = computed((): string | undefined => {
   const leader = textFrame.value && findLeader(textFrame.value);
   return isOpening.value && leader?.term === FIRST_TERM ? leader.id : undefined;
 });
 
 /**
- * The state of the exercise. In other runs of Raft, it begins with the first change.
- * It is `undefined` in other runs, and once the user does something else.
+ * The state of the exercise. Other Raft runs have a state from the user's first
+ * change on. It is `undefined` for runs without Raft, and when there is nothing
+ * to comment on.
  */
 export const opening = computed((): Opening | undefined => {
   if (closedFor.value === recipe.value && !isStuck.value) return undefined;

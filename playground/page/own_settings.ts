@@ -1,4 +1,7 @@
-/** Remembers how the user's own nodes were run, so that neither lessons nor other workloads replace it. */
+/**
+ * Remembers the settings with which the user last ran their own code for each
+ * workload, so that opening a lesson or another workload doesn't lose them.
+ */
 import { effect } from "@preact/signals";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { baseWorkload } from "../runs.ts";
@@ -14,9 +17,10 @@ effect(() => {
 });
 
 /**
- * Returns the run to repeat with the user's code. That is the current run, unless it has
- * another workload or is left over from an unrelated lesson. Then it is the latest run
- * of the user's own code with this workload.
+ * Returns the settings with which to run the user's code. These are the current
+ * settings, unless they have another workload or are left over from an
+ * unrelated lesson. In those cases, they are the settings of the user's latest
+ * run of `workload`, if any.
  *
  * @param lessonId The lesson from which the code was copied.
  */

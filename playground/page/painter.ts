@@ -1,4 +1,7 @@
-/** The page's side of the painter. */
+/**
+ * Sends pictures of the network to a web worker, which paints them off the main
+ * thread.
+ */
 import type { PainterMessage } from "../painter.ts";
 import type { Picture } from "../views/paint.ts";
 import { createScriptUrl } from "./code.ts";
@@ -6,6 +9,7 @@ import { createScriptUrl } from "./code.ts";
 /** Paints pictures on a canvas, in a worker. */
 export class Painter {
   readonly #worker = new Worker(createScriptUrl("painter-code"));
+  /** The previous picture, for finding the parts that have changed. */
   #last: Partial<Picture> = {};
   /** The number of pictures that are not painted yet. */
   #waiting = 0;
@@ -19,7 +23,10 @@ export class Painter {
     this.#worker.postMessage({ canvas } satisfies PainterMessage, [canvas]);
   }
 
-  /** Whether the worker is slower than the page. One picture may wait while it paints another. */
+  /**
+   * Whether the worker is slower than the page. One picture may be queued while
+   * the worker paints another.
+   */
   get isBehind(): boolean {
     return this.#waiting > 1;
   }

@@ -1,4 +1,4 @@
-/** Returns whether the user points with a finger. */
+/** Whether the user's main pointing device is a touchscreen. */
 export function hasTouchPointer(): boolean {
   return matchMedia("(pointer: coarse)").matches;
 }

@@ -10,13 +10,14 @@ type Groups = readonly (readonly string[])[];
 let lastMove = Promise.resolve();
 
 /**
- * Moves a node to another group. Single links that the user has cut inside a group
- * stay cut.
+ * Moves a node to another group. Single links that the user has cut inside a
+ * group stay cut.
  *
- * @param to The number of its new group. A new number adds a group.
+ * @param to The index of the node's new group. An unused index adds a group.
  */
 export function regroup(node: string, to: number): Promise<void> {
-  // Each move starts from the groups that the one before has left.
+  // Queue the moves, because each starts from the groups that the previous move
+  // has left.
   lastMove = lastMove.then(() => move(node, to));
   return lastMove;
 }
@@ -27,7 +28,7 @@ async function move(node: string, to: number): Promise<void> {
   const cuts = (textFrame.value?.cuts ?? []).filter((cut) =>
     isInsideGroup(cut, before) && isInsideGroup(cut, after)
   );
-  // A partition restores all links inside its groups.
+  // A partition restores all links inside its groups, so cut those links again.
   await intervene({ kind: "partition", groups: after });
   for (const action of toActions(cuts)) await intervene(action);
 }
@@ -42,6 +43,7 @@ function toActions(cuts: readonly Cut[]): InterventionAction[] {
   return cuts.flatMap(({ src, dest }): InterventionAction[] => {
     const isTwoWay = cuts.some((cut) => cut.src === dest && cut.dest === src);
     if (!isTwoWay) return [{ kind: "cut", src, dest, oneWay: true }];
+    // Both directions are in `cuts`, so only one of them yields the action.
     return src > dest ? [] : [{ kind: "cut", src, dest }];
   });
 }

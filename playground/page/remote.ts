@@ -1,16 +1,19 @@
-/** The page's side of the simulation worker. */
+/** Calls the simulation, which runs in a web worker, from the page. */
 import type { Failure } from "../failure.ts";
 import type { Session, WorkerCall, WorkerReply } from "../protocol.ts";
 
-/** The time after which a silent worker is terminated, in ms. Loops in a node's code end earlier by themselves. */
+/**
+ * The time after which a silent worker is terminated, in ms. The worker itself
+ * stops endless loops in a node's code before that.
+ */
 const SILENCE_MS = 5000;
-/** The time from which a call is long, in ms. */
+/** The worker counts as busy once a call has taken this many ms. */
 const LONG_MS = 500;
 /** The time limit for starting the worker, in ms. */
 const START_MS = 20_000;
 /** The interval at which the page checks that the worker is not silent, in ms. */
 const WATCH_INTERVAL_MS = 100;
-/** A longer gap between two checks means that the page itself was busy, in ms. */
+/** If two checks are more than this many ms apart, the page itself was busy. */
 const LATE_CHECK_MS = 300;
 
 /** The error of a failed call. */
@@ -29,7 +32,7 @@ export class SessionError extends Error {
   }
 }
 
-/** Rejects the calls of a run that another one has replaced. */
+/** The error for the pending calls of a run that another run has replaced. */
 export class ReplacedError extends Error {}
 
 /** The error if the worker was terminated because it was silent. */
@@ -37,7 +40,7 @@ export class StuckError extends Error {
   override name = "StuckError";
 }
 
-interface Call {
+interface PendingCall {
   resolve: (result: unknown) => void;
   reject: (error: Error) => void;
 }
@@ -50,7 +53,7 @@ interface Call {
 export class Remote {
   readonly #url: string;
   #worker: Worker | undefined;
-  readonly #calls = new Map<number, Call>();
+  readonly #calls = new Map<number, PendingCall>();
   #nextId = 0;
   #silentSince = 0;
   /** The time at which the worker began with the current call. */
@@ -69,7 +72,7 @@ export class Remote {
   ): ReturnType<Session[K]> {
     const worker = this.#worker ??= this.#start();
     const id = this.#nextId++;
-    const asked: WorkerCall = { id, name, args };
+    const request: WorkerCall = { id, name, args };
     if (this.#calls.size === 0) {
       this.#resetSilence();
       this.#busySince = performance.now();
@@ -77,7 +80,7 @@ export class Remote {
     const promise = new Promise((resolve, reject) =>
       this.#calls.set(id, { resolve, reject })
     );
-    worker.postMessage(asked);
+    worker.postMessage(request);
     this.#startWatching();
     return promise as ReturnType<Session[K]>;
   }
@@ -135,7 +138,10 @@ export class Remote {
     this.#silentSince = performance.now();
   }
 
-  /** Checks regularly that the worker is not silent. A late check proves nothing, as the page itself was busy. */
+  /**
+   * Checks regularly that the worker is not silent. A late check restarts the
+   * count, because the page was too busy to receive the worker's messages.
+   */
   #startWatching(): void {
     if (this.#watch !== undefined) return;
     let checkedAt = performance.now();

@@ -1,12 +1,12 @@
 /** Controls the run: the worker simulates, and the page shows its frames. */
-export { lookAt, lookUpSelected } from "./run/connection.ts";
+export { fetchMessage, refreshSelectedMessage } from "./run/connection.ts";
 export {
   back,
   backToDecision,
+  computeRunHash,
   goToFirstViolation,
   step,
   stepToDecision,
-  wholeHash,
 } from "./run/navigate.ts";
 export { hold, release, runToEnd, tick, togglePlay } from "./run/play.ts";
 export { begin } from "./run/begin.ts";

@@ -1,11 +1,17 @@
 /** Keeps data in the browser, so that it survives a reload. */
 
-/** Whether this is the player in a report, which has no address of its own. */
+/**
+ * Whether this page is the player that a report embeds. That player has no
+ * address of its own.
+ */
 export function isInReport(): boolean {
   return location.protocol === "about:";
 }
 
-/** Returns stored data; `undefined` if there is none, or storage is not available. */
+/**
+ * Returns the data in local storage under a name, or `undefined` if there is
+ * none or storage is not available.
+ */
 export function stored<T>(name: string): T | undefined {
   try {
     const text = localStorage.getItem(`gyre ${name}`);
@@ -28,7 +34,7 @@ export function store(name: string, data: unknown): void {
   try {
     localStorage.setItem(`gyre ${name}`, JSON.stringify(data));
   } catch {
-    // The page works without it.
+    // The page also works without storage.
   }
 }
 
@@ -36,11 +42,12 @@ export function store(name: string, data: unknown): void {
 const VIEW_KEY = "gyre view";
 
 /**
- * Returns what the tab showed before a reload; `undefined` if it shows a new address.
+ * Returns the "view" (the open file, lesson and panel) that this browser tab
+ * had before a reload, or `undefined` if the tab shows a new address.
  *
- * The browser's history has it for each address. But Chromium forgets it if the
- * address changes just before the reload, as it often does while a run plays. So
- * the latest one is also in the tab's own storage.
+ * The view is stored in the browser's history entry. Chromium loses that state
+ * if the address changes just before the reload, as it often does while a run
+ * plays. So the latest view is also kept in session storage.
  */
 export function storedView<T>(): T | undefined {
   const isReload = performance.getEntriesByType("navigation")
@@ -60,7 +67,7 @@ export function isLeaving(): boolean {
   return hasForgottenView;
 }
 
-/** Stores what the tab shows. */
+/** Stores the view, for {@linkcode storedView}. */
 export function storeView(view: unknown): void {
   if (isLeaving()) return;
   const text = JSON.stringify(view);
@@ -72,7 +79,10 @@ export function storeView(view: unknown): void {
   }
 }
 
-/** Forgets what the tab shows, because it will open another address. */
+/**
+ * Discards the stored view and stores no further ones, because the tab is about
+ * to open another address.
+ */
 export function forgetView(): void {
   hasForgottenView = true;
   try {

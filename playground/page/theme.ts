@@ -1,11 +1,15 @@
-/** The colour theme: that of the system, unless the user has chosen the other one. */
+/**
+ * The colour theme. It follows the system's setting until the user chooses a
+ * theme.
+ */
 import { signal } from "@preact/signals";
 import { isInReport, store, stored } from "./storage.ts";
 
 type Theme = "light" | "dark";
 
 const system = matchMedia("(prefers-color-scheme: dark)");
-// The player in a report can read the playground's choice, but must match the report.
+// The player in a report shares the playground's storage, but ignores the
+// stored theme, because it must match the report.
 let chosen = isInReport() ? undefined : stored<Theme>("theme");
 
 export const theme = signal<Theme>(

@@ -1,7 +1,10 @@
 /** Shows unexpected errors, mostly missing features of the browser. */
 import { notice } from "./model.ts";
 
-/** Shows unhandled errors in the page. Otherwise it would just stop. */
+/**
+ * Shows unhandled errors in the page, which would otherwise stop without an
+ * explanation.
+ */
 export function reportUnhandledErrors(): void {
   const show = (error: unknown) => {
     notice.value = {

@@ -13,11 +13,13 @@ export interface View {
   ran?: string | undefined;
   /** The id of the open lesson. */
   lesson: string | undefined;
-  /** The user's answer to its question. */
+  /** The index of the user's answer to the lesson's question. */
   guess?: number | undefined;
   panel: PanelTab;
   isPlaying?: boolean;
+  /** The time at which the lesson's task was done, in ms. */
   doneMs?: number | undefined;
+  /** Whether the lesson is being repeated with its better code. */
   isRepeating?: boolean;
 }
 
@@ -26,8 +28,11 @@ export function readViewBeforeReload(): View | undefined {
   return storedView();
 }
 
-/** Opens the file and the panel that were open before a reload, and remembers the view from now on. */
-export function keepView(viewBefore: View | undefined): void {
+/**
+ * Restores the view from before a reload, if any, and stores every later change
+ * of the view.
+ */
+export function restoreAndTrackView(viewBefore: View | undefined): void {
   if (viewBefore !== undefined) {
     reopenFile(viewBefore.file);
     tab.value = viewBefore.panel;

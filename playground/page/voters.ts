@@ -3,7 +3,7 @@ import type { Frame, NodeView } from "../frame.ts";
 import { findLeader } from "../lessons/lesson.ts";
 import { partitionOf } from "../views/links.ts";
 
-/** A node that can't do its part, and the reason. */
+/** A node that is out of action, and the reason. */
 export interface Loss {
   node: string;
   how: "down" | "paused" | "slow" | "cut off";
@@ -13,7 +13,10 @@ export interface Loss {
 export type Stuck =
   /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
   | { step: "too few"; left: number }
-  /** Nodes that can come back with their memory are missing for a majority. */
+  /**
+   * A majority needs these nodes, which are paused or down but still have their
+   * data.
+   */
   | { step: "stopped"; nodes: readonly Loss[] }
   /** No group has a majority. */
   | { step: "split" }
@@ -46,7 +49,7 @@ export function largestGroup(frame: Frame): Frame {
   return { ...frame, nodes };
 }
 
-/** Returns what keeps a node from leading; `undefined` if nothing does. */
+/** Returns the reason why a node can't lead, or `undefined` if it can. */
 export function findLoss(node: string, frame: Frame): Loss | undefined {
   const state = frame.nodes.find(({ id }) => id === node)?.state;
   if (state === "down" || state === "paused") return { node, how: state };
@@ -69,10 +72,11 @@ function reachesMajority(node: string, frame: Frame): boolean {
 }
 
 /**
- * Returns why there can't be a leader, or a leader can't go on.
+ * Returns the obstacle that keeps the cluster from having a working leader, if
+ * any.
  *
  * @param options.changedMs The time of the user's last change.
- * @param options.hasDisks Whether nodes keep their memory when they crash.
+ * @param options.hasDisks Whether nodes keep their data when they crash.
  */
 export function findObstacle(
   frame: Frame,
@@ -99,8 +103,9 @@ export function findObstacle(
 }
 
 /**
- * Whether cut links inside the largest group prevent a leader: no node reaches enough
- * others, or those that do have old logs, so that nobody has won for a while.
+ * Whether cut links inside the largest group prevent an election. Either no
+ * node reaches a majority, or nobody has won for `ELECTION_MS`, which happens
+ * if the well-connected nodes have outdated logs.
  */
 function areCutsInTheWay(
   frame: Frame,

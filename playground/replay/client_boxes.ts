@@ -1,8 +1,12 @@
-/** The boxes of a recording's clients. A test replaces a client after each timeout, so all clients of a node share one. */
+/**
+ * Groups the clients of a recording into the boxes that the picture shows. A
+ * test replaces a client after each timeout, so all clients of a node share one
+ * box.
+ */
 import { getOrInsert } from "../../lib/util/get_or_insert.ts";
 import type { Flying } from "../frame.ts";
 
-/** A box has the id of its first client. */
+/** Maps clients to boxes. The id of a box is the id of its first client. */
 export class ClientBoxes {
   /** The node of each box. */
   readonly homes: Record<string, string> = {};
@@ -11,6 +15,10 @@ export class ClientBoxes {
   /** The requests from each box, in the order of time. */
   readonly #requests = new Map<string, Flying[]>();
 
+  /**
+   * Records a client's request. A new client gets the box at the node that it
+   * asks.
+   */
   addRequest(request: Flying): void {
     const { src: client, dest: node } = request;
     const box = getOrInsert(
@@ -26,7 +34,10 @@ export class ClientBoxes {
     return Object.keys(this.homes).find((box) => this.homes[box] === node);
   }
 
-  /** Returns a message that starts or ends at the box of its client. */
+  /**
+   * Returns a copy of a message in which a client's id is replaced with the id
+   * of its box.
+   */
   redirect<T extends Pick<Flying, "src" | "dest">>(message: T): T {
     const { src, dest } = message;
     return {

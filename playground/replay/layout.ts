@@ -4,24 +4,31 @@ import { type Layout, layOut } from "../views/layout.ts";
 import type { Things } from "../views/things.ts";
 
 /** The height of the row of services, in px. */
-const ROW = 30;
+const SERVICE_ROW_HEIGHT = 30;
 /** The largest distance between two services, in px. */
-const SERVICES_APART = 120;
+const MAX_SERVICE_DISTANCE = 120;
 /** Half the size of a client's box, in px. */
-const CLIENT = { x: 19, y: 12 };
-/** The radius of a node that has room for a name in small letters, in px. */
-const READABLE = 13;
-/** The space that stays free around such a node, in px. */
+const CLIENT_HALF_SIZE = { x: 19, y: 12 };
+/** The smallest radius at which a node has room for its name, in px. */
+const READABLE_RADIUS = 13;
+/**
+ * The space that stays free around a node that is enlarged to that radius, in
+ * px.
+ */
 const NODE_MARGIN = 2;
 
-/** Puts the services in a row below the nodes. It leaves out the clients if they would cover something, or hide a partition. */
+/**
+ * Lays out a recording, with the services in a row below the nodes. The clients
+ * are left out if they would cover something, or leave no room to show a
+ * partition.
+ */
 export function layOutRecording(
   width: number,
   height: number,
   things: Things,
 ): Layout {
   const { nodes, services, groups } = things;
-  const above = height - (services.length > 0 ? ROW : 0);
+  const above = height - (services.length > 0 ? SERVICE_ROW_HEIGHT : 0);
   const withClients = (clients: readonly string[]) =>
     layOut(width, above, { ...things, clients, services: [] });
   const full = withClients(things.clients);
@@ -29,16 +36,20 @@ export function layOutRecording(
     ? withClients([])
     : full;
   const places = new Map(layout.places);
-  const pitch = Math.min(SERVICES_APART, width / services.length);
+  const pitch = Math.min(MAX_SERVICE_DISTANCE, width / services.length);
   for (const [index, id] of services.entries()) {
     const fromMiddle = index - (services.length - 1) / 2;
-    places.set(id, { x: width / 2 + pitch * fromMiddle, y: height - ROW / 2 });
+    places.set(id, {
+      x: width / 2 + pitch * fromMiddle,
+      y: height - SERVICE_ROW_HEIGHT / 2,
+    });
   }
-  // The nodes of a recording have no rings, so small ones can use that room.
+  // The nodes of a recording have no timer rings around them, so small nodes
+  // can grow into that room.
   const largestRadius = smallestDistance(nodes, layout) / 2 - NODE_MARGIN;
   const nodeRadius = Math.max(
     layout.nodeRadius,
-    Math.min(READABLE, largestRadius),
+    Math.min(READABLE_RADIUS, largestRadius),
   );
   return { ...layout, height, places, nodeRadius };
 }
@@ -60,14 +71,14 @@ function isCrowded(
   { places, nodeRadius }: Layout,
   { clients }: Things,
 ): boolean {
-  const radius = Math.max(READABLE, nodeRadius);
+  const radius = Math.max(READABLE_RADIUS, nodeRadius);
   const halfSize = (id: string) =>
-    clients.includes(id) ? CLIENT : { x: radius, y: radius };
+    clients.includes(id) ? CLIENT_HALF_SIZE : { x: radius, y: radius };
   const touches = (client: string, box: Point) =>
     [...places].some(([id, other]) =>
       id !== client &&
-      Math.abs(other.x - box.x) < CLIENT.x + halfSize(id).x &&
-      Math.abs(other.y - box.y) < CLIENT.y + halfSize(id).y
+      Math.abs(other.x - box.x) < CLIENT_HALF_SIZE.x + halfSize(id).x &&
+      Math.abs(other.y - box.y) < CLIENT_HALF_SIZE.y + halfSize(id).y
     );
   return [...places].some(([id, box]) =>
     clients.includes(id) && touches(id, box)

@@ -12,6 +12,7 @@ import { linksOf } from "../views/links.ts";
 import { palette } from "../views/palette.ts";
 import { layout } from "../views/stage.ts";
 
+/** Lists the symbols that the current picture uses. */
 export function Legend(): VNode {
   const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const { places, areas } = layout.value;

@@ -1,4 +1,6 @@
-/** Starts the player of a recorded run. */
+/**
+ * The entry point of the player that a report embeds to show a recorded run.
+ */
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { listenToKeys } from "../page/keys.ts";
@@ -19,11 +21,15 @@ import { arrange } from "../views/stage.ts";
 import { layOutRecording } from "./layout.ts";
 import { Replay } from "./page.tsx";
 
-/** The longest real time for which the run advances at once, as after a hidden tab, in ms. */
+/**
+ * The most real time that counts for one animation frame, in ms. Without a
+ * limit, the run would jump ahead when a hidden tab is shown again.
+ */
 const MAX_TICK_MS = 100;
 
 reportUnhandledErrors();
-// The default recipe is the playground's Raft cluster, which has its own controls.
+// Replace the default recipe, a Raft cluster, so that the page shows no
+// controls for Raft.
 recipe.value = { workload: "", options: { seed: 0 } };
 arrange.value = layOutRecording;
 tab.value = "messages";
@@ -34,7 +40,8 @@ listenToKeys();
 effect(() => {
   // The time line marks the faults of the whole recording.
   reachedMs.value = frame.value?.endMs ?? 0;
-  // Without clients, such a diagram would be empty.
+  // If the nodes only talk to clients, a diagram without clients would be
+  // empty.
   if (recorded.value?.hasPeers === false) diagramClients.value = true;
 });
 selected.subscribe((target) => {

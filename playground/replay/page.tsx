@@ -19,7 +19,7 @@ import { Tabs } from "../views/tabs.tsx";
 import { Legend } from "./legend.tsx";
 
 /** The smallest radius of a node that has room for a label, in px. */
-const LABELLED = 20;
+const MIN_LABELLED_RADIUS = 20;
 
 /** Returns the tabs that have something to show in this recording. */
 function tabs(): [PanelTab, string][] {
@@ -34,7 +34,7 @@ function tabs(): [PanelTab, string][] {
 
 function Network(): VNode {
   const { ended, tone, text } = notice.value ?? {};
-  const isCrowded = layout.value.nodeRadius < LABELLED;
+  const isCrowded = layout.value.nodeRadius < MIN_LABELLED_RADIUS;
   return (
     <section
       class={isCrowded ? "network crowded" : "network"}
@@ -58,6 +58,7 @@ function Details(): VNode {
     : <Log lines={lines} />;
 }
 
+/** The whole page of the player that shows a recorded run. */
 export function Replay(): VNode {
   return (
     <div class="page replay">

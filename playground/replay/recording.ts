@@ -1,12 +1,13 @@
-/** A recorded run, as the player gets it. */
+/** The format of a recorded run, which a report embeds for its player. */
 import type { CausedFault } from "../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../lib/tools/runner/network.ts";
 import { toTraceLines } from "../../lib/tools/runner/trace.ts";
 
+/** A recorded run, in the form that the player uses. */
 export interface Recording {
   /** The nodes' ids. */
   nodes: readonly string[];
-  /** The lines of its trace, in the order of time. */
+  /** The lines of the run's trace, in chronological order. */
   trace: readonly string[];
   /** The time at which the player starts, in ms. */
   startMs: number;
@@ -16,7 +17,10 @@ export interface Recording {
   logs?: readonly { atMs: number; node: string; text: string }[];
 }
 
-/** The JSON in a report. It has `null` for the end of a fault that never ended. */
+/**
+ * A recording as JSON. JSON has no `Infinity`, so a fault that never ended has
+ * `untilUs: null`.
+ */
 export interface StoredRecording extends Omit<Recording, "trace"> {
   messages: readonly SentMessage[];
   faults:
@@ -27,9 +31,9 @@ export interface StoredRecording extends Omit<Recording, "trace"> {
 export function withTrace(
   { messages, faults, ...rest }: StoredRecording,
 ): Recording {
-  const ended = faults.map((fault) => ({
+  const timedFaults = faults.map((fault) => ({
     ...fault,
     untilUs: fault.untilUs ?? Infinity,
   }));
-  return { ...rest, trace: toTraceLines(messages, ended) };
+  return { ...rest, trace: toTraceLines(messages, timedFaults) };
 }

@@ -1,4 +1,7 @@
-/** Plays a recorded run: the session of a worker without a simulation. */
+/**
+ * Plays a recorded run. The page talks to this session as it does to a
+ * simulation, but the frames come from a fixed trace.
+ */
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
@@ -15,14 +18,20 @@ import { MIN_FLIGHT_MS, Timeline } from "./timeline.ts";
 
 /** The largest number of clients in the diagram. */
 const MAX_CLIENTS = 20;
-/** The diagram of a cluster with more nodes has only the lanes involved in the problem. */
+/**
+ * If a cluster has more nodes than this, the diagram shows only those that are
+ * involved in the problem.
+ */
 const MAX_LANES = 8;
 /** The width of a letter in the name of a lane, in px. */
-const LETTER = 9;
+const LETTER_WIDTH = 9;
 
 const NO_COUNTS = countsOf(undefined);
 
-/** A session that shows a recording. Nothing can be done to it. */
+/**
+ * A session that shows a recording. The functions that would change or check
+ * the run have no effect.
+ */
 export class RecordedSession implements Session {
   readonly #recording: Recording;
   readonly #recorder: Recorder;
@@ -33,7 +42,10 @@ export class RecordedSession implements Session {
   readonly #hasPeers: boolean;
   #step = 0;
   #nowMs = 0;
-  /** The step of the previous frame. The next one shows the messages that were lost since. */
+  /**
+   * The step of the previous frame. The next frame shows the messages that were
+   * lost since that step.
+   */
   #previousStep = 0;
 
   constructor(recording: Recording) {
@@ -76,7 +88,7 @@ export class RecordedSession implements Session {
       this.#step = Math.min(to.step, times.length);
       this.#nowMs = times[this.#step - 1] ?? 0;
     }
-    return Promise.resolve(this.#frame());
+    return Promise.resolve(this.#nextFrame());
   }
 
   step(): Promise<Frame> {
@@ -88,7 +100,7 @@ export class RecordedSession implements Session {
   }
 
   goToBreak(): Promise<Frame> {
-    return Promise.resolve(this.#frame());
+    return Promise.resolve(this.#nextFrame());
   }
 
   intervene(): Promise<Intervened> {
@@ -163,7 +175,11 @@ export class RecordedSession implements Session {
     );
   }
 
-  #frame(): Frame {
+  /**
+   * Builds the current frame, and remembers its step for the next frame's lost
+   * messages.
+   */
+  #nextFrame(): Frame {
     const nowMs = this.#nowMs;
     const lost = this.#recorder.lost(
       Math.min(this.#previousStep, this.#step),
@@ -202,7 +218,10 @@ export class RecordedSession implements Session {
     };
   }
 
-  /** Returns all lanes. In a large cluster, they are those involved, and their clients. */
+  /**
+   * Returns the ids that get a lane in the diagram. In a large cluster, these
+   * are only the ids involved in the problem, and their clients.
+   */
   #lanes(): string[] {
     const { nodes, involved = [] } = this.#recording;
     if (nodes.length <= MAX_LANES || involved.length < 2) {
@@ -223,13 +242,15 @@ export class RecordedSession implements Session {
       .filter((id) => seen.has(id) && (clients || !isClient(id)));
     if (lanes.length === 0) return "";
     const types = this.#recorder.types(this.#timeline.times.length);
-    // The diagram orders the nodes by number if their processes have a start.
+    // Add a start event for each node, which makes the diagram order the nodes
+    // by number.
     const starts = this.#recording.nodes
       .map((node) => JSON.stringify({ t: 0, e: "start", node }));
     const lines = [...starts, ...last.lines];
-    // The name of the last lane has room beside it.
+    // Lanes must be far enough apart for their names. The last name doesn't
+    // count, because it has free room on its right.
     const letters = lanes.slice(0, -1).map(({ length }) => length);
-    const minGap = LETTER * (1 + Math.max(2, ...letters));
+    const minGap = LETTER_WIDTH * (1 + Math.max(2, ...letters));
     return drawDiagram({ ...last, lines }, types, lanes, width, minGap);
   }
 }

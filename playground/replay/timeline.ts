@@ -5,12 +5,18 @@ import type { Cut, Flying, NodeState } from "../frame.ts";
 import { classifyError } from "../worker/error_of.ts";
 import { termOf } from "../worker/frame_of.ts";
 
-/** The shortest time for which a message is shown on its way, in ms: without latency, it would not be seen. */
+/**
+ * The shortest time for which a message is shown in flight, in ms. A message
+ * without latency would otherwise be invisible.
+ */
 export const MIN_FLIGHT_MS = 40;
 
 /** A message in the picture. */
 interface ShownMessage extends Flying {
-  /** The time at which it disappears, in ms. A lost message disappears halfway. */
+  /**
+   * The time at which the message disappears, in ms. A lost message disappears
+   * halfway.
+   */
   untilMs: number;
 }
 
@@ -19,12 +25,14 @@ interface TimedFault extends TraceEvent {
   untilMs: number;
 }
 
+/** Indexes a trace, to answer what the network looked like at any time. */
 export class Timeline {
   /** The time of each event, in ms. */
   readonly times: number[] = [];
   /** The messages by number, which is also the order in which they were sent. */
   readonly messages: ShownMessage[] = [];
   readonly #faults: TimedFault[] = [];
+  /** Bounds how far back `flyingAt` must look. */
   #longestFlightMs = MIN_FLIGHT_MS;
 
   constructor(trace: readonly string[]) {
@@ -53,6 +61,8 @@ export class Timeline {
       const flightMs = message.arrivesMs - message.sentMs;
       this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
     } else if (kind === "lost" && message) {
+      // Double the flight time but keep `untilMs`, so that the message vanishes
+      // halfway.
       message.arrivesMs += MIN_FLIGHT_MS;
     } else if (kind === "fault") {
       this.#faults.push({ ...event, untilMs: Infinity });
@@ -62,7 +72,7 @@ export class Timeline {
     }
   }
 
-  /** Counts the events up to a time. */
+  /** Counts the events up to a time, by binary search. */
   countUntil(nowMs: number): number {
     let [low, high] = [0, this.times.length];
     while (low < high) {
@@ -92,6 +102,7 @@ export class Timeline {
     return kinds.includes("pause") ? "paused" : "up";
   }
 
+  /** Returns the directed links that partitions cut at a time. */
   cutsAt(nowMs: number): Cut[] {
     return this.#faultsAt(nowMs)
       .flatMap(({ drops = {} }) => Object.entries(drops))

@@ -14,7 +14,7 @@ import { SetupDrawer } from "./setup.tsx";
 import { Story } from "./story.tsx";
 import { Top } from "./top.tsx";
 
-/** The tabs whose tables need room on a projector. */
+/** The tabs with wide tables, which get more room on a large screen. */
 const TABLES: readonly PanelTab[] = ["logs", "messages"];
 
 export function App(): VNode {
@@ -33,7 +33,8 @@ export function App(): VNode {
         if (!isInside(event, ".drawer, .top")) drawer.value = undefined;
       }}
       onClick={(event) => {
-        // Clicks in these parts open menus.
+        // A click closes the open menu, except in the parts where clicks open
+        // menus.
         if (!isInside(event, ".stage, .messages")) menuOpen.value = false;
       }}
     >
@@ -63,7 +64,11 @@ function sidePanel(): VNode | undefined {
   );
 }
 
-/** Whether an event happened inside certain elements. Its target may have gone since, like the entry of a menu. */
+/**
+ * Whether an event happened inside an element that matches the selector. This
+ * uses the event's path, because the target may have been removed since, as the
+ * entry of a menu is.
+ */
 function isInside(event: Event, selector: string): boolean {
   return event.composedPath()
     .some((target) => target instanceof Element && target.matches(selector));

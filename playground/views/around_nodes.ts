@@ -1,4 +1,8 @@
-/** Places clients and services around the nodes. */
+/**
+ * Places the boxes of clients and services in the picture of the network, once
+ * the nodes have their places. A "group" is one side of a partition, or all
+ * nodes if there is no partition.
+ */
 import {
   around,
   clamp,
@@ -7,10 +11,10 @@ import {
   type Point,
   type Size,
 } from "./geometry.ts";
-import { clientDistance, LABEL, MARGIN } from "./node_size.ts";
+import { clientDistance, LABEL_HEIGHT, MARGIN } from "./node_size.ts";
 import { centralClient, homeOf, type Things } from "./things.ts";
 
-/** The area of a group. */
+/** The vertical strip of the picture that a group occupies, in px. */
 export interface Area {
   x: number;
   width: number;
@@ -33,23 +37,44 @@ export interface PlacedNodes extends Size {
 }
 
 /** The distance between two groups, in px. */
-export const GAP = 20;
-/** The maximum number of clients beside a node. */
+export const GROUP_GAP = 20;
+/** The maximum number of clients beside one node. */
 const MAX_BESIDE = 3;
 /** The distance between two clients of a node, in a row and in a column, in px. */
 const CLIENT_PITCH: Point = { x: 36, y: 26 };
 /** The minimum distance of a client's centre from the border of its group, in px. */
 const CLIENT_INSET = 18;
-/** A client's minimum height above its node, relative to their distance. At the same height, its messages to a third node would pass behind its own. */
+/**
+ * The minimum height of a client above its node, as a fraction of their
+ * distance. At the same height, the client's messages to other nodes would pass
+ * behind its node.
+ */
 const MIN_RISE = 0.5;
-/** The maximum number of nodes with a label below them. */
+/**
+ * Nodes have labels below them, which clients must avoid, only up to this many
+ * nodes.
+ */
 const MAX_LABELLED = 12;
 /** The height of the box of a service or client, in px. */
 const BOX_HEIGHT = 22;
-/** The highest centre of such a box, in px from the top. */
+/**
+ * The smallest distance of a box's centre from the top of the picture, in px.
+ */
 const BOX_TOP = MARGIN + BOX_HEIGHT / 2;
-/** The radius of the ring of several services, relative to that of the nodes. */
+/**
+ * The radius of the ring on which several services are placed, relative to the
+ * nodes' ellipse.
+ */
 const SERVICE_RING = 0.4;
+
+/** The middle of the nodes lies this far below that of the free height, in px. */
+const MIDDLE_OFFSET = 4;
+
+/** The distance of the outer ring of clients from the picture's border, in px. */
+const OUTER_RING_INSET = 6;
+
+/** The distance by which a label lowers the visual centre of a node, in px. */
+const LABEL_PULL = 10;
 
 /** Returns the centres of all nodes, clients and services. */
 export function placeAroundNodes(
@@ -59,14 +84,18 @@ export function placeAroundNodes(
   const { clients, services, nodes } = things;
   const { width, height, circles } = placed;
   const places = placeNodesAndTheirClients(things, placed);
-  const middle = { x: width / 2, y: (height - LABEL) / 2 + 4 };
+  const middle = {
+    x: width / 2,
+    y: (height - LABEL_HEIGHT) / 2 + MIDDLE_OFFSET,
+  };
   const onRing = (radius: number, turn: number) =>
     around(middle, { x: radius, y: radius }, turn);
 
   // The remaining clients share a ring around everything.
   const central = centralClient(things);
   const remaining = clients.filter((id) => !places.has(id));
-  const outerRadius = Math.min(width, height - LABEL) / 2 - 6;
+  const outerRadius = Math.min(width, height - LABEL_HEIGHT) / 2 -
+    OUTER_RING_INSET;
   for (const [index, id] of remaining.entries()) {
     const place = id === central
       ? centralPlace(middle, placed, places)
@@ -112,7 +141,14 @@ function placeNodesAndTheirClients(
   return places;
 }
 
-/** Returns the place of a node's first client: outside the circle, but never on the node's label. */
+/**
+ * Returns the place of a node's first client: outside the nodes' ellipse, but
+ * never on the node's label.
+ *
+ * @param away The distance between the client and the node, in px.
+ * @param turn The node's position on the ellipse, as a fraction of a full turn.
+ * @param minRise The minimum height above the node, as a fraction of `away`.
+ */
 function besideNode(
   node: Point,
   away: number,
@@ -127,7 +163,11 @@ function besideNode(
   };
 }
 
-/** Returns the place of one of a node's clients. Those straight above it form a row, and others a column. */
+/**
+ * Returns the place of a node's client number `rank`, from 0. If the first
+ * client is straight above the node, the clients form a row. Otherwise, they
+ * form a column.
+ */
 function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
   const right = area.x + area.width - CLIENT_INSET;
   const x = clamp(first.x, area.x + CLIENT_INSET, right);
@@ -138,29 +178,40 @@ function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
     : { x, y: y - rank * CLIENT_PITCH.y };
 }
 
-/** Returns the place of the only client or service: inside the circle, or between two groups. */
+/**
+ * Returns the place of the only client or service: in the middle of the nodes,
+ * or between the first two groups.
+ */
 function centralPlace(
   middle: Point,
   { circles: [first, second], height, room }: PlacedNodes,
   taken: ReadonlyMap<string, Point>,
 ): Point {
   if (second !== undefined) {
-    return freestPlace(second.area.x - GAP / 2, height, [...taken.values()]);
+    return freestPlace(second.area.x - GROUP_GAP / 2, height, [
+      ...taken.values(),
+    ]);
   }
-  // The label of the first node, which is at the top, stays visible.
+  // Stay below the label of the first node, which is at the top.
   const topNodeY = first?.nodes[0]?.place.y ?? 0;
-  const belowLabel = topNodeY + room + LABEL + BOX_HEIGHT / 2;
+  const belowLabel = topNodeY + room + LABEL_HEIGHT + BOX_HEIGHT / 2;
   return { x: middle.x, y: Math.max(middle.y, belowLabel) };
 }
 
-/** Returns the place on a border that is farthest from all others: at the top, in the middle or at the bottom. */
+/**
+ * Returns the top, the middle or the bottom of the vertical line at `x`,
+ * whichever is farthest from the places that are taken.
+ */
 function freestPlace(
   x: number,
   height: number,
   taken: readonly Point[],
 ): Point {
-  // With its label, a node reaches farther down than up.
-  const lowered = taken.map((place) => ({ x: place.x, y: place.y + 10 }));
+  // A node's label makes it reach farther down than up.
+  const lowered = taken.map((place) => ({
+    x: place.x,
+    y: place.y + LABEL_PULL,
+  }));
   const freedom = (place: Point) =>
     Math.min(...lowered.map((other) => distanceBetween(other, place)));
   return [BOX_TOP, height / 2, height - BOX_HEIGHT]

@@ -1,4 +1,4 @@
-/** The body of the message under the pointer. */
+/** A tooltip that shows the body of the message under the pointer. */
 import type { CSSProperties, VNode } from "preact";
 import type { Point, Size } from "./geometry.ts";
 import { pointed, pointedAt } from "./pointed.ts";

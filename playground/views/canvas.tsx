@@ -1,4 +1,7 @@
-/** The canvas with the moving parts of the network. */
+/**
+ * The canvas on which the moving parts of the network are painted: messages,
+ * timer rings and links.
+ */
 import { effect } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
@@ -21,7 +24,10 @@ import { pointedAt } from "./pointed.ts";
 import { selectedMessage } from "./selection.ts";
 import { layout, pictureMs } from "./stage.ts";
 
-/** The time after which the same picture is painted again, in ms. Chromium can fail to show the first one. */
+/**
+ * An unchanged picture is painted again after this many ms, because Chromium
+ * sometimes fails to show the first one.
+ */
 const REPAINT_MS = 2000;
 
 /** The maximum number of device pixels per px. More would cost time, and hardly show. */
@@ -33,20 +39,24 @@ export function Canvas(): VNode {
   return <canvas ref={canvas} aria-hidden="true" />;
 }
 
-/** Paints the canvas whenever the picture changes. Returns a function that stops. */
+/**
+ * Paints the canvas whenever the picture changes. Returns a function that stops
+ * the painting.
+ */
 function keepPainting(canvas: HTMLCanvasElement): () => void {
   const painter = new Painter(canvas);
   const flashes = new Flashes(() => playing.peek());
   let hasChanged = true;
   let isStopped = false;
   let paintedAt = 0;
-  /** It stays visible, but pale, while there is no run. */
+  /** The latest frame. It stays visible, but pale, while there is no run. */
   let lastFrame: Frame | undefined;
   const stopCollecting = effect(() =>
     flashes.add(frame.value, performance.now())
   );
   const stopWatching = effect(() => {
-    // Reading a signal subscribes to it. These are all that change the picture.
+    // Reading a signal subscribes to it. These are all the signals that affect
+    // the picture.
     [frame, shownMs, selected, menuOpen, pointedAt, palette, types, layout]
       .forEach(({ value }) => value);
     hasChanged = true;

@@ -14,7 +14,7 @@ export function describeMoment({ atMs, step = 0 }: Intervention): string {
 /**
  * Describes an intervention.
  *
- * @param message A description of the message that it changes, once that is known.
+ * @param message A description of the affected message, if that is known yet.
  */
 export function describeChange(
   change: Intervention,
@@ -55,7 +55,10 @@ export function describeChange(
   }
 }
 
-/** Describes a partition. Nodes in no group form another one. */
+/**
+ * Describes a partition. Nodes that are in none of the groups form a further
+ * group.
+ */
 function describePartition(groups: readonly (readonly string[])[]): string {
   const others = (textFrame.value?.nodes ?? []).map(({ id }) => id)
     .filter((id) => !groups.flat().includes(id));

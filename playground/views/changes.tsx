@@ -21,6 +21,7 @@ import { EditChange } from "./edit_change.tsx";
 import { classNames } from "./elements.ts";
 import { unbroken } from "./unbroken.ts";
 
+/** Lists the user's changes, with buttons to edit, remove and undo them. */
 export function Changes(): VNode | null {
   const changes = interventions.value;
   if (changes.length === 0 && undoStack.value.length === 0) return null;
@@ -75,12 +76,12 @@ export function goToChange({ atMs, step = 0 }: Intervention): Promise<void> {
 }
 
 /** A change, and its position in the list. */
-interface Listed {
+interface ListedChange {
   change: Intervention;
   index: number;
 }
 
-function Item({ change, index }: Listed): VNode {
+function Item({ change, index }: ListedChange): VNode {
   const isEdited = useSignal(false);
   const outcome = panels.value?.interventions[index]?.outcome;
   return (
@@ -111,7 +112,7 @@ function Item({ change, index }: Listed): VNode {
 }
 
 function Summary(
-  { change, index, edit }: Listed & { edit: () => void },
+  { change, index, edit }: ListedChange & { edit: () => void },
 ): VNode {
   const text = describeChange(change, panels.value?.changed[index]);
   const { outcome, why } = panels.value?.interventions[index] ?? {};

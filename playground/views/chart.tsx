@@ -1,4 +1,4 @@
-/** The number of pending requests over time. */
+/** A chart of the number of pending requests over time. */
 import type { VNode } from "preact";
 import { formatMs } from "../page/model.ts";
 import type { Chart as ChartData, Curve } from "../panels.ts";
@@ -6,16 +6,19 @@ import { termColours } from "./colours.ts";
 import { mix } from "./geometry.ts";
 import { palette } from "./palette.ts";
 
-/** The size of the drawing, and its margins, in its own units. */
+/** The size and the margins of the drawing, in the units of its `viewBox`. */
 const WIDTH = 320;
 const HEIGHT = 120;
 const MARGINS = { top: 8, right: 6, bottom: 18, left: 12 };
-/** The left margin grows by this for each digit of the scale. */
+/** The left margin grows by this width for each digit of the vertical scale. */
 const DIGIT_WIDTH = 8;
 /** The scale goes at least up to this number. */
 const MIN_SCALE = 4;
-/** The distance between curves that are equal. */
-const SHIFT = 1.5;
+/**
+ * Each curve is shifted up by this much more than the previous curve, so that
+ * equal curves don't hide each other.
+ */
+const CURVE_OFFSET = 1.5;
 
 export function Chart(
   { chart: { curves, most }, nowMs }: { chart: ChartData; nowMs: number },
@@ -26,7 +29,7 @@ export function Chart(
   const bottom = HEIGHT - MARGINS.bottom;
   const x = (atMs: number) => mix(left, right, atMs / Math.max(1, nowMs));
   const y = (count: number) => mix(bottom, MARGINS.top, count / highest);
-  const stairs = ({ points }: Curve) =>
+  const toStepPath = ({ points }: Curve) =>
     points.map(([atMs, count], index) =>
       index === 0 ? `M${x(atMs)} ${y(count)}` : `H${x(atMs)}V${y(count)}`
     ).join("");
@@ -62,9 +65,9 @@ export function Chart(
           <path
             key={index}
             class="curve"
-            transform={`translate(0 ${-SHIFT * index})`}
+            transform={`translate(0 ${-CURVE_OFFSET * index})`}
             stroke={curveColour(curve)}
-            d={stairs(curve)}
+            d={toStepPath(curve)}
           />
         ))}
         <text x={left} y={HEIGHT - 4}>0</text>
@@ -81,7 +84,10 @@ function describeLatest({ points, node = "all nodes" }: Curve): string {
   return `${count}\u00a0at\u00a0${node}`;
 }
 
-/** A node has the same colour in each run. */
+/**
+ * Returns a colour that depends only on the node's number, so that a node has
+ * the same colour in each run.
+ */
 function curveColour({ node = "n0" }: Curve): string {
   return termColours(Number(node.slice(1)) + 1, palette.value).strong;
 }

@@ -1,7 +1,11 @@
-/** Moves two groups of a partition up or down, so that no node lies on the line between two others. */
+/**
+ * Moves the two groups of a partition up or down in the picture, so that no
+ * node lies on the straight line between two other nodes, where messages would
+ * pass through it.
+ */
 import { distanceFromLine, type Point } from "./geometry.ts";
 
-/** The parts of the free height that may be above a group, best first. */
+/** The fractions of the free height that may lie above a group, best first. */
 const SHIFTS = [0.5, 0.35, 0.65, 0.2, 0.8, 0, 1];
 /** The factors by which the height of a pair of nodes may shrink, best first. */
 const PAIR_SCALES = [1, 0.8, 0.65, 0.5];
@@ -15,13 +19,16 @@ type Group = readonly Point[];
 interface Space {
   top: number;
   bottom: number;
-  /** The distance between a node and a line at which the search stops. */
+  /** The search stops once every node is at least this far from every line. */
   enough: number;
-  /** The minimum distance between two nodes above each other. */
+  /** The minimum vertical distance between two nodes. */
   apart: number;
 }
 
-/** Returns the groups with their nodes' final places. Only two groups are moved. */
+/**
+ * Returns the groups with their nodes' final places. Nodes are only moved if
+ * there are exactly two groups.
+ */
 export function clearLines(
   groups: readonly Group[],
   space: Space,
@@ -32,8 +39,8 @@ export function clearLines(
     return groups;
   }
   let best = { groups, clearance: clearance(left, right) };
-  const rightChoices = possiblePlaces(right, space);
-  for (const movedLeft of possiblePlaces(left, space)) {
+  const rightChoices = listPlacements(right, space);
+  for (const movedLeft of listPlacements(left, space)) {
     for (const movedRight of rightChoices) {
       if (best.clearance >= space.enough) return best.groups;
       const next = clearance(movedLeft, movedRight);
@@ -45,8 +52,11 @@ export function clearLines(
   return best.groups;
 }
 
-/** Returns the places that a group may have. Only a pair may become flatter. */
-function possiblePlaces(group: Group, { top, bottom, apart }: Space): Group[] {
+/**
+ * Returns the candidate placements of a group, best first. Only a group of two
+ * nodes may also be made flatter.
+ */
+function listPlacements(group: Group, { top, bottom, apart }: Space): Group[] {
   const ys = group.map(({ y }) => y);
   const groupTop = Math.min(...ys);
   const height = Math.max(...ys) - groupTop;

@@ -6,7 +6,7 @@ import type { EditorHandle } from "../editor/code_mirror.ts";
 import type { Failure } from "../failure.ts";
 import { describeLinked } from "../linked.ts";
 import { explained } from "../page/documentation.ts";
-import { editorModule } from "../page/editor_module.ts";
+import { loadEditorModule } from "../page/editor_module.ts";
 import {
   allFiles,
   edit,
@@ -30,7 +30,7 @@ import { FileName } from "./file_name.tsx";
 import { Log } from "./log.tsx";
 import { playCode, testCode } from "./run_code.ts";
 
-/** The start of the value of an option that creates a file. The workload follows. */
+/** The prefix of an `<option>` value that creates a file, as in "new echo". */
 const NEW_FILE = "new ";
 
 export function Code(): VNode {
@@ -53,7 +53,10 @@ export function Code(): VNode {
   );
 }
 
-/** Puts the editor into an element, with the current file and its error. Returns whether it is still loading. */
+/**
+ * Mounts the editor in an element, and keeps it showing the current file and
+ * its error. Returns whether the editor is still loading.
+ */
 function useEditor(
   box: { current: HTMLElement | null },
   error: Failure | undefined,
@@ -62,7 +65,7 @@ function useEditor(
   const isLoading = useSignal(true);
   useEffect(() => {
     let isClosed = false;
-    editorModule().then(({ createEditor }) => {
+    loadEditorModule().then(({ createEditor }) => {
       if (isClosed) return;
       isLoading.value = false;
       editor.current = createEditor(elementOf(box), file.value, {
@@ -77,8 +80,10 @@ function useEditor(
       editor.current?.end();
     };
   }, []);
-  // The code counts, too: an example has the same id as the user's copy, which may be deleted.
-  // A plain effect could run after the next key press, which would change the wrong file.
+  // The effect also depends on the code, because deleting the user's copy of an
+  // example brings back the example under the same id. It must be a layout
+  // effect: a plain effect could run after the next key press, which would then
+  // change the wrong file.
   const { id, code } = file.value;
   useLayoutEffect(() => editor.current?.show(file.value), [id, code]);
   useEffect(() => editor.current?.mark(error), [error]);
@@ -121,8 +126,8 @@ function Toolbar({ isLoading }: { isLoading: boolean }): VNode {
 
 function FileChoice(): VNode {
   const open = (value: string) => {
-    const known = allFiles.value.find(({ id }) => id === value);
-    openFile(known ?? newFile(value.slice(NEW_FILE.length)));
+    const existing = allFiles.value.find(({ id }) => id === value);
+    openFile(existing ?? newFile(value.slice(NEW_FILE.length)));
   };
   return (
     <label>
@@ -159,7 +164,10 @@ function describeState(): string {
   return textFrame.value?.ended ? "finished" : "paused";
 }
 
-/** The error of the code in the run, or else the violation that it has caused. */
+/**
+ * Shows the error in the running code, or else the violation that the code has
+ * caused.
+ */
 function Problem(): VNode | null {
   const prefix = runState.value === "changed" ? "Before your changes: " : "";
   const error = codeError.value;

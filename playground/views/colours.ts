@@ -9,16 +9,24 @@ import { mix } from "./geometry.ts";
 
 /** The colours of a theme. */
 export interface Palette {
+  /** The colour of ordinary text. */
   ink: string;
+  /** The colour of secondary text and outlines. */
   soft: string;
   line: string;
+  /** The colour of cut links and errors. */
   cut: string;
+  /** The background. */
   ground: string;
   /** The background of a node without a term, by its state. */
   disc: Record<NodeState, string>;
+  /** The colour with which a node flashes when an RPC ends, by the outcome. */
   how: Record<RpcOutcome, string>;
+  /** The colour of the rings of pending requests. */
   waiting: string;
+  /** The colour of the rings of other timers. */
   timer: string;
+  /** The colour that highlights the selection. */
   mark: string;
   isDark: boolean;
 }
@@ -103,8 +111,8 @@ export function termColours(term: number, { isDark }: Palette): TermColours {
 export type Types = readonly string[];
 
 /**
- * Returns a message's colour: that of its term, or of its type. A reply has the colour
- * of its request.
+ * Returns the colour of a message's Raft term or, if it has no term, of its
+ * type. A reply has the colour of its request.
  */
 export function colourOf(
   { type, term }: Pick<Flying, "type" | "term">,
@@ -117,8 +125,11 @@ export function colourOf(
   return colours[index % colours.length] ?? palette.soft;
 }
 
-/** The share of white in colours for dark backgrounds. With more, they would look alike. */
-const WHITE = 0.36;
+/**
+ * The share of white that is mixed into colours for dark backgrounds. With
+ * more, the colours would look alike.
+ */
+const WHITE_SHARE = 0.36;
 
 /** The colours of types on dark backgrounds. */
 const LIGHTENED = COLOURS.map(lighten);
@@ -128,6 +139,6 @@ function lighten(colour: string): string {
   return colour.replace(
     /[\da-f]{2}/gi,
     (channel) =>
-      Math.round(mix(parseInt(channel, 16), 255, WHITE)).toString(16),
+      Math.round(mix(parseInt(channel, 16), 255, WHITE_SHARE)).toString(16),
   );
 }

@@ -1,4 +1,7 @@
-/** The diagram of the last events: time runs downwards. */
+/**
+ * The "Diagram" tab: a space-time diagram of the latest messages, in which each
+ * node has a vertical lane and time runs downwards.
+ */
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import {
@@ -11,7 +14,7 @@ import {
   selected,
   textFrame,
 } from "../page/model.ts";
-import { lookUpSelected, refreshPanels } from "../page/run.ts";
+import { refreshPanels, refreshSelectedMessage } from "../page/run.ts";
 import {
   type DiagramParts,
   markSelected,
@@ -23,7 +26,7 @@ import { RaftMessages } from "./raft_messages.tsx";
 import { selectedMessage } from "./selection.ts";
 
 /** The width of the scrollbar, in px. */
-const SCROLLBAR = 18;
+const SCROLLBAR_WIDTH = 18;
 
 export function Diagram(): VNode {
   const box = useRef<HTMLDivElement>(null);
@@ -38,7 +41,7 @@ export function Diagram(): VNode {
   });
   const svg = panels.value?.diagram ?? "";
   const target = selected.value;
-  useResize(box, ({ width }) => setWidth(width - SCROLLBAR));
+  useResize(box, ({ width }) => resizeDiagram(width - SCROLLBAR_WIDTH));
   useEffect(() => showDiagram(parts(), svg), [svg]);
   useEffect(() => markSelected(parts(), target), [svg, target]);
   return (
@@ -59,19 +62,24 @@ export function Diagram(): VNode {
         <div class="lanes" ref={lanes} aria-hidden="true" />
         <div class="drawing" ref={drawing} />
         <div class="legend" ref={legend} aria-hidden="true" />
-        {!svg.includes("data-m=") && <p class="empty">{whyEmpty()}</p>}
+        {!svg.includes("data-m=") && (
+          <p class="empty">{explainEmptyDiagram()}</p>
+        )}
       </div>
     </div>
   );
 }
 
-function setWidth(width: number): void {
+function resizeDiagram(width: number): void {
   if (width === diagramWidth.value) return;
   diagramWidth.value = width;
   refreshPanels();
 }
 
-/** Describes the selected message, if the diagram shows it, and otherwise the diagram. */
+/**
+ * Returns a description of the selected message if the diagram shows that
+ * message, and otherwise a general caption.
+ */
 function caption(): string {
   const general = "Time runs downwards, but not to scale.";
   if (selectedMessage() === undefined || details.value === undefined) {
@@ -85,13 +93,16 @@ function caption(): string {
   return `${type} ${src} → ${dest}, ${fate}`;
 }
 
-function whyEmpty(): string {
+function explainEmptyDiagram(): string {
   if (panels.value?.diagram === undefined) return "Loading…";
   if (diagramClients.value) return "No messages yet.";
   return "No messages between nodes. Tick “with clients” to see others.";
 }
 
-/** The checkbox for the clients' lanes. A recording has it only if it has both kinds of messages. */
+/**
+ * The checkbox that adds lanes for the clients. A recording offers it only if
+ * there are messages both between nodes and with clients.
+ */
 function ClientsChoice(): VNode | null {
   const hasClients = (textFrame.value?.clients.length ?? 0) > 0;
   if (recorded.value && !(recorded.value.hasPeers && hasClients)) return null;
@@ -115,7 +126,7 @@ function selectClicked(event: MouseEvent): void {
   const m = messageNear(event);
   if (m !== undefined) {
     select({ kind: "message", m });
-    lookUpSelected();
+    refreshSelectedMessage();
   }
   if (!(event.target instanceof Element)) return;
   const lane = event.target.closest(".lanes > span")?.textContent;

@@ -1,4 +1,8 @@
-/** Puts the worker's SVG diagram on the page, and finds and marks its arrows. */
+/**
+ * Puts the SVG of a space-time diagram on the page, and finds and marks its
+ * parts. Each node has a vertical "lane", and each message is an arrow between
+ * lanes.
+ */
 import { sanitizeSvg } from "../page/drawing.ts";
 import type { Selected } from "../page/model.ts";
 import { removeClass } from "./elements.ts";
@@ -8,7 +12,7 @@ const HEADINGS_HEIGHT = 30;
 /** The maximum length of a name that is centred on its lane. */
 const MAX_CENTRED_LENGTH = 3;
 /** The distances from the pointer at which an arrow is looked for, in px. */
-const REACHES = [0, 2, 4, 7];
+const SEARCH_DISTANCES = [0, 2, 4, 7];
 const DIRECTIONS = [[0, -1], [0, 1], [-1, 0], [1, 0]] as const;
 
 /** The elements that show a diagram. `lanes` and `legend` stay visible while `box` is scrolled. */
@@ -31,7 +35,7 @@ export function showDiagram(
   lanes.style.width = `${image?.getAttribute("width") ?? 0}px`;
   const imageLegend = image?.querySelector("[data-legend]");
   legend.replaceChildren(imageLegend ?? "");
-  // The legend leaves no gap at the top.
+  // Close the gap that the removed legend leaves at the top of the image.
   const legendHeight = imageLegend?.getAttribute("height") ?? 0;
   if (image) image.style.marginTop = `-${legendHeight}px`;
   box.scrollTop = box.scrollHeight;
@@ -45,7 +49,8 @@ function extractHeadings(drawing: Element): Element[] {
     const heading = document.createElement("span");
     heading.textContent = name;
     heading.style.left = `${text.getAttribute("x")}px`;
-    // A long name begins at its lane, where it doesn't cover the one before.
+    // A long name starts at its lane rather than being centred, so that it
+    // doesn't cover the previous name.
     if (name.length > MAX_CENTRED_LENGTH) heading.className = "long";
     headings.set(name, heading);
     text.remove();
@@ -80,11 +85,14 @@ function scrollToMiddle(box: HTMLElement, arrow: Element): void {
   if (!isVisible) box.scrollTop += top - view.top - view.height / 2;
 }
 
-/** Returns the number of the message whose arrow is at the pointer, or near it: arrows are thin. */
+/**
+ * Returns the number of the message whose arrow is at or near the pointer.
+ * Arrows are too thin to hit exactly.
+ */
 export function messageNear(
   { clientX, clientY }: MouseEvent,
 ): number | undefined {
-  for (const reach of REACHES) {
+  for (const reach of SEARCH_DISTANCES) {
     for (const [dx, dy] of DIRECTIONS) {
       const element = document.elementFromPoint(
         clientX + dx * reach,

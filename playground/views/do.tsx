@@ -1,4 +1,7 @@
-/** Controls inside a sentence. */
+/**
+ * Buttons that look like links and stand inside a sentence, such as "Play" and
+ * "Take lesson 2".
+ */
 import { computed } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import type { Lesson } from "../lessons/lesson.ts";
@@ -8,25 +11,34 @@ import { ownLesson } from "../page/links.ts";
 import { playing } from "../page/model.ts";
 import { togglePlay } from "../page/run.ts";
 
+/** A button inside a sentence, which calls `act` when it is clicked. */
 export function Do(
   { act, children }: { act: () => void; children: ComponentChildren },
 ): VNode {
   return <button type="button" class="do" onClick={act}>{children}</button>;
 }
 
-/** Plays, if the run is paused. */
+/** A button that starts playing. It is shown only while the run is paused. */
 export function Play(): VNode | null {
   return playing.value ? null : <Do act={togglePlay}>Play</Do>;
 }
 
-/** The lesson of the run, or the first one, that the user has not completed. */
+/**
+ * The lesson to suggest: the current run's lesson if the user hasn't completed
+ * it, and otherwise the first uncompleted lesson.
+ */
 export const nextLesson = computed((): Lesson | undefined => {
-  const isOpen = ({ id }: Lesson) => !lessonsDone.value.has(id);
+  const isUncompleted = ({ id }: Lesson) => !lessonsDone.value.has(id);
   const own = ownLesson.value;
-  return own !== undefined && isOpen(own) ? own : LESSONS.find(isOpen);
+  return own !== undefined && isUncompleted(own)
+    ? own
+    : LESSONS.find(isUncompleted);
 });
 
-/** Leads to the next lesson, if there is one. Inside a sentence, it starts with a small letter. */
+/**
+ * A button that starts the suggested lesson, if there is one. With `isInside`,
+ * its text starts in lower case, to continue a sentence.
+ */
 export function NextLesson(
   { isInside = false }: { isInside?: boolean },
 ): VNode | null {

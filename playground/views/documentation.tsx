@@ -3,19 +3,22 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { explained, findExplanation } from "../page/documentation.ts";
-import { editorModule } from "../page/editor_module.ts";
+import { loadEditorModule } from "../page/editor_module.ts";
 import { file } from "../page/files.ts";
 import { baseWorkload } from "../runs.ts";
 import { elementOf, removeClass } from "./elements.ts";
 
-/** Scrolls to the explanation of `name`. With an empty name, it starts at the guide. */
+/**
+ * Shows the documentation, scrolled to the explanation of the API name `name`.
+ * With an empty name, it starts at the guide.
+ */
 export function Documentation({ name }: { name: string }): VNode {
   const box = useRef<HTMLDivElement>(null);
   const html = useSignal("");
   const { workload } = file.value;
   useEffect(() => {
-    editorModule().then(({ guideFor, reference }) => {
-      // Both are built from Gyre's own texts, so they are safe as HTML.
+    loadEditorModule().then(({ guideFor, reference }) => {
+      // Both texts come from Gyre's own sources, so they are safe as HTML.
       const guide = guideFor(baseWorkload(workload));
       html.value = `<div class="guide">${guide}</div><div>${reference}</div>`;
     });
@@ -24,9 +27,9 @@ export function Documentation({ name }: { name: string }): VNode {
     removeClass(elementOf(box), "found");
     const reference = elementOf(box).lastElementChild;
     if (name === "" || reference === null) return;
-    const found = findExplanation(reference, name);
-    found?.classList.add("found");
-    found?.scrollIntoView({ block: "center" });
+    const explanation = findExplanation(reference, name);
+    explanation?.classList.add("found");
+    explanation?.scrollIntoView({ block: "center" });
   }, [name, html.value]);
   return (
     <section class="side documentation" aria-label="Documentation">

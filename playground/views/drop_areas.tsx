@@ -1,31 +1,40 @@
-/** The areas where a dragged node can be dropped. */
+/**
+ * The areas into which the user can drop a dragged node, to move it to another
+ * group of a partition.
+ */
 import type { VNode } from "preact";
 import type { Area } from "./around_nodes.ts";
 import type { Point } from "./geometry.ts";
 import { GROUP_NAMES, groupOf } from "./groups.ts";
 import { dragged, layout, things } from "./stage.ts";
 
-/** The part of the picture in which a dropped node leaves the others, if there are no groups yet. */
-const OUTSIDE = 0.22;
+/**
+ * Without a partition, this fraction of the width, on the right, is the area
+ * that cuts a dropped node off.
+ */
+const CUT_OFF_SHARE = 0.22;
 
 /** Returns the areas in the order of their groups. */
 function dropAreas(): readonly Area[] {
   const { areas, width } = layout.value;
   if (areas.length > 0) return areas;
-  const outside = width * OUTSIDE;
+  const outside = width * CUT_OFF_SHARE;
   return [
     { x: 0, width: width - outside },
     { x: width - outside, width: outside },
   ];
 }
 
-/** Returns the number of the group at a position, if the dragged node isn't in it. */
+/**
+ * Returns the index of the group at a position, or `undefined` if dropping the
+ * dragged node there would change nothing.
+ */
 export function areaAt({ x }: Point): number | undefined {
   const id = dragged.value?.id;
   if (id === undefined || things.value.nodes.length < 2) return undefined;
   const areas = dropAreas();
-  const found = areas.findIndex((area) => x < area.x + area.width);
-  const target = found === -1 ? areas.length - 1 : found;
+  const index = areas.findIndex((area) => x < area.x + area.width);
+  const target = index === -1 ? areas.length - 1 : index;
   const currentGroup = groupOf(id) ?? GROUP_NAMES[0];
   return GROUP_NAMES[target] === currentGroup ? undefined : target;
 }

@@ -1,4 +1,7 @@
-/** The form for a change that the user made: its time, and what it does. */
+/**
+ * The form in which the user edits an earlier change to the run: its time, and
+ * its action as JSON.
+ */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
@@ -7,7 +10,11 @@ import { changeInterventions } from "../page/intervene.ts";
 import { interventions } from "../page/model.ts";
 import { submitting } from "./elements.ts";
 
-/** Replaces a change in a list. If its time is new, it moves behind the changes up to that time. */
+/**
+ * Returns the list with the change at `index` replaced. A change with a new
+ * time moves behind all changes up to that time, so that the list stays in
+ * order.
+ */
 function replaceChange(
   changes: readonly Intervention[],
   index: number,

@@ -2,7 +2,12 @@
 import { useEffect } from "preact/hooks";
 import type { Size } from "./geometry.ts";
 
-/** Returns the element of a ref. Effects run only while it is on the page. */
+/**
+ * Returns the element of a ref. Use it in effects and event handlers, which
+ * only run while the element is mounted.
+ *
+ * @throws {Error} The element is not mounted.
+ */
 export function elementOf<E>({ current }: { current: E | null }): E {
   if (current === null) throw new Error("The element is not on the page");
   return current;
@@ -31,14 +36,17 @@ export function useResize(
   }, []);
 }
 
-/** Removes a class from all elements inside another one. */
+/** Removes a class from all descendants of an element. */
 export function removeClass(parent: Element, name: string): void {
   for (const element of parent.querySelectorAll(`.${name}`)) {
     element.classList.remove(name);
   }
 }
 
-/** Returns a handler for `onSubmit` that keeps the browser on the page. */
+/**
+ * Returns an `onSubmit` handler that calls `submit` instead of letting the
+ * browser send the form.
+ */
 export function submitting(submit: () => void): (event: Event) => void {
   return (event) => {
     event.preventDefault();

@@ -166,12 +166,12 @@ export function setUp(node: Node) {
 }
 `;
 
-/** Returns the code for a workload. */
+/** Returns the example for a workload, or the echo node if it has none. */
 export function exampleOf(workload: string): string {
   return EXAMPLES[baseWorkload(workload)] ?? ECHO;
 }
 
-/** The code by workload. */
+/** The examples, by workload. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   callbacks: CALLBACKS,
   echo: ECHO,

@@ -2,7 +2,10 @@
 import type { LinkedOptions } from "../../lib/testing/sim/mod.ts";
 import type { FaultKind } from "../../lib/testing/trace/fault.ts";
 
-/** Returns the kinds of a run's faults. A run that was continued lists each single fault. */
+/**
+ * Returns the distinct kinds of a run's faults. The option `faults` has either
+ * kinds or, once the run was extended, the individual faults.
+ */
 export function faultKinds({ faults = [] }: LinkedOptions): FaultKind[] {
   const kinds = faults.map((fault) =>
     typeof fault === "string" ? fault : fault.kind

@@ -1,4 +1,6 @@
-/** Renames, saves or deletes the user's file in the editor. */
+/**
+ * The controls that rename, download or delete the user's file in the editor.
+ */
 import type { VNode } from "preact";
 import { file, isOwn, remove, rename } from "../page/files.ts";
 

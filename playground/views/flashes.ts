@@ -1,4 +1,7 @@
-/** Remembers callbacks that have ended and messages that were lost, while the picture still shows them. */
+/**
+ * Keeps track of "flashes": the marks for an ended RPC or a lost message, which
+ * stay in the picture for a moment and then fade.
+ */
 import type { Ended, Frame, Lost } from "../frame.ts";
 import { onTheWay } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
@@ -6,20 +9,31 @@ import { borderOn } from "./message_place.ts";
 import type { Picture } from "./paint/picture.ts";
 import type { Things } from "./things.ts";
 
-/** The real time for which the end of a callback or message is shown, in ms. */
+/** The real time over which a flash fades, in ms. */
 const FLASH_MS = 900;
 
-/** The additional time for a message that the user has dropped, in ms. */
+/**
+ * A message that the user has dropped stays this much longer before it fades,
+ * in ms.
+ */
 const DROPPED_MS = 2500;
 
-/** A longer step in simulated time is a jump, after which nothing of the time in between is shown, in ms. */
+/**
+ * If a paused run moves ahead by more simulated ms than this, it has jumped,
+ * and the events in between get no flashes.
+ */
 const JUMP_MS = 1000;
 
-/** The simulated time for which a timeout belongs to the current moment, in ms. */
+/**
+ * A timeout counts as part of the current moment for this many simulated ms.
+ */
 const RECENT_MS = 300;
 
-/** The farthest part of its way at which a lost message is marked, so that its receiver doesn't cover the cross. */
-const FARTHEST = 0.8;
+/**
+ * A lost message is marked at most this far along its way, from 0 to 1, so that
+ * its receiver doesn't cover the mark.
+ */
+const MAX_LOSS_PART = 0.8;
 
 /** An event, and the real time at which it starts to fade. */
 interface Flash<T> {
@@ -27,7 +41,11 @@ interface Flash<T> {
   since: number;
 }
 
-/** All methods take the real time, as `performance.now()` returns it. */
+/**
+ * The current flashes. In all methods, `now` is the real time from
+ * `performance.now()`. The "remaining part" of a flash falls from 1 to 0 as it
+ * fades.
+ */
 export class Flashes {
   /** The last callback that ended on each node. */
   readonly #ended = new Map<string, Flash<Ended>>();
@@ -46,7 +64,7 @@ export class Flashes {
     const isPaused = !this.#isPlaying();
     const isJump = isPaused && nowMs - this.#frameMs > JUMP_MS;
     this.#frameMs = nowMs;
-    if (isPaused) this.#lost = []; // they belong to another moment
+    if (isPaused) this.#lost = []; // the old losses belong to another moment
     for (const event of isJump ? [] : callbacksEnded) {
       this.#ended.set(event.node, { event, since: now });
     }
@@ -57,7 +75,10 @@ export class Flashes {
     }
   }
 
-  /** Removes what has faded. Returns whether the picture still changes. */
+  /**
+   * Removes the flashes that have faded. Returns whether any other flash is
+   * still fading, so that the picture must be painted again.
+   */
   fade(now: number): boolean {
     for (const [node, flash] of this.#ended) {
       if (this.#leftOfEnd(flash, now) === 0) this.#ended.delete(node);
@@ -67,7 +88,7 @@ export class Flashes {
       this.#lost.some((flash) => this.#leftOfLoss(flash, now) !== 1);
   }
 
-  /** Returns the ended callbacks with the remaining part of their time. */
+  /** Returns the ended callbacks, each with its remaining part. */
   ended(now: number): Picture["flashes"] {
     return Array.from(this.#ended.values(), (flash) => ({
       ended: flash.event,
@@ -75,7 +96,7 @@ export class Flashes {
     }));
   }
 
-  /** Returns the places of the lost messages with the remaining part of their time. */
+  /** Returns the places of the lost messages, each with its remaining part. */
   lost(now: number, layout: Layout, groups: Things["groups"]): Picture["lost"] {
     const grouped = new Set(groups.flat());
     return this.#lost.flatMap((flash) => {
@@ -86,12 +107,15 @@ export class Flashes {
       const border = grouped.has(src) && grouped.has(dest)
         ? borderOn(from, to, layout.areas)
         : undefined;
-      const at = onTheWay(from, to, border ?? Math.min(FARTHEST, part));
+      const at = onTheWay(from, to, border ?? Math.min(MAX_LOSS_PART, part));
       return [{ at, left: this.#leftOfLoss(flash, now) }];
     });
   }
 
-  /** A timeout doesn't fade while the run is paused just after it. */
+  /**
+   * Returns the remaining part of an ended callback. A timeout doesn't fade
+   * while the run is paused just after it.
+   */
   #leftOfEnd({ event, since }: Flash<Ended>, now: number): number {
     const ageMs = this.#frameMs - event.atMs;
     const isRecent = 0 <= ageMs && ageMs < RECENT_MS;
@@ -99,14 +123,20 @@ export class Flashes {
     return stays ? 1 : remainingPart(since, now);
   }
 
-  /** A loss doesn't fade while the run is paused at its moment. */
+  /**
+   * Returns the remaining part of a lost message. It doesn't fade while the run
+   * is paused at the moment of the loss.
+   */
   #leftOfLoss({ event, since }: Flash<Lost>, now: number): number {
     const stays = !this.#isPlaying() && event.atMs === this.#frameMs;
     return stays ? 1 : remainingPart(since, now);
   }
 }
 
-/** Falls to 0 while a flash fades. It is above 1 before the fading starts. */
+/**
+ * Returns the remaining part of a flash that starts to fade at `since`. Before
+ * that time, the result is above 1.
+ */
 function remainingPart(since: number, now: number): number {
   return Math.max(0, 1 - (now - since) / FLASH_MS);
 }

@@ -2,7 +2,11 @@
 import { useEffect, useRef } from "preact/hooks";
 import { elementOf } from "./elements.ts";
 
-/** Moves the focus to the first control of an element when it appears, and back when it disappears. */
+/**
+ * Returns a ref for an element such as a menu. When the element appears, its
+ * first control gets the focus. When it disappears, the focus returns to where
+ * it was.
+ */
 export function useFocusInside<E extends HTMLElement>(): { current: E | null } {
   const element = useRef<E>(null);
   useEffect(() => {

@@ -15,7 +15,10 @@ export interface Size {
 /** A full circle, in radians. */
 export const FULL_TURN = 2 * Math.PI;
 
-/** The distance of messages from the line between two objects, in px. */
+/**
+ * The sideways offset of a message from the line between its sender and its
+ * receiver, in px.
+ */
 const LANE_OFFSET = 5;
 
 /** The radius of the loop of a message to its own sender, in px. */
@@ -79,7 +82,10 @@ export function onTheWay(from: Point, to: Point, part: number): Point {
   };
 }
 
-/** Returns the distance of a point from the line that runs between two others, in px. */
+/**
+ * Returns the distance of a point from the line segment between `from` and
+ * `to`, in px.
+ */
 export function distanceFromLine(point: Point, from: Point, to: Point): number {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const squaredLength = dx * dx + dy * dy;

@@ -1,4 +1,7 @@
-/** The groups of nodes in a partition. */
+/**
+ * The groups into which a network partition divides the nodes. Nodes in
+ * different groups can't reach each other.
+ */
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { textFrame } from "../page/model.ts";
 import { partitionOf } from "./links.ts";
@@ -6,7 +9,7 @@ import type { Things } from "./things.ts";
 
 /** The maximum number of groups that are drawn apart. */
 export const MAX_GROUPS = 4;
-/** The names of the groups. */
+/** The names of the groups, one letter each. */
 export const GROUP_NAMES = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** The groups in the order of their names. Empty if there is no partition. */
@@ -21,9 +24,9 @@ export function groupOf(id: string): string | undefined {
 }
 
 /**
- * Returns the groups after a node has moved.
+ * Returns the groups as they would be after moving a node.
  *
- * @param to The number of its new group. A new number adds a group.
+ * @param to The index of the node's new group. An unused index adds a group.
  */
 export function groupsAfterMove(node: string, to: number): string[][] {
   const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];

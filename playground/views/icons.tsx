@@ -1,4 +1,7 @@
-/** Icons for buttons. The buttons have names for screen readers. */
+/**
+ * Icons for buttons. They are hidden from screen readers, because the buttons
+ * have names of their own.
+ */
 import type { VNode } from "preact";
 
 function icon(path: string): VNode {

@@ -1,15 +1,22 @@
-/** The layout of the network. */
+/**
+ * Computes where the nodes, clients and services are in the picture of the
+ * network.
+ *
+ * A "group" is one side of a partition, or all nodes if there is no partition.
+ * A node's "room" is the radius of the space for the node and the timer rings
+ * around it.
+ */
 import {
   type Area,
   type Circle,
-  GAP,
+  GROUP_GAP,
   placeAroundNodes,
 } from "./around_nodes.ts";
 import { clearLines } from "./clear_lines.ts";
 import { along, around, clamp, mix, type Point } from "./geometry.ts";
 import {
   formOf,
-  LABEL,
+  LABEL_HEIGHT,
   largestRoom,
   radiusOf,
   type Setting,
@@ -18,7 +25,7 @@ import {
 } from "./node_size.ts";
 import { centralClient, type Things } from "./things.ts";
 
-/** The positions and sizes. */
+/** The positions and sizes of everything in the picture, in px. */
 export interface Layout {
   width: number;
   height: number;
@@ -32,12 +39,20 @@ export interface Layout {
   ringRoom: number;
 }
 
-/** The least space for a node of a group, as a radius in px. */
+/**
+ * Groups get separate areas only if each node then has at least this much room,
+ * in px.
+ */
 const MIN_ROOM = 14;
-/** Half the width of a low ellipse of nodes, if there is room, in px. */
-const WIDE = 105;
-/** The height from which there is room for clients beside the nodes, in px. */
-const LOW = 170;
+/**
+ * The horizontal half axis to which a flat ellipse of nodes is widened if there
+ * is space, in px.
+ */
+const PREFERRED_HALF_WIDTH = 105;
+/**
+ * Several clients are shown only in a picture of at least this height, in px.
+ */
+const MIN_HEIGHT_FOR_CLIENTS = 170;
 /** The minimum width of the space for rings, in px. */
 export const MIN_RING_ROOM = 6;
 
@@ -47,13 +62,14 @@ export const MIN_RING_ROOM = 6;
  * Other clients are outside, next to the nodes.
  */
 export function layOut(width: number, height: number, things: Things): Layout {
-  const hasRoomForClients = things.clients.length <= 1 || height >= LOW;
+  const hasRoomForClients = things.clients.length <= 1 ||
+    height >= MIN_HEIGHT_FOR_CLIENTS;
   const shown = hasRoomForClients ? things : { ...things, clients: [] };
   const groups = things.groups.length > 1 ? things.groups : [things.nodes];
   const isApart = groups.length > 1;
   const central = centralClient(shown);
   const setting = {
-    width: width - GAP * (groups.length - 1),
+    width: width - GROUP_GAP * (groups.length - 1),
     height,
     hasClients: shown.clients.some((id) => id !== central),
     hasMiddle: !isApart &&
@@ -75,23 +91,30 @@ export function layOut(width: number, height: number, things: Things): Layout {
   };
 }
 
-/** Places the groups side by side. Each gets a share of the width that matches its needs. */
+/**
+ * Places the groups side by side. The width is shared in proportion to what
+ * each group needs.
+ */
 function placeCircles(
   groups: Things["groups"],
   room: number,
   setting: Setting,
 ): Circle[] {
-  const formed = groups
+  const shapedGroups = groups
     .map((ids) => ({ ids, form: formOf(ids.length, room, setting) }));
-  const needed = formed.reduce((sum, { form }) => sum + form.width, 0);
+  const needed = shapedGroups.reduce((sum, { form }) => sum + form.width, 0);
   const top = topOf(room, setting);
-  const bottom = setting.height - LABEL - room;
+  const bottom = setting.height - LABEL_HEIGHT - room;
   let left = 0;
-  const circles = formed.map(({ ids, form }): Circle => {
+  const circles = shapedGroups.map(({ ids, form }): Circle => {
     const area = { x: left, width: form.width * setting.width / needed };
-    left = area.x + area.width + GAP;
-    // A circle, if there is room for it. A low one is wide enough for labels.
-    const wanted = Math.max(form.y, groups.length > 1 ? 0 : WIDE);
+    left = area.x + area.width + GROUP_GAP;
+    // Prefer a circle. A single group in a low picture is widened instead, to
+    // make space for the labels.
+    const wanted = Math.max(
+      form.y,
+      groups.length > 1 ? 0 : PREFERRED_HALF_WIDTH,
+    );
     const widest = form.x + (area.width - form.width) / 2;
     const halfAxes = { x: clamp(wanted, form.x, widest), y: form.y };
     const belowCentre = form.y * (spanOf(ids.length) - 1);
@@ -107,7 +130,7 @@ function placeCircles(
   });
   const cleared = clearLines(
     circles.map(({ nodes }) => nodes.map(({ place }) => place)),
-    { top, bottom, enough: radiusOf(room), apart: 2 * room + LABEL },
+    { top, bottom, enough: radiusOf(room), apart: 2 * room + LABEL_HEIGHT },
   );
   return circles.map((circle, group) => ({
     ...circle,
@@ -118,8 +141,15 @@ function placeCircles(
   }));
 }
 
-/** Returns the layout that is `part` of the way from one to another. New objects don't move. */
-export function between(from: Layout, to: Layout, part: number): Layout {
+/**
+ * Interpolates between two layouts, with `part` from 0 to 1. Objects that are
+ * only in `to` stay at their final places.
+ */
+export function interpolateLayout(
+  from: Layout,
+  to: Layout,
+  part: number,
+): Layout {
   const places = new Map<string, Point>();
   for (const [id, place] of to.places) {
     places.set(id, along(from.places.get(id) ?? place, place, part));

@@ -1,4 +1,7 @@
-/** The legend below the network. It explains only what the picture has contained. */
+/**
+ * The legend below the network. It lists only the symbols that the picture has
+ * shown in this run.
+ */
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
@@ -7,14 +10,17 @@ import { busy, panels, recipe, textFrame, types } from "../page/model.ts";
 import { colourOf, termColours } from "./colours.ts";
 import { groupOf, groups } from "./groups.ts";
 import { palette } from "./palette.ts";
-import { waitsLong } from "./waiting_client.ts";
+import { findLongWait } from "./waiting_client.ts";
 
 /** Explains types whose names are abbreviations. */
 const MEANINGS = new Map([["cas", "cas (compare and set)"]]);
-/** The maximum number of message types. */
+/** The maximum number of message types in the legend. */
 const MAX_TYPES = 5;
 
-/** Whether a condition has held at some time in this run. Entries that come and go would be hard to read. */
+/**
+ * Returns whether a condition has held at any time in this run. That keeps
+ * entries in the legend, which would be hard to read if they came and went.
+ */
 function useSeen(holds: boolean): boolean {
   const run = useRef<unknown>(undefined);
   if (holds && !busy.value) run.current = recipe.value;
@@ -32,7 +38,10 @@ function Ring({ colour }: { colour: string }): VNode {
   return <span class="ring" style={{ "--of": colour }} />;
 }
 
-/** The entries for the messages that nodes send. Where terms have colours, types have none. */
+/**
+ * The entries for the messages that nodes send. If messages are coloured by
+ * Raft term (`hasTerms`), one entry stands for all types.
+ */
 export function TypeEntries(
   { hasTerms = false }: { hasTerms?: boolean },
 ): VNode {
@@ -133,10 +142,11 @@ export function Legend(): VNode {
 /** The entries for clients that wait, or have given up. */
 function WaitingEntries(): VNode {
   const frame = textFrame.value;
-  // The box of an only client says itself that it waits.
+  // A single client needs no entry, because its box says in words that it
+  // waits.
   const hasWaited = useSeen(
     frame !== undefined && frame.clients.length > 1 &&
-      frame.clients.some((id) => waitsLong(id, frame)),
+      frame.clients.some((id) => findLongWait(id, frame)),
   );
   const hasGivenUp = useSeen((frame?.unanswered.length ?? 0) > 0);
   return (

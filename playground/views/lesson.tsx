@@ -1,4 +1,7 @@
-/** The current lesson: an idea, a question, an action and the answer. */
+/**
+ * The side panel of the open lesson: an idea, a question, a task and the
+ * answer.
+ */
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Lesson, Question } from "../lessons/lesson.ts";
@@ -12,7 +15,7 @@ import {
   showLesson,
   watchAgain,
 } from "../page/lesson.ts";
-import { addEntry } from "../page/links.ts";
+import { addHistoryEntry } from "../page/links.ts";
 import {
   interventions,
   notice,
@@ -40,7 +43,8 @@ export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
   }, [lesson]);
   useEffect(() => {
     if (!hasGuessed) return;
-    // The newest part is the one above the legend.
+    // Scroll to the part that has just appeared, which is the last one before
+    // the legend.
     const legend = elementOf(section).lastElementChild;
     legend?.previousElementSibling?.scrollIntoView({ block: "nearest" });
   }, [hasGuessed, isDone.value, tab.value]);
@@ -53,7 +57,8 @@ export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
       tabIndex={-1}
       ref={section}
       onMouseDown={(event) => {
-        // The second click of a double click on "Next lesson" would select a text.
+        // The second click of a double click on "Next lesson" would select text
+        // in the new lesson.
         if (event.detail > 1) event.preventDefault();
       }}
     >
@@ -84,10 +89,14 @@ export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
   );
 }
 
-/** Whether the user should press a control of the task now. "Play" would compete with it. */
+/**
+ * Whether the user should now press a button in the task. "Play" is hidden
+ * then, so that it doesn't compete with that button.
+ */
 function isActionDue({ task }: Lesson): boolean {
   const controls = task.filter((part) => typeof part !== "string");
-  // The first control that doesn't pause starts the run.
+  // The task's buttons are due up to the first one that doesn't pause the run.
+  // Each pressed button adds one intervention.
   const starter = controls.findIndex(({ pauses }) => !pauses);
   if (interventions.value.length <= starter) return true;
   const frame = textFrame.value;
@@ -182,17 +191,19 @@ function showBetterCode(lesson: Lesson): void {
   };
 }
 
-/** The end of the last lesson: the user's own project. */
+/**
+ * The invitation to write a node of one's own, at the end of the last lesson.
+ */
 function Project(): VNode {
-  const write = () => {
-    addEntry();
+  const startOwnNode = () => {
+    addHistoryEntry();
     showLesson(undefined);
-    const mine = fileFor("echo");
-    openFile(mine);
+    const ownFile = fileFor("echo");
+    openFile(ownFile);
     tab.value = "code";
-    begin({ ...ownRun(mine.workload), source: mine.code })
+    begin({ ...ownRun(ownFile.workload), source: ownFile.code })
       .then(togglePlay);
-    // On a phone, it is below the network.
+    // On a phone, the editor is below the network.
     requestAnimationFrame(() =>
       document.querySelector(".panel")?.scrollIntoView()
     );
@@ -202,7 +213,7 @@ function Project(): VNode {
       <p>
         <b>Now write your own node.</b>
       </p>
-      <button type="button" class="button primary" onClick={write}>
+      <button type="button" class="button primary" onClick={startOwnNode}>
         Write my node
       </button>
       <p>

@@ -1,4 +1,7 @@
-/** The task of a lesson: a text with controls that change the run. */
+/**
+ * The task of a lesson: a text with inline buttons, called controls, that
+ * change the run.
+ */
 import { type Signal, useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
@@ -20,7 +23,10 @@ import { activeUntil } from "../runs.ts";
 import { areInOneGroup } from "./links.ts";
 import { unbroken } from "./unbroken.ts";
 
-/** A punctuation mark at the start of a text. It stays on one line with the control before it. */
+/**
+ * Matches a punctuation mark at the start of a text. The mark is kept on the
+ * same line as the control before it.
+ */
 const LEADING_MARK = /^[.,]/;
 
 export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
@@ -43,12 +49,16 @@ export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
   );
 }
 
-/** After a click, a control waits until its action is possible, acts, and is done. */
+/**
+ * The states of a control. After a click, it waits until its action is
+ * possible, then acts, and then is done.
+ */
 type ControlState = "ready" | "waits" | "acts" | "done";
 
 /**
- * A control inside the text. If the action of the first one is not possible yet, the
- * run plays until it is. The others follow from it, so they are disabled until then.
+ * The button of a control. If the action of the task's first control is not
+ * possible yet, a click plays the run until it is. Later controls depend on the
+ * first, so they are disabled until their action is possible.
  */
 function ControlButton(
   { control, isFirst }: { control: Control; isFirst: boolean },
@@ -66,7 +76,8 @@ function ControlButton(
   };
   const onClick = async ({ detail }: MouseEvent) => {
     if (detail === 2) return; // a double click
-    // After going back, it would otherwise happen twice.
+    // If the user has gone back in time, remove the later changes. The action
+    // would otherwise happen twice.
     const past = changesUntil(now?.nowMs ?? 0);
     if (past.length < interventions.value.length) {
       state.value = "acts";
@@ -93,7 +104,8 @@ function useControl(
   action: InterventionAction | undefined,
 ): { state: Signal<ControlState>; wasPossible: boolean } {
   const state = useSignal<ControlState>("ready");
-  // It stays enabled: a click would be lost if the action was impossible for a moment.
+  // Once enabled, a control stays enabled. Otherwise a click would be lost
+  // whenever the action is impossible for a moment.
   const wasPossible = useRef(false);
   wasPossible.current ||= action !== undefined;
   useEffect(() => {
@@ -113,7 +125,8 @@ function useControl(
 }
 
 function playUntilPossible({ nowMs }: Frame): void {
-  // Clients send no more requests, so it goes back to those that they have sent.
+  // The clients have stopped sending requests, so the action won't become
+  // possible any more. Start again from the beginning.
   if (nowMs >= activeUntil(recipe.value.options)) seek({ step: 0 });
   else if (!playing.value) togglePlay();
 }
@@ -125,8 +138,8 @@ async function perform(
   state: Signal<ControlState>,
 ): Promise<void> {
   state.value = "acts";
-  const isMade = await intervene(action, true);
-  // Marks the message, so that the user can follow it.
+  const isMade = await intervene(action, { isQuiet: true });
+  // Select the affected message, so that the user can follow it.
   if (isMade && "message" in action) {
     select({ kind: "message", m: action.message });
   }
@@ -146,6 +159,7 @@ function isInEffect(
     );
   }
   if (action.kind !== "partition" || action.groups.length < 2) return false;
+  // Each node is cut off from every node outside its group.
   const cutsNeeded = action.groups
     .reduce((sum, { length }) => sum + length * (nodes.length - length), 0);
   return cuts.length === cutsNeeded &&

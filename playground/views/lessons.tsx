@@ -1,4 +1,4 @@
-/** The list of lessons. */
+/** The drawer that lists all lessons, and marks the completed ones. */
 import type { VNode } from "preact";
 import { LESSONS } from "../lessons/mod.ts";
 import { beginLesson, lessonsDone } from "../page/lesson.ts";

@@ -17,7 +17,7 @@ type Network = Pick<Frame, "nodes" | "cuts">;
 type Groups = readonly (readonly string[])[];
 
 /** Returns a function that says whether messages from one node to another are lost. */
-export function cutTest(
+export function createCutTest(
   cuts: readonly Cut[],
 ): (src: string, dest: string) => boolean {
   const keys = new Set(cuts.map(({ src, dest }) => `${src} ${dest}`));
@@ -25,16 +25,17 @@ export function cutTest(
 }
 
 /**
- * Returns one line for each pair of nodes.
+ * Returns one link for each pair of nodes, or none if there are too many nodes.
  *
- * @param isApart Whether the groups of a partition are apart. There are no lines between them.
+ * @param isApart Whether the groups of a partition are drawn apart. If so,
+ * there are no links between groups.
  */
 export function linksOf(network: Network, isApart: boolean): Link[] {
   if (network.nodes.length > MAX_LINKED) return [];
-  const isCut = cutTest(network.cuts);
+  const isCut = createCutTest(network.cuts);
   const links = pairs(network.nodes.map(({ id }) => id))
     .map(([a, b]): Link => ({ a, b, cut: [isCut(a, b), isCut(b, a)] }));
-  const groups = isApart ? groupsOf(network) : [];
+  const groups = isApart ? findConnectedGroups(network) : [];
   if (groups.length === 0) return links;
   return links.filter(({ a, b }) => areInOneGroup(groups, a, b));
 }
@@ -44,17 +45,18 @@ export function areInOneGroup(groups: Groups, a: string, b: string): boolean {
 }
 
 /**
- * Returns the groups of nodes that can reach each other, also through others or in one
- * direction. They are in the order of the nodes. Empty if no link is cut.
+ * Returns the connected groups of nodes, in the order of the nodes. Two nodes
+ * count as connected if messages pass in at least one direction, directly or
+ * through other nodes. The result is empty if no link is cut.
  */
-export function groupsOf({ nodes, cuts }: Network): string[][] {
+export function findConnectedGroups({ nodes, cuts }: Network): string[][] {
   if (cuts.length === 0) return [];
-  const isCut = cutTest(cuts);
+  const isCut = createCutTest(cuts);
   const ids = nodes.map(({ id }) => id);
   const groups: string[][] = [];
   for (const first of ids) {
     if (groups.some((group) => group.includes(first))) continue;
-    // The loop also visits the members that it adds.
+    // Iterating over a set also visits the members that the loop adds.
     const members = new Set([first]);
     for (const member of members) {
       for (const id of ids) {
@@ -67,19 +69,21 @@ export function groupsOf({ nodes, cuts }: Network): string[][] {
 }
 
 /**
- * Returns the groups, if the cut links divide the nodes. Otherwise empty. Links
- * inside a group may be cut, too. The groups keep their order, and so their names,
- * when the user moves a node.
- *
- * @param frame The nodes, the cut links and the latest partition.
+ * Returns the groups of the current partition, or an empty list if the cut
+ * links don't divide the nodes. If the groups are those of the user's latest
+ * partition, they keep the user's order, so that their names stay the same when
+ * a node is moved.
  */
 export function partitionOf(frame: Network & Pick<Frame, "partition">): Groups {
-  const found = groupsOf(frame);
-  if (found.length < 2) return [];
-  const { partition: made = [] } = frame;
-  return orderlessKey(made) === orderlessKey(found) ? made : found;
+  const connected = findConnectedGroups(frame);
+  if (connected.length < 2) return [];
+  const { partition: chosenByUser = [] } = frame;
+  return orderlessKey(chosenByUser) === orderlessKey(connected)
+    ? chosenByUser
+    : connected;
 }
 
+/** Returns a key that is equal for the same groups in any order. */
 function orderlessKey(groups: Groups): string {
   return groups.map((group) => group.toSorted().join()).sort().join(" ");
 }

@@ -4,7 +4,7 @@ import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import { formatMs } from "../page/model.ts";
 
 export function Log({ lines, isOwnOnly = false }: {
-  /** `undefined` while they are loading. */
+  /** The lines, or `undefined` while they are loading. */
   lines: readonly LogLine[] | undefined;
   /** Whether to show only the output of the user's code. */
   isOwnOnly?: boolean;

@@ -22,7 +22,10 @@ import {
 } from "./menu_entries.ts";
 import { withBreakableFields } from "./unbroken.ts";
 
-/** The fields of Raft's messages that only “Details” shows, so that the others fit. */
+/**
+ * Matches the fields of Raft's messages that the menu leaves out to save space.
+ * “Details” shows them.
+ */
 const RAFT_DETAILS =
   /"(?:from|to)":"n\d+\/\w+",|"(?:preVote|transfer)":false,/g;
 
@@ -46,7 +49,10 @@ export function Menu({ target }: { target: Selected }): VNode | null {
 }
 
 function NodeMenu({ id, frame }: { id: string; frame: Frame }): VNode | null {
-  /** The menu can list the node's links, for people who can't hit one. */
+  /**
+   * Whether the menu lists the node's links, for users who can't click a thin
+   * line.
+   */
   const listsLinks = useSignal(false);
   const node = frame.nodes.find((other) => other.id === id);
   if (node === undefined) return null;
@@ -59,7 +65,7 @@ function NodeMenu({ id, frame }: { id: string; frame: Frame }): VNode | null {
     { name: "Cut the line to…", action: listLinks },
   ];
   const openForm = () => {
-    if (tab.value !== "logs") tab.value = "nodes"; // the logs have the form, too
+    if (tab.value !== "logs") tab.value = "nodes"; // the "logs" tab also has the form
     revealDetails();
   };
   return (
@@ -80,7 +86,8 @@ function describeRole({ state, role, term }: NodeView): string | undefined {
 
 function MessageMenu({ m, frame }: { m: number; frame: Frame }): VNode | null {
   useEffect(() => {
-    // The message would arrive before the user has read the menu.
+    // Pause while the menu is open, or the message would arrive before the user
+    // has chosen.
     hold();
     return release;
   }, []);
@@ -108,7 +115,10 @@ function MessageMenu({ m, frame }: { m: number; frame: Frame }): VNode | null {
   );
 }
 
-/** Updates the panel, and scrolls to it: on a phone, it is below the network. */
+/**
+ * Updates the side panel, and scrolls to it, because on a phone it is below the
+ * network.
+ */
 function revealDetails(): void {
   refreshPanels();
   requestAnimationFrame(() => {

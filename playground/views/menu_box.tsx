@@ -1,4 +1,7 @@
-/** The box of a menu, next to its object and inside the picture. */
+/**
+ * The box of a context menu. It is placed next to the selected node, link or
+ * message, and inside the picture.
+ */
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
@@ -16,7 +19,10 @@ import { layout, pictureMs } from "./stage.ts";
 const OFFSET = 14;
 /** The minimum distance between a menu and the border of the picture, in px. */
 const INSET = 4;
-/** The size of a menu until it has been measured. */
+
+/** The radius that a menu keeps free around a message, in px. */
+const MESSAGE_RADIUS = 4;
+/** The assumed size of a menu until it has been measured. */
 const USUAL_SIZE: Size = { width: 190, height: 180 };
 /** The number of entries by which a key moves the focus. */
 const KEY_STEPS: Readonly<Record<string, number>> = {
@@ -35,8 +41,8 @@ export function MenuBox({ target, name, subtitle, entries, children }: {
   const size = useSignal(USUAL_SIZE);
   useLayoutEffect(() => {
     const { offsetWidth: width, offsetHeight: height } = elementOf(box);
-    const known = size.peek();
-    if (width !== known.width || height !== known.height) {
+    const previous = size.peek();
+    if (width !== previous.width || height !== previous.height) {
       size.value = { width, height };
     }
   });
@@ -110,7 +116,7 @@ function locate(
     case "message": {
       const flying = textFrame.value?.flying.find(({ m }) => m === target.m);
       const centre = flying && messagePosition(flying, pictureMs(), picture);
-      return { centre, radius: 4 };
+      return { centre, radius: MESSAGE_RADIUS };
     }
     case "link": {
       const [from, to] = [places.get(target.src), places.get(target.dest)];

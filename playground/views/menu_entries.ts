@@ -7,15 +7,21 @@ import { regroup } from "../page/regroup.ts";
 import { step } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { GROUP_NAMES, groups, MAX_GROUPS } from "./groups.ts";
-import { cutTest } from "./links.ts";
+import { createCutTest } from "./links.ts";
 
-/** The delay of a delayed message, in ms. A duplicate follows after half of it. */
+/**
+ * The time by which "Delay" holds a message back, in ms. A duplicate follows
+ * its original after half of this time.
+ */
 const DELAY_MS = 1000;
 
-/** The times that a slowed node needs. */
+/** The processing times of a node that the user has slowed down. */
 const SLOW = { messageMs: 200, callbackMs: 20 };
 
-/** At this rate of its clock, a node's longest timeout is as short as the others' shortest. */
+/**
+ * The clock rate that makes a node time out first. At this rate, its longest
+ * election timeout equals the shortest of the other nodes.
+ */
 const HASTY_RATE = 2;
 
 export interface MenuEntry {
@@ -74,7 +80,10 @@ function groupEntries(id: string, { nodes }: Frame): MenuEntry[] {
   return entries;
 }
 
-/** Returns the entry that decides whether a Raft replica starts the next election. */
+/**
+ * Returns the entry that speeds up a Raft node's clock, so that it starts the
+ * next election, or that restores the clock.
+ */
 function timeoutEntries({ id, rate, role }: NodeView): MenuEntry[] {
   if (!isReplicated(recipe.value)) return [];
   const setRate = (name: string, rate: number): MenuEntry[] => [
@@ -88,13 +97,13 @@ function timeoutEntries({ id, rate, role }: NodeView): MenuEntry[] {
 export function linkChoices(src: string, { nodes }: Frame): MenuEntry[] {
   return nodes.filter(({ id }) => id !== src).map(({ id: dest }) => ({
     name: `${src} – ${dest}`,
-    action: () => select({ kind: "link", src, dest }, true),
+    action: () => select({ kind: "link", src, dest }, { opensMenu: true }),
   }));
 }
 
 /** Returns the entries that cut or restore a link: both directions, and then each. */
 export function linkEntries({ src, dest }: Cut, { cuts }: Frame): MenuEntry[] {
-  const isCut = cutTest(cuts);
+  const isCut = createCutTest(cuts);
   const oneWay = (from: string, to: string): MenuEntry => {
     const link = { src: from, dest: to, oneWay: true };
     return isCut(from, to)
@@ -114,7 +123,7 @@ export function linkEntries({ src, dest }: Cut, { cuts }: Frame): MenuEntry[] {
 export function messageEntries(message: number): MenuEntry[] {
   const deliverNow = async () => {
     const isDone = await intervene({ kind: "deliver", message });
-    // A paused run would stop just before the arrival.
+    // Take one step, because a paused run would stay just before the arrival.
     if (isDone && !playing.value) await step();
   };
   return [

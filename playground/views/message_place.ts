@@ -1,6 +1,6 @@
 /** The positions of messages in the picture. */
 import type { Flying, Frame } from "../frame.ts";
-import { GAP } from "./around_nodes.ts";
+import { GROUP_GAP } from "./around_nodes.ts";
 import {
   clamp,
   distanceBetween,
@@ -12,13 +12,19 @@ import {
 import type { Layout } from "./layout.ts";
 
 /** The radius of a message's dot, in px. */
-export const DOT = 5.5;
+export const DOT_RADIUS = 5.5;
 /** Half the size of a client or service, in px. */
-const BOX = 11;
-/** The moments at which earlier places of a message are tried, as parts of the time to look back. */
+const BOX_RADIUS = 11;
+/**
+ * When looking for a message at the pointer, its earlier places are tried at
+ * these fractions of the look-back time.
+ */
 const LOOKS_BACK = [0, 0.25, 0.5, 0.75, 1];
 
-/** Returns the position of a message. */
+/**
+ * Returns the position of a message at the time `shownMs`, or `undefined` if
+ * its sender or receiver is not in the picture.
+ */
 export function messagePosition(
   { src, dest, sentMs, arrivesMs, delayed, isCut }: Flying,
   shownMs: number,
@@ -27,8 +33,9 @@ export function messagePosition(
   const sender = places.get(src);
   const receiver = places.get(dest);
   if (sender === undefined || receiver === undefined) return undefined;
-  // From edge to edge, so that it doesn't cover names.
-  const radius = (id: string) => (/^n\d/.test(id) ? nodeRadius : BOX) + DOT;
+  // The message travels from edge to edge, so that it doesn't cover any name.
+  const radius = (id: string) =>
+    (/^n\d/.test(id) ? nodeRadius : BOX_RADIUS) + DOT_RADIUS;
   const from = src === dest ? sender : towards(sender, receiver, radius(src));
   const to = src === dest ? from : towards(receiver, sender, radius(dest));
   // A delayed message goes on from where it was.
@@ -36,27 +43,32 @@ export function messagePosition(
   const durationMs = arrivesMs - start.atMs;
   const elapsed = durationMs <= 0 ? 1 : (shownMs - start.atMs) / durationMs;
   const covered = mix(start.part, 1, clamp(elapsed, 0, 1));
-  // One that will be lost gets no farther than the border of its group.
+  // A message that will be lost gets no farther than the border of its group.
   const farthest = isCut ? borderOn(from, to, areas) ?? 1 : 1;
   return onTheWay(from, to, covered * farthest);
 }
 
-/** Returns the part of a way at which it first leaves a group; `undefined` if it doesn't. */
+/**
+ * Returns the fraction of the way from `from` to `to` at which it first crosses
+ * a border between groups, or `undefined` if it crosses none.
+ */
 export function borderOn(
   from: Point,
   to: Point,
   areas: Layout["areas"],
 ): number | undefined {
   return areas.slice(1)
-    .map(({ x }) => (x - GAP / 2 - from.x) / (to.x - from.x))
+    .map(({ x }) => (x - GROUP_GAP / 2 - from.x) / (to.x - from.x))
     .filter((part) => 0 < part && part < 1)
     .sort((a, b) => a - b)[0];
 }
 
 /**
- * Returns the nearest message to a position, if one is less than `reach` px away.
+ * Returns the nearest message to a position, if one is less than `reach` px
+ * away.
  *
- * @param agoMs The time for which an earlier place of a message counts, too: people aim where they have seen it.
+ * @param agoMs The look-back time. Places that a message had within this time
+ * count too, because users aim where they last saw it.
  */
 export function messageAt(
   place: Point,

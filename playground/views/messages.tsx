@@ -1,4 +1,7 @@
-/** The table of messages, and the selected message. */
+/**
+ * The "Messages" tab: a table of the run's messages, and the body of the
+ * selected message.
+ */
 import type { VNode } from "preact";
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
@@ -13,7 +16,7 @@ import {
   textFrame,
   types,
 } from "../page/model.ts";
-import { lookUpSelected, refreshPanels } from "../page/run.ts";
+import { refreshPanels, refreshSelectedMessage } from "../page/run.ts";
 import type { MessageDetails, MessageRow, Panels } from "../panels.ts";
 import { RaftMessages } from "./raft_messages.tsx";
 import { selectedMessage } from "./selection.ts";
@@ -21,10 +24,13 @@ import { selectedMessage } from "./selection.ts";
 /** The number of rows that are visible without scrolling. */
 const ROWS_IN_VIEW = 12;
 
-/** A long type. A narrow column breaks it before its last part, such as "Reply". */
+/**
+ * Splits a long message type before its last word, such as "appendEntries" and
+ * "Reply", so that a narrow column can wrap it there.
+ */
 const LONG_TYPE = /^(.{9,})([A-Z_].*)$/;
 
-/** A JSON array without arrays or objects inside it. */
+/** Matches a JSON array that has no arrays or objects inside it. */
 const FLAT_ARRAY = /\[[^[\]{}]*\]/g;
 
 export function Messages(): VNode {
@@ -91,7 +97,10 @@ function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
   );
 }
 
-/** Whether a message belongs to a client that the simulator has added. */
+/**
+ * Whether a message is from or to a client that the simulator has added, and
+ * that the picture doesn't show.
+ */
 function hasHiddenClient({ src, dest }: MessageRow): boolean {
   return [src, dest].some((id) =>
     isClient(id) && !textFrame.value?.clients.includes(id)
@@ -115,8 +124,10 @@ function Row({ row }: { row: MessageRow }): VNode {
           class="link"
           aria-label={`${type}, message ${m}, ${src} → ${dest}`}
           onClick={() => {
-            select({ kind: "message", m }, fate === "on its way");
-            lookUpSelected();
+            select({ kind: "message", m }, {
+              opensMenu: fate === "on its way",
+            });
+            refreshSelectedMessage();
           }}
         >
           {typeStart}

@@ -1,4 +1,7 @@
-/** The network: a canvas with moving parts, and buttons above it. */
+/**
+ * The picture of the network: a canvas with the moving parts, overlaid with
+ * buttons for the nodes and boxes for the clients and services.
+ */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
@@ -16,7 +19,7 @@ import {
   selected,
   textFrame,
 } from "../page/model.ts";
-import { lookUpSelected } from "../page/run.ts";
+import { refreshSelectedMessage } from "../page/run.ts";
 import { Bubble } from "./bubble.tsx";
 import { Canvas } from "./canvas.tsx";
 import { describeChange } from "./change_text.ts";
@@ -30,7 +33,7 @@ import { NodeButton } from "./node_button.tsx";
 import { pointedAt } from "./pointed.ts";
 import { layout, size, things } from "./stage.ts";
 import { onlyClient } from "./things.ts";
-import { waitsLong } from "./waiting_client.ts";
+import { findLongWait } from "./waiting_client.ts";
 
 export function Network(): VNode {
   return (
@@ -64,19 +67,23 @@ function StepText(): VNode | null {
   );
 }
 
+/** The interactive picture, without its caption and legend. */
 export function Stage(): VNode {
   const stage = useRef<HTMLDivElement>(null);
   const isOverObject = useSignal(false);
-  /** The object below the pointer when it was pressed. Until the click, a message moves on. */
+  /**
+   * The object that was under the pointer when it was pressed. By the time of
+   * the click, a message has moved on.
+   */
   const pressed = useRef<Selected | undefined>(undefined);
   useResize(stage, (next) => size.value = next);
 
-  const placeOf = ({ clientX, clientY }: MouseEvent): Point => {
+  const toStagePoint = ({ clientX, clientY }: MouseEvent): Point => {
     const { left, top } = elementOf(stage).getBoundingClientRect();
     return { x: clientX - left, y: clientY - top };
   };
   const onPointerMove = (event: PointerEvent) => {
-    const place = placeOf(event);
+    const place = toStagePoint(event);
     const object = isOnCanvas(event) ? objectAt(place) : undefined;
     isOverObject.value = object !== undefined;
     pointedAt.value = object?.kind === "message" && !menuOpen.value
@@ -90,8 +97,8 @@ export function Stage(): VNode {
   const onClick = (event: MouseEvent) => {
     if (!isOnCanvas(event)) return;
     pointedAt.value = undefined;
-    select(pressed.current, true);
-    lookUpSelected();
+    select(pressed.current, { opensMenu: true });
+    refreshSelectedMessage();
   };
   return (
     <div
@@ -100,7 +107,7 @@ export function Stage(): VNode {
       style={{ cursor: isOverObject.value ? "pointer" : "default" }}
       onPointerMove={onPointerMove}
       onPointerLeave={onPointerLeave}
-      onPointerDown={(event) => pressed.current = objectAt(placeOf(event))}
+      onPointerDown={(event) => pressed.current = objectAt(toStagePoint(event))}
       onClick={onClick}
     >
       <Canvas />
@@ -142,10 +149,10 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
   const shown = textFrame.value;
   const isService = things.value.services.includes(id);
   const isOnlyClient = onlyClient(things.value) === id;
-  // The user watches a client that they have made ask.
+  // A client that the user has made send a request shows at once that it waits.
   const isWatched = interventions.value
     .some((change) => change.kind === "ask" && change.client === id);
-  const request = shown && waitsLong(id, shown, isWatched ? 0 : undefined);
+  const request = shown && findLongWait(id, shown, isWatched ? 0 : undefined);
   const gaveUp = shown?.unanswered.includes(id) === true;
   return (
     <span

@@ -10,15 +10,15 @@ import { clamp, type Point } from "./geometry.ts";
 import { groupOf } from "./groups.ts";
 import { useDrag } from "./node_drag.ts";
 import { type Label, nodeLabels } from "./node_labels.ts";
-import { FINGER } from "./node_size.ts";
+import { FINGER_RADIUS } from "./node_size.ts";
 import { CALLBACK_PITCH, CROWN, TIMER_PITCH } from "./paint/nodes.ts";
 import { palette } from "./palette.ts";
 import { selectedNode } from "./selection.ts";
 import { layout } from "./stage.ts";
 
-/** Labels leave room for rings in steps of this many, so that they rarely move. */
+/** Labels make room for this many rings at a time, so that they rarely move. */
 const RINGS_PER_STEP = 2;
-/** A node with a smaller radius has its name in small letters, in px. */
+/** A node with a radius below this many px shows its name in small letters. */
 const TINY_RADIUS = 14;
 /** The gap between a node's rings and its labels, in px. */
 const LABEL_GAP = 5;
@@ -49,8 +49,8 @@ export function NodeButton(
       top: `${place.y}px`,
       width: `${2 * nodeRadius}px`,
       height: `${2 * nodeRadius}px`,
-      // A finger also hits a small node on its rings.
-      "--reach": `${clamp(FINGER - nodeRadius, 0, ringRoom)}px`,
+      // Extend the touch target of a small node over its rings.
+      "--reach": `${clamp(FINGER_RADIUS - nodeRadius, 0, ringRoom)}px`,
     },
   };
   return (
@@ -100,15 +100,19 @@ function isLeader({ role, state }: NodeView): boolean {
   return role === "leader" && state !== "down";
 }
 
-/** Returns the width of the rings between a node and its labels, in px. */
+/**
+ * Returns the total width of the rings around a node, in px. Each ring shows a
+ * timer or a pending RPC, and the labels go below the rings.
+ */
 function useRingsWidth(node: NodeView): number {
   const { id, timers, counts: { replied, reaped } } = node;
-  // It follows each frame, but renders the node only when the number changes.
+  // This signal follows each frame, but renders the node again only when its
+  // value changes.
   const steps = useComputed(() => {
     const latest = frame.value?.nodes.find((other) => other.id === id);
     return Math.ceil((latest?.pending ?? 0) / RINGS_PER_STEP);
   });
-  // After its first RPC, a node keeps the room for one step.
+  // After its first RPC, a node always keeps room for some rings.
   const minSteps = replied + reaped > 0 ? 1 : 0;
   const rings = RINGS_PER_STEP * Math.max(steps.value, minSteps);
   const width = timers === undefined

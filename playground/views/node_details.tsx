@@ -76,7 +76,8 @@ function describeRequests({ state, counts, pending }: NodeView): string {
 function Clocks(
   { node: { id, rate, wallAheadMs } }: { node: NodeView },
 ): VNode {
-  // Firefox removes a leading minus if the value is set while the user types.
+  // The inputs are uncontrolled, because Firefox removes a leading minus if the
+  // value is set while the user types.
   const rateField = useRef<HTMLInputElement>(null);
   const aheadField = useRef<HTMLInputElement>(null);
   const setClocks = () =>

@@ -7,7 +7,7 @@ import type { Point } from "./geometry.ts";
 import { selectedNode } from "./selection.ts";
 import { dragged } from "./stage.ts";
 
-/** The distance from which a movement is a drag, in px. */
+/** The pointer must move this many px before a press counts as a drag. */
 const MIN_DRAG = 8;
 
 interface Handlers {
@@ -23,7 +23,7 @@ export function useDrag(id: string, place: Point): Handlers {
     onClick() {
       if (wasDragged.current) return;
       const isOpen = menuOpen.value && selectedNode() === id;
-      select(isOpen ? undefined : { kind: "node", id }, true);
+      select(isOpen ? undefined : { kind: "node", id }, { opensMenu: true });
     },
     onPointerDown(press) {
       wasDragged.current = false;

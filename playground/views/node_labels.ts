@@ -1,19 +1,31 @@
-/** The texts below a node. */
+/**
+ * Chooses the labels below a node in the picture: its state, role and term, the
+ * text from its code, its clocks and its group.
+ */
 import type { NodeView } from "../frame.ts";
 import type { Point } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
 
-/** The maximum number of nodes, clients and services at which nodes have all their labels. */
+/**
+ * With more nodes, clients and services than this, nodes only show their state
+ * and role.
+ */
 const MAX_THINGS = 19;
 /** The number of lines for which there is room below the lowest node. */
 const MAX_LINES = 2;
-/** The maximum length of a label that is joined with the group's name to save a line. */
+/**
+ * The group's name is appended to a label, to save a line, if the result has at
+ * most this many characters.
+ */
 const MAX_JOINED_LENGTH = 18;
-/** The space that a node needs for its term beside its role, as a radius in px. */
+/**
+ * A node's role and term share a line only if the node and its rings have at
+ * least this radius, in px.
+ */
 const TERM_ROOM = 60;
-/** The distance from the border that such a node needs, in px. */
+/** Sharing a line also needs this distance from the picture's border, in px. */
 const TERM_BORDER = 80;
-/** A narrower picture is on a phone, in px. */
+/** A picture that is narrower than this many px is taken to be on a phone. */
 const PHONE_WIDTH = 400;
 
 export interface Label {
@@ -21,13 +33,13 @@ export interface Label {
   kind: "plain" | "term" | "bad" | "group";
 }
 
-/** What the page knows about a node, apart from its frame. */
+/** The surroundings of a node that affect its labels. */
 export interface LabelContext {
   layout: Layout;
   place: Point;
-  /** The name of its group in a partition. */
+  /** The name of the node's group, if there is a partition. */
   group: string | undefined;
-  /** Whether what the node shows is a mistake that the lesson is about. */
+  /** Whether the node's text shows the mistake that the lesson is about. */
   isWrong: boolean;
 }
 
@@ -81,7 +93,10 @@ function clockLabels({ rate, wallAheadMs }: NodeView): Label[] {
   return texts.map((text) => ({ text, kind: "plain" }));
 }
 
-/** Adds the group's name: to the last label if the lines are used up and it fits, and otherwise below it. */
+/**
+ * Adds the group's name to the labels. It is appended to the last label if no
+ * line is left and the result fits, and gets a line of its own otherwise.
+ */
 function withGroup(labels: Label[], group: string, layout: Layout): Label[] {
   const name = `group ${group}`;
   const last = labels.at(-1);

@@ -86,7 +86,10 @@ export function NodeTable({ nodes }: { nodes: readonly NodeView[] }): VNode {
   );
 }
 
-/** Returns the counters that say something in this run. Raft's own messages are no requests. */
+/**
+ * Returns the columns that are meaningful in this run. A Raft run has none,
+ * because Raft's messages aren't RPCs.
+ */
 function countColumns(nodes: readonly NodeView[]): CountColumn[] {
   if (isReplicated(recipe.value)) return [];
   const hasGivenUp = nodes.some(({ counts }) => counts.cancelled > 0);
@@ -98,7 +101,7 @@ function describeState({ state, role, term }: NodeView): string {
   return term === undefined ? role : `${role} · term ${term}`;
 }
 
-/** Shows or hides the details of a node. */
+/** A node's name, as a button that shows or hides its details. */
 function NodeName({ id }: { id: string }): VNode {
   const toggle = () =>
     select(selectedNode() === id ? undefined : { kind: "node", id });

@@ -12,16 +12,24 @@ import { MAX_LINKED } from "./links.ts";
 import { messageAt } from "./message_place.ts";
 import { layout, pictureMs, things } from "./stage.ts";
 
-/** The distance from which a mouse hits a message, in px. */
+/** A mouse hits a message within this distance, in px. */
 const MOUSE_REACH = 12;
-/** The same for a finger, which is less exact. */
+/**
+ * A finger, which is less exact, hits a message within this distance, in px.
+ */
 const FINGER_REACH = 20;
-/** The distance from which a pointer hits a link, in px. Messages get more, because they move. */
+/**
+ * A pointer hits a link within this distance, in px. Messages have a larger
+ * reach, because they move.
+ */
 const LINK_REACH = 9;
 /** The real time between aiming at a moving message and hitting it, in ms. */
 const AIM_MS = 300;
 
-/** Returns the message or link at a position. A message wins over its link. */
+/**
+ * Returns the message or link at a position. A message takes precedence over a
+ * link.
+ */
 export function objectAt(place: Point): Selected | undefined {
   if (frame.value === undefined) return undefined;
   const shown = {
@@ -36,7 +44,10 @@ export function objectAt(place: Point): Selected | undefined {
   return message ? { kind: "message", m: message.m } : linkAt(place);
 }
 
-/** Returns the nearest link within reach. The links of a recording can't be changed. */
+/**
+ * Returns the nearest link within reach. The links of a recording can't be
+ * changed, so they can't be selected.
+ */
 function linkAt(place: Point): Selected | undefined {
   const { nodes } = things.value;
   if (nodes.length > MAX_LINKED || recorded.value) return undefined;

@@ -1,4 +1,7 @@
-/** The result so far, the nodes, and the selected node. */
+/**
+ * The "Overview" tab: the result so far, the table of nodes, and the selected
+ * node.
+ */
 import type { VNode } from "preact";
 import type { Frame } from "../frame.ts";
 import { panels, recipe } from "../page/model.ts";
@@ -12,7 +15,10 @@ import { RaftRules } from "./raft_rules.tsx";
 import { Result } from "./result.tsx";
 import { selectedNode } from "./selection.ts";
 
-/** With fewer waiting requests, the chart says no more than the table. */
+/**
+ * The chart appears only once this many requests have waited at the same time.
+ * Below that, it says no more than the table.
+ */
 const MIN_CHARTED = 3;
 
 export function Overview({ frame }: { frame: Frame }): VNode {

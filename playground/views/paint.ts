@@ -26,7 +26,7 @@ export function paint(ctx: Context, picture: Picture): void {
   paintLosses(ctx, picture);
 }
 
-/** Gives the canvas the picture's size, and empties it. */
+/** Gives the canvas the picture's size, and clears it. */
 function clear(ctx: Context, { layout, scale }: Picture): void {
   const width = Math.round(layout.width * scale);
   const height = Math.round(layout.height * scale);
@@ -39,7 +39,10 @@ function clear(ctx: Context, { layout, scale }: Picture): void {
   ctx.lineCap = "round";
 }
 
-/** Paints a fading ring in the colour of each callback's result. Nodes with timers show no callbacks. */
+/**
+ * Paints a fading ring for each RPC that has just ended, in the colour of its
+ * outcome. Nodes that show timers get no such rings.
+ */
 function paintFlashes(
   ctx: Context,
   { flashes, layout, palette, frame }: Picture,

@@ -28,7 +28,7 @@ const TABS: readonly (readonly [PanelTab, string])[] = [
 ];
 
 export function Panel(): VNode {
-  // Next to Raft's logs, the nodes' output would be mistaken for them.
+  // Offer either "Raft logs" or "Log". Side by side, the two would be confused.
   const unused = isReplicated(recipe.value) ? "log" : "logs";
   const tabs = TABS.filter(([id]) => id !== unused || id === tab.value);
   return (

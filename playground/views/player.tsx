@@ -138,7 +138,10 @@ function SpeedChoice(): VNode {
   );
 }
 
-/** The simulated time. It changes slowly enough to be readable. */
+/**
+ * Shows the simulated time and the step. It follows `textFrame`, which changes
+ * slowly enough to be readable.
+ */
 function Clock(): VNode {
   const { nowMs = 0, step = 0 } = textFrame.value ?? {};
   const isBusy = (busy.value && frame.value !== undefined) ||

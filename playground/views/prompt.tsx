@@ -1,4 +1,7 @@
-/** Says what the user can do next, while there is no notice. */
+/**
+ * The line above the network that says what the user can do next. It is shown
+ * while there is no notice.
+ */
 import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
@@ -25,7 +28,10 @@ import { faultKinds } from "./faults.ts";
 import { groups } from "./groups.ts";
 import { RaftStory } from "./raft_story.tsx";
 
-/** The workloads in which Gyre's nodes exchange their data through one of them, the hub. */
+/**
+ * The workloads in which Gyre's nodes exchange their data through one central
+ * node, the hub.
+ */
 const WORKLOADS_WITH_HUB = ["broadcast", "g-set", "g-counter", "pn-counter"];
 
 /** The time after which another node has usually replaced a hub, in ms. */
@@ -61,7 +67,7 @@ export function Prompt(): VNode {
   if (situation === undefined || textFrame.value === undefined) {
     return (
       <p class="soft">
-        {generalHint()} <WaysOn />
+        {generalHint()} <NextStepLinks />
       </p>
     );
   }
@@ -113,23 +119,26 @@ function generalHint(): string {
   if (hasRandomFaults && panels.value?.faults.length === 0) {
     return "Random faults will come later. At a higher speed, you see them sooner.";
   }
-  const isOpenLesson = ownLesson.value !== undefined &&
+  const isUncompletedLesson = ownLesson.value !== undefined &&
     ownLesson.value === nextLesson.value;
-  if (isOpenLesson && interventions.value.length === 0) {
+  if (isUncompletedLesson && interventions.value.length === 0) {
     return "This run belongs to a lesson.";
   }
   const verb = hasTouchPointer() ? "Tap" : "Click";
   return `${verb} a node, a line or a message to change something.`;
 }
 
-/** The links after the hint: to a lesson, to the user's node, or to the result. */
-function WaysOn(): VNode | null {
+/**
+ * The links after the hint, which lead to a lesson, to the user's node, or to
+ * the end of the run.
+ */
+function NextStepLinks(): VNode | null {
   if (ownLesson.value !== undefined) {
     return (
       <>
         <NextLesson />
         {nextLesson.value && " · "}
-        <WayBack />
+        <BackLink />
       </>
     );
   }
@@ -138,8 +147,11 @@ function WaysOn(): VNode | null {
   return <Do act={runToEnd}>Run to the end</Do>;
 }
 
-/** Leads from the run of a lesson to the file that the user has edited last. */
-function WayBack(): VNode {
+/**
+ * A link from a lesson's run back to the file that the user edited last, or to
+ * the start page.
+ */
+function BackLink(): VNode {
   const last = lastFile.value;
   if (!last) return <a class="do" href="#">To the start page</a>;
   const open = () => {

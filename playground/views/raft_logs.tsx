@@ -10,7 +10,7 @@ import { selectedNode } from "./selection.ts";
 import { SendForm } from "./send_form.tsx";
 
 /** The number of entries that fit into a narrow panel. */
-const IN_VIEW = 9;
+const ENTRIES_IN_VIEW = 9;
 
 export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
   const last = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
@@ -39,7 +39,9 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
           <thead>
             <tr>
               <th scope="col">
-                {indexes.length > IN_VIEW ? "← scroll for more" : "node"}
+                {indexes.length > ENTRIES_IN_VIEW
+                  ? "← scroll for more"
+                  : "node"}
               </th>
               {indexes.map((index) => <th key={index} scope="col">{index}</th>)}
             </tr>
@@ -126,14 +128,17 @@ function Entry(
 
 /** An entry that one or more logs have. */
 interface SharedEntry extends LogEntry {
-  /** Whether one of the nodes knows that it is committed. */
+  /** Whether any of the nodes knows that the entry is committed. */
   isCommitted: boolean;
   nodes: string[];
-  /** Whether another log has another entry at its index. */
+  /** Whether another log has a different entry at the same index. */
   conflicts: boolean;
 }
 
-/** Returns the different entries from an index on: conflicts first, and then the newest. */
+/**
+ * Merges the logs' entries from index `first` on. Conflicting entries come
+ * first, and then higher indexes and terms.
+ */
 function mergeEntries(logs: readonly NodeLog[], first: number): SharedEntry[] {
   const merged = new Map<string, Omit<SharedEntry, "conflicts">>();
   for (const { node, entries, commitIndex } of logs) {

@@ -1,4 +1,7 @@
-/** The links in the story of a Raft run, which make the next change. */
+/**
+ * The inline buttons in the commentary on a Raft run. Each offers a next
+ * change, such as crashing the leader or reconnecting the nodes.
+ */
 import type { ComponentChildren, VNode } from "preact";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import type {
@@ -8,7 +11,7 @@ import type {
 } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Frame } from "../frame.ts";
-import { newClient } from "../lessons/lesson.ts";
+import { newClientId } from "../lessons/lesson.ts";
 import { fileFor, openFile } from "../page/files.ts";
 import { changeInterventions, intervene } from "../page/intervene.ts";
 import type { Loss } from "../page/voters.ts";
@@ -25,7 +28,11 @@ import { seek, togglePlay } from "../page/run.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
 import { newValue } from "./requests.ts";
 
-/** Makes interventions, and plays, so that their effect is visible. Logs would change too soon to be seen. */
+/**
+ * Makes interventions, and then plays so that their effect is visible. The run
+ * stays paused on the "Raft logs" tab, where the logs would change too quickly
+ * to be read.
+ */
 async function changeAndPlay(...actions: InterventionAction[]): Promise<void> {
   for (const action of actions) {
     if (!await intervene(action)) return;
@@ -39,7 +46,7 @@ export function Crash(
   return <Do act={() => changeAndPlay({ kind: "crash", node })}>{children}</Do>;
 }
 
-/** Leads on to the crash of the first leader, or else to the lessons. */
+/** Offers to crash the first leader, or else to take a lesson. */
 export function Next(): VNode {
   const leader = firstLeader.value;
   return leader
@@ -56,7 +63,7 @@ export function Connect(): VNode {
   );
 }
 
-/** Brings nodes back that are cut off, down, paused or slow. */
+/** Offers to bring back nodes that are cut off, down, paused or slow. */
 export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
   if (lost[0]?.how === "cut off") return <Connect />;
   const remedies = lost.map(remedyFor);
@@ -81,7 +88,7 @@ function remedyFor(
   return { verb: "Resume", action: { kind: "resume", node } };
 }
 
-/** The ways to go on after an election. */
+/** Offers the ways to continue after an election. */
 export function AfterElection({ lost }: { lost: Loss }): VNode {
   const openEditor = () => {
     closedFor.value = recipe.value;
@@ -101,7 +108,10 @@ export function AfterElection({ lost }: { lost: Loss }): VNode {
   );
 }
 
-/** Removes the last crash that has happened. Until the panels have arrived, none is known. */
+/**
+ * Offers to remove the last crash that has happened. The button does nothing
+ * until the worker has reported the interventions' outcomes.
+ */
 export function UndoCrash(): VNode {
   const undo = () => {
     const outcomes = panels.value?.interventions ?? [];
@@ -128,7 +138,10 @@ function withoutLastCrash(
   return [...changes.slice(0, position), ...later];
 }
 
-/** Goes back to just after a leader was cut off, and sends it a write. Later, it would refuse the write. */
+/**
+ * Goes back to just after a leader was cut off, and sends a write to it. At a
+ * later time, the node would have stepped down and would refuse the write.
+ */
 export async function rewindAndWrite(
   node: string,
   cutMs: number,
@@ -137,7 +150,7 @@ export async function rewindAndWrite(
   const { operations = SIMULATION_DEFAULTS.operations } = recipe.value.options;
   const value = Number(newValue(operations, interventions.value));
   const operation = { f: "write", key: 0, value };
-  const client = newClient(frame);
+  const client = newClientId(frame);
   tab.value = "logs";
   await seek({ atMs: cutMs + 1 });
   if (await intervene({ kind: "ask", client, node, operation })) togglePlay();

@@ -1,6 +1,6 @@
 /** The choice between Gyre's elections and those of Raft's paper. */
 import type { VNode } from "preact";
-import { addEntry, withInterventions } from "../page/links.ts";
+import { addHistoryEntry, withInterventions } from "../page/links.ts";
 import { frame, interventions, playing, recipe } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
@@ -14,7 +14,8 @@ export function RaftRules(): VNode | null {
       class="rules"
       open={hasPlainElections || undefined}
       onToggle={({ currentTarget }) => {
-        // With the paper's rules, it has opened without a click.
+        // With the paper's rules, the element opens by itself, which must not
+        // scroll the page.
         if (hasPlainElections) return;
         currentTarget.scrollIntoView({ block: "nearest" });
       }}
@@ -38,12 +39,15 @@ export function RaftRules(): VNode | null {
   );
 }
 
-/** Repeats the run up to now with other rules. */
+/**
+ * Repeats the run up to the current time, with the paper's rules if `isPlain`
+ * and with Gyre's otherwise.
+ */
 async function repeatWithRules(isPlain: boolean): Promise<void> {
   const kept = repeatableChanges(interventions.value);
   const { hasPlainElections: _, ...run } = withInterventions(kept);
   const wasPlaying = playing.value;
-  addEntry();
+  addHistoryEntry();
   await begin(isPlain ? { ...run, hasPlainElections: true } : run, {
     atMs: frame.value?.nowMs ?? 0,
   });

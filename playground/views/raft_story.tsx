@@ -1,4 +1,7 @@
-/** The sentence about the leader in a run of Gyre's Raft, and what to do next. */
+/**
+ * The commentary above a Raft run. It says what has happened to the leader, and
+ * offers the user a next change.
+ */
 import type { VNode } from "preact";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
@@ -179,20 +182,19 @@ function Elected(
   );
 }
 
-/** Says what has become of a leader that is cut off. */
+/** Says what has happened to a former leader that is cut off. */
 function CutOffLeader(
   { node: { id, role, replica }, frame }: { node: NodeView; frame: Frame },
 ): VNode {
-  const believes = role === "leader";
+  const believesItLeads = role === "leader";
   const writer = lastWriter(id, frame);
   if (writer !== undefined) {
     return (
       <>
-        {id}{" "}
-        {believes ? "still believes that it leads" : "has stopped leading"}.
-        Most nodes haven’t got the write of {writer}, so it isn’t committed.
-        {" "}
-        <Connect />
+        {id} {believesItLeads
+          ? "still believes that it leads"
+          : "has stopped leading"}. Most nodes haven’t got the write of{" "}
+        {writer}, so it isn’t committed. <Connect />
       </>
     );
   }
@@ -203,7 +205,7 @@ function CutOffLeader(
     replica.lastIndex > replica.commitIndex;
   return (
     <>
-      {believes
+      {believesItLeads
         ? `${id} still believes that it leads. `
         : `${id} has stopped leading, as most nodes didn’t answer. `}
       {cut && recipe.value.workload === "lin-kv" && (

@@ -5,7 +5,7 @@ import { type Loss, votesNeeded } from "../page/voters.ts";
 import { changesUntil, panels } from "../page/model.ts";
 import type { Opening } from "../page/opening.ts";
 
-/** The situation of a certain kind. */
+/** The variant of {@linkcode Opening} with the given `step`. */
 export type Step<Name extends Opening["step"]> = Opening & { step: Name };
 
 /** The time within which nodes that are back have usually caught up, in ms. */
@@ -22,7 +22,10 @@ export function votesInWords(count: number): string {
   return `${inWords(count)} ${count === 1 ? "vote" : "votes"}`;
 }
 
-/** Returns the client whose write to a node is the user's last change. */
+/**
+ * If the user's last change was a write to `node`, returns the client that sent
+ * it.
+ */
 export function lastWriter(node: string, { nowMs }: Frame): string | undefined {
   const last = changesUntil(nowMs).at(-1);
   if (last?.kind !== "ask" || last.node !== node) return undefined;
@@ -93,7 +96,10 @@ export function describeHealing(
     : `${leader} still leads, and sends the others what they have missed.`;
 }
 
-/** Says what has become of the user's write to another node than the new leader, once that is known. */
+/**
+ * Describes the fate of a write that the user sent to a node other than the new
+ * leader, once that fate is known.
+ */
 function describeStrandedWrite(
   leader: string,
   frame: Frame,
@@ -104,8 +110,8 @@ function describeStrandedWrite(
   if (write === undefined) return undefined;
   const isAnswered = write.outcome === "answered";
   if (write.isPassedOn) {
-    const moral = isAnswered ? "" : ": no answer doesn’t mean no";
-    return `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${leader}. So it happens after all${moral}.`;
+    const remark = isAnswered ? "" : ": no answer doesn’t mean no";
+    return `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${leader}. So it happens after all${remark}.`;
   }
   if (isAnswered || isCatchingUp(frame)) return undefined;
   return `The write of ${write.client} was never committed, and is lost.`;

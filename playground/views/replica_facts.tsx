@@ -17,7 +17,9 @@ export function ReplicaFacts(
   );
 }
 
-/** A leader's replication progress. */
+/**
+ * The rows that show how far a leader has replicated its log to each follower.
+ */
 export function Followers({ node: { replica } }: { node: NodeView }): VNode {
   return (
     <>

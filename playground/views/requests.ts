@@ -1,4 +1,7 @@
-/** The requests that the user can send, by workload. */
+/**
+ * The forms with which the user can send a client's request by hand, for each
+ * workload.
+ */
 import type {
   InterventionAction,
   Operation,
@@ -9,12 +12,16 @@ import { baseWorkload } from "../runs.ts";
 export interface Field {
   name: string;
   kind: "number" | "text" | "node";
-  /** The initial value; `undefined` for a new one each time, see {@linkcode newValue}. */
+  /**
+   * The initial value, or `undefined` if each request needs a fresh value from
+   * {@linkcode newValue}.
+   */
   value: string | undefined;
 }
 
-/** A kind of operation. */
+/** The form for one kind of operation. */
 export interface RequestForm {
+  /** The operation's name, such as "read". */
   f: string;
   fields: readonly Field[];
   /** Creates the operation from the fields' values. */
@@ -60,19 +67,22 @@ const add = (field: Field): RequestForm => ({
 const MAX_VALUES = 4;
 
 /**
- * Returns a value that was not written yet. Checkers need a different value for each
- * write.
+ * Returns a number that no client has written yet, because checkers need a
+ * different value for each write.
  *
- * @param operations The number of operations that clients send by themselves.
+ * @param operations The number of operations that the clients send by
+ * themselves.
  */
 export function newValue(
   operations: number,
   interventions: readonly InterventionAction[],
 ): string {
-  // It has more digits than any value that the clients write by themselves.
+  // Start above 1000, and with more digits than any value that the clients
+  // write by themselves.
   const digits = String(MAX_VALUES * operations).length;
   const first = 10 ** Math.max(3, digits) + 1;
   const asked = interventions.filter(({ kind }) => kind === "ask");
+  // Avoid every number that occurs anywhere in the user's earlier requests.
   const used = JSON.stringify(asked).match(/\d+/g) ?? [];
   const values = new Set(used.map(Number));
   let value = first;

@@ -1,4 +1,6 @@
-/** The result of the exercise so far, and the checks behind it. */
+/**
+ * Shows whether the run has passed its checks so far, and lists those checks.
+ */
 import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
@@ -29,7 +31,7 @@ const SUMMARY_SIGNS: Record<Summary["kind"], string> = {
   broken: "✗",
 };
 
-/** The result of the exercise in one sentence. The library's own checks are folded away. */
+/** The result in one sentence, with the checks folded away below it. */
 export function Result({ frame }: { frame: Frame }): VNode {
   const verdicts = panels.value?.verdicts ?? [];
   const { kind, text } = summarize(frame, verdicts);
@@ -40,11 +42,11 @@ export function Result({ frame }: { frame: Frame }): VNode {
   );
   const explainsTimeouts = kind === "holds" && timeouts > 0 &&
     !isReplicated(recipe.value);
-  const ofExercise = withoutRepeats(verdicts)
+  const workloadVerdicts = withoutRepeats(verdicts)
     .filter(({ isOwn, outcome }) =>
       isOwn && (hasClients || outcome === "broken")
     );
-  const ofGyre = verdicts.filter(({ isOwn }) => !isOwn);
+  const libraryVerdicts = verdicts.filter(({ isOwn }) => !isOwn);
   return (
     <section class={`result ${kind}`} aria-label="Result">
       <p>
@@ -58,10 +60,16 @@ export function Result({ frame }: { frame: Frame }): VNode {
       )}
       <details>
         <summary>Checks</summary>
-        {ofExercise.length > 0 && <Verdicts verdicts={ofExercise} />}
+        {workloadVerdicts.length > 0 && (
+          <Verdicts
+            verdicts={workloadVerdicts}
+          />
+        )}
         <details>
-          <summary>{plural(ofGyre.length, "check")} of Gyre itself</summary>
-          <Verdicts verdicts={ofGyre} />
+          <summary>
+            {plural(libraryVerdicts.length, "check")} of Gyre itself
+          </summary>
+          <Verdicts verdicts={libraryVerdicts} />
           <TraceHash />
         </details>
       </details>
@@ -69,7 +77,7 @@ export function Result({ frame }: { frame: Frame }): VNode {
   );
 }
 
-/** Returns the most serious thing to say about the run. */
+/** Returns the most serious finding about the run. */
 function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
   if (codeError.value) return { kind: "broken", text: codeError.value.message };
   const broken = verdicts.find(({ outcome }) => outcome === "broken");
@@ -92,7 +100,10 @@ function summarize(frame: Frame, verdicts: readonly Verdict[]): Summary {
   return { kind: "holds", text: "No check has failed so far." };
 }
 
-/** Names a lost majority, and a lesson's mistake or the nodes' own alerts. Empty if there are none. */
+/**
+ * Describes a lost majority, and a lesson's mistake or else the nodes' own
+ * alerts. Returns "" if there is nothing to warn about.
+ */
 function describeWarnings(frame: Frame): string {
   const { nodes } = frame;
   const warnings: string[] = [];
@@ -109,11 +120,14 @@ function describeWarnings(frame: Frame): string {
   return warnings.length > MAX_WARNINGS ? `${named}; …` : named;
 }
 
-/** Some checks have a verdict for each key. Where these would read the same, it keeps the first. */
+/**
+ * Removes verdicts that would read the same as an earlier one. They come from
+ * checks that have a verdict for each key.
+ */
 function withoutRepeats(verdicts: readonly Verdict[]): Verdict[] {
   return verdicts.filter((verdict) => {
     const { name, outcome } = verdict;
-    if (outcome === "broken" || !DEMANDS.has(name)) return true;
+    if (outcome === "broken" || !REQUIREMENTS.has(name)) return true;
     return verdict ===
       verdicts.find((other) =>
         other.name === name && other.outcome === outcome
@@ -126,14 +140,17 @@ const SIGNS: Record<Verdict["outcome"], string> = {
   broken: "✗",
   unknown: "?",
 };
-const SPOKEN: Record<Verdict["outcome"], string> = {
+const SIGN_LABELS: Record<Verdict["outcome"], string> = {
   holds: "passes so far",
   broken: "failed",
   unknown: "not decided yet",
 };
 
-/** The demands of the exercises' checks, by name. */
-const DEMANDS = new Map([
+/**
+ * A plain description of what each workload check requires, by the check's
+ * name.
+ */
+const REQUIREMENTS = new Map([
   ["linearizable", "each read gets the latest value"],
   ["succeeded", "each kind of request works at least once"],
   ["set", "in the end, each node has all values"],
@@ -147,12 +164,12 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }): VNode {
     <ul class="verdicts">
       {verdicts.map(({ name, outcome, text }, index) => (
         <li key={`${name} ${index}`} class={outcome}>
-          <span class="sign" role="img" aria-label={SPOKEN[outcome]}>
+          <span class="sign" role="img" aria-label={SIGN_LABELS[outcome]}>
             {SIGNS[outcome]}
           </span>
           <span>
             <b>{name}</b>:{" "}
-            {outcome === "broken" ? text : DEMANDS.get(name) ?? text}
+            {outcome === "broken" ? text : REQUIREMENTS.get(name) ?? text}
             {outcome === "unknown" && (
               <span class="soft">: not decided at this time</span>
             )}

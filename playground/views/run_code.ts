@@ -13,13 +13,16 @@ import { settingsFor } from "../page/own_settings.ts";
 import { begin, runToEnd, togglePlay } from "../page/run.ts";
 import { baseWorkload, ownRun } from "../runs.ts";
 
-/** Plays the code from its start. */
+/**
+ * Plays the code from the start. If it is changed code of a finished lesson,
+ * the lesson's action is repeated automatically.
+ */
 export async function playCode(): Promise<void> {
   const played = file.value;
   if (!await loadCode()) return;
   await togglePlay();
   const current = lesson.value;
-  // The lesson's own code repeats nothing: the user can do that.
+  // With the lesson's original code, the action is left to the user.
   const isChangedLesson = played.lesson === current?.id &&
     played.code !== current?.run.source;
   if (!isDone.value || !isChangedLesson) return;
@@ -30,7 +33,7 @@ export async function playCode(): Promise<void> {
   notice.value = { tone: "plain", text: `The same again, with ${whose} code.` };
 }
 
-/** Runs the code to its result at once. */
+/** Runs the code at full speed, up to its result. */
 export async function testCode(): Promise<void> {
   if (await loadCode()) await runToEnd();
 }
@@ -49,7 +52,7 @@ async function loadCode(): Promise<boolean> {
   const { options, leavesOut } = previous ?? ownRun(workload);
   const run: LinkedRun = { workload, options, source: code };
   if (leavesOut) run.leavesOut = leavesOut;
-  // Changed code is tried with the same changes to the run.
+  // Keep the user's interventions, so that edited code faces the same faults.
   const kept = repeatableChanges(interventions.value);
   const isSameRun = previous === settings.value && lesson.value === undefined;
   if (isSameRun && kept.length > 0) {
@@ -63,7 +66,10 @@ async function loadCode(): Promise<boolean> {
   return codeError.value === undefined;
 }
 
-/** Returns the changes that also apply to a run with other code or rules, in which messages have other numbers. */
+/**
+ * Returns the changes that also apply to a run with other code or rules.
+ * Changes to single messages don't, because messages then have other numbers.
+ */
 export function repeatableChanges(
   changes: readonly Intervention[],
 ): Intervention[] {

@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { errorMessage } from "../../lib/util/describe_error.ts";
 import type { Frame } from "../frame.ts";
-import { newClient } from "../lessons/lesson.ts";
+import { newClientId } from "../lessons/lesson.ts";
 import { intervene } from "../page/intervene.ts";
 import {
   frame,
@@ -33,7 +33,7 @@ const lastChoice = signal<string | undefined>(undefined);
 export function SendForm({ node }: { node: string }): VNode {
   const forms = requestsOf(recipe.value.workload);
   const form = chooseForm(forms);
-  /** The chosen client. Empty for any that is free. */
+  /** The id of the chosen client, or "" for any free client. */
   const client = useSignal("");
   const values = useFieldValues();
   const json = useSignal('{ "type": "echo", "echo": "hello" }');
@@ -41,7 +41,7 @@ export function SendForm({ node }: { node: string }): VNode {
   const send = () => {
     if (frame.value === undefined) return;
     problem.value = "";
-    const src = client.value || freeClient(node, frame.value, things.value);
+    const src = client.value || findFreeClient(node, frame.value, things.value);
     if (form === undefined) {
       problem.value = sendJson(src, node, json.value) ?? "";
     } else {
@@ -85,14 +85,20 @@ export function SendForm({ node }: { node: string }): VNode {
   );
 }
 
-/** Returns the form that the user chose last; `undefined` for JSON. By default, a write comes before a read, which would find nothing yet. */
+/**
+ * Returns the form that the user chose last, or `undefined` for free-form JSON.
+ * The default is "write", because a read would find nothing yet.
+ */
 function chooseForm(forms: readonly RequestForm[]): RequestForm | undefined {
   if (lastChoice.value === FREE_FORM) return undefined;
   const named = (name: string | undefined) => forms.find(({ f }) => f === name);
   return named(lastChoice.value) ?? named("write") ?? forms[0];
 }
 
-/** Sends a body that the user has typed. Returns what is wrong with it, if it is no JSON. */
+/**
+ * Sends a body that the user has typed. If it is not valid JSON, returns an
+ * error message instead.
+ */
 function sendJson(src: string, dest: string, json: string): string | undefined {
   let body;
   try {
@@ -107,11 +113,17 @@ function sendJson(src: string, dest: string, json: string): string | undefined {
 interface FieldValues {
   get(field: Field): string;
   set(field: Field, value: string): void;
-  /** Returns the values for one operation. Fields that need a new value each time then forget what the user has typed. */
+  /**
+   * Returns the values for one operation, and resets the fields that need a
+   * fresh value each time.
+   */
   take(fields: readonly Field[]): Record<string, string>;
 }
 
-/** Keeps what the user has typed. Fields with the same name share it. */
+/**
+ * Keeps the values that the user has typed. Fields with the same name share a
+ * value.
+ */
 function useFieldValues(): FieldValues {
   const typed = useSignal<Readonly<Record<string, string>>>({});
   const { operations = SIMULATION_DEFAULTS.operations } = recipe.value.options;
@@ -195,7 +207,7 @@ function FieldInput({ kind, value, change }: {
   );
 }
 
-/** Says what has become of the user's last request to a node. */
+/** Shows the outcome of the user's last request to a node. */
 function LastRequest({ node }: { node: string }): VNode | null {
   const asked = panels.value?.asked.findLast((request) =>
     request.node === node
@@ -209,8 +221,11 @@ function LastRequest({ node }: { node: string }): VNode | null {
   );
 }
 
-/** Returns a client that waits for no reply, so that it sends a request at once: one beside the node, or a new one. */
-function freeClient(
+/**
+ * Returns a client that can send a request at once, because it is not waiting
+ * for a reply: one beside the node, or else a new one.
+ */
+function findFreeClient(
   node: string,
   { clients, waitingClients }: Frame,
   { nodes, homes = {} }: Things,
@@ -219,5 +234,5 @@ function freeClient(
   const free = clients
     .filter((id) => id === only || homeOf(id, nodes, homes) === node)
     .find((id) => waitingClients.every((waiting) => waiting.id !== id));
-  return free ?? newClient({ clients });
+  return free ?? newClientId({ clients });
 }

@@ -13,7 +13,7 @@ import {
   openFor,
 } from "../page/files.ts";
 import { showLesson } from "../page/lesson.ts";
-import { addEntry, ownLesson } from "../page/links.ts";
+import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import { drawer, settings, tab } from "../page/model.ts";
 import { begin, togglePlay } from "../page/run.ts";
 import {
@@ -29,7 +29,10 @@ import { submitting } from "./elements.ts";
 import { useFocusInside } from "./focus.ts";
 import { FaultFields, LoadFields, TimingFields } from "./setup_fields.tsx";
 
-/** Random seeds are below this number, so that they are easy to pass on. */
+/**
+ * Random seeds stay below this number, so that they are short enough to tell to
+ * someone.
+ */
 const SEED_LIMIT = 1e6;
 
 export function SetupDrawer(): VNode {
@@ -48,7 +51,8 @@ export function SetupDrawer(): VNode {
     options.value = { ...options.value, ...changes };
   const chooseWorkload = (name: string) => {
     workload.value = name;
-    // The first run has only one client.
+    // The options of the first visit have only one client, which doesn't suit
+    // other workloads.
     if (options.value === OPENING.options) {
       options.value = createRun(name).options;
     }
@@ -128,12 +132,15 @@ function offeredFiles(workload: string): File[] {
   );
 }
 
-/** Closes the drawer, and plays a run of a file, or else of Gyre's own node. */
+/**
+ * Closes the drawer, and plays a run with the file `code`, or with Gyre's own
+ * node if there is no file.
+ */
 async function startRun(
   chosen: LinkedRun,
   code: File | undefined,
 ): Promise<void> {
-  addEntry();
+  addHistoryEntry();
   drawer.value = undefined;
   showLesson(undefined);
   let run: LinkedRun;

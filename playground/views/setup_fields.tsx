@@ -12,10 +12,10 @@ const DISTRIBUTIONS: readonly Latency["distribution"][] = [
 ];
 
 /** The simulator's default latencies. */
-const USUAL: Latency = { distribution: "exponential", meanMs: 5 };
-const USUAL_TO_CLIENTS: Latency = { distribution: "constant", meanMs: 0 };
+const DEFAULT_LATENCY: Latency = { distribution: "exponential", meanMs: 5 };
+const DEFAULT_CLIENT_LATENCY: Latency = { distribution: "constant", meanMs: 0 };
 
-/** The effects of the random faults. */
+/** A description of each kind of random fault. */
 const EFFECTS: Readonly<Record<FaultKind, string>> = {
   loss: "messages get lost",
   duplication: "messages arrive twice",
@@ -90,7 +90,8 @@ export function LoadFields({ options, change }: FieldsProps): VNode {
 export function TimingFields(
   { options: { network, nodeOptions }, change }: FieldsProps,
 ): VNode {
-  const { latency = USUAL, clientLatency = USUAL_TO_CLIENTS } = network ?? {};
+  const { latency = DEFAULT_LATENCY, clientLatency = DEFAULT_CLIENT_LATENCY } =
+    network ?? {};
   const setLatency = (changes: Partial<Latency>) =>
     change({ network: { ...network, latency: { ...latency, ...changes } } });
   const setClientLatency = (meanMs: number) =>

@@ -7,23 +7,32 @@ import { address, interventions, notice, tab } from "../page/model.ts";
 import { hasTouchPointer } from "../page/pointer.ts";
 import { SHARE } from "./icons.tsx";
 
-/** Whether the page comes from this computer. */
+/**
+ * Whether the page is served from this computer, so that its links work nowhere
+ * else.
+ */
 const IS_LOCAL = /^(localhost|127\.)/.test(location.hostname);
 
 /** The time for which the button confirms a copy, in ms. */
 const CONFIRMATION_MS = 5000;
 
-/** Returns what the user may expect in the link, although it has not run. */
-function missingInLink(): string | undefined {
+/**
+ * Describes code that the user may expect in the link, but that is missing
+ * because it has not been run.
+ */
+function describeMissingCode(): string | undefined {
   if (runState.value === "changed") return "your last changes";
   const isOther = runState.value === "not running" && isOwn.value &&
     tab.value === "code";
   return isOther ? `“${file.value.name}”, which isn’t running` : undefined;
 }
 
-/** Shows a notice if the link lacks code, or if the button has no room for its confirmation, as on a phone. */
+/**
+ * Shows a notice after a copy if the link lacks code, or if the button has no
+ * room for its own confirmation, as on a phone.
+ */
 function announceCopy(): void {
-  const missing = missingInLink();
+  const missing = describeMissingCode();
   if (missing !== undefined) {
     notice.value = {
       tone: "plain",

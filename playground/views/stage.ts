@@ -1,4 +1,7 @@
-/** The positions of everything in the network, which move smoothly. */
+/**
+ * The current layout of the network's picture, as signals. When the layout
+ * changes, the objects glide to their new places.
+ */
 import { computed, effect, signal } from "@preact/signals";
 import type { Frame } from "../frame.ts";
 import {
@@ -12,7 +15,7 @@ import {
 import { reducesMotion } from "../page/theme.ts";
 import { clamp, type Point } from "./geometry.ts";
 import { groups, MAX_GROUPS } from "./groups.ts";
-import { between, type Layout, layOut } from "./layout.ts";
+import { interpolateLayout, type Layout, layOut } from "./layout.ts";
 import type { Things } from "./things.ts";
 
 /** The duration of a movement, in ms. */
@@ -23,7 +26,10 @@ export const size = signal({ width: 600, height: 460 });
 /** The node that is being dragged, and its position. */
 export const dragged = signal<{ id: string; at: Point } | undefined>(undefined);
 
-/** The ids of all objects. Unlike the frame, they change rarely. */
+/**
+ * The ids of all nodes, clients and services. Unlike the frame, this signal
+ * changes rarely.
+ */
 export const things = signal<Things>({
   nodes: [],
   clients: [],
@@ -45,7 +51,10 @@ effect(() => {
   }
 });
 
-/** Returns the node to which each client that the user has added sent its first request. */
+/**
+ * Maps each client that the user has added to the node that got its first
+ * request.
+ */
 function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
   const { clients: workloadClients = nodes.length } = recipe.value.options;
   const homes: Record<string, string> = {};
@@ -59,14 +68,18 @@ function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
   return homes;
 }
 
-/** The function that lays out the picture. The player has its own. */
+/**
+ * The function that lays out the picture. The player of recordings replaces it.
+ */
 export const arrange = signal(layOut);
 
-/** The layout on its way from the previous places to the new ones. */
+/** The layout at the current point of its animation. */
 const moving = signal(
   layOut(size.value.width, size.value.height, things.value),
 );
-/** The layout at which the latest movement ends. An earlier movement stops. */
+/**
+ * The target of the latest animation. An animation with any other target stops.
+ */
 let destination = moving.value;
 
 effect(() => {
@@ -79,14 +92,14 @@ effect(() => {
   else glide(from, to);
 });
 
-/** Moves from one layout to another, slowly at both ends. */
+/** Animates the layout from `from` to `to`, with smoothstep easing. */
 function glide(from: Layout, to: Layout): void {
   const began = performance.now();
   const move = (now: number) => {
     if (destination !== to) return;
     const part = clamp((now - began) / MOVE_MS, 0, 1);
     const eased = part * part * (3 - 2 * part);
-    moving.value = part === 1 ? to : between(from, to, eased);
+    moving.value = part === 1 ? to : interpolateLayout(from, to, eased);
     if (part < 1) requestAnimationFrame(move);
   };
   requestAnimationFrame(move);

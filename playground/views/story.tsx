@@ -1,10 +1,13 @@
-/** The sentence above the network: a notice about what has happened, or else what to do next. */
+/**
+ * The line above the network. It shows a notice about what has happened, or
+ * else a prompt for what to do next.
+ */
 import type { VNode } from "preact";
 import { LESSONS } from "../lessons/mod.ts";
 import { describeLinked, type Linked } from "../linked.ts";
 import { showCause, showEvidence } from "../page/causes.ts";
 import { beginLesson } from "../page/lesson.ts";
-import { addEntry, ownLesson } from "../page/links.ts";
+import { addHistoryEntry, ownLesson } from "../page/links.ts";
 import {
   interventions,
   lesson,
@@ -22,7 +25,8 @@ import { Prompt } from "./prompt.tsx";
 export function Story(): VNode {
   const shown = notice.value;
   const tone = shown?.tone ?? (isStuck.value ? "plain" : "");
-  // A lesson says itself what to do, unless the run is stuck.
+  // A lesson gives its own instructions, so it needs no prompt unless the run
+  // is stuck.
   const hasPrompt = lesson.value === undefined || isStuck.value;
   return (
     <div class={`story ${tone}`} role={tone === "bad" ? "alert" : "status"}>
@@ -86,7 +90,7 @@ function NoticeText({ shown }: { shown: Notice }): VNode {
   );
 }
 
-/** Follows a link in a notice: to a message, a lesson or a moment. */
+/** Follows a link in a notice to a message, a lesson or a moment. */
 async function follow(
   link: Exclude<Linked, string>,
   shown: Notice,
@@ -100,7 +104,7 @@ async function follow(
     if (target) await beginLesson(target);
   } else {
     await seek({ atMs: link.atMs });
-    notice.value = shown; // seeking has closed it
+    notice.value = shown; // seeking has closed the notice
   }
 }
 
@@ -115,7 +119,7 @@ function wasEasyRun(): boolean {
 /** Runs the same nodes with random partitions. */
 async function tryPartitions(): Promise<void> {
   const { options, ...run } = settings.value;
-  addEntry();
+  addHistoryEntry();
   await begin({ ...run, options: { ...options, faults: ["partition"] } });
   runToEnd();
 }

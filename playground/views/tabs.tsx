@@ -20,6 +20,7 @@ export function Tabs<T extends string>(
       End: -1,
     }[event.key];
     if (index === undefined) return;
+    // `at` takes -1 for the last tab, so the keys wrap around at both ends.
     const next = tabs.at(index % tabs.length)?.[0];
     if (next === undefined) return;
     event.preventDefault();
@@ -40,7 +41,8 @@ export function Tabs<T extends string>(
             tabIndex={id === chosen ? 0 : -1}
             onClick={({ currentTarget, detail }) => {
               choose(id);
-              // After a click, the arrow keys move through the run.
+              // After a mouse click, release the focus, so that the arrow keys
+              // step the run rather than switch tabs.
               if (detail > 0) currentTarget.blur();
             }}
           >

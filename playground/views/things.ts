@@ -1,17 +1,26 @@
-/** The nodes, clients and services of a network, and which of them belong together. */
+/**
+ * The "things" that the picture of the network shows, which are its nodes,
+ * clients and services, and the rules for where clients belong.
+ */
 
 /** The objects of the network. */
 export interface Things {
   nodes: readonly string[];
   clients: readonly string[];
-  /** The nodes of the clients that the user has added, by client. */
+  /**
+   * The node beside which each client that the user has added is drawn, by
+   * client.
+   */
   homes?: Readonly<Record<string, string>>;
   services: readonly string[];
-  /** The nodes of each group of a partition. Empty if there is none. */
+  /** The nodes of each group of a partition. Empty if there is no partition. */
   groups: readonly (readonly string[])[];
 }
 
-/** Returns the workload's only client. Clients that the user has added don't count. */
+/**
+ * Returns the workload's client if it has exactly one. Clients that the user
+ * has added don't count.
+ */
 export function onlyClient(
   { clients, homes = {} }: Pick<Things, "clients" | "homes">,
 ): string | undefined {
@@ -19,7 +28,7 @@ export function onlyClient(
   return ofWorkload.length === 1 ? ofWorkload[0] : undefined;
 }
 
-/** Returns the client that is in the middle of the nodes, if one is. */
+/** Returns the client to draw in the middle of the nodes, if any. */
 export function centralClient(things: Things): string | undefined {
   const isMiddleFree = things.services.length === 0 && things.nodes.length > 1;
   return isMiddleFree ? onlyClient(things) : undefined;

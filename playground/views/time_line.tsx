@@ -6,7 +6,10 @@ import { listMarks, placeLabels, type Scale } from "./time_marks.ts";
 
 /** The times that the scale names, in s. */
 const TICKS = [1, 5, 20, 60, 300];
-/** The range in which they are clear of the start and of the last time, in %. */
+/**
+ * Ticks are shown only within this range, in %, where they keep clear of the
+ * start and of the label of the end.
+ */
 const TICK_RANGE = { from: 8, to: 85 };
 /** The width of a mark's button, if its neighbours leave room, in px. */
 const BUTTON_WIDTH = 26;
@@ -15,7 +18,8 @@ export function TimeLine(): VNode {
   const shown = textFrame.value;
   const nowMs = shown?.nowMs ?? 0;
   const endMs = Math.max(shown?.endMs ?? 1, reachedMs.value);
-  // Positions grow with the root of the time: the first seconds, which people watch, get more room.
+  // Positions grow with the square root of the time, so that the first seconds,
+  // which users watch most, get more room.
   const scale: Scale = (atMs) => Math.min(100, 100 * Math.sqrt(atMs / endMs));
   return (
     <div class="time-line">
@@ -57,7 +61,7 @@ function Ticks({ endMs, scale }: { endMs: number; scale: Scale }): VNode {
 
 function Marks({ scale }: { scale: Scale }): VNode {
   const marks = listMarks();
-  // Of several marks at one time, the last gets the button.
+  // Of several marks at the same time, only the last gets a button.
   const moments = marks.filter(({ atMs }, index) =>
     marks[index + 1]?.atMs !== atMs
   );
@@ -112,7 +116,11 @@ function buttonEdges(
   };
 }
 
-/** Returns one edge as CSS. If the far limit is close, the button moves towards the near one. All are in % from that side. */
+/**
+ * Returns the CSS offset of one edge of a button. The button is centred on
+ * `mark`, shifts towards `near` if it would cross `far`, and never crosses
+ * `near`. All three are in % from that edge's side of the timeline.
+ */
 function edge(mark: number, near: number, far: number): string {
   const centred = `${mark}% - ${BUTTON_WIDTH / 2}px`;
   return `max(min(${centred}, ${far}% - ${BUTTON_WIDTH}px), ${near}%)`;

@@ -14,7 +14,7 @@ import type { PastFault } from "../panels.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
 import { goToChange } from "./changes.tsx";
 
-/** The part of the time line that a letter of a label needs, in %. */
+/** The share of the timeline's width that one letter of a label needs, in %. */
 const LETTER_WIDTH = 1;
 
 /** A moment or a period that the time line marks. */
@@ -23,8 +23,9 @@ export interface Mark {
   atMs: number;
   untilMs: number;
   text: string;
-  /** The words on a fault's bar. */
+  /** The text on a fault's bar. */
   label?: string;
+  /** Moves the run to the mark. */
   go: () => void;
 }
 
@@ -35,13 +36,15 @@ export type Scale = (atMs: number) => number;
 export function listMarks(): Mark[] {
   const faults = panels.value?.faults ?? [];
   return [
-    ...interventions.value.map(markChange),
-    ...faults.filter(({ fromMs }) => fromMs <= reachedMs.value).map(markFault),
-    ...violations.value.slice(0, 1).map(markViolation),
+    ...interventions.value.map(toChangeMark),
+    ...faults.filter(({ fromMs }) => fromMs <= reachedMs.value).map(
+      toFaultMark,
+    ),
+    ...violations.value.slice(0, 1).map(toViolationMark),
   ].sort((a, b) => a.atMs - b.atMs);
 }
 
-function markChange(change: Intervention, index: number): Mark {
+function toChangeMark(change: Intervention, index: number): Mark {
   const { atMs = 0 } = change;
   const description = describeChange(change, panels.value?.changed[index]);
   return {
@@ -53,7 +56,7 @@ function markChange(change: Intervention, index: number): Mark {
   };
 }
 
-function markFault({ text, fromMs, untilMs }: PastFault): Mark {
+function toFaultMark({ text, fromMs, untilMs }: PastFault): Mark {
   const end = untilMs === Infinity ? "" : ` to ${formatMs(untilMs)}`;
   return {
     kind: "fault",
@@ -65,7 +68,7 @@ function markFault({ text, fromMs, untilMs }: PastFault): Mark {
   };
 }
 
-function markViolation({ event, atMs, said }: Broken): Mark {
+function toViolationMark({ event, atMs, said }: Broken): Mark {
   return {
     kind: "violation",
     atMs,
@@ -75,7 +78,10 @@ function markViolation({ event, atMs, said }: Broken): Mark {
   };
 }
 
-/** Places the labels of the faults. Those that would overlap are joined. */
+/**
+ * Places the labels of the faults. Labels that would overlap are joined into
+ * one.
+ */
 export function placeLabels(
   marks: readonly Mark[],
   scale: Scale,

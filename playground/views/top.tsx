@@ -66,20 +66,21 @@ export function Top(): VNode {
 function toggleCode(): void {
   drawer.value = undefined;
   chooseTab(tab.value === "code" ? "nodes" : "code");
-  // On a phone, it is below the network.
+  // On a phone, the editor is below the network.
   document.querySelector(".panel")?.scrollIntoView();
 }
 
 /** The maximum number of faults that the header names. */
 const MAX_FAULTS = 2;
 
-/** Says whose node is running, with which random faults. */
+/** Says which code is running, with how many nodes and which random faults. */
 function Running(): VNode {
   const { workload, source, options, hasPlainElections } = recipe.value;
   const { nodes = SIMULATION_DEFAULTS.nodes } = options;
   const name = source === undefined ? workload : baseWorkload(workload);
   const requests = name.replace(/^lin-kv(?:-proxy)?$/, "key-value");
-  // The title of a lesson says more than its workload.
+  // A lesson's run is named after its lesson, which says more than the workload
+  // does.
   const facts = ownLesson.value === undefined ? [`${requests} requests`] : [];
   facts.push(plural(nodes, "node"));
   const faults = faultKinds(options);
@@ -87,13 +88,13 @@ function Running(): VNode {
     facts.push(`${faults.length} kinds of faults`);
   } else facts.push(...faults);
   if (hasPlainElections) facts.push("the paper’s elections");
-  const whose = source === undefined
+  const codeName = source === undefined
     ? "Gyre’s own code"
     : describeSource(source);
   return (
     <p class="running" title="The node that is running">
       <span class="soft">{facts.join(", ")}:</span>{" "}
-      <strong class={source === undefined ? "" : "own"}>{whose}</strong>
+      <strong class={source === undefined ? "" : "own"}>{codeName}</strong>
     </p>
   );
 }

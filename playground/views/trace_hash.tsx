@@ -1,22 +1,25 @@
-/** The hash of the whole run, which the command line prints as well. */
+/**
+ * A button that computes the hash of the whole run's trace. The command line
+ * prints the same hash, so users can check that a run is reproducible.
+ */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { interventions, recipe } from "../page/model.ts";
-import { wholeHash } from "../page/run.ts";
+import { computeRunHash } from "../page/run.ts";
 
 export function TraceHash(): VNode {
   /** The last hash, and the run that it belongs to. */
-  const known = useSignal<
+  const computed = useSignal<
     { run: string; hash: string | undefined } | undefined
   >(undefined);
   const isComputing = useSignal(false);
   const run = JSON.stringify([recipe.value, interventions.value]);
   const compute = async () => {
     isComputing.value = true;
-    known.value = { run, hash: await wholeHash() };
+    computed.value = { run, hash: await computeRunHash() };
     isComputing.value = false;
   };
-  const hash = known.value?.run === run ? known.value.hash : undefined;
+  const hash = computed.value?.run === run ? computed.value.hash : undefined;
   const shown = isComputing.value ? "…" : hash;
   return (
     <div class="row">

@@ -1,14 +1,20 @@
-/** Decides where texts may be broken into lines. */
+/** Controls where the browser may break texts into lines. */
 
 const NO_BREAK_SPACE = "\u00a0";
 const WORD_JOINER = "\u2060";
 
-/** Lets JSON be broken between its fields, instead of inside words. */
+/**
+ * Adds a space after each comma between JSON fields, so that lines break there
+ * rather than inside words.
+ */
 export function withBreakableFields(json: string): string {
   return json.replaceAll(',"', ', "');
 }
 
-/** Keeps each time in a text on one line with its unit, and the name of each store in one piece. */
+/**
+ * Prevents line breaks between a number and its unit, as in "400 ms", and
+ * within a store's name, such as "lin-kv".
+ */
 export function unbroken(text: string): string {
   return text
     .replace(/(\d) (?=m?s\b)/g, `$1${NO_BREAK_SPACE}`)

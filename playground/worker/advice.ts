@@ -1,4 +1,7 @@
-/** Adds advice for learners to the explainer's causes: Gyre's API, and the lessons. */
+/**
+ * Gives learners advice on the cause of a failed check, with pointers to Gyre's
+ * API and to the playground's lessons.
+ */
 import { fixText } from "../../lib/tools/diagnosis/words/fix_words.ts";
 import type { Cause } from "../../lib/testing/sim/mod.ts";
 import type { Linked } from "../linked.ts";
@@ -7,7 +10,10 @@ const LOST_UPDATES_LESSON = { lesson: 7 };
 const GOSSIP_LESSON = { lesson: 8 };
 const STALE_READS_LESSON = { lesson: 9 };
 
-/** Returns the parts of the advice on a cause, or none if there is no advice. */
+/**
+ * Returns the advice on a cause as text and links, or an empty list if there is
+ * none.
+ */
 export function adviceOn(cause: Cause): Linked[] {
   switch (cause.kind) {
     case "value-lost":

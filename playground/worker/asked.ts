@@ -10,16 +10,17 @@ type Ask = Extract<Intervention, { kind: "ask" }>;
 type Outcome = Pick<AskedByHand, "outcome" | "text">;
 
 /** Returns the user's requests so far, in order. */
-export function askedByHand(
+export function listUserRequests(
   { interventions, clients, events }: Snapshot,
   history: readonly HistoryEntry[],
   trace: readonly string[],
 ): AskedByHand[] {
   const pendingIndexes = new Set(clients.map(({ asks }) => asks?.index));
-  // If the user asks the same twice, each request needs an entry of its own.
+  // If the user makes the same request twice, each must be matched with a
+  // different history entry.
   const matched = new Set<HistoryEntry>();
 
-  function findOutcome(ask: Ask): Outcome {
+  function claimOutcome(ask: Ask): Outcome {
     const entry = history.find((entry) =>
       !matched.has(entry) && isEntryFor(ask, entry)
     );
@@ -39,7 +40,7 @@ export function askedByHand(
     const isPassedOn = f === "write" &&
       isReplicatedByOther(intervention, trace.slice(0, events));
     const request = { number, client, node, f, askedMs, isPassedOn };
-    return [{ ...request, ...findOutcome(intervention) }];
+    return [{ ...request, ...claimOutcome(intervention) }];
   });
 }
 

@@ -9,7 +9,7 @@ const MAX_CURVES = 5;
 
 /** A change in the number of a node's pending requests. */
 export interface PendingChange {
-  /** The number of its trace line. */
+  /** The index of the trace line that caused the change. */
   line: number;
   atMs: number;
   node: string;
@@ -43,7 +43,10 @@ function createCurves(
     .map(([node, own]) => ({ node, points: sample(own, "own", nowMs) }));
 }
 
-/** Keeps two points of each section: the highest, so that no peak is lost, and the last. */
+/**
+ * Reduces the changes to at most two points per section of the time axis: the
+ * highest value, so that no peak is lost, and the value at the section's end.
+ */
 function sample(
   changes: readonly PendingChange[],
   field: "own" | "total",
@@ -55,6 +58,8 @@ function sample(
   for (const { atMs, [field]: pending } of changes) {
     const last = lastItem(points);
     const [peakMs, peak] = last;
+    // The last point holds the peak of its section. When a new section starts,
+    // the curve first drops from that peak to the current value.
     if (Math.floor(peakMs / sectionMs) === Math.floor(atMs / sectionMs)) {
       last[1] = Math.max(peak, pending);
     } else {

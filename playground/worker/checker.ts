@@ -1,4 +1,8 @@
-/** Runs the workload's checker while a run plays, without delaying the page. */
+/**
+ * Runs the workload's checker, which judges the clients' history, while a run
+ * plays. Long checks are postponed so that they don't delay the page. The
+ * "first break" is the first step of the run at which the checker fails.
+ */
 import type { Finding } from "../../lib/testing/sim/mod.ts";
 import {
   findFailed,
@@ -10,14 +14,17 @@ import type { ShownRun } from "./shown_run.ts";
 
 /** The number of operations above which the checker would delay the page's next call. */
 const LONG_HISTORY = 2000;
-/** The number of operations up to which the checker may run after each slice of the run. */
+/** Up to this many operations, the checker runs each time the run advances. */
 const SHORT_HISTORY = 300;
 
 /** Keeps the checker's latest findings, and the first step at which it fails. */
 export class Checker {
   readonly #run: ShownRun;
   #findings: Finding[] = [];
-  /** The time of the findings, in ms. */
+  /**
+   * The simulated time for which the findings were computed, in ms, or -1 if
+   * they are out of date.
+   */
   #checkedMs = -1;
   /** The latest time at which the checker is known to have passed. */
   #passedMs = 0;
@@ -29,7 +36,7 @@ export class Checker {
     this.#run = run;
   }
 
-  /** Whether a check was put off, because it takes long. */
+  /** Whether a check was postponed because it takes long. */
   get isDue(): boolean {
     return this.#isDue;
   }
@@ -39,13 +46,19 @@ export class Checker {
     return this.#firstBreak;
   }
 
-  /** Whether the checker fails, and {@linkcode goToFirstBreak} has yet to find out since when. */
+  /**
+   * Whether the checker fails, but {@linkcode goToFirstBreak} has not searched
+   * for the first break yet.
+   */
   get needsSearch(): boolean {
     return !this.#run.isPast && !this.#hasSearched &&
       findFailed(this.#findings) !== undefined;
   }
 
-  /** Returns the latest findings, without failures that only come after a step. */
+  /**
+   * Returns the latest findings, as they apply at a step. Before the first
+   * break, failures are left out.
+   */
   findingsAt(step: number): Finding[] {
     const isBeforeBreak = this.#firstBreak && step < this.#firstBreak.step;
     return isBeforeBreak
@@ -53,7 +66,10 @@ export class Checker {
       : this.#findings;
   }
 
-  /** Updates the findings, unless the simulation is elsewhere, or that takes too long. */
+  /**
+   * Runs the checker. Does nothing if the simulation is not at the shown step,
+   * and postpones a long check unless `mayBeLong` is set.
+   */
   update({ mayBeLong }: { mayBeLong?: boolean }): void {
     if (this.#run.isPast) return;
     const { simulation } = this.#run.playback;
@@ -68,10 +84,11 @@ export class Checker {
   }
 
   /**
-   * Whether the checker fails after the replies since a line of the trace, so that the
-   * run can stop before the page shows more. In a long run, the panels notice it later.
+   * Runs the checker if a client has got a reply since a line of the trace, and
+   * returns whether it fails. That lets the run stop before the page shows
+   * more. A long history is skipped here, and left to {@linkcode update}.
    */
-  failsSince(line: number): boolean {
+  checkForFailureSince(line: number): boolean {
     const { playback, state: { events, nowMs, operations } } = this.#run;
     if (this.#hasSearched || operations > SHORT_HISTORY) return false;
     if (!hasReply(playback.trace.slice(line, events))) return false;
@@ -80,7 +97,10 @@ export class Checker {
     return false;
   }
 
-  /** Goes back to the first step at which the checker fails, only once. Returns whether it fails. */
+  /**
+   * Returns whether the checker fails. The first time it does, this also moves
+   * the run back to the first break.
+   */
   async goToFirstBreak(): Promise<boolean> {
     if (!this.#fails()) return false;
     if (this.#hasSearched) return true;
@@ -94,7 +114,10 @@ export class Checker {
     return true;
   }
 
-  /** Forgets all about later steps. Call it when the run has changed after the current one. */
+  /**
+   * Discards what is known about later steps. Call it when the run has changed
+   * after the current step.
+   */
   forgetLater(): void {
     const { steps, nowMs } = this.#run.playback.simulation;
     this.#passedMs = Math.min(this.#passedMs, nowMs);

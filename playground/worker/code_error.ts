@@ -1,4 +1,7 @@
-/** Finds the most important error in the user's code, and explains it. */
+/**
+ * Finds the most important error in the user's node code, from the evidence of
+ * a run, and explains it to a learner.
+ */
 import { NotConnectedError } from "../../lib/core/node/sender.ts";
 import type {
   HistoryEntry,
@@ -10,12 +13,12 @@ import { ErrorCode, isRpcError } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import { locateError } from "./code_failure.ts";
 import {
+  addHandlerLine,
   explainTimeout,
   findMalformedReply,
   findSilentHandler,
   findUnhandledMessage,
   findUnhandledRequest,
-  placeHandler,
   timeoutsMatter,
 } from "./handler_errors.ts";
 import type { Problem } from "./headline.ts";
@@ -53,17 +56,21 @@ export interface Evidence {
   fields: ReadonlyMap<string, ReadonlySet<string>>;
   /** The failed checks. */
   problems: readonly Problem[];
-  /** A message that nodes pass on without end. */
+  /** The failure to report if nodes pass a message on without end. */
   forwardingLoop: Failure | undefined;
   /** Whether too many messages are in flight. */
   isFlood: boolean;
 }
 
-/** Returns the most important error. Causes come before their usual consequences. */
+/**
+ * Returns the most important error. The checks are ordered so that a cause is
+ * reported rather than its usual consequences.
+ */
 export function findCodeError(evidence: Evidence): Failure | undefined {
   const { snapshot: { nowMs }, script, history, log, workload } = evidence;
   const { lastError, rejection, problems, forwardingLoop } = evidence;
-  // An unknown member is only a guess, so it isn't reported while the run works.
+  // A misspelt member of `node` is only a guess, so it is reported only if
+  // something has gone wrong.
   const trouble = lastError || rejection || problems[0] || forwardingLoop;
   const wrongMember = trouble && findWrongMember(script);
   if (wrongMember) return wrongMember;
@@ -86,7 +93,7 @@ function explainLoggedError(
   logged: LoggedError,
   { script, fields, trace }: Evidence,
 ): Failure {
-  const error = placeHandler(logged, script);
+  const error = addHandlerLine(logged, script);
   const cause = mentionsMissingValue(error) && findWrongField(fields, script);
   if (!cause) return explainSet(error, trace);
   const place = cause.line === error.line ? "" : `In line ${cause.line}, `;

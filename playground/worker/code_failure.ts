@@ -1,7 +1,7 @@
 /** Errors in the user's code, and their positions. */
 import type { Failure } from "../failure.ts";
 
-/** The name of the user's code in stacks. */
+/** The file name under which the user's code appears in stack traces. */
 export const CODE_FILE = "node.ts";
 /** A position in the user's code, such as "node.ts:12:5". */
 const POSITION = /\bnode\.ts:(\d+):(\d+)/;
@@ -35,7 +35,10 @@ export function locateError(error: unknown): Failure {
   return parseStack(hasMessage ? stack : `${name}: ${message}\n${stack}`);
 }
 
-/** Calls a function, and rethrows any error as a {@linkcode CodeFailure}. */
+/**
+ * Calls a function, and rethrows any error as a {@linkcode CodeFailure} with
+ * its position.
+ */
 export function locatingErrors<T>(fn: () => T): T {
   try {
     return fn();

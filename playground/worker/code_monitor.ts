@@ -14,7 +14,10 @@ import {
 import { LoopDetector } from "./loop_detector.ts";
 import type { Recorder } from "./recorder.ts";
 
-/** Collects the evidence that a snapshot doesn't have. */
+/**
+ * Collects evidence of mistakes that a snapshot of the run doesn't contain:
+ * uncaught errors, forwarding loops and floods of messages.
+ */
 export class CodeMonitor {
   readonly #script: string;
   readonly #workload: Workload;
@@ -39,7 +42,10 @@ export class CodeMonitor {
     this.#loopDetector = new LoopDetector(playback.trace);
   }
 
-  /** Notes an error that no code has caught. Later ones may follow from the first, and are ignored. */
+  /**
+   * Records an error that no code has caught. Later errors are ignored, because
+   * they may follow from the first.
+   */
   noteRejection(reason: unknown): void {
     const { log, simulation: { nowMs } } = this.#playback;
     this.#rejection ??= {
@@ -48,7 +54,11 @@ export class CodeMonitor {
     };
   }
 
-  /** Whether nodes seem to multiply messages. Later states are never a flood again, so that the run can go on. */
+  /**
+   * Returns whether so many messages are in flight that nodes seem to multiply
+   * them, and records the time of such a flood. Later states never count as a
+   * flood again, so that the user can continue the run.
+   */
   detectFlood({ messages, nodes, nowMs }: Snapshot): boolean {
     const isFlood = messages.length >= FLOOD_PER_NODE * nodes.length &&
       nowMs <= this.#floodMs;

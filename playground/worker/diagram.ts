@@ -1,9 +1,12 @@
-/** Fits the diagram of the last events into a width. */
+/**
+ * Draws the space-time diagram of the latest events so that it fits a given
+ * width. Each node, client or service has a vertical "lane".
+ */
 import { diagram } from "../../lib/testing/diagram/diagram.ts";
 
 /** The width of the space beside the lanes, in px. */
 const MARGINS = 100;
-/** The first `width` attribute, which is that of the whole SVG. */
+/** Matches the first `width` attribute, which is that of the whole SVG. */
 const WIDTH = / width="(\d+)"/;
 /** The minimum distance between lanes that have short names, in px. */
 const MIN_GAP = 26;
@@ -31,7 +34,8 @@ export function drawDiagram(
     const svg = diagram(lines, { fromMs, types, lanes, laneGap });
     const excess = Number(WIDTH.exec(svg)?.[1] ?? 0) - width;
     if (excess <= 0 || laneGap === minGap) return svg;
-    // The labels beside the last lane need room, too.
+    // The labels beside the last lane made the diagram too wide, so try again
+    // with closer lanes.
     laneGap -= Math.ceil(excess / lanes.length);
   }
 }

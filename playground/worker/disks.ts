@@ -1,4 +1,7 @@
-/** Reads the logs that replicas have on their disks while they are down. */
+/**
+ * Finds out which Raft log a node has on its disk while it is down, so that the
+ * page can still show that log.
+ */
 import { idOf } from "../../lib/core/node/hooks.ts";
 import {
   type Intervention,
@@ -12,17 +15,23 @@ import { withShow } from "./processes.ts";
 import type { DiskStates } from "./raft_logs.ts";
 import { replicaOf } from "./replica.ts";
 
-/** The simulated time between two signs of life while a run is repeated, in ms. */
+/**
+ * While a run is repeated, `alive` is called after this much simulated time, in
+ * ms.
+ */
 const SLICE_MS = 5000;
 
-/** The disks of the replicas of a run. */
+/** Computes and caches the state that each crashed replica has on its disk. */
 export class Disks {
   readonly #options: SimulationOptions;
   readonly #alive: () => void;
   /** The states at crashes, by the trace line of the crash. */
   readonly #states = new Map<number, ReplicaSnapshot | undefined>();
 
-  /** @param alive Called regularly during long work. */
+  /**
+   * @param alive Called regularly during long work, to show that the worker
+   * isn't stuck.
+   */
   constructor(options: SimulationOptions, alive: () => void) {
     this.#options = options;
     this.#alive = alive;
@@ -34,7 +43,7 @@ export class Disks {
     faults: readonly PastFault[],
     interventions: readonly Intervention[],
   ): Promise<DiskStates> {
-    const found = new Map<string, ReplicaSnapshot | undefined>();
+    const states = new Map<string, ReplicaSnapshot | undefined>();
     for (const { id } of nodes.filter(({ shown }) => shown === undefined)) {
       const crash = faults.findLast(({ kind, node, fromMs }) =>
         kind === "crash" && node === id && fromMs <= nowMs
@@ -44,12 +53,12 @@ export class Disks {
         const options = { ...this.#options, interventions };
         this.#states.set(
           crash.line,
-          await stateAtCrash(options, id, crash.fromMs, this.#alive),
+          await simulateUntilCrash(options, id, crash.fromMs, this.#alive),
         );
       }
-      found.set(id, this.#states.get(crash.line));
+      states.set(id, this.#states.get(crash.line));
     }
-    return found;
+    return states;
   }
 
   /** Discards the states. Call it when the run has changed. */
@@ -59,13 +68,13 @@ export class Disks {
 }
 
 /**
- * Returns the last state of a replica before a crash. Snapshots have no state of a
- * process that has ended, so the run is repeated up to the crash.
+ * Returns the last state of a replica before a crash. Snapshots have no state
+ * of a process that has ended, so the run is repeated up to the crash.
  *
  * @param options The run, with its interventions.
- * @param alive Called regularly.
+ * @param alive Called regularly, to show that the worker isn't stuck.
  */
-async function stateAtCrash(
+async function simulateUntilCrash(
   options: SimulationOptions,
   id: string,
   atMs: number,

@@ -7,7 +7,11 @@ const ORDINARY_ERRORS: readonly unknown[] = [
   ErrorCode.preconditionFailed,
 ];
 
-/** Returns "refused" for a definite error, and "failed" if the request may have had an effect. */
+/**
+ * Returns "refused" for an error that means that the request had no effect, and
+ * "failed" if it may have had one. Returns `undefined` for any other message,
+ * and for ordinary errors.
+ */
 export function classifyError(
   { type, code }: { type: string; code?: unknown },
 ): "failed" | "refused" | undefined {

@@ -1,4 +1,6 @@
-/** Makes a run longer. */
+/**
+ * Makes a simulated run longer, so that the user can continue it past its end.
+ */
 import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
@@ -6,9 +8,10 @@ import { SIMULATION_DEFAULTS } from "../../lib/testing/sim/options.ts";
 import { activeUntil } from "../runs.ts";
 
 /**
- * Makes a run longer. Everything up to its {@linkcode activeUntil} stays the same.
+ * Returns a longer version of a run. Everything up to the original's {@linkcode
+ * activeUntil} stays the same.
  *
- * @param untilMs The time until which clients send requests, at least, in ms.
+ * @param untilMs Clients send requests at least until this time, in ms.
  */
 export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
   const { operations = SIMULATION_DEFAULTS.operations, faults = [] } =
@@ -21,7 +24,8 @@ export function extendRun(run: LinkedRun, untilMs: number): LinkedRun {
     operations: operations * factor,
     durationMs: durationMs * factor,
   };
-  // A longer run would draw other random faults, so the present ones are written out.
+  // A longer run would draw different random faults, so list the original's
+  // faults explicitly.
   if (faults.length > 0) {
     const { nodes = SIMULATION_DEFAULTS.nodes } = options;
     const nodeIds = Array.from({ length: nodes }, (_, i) => `n${i}`);

@@ -1,4 +1,7 @@
-/** Finds the first step after which a workload's checker fails. */
+/**
+ * Finds the "first break" of a run: the first step after which the workload's
+ * checker fails.
+ */
 import type {
   Finding,
   HistoryEntry,
@@ -15,7 +18,9 @@ const TICK_MS = 0.001;
 /** The first step after which the checker fails. */
 export interface FirstBreak {
   finding: Finding;
-  /** Its description, with the step's time and first trace event. */
+  /**
+   * The description of the failure, with the step's time and first trace event.
+   */
   broken: Broken;
   step: number;
 }
@@ -25,20 +30,21 @@ export function findFailed(findings: readonly Finding[]): Finding | undefined {
   return findings.find(({ outcome }) => outcome === "fail");
 }
 
-/** Whether an operation ends in some lines of the trace. */
+/** Whether any of these trace lines completes a client's operation. */
 export function hasReply(lines: readonly string[]): boolean {
   return lines.some((line) => line.includes('"e":"complete"'));
 }
 
 /**
- * Goes back to the first step after which a run's checker fails. A failed check
- * stays failed, and only replies change a verdict. So a binary search in the history
- * finds the reply, and the run is repeated only once.
+ * Moves a run back to the first step after which its checker fails. A failed
+ * check stays failed, and only replies change a verdict. So a binary search in
+ * the history finds the reply, and the run is repeated only once.
  *
- * @param playback The run, at a step where the checker fails. Afterwards it is at the returned step.
+ * @param playback The run, at a step where the checker fails.
  * @param goTo Goes to a point of the run.
  * @param passedMs A time at which the checker is known to have passed.
- * @returns The step. If only the end of the run shows the failure, `undefined`, and the run doesn't move.
+ * @returns The first break. If only the end of the run shows the failure, the
+ * result is `undefined` and the run doesn't move.
  */
 export async function goToFirstBreak(
   playback: Playback,

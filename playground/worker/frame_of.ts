@@ -1,4 +1,7 @@
-/** Creates a frame from a snapshot. It only contains what the page shows, because the page gets 60 per second. */
+/**
+ * Turns a snapshot of the simulation into a frame for the page. A frame
+ * contains only what the page shows, because up to 60 are sent per second.
+ */
 import type { Body } from "../../lib/core/rpc/message.ts";
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
@@ -35,7 +38,10 @@ const TICK_MS = 0.001;
 
 /** The data of a frame that is not in the snapshot. */
 export interface FrameContext {
-  /** The time of the last frame. Callbacks that ended later are in this one. */
+  /**
+   * The time of the previous frame. Callbacks that ended after it belong to the
+   * new frame.
+   */
   sinceMs: number;
   /** The expected end of the run. */
   endMs: number;
@@ -96,10 +102,10 @@ export function createFrame(snapshot: Snapshot, context: FrameContext): Frame {
 
 /** Returns the groups of the user's latest partition. */
 function findLastPartition({ interventions }: Snapshot): Frame["partition"] {
-  const made = interventions.findLast(({ intervention, outcome }) =>
+  const latest = interventions.findLast(({ intervention, outcome }) =>
     outcome === "done" && intervention.kind === "partition"
   )?.intervention;
-  return made?.kind === "partition" ? made.groups : undefined;
+  return latest?.kind === "partition" ? latest.groups : undefined;
 }
 
 function listWaitingClients(snapshot: Snapshot): WaitingClient[] {
@@ -159,7 +165,10 @@ function toFlying(
   };
 }
 
-/** Returns where a message was when it was last delayed. It goes on from there. */
+/**
+ * Returns when a message was last delayed, and how far it had got by then. The
+ * picture moves it on from there.
+ */
 function findLastDelay(
   { message, sentAtMs, arrivesAtMs }: MessageInFlight,
   interventions: readonly InterventionOutcome[],
@@ -182,12 +191,13 @@ function findLastDelay(
   return last;
 }
 
-/** Returns the term in which a message was sent. */
+/** Returns the Raft term in which a message was sent, if it has one. */
 export function termOf(
   { term, preVote, voteGranted }: Body,
 ): number | undefined {
   if (typeof term !== "number") return undefined;
-  // A pre-vote carries the next term, which has not begun. A refusal carries the current one.
+  // A pre-vote carries the next term, which has not begun. A refused pre-vote
+  // carries the current term.
   return preVote === true && voteGranted !== false ? term - 1 : term;
 }
 
@@ -231,7 +241,10 @@ function startingState(node: NodeSnapshot, context: FrameContext): NodeState {
   return context.isReplicated ? unreadyState(node, context) : "starting";
 }
 
-/** Counts fractions from 0 to 1 in equal bins. Others count for the nearest bin. */
+/**
+ * Counts fractions from 0 to 1 in bins of equal width. Values outside that
+ * range count for the nearest bin.
+ */
 function histogram(fractions: readonly number[]): number[] {
   const counts: number[] = Array(BINS).fill(0);
   for (const fraction of fractions) {
@@ -241,7 +254,10 @@ function histogram(fractions: readonly number[]): number[] {
   return counts;
 }
 
-/** Returns the counters of a node. They are 0 while it is down. */
+/**
+ * Returns the counters of a node, which are all 0 if it has no `stats` because
+ * it is down.
+ */
 export function countsOf(stats: NodeCounts | undefined): NodeCounts {
   return Object.fromEntries(
     COUNTERS.map((name) => [name, stats?.[name] ?? 0]),

@@ -15,9 +15,9 @@ import {
   listHandlers,
 } from "./script_lines.ts";
 
-/** This many timeouts are unlikely to be the network's fault. */
+/** From this many timeouts on, the network is unlikely to be their cause. */
 const MANY_TIMEOUTS = 10;
-/** A `return` without a value. */
+/** Matches a `return` without a value. */
 const BARE_RETURN = /\breturn\s*(?:;|\}|$)/;
 
 /** A log entry about a handler that has returned nothing. */
@@ -26,8 +26,11 @@ interface Silence extends LogEntry {
   type: string;
 }
 
-/** Adds the handler's line to its error, if the stack has no line of the user's code. */
-export function placeHandler(
+/**
+ * Returns a handler's error with a line number. If the stack has no line of the
+ * user's code, the line is looked up in the handler's source.
+ */
+export function addHandlerLine(
   { failure, entry: { type, field } }: LoggedError,
   script: string,
 ): Failure {
@@ -105,7 +108,10 @@ export function explainTimeout(
   };
 }
 
-/** Returns the handlers that have returned nothing, unless the code may reply later. */
+/**
+ * Returns the log entries about handlers that returned nothing. The list is
+ * empty if the code mentions `reply`, because it may then answer later.
+ */
 function listSilences(
   log: readonly LogEntry[],
   nowMs: number,
@@ -117,7 +123,10 @@ function listSilences(
   );
 }
 
-/** Whether the timeouts of the nodes' requests are many, or one has reached a client. */
+/**
+ * Whether the timeouts of requests between nodes are worth explaining: there
+ * are many, or a client has got a timeout error.
+ */
 export function timeoutsMatter(
   timeoutCount: number,
   history: readonly HistoryEntry[],

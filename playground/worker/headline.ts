@@ -3,7 +3,10 @@ import { formatValue } from "../../lib/testing/explain/phrases.ts";
 import type { Facts, HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 
-/** A finding or a violation. */
+/**
+ * A failed check: a finding of the workload's checker, or a violation of an
+ * invariant.
+ */
 export type Problem = Facts & { check: string; text: string };
 
 /** The title of a problem, and a short example if it has one. */
@@ -12,7 +15,7 @@ export interface Headline {
   example?: string | undefined;
 }
 
-/** The meanings of failed checks, by their names. */
+/** A plain description of each check's failure, by the check's name. */
 const MEANINGS: ReadonlyMap<string, string> = new Map(Object.entries({
   linearizable: "The answers contradict each other",
   counter: "Wrong count",
@@ -66,7 +69,10 @@ export function findOperation(
   return operations && history.findLast(({ index }) => index === operations[0]);
 }
 
-/** Covers the kinds of problem that mean the same in any workload. */
+/**
+ * Returns a headline for the kinds of problem that mean the same in any
+ * workload.
+ */
 function headlineForKind(
   problem: Problem,
   operation: HistoryEntry | undefined,
@@ -107,6 +113,10 @@ function headlineForKind(
   }
 }
 
+/**
+ * Explains an operation that isn't linearizable. The first of `values` is the
+ * operation's own, and the others are those that clients have written.
+ */
 function headlineForRegister(
   { keys = [], values = [] }: Problem,
   operation: HistoryEntry | undefined,

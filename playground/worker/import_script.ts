@@ -1,6 +1,9 @@
 /** Runs scripts in a worker. Unlike `eval`, this gives their syntax errors a line number. */
 
-/** A copy that remains when `lockDown` removes the global. */
+/**
+ * The worker's `importScripts`, saved before the global is removed to lock the
+ * user's code out.
+ */
 const importScripts: (url: string) => void = Reflect.get(
   globalThis,
   "importScripts",

@@ -1,4 +1,7 @@
-/** A run in the worker, with all that observes it. */
+/**
+ * A run that is loaded in the worker, together with the objects that observe
+ * it: its recorder, its checker and the monitor of the user's code.
+ */
 import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import type {
   InterventionAction,
@@ -23,7 +26,7 @@ import { describeStep } from "./step_text.ts";
 
 /** The worker's surroundings, which stay the same from run to run. */
 export interface Host {
-  /** Called regularly during long work. */
+  /** Called regularly during long work, to show that the worker isn't stuck. */
   alive: () => void;
   runScript: RunScript;
   /** Whether the page shows the entries of Raft's logs. */
@@ -38,17 +41,22 @@ export class LoadedRun {
   readonly checker: Checker;
   /** The console of the user's code. */
   readonly output: OwnConsole = new OwnConsole();
-  /** Only for the user's code. */
+  /** Present only if the nodes run the user's code. */
   readonly monitor: CodeMonitor | undefined;
-  /** Only for replicas with disks. */
+  /** Present only if the nodes are Raft replicas with disks. */
   readonly disks: Disks | undefined;
   /** Whether the user's code has logged an error since the last frame. */
   hasError = false;
   readonly #options: SimulationOptions;
-  /** The next frame has the losses and the ended requests since this state. */
+  /**
+   * The next frame shows the messages lost and the requests ended since this
+   * state.
+   */
   #since: Pick<Snapshot, "nowMs" | "events"> = { nowMs: 0, events: 0 };
 
   /**
+   * Sets a run up, without starting it.
+   *
    * @param script The run's source as JavaScript, if it has one.
    * @throws {CodeFailure} The script can't be loaded.
    */
@@ -78,7 +86,10 @@ export class LoadedRun {
     }
   }
 
-  /** Makes an intervention, and forgets the future that it has replaced. */
+  /**
+   * Makes an intervention, and discards everything that was recorded about the
+   * run's later course.
+   */
   async intervene(action: InterventionAction): Promise<void> {
     await this.shown.sync();
     await this.shown.playback.intervene(action);
@@ -89,12 +100,17 @@ export class LoadedRun {
     this.checker.forgetLater();
   }
 
-  /** Keeps what happened up to a state out of the next frame. */
+  /**
+   * Leaves the losses and ended requests up to a state out of the next frame.
+   */
   skipTo(state: Snapshot): void {
     this.#since = state;
   }
 
-  /** Returns the frame of the current state, with what has happened since the last one. */
+  /**
+   * Returns the frame of the current state, with the events since the previous
+   * frame, and starts collecting events for the next frame.
+   */
   nextFrame(): Frame {
     const { recorder, shown: { state, playback } } = this;
     const { events, nowMs } = state;
@@ -105,7 +121,8 @@ export class LoadedRun {
       isReplicated: this.isReplicated,
       hasDisks: this.disks !== undefined,
       elected: recorder.elected(events),
-      // A slow machine should report a flood before it gets even slower.
+      // Report a flood of messages at once, before it slows the machine down
+      // further.
       hasError: this.hasError || this.monitor?.detectFlood(state) === true,
       endMs: earliestEndMs(this.#options),
       lost: recorder.lost(this.#since.events, events, nowMs),
@@ -122,7 +139,8 @@ export class LoadedRun {
   nextStepFrame(): Frame {
     const { shown, recorder } = this;
     const { state } = shown;
-    // Silent steps belong to the next event: a leader may give up in silence.
+    // Include the steps without trace events before this one, because a leader
+    // may have stepped down in such a step.
     let from = state.steps - 1;
     while (from > 0 && shown.isSilent(from)) from--;
     const before = shown.stateAfter(from);

@@ -1,6 +1,9 @@
 /** Removes access to the network and to storage from the worker, which runs a user's code. */
 
-/** The globals that lead out of the worker. The page's security policy blocks most of them as well. */
+/**
+ * The globals that give access to the world outside the worker. The page's
+ * security policy blocks most of them as well.
+ */
 const WAYS_OUT = [
   "postMessage",
   "close",
@@ -23,7 +26,7 @@ const WAYS_OUT = [
   "onmessage",
 ];
 
-/** Removes these globals from a global object, permanently. */
+/** Permanently removes the globals in `WAYS_OUT` from a global object. */
 export function lockDown(globalObject: object): void {
   // Browsers define most globals on the prototypes of the global object.
   let scope: object | null = globalObject;
@@ -33,7 +36,8 @@ export function lockDown(globalObject: object): void {
     }
     scope = Object.getPrototypeOf(scope);
   }
-  // These are only hidden: other event targets, such as AbortSignal, inherit them, too.
+  // These two can't be deleted, because other event targets such as AbortSignal
+  // inherit them too. So shadow them on the global object.
   for (const name of ["addEventListener", "removeEventListener"]) {
     Object.defineProperty(globalObject, name, { value: undefined });
   }

@@ -34,7 +34,10 @@ export function readLog(
   return { shown, lastError };
 }
 
-/** A node logs the stack of an error as the next entry, with the level "debug". */
+/**
+ * Returns an entry's text, followed by its stack if it is an error. A node logs
+ * the stack as the next entry, at the level "debug".
+ */
 function textWithStack(
   { text, level }: LogEntry,
   next: LogEntry | undefined,

@@ -1,17 +1,22 @@
-/** Looks for a forwarding loop while a run plays. */
+/**
+ * Looks for a forwarding loop, in which nodes pass the same message on without
+ * end, while a run plays.
+ */
 import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
 import { LoopFinder } from "../../lib/testing/explain/detectors/simulated_loop.ts";
 import { toExactContentKey } from "../../lib/testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
-/** Reads each line of a trace once. */
+/**
+ * Searches a growing trace for a forwarding loop. Each line is read only once.
+ */
 export class LoopDetector {
   readonly #trace: readonly string[];
   readonly #table = new MessageTable();
   readonly #finder = new LoopFinder(this.#table, toExactContentKey);
   #linesRead = 0;
-  #found: Failure | undefined;
+  #loop: Failure | undefined;
 
   /** @param trace The lines of the trace. More may be added. */
   constructor(trace: readonly string[]) {
@@ -21,11 +26,12 @@ export class LoopDetector {
   /** Returns the first loop in the first `lineCount` lines, as a failure. */
   findWithin(lineCount: number): Failure | undefined {
     for (const line of this.#trace.slice(this.#linesRead, lineCount)) {
-      if (this.#found) break;
+      if (this.#loop) break;
       this.#linesRead++;
-      this.#found = this.#read(line);
+      this.#loop = this.#read(line);
     }
-    return this.#linesRead <= lineCount ? this.#found : undefined;
+    // Reading stops at the loop. If the run has gone back, the loop is still to come.
+    return this.#linesRead <= lineCount ? this.#loop : undefined;
   }
 
   #read(line: string): Failure | undefined {

@@ -1,10 +1,16 @@
 /** Explains errors about a `Set` or `Map` that another node has sent: JSON turns it into an empty object. */
 import type { Failure } from "../failure.ts";
 
-/** The error of code that expects a list or a set, such as "body.seen is not iterable". */
+/**
+ * Matches the error of code that expects a list or a set, such as "body.seen is
+ * not iterable".
+ */
 const UNUSABLE = /([\w.]+) is not (?:iterable|a function)/;
 
-/** Adds the explanation to an error, if it applies. */
+/**
+ * Returns the error with a hint added if it names a field that was sent as
+ * `{}`, and unchanged otherwise.
+ */
 export function explainSet(error: Failure, trace: readonly string[]): Failure {
   const names = UNUSABLE.exec(error.message)?.[1]?.split(".") ?? [];
   const field = names.find((name) =>

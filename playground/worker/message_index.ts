@@ -1,4 +1,7 @@
-/** The messages of a trace, and what became of them. */
+/**
+ * Indexes the messages of a trace, and their "fates": whether each is in
+ * flight, has arrived or was lost.
+ */
 import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import type { Lost } from "../frame.ts";
@@ -15,26 +18,26 @@ const IN_FLIGHT: Fate = "on its way";
 
 /** The arrival or loss of a message, or of one of its copies. */
 export interface Ending {
-  /** The number of its trace line. */
+  /** The index of the trace line that records this event. */
   line: number;
   atMs: number;
   fate: Fate;
   why: string | undefined;
 }
 
-/** A message that was sent. Its body stays in the trace until it is needed. */
+/** A message that was sent. Its body is parsed only when it is needed. */
 interface Sent {
   m: number;
-  /** The number of its trace line. */
+  /** The index of the trace line that records this event. */
   line: number;
-  /** The trace line. */
+  /** The text of that trace line. */
   json: string;
   endings: Ending[];
 }
 
 /** The messages that match a filter. */
 export interface MessageList {
-  /** The latest of them, newest first. */
+  /** The latest matching messages, newest first. */
   rows: MessageRow[];
   /** The number of matching messages. */
   found: number;
@@ -100,7 +103,10 @@ export class MessageIndex {
     })?.m;
   }
 
-  /** Returns the latest losses before line `to`, as far as they come from line `from` on, or at `nowMs`. */
+  /**
+   * Returns the latest losses that the trace has in the lines from `from` up to
+   * `to`. Earlier lines count too if their loss happened at `nowMs`.
+   */
   listLost(from: number, to: number, nowMs: number): Lost[] {
     const lost: Lost[] = [];
     for (let i = this.#losses.length - 1; i >= 0; i--) {
@@ -110,14 +116,19 @@ export class MessageIndex {
       if (isOld || lost.length === MAX_LOST) break;
       const { t: sentMs, m, src, dest } = parse(sent);
       const isDropped = why === "dropped";
-      // Any other message has reached a receiver that was down.
+      // These losses happen in the network. Any other lost message has reached
+      // a receiver that was down.
       const isMidway = sentMs === atMs || isDropped || why === "partition";
       lost.push({ m, src, dest, atMs, part: isMidway ? 0.5 : 1, isDropped });
     }
     return lost;
   }
 
-  /** Returns all trace lines of the messages that have not ended before line `from`, or are sent in one of `alsoSentIn`. */
+  /**
+   * Returns the indexes of all trace lines about certain messages: those that
+   * have not ended before line `from`, and those that are sent in a line of
+   * `alsoSentIn`.
+   */
   listLines(
     from: number,
     lineCount: number,
@@ -168,7 +179,10 @@ function lastEnding({ endings }: Sent, lineCount: number): Ending | undefined {
   return { ...last, why: arrivals === 2 ? "twice" : `${arrivals} times` };
 }
 
-/** Returns a message without its time and number, and with its fate, in lower case. */
+/**
+ * Returns the lower-case text that a filter searches: the message without its
+ * time and number, followed by its fate.
+ */
 function searchableText(sent: Sent, lineCount: number): string {
   const { fate = IN_FLIGHT, why = "" } = lastEnding(sent, lineCount) ?? {};
   // A search for "preVote" must not find real votes.

@@ -8,9 +8,12 @@ import { isSharedStore, parseEvent, type SendEvent } from "./trace_event.ts";
 
 /** The number of the latest trace lines to look at. */
 const SEARCHED_LINES = 2000;
-/** After this many refusals by a store, a node is unlikely to stop by itself. */
+/**
+ * After a store has answered "key does not exist" this often, a node is
+ * unlikely to stop asking.
+ */
 const MANY_REFUSALS = 100;
-/** The same for refusals that a node passes on to clients. */
+/** The limit for such errors if a node passes them on to clients. */
 const MANY_PASSED_ON = 5;
 
 /**

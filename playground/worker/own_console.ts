@@ -1,7 +1,7 @@
 /** Collects the output of `console` in the user's code. */
 import { formatLogged } from "./own_values.ts";
 
-/** The functions of `console` that the code can use. */
+/** The methods of `console` that the user's code can call. */
 const LEVELS = ["debug", "log", "info", "warn", "error"] as const;
 /** The level of a line. */
 export type ConsoleLevel = typeof LEVELS[number];
@@ -29,14 +29,18 @@ const MAX_LINES = 20_000;
 const MAX_LINE_LENGTH = 2000;
 
 /**
- * The output of all processes. A run that goes back repeats its steps, and its
- * output. The output of each step is kept once.
+ * The console output of all processes. A run that goes back repeats its steps,
+ * and so prints their output again, but the output of each step is kept only
+ * once.
  */
 export class OwnConsole {
   /** Returns the current moment of the run; `undefined` while output is ignored. */
   now: () => Moment | undefined = () => undefined;
   #lines: ConsoleLine[] = [];
-  /** The getters for the ids of nodes that have written before `init`, by step. A step starts at most one node. */
+  /**
+   * For each step in which a node wrote output before `init`, a function that
+   * returns the node's id once it has one. A step starts at most one node.
+   */
   readonly #starting: Map<number, () => string | undefined> = new Map();
   /** The last step whose output is complete. */
   #completeStep = -1;
@@ -44,7 +48,8 @@ export class OwnConsole {
   /**
    * Returns the `console` of a process.
    *
-   * @param getNodeId Returns the id of its node; `undefined` before `init`.
+   * @param getNodeId Returns the id of the process's node, or `undefined`
+   * before `init`.
    */
   createConsole(
     getNodeId: () => string | undefined,
@@ -77,7 +82,10 @@ export class OwnConsole {
     this.#lines.push({ node, ...now, level, text });
   }
 
-  /** Marks the output up to a step as complete, and adds the ids that nodes have got since. */
+  /**
+   * Marks the output up to a step as complete, and fills in the ids of nodes
+   * that wrote output before `init`.
+   */
   markComplete(step: number): void {
     this.#completeStep = Math.max(this.#completeStep, step);
     for (const [startStep, getNodeId] of this.#starting) {
@@ -96,7 +104,7 @@ export class OwnConsole {
     this.#completeStep = Math.min(this.#completeStep, step);
   }
 
-  /** Returns the lines of the first steps. */
+  /** Returns the output up to and including a step. */
   until(step: number): readonly ConsoleLine[] {
     return this.#lines.filter((line) => line.step <= step);
   }

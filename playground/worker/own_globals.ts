@@ -1,7 +1,10 @@
-/** The globals that each simulated process has its own version of, so that runs are repeatable. */
+/**
+ * Replacements for globals such as `Math` and `Date`. Each simulated process of
+ * the user's code gets its own, so that runs are repeatable.
+ */
 import type { OwnTimers } from "./own_timers.ts";
 
-/** The names of these globals. */
+/** The names of the replaced globals. */
 export const OWN_GLOBALS = [
   "Math",
   "Date",
@@ -51,7 +54,8 @@ function overlayGlobalObject(replacements: object): object {
     get(scope, name) {
       const owner = Object.hasOwn(replacements, name) ? replacements : scope;
       const value = Reflect.get(owner, name);
-      // Functions such as `queueMicrotask` refuse another `this`. Classes have a prototype.
+      // Bind functions such as `queueMicrotask`, which reject the proxy as
+      // `this`. Classes, which have a prototype, must stay unbound.
       const isMethod = typeof value === "function" && !("prototype" in value);
       return isMethod ? value.bind(scope) : value;
     },

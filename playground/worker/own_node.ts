@@ -1,4 +1,7 @@
-/** Loads a user's code as a module. Each simulated process loads it anew. */
+/**
+ * Loads the user's node code as a module. Each simulated process evaluates the
+ * module anew, so that processes share no variables.
+ */
 import * as gyre from "../../lib/mod.ts";
 import { idOf } from "../../lib/core/node/hooks.ts";
 import type { SimulationOptions } from "../../lib/testing/sim/mod.ts";
@@ -46,7 +49,8 @@ export function loadCode(
   return (node, process) => {
     const getId = () => idOf(node);
     let getShown = (): unknown => undefined;
-    // Before `init`, the code could not use the node's id.
+    // Don't call the code's `show` function before `init`, because it may use
+    // the node's id.
     process.show(() => getId() === undefined ? undefined : getShown());
     const { random, wallNow, journal } = process;
     const show = (fn: () => unknown) => {
@@ -59,7 +63,10 @@ export function loadCode(
   };
 }
 
-/** Evaluates the module once without a node, so that its errors show before the run starts. */
+/**
+ * Compiles the module and evaluates it once without a node, so that its errors
+ * appear before the run starts.
+ */
 function compileAndTry(
   script: string,
   output: OwnConsole,
@@ -80,13 +87,14 @@ function compileAndTry(
     const printed = readLog([], 0, output.until(0)).shown;
     throw new CodeFailure({ ...error.failure, printed });
   } finally {
-    output.forgetAfter(-1); // the first process prints it again
+    output.forgetAfter(-1); // discard all output; each process prints it again
   }
 }
 
 /**
- * Turns the script into a function. Nothing is added before its first line, so that
- * lines keep their numbers. Its own block lets it declare the names of the arguments.
+ * Turns the script into a function. No line is added before the script, so that
+ * its lines keep their numbers. The inner block lets the script declare
+ * variables with the names of the parameters.
  */
 function compile(script: string, runScript: RunScript): NodeCode {
   const text =

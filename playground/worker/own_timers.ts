@@ -18,8 +18,8 @@ type SetTimer = (
 ) => number;
 
 /**
- * Returns timers that `node.after` and `node.every` run: they use the node's clock,
- * and end when it crashes.
+ * Returns timer functions that are built on `node.after` and `node.every`. They
+ * use the node's clock, and stop when the node crashes.
  *
  * @param node The node. Without one, timers never fire.
  */
@@ -32,7 +32,8 @@ export function createTimers(
     (name: "after" | "every"): SetTimer => (fn, ms, ...args) => {
       const id = ++lastId;
       const delayMs = Number(ms);
-      // Like browsers, but with a minimum of 1 ms: simulated time must pass.
+      // An invalid delay becomes the minimum, as in browsers. The minimum is 1
+      // ms rather than 0, so that simulated time passes.
       const validMs = isInRange(delayMs, 1, MAX_DELAY_MS) ? delayMs : 1;
       const cancel = node?.[name](validMs, () => {
         if (name === "after") cancels.delete(id);

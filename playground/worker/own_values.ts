@@ -1,14 +1,14 @@
 /** Formats the values that the user's code writes to the console. */
 
-/** A name that needs no quotes. */
+/** Matches a property name that needs no quotes. */
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 const SEPARATOR = ", ";
 
 /**
  * Formats a value like code: `{ total: NaN, next: undefined }`.
  *
- * @param value The value. A text has no quotes, unless it is inside another value.
- * @param maxLength The length from which the rest of a value is left out.
+ * @param value The value. A string gets quotes only inside another value.
+ * @param maxLength The approximate length after which the rest is left out.
  */
 export function formatLogged(value: unknown, maxLength: number): string {
   if (typeof value === "string") return value;
@@ -19,8 +19,9 @@ export function formatLogged(value: unknown, maxLength: number): string {
   }
 }
 
+/** Formats one value, within a budget of characters. */
 class Formatter {
-  /** The objects that contain the current value. */
+  /** The objects that contain the current value, for detecting cycles. */
   readonly #outer: unknown[] = [];
   /** The number of characters that may still be written. */
   #left: number;
@@ -87,7 +88,10 @@ class Formatter {
     return inBraces(name === "Object" ? "" : name, fields);
   }
 
-  /** Formats items until the text is long enough. */
+  /**
+   * Formats and joins items. Once the length limit is reached, "…" replaces the
+   * rest.
+   */
   #formatList<T>(items: Iterable<T>, format: (item: T) => string): string {
     const texts: string[] = [];
     for (const item of items) {

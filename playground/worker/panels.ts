@@ -5,7 +5,7 @@ import type {
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
 import type { NodeLog, PanelQuery, Panels } from "../panels.ts";
-import { askedByHand } from "./asked.ts";
+import { listUserRequests } from "./asked.ts";
 import type { LoadedRun } from "./loaded_run.ts";
 import { readLog } from "./log.ts";
 import { listRaftLogs } from "./raft_logs.ts";
@@ -47,7 +47,7 @@ export async function createPanels(
     changed: interventions.map(({ intervention }) =>
       describeChangedMessage(intervention, recorder)
     ),
-    asked: askedByHand(state, history, playback.trace),
+    asked: listUserRequests(state, history, playback.trace),
     codeError: run.monitor?.findError(state, {
       lastError: log.lastError,
       problems: [...violations, ...failed],
@@ -76,7 +76,10 @@ function remarkOnEnd(
     });
 }
 
-/** Returns the outcomes of all interventions. A state that was kept lacks those that were made later. */
+/**
+ * Returns the outcomes of all interventions. A cached state has no outcomes for
+ * interventions that were made after it, so these are still to come.
+ */
 function listOutcomes(
   interventions: readonly Intervention[],
   state: Snapshot,

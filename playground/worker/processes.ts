@@ -1,4 +1,7 @@
-/** Adapts the nodes of a run to the page. */
+/**
+ * Wraps the `setUp` function of a run's nodes, to change the data that they
+ * expose to the page through `show`.
+ */
 import type { SimulationOptions } from "../../lib/testing/sim/mod.ts";
 import { SetUpProcess } from "../../lib/testing/unit/simulated_process.ts";
 import { replicaOf } from "./replica.ts";
@@ -6,10 +9,10 @@ import { replicaOf } from "./replica.ts";
 type SetUp = SimulationOptions["setUp"];
 
 /**
- * Replaces the function that a node passes to `show`.
+ * Returns a `setUp` that wraps the function which a node passes to `show`.
  *
- * @param setUp Sets a node up.
- * @param replace Returns the function to call instead.
+ * @param setUp The original function that sets a node up.
+ * @param replace Gets the node's function, and returns the one to use instead.
  */
 export function withShow(
   setUp: SetUp,
@@ -23,11 +26,12 @@ export function withShow(
 }
 
 /**
- * Removes committed entries of Raft's log from snapshots while nobody sees them,
- * except the last one. They would take most of the time of a snapshot.
+ * Returns a `setUp` whose Raft replicas show only their uncommitted entries, or
+ * else their last entry, while the page doesn't display the logs. Copying all
+ * entries would take most of the time of a snapshot.
  *
- * @param setUp Sets a replica up.
- * @param isWanted Whether the entries are visible.
+ * @param setUp The original function that sets a replica up.
+ * @param isWanted Returns whether the page displays the logs.
  */
 export function withoutEntries(setUp: SetUp, isWanted: () => boolean): SetUp {
   return withShow(setUp, (fn) => () => {

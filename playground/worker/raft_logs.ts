@@ -60,12 +60,18 @@ function listEntries({ entries }: ReplicaSnapshot): LogEntry[] {
   }));
 }
 
-/** Raft doesn't know the type of its commands, but Gyre's replicas only propose these. */
+/**
+ * Returns an entry's command. Raft leaves commands untyped, but Gyre's replicas
+ * only propose session commands.
+ */
 function commandOf({ command }: Entry): SessionCommand | undefined {
   return command as SessionCommand | undefined;
 }
 
-/** A node sends a request again if the leader changes, so a log may contain it twice. */
+/**
+ * Whether two entries are for the same request. A node sends a request again if
+ * the leader changes, so a log may contain it twice.
+ */
 function haveSameRequest(first: Entry, second: Entry): boolean {
   const a = commandOf(first);
   const b = commandOf(second);

@@ -1,4 +1,7 @@
-/** Says what a Raft node has decided in a single step. */
+/**
+ * Describes in plain sentences what a Raft node has decided in a single step of
+ * the simulation. A node's "ring" is its election timer, as the page draws it.
+ */
 import type { Entry } from "../../lib/protocols/raft/messages.ts";
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
@@ -33,10 +36,13 @@ interface Append {
   entries: readonly Entry[];
 }
 
-/** The messages that the sentences are about. Those of other types are skipped. */
+/**
+ * The types of messages that the sentences describe. Messages of other types
+ * are ignored.
+ */
 type Received = VoteRequest | VoteReply | Append;
 
-/** A step, seen from one node. */
+/** A step, seen from one node: its state before and after, and its messages. */
 interface Step {
   node: string;
   before: ReplicaSnapshot;
@@ -130,7 +136,8 @@ function describeRefusedVote(step: Step, request: VoteRequest): string {
       : `It moves to term ${term}.`;
     return `${node} says no to ${src}: ${reason}. ${effect}`;
   }
-  // The candidate may be in a later term by now, and this reason names none.
+  // Name the term, because the candidate may be in a later one by now, and
+  // "older log" doesn't mention any.
   const forTerm = hasOlderLog && !preVote ? ` for term ${term}` : "";
   return `${node} says no to ${src}${forTerm}: ${reason}.`;
 }
@@ -248,10 +255,14 @@ function describeLogChange(step: Step): string | undefined {
   return `${node} stores ${describeRange(firstNew, last.index)}${contents}.`;
 }
 
-/** Returns the index of the first entry for which the leader has sent another term. */
+/**
+ * Returns the index of the first local entry that the leader's message replaces
+ * with an entry of another term.
+ */
 function findConflictIndex({ before, received }: Step): number | undefined {
   if (received?.type !== "appendEntries") return undefined;
   return before.entries.find(({ index, entry }) => {
+    // The message's entries start at the index after `prevLogIndex`.
     const replacement = received.entries[index - received.prevLogIndex - 1];
     return replacement !== undefined && replacement.term !== entry.term;
   })?.index;

@@ -12,10 +12,13 @@ import { Traffic } from "./traffic.ts";
 
 /** The maximum number of messages to show. */
 export const MAX_ROWS = 200;
-/** The maximum number of earlier requests and faults in a diagram. There is no room for more. */
+/**
+ * The maximum number of requests and faults in a diagram that began before its
+ * first line. There is no room for more.
+ */
 const MAX_OPEN_SPANS = 200;
 
-/** The data from the lines that have been read. */
+/** The indexes over the trace lines that have been read so far. */
 class TraceIndex {
   readonly messages = new MessageIndex();
   readonly traffic = new Traffic();
@@ -65,75 +68,80 @@ export class Recorder {
     this.#trace = trace;
   }
 
-  /** Discards all that was read. Call it when lines of the trace have been replaced. */
+  /**
+   * Discards the indexes. Call it when lines of the trace have been replaced.
+   */
   forget(): void {
     this.#index = new TraceIndex();
   }
 
   /** Returns the types of messages, in the order of their colours. */
   types(lineCount: number): string[] {
-    return inColourOrder(this.#read().traffic.types.within(lineCount));
+    return inColourOrder(this.#updateIndex().traffic.types.within(lineCount));
   }
 
   /** Returns the types that nodes have sent, other than as replies. */
   nodeTypes(lineCount: number): string[] {
-    return this.#read().traffic.nodeTypes.within(lineCount);
+    return this.#updateIndex().traffic.nodeTypes.within(lineCount);
   }
 
   /** Returns the types that nodes have sent each other without expecting a reply. */
   oneWayTypes(lineCount: number): string[] {
-    return this.#read().traffic.oneWayTypes.within(lineCount);
+    return this.#updateIndex().traffic.oneWayTypes.within(lineCount);
   }
 
   /** Whether a message has been lost. */
   hasLosses(lineCount: number): boolean {
-    return this.#read().messages.hasLosses(lineCount);
+    return this.#updateIndex().messages.hasLosses(lineCount);
   }
 
-  /** Whether a node has ever sent another one a message. */
+  /** Whether any node has sent a message to another node. */
   hasPeers(): boolean {
-    return this.#read().traffic.hasPeers;
+    return this.#updateIndex().traffic.hasPeers;
   }
 
   /** Returns the names of all fields that were ever sent to nodes, by the type of the message. */
   fields(): ReadonlyMap<string, ReadonlySet<string>> {
-    return this.#read().traffic.fields;
+    return this.#updateIndex().traffic.fields;
   }
 
-  /** Returns the number under the main key of a store. */
+  /** Returns the number that a key-value service holds under its main key. */
   stored(lineCount: number): Frame["stored"] {
-    return this.#read().storedNumber.after(lineCount);
+    return this.#updateIndex().storedNumber.after(lineCount);
   }
 
   /** Returns the last two leaders of Raft. */
   elected(lineCount: number): Elected[] {
-    const { leaders } = this.#read().traffic;
+    const { leaders } = this.#updateIndex().traffic;
     return leaders.filter(({ line }) => line < lineCount).slice(-2);
   }
 
-  /** Returns the ids at either end of any message. */
+  /** Returns the ids of all senders and receivers. */
   ends(lineCount: number): ReadonlySet<string> {
-    return new Set(this.#read().traffic.endpoints.within(lineCount));
+    return new Set(this.#updateIndex().traffic.endpoints.within(lineCount));
   }
 
   /** Returns the latest messages whose text or fate contains all words of a filter. */
   messages(lineCount: number, filter: string, maxRows: number): MessageList {
-    return this.#read().messages.list(lineCount, filter, maxRows);
+    return this.#updateIndex().messages.list(lineCount, filter, maxRows);
   }
 
   /** Returns a message with its whole body; `undefined` if it has not been sent. */
   message(lineCount: number, m: number): MessageDetails | undefined {
-    return this.#read().messages.get(lineCount, m);
+    return this.#updateIndex().messages.get(lineCount, m);
   }
 
   /** Returns the number of an operation's reply; `undefined` if there was none. */
   replyTo(
     operation: Pick<HistoryEntry, "process" | "node" | "completedAt">,
   ): number | undefined {
-    return this.#read().messages.findReply(operation);
+    return this.#updateIndex().messages.findReply(operation);
   }
 
-  /** Returns the number of the last message up to a line that was sent or ended at that line's time. */
+  /**
+   * Returns the number of the message of a trace line. If that line has none,
+   * it takes the nearest earlier line with the same time.
+   */
   messageAt(line: number): number | undefined {
     const atMs = this.#eventAt(line)?.t;
     for (let i = line; i >= 0; i--) {
@@ -146,30 +154,35 @@ export class Recorder {
 
   /** Returns all faults in the trace. */
   faults(): PastFault[] {
-    return [...this.#read().spans.faults.values()];
+    return [...this.#updateIndex().spans.faults.values()];
   }
 
-  /** Returns the latest messages that were lost between two lines, or earlier but at `nowMs`. */
+  /**
+   * Returns the latest messages that were lost in the lines from `from` up to
+   * `to`, or in earlier lines at the time `nowMs`.
+   */
   lost(from: number, to: number, nowMs: number): Lost[] {
-    return this.#read().messages.listLost(from, to, nowMs);
+    return this.#updateIndex().messages.listLost(from, to, nowMs);
   }
 
   /** Returns the number of pending requests over time. */
   chart(lineCount: number, nowMs: number): Chart {
-    const { pendingChanges } = this.#read().spans;
+    const { pendingChanges } = this.#updateIndex().spans;
     const past = pendingChanges.filter(({ line }) => line < lineCount);
     return createChart(past, nowMs);
   }
 
   /**
-   * Returns the last lines for a diagram, and the time of the first of them. Before
-   * them come the earlier lines that define lanes, or begin something that still lasts.
+   * Returns the last `maxLines` lines for a diagram, and the time of the first
+   * of them. They are preceded by the earlier lines that the diagram needs:
+   * those that introduce a lane, or begin a message, request or fault that
+   * still lasts.
    */
   last(
     lineCount: number,
     maxLines: number,
   ): { lines: string[]; fromMs: number } {
-    const { startLines, messages, traffic, spans } = this.#read();
+    const { startLines, messages, traffic, spans } = this.#updateIndex();
     const from = Math.max(0, lineCount - maxLines);
     const laneLines = new Set(traffic.endpoints.lines.values());
     const needed = new Set([
@@ -187,8 +200,11 @@ export class Recorder {
     return json === undefined ? undefined : JSON.parse(json);
   }
 
-  /** Reads the lines that were added since the last call. */
-  #read(): TraceIndex {
+  /**
+   * Indexes the lines that were added since the last call, and returns the
+   * indexes.
+   */
+  #updateIndex(): TraceIndex {
     const index = this.#index;
     for (const json of this.#trace.slice(index.lineCount)) index.add(json);
     return index;

@@ -1,4 +1,7 @@
-/** Remarks on a run whose checks have all passed. */
+/**
+ * Remarks on a run that has passed all checks, but has a weakness that a
+ * learner should know about.
+ */
 import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
 import { STORM_PER_REQUEST } from "../../lib/testing/explain/detectors/storm.ts";
 import { explain } from "../../lib/testing/explain/explain.ts";
@@ -11,7 +14,9 @@ import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";
 
-/** The number of trace lines that are searched for a storm. */
+/**
+ * The number of trace lines that are searched for a storm of needless messages.
+ */
 const SEARCHED_LINES = 20_000;
 
 /** Returns a remark on values that a crash has lost, or on needless messages. */
@@ -75,7 +80,8 @@ function describeLostAdditions(
   deltas: readonly number[],
 ): string | undefined {
   const sum = deltas.reduce((sum, delta) => sum + delta, 0);
-  // With negative deltas, a low sum may come from an unconfirmed one.
+  // If some deltas are negative, a low sum proves nothing: an unconfirmed
+  // negative delta may have been applied.
   const onlyGrows = deltas.every((delta) => delta >= 0);
   return onlyGrows && read < sum
     ? `additions that were confirmed: the sum is ${read}, not ${sum}`

@@ -11,8 +11,8 @@ export const ROLE_NAMES: Readonly<Record<ReplicaSnapshot["role"], string>> = {
 };
 
 /**
- * Returns the state of a node that the caller knows to be one of Gyre's replicas;
- * `undefined` while it is down or has not read its journal.
+ * Returns the Raft state of a node that the caller knows to be one of Gyre's
+ * replicas, or `undefined` while the node is down or has not read its journal.
  */
 export function replicaOf(
   node: { shown?: unknown } | undefined,
@@ -20,7 +20,10 @@ export function replicaOf(
   return node?.shown as ReplicaSnapshot | undefined;
 }
 
-/** Returns the state of a replica that isn't ready. Without a disk, a restarted one has to join the others again. */
+/**
+ * Returns the state to show for a replica that isn't ready. Without a disk, a
+ * restarted replica has to join the cluster again.
+ */
 export function unreadyState(
   { incarnation }: NodeSnapshot,
   { hasDisks }: { hasDisks?: boolean },

@@ -1,4 +1,7 @@
-/** Chooses the lanes and the lines for the diagram of a simulated run. */
+/**
+ * Chooses the participants ("lanes") and the trace lines for the space-time
+ * diagram of a simulated run.
+ */
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { Broken } from "../frame.ts";
 import type { DrawingWanted } from "../panels.ts";
@@ -18,7 +21,10 @@ const RAFT_TYPES = [
   "raft_welcome",
 ];
 
-/** Returns the diagram of the last events before a state as SVG, or "" before the first message. */
+/**
+ * Returns the diagram of the last events up to a state as SVG, or "" before the
+ * first message.
+ */
 export function drawRun(
   { recorder, checker: { firstBreak }, isReplicated }: LoadedRun,
   state: Snapshot,
@@ -35,7 +41,8 @@ export function drawRun(
 
   const { lines, fromMs } = recorder.last(events, wanted.most);
   if (firstBreak) {
-    // The trace lacks the checker's failure, which was found afterwards.
+    // The checker's failure was found afterwards, so the trace lacks it. Insert
+    // it after the line of its event, counting from the end.
     const { broken } = firstBreak;
     const linesSince = events - broken.event;
     if (0 < linesSince && linesSince <= wanted.most) {

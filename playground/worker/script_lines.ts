@@ -1,12 +1,14 @@
 /** Finds handlers and calls in the text of the user's code, so that an error can name a line. */
 
-/** A call that adds a handler for a literal type, such as `.on("read"`. */
+/**
+ * Matches a call that adds a handler for a literal type, such as `.on("read"`.
+ */
 const ON_LITERAL = /\.on\(\s*(["'`])(.*?)\1/g;
 
 /** The code that adds a handler. */
 export interface HandlerCode {
   type: string;
-  /** The number of its first line. */
+  /** The number of the handler's first line. */
   line: number;
   /** The call of `node.on`, from the dot up to the closing bracket. */
   code: string;
@@ -43,7 +45,10 @@ export function findHandler(
   return onlyItem(listHandlers(script).filter((code) => code.type === type));
 }
 
-/** Returns the first line of a type's handler that matches a pattern, or else its first line. */
+/**
+ * Returns the number of the first line in a type's handler that matches a
+ * pattern. If no line matches, returns the number of the handler's first line.
+ */
 export function findLineInHandler(
   type: string,
   pattern: RegExp,

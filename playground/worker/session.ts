@@ -15,14 +15,17 @@ import { createPanels } from "./panels.ts";
 import type { ShownRun } from "./shown_run.ts";
 import { NO_MESSAGE } from "./step_text.ts";
 import {
-  decisionBefore,
   eventBefore,
+  rewindToDecision,
   stepToDecision,
   stepToEvent,
 } from "./stepping.ts";
 import { parseEvent } from "./trace_event.ts";
 
-/** The worker's functions, which {@linkcode Session} documents. Calls run one after the other. */
+/**
+ * Implements the worker's functions, which {@linkcode Session} documents. Calls
+ * run one after another.
+ */
 export class SimulatedSession implements Session {
   readonly #host: Host;
   #run: LoadedRun | undefined;
@@ -30,8 +33,12 @@ export class SimulatedSession implements Session {
   #showsEntries = false;
 
   /**
-   * @param alive Called regularly during long work.
-   * @param runScript Runs the user's code. The default only works in a browser's worker.
+   * Creates a session without a run.
+   *
+   * @param alive Called regularly during long work, to show that the worker
+   * isn't stuck.
+   * @param runScript Runs the user's code. The default only works in a
+   * browser's worker.
    */
   constructor(alive: () => void, runScript: RunScript = importScript) {
     this.#host = { alive, runScript, showsEntries: () => this.#showsEntries };
@@ -42,14 +49,14 @@ export class SimulatedSession implements Session {
     to: Point,
     script: string | undefined,
   ): Promise<Frame> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const run = new LoadedRun(linked, script, this.#host);
       this.#run = run;
       await run.shown.goTo(to);
       if (!isAtEvent(run.shown)) return run.nextFrame();
       const { stepText, ...frame } = run.nextStepFrame();
-      const isDull = stepText === NO_MESSAGE && !frame.decision;
-      return isDull ? frame : { ...frame, stepText };
+      const isUneventful = stepText === NO_MESSAGE && !frame.decision;
+      return isUneventful ? frame : { ...frame, stepText };
     });
   }
 
@@ -67,7 +74,7 @@ export class SimulatedSession implements Session {
       const step = isBeforeBreak ? firstBreak.step : Infinity;
       await shown.advance({ atMs: toMs, step }, () => run.hasError);
       const isFullSpeed = toMs === Infinity;
-      if (!isFullSpeed && checker.failsSince(events)) {
+      if (!isFullSpeed && checker.checkForFailureSince(events)) {
         await checker.goToFirstBreak();
       }
       return run.nextFrame();
@@ -94,7 +101,7 @@ export class SimulatedSession implements Session {
     return this.#withRun(async (run) => {
       const { shown } = run;
       const step = isDecision
-        ? await decisionBefore(shown)
+        ? await rewindToDecision(shown)
         : eventBefore(shown);
       await shown.goTo({ step });
       run.skipTo(shown.state);
@@ -128,7 +135,7 @@ export class SimulatedSession implements Session {
   survey(forMs: number): Promise<Frame> {
     return this.#withRun(async (run) => {
       const { shown, checker } = run;
-      // The user has gone to another time already.
+      // Don't search if the user has already gone to another time.
       if (shown.playback.simulation.steps > 0) return run.nextFrame();
       const deadline = performance.now() + forMs;
       const isOver = () => shown.playback.simulation.result !== undefined;
@@ -177,12 +184,12 @@ export class SimulatedSession implements Session {
   }
 
   /** Notes an error that the user's code has not caught. */
-  rejected(reason: unknown): void {
+  noteUncaughtError(reason: unknown): void {
     this.#run?.monitor?.noteRejection(reason);
   }
 
   #withRun<T>(fn: (run: LoadedRun) => T | Promise<T>): Promise<T> {
-    return this.#inTurn(() => {
+    return this.#enqueue(() => {
       if (this.#run === undefined) {
         throw new Error("Cannot continue: call 'load' first");
       }
@@ -190,14 +197,17 @@ export class SimulatedSession implements Session {
     });
   }
 
-  #inTurn<T>(fn: () => T | Promise<T>): Promise<T> {
+  #enqueue<T>(fn: () => T | Promise<T>): Promise<T> {
     const result = this.#lastCall.then(fn);
     this.#lastCall = result.catch(() => {}); // the caller gets the error
     return result;
   }
 }
 
-/** Whether something has just happened, as in the link to a single step. */
+/**
+ * Whether the last trace event happened at exactly the current time, as it does
+ * when a link points to a single step.
+ */
 function isAtEvent({ state: { nowMs, events }, playback }: ShownRun): boolean {
   const last = playback.trace[events - 1];
   return nowMs > 0 && last !== undefined && parseEvent(last).t === nowMs;

@@ -1,4 +1,7 @@
-/** Reads the data that a node's code shows. */
+/**
+ * Reads the data that a node's code passes to `show`, and turns it into the
+ * labels and timers that the page draws.
+ */
 import type { NodeSnapshot } from "../../lib/testing/sim/mod.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { isSafeInteger } from "../../lib/util/is_integer.ts";
@@ -10,10 +13,16 @@ import { truncate } from "./text.ts";
 
 const MAX_TEXT_LENGTH = 200;
 const MAX_TIMERS = 20;
-/** An object with no other fields than these is drawn. Any other value is shown as JSON. */
+/**
+ * An object with only these fields is drawn as labels and rings. Any other
+ * value is shown as JSON.
+ */
 const DRAWN_FIELDS = ["role", "term", "text", "alert", "timers"];
 
-/** A timer that a node's code shows, by the node's own clock. */
+/**
+ * A timer that a node's code shows: `leftMs` remain of `ofMs`, by the node's
+ * own clock.
+ */
 interface ShownTimer {
   leftMs: number;
   ofMs: number;
@@ -117,6 +126,6 @@ function isTimer(timer: unknown): timer is ShownTimer {
 
 function toText(value: unknown): string {
   const text = typeof value === "string" ? value : JSON.stringify(value);
-  // JSON has no text for a function or a symbol.
+  // `JSON.stringify` returns `undefined` for a function or a symbol.
   return truncate(text ?? String(value), MAX_TEXT_LENGTH);
 }

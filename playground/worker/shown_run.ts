@@ -1,4 +1,10 @@
-/** A run that can go back one step at once, although its simulation can't. */
+/**
+ * A run that can step back instantly, although its simulation can only be
+ * repeated from the start. It keeps snapshots of recent steps for that purpose.
+ *
+ * The simulation runs in "slices" of a few ms of real time, so that the worker
+ * stays responsive.
+ */
 import { nextMacrotask } from "../../lib/testing/unit/macrotask.ts";
 import {
   Playback,
@@ -11,19 +17,22 @@ import { restartLoopTimer } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";
 import { StepHistory } from "./step_history.ts";
 
-/** The time after which the worker looks for messages from the page, in ms. */
+/** The length of a slice, in ms of real time. */
 const SLICE_MS = 12;
-/** The number of steps at the end of a slice whose states are kept, as the run may stop there. */
+/**
+ * The states of this many steps at the end of a slice are kept, because the
+ * user may pause there and step back.
+ */
 const LAST_STEPS = 30;
-/** The number of steps between two looks at the clock. */
+/** The clock is read only once in this many steps, to save time. */
 const STEPS_PER_CHECK = 16;
-/** The number of steps before a point whose states are kept. */
+/** The states of this many steps before the target of a seek are kept. */
 const KEPT_STEPS = 200;
 
 /**
- * A run with a current state. After a step back, the state comes from the
- * {@linkcode StepHistory}. The simulation follows when it is needed, or while the
- * worker is idle.
+ * A run with a current state. After a step back, that state comes from the
+ * {@linkcode StepHistory}. The simulation catches up when it is needed, or
+ * while the worker is idle.
  */
 export class ShownRun {
   readonly playback: Playback;
@@ -31,10 +40,16 @@ export class ShownRun {
   readonly #output: OwnConsole;
   readonly #alive: () => void;
   readonly #states = new StepHistory();
-  /** The current state, if it is not that of the simulation. */
+  /**
+   * The current state if it comes from the history, rather than from the
+   * simulation.
+   */
   #past: Snapshot | undefined;
 
-  /** @param alive Called regularly during long work. */
+  /**
+   * @param alive Called regularly during long work, to show that the worker
+   * isn't stuck.
+   */
   constructor(
     options: SimulationOptions,
     output: OwnConsole,
@@ -45,7 +60,8 @@ export class ShownRun {
     this.#alive = alive;
     output.now = () => undefined;
     this.playback = new Playback(options);
-    this.playback.simulation.snapshot(); // records messages in flight from the beginning
+    // The first snapshot makes the simulation record the messages in flight.
+    this.playback.simulation.snapshot();
   }
 
   /** The current state. */
@@ -53,7 +69,10 @@ export class ShownRun {
     return this.#past ?? this.playback.simulation.snapshot();
   }
 
-  /** Whether nothing happened in a step near the current one, as far as is known. */
+  /**
+   * Whether a step added no event to the trace. It is `false` if the step's
+   * state wasn't kept.
+   */
   isSilent(step: number): boolean {
     const events = this.stateAfter(step)?.events;
     return events !== undefined && events === this.stateAfter(step - 1)?.events;
@@ -64,13 +83,13 @@ export class ShownRun {
     return this.#past !== undefined;
   }
 
-  /** Returns the state after a step near the current one, if it is known. */
+  /** Returns the state after a step, if it was kept. */
   stateAfter(step: number): Snapshot | undefined {
     return this.#states.at(step);
   }
 
   /**
-   * Advances to a limit, for a slice of time.
+   * Advances towards a time or step, for at most one slice.
    *
    * @param isStopped Returns `true` to stop before the next step.
    */
@@ -88,10 +107,10 @@ export class ShownRun {
 
   /** Goes to a point. */
   async goTo(to: Point): Promise<void> {
-    const known = "step" in to ? this.#states.at(to.step) : undefined;
-    if (known !== undefined) {
+    const kept = "step" in to ? this.#states.at(to.step) : undefined;
+    if (kept !== undefined) {
       const { steps } = this.playback.simulation;
-      this.#past = steps === known.steps ? undefined : known;
+      this.#past = steps === kept.steps ? undefined : kept;
       return;
     }
     this.#past = undefined;
@@ -106,9 +125,9 @@ export class ShownRun {
   }
 
   /**
-   * Works for a slice of time on making later calls faster.
+   * Spends one slice on work that makes later calls faster.
    *
-   * @returns Whether more remains to be done.
+   * @returns Whether more work remains.
    */
   async prepare(): Promise<boolean> {
     if (this.#past === undefined) {
@@ -124,7 +143,10 @@ export class ShownRun {
     return true;
   }
 
-  /** Returns the hash of the whole run. A simulation of its own takes less time than one that can go back. */
+  /**
+   * Returns the hash of the whole run. It uses a separate simulation, which is
+   * faster because it never has to go back.
+   */
   async hash(): Promise<string> {
     const { interventions } = this.playback;
     const simulation = new Simulation({ ...this.#options, interventions });
@@ -177,9 +199,9 @@ export class ShownRun {
   }
 
   /**
-   * Returns a function to call before each step, which tells whether the slice of
-   * time is over. It also keeps the states that the user may step back to: the last
-   * ones of the slice, and those before the point to reach.
+   * Returns a function to call before each step, which tells whether the slice
+   * is over. That function also stores the states that the user may step back
+   * to: the last ones of the slice, and those shortly before the target.
    */
   #createPauseCheck({ step = Infinity, atMs = Infinity }: {
     step?: number;
@@ -187,14 +209,15 @@ export class ShownRun {
   }): () => boolean {
     const { nowMs, steps } = this.playback.simulation;
     const deadline = performance.now() + SLICE_MS;
-    // Estimates when the kept steps begin, from the mean duration of a step so far.
+    // Estimate the time of the first step to keep, from the mean duration of a
+    // step so far.
     const nearMs = atMs - KEPT_STEPS * nowMs / (1 + steps);
     let calls = 0;
     let stepsLeft = LAST_STEPS;
     let isLate = false;
     return () => {
       const { simulation } = this.playback;
-      restartLoopTimer(simulation.nowMs); // a loop ends within a step
+      restartLoopTimer(simulation.nowMs); // the time limit for loops applies per step
       if (!isLate && ++calls % STEPS_PER_CHECK === 0) {
         isLate = performance.now() >= deadline;
       }

@@ -1,4 +1,7 @@
-/** The events of a trace that last for a while: pending requests, and faults. */
+/**
+ * Tracks the "spans" of a trace, which are the things that last for a while:
+ * pending requests, and faults.
+ */
 import type { PastFault } from "../panels.ts";
 import type { PendingChange } from "./chart.ts";
 import type { FaultEvent, KnownEvent } from "./trace_event.ts";
@@ -6,7 +9,7 @@ import type { FaultEvent, KnownEvent } from "./trace_event.ts";
 /** The trace lines at which a request or a fault begins and ends. */
 interface Span {
   from: number;
-  /** `Infinity` until it has ended. */
+  /** `Infinity` while the span has not ended. */
   to: number;
 }
 

@@ -1,12 +1,15 @@
-/** The states after some of the latest steps, so that going back to them is immediate. */
+/**
+ * Keeps snapshots of a simulation's recent steps, so that going back to them is
+ * immediate.
+ */
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 
 /** The maximum number of states. */
 const MAX_STATES = 2000;
 
-/** Keeps states by the number of steps. */
+/** A bounded cache of snapshots, by step number. */
 export class StepHistory {
-  /** The oldest one is first. */
+  /** The states in insertion order, so that the oldest is evicted first. */
   readonly #states = new Map<number, Snapshot>();
 
   /** Adds the state after a step. */
@@ -25,8 +28,8 @@ export class StepHistory {
 
   /** Discards the states after a step, because the run has changed there. */
   forgetAfter(step: number): void {
-    for (const known of this.#states.keys()) {
-      if (known > step) this.#states.delete(known);
+    for (const keptStep of this.#states.keys()) {
+      if (keptStep > step) this.#states.delete(keptStep);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Says what happened in a single step. */
+/** Describes in a sentence what happened in a single step of the simulation. */
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import { isNonEmpty, type NonEmpty } from "../../lib/util/non_empty.ts";
 import type { MessageRow } from "../panels.ts";
@@ -63,7 +63,10 @@ function describeLoss(message: Message): string {
   return `${describeType(message)} from ${src} to ${dest} is lost.`;
 }
 
-/** Returns the type, with the answer if it is a vote. */
+/**
+ * Returns a message's type. For a vote, it adds the answer, as in
+ * "requestVoteReply (yes)".
+ */
 function describeType({ type, body }: Message): string {
   const granted = /"voteGranted":(true|false)/.exec(body)?.[1];
   return granted ? `${type} (${granted === "true" ? "yes" : "no"})` : type;
@@ -78,7 +81,10 @@ function describeArrival(message: Message, sent: readonly Message[]): string {
   return `${receipt}, and ${sender}sends ${describeSent(sent)}.`;
 }
 
-/** The clients that set nodes up aren't in the picture, so they aren't named. */
+/**
+ * Says who receives a message. The clients that set nodes up aren't in the
+ * picture, so they aren't named.
+ */
 function describeReceipt(message: Message): string {
   const { src, dest } = message;
   const type = describeType(message);
@@ -87,7 +93,10 @@ function describeReceipt(message: Message): string {
   return `${dest} gets ${type} from ${src}`;
 }
 
-/** Describes the first message, with all receivers that get its type from its sender. */
+/**
+ * Describes the first message, and lists all receivers to which its sender
+ * sends that type.
+ */
 function describeSent(sent: Readonly<NonEmpty<Message>>): string {
   const [first] = sent;
   if (isSetUpClient(first.dest)) return describeType(first);

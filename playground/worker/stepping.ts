@@ -1,11 +1,14 @@
-/** Finds the steps at which the buttons for single steps stop: events, or decisions of Raft. */
+/**
+ * Finds the steps at which the buttons for single steps stop: steps that add an
+ * event to the trace, or in which a Raft node decides something.
+ */
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import { hasDecided } from "./raft_decision.ts";
 import type { ShownRun } from "./shown_run.ts";
 
-/** The maximum number of steps without an event that a single step passes over. */
+/** The maximum number of steps to pass over in search of an event. */
 const MAX_SILENT_STEPS = 100;
-/** The same for steps without a decision. */
+/** The maximum number of steps to pass over in search of a decision. */
 const MAX_UNDECIDED_STEPS = 500;
 
 /** Goes to the next step that adds a line to the trace. */
@@ -21,7 +24,10 @@ export function stepToDecision(run: ShownRun): Promise<Snapshot> {
   return stepUntil(run, isGoal, MAX_UNDECIDED_STEPS);
 }
 
-/** Takes at least one step. Returns the state before the last one. */
+/**
+ * Steps forward, at least once, until `isGoal` holds, the run ends or
+ * `maxSteps` are taken. Returns the state before the last step.
+ */
 async function stepUntil(
   run: ShownRun,
   isGoal: (state: Snapshot) => boolean,
@@ -37,15 +43,20 @@ async function stepUntil(
   }
 }
 
-/** Returns the last step with an event before the current one. */
+/**
+ * Returns the number of the last step with an event before the current step.
+ */
 export function eventBefore(run: ShownRun): number {
   let step = Math.max(0, run.state.steps - 1);
   while (step > 0 && run.isSilent(step)) step--;
   return step;
 }
 
-/** Returns the last step with a decision before the current one. It goes back to find it. */
-export async function decisionBefore(run: ShownRun): Promise<number> {
+/**
+ * Moves the run backwards until it finds a step with a decision, and returns
+ * that step's number. The run may end up one step earlier.
+ */
+export async function rewindToDecision(run: ShownRun): Promise<number> {
   const stateAfter = async (step: number) => {
     await run.goTo({ step });
     return run.state;

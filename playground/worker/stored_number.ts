@@ -1,11 +1,15 @@
-/** Follows the number in a store, such as a counter that the nodes share. */
+/**
+ * Tracks a number that the nodes keep in a key-value service, such as a shared
+ * counter, so that the page can show it.
+ */
 import { Linker } from "../../lib/testing/explain/messages/linker.ts";
 import type { Frame } from "../frame.ts";
 import { isSharedStore, type SendEvent } from "./trace_event.ts";
 
 /**
- * Records the confirmed writes to the main key: the first one that is changed with
- * compare-and-set, or until then the first one that is written.
+ * Records the confirmed writes to the "main key". That is the first key that is
+ * changed with compare-and-set or, until there is one, the first key that is
+ * written.
  */
 export class StoredNumber {
   readonly #writes = new Linker<SendEvent>();
@@ -29,7 +33,9 @@ export class StoredNumber {
     }
   }
 
-  /** Returns the number after the first lines of the trace. */
+  /**
+   * Returns the stored number as of the first `lineCount` lines of the trace.
+   */
   after(lineCount: number): Frame["stored"] {
     return this.#values.findLast(({ line }) => line < lineCount)?.stored;
   }

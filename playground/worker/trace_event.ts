@@ -1,4 +1,7 @@
-/** The lines of a trace, as far as the worker reads them. */
+/**
+ * The types of the trace events that the worker reads, and helpers for trace
+ * lines.
+ */
 import type { TracedBody } from "../../lib/testing/trace/event.ts";
 
 export type { TraceEvent } from "../../lib/testing/trace/event.ts";
@@ -47,7 +50,10 @@ export function isSharedStore(id: string): boolean {
   return /^(?:lin|seq|lww)-kv$/.test(id);
 }
 
-/** Renames Raft's pre-votes in a trace line, which otherwise have the type of real votes. */
+/**
+ * Gives Raft's pre-votes in a trace line the type "preVote". In the trace, they
+ * have the same type as real votes.
+ */
 export function withPreVote(line: string): string {
   return line.replace(
     /"requestVote(Reply)?"(?=,"preVote":true)/,

@@ -1,4 +1,4 @@
-/** Notes who sends which types of messages in a trace. */
+/** Records who sends which types of messages in a trace. */
 import {
   baseType,
   looksLikeReply,
@@ -17,7 +17,10 @@ class FirstLines {
     if (!this.lines.has(name)) this.lines.set(name, line);
   }
 
-  /** Returns the names that occur in the first lines, in order. */
+  /**
+   * Returns the names that occur in the first `lineCount` lines, in order of
+   * their first occurrence.
+   */
   within(lineCount: number): string[] {
     return [...this.lines].filter(([, line]) => line < lineCount)
       .map(([name]) => name);
@@ -28,7 +31,10 @@ class FirstLines {
 export class Traffic {
   /** The senders and receivers. */
   readonly endpoints: FirstLines = new FirstLines();
-  /** The types of messages without "_ok", apart from errors and those that set nodes up. */
+  /**
+   * The types of messages, without the suffix "_ok". Errors and the messages
+   * that set nodes up are left out.
+   */
   readonly types: FirstLines = new FirstLines();
   /** The types that nodes have sent, other than as replies. */
   readonly nodeTypes: FirstLines = new FirstLines();
@@ -38,7 +44,7 @@ export class Traffic {
   readonly fields: Map<string, Set<string>> = new Map();
   /** The leaders of Raft, with the lines of their first messages. */
   readonly leaders: (Elected & { line: number })[] = [];
-  /** Whether a node has sent another one a message. */
+  /** Whether any node has sent a message to another node. */
   hasPeers = false;
 
   /** Reads the next message of the trace. */

@@ -1,4 +1,4 @@
-/** The results of all checks so far. */
+/** Lists the results of all of a run's checks so far, for the page. */
 import {
   type Finding,
   type HistoryEntry,
@@ -15,13 +15,17 @@ const OUTCOMES = {
   unknown: "unknown",
 } as const;
 
-/** Returns the violations, the results of the workload's checker, and the invariants. */
+/**
+ * Returns the verdicts in the order of display: violations of the workload's
+ * rules, the findings of its checker, and then Gyre's own invariants.
+ */
 export function listVerdicts(
   violations: readonly Violation[],
   findings: readonly Finding[],
   history: readonly HistoryEntry[],
 ): Verdict[] {
-  // Keep the first violation of each check. Others may follow from it.
+  // Keep the first violation of each check, because later ones may follow from
+  // it.
   const byCheck = new Map(
     violations.toReversed().map((violation) => [violation.check, violation]),
   );

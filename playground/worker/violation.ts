@@ -50,7 +50,8 @@ export function describeViolation(
   const details = sentences
     .filter(([first]) => first !== undefined && first !== said)
     .flatMap((sentence, i) => i === 0 ? sentence : [". ", ...sentence]);
-  // The details of a wrong count repeat the example.
+  // For a counter, the details already contain the example, so leave it out of
+  // the title.
   const title = check === "counter"
     ? createHeadline(violation, history).title
     : said;
@@ -58,7 +59,10 @@ export function describeViolation(
   return { check, said, title, details, event, atMs, seenMs, nodes };
 }
 
-/** Whether a cause is about the clients' own operations. It then says more than a cause in a store. */
+/**
+ * Whether a cause is about the clients' own operations. Such a cause explains
+ * more than one that lies in a key-value service.
+ */
 function isAboutAnswers({ kind }: Cause): boolean {
   return kind === "conflict" || kind === "same-id";
 }
@@ -69,7 +73,8 @@ function explainByCauses(
   causes: Readonly<NonEmpty<Cause>>,
 ): Linked[][] {
   const cause = causes.find(isAboutAnswers) ?? causes[0];
-  // The check's text names final reads by their nodes, which says more than their numbers.
+  // Prefer the check's own text, which names the final reads by their nodes
+  // rather than by their numbers.
   const listsFinalReads = cause.kind === "operations" &&
     cause.operations?.every(({ final }) => final);
   if (listsFinalReads) return [[text]];
@@ -114,7 +119,10 @@ function describeOutage(
   return say`${others} ${were} out of reach from ${fromMs} to ${untilMs} ms, and ${node} kept clients waiting, such as at ${middle}. Does a handler wait for all other nodes? Reply without those that don't answer, and retry in the background`;
 }
 
-/** Returns the period in which a silent node couldn't reach others, unless its silence has another reason. */
+/**
+ * Returns the period in which a node that didn't answer was cut off from
+ * others, unless its silence has another reason.
+ */
 function findOutage(
   { period }: Problem,
   operation: HistoryEntry | undefined,

@@ -6,34 +6,39 @@ import { CodeFailure } from "./code_failure.ts";
 import { lockDown } from "./lockdown.ts";
 import { SimulatedSession } from "./session.ts";
 
-// `lockDown` removes the global, so that the user's code can't talk to the page.
-const tell: (told: WorkerReply) => void = globalThis.postMessage.bind(
+// Save `postMessage` now. `lockDown` removes the global, so that the user's
+// code can't talk to the page.
+const sendReply: (reply: WorkerReply) => void = globalThis.postMessage.bind(
   globalThis,
 );
-const session = new SimulatedSession(() => tell({ alive: true }));
+const session = new SimulatedSession(() => sendReply({ alive: true }));
 
 globalThis.addEventListener(
   "message",
   async (event: MessageEvent<WorkerCall>) => {
     const { id, name, args } = event.data;
     try {
-      tell({ id, result: await Reflect.apply(session[name], session, args) });
+      sendReply({
+        id,
+        result: await Reflect.apply(session[name], session, args),
+      });
     } catch (error) {
-      tell({ id, error: toFailure(error) });
+      sendReply({ id, error: toFailure(error) });
     }
   },
 );
 
-// An error in a callback of the user's code would end the worker.
+// Without this listener, an error in a callback of the user's code would end
+// the worker.
 globalThis.addEventListener("error", (event) => {
   event.preventDefault();
-  session.rejected(event.error);
+  session.noteUncaughtError(event.error);
 });
 
 // The user's code may forget to handle a failed request.
 globalThis.addEventListener("unhandledrejection", (event) => {
   event.preventDefault();
-  session.rejected(event.reason);
+  session.noteUncaughtError(event.reason);
 });
 
 function toFailure(error: unknown): Failure {
@@ -42,4 +47,4 @@ function toFailure(error: unknown): Failure {
 }
 
 lockDown(globalThis);
-tell({ alive: true });
+sendReply({ alive: true });

@@ -4,13 +4,19 @@ import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Failure } from "../failure.ts";
 import { lineAt, listHandlers } from "./script_lines.ts";
 
-/** Reads fields: `body.name`, `body: { a, b: renamed }` or `{ a, b } = request.body`. */
+/**
+ * Matches the ways to read fields: `body.name`, `body: { a, b: renamed }` and
+ * `{ a, b } = request.body`.
+ */
 const FIELD_READ =
   /\bbody\.(\w+)|\bbody:\s*\{([\w\s,:]*)\}|\{([\w\s,:]*)\}\s*=\s*(?:\w+\.)?body\b(?!\.)/g;
 /** The fields that Maelstrom's protocol itself defines. */
 const PROTOCOL_FIELDS = ["type", "msg_id", "in_reply_to"];
 
-/** Whether a missing value can have caused a problem: JSON writes it as `null`, or leaves it out. */
+/**
+ * Whether a missing value may have caused a problem. JSON writes such a value
+ * as `null`, or leaves it out.
+ */
 export function lacksValue({ kind, keys = [], values = [] }: Facts): boolean {
   return kind === "malformed-reply" && keys.length > 0 ||
     values.flat(2).some((value) => value == null);
@@ -22,9 +28,11 @@ export function mentionsMissingValue({ message }: Failure): boolean {
 }
 
 /**
- * Reports the first field that a handler reads, but has never been sent.
+ * Reports the first field that a handler reads, but that no message has
+ * contained.
  *
- * @param fields The names of the fields that nodes have been sent, by the type of the message.
+ * @param fields The names of the fields that nodes have received, by the type
+ * of the message.
  */
 export function findWrongField(
   fields: ReadonlyMap<string, ReadonlySet<string>>,
@@ -33,7 +41,7 @@ export function findWrongField(
   const allFields = [...fields.values()].flatMap((names) => [...names]);
   for (const { type, line, code } of listHandlers(script)) {
     const ownFields = [...fields.get(type) ?? []];
-    if (ownFields.length === 0) continue; // it has not run
+    if (ownFields.length === 0) continue; // the handler has never run
     // In a handler that sends requests, `body` may be that of a reply.
     const sent = code.includes(".rpc(") ? allFields : ownFields;
     const wrong = listFieldReads(code).find(({ name }) =>

@@ -1,9 +1,15 @@
-/** Finds a name after `node.` that nodes don't have. */
+/**
+ * Finds a member of `node` in the user's code that doesn't exist, such as
+ * `node.id`, and suggests the right name.
+ */
 import { Node } from "../../lib/mod.ts";
 import type { Failure } from "../failure.ts";
 import { lineAt } from "./script_lines.ts";
 
-/** Matches `node.name`, and captures the name. It also matches comments, so as to skip them. */
+/**
+ * Matches `node.name`, and captures the name. It also matches comments, so that
+ * names inside them are skipped.
+ */
 const MEMBER_OR_COMMENT = /\/\/.*|\/\*[^]*?\*\/|(?<![\w.$"'`/])node\.(\w+)/g;
 /** The names that other libraries use, and Gyre's names for the same members. */
 const CORRECTIONS: readonly (readonly [RegExp, string])[] = [

@@ -5,10 +5,10 @@ import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { createRun } from "../../playground/runs.ts";
 import {
+  addHandlerLine,
   explainTimeout,
   findSilentHandler,
   findUnhandledMessage,
-  placeHandler,
   timeoutsMatter,
 } from "../../playground/worker/handler_errors.ts";
 import { LoopDetector } from "../../playground/worker/loop_detector.ts";
@@ -60,7 +60,7 @@ Deno.test("a handler that returned nothing is reported at its line, with the rep
 Deno.test("the error of a handler or its reply has the handler's line", () => {
   const script = 'node.on("add", f);\nnode.on("read", g);';
   const lineOf = (entry: Partial<LogEntry>, line?: number) =>
-    placeHandler(
+    addHandlerLine(
       { failure: { message: "", line }, entry: entry as LogEntry },
       script,
     ).line;

@@ -22,7 +22,10 @@ import { deposed } from "../../playground/lessons/deposed.ts";
 import { election } from "../../playground/lessons/election.ts";
 import { lacksNews } from "../../playground/lessons/gossip.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
-import { describes, findLessonOfRun } from "../../playground/lessons/of_run.ts";
+import {
+  findLessonOfRun,
+  lessonAppliesTo,
+} from "../../playground/lessons/of_run.ts";
 import { splitBrain } from "../../playground/lessons/split_brain.ts";
 import {
   baseWorkload,
@@ -41,7 +44,7 @@ import { distanceFromLine, onTheWay } from "../../playground/views/geometry.ts";
 import { layOut } from "../../playground/views/layout.ts";
 import { messagePosition } from "../../playground/views/message_place.ts";
 import {
-  groupsOf,
+  findConnectedGroups,
   linksOf,
   partitionOf,
 } from "../../playground/views/links.ts";
@@ -452,7 +455,7 @@ Deno.test("lessons: there are twelve different ones, whose code compiles", () =>
   assertEquals(new Set(runs).size, 12);
   for (const lesson of LESSONS) {
     assertEquals(findLessonOfRun(lesson.run), lesson);
-    assert(describes(lesson, lesson.run));
+    assert(lessonAppliesTo(lesson, lesson.run));
   }
   for (const { run, better } of LESSONS) {
     for (const source of [run.source, better]) {
@@ -993,8 +996,13 @@ Deno.test("groups: nodes that reach each other only through others are one group
     ...["n0", "n1", "n3"].flatMap((id) => both("n2", id)),
     ...both("n0", "n3"),
   ];
-  assertEquals(groupsOf({ nodes, cuts }), [["n0", "n1", "n3"], ["n2"]]);
-  assertEquals(groupsOf({ nodes, cuts: both("n0", "n1") }).length, 1);
+  assertEquals(findConnectedGroups({ nodes, cuts }), [["n0", "n1", "n3"], [
+    "n2",
+  ]]);
+  assertEquals(
+    findConnectedGroups({ nodes, cuts: both("n0", "n1") }).length,
+    1,
+  );
   assertEquals(
     linksOf({ nodes, cuts }, true).map(({ a, b }) => `${a} ${b}`),
     ["n0 n1", "n0 n3", "n1 n3"],

@@ -37,7 +37,8 @@ export async function begin(
   if (!isReplicated(next) && tab.value === "logs") tab.value = "nodes";
   const { interventions: changes = [] } = next.options;
   const first = await load(to, { changes, isLink: "atMs" in to });
-  // Once the code is right, the next run repeats them.
+  // If the code failed to load, keep the interventions, so that the run repeats
+  // them once the code is fixed.
   if (codeError.value !== undefined) interventions.value = changes;
   return first;
 }

@@ -21,13 +21,16 @@ export type Urgency = "now" | "soon";
 
 let textsUpdatedAt = 0;
 
-/** Shows a frame. A new violation or the end of the run pauses it. */
+/**
+ * Shows a frame. Pauses the run if the frame has a new violation or is the last
+ * one.
+ */
 export function display(next: Frame, urgency: Urgency): void {
   frame.value = next;
   reachedMs.value = Math.max(reachedMs.value, next.nowMs);
   const now = performance.now();
   const areTextsDue = now - textsUpdatedAt > TEXT_INTERVAL_MS;
-  if (urgency === "now" || areTextsDue || hasOtherRoles(next)) {
+  if (urgency === "now" || areTextsDue || haveRolesChanged(next)) {
     textsUpdatedAt = now;
     textFrame.value = next;
   }
@@ -36,7 +39,8 @@ export function display(next: Frame, urgency: Urgency): void {
   const [violation] = addViolations(next);
   if (violation !== undefined) {
     stopAt(next);
-    // An error in the code that has just paused the run explains more.
+    // Keep the notice about an error in the user's code, which explains more
+    // than the violation does.
     if (!isAboutCode(notice.value)) notice.value = violationNotice(violation);
     diagramClients.value = true; // checks are about the clients' answers
   } else if (next.ended && playing.value) {
@@ -52,8 +56,8 @@ function stopAt(last: Frame): void {
 
 /** Adds the violations of a frame to the known ones, and returns those that are new. */
 function addViolations({ broken }: Frame): Broken[] {
-  const known = new Set(violations.value.map(({ event }) => event));
-  const added = broken.filter(({ event }) => !known.has(event));
+  const seenEvents = new Set(violations.value.map(({ event }) => event));
+  const added = broken.filter(({ event }) => !seenEvents.has(event));
   if (added.length > 0) {
     violations.value = [...violations.value, ...added]
       .sort((a, b) => a.atMs - b.atMs);
@@ -61,8 +65,11 @@ function addViolations({ broken }: Frame): Broken[] {
   return added;
 }
 
-/** Whether the labels of the nodes would contradict their colours in a frame. */
-function hasOtherRoles({ nodes }: Frame): boolean {
+/**
+ * Whether a node's role or term differs from what the texts show. The labels
+ * must then be updated at once, or they would contradict the nodes' colours.
+ */
+function haveRolesChanged({ nodes }: Frame): boolean {
   return nodes.some(({ role, term }, i) => {
     const labelled = textFrame.value?.nodes[i];
     return role !== labelled?.role || term !== labelled?.term;

@@ -31,7 +31,10 @@ export const panelUpdater: PanelUpdater = new PanelUpdater({
   showFailure,
 });
 
-/** The first frame of the latest run that was loaded. Recorded runs are there without loading. */
+/**
+ * Resolves to the first frame of the latest run. It is `undefined` for a
+ * recording, which needs no loading.
+ */
 let loading: Promise<Frame | undefined> | undefined;
 /** The point to go to when the worker has finished the current seek. */
 let nextTarget: Point | undefined;
@@ -42,9 +45,12 @@ export function refreshPanels(): Promise<void> {
   return panelUpdater.refresh();
 }
 
-/** Shows a frame, and lets the panels and the address follow. */
+/**
+ * Shows a frame, and updates the panels and the page's address if they are due.
+ */
 export function show(next: Frame, urgency: Urgency = "now"): void {
-  // A frame that arrives after a pause is the last one for a while.
+  // While the run is paused, no further frame will come, so everything must be
+  // updated now.
   const isUrgent = urgency === "now" || !playing.value;
   display(next, isUrgent ? "now" : "soon");
   const isDue = panelUpdater.isDue || next.hasError || !playing.value;
@@ -66,12 +72,15 @@ export async function showWhenReady(
   } catch (error) {
     if (!isCurrent()) return undefined;
     await showFailure(error);
-    refreshPanels(); // with the console's lines before the error
+    refreshPanels(); // to show what the code logged before the error
     return undefined;
   }
 }
 
-/** Pauses, and shows an error of the worker. Any other error is thrown again. */
+/**
+ * Pauses, and shows an error that came from the worker. Any other error is
+ * rethrown.
+ */
 export async function showFailure(error: unknown): Promise<void> {
   playing.value = false;
   busy.value = false;
@@ -83,7 +92,10 @@ export async function showFailure(error: unknown): Promise<void> {
   } else showCodeError({ message, line, column, printed });
 }
 
-/** Starts the run again in a new worker, shortly before the point where the last one got stuck. */
+/**
+ * Starts the run again in a new worker, shortly before the point where the
+ * previous worker got stuck.
+ */
 async function recover(): Promise<void> {
   const last = frame.value;
   const text = last === undefined
@@ -97,19 +109,22 @@ async function recover(): Promise<void> {
 }
 
 /**
- * Waits until the run has loaded, so that a later call applies to it and not to the
- * one before.
+ * Waits until the run has loaded, so that a later call applies to this run
+ * rather than to the previous one.
  *
- * @returns Whether there is a run.
+ * @returns Whether there is a run, which is not the case if loading failed.
  */
-export async function isLoaded(): Promise<boolean> {
+export async function waitUntilLoaded(): Promise<boolean> {
   await loading;
   return loading === undefined || frame.value !== undefined;
 }
 
 /** Options of {@linkcode load}. */
 export interface LoadOptions {
-  /** Other interventions. They are shown once the worker has accepted them. */
+  /**
+   * Interventions to use instead of the current ones. They are shown once the
+   * worker has accepted them.
+   */
   changes?: readonly Intervention[];
   /** Whether the run is opened at the time in its link. */
   isLink?: boolean;
@@ -122,7 +137,8 @@ export async function load(
 ): Promise<Frame | undefined> {
   replaceRun();
   const isCurrent = trackRun();
-  // The worker would first finish its work for the run before, which can take long.
+  // Terminate a busy worker, which would otherwise first finish its work for
+  // the previous run.
   if (busy.value || remote.isBusy) remote.end(new ReplacedError());
   busy.value = true;
   soughtMs.value = "atMs" in to && to.atMs > 0 ? to.atMs : undefined;
@@ -167,7 +183,7 @@ export function pause(): void {
 /** Pauses, and goes to a point of the run. A later call replaces a pending one. */
 export async function seek(to: Point): Promise<void> {
   isHeld.value = false;
-  if (!await isLoaded()) return;
+  if (!await waitUntilLoaded()) return;
   playing.value = false;
   notice.value = undefined;
   nextTarget = to;

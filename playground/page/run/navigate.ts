@@ -1,12 +1,15 @@
-/** Moves a paused run by single steps, or through all of it. */
+/**
+ * Moves a paused run: by single steps, to a Raft node's next decision, or to
+ * the first violation of a check.
+ */
 import { isReplicated } from "../../runs.ts";
 import { isHeld, notice, playing, recipe } from "../model.ts";
 import { remote } from "./connection.ts";
 import {
   finishSeeking,
-  isLoaded,
   showFailure,
   showWhenReady,
+  waitUntilLoaded,
 } from "./frames.ts";
 import { showViolationHere } from "./notices.ts";
 
@@ -36,8 +39,8 @@ async function move(
 ): Promise<void> {
   const isDecision = goal === "decision" && isReplicated(recipe.value);
   isHeld.value = false;
-  if (!await isLoaded()) return;
-  // The run may be on its way to an earlier time.
+  if (!await waitUntilLoaded()) return;
+  // Let a pending seek finish, so that the step back starts from its target.
   if (direction === "back") await finishSeeking();
   playing.value = false;
   notice.value = undefined;
@@ -45,8 +48,11 @@ async function move(
   showViolationHere();
 }
 
-/** Returns the hash of the whole run; `undefined` if the run fails. */
-export async function wholeHash(): Promise<string | undefined> {
+/**
+ * Pauses, simulates the whole run, and returns the hash of its trace. Returns
+ * `undefined` if the run fails.
+ */
+export async function computeRunHash(): Promise<string | undefined> {
   playing.value = false;
   try {
     return await remote.call("hash");
@@ -59,10 +65,10 @@ export async function wholeHash(): Promise<string | undefined> {
 /**
  * Looks for a violation in the whole run, and goes to it.
  *
- * @param forMs The time limit, in ms.
- * @returns Whether there is one. If not, the run is at its start.
+ * @param forMs The time limit for the search, in ms.
+ * @returns Whether a violation was found. If not, the run is at its start.
  */
 export async function goToFirstViolation(forMs: number): Promise<boolean> {
-  const found = await showWhenReady(remote.call("survey", forMs));
-  return found !== undefined && found.broken.length > 0;
+  const frame = await showWhenReady(remote.call("survey", forMs));
+  return frame !== undefined && frame.broken.length > 0;
 }

@@ -39,7 +39,10 @@ export function showViolationHere(): void {
   if (violation !== undefined) notice.value ??= violationNotice(violation);
 }
 
-/** Returns the notice at the end of the run. */
+/**
+ * Returns the notice for the end of the run. Its `ended` flag offers to extend
+ * the run.
+ */
 export function endNotice({ nowMs }: Frame): Notice {
   const [first] = violations.value;
   if (first === undefined) {
@@ -48,9 +51,12 @@ export function endNotice({ nowMs }: Frame): Notice {
   const { said, details, event: violation, atMs } = first;
   const broken = { tone: "bad", violation, details } as const;
   const untilMs = activeUntil(recipe.value.options);
-  if (nowMs < untilMs) { // a longer run would end there, too
+  // The violation ended the run early, so an extended run would end there too.
+  if (nowMs < untilMs) {
     return { ...broken, text: `This error ends the run. ${said}` };
   }
-  const ended = atMs < untilMs; // a longer run would hide a later error
+  // Don't offer to extend past a violation of the final checks, because the
+  // extension would make that violation disappear.
+  const ended = atMs < untilMs;
   return { ...broken, text: `Finished. ${said}`, ended };
 }

@@ -1,11 +1,14 @@
-/** The data that the worker prepares for the open tab of the panel. */
+/** Tells the worker which data the open tab of the side panel needs. */
 import type { PanelQuery } from "../../panels.ts";
 import { diagramClients, diagramWidth, filter, tab } from "../model.ts";
 
 /** The number of events in the diagram. */
 const DIAGRAM_EVENTS = 120;
 
-/** Returns the visible parts of the panels. */
+/**
+ * Returns the query for the open tab. The worker computes only what is asked
+ * for.
+ */
 export function createPanelQuery(): PanelQuery {
   const query: PanelQuery = {
     messages: tab.value === "messages" ? filter.value : undefined,

@@ -14,16 +14,19 @@ import {
   reachedMs,
   soughtMs,
 } from "../model.ts";
-import { lookUpSelected, remote, trackRun } from "./connection.ts";
+import { refreshSelectedMessage, remote, trackRun } from "./connection.ts";
 import { endNotice, isAboutCode, showCodeError } from "./notices.ts";
 import { createPanelQuery } from "./panel_query.ts";
 
 /** The interval at which the panels are updated while the run plays, in ms. */
 const INTERVAL_MS = 500;
-/** The time without an action after which a long check may run, in ms. */
+/** A slow check may run once the user has done nothing for this many ms. */
 const IDLE_MS = 2000;
 
-/** The functions that move the run. They update the panels in turn, so they are passed in. */
+/**
+ * The functions that move the run. They are passed in to avoid an import cycle,
+ * because they also update the panels.
+ */
 export interface RunControls {
   pause(): void;
   seek(to: Point): Promise<void>;
@@ -53,20 +56,25 @@ export class PanelUpdater {
     return this.#pending;
   }
 
-  /** Whether a run that plays should update its panels. */
+  /** Whether it is time to update the panels of a playing run. */
   get isDue(): boolean {
     return performance.now() - this.#updatedAt > INTERVAL_MS;
   }
 
-  /** Lets the last error in the user's code pause the next run, too. */
+  /**
+   * Forgets the last error in the user's code, so that the same error pauses
+   * the next run too.
+   */
   forgetError(): void {
     this.#lastErrorKey = undefined;
   }
 
   /**
-   * Asks the worker for the panels, unless a request is under way.
+   * Asks the worker for the panels, and shows them. If a request is already
+   * under way, another one follows it.
    *
-   * @param options.mayBeLong Whether the workload's checker may run even if it takes long.
+   * @param options.mayBeLong Whether the workload's checker may run even if it
+   * takes long.
    */
   async refresh({ mayBeLong = false } = {}): Promise<void> {
     this.#isStale = this.#pending !== undefined;
@@ -99,10 +107,13 @@ export class PanelUpdater {
     this.#lastErrorKey = errorKey;
     if (error && isNewError) await this.#stopAt(error);
     if (next.breaks) await this.#goToFirstWrongAnswer();
-    await lookUpSelected();
+    await refreshSelectedMessage();
   }
 
-  /** Pauses because of an error in the user's code. At a high speed, the run is past it. */
+  /**
+   * Pauses, and shows an error in the user's code. At a high speed, the run has
+   * already passed the error, so it goes back.
+   */
   async #stopAt(error: Failure): Promise<void> {
     const { atMs = Infinity } = error;
     const isPast = playing.value && atMs < (frame.value?.nowMs ?? 0);
@@ -111,7 +122,11 @@ export class PanelUpdater {
     showCodeError(error);
   }
 
-  /** The search may take some seconds. Afterwards, a link returns to its own time. */
+  /**
+   * Lets the worker search for the first wrong answer, which may take some
+   * seconds, and goes there. A run that was opened from a link returns to the
+   * link's time afterwards.
+   */
   async #goToFirstWrongAnswer(): Promise<void> {
     playing.value = false;
     const linked = frame.value === this.linkedFrame ? frame.value : undefined;
@@ -119,19 +134,29 @@ export class PanelUpdater {
     const searching = searchNotice();
     notice.value = searching;
     soughtMs.value = linked?.nowMs;
-    const found = await this.#controls.showWhenReady(remote.call("goToBreak"));
-    // How far the run has overshot depends on the machine, so it isn't shown.
-    if (found !== undefined) reachedMs.value = found.nowMs;
-    // An error in the code explains the wrong answer.
+    const atWrongAnswer = await this.#controls.showWhenReady(
+      remote.call("goToBreak"),
+    );
+    // Forget how far the run had played past the answer, because that depends
+    // on the machine's speed.
+    if (atWrongAnswer !== undefined) reachedMs.value = atWrongAnswer.nowMs;
+    // Restore the previous notice if nothing has replaced ours, or if it is
+    // about an error in the code, which explains the wrong answer.
     if (notice.value === searching || isAboutCode(before)) {
       notice.value = before;
-    } else codeError.value = undefined; // the run has got stuck later
+    } else {
+      // Any error in the code happened after the wrong answer.
+      codeError.value = undefined;
+    }
     if (linked === undefined) return;
     await this.#controls.seek(pointOf(linked));
     if (linked.ended) notice.value ??= endNotice(linked);
   }
 
-  /** Lets the worker prepare for going back, and then run a check that was put off. */
+  /**
+   * While the run is paused, lets the worker prepare for fast seeking, and then
+   * run a slow check that was postponed.
+   */
   async #useIdleTime(isCurrent: () => boolean): Promise<void> {
     if (this.#isPreparing) return;
     const isIdle = () => isCurrent() && !playing.value;
@@ -143,7 +168,8 @@ export class PanelUpdater {
       if (isCurrent()) await this.#controls.showFailure(error);
     }
     this.#isPreparing = false;
-    // The panels may be from a moment when the simulation was at another step.
+    // Preparing moves the simulation, so the panels may have been computed at
+    // another step.
     if (hasWorked && isIdle()) return await this.refresh();
 
     if (!panels.value?.isCheckDue || playing.value) return;

@@ -1,4 +1,7 @@
-/** Plays the run. */
+/**
+ * Plays the run in step with the page's animation frames, pauses it, and
+ * extends it past its end.
+ */
 import {
   busy,
   frame,
@@ -12,18 +15,20 @@ import {
 } from "../model.ts";
 import { remote, trackRun } from "./connection.ts";
 import {
-  isLoaded,
   load,
   panelUpdater,
   pause,
   seek,
   showWhenReady,
+  waitUntilLoaded,
 } from "./frames.ts";
 import { endNotice } from "./notices.ts";
 
 /** The interval of the calls that advance the simulation, in ms. The page moves messages in between. */
 const ADVANCE_INTERVAL_MS = 25;
-/** How far the picture may get ahead of a slow worker, in ms of real time. */
+/**
+ * The most that the picture may get ahead of a slow worker, in ms of real time.
+ */
 const MAX_LEAD_MS = 250;
 /** The lead that is allowed at any speed, in ms of simulated time. */
 const MIN_SIMULATED_LEAD_MS = 50;
@@ -61,7 +66,7 @@ function nextShownMs(simulatedMs: number, elapsedMs: number): number {
 export async function togglePlay(): Promise<void> {
   isHeld.value = false;
   if (playing.value) return pause();
-  if (frame.value === undefined) await isLoaded();
+  if (frame.value === undefined) await waitUntilLoaded();
   // After a failure, the panels may still take the run back to its first wrong answer.
   while (panelUpdater.pending && hasEndedBadly()) await panelUpdater.pending;
   if (frame.value?.ended) {
@@ -89,7 +94,8 @@ export function runToEnd(): void {
   const unsubscribe = playing.subscribe((isPlaying) => {
     if (isPlaying) return;
     if (speed.value === Infinity) speed.value = speedBefore;
-    // The first call comes before `subscribe` has returned.
+    // `subscribe` calls this function at once, before `unsubscribe` is
+    // assigned.
     setTimeout(() => unsubscribe());
   });
 }
@@ -128,7 +134,8 @@ export async function extend(): Promise<void> {
   recipe.value = longer;
   await load({ atMs: violation?.atMs ?? atMs });
   if (violation === undefined) return;
-  // Let the worker find the violation now, so that it doesn't stop the run again.
+  // Extending has cleared the known violations. Let the worker find the
+  // violation again now, so that it doesn't pause the run a second time.
   await showWhenReady(remote.call("goToBreak"));
   await seek({ atMs });
 }

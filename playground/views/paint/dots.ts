@@ -3,11 +3,11 @@ import { getOrInsert } from "../../../lib/util/get_or_insert.ts";
 import type { Flying } from "../../frame.ts";
 import { colourOf, termColours } from "../colours.ts";
 import { clamp, distanceBetween, FULL_TURN, type Point } from "../geometry.ts";
-import { DOT, messagePosition } from "../message_place.ts";
+import { DOT_RADIUS, messagePosition } from "../message_place.ts";
 import { type Context, type Picture, setPen, strokeCircle } from "./picture.ts";
 
 /** The distance from the centre of a dot's image to its edge, in px. It has room for an outline. */
-const IMAGE_RADIUS = DOT + 2;
+const IMAGE_RADIUS = DOT_RADIUS + 2;
 
 /** A message with its position. */
 interface PlacedMessage {
@@ -20,11 +20,18 @@ interface Dot {
   colour: string;
   /** The colour inside a reply, which is hollow. `undefined` for a request. */
   inside: string | undefined;
-  /** Messages of clients are square, like their boxes, so that they don't seem to come from a node on their way. */
+  /**
+   * Whether the message is from or to a client. Such messages are square, like
+   * the clients' boxes, so that they don't seem to come from a node that they
+   * pass.
+   */
   isSquare: boolean;
 }
 
-/** Returns the messages' positions. Those that pass a third node are behind it, so that its name stays readable. */
+/**
+ * Returns the messages' positions. A message that passes over a third node goes
+ * behind that node, so that the node's name stays readable.
+ */
 export function placeMessages(
   { frame, shownMs, layout }: Picture,
 ): { behindNodes: PlacedMessage[]; inFront: PlacedMessage[] } {
@@ -36,7 +43,7 @@ export function placeMessages(
     const passesNode = frame.nodes.some(({ id }) => {
       if (id === message.src || id === message.dest) return false;
       const node = layout.places.get(id);
-      return node && distanceBetween(node, at) < layout.nodeRadius + DOT;
+      return node && distanceBetween(node, at) < layout.nodeRadius + DOT_RADIUS;
     });
     (passesNode ? behindNodes : inFront).push({ message, at });
   }
@@ -64,12 +71,18 @@ export function paintMessages(
     ctx.drawImage(image, corner(at.x), corner(at.y), size, size);
     ctx.globalAlpha = 1;
     if (message.m === marked) {
-      strokeCircle(ctx, at, DOT + 5, { colour: palette.mark, width: 2.5 });
+      strokeCircle(ctx, at, DOT_RADIUS + 5, {
+        colour: palette.mark,
+        width: 2.5,
+      });
     }
   }
 }
 
-/** Returns a message's colour. Where terms have colours, types have none. */
+/**
+ * Returns a message's colour. If the nodes have Raft terms, messages are
+ * coloured by term, and otherwise by type.
+ */
 function dotColour(
   { type, term, src, error }: Flying,
   { frame, palette, types }: Picture,
@@ -83,13 +96,19 @@ function dotColour(
   return termColours(shownTerm, palette).strong;
 }
 
-/** Returns the opacity of a message that will be lost. It fades, so it never seems to arrive. */
+/**
+ * Returns the opacity of a message that will be lost. It fades from 0.5 to 0.1,
+ * so that the message never seems to arrive.
+ */
 function doomedOpacity({ sentMs, arrivesMs }: Flying, nowMs: number): number {
   const part = (nowMs - sentMs) / Math.max(1, arrivesMs - sentMs);
   return 0.5 - 0.4 * clamp(part, 0, 1);
 }
 
-/** Images of dots. Copying an image is much faster than drawing a circle. */
+/**
+ * A cache of the dots' images. Copying an image is much faster than drawing a
+ * circle.
+ */
 const images = new Map<string, ImageBitmap>();
 
 function dotImage(dot: Dot, scale: number): ImageBitmap {
@@ -107,8 +126,10 @@ function drawDot(
   if (ctx === null) throw new Error("The browser can't paint on a canvas");
   ctx.scale(scale, scale);
   ctx.beginPath();
-  if (isSquare) ctx.rect(3, 3, 2 * DOT - 2, 2 * DOT - 2);
-  else ctx.arc(IMAGE_RADIUS, IMAGE_RADIUS, DOT, 0, FULL_TURN);
+  // The square is centred, and 2 px narrower than the circle so that both look
+  // equally large.
+  if (isSquare) ctx.rect(3, 3, 2 * DOT_RADIUS - 2, 2 * DOT_RADIUS - 2);
+  else ctx.arc(IMAGE_RADIUS, IMAGE_RADIUS, DOT_RADIUS, 0, FULL_TURN);
   ctx.fillStyle = inside ?? colour;
   ctx.fill();
   if (inside !== undefined) {

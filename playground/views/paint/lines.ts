@@ -1,6 +1,6 @@
 /** Paints the links between nodes, and the borders between groups. */
 import type { Frame } from "../../frame.ts";
-import { GAP } from "../around_nodes.ts";
+import { GROUP_GAP } from "../around_nodes.ts";
 import { along, distanceBetween } from "../geometry.ts";
 import type { Layout } from "../layout.ts";
 import { type Link, linksOf } from "../links.ts";
@@ -15,9 +15,12 @@ import {
 const LINK_WIDTH = 1.25;
 /** The distance of a border from the top and the bottom of the picture, in px. */
 const BORDER_INSET = 8;
-/** Half the length of the bar across a cut link, in px. */
-const BAR = 8;
-/** The part of its way at which a link that is cut in one direction has its bar: near the receiver. */
+/** Half the length of the bar that is drawn across a cut link, in px. */
+const BAR_HALF_LENGTH = 8;
+/**
+ * A link that is cut in one direction has its bar at this fraction of the way,
+ * near the receiver.
+ */
 const ONE_WAY_BAR = 0.72;
 
 export function paintLinks(ctx: Context, picture: Picture): void {
@@ -36,7 +39,10 @@ export function paintLinks(ctx: Context, picture: Picture): void {
   strokeLines(ctx, bars, { colour: palette.cut, width: 3 });
 }
 
-/** Returns the line between two objects, or nothing if one is not in the picture. */
+/**
+ * Returns the line between two objects, or no line if either is not in the
+ * picture.
+ */
 function lineBetween(a: string, b: string, { places }: Layout): Line[] {
   const [from, to] = [places.get(a), places.get(b)];
   return from && to ? [[from, to]] : [];
@@ -53,7 +59,10 @@ function temporaryLines(
     .flatMap(({ src, dest }) => lineBetween(src, dest, layout));
 }
 
-/** Sorts the links by their look. One that is cut in only one direction has a bar, but stays solid. */
+/**
+ * Sorts the links by their style. A link that is cut in only one direction has
+ * a bar, but stays solid.
+ */
 function linesBetweenNodes(
   frame: Frame,
   layout: Layout,
@@ -73,7 +82,7 @@ function linesBetweenNodes(
 /** Returns the vertical lines between the groups. */
 function borders({ areas, height }: Layout): Line[] {
   return areas.slice(1).map((area) => {
-    const x = area.x - GAP / 2;
+    const x = area.x - GROUP_GAP / 2;
     return [{ x, y: BORDER_INSET }, { x, y: height - BORDER_INSET }];
   });
 }
@@ -82,7 +91,7 @@ function borders({ areas, height }: Layout): Line[] {
 function barAcross([from, to]: Line, [there, back]: Link["cut"]): Line {
   const oneWayPart = there ? ONE_WAY_BAR : 1 - ONE_WAY_BAR;
   const { x, y } = along(from, to, there && back ? 0.5 : oneWayPart);
-  const scale = BAR / distanceBetween(from, to);
+  const scale = BAR_HALF_LENGTH / distanceBetween(from, to);
   const [dx, dy] = [(to.x - from.x) * scale, (to.y - from.y) * scale];
   return [{ x: x - dy, y: y + dx }, { x: x + dy, y: y - dx }];
 }

@@ -1,4 +1,7 @@
-/** Paints a node with the rings of its timers, or of its pending callbacks. */
+/**
+ * Paints a node and the rings around it. Each ring shows the time left on a
+ * timer or on a pending RPC.
+ */
 import type { NodeView, Timer, Waiting } from "../../frame.ts";
 import { type Palette, termColours } from "../colours.ts";
 import { clamp, FULL_TURN, type Point } from "../geometry.ts";
@@ -16,12 +19,23 @@ import {
 export const CALLBACK_PITCH = 4.5;
 /** The maximum distance between the rings of timers, in px. */
 export const TIMER_PITCH = 8;
-/** The space of the ring that marks a leader, in px. Other rings are around it. */
+/**
+ * The width taken by the "crown", the ring that marks a leader, in px. The
+ * other rings go around it.
+ */
 export const CROWN = 5;
 /** The gap between a node and its first ring, in px. */
 const RING_GAP = 3;
 /** The space that stays empty around the last ring, in px. */
 const OUTER_GAP = 2;
+/** The shares of their pitch that the rings of timers and callbacks fill. */
+const TIMER_FILL = 0.7;
+const CALLBACK_FILL = 0.66;
+
+/** The thinnest ring and the shortest bar that are still visible, in px. */
+const MIN_RING_WIDTH = 0.4;
+const MIN_BAR_LENGTH = 1.5;
+
 /** The angle of the top of a circle, at which rings start. */
 const TOP = -Math.PI / 2;
 /** The part of its sector that a bar of a histogram fills. */
@@ -49,7 +63,7 @@ export function paintNode(
     innerRadius: nodeRadius + crown + RING_GAP,
     width: Math.max(MIN_RING_ROOM, ringRoom - crown),
   };
-  // Cover the lines behind its rings.
+  // Cover the links behind the node's rings.
   const usedWidth = node.timers === undefined
     ? Math.min(ringRoom, CALLBACK_PITCH * node.pending)
     : TIMER_PITCH * node.timers.length + OUTER_GAP;
@@ -64,7 +78,10 @@ export function paintNode(
   else paintCallbacks(ctx, picture, band, node.waiting);
 }
 
-/** Returns the look of a node's disc. A node that runs, and has a role or a term, has its term's colours. */
+/**
+ * Returns the style of a node's disc. A running node with a role or a term has
+ * the colours of its term.
+ */
 function nodeStyle(
   { state, term, role }: NodeView,
   palette: Palette,
@@ -85,7 +102,10 @@ function nodeStyle(
   return { fill: state === "up" ? pale : plainFill, pen, hasCrown: false };
 }
 
-/** Returns the angle at which a ring ends. It shrinks towards the top as its time runs out. */
+/**
+ * Returns the angle at which a timer's ring ends. The ring shrinks towards the
+ * top as the time runs out.
+ */
 function endAngle({ sinceMs, untilMs }: Timer, nowMs: number): number {
   const durationMs = untilMs - sinceMs;
   const left = durationMs <= 0 ? 0 : (untilMs - nowMs) / durationMs;
@@ -100,7 +120,7 @@ function paintTimers(
   timers: readonly Timer[],
 ): void {
   const pitch = Math.min(TIMER_PITCH, bandWidth / timers.length);
-  const width = pitch * 0.7;
+  const width = pitch * TIMER_FILL;
   for (const [index, timer] of timers.entries()) {
     const radius = innerRadius + pitch * (index + 0.5);
     strokeCircle(ctx, centre, radius, { colour: palette.line, width });
@@ -122,7 +142,10 @@ function paintCallbacks(
     CALLBACK_PITCH,
     (width - OUTER_GAP) / callbacks.length,
   );
-  setPen(ctx, { colour: palette.waiting, width: Math.max(0.4, pitch * 0.66) });
+  setPen(ctx, {
+    colour: palette.waiting,
+    width: Math.max(MIN_RING_WIDTH, pitch * CALLBACK_FILL),
+  });
   ctx.beginPath();
   for (const [index, callback] of callbacks.entries()) {
     const radius = innerRadius + pitch * (index + 0.5);
@@ -132,7 +155,10 @@ function paintCallbacks(
   ctx.stroke();
 }
 
-/** Paints bars around a node with too many callbacks for rings. `counts` groups them by their remaining time. */
+/**
+ * Paints a circular histogram around a node that has too many callbacks for
+ * rings. `counts` has the number of callbacks in each range of remaining time.
+ */
 function paintHistogram(
   ctx: Context,
   palette: Palette,
@@ -146,7 +172,10 @@ function paintHistogram(
     if (count === 0) continue;
     const from = TOP + sector * index;
     const to = from + sector * BAR_SHARE;
-    const length = Math.max(1.5, (width - OUTER_GAP) * count / largest);
+    const length = Math.max(
+      MIN_BAR_LENGTH,
+      (width - OUTER_GAP) * count / largest,
+    );
     ctx.beginPath();
     ctx.arc(x, y, innerRadius + length, from, to);
     ctx.arc(x, y, innerRadius, to, from, true);

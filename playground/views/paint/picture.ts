@@ -1,4 +1,7 @@
-/** The data of a picture, and the shapes that it consists of. */
+/**
+ * The data that the network's canvas is painted from, and helpers that paint
+ * basic shapes.
+ */
 import type { Cut, Ended, Frame } from "../../frame.ts";
 import type { Palette, Types } from "../colours.ts";
 import { FULL_TURN, type Point } from "../geometry.ts";
@@ -7,14 +10,17 @@ import type { Layout } from "../layout.ts";
 /** Everything that the canvas shows at one moment. */
 export interface Picture {
   frame: Frame;
-  /** The simulated time, in ms, at most that of the frame's next event. */
+  /**
+   * The simulated time to show, in ms. It is at most the time of the frame's
+   * next event.
+   */
   shownMs: number;
   layout: Layout;
   /** The number of device pixels per px. */
   scale: number;
   palette: Palette;
   types: Types;
-  /** The selected or hovered message. */
+  /** The number of the selected or hovered message. */
   marked: number | undefined;
   /** The selected link. */
   link: Cut | undefined;
@@ -83,7 +89,10 @@ export function fillCircle(
   ctx.fill();
 }
 
-/** Returns the opacity of something that fades. It stays opaque for the first third of its time. */
+/**
+ * Returns the opacity of a fading mark, given the part of its time that is
+ * `left`. It stays opaque for the first third of its time.
+ */
 export function fadingOpacity(left: number): number {
   return Math.min(1, left * 1.5);
 }

@@ -4,11 +4,14 @@ import { match } from "node:assert/strict";
 import { decodeLink, type Intervention } from "../../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../../../playground/frame.ts";
 import { shortHash } from "../../../playground/hash.ts";
-import { newClient, type Seen } from "../../../playground/lessons/lesson.ts";
+import {
+  type LessonState,
+  newClientId,
+} from "../../../playground/lessons/lesson.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import {
-  describes,
   findLessonOfRun,
+  lessonAppliesTo,
 } from "../../../playground/lessons/of_run.ts";
 import firstLinks from "../../testing/sim/first_links.json" with {
   type: "json",
@@ -44,7 +47,7 @@ function isDone(
   id: string,
   kinds: string[],
   frame: Partial<Frame>,
-  panels: Partial<Seen["panels"]> = {},
+  panels: Partial<LessonState["panels"]> = {},
 ) {
   const interventions = kinds.map((kind) => ({
     intervention: { kind, atMs: 100 } as Intervention,
@@ -107,14 +110,14 @@ Deno.test("lessons: each has three answers, of which this one is right", () => {
 Deno.test("lessons: a run belongs to a lesson with its first or its better code, but the text may need the first", () => {
   for (const own of LESSONS) {
     assertEquals(findLessonOfRun({ ...own.run }), own);
-    assertEquals(describes(own, own.run), true);
+    assertEquals(lessonAppliesTo(own, own.run), true);
     if (own.better) {
       assertEquals(findLessonOfRun({ ...own.run, source: own.better }), own);
     }
     assertEquals(findLessonOfRun({ ...own.run, source: "other" }), undefined);
   }
   const tied = LESSONS.filter((own) =>
-    !describes(own, { ...own.run, source: "other" })
+    !lessonAppliesTo(own, { ...own.run, source: "other" })
   );
   assertEquals(tied.map(({ id }) => id), [
     "wall-clock",
@@ -353,7 +356,7 @@ Deno.test("lessons: a new client asks the node that is cut off, and must get no 
     node: "n1",
     operation: { f: "read", key: 0 },
   });
-  assertEquals(newClient({ clients: [] }), "c1");
+  assertEquals(newClientId({ clients: [] }), "c1");
   const read = {
     number: 0,
     client: "c1",

@@ -72,7 +72,10 @@ Deno.test("intervene: a refused change is reported, unless it was only a try", a
   await using page = await FakePage.at(100);
   page.session.intervene = failWith({ message: "Too late" });
   playing.value = true;
-  assertEquals([await changes.intervene(CRASH, true), notice.value], [
+  assertEquals([
+    await changes.intervene(CRASH, { isQuiet: true }),
+    notice.value,
+  ], [
     false,
     undefined,
   ]);
@@ -217,15 +220,15 @@ Deno.test("select: details stay only for the same message, and a recording has n
   await using page = await FakePage.at(0);
   const { select, details, menuOpen } = model;
   details.value = sampleMessage(1);
-  select({ kind: "message", m: 1 }, true);
+  select({ kind: "message", m: 1 }, { opensMenu: true });
   assertEquals([details.value?.m, menuOpen.value], [1, true]);
   select({ kind: "message", m: 2 });
   assertEquals([details.value, menuOpen.value], [undefined, false]);
-  select(undefined, true);
+  select(undefined, { opensMenu: true });
   assertEquals(menuOpen.value, false);
   page.frame.recorded = { hasLog: false, hasPeers: false, senders: {} };
   await run.step();
-  select({ kind: "node", id: "n0" }, true);
+  select({ kind: "node", id: "n0" }, { opensMenu: true });
   assertEquals(menuOpen.value, false);
 });
 

@@ -110,7 +110,7 @@ Deno.test("address: it doesn't change during a seek, or in a report", async () =
   model.soughtMs.value = undefined;
   page.location.protocol = "about:";
   await links.writeAddress([]);
-  links.addEntry();
+  links.addHistoryEntry();
   assertEquals([page.location.hash, page.history.length], ["", 1]);
 });
 

@@ -344,7 +344,7 @@ Deno.test("panels: a long check runs once the page has stayed at a step for 2 s"
 Deno.test("message: a look-up in a run that is replaced finds nothing", async () => {
   await using page = await FakePage.at(0);
   page.session.message = () => deferred().promise;
-  const lookUp = run.lookAt(1);
+  const lookUp = run.fetchMessage(1);
   page.wait(600); // only a busy worker is replaced
   await run.begin(ECHO);
   assertEquals(await lookUp, undefined);
@@ -353,7 +353,7 @@ Deno.test("message: a look-up in a run that is replaced finds nothing", async ()
 Deno.test("message: one that arrives after another has been selected is ignored", async () => {
   await using _page = await FakePage.at(0);
   model.select({ kind: "message", m: 1 });
-  const lookUp = run.lookUpSelected();
+  const lookUp = run.refreshSelectedMessage();
   model.select({ kind: "message", m: 2 });
   await lookUp;
   assertEquals(model.details.value, undefined);

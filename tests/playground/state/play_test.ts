@@ -301,9 +301,9 @@ Deno.test("seek: a later call replaces a waiting one, and a step back waits for 
 
 Deno.test("hash: it pauses the run, and a failure becomes a notice", async () => {
   await using page = await playAt(1);
-  assertEquals([await run.wholeHash(), playing.value], ["abc", false]);
+  assertEquals([await run.computeRunHash(), playing.value], ["abc", false]);
   page.session.hash = failWith({ message: "No" });
-  assertEquals([await run.wholeHash(), notice.value], [undefined, {
+  assertEquals([await run.computeRunHash(), notice.value], [undefined, {
     tone: "bad",
     text: "No",
   }]);

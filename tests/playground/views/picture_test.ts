@@ -15,7 +15,7 @@ import {
   towards,
 } from "../../../playground/views/geometry.ts";
 import {
-  between,
+  interpolateLayout,
   type Layout,
   layOut,
 } from "../../../playground/views/layout.ts";
@@ -122,7 +122,11 @@ Deno.test("layout: groups are side by side if they fit, and no node lies between
   assertEquals(layOut(100, 100, things(5, 0, { groups })).areas, []);
   assertEquals(
     describe(
-      between(layOut(100, 100, things(1)), layOut(300, 300, things(2)), 0.25),
+      interpolateLayout(
+        layOut(100, 100, things(1)),
+        layOut(300, 300, things(2)),
+        0.25,
+      ),
     ),
     "radius 29+23; n0 75,47; n1 239,210",
   );

@@ -54,8 +54,8 @@ Deno.test("checker: it neither runs nor asks for a search while the simulation i
 
 Deno.test("checker: while a run plays, it only runs after a reply, and for up to 300 operations", () => {
   assertEquals([
-    create(300).checker.failsSince(0),
-    create(300).checker.failsSince(1),
-    create(301).checker.failsSince(0),
+    create(300).checker.checkForFailureSince(0),
+    create(300).checker.checkForFailureSince(1),
+    create(301).checker.checkForFailureSince(0),
   ], [true, false, false]);
 });

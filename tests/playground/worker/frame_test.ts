@@ -5,7 +5,7 @@ import type {
   NodeSnapshot,
   Snapshot,
 } from "../../../lib/testing/sim/mod.ts";
-import { askedByHand } from "../../../playground/worker/asked.ts";
+import { listUserRequests } from "../../../playground/worker/asked.ts";
 import {
   createFrame,
   listServices,
@@ -215,7 +215,7 @@ Deno.test("asked: each of the user's requests has an operation of its own, and i
     operation({ ...WRITE, ...fields })
   );
   assertEquals(
-    askedByHand(state, history, []).map(({ number, outcome, text }) =>
+    listUserRequests(state, history, []).map(({ number, outcome, text }) =>
       `${number} ${outcome}: ${text}`
     ),
     [
@@ -240,7 +240,7 @@ Deno.test("asked: a write is passed on once another node has sent it as a leader
   );
   assertEquals(
     [3, 4].map((events) =>
-      askedByHand(
+      listUserRequests(
         snapshot({ interventions: [done(ASK)], events }),
         [],
         trace,

@@ -95,8 +95,8 @@ Deno.test("session: an error in a handler stops the advance, is in one frame, an
 Deno.test("session: the first uncaught error is reported from its time on", async () => {
   using session = await start(ECHO);
   await session.seek({ atMs: 100 });
-  session.rejected("first");
-  session.rejected("second");
+  session.noteUncaughtError("first");
+  session.noteUncaughtError("second");
   assertEquals(
     (await session.panels({})).codeError?.message.split(" ")[0],
     "first",
@@ -114,7 +114,7 @@ Deno.test("session: a change before an uncaught error forgets it, as it may not 
     return (await session.panels({})).codeError?.firstMs;
   };
   await session.seek({ atMs: 100 });
-  session.rejected("Oops");
+  session.noteUncaughtError("Oops");
   assertEquals([await errorAfterChangeAt(100), await errorAfterChangeAt(99)], [
     100,
     undefined,

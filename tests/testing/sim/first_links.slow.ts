@@ -26,8 +26,8 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { strip } from "../../../playground/editor/strip.ts";
 import {
-  describes,
   findLessonOfRun,
+  lessonAppliesTo,
 } from "../../../playground/lessons/of_run.ts";
 import { createRun, WORKLOADS } from "../../../playground/runs.ts";
 import { exampleOf } from "../../../playground/views/examples.ts";
@@ -135,7 +135,7 @@ Deno.test("first links: the run of each lesson opens with the lesson, or offers 
     const run = await decodeLink(link);
     const lesson = findLessonOfRun(run);
     assertEquals(lesson?.id, name);
-    assertEquals(describes(lesson!, run), !OFFERED.includes(name), name);
+    assertEquals(lessonAppliesTo(lesson!, run), !OFFERED.includes(name), name);
   }
 });
 
