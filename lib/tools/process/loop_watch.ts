@@ -31,7 +31,7 @@ const SET_UP_OUTPUTS = 2;
 
 const LOOK_FOR_LOOP = "Look for a loop that never ends";
 
-type WatchOptions = Pick<ProcessOptions, "isStalled" | "hasRequest">;
+type WatchOptions = Pick<ProcessOptions, "checkForStall" | "hasRequest">;
 
 /** Adds up the CPU time and the log of a guest without output. A busy machine makes no difference. */
 export class LoopWatch {
@@ -176,7 +176,7 @@ export class LoopWatch {
     if (this.#cpuMs >= maxCpuMs) {
       this.#giveUp("test it in real time, with gyre test");
     }
-    const isStalled = this.isComputing && this.#options.isStalled?.();
+    const isStalled = this.isComputing && this.#options.checkForStall?.();
     if (isStalled && this.#cpuMs >= SUSPECT_CPU_MS) {
       this.#giveUp("raise --stall-seconds");
     }

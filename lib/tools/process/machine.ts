@@ -62,8 +62,12 @@ export interface ProcessOptions {
   onLoop?(): void;
   /** Called after each of its turns in virtual time, with the real time that the turn took. */
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
-  /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
-  isStalled?: (() => boolean) | undefined;
+  /**
+   * Called repeatedly while the process computes in virtual time without
+   * output. No timer fires meanwhile, so the caller may use it to report
+   * progress. Returns whether to treat the computation as an endless loop now.
+   */
+  checkForStall?: (() => boolean) | undefined;
   /** Returns whether a client's request has arrived since its last message. */
   hasRequest?: (() => boolean) | undefined;
 }

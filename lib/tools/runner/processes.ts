@@ -43,7 +43,7 @@ export interface ProcessesContext {
   /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
   onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
   onLogError?: ((node: string, error: Error) => void) | undefined;
-  isStalled?: ProcessOptions["isStalled"];
+  checkForStall?: ProcessOptions["checkForStall"];
   onRun?: ProcessOptions["onRun"];
   /** Returns the probe for a node's new process. */
   probeOf?(node: string): ProcessOptions["probe"];
@@ -157,7 +157,7 @@ export class Processes {
         this.threads.expectStacks(node);
         this.threads.looping ??= node;
       },
-      isStalled: this.#context.isStalled,
+      checkForStall: this.#context.checkForStall,
       hasRequest: () => input.hasRequest,
       onRun: this.#context.onRun,
       onLog,

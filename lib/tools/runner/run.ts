@@ -94,7 +94,7 @@ export interface TestOutput {
   logDirectory?: string;
   onLog?: ProcessesContext["onLog"];
   onLogError?: ProcessesContext["onLogError"];
-  isStalled?: ProcessesContext["isStalled"];
+  checkForStall?: ProcessesContext["checkForStall"];
   /** Prints a line while the test runs. */
   print(line: string): void;
 }

@@ -124,7 +124,9 @@ Deno.test("a loop with system calls ends with its stacks, and with the input tha
     "stacks true",
     "computes for 10 s without sending a message. Its last input before that was poison. Look for a loop that never ends. If the node is only slow, test it in real time, with gyre test",
   ]);
-  const [, text] = await computing({ slices: 5 }, { isStalled: () => true });
+  const [, text] = await computing({ slices: 5 }, {
+    checkForStall: () => true,
+  });
   assert(/^computes for 1 s .* --stall-seconds$/.test(text!), text);
 });
 

@@ -82,7 +82,7 @@ test("a run in which virtual time only creeps on counts as stalled, and ends wit
     for (;;) {
       await node.sleep(200);
       clock.skip(4000);
-      stalls.add(node.options.isStalled!());
+      stalls.add(node.options.checkForStall!());
     }
   });
   const { result } = await playRun(run, demands, machine, () => {}, 30_000);

@@ -44,7 +44,7 @@ export async function pipeSample(
   { input, expected, timeoutMs, args, staysOpen, favoursMain }: Piping,
   program: Pick<
     ProcessOptions,
-    "file" | "env" | "logFile" | "isStalled"
+    "file" | "env" | "logFile" | "checkForStall"
   >,
   machine: Machine,
   signal: AbortSignal,

@@ -28,14 +28,14 @@ export const SAMPLES_CHECK = "samples";
 export async function runWorkloadSamples(
   samples: readonly Sample[],
   { bin: file, args, env, script, pace }: TestOptions,
-  { machine, logDirectory, isStalled }: Pick<
+  { machine, logDirectory, checkForStall }: Pick<
     ProcessesContext,
-    "machine" | "logDirectory" | "isStalled"
+    "machine" | "logDirectory" | "checkForStall"
   >,
   signal: AbortSignal,
 ): Promise<SampleResult[]> {
   const pipeWith = (log: LogOption): Pipe => (piping) => {
-    const program = { file, env, isStalled, ...log };
+    const program = { file, env, checkForStall, ...log };
     return pipeSample(piping, program, machine, signal);
   };
   const mode = chooseMode({ script, pace });

@@ -61,7 +61,7 @@ export async function playRun(
   const test: TestRun = new TestRun(options, pauses?.machine ?? machine, {
     print() {},
     // The whole run counts, because loops in many nodes let virtual time creep on for minutes.
-    isStalled() {
+    checkForStall() {
       supervisor.sync(test);
       return supervisor.isStalled;
     },
