@@ -64,7 +64,7 @@ export interface ProcessOptions {
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
   /**
    * Called repeatedly while the process computes in virtual time without
-   * output. No timer fires meanwhile, so the caller may use it to report
+   * output. Virtual time stands still, so the caller may use it to report
    * progress. Returns whether to treat the computation as an endless loop now.
    */
   checkForStall?: (() => boolean) | undefined;

@@ -76,7 +76,7 @@ Deno.test("keys: Escape closes the drawer and the menu, and deselects only a mes
       message,
     ], [node, true, node]] as const
   ) {
-    model.select(selection, hasMenu);
+    model.select(selection, { opensMenu: hasMenu });
     model.drawer.value = "setup";
     await press(page, "Escape");
     assertEquals([

@@ -14,11 +14,11 @@ import { ECHO, FakePage, model, run } from "../state/fake_page.ts";
 /** The modules read the browser's globals while they load. */
 async function loadViews() {
   using _browser = new FakeBrowser();
-  const { editorModule } = await import(
+  const { loadEditorModule } = await import(
     "../../../playground/page/editor_module.ts"
   );
   return {
-    editor: await editorModule(),
+    editor: await loadEditorModule(),
     App: (await import("../../../playground/views/app.tsx")).App,
     stage: await import("../../../playground/views/stage.ts"),
     pointed: await import("../../../playground/views/pointed.ts"),
