@@ -1,6 +1,7 @@
 /** Formats sizes, counts and durations for `gyre leaks`. */
 import type { Usage } from "../process/machine.ts";
 
+/** The singular noun for the unit of each resource. */
 export const NOUNS = {
   bytes: "byte",
   threads: "thread",
@@ -9,10 +10,12 @@ export const NOUNS = {
 
 export const HOUR_MS = 3_600_000;
 
-/** A unit, and the smallest value for which it is used. */
+/** A unit for displaying a value. */
 interface Unit {
   name: string;
+  /** The number of bytes or milliseconds in one unit. */
   size: number;
+  /** The smallest value that is shown in this unit. */
   from: number;
 }
 

@@ -1,4 +1,4 @@
-/** The charts of a node's growth. */
+/** Draws the charts of memory growth for the report of `gyre leaks`. */
 import { groupBy } from "../../util/group_by.ts";
 import type { Html } from "../../util/html.ts";
 import { idOf } from "./by_line/probes.ts";
@@ -30,7 +30,7 @@ const AXES = {
   time: { field: "ms", title: "virtual minutes", unit: 60_000 },
 } as const satisfies Record<string, Axis>;
 
-/** Returns no chart if the run has too few samples. */
+/** Returns the charts for a run, or none if the run has too few samples. */
 export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
   if (samples.length < 2) return [];
   if (!byLine) return sizeCharts(verdict, samples);
@@ -40,7 +40,7 @@ export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
   return [sitesChart(lineSamples, question, sites)];
 }
 
-/** Shows the resource that leaks, and the memory. */
+/** Charts one node's total memory, and its threads or files if those leak. */
 function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
   const leak = verdict.verdict === "leak" ? verdict : undefined;
   const x = chooseXAxis(leak?.per, samples);
@@ -53,7 +53,10 @@ function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
   });
 }
 
-/** Messages make an axis only if the node was still sending some in the second half of the samples. */
+/**
+ * Chooses the quantity that the leak grows with. Messages qualify only if the
+ * node was still sending some in the second half of the samples.
+ */
 function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
   if (per === "request") return AXES.requests;
   const secondHalf = samples.slice(Math.floor(samples.length / 2));
@@ -61,7 +64,7 @@ function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
   return per !== "hour" && counts.size > 1 ? AXES.messages : AXES.time;
 }
 
-/** Shows all live memory, with a curve for each question. */
+/** Charts all live memory, with a curve for each condition that was tested. */
 function totalsChart(samples: readonly LineSample[]): Html {
   const curves = Object.entries(TOPICS).map(([question, label]) => ({
     label,
@@ -70,7 +73,10 @@ function totalsChart(samples: readonly LineSample[]): Html {
   return drawChart("Live memory in kB", "rounds", curves);
 }
 
-/** Shows the growing sites. Those with the same label share a curve. */
+/**
+ * Charts the growing sites (places that hold memory). Sites with the same label
+ * share a curve.
+ */
 function sitesChart(
   samples: readonly LineSample[],
   question: Question,

@@ -1,4 +1,8 @@
-/** Chooses the method for a program: by line if it has a probe, and otherwise by size. */
+/**
+ * The entry point of the leak check. A program with a probe, which reports the
+ * memory of each source line, is checked line by line. Any other program is
+ * judged by the total size of one node.
+ */
 import type { Deferred } from "../../util/deferred.ts";
 import { LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
@@ -28,11 +32,11 @@ export async function findLeaks(
   const { nodeIds, pace, source } = options;
   const createRun = (nodeIds: readonly string[]) =>
     new LineRun({ ...options, nodeIds }, abandoned.promise);
-  const few = createRun(nodeIds.slice(0, FEW_NODES));
-  const all = createRun(nodeIds);
+  const smallRun = createRun(nodeIds.slice(0, FEW_NODES));
+  const fullRun = createRun(nodeIds);
   const byLine = hasFixedSize || nodeIds.length <= FEW_NODES
-    ? await all.run()
-    : await startWithFew(few, all, nodeIds.length);
+    ? await fullRun.run()
+    : await startWithSmallCluster(smallRun, fullRun, nodeIds.length);
   if (byLine.verdict.verdict === "no-leak" && callsServices(byLine)) {
     const checked = await checkSilentServices(
       byLine,
@@ -44,8 +48,8 @@ export async function findLeaks(
 
   const reason = reasonOf(byLine);
   // If the program didn't start, the probe may be at fault, so try without it.
-  const hasNotStarted = reason === "failed" && !few.hasStarted &&
-    !all.hasStarted;
+  const hasNotStarted = reason === "failed" && !smallRun.hasStarted &&
+    !fullRun.hasStarted;
   const needsSize = reason === "no-probe" || hasNotStarted;
   // Only virtual time can measure a node's size.
   if (!needsSize || pace === undefined) return { ...byLine, source };
@@ -59,7 +63,10 @@ function callsServices({ samples }: LeakResult): boolean {
   return samples.some(({ serviceCalls }) => serviceCalls > 0);
 }
 
-/** Runs the nodes of a pass again, with services that don't answer. Only a leak in that run replaces the pass. */
+/**
+ * Repeats a check that has passed, with services that don't answer. Only a leak
+ * in the new run replaces the pass.
+ */
 async function checkSilentServices(
   passed: LineResult,
   options: LeakOptions,
@@ -89,17 +96,19 @@ function reasonOf({ verdict }: LeakResult): NoVerdict["reason"] | undefined {
  * Runs a small cluster first. If that fails or leaks, runs the full cluster
  * too, because the program may rely on the challenge's number of nodes.
  */
-async function startWithFew(
-  few: LineRun,
-  all: LineRun,
+async function startWithSmallCluster(
+  smallRun: LineRun,
+  fullRun: LineRun,
   nodes: number,
 ): Promise<LineResult> {
-  const first = await few.run();
+  const first = await smallRun.run();
   const { verdict } = first;
-  if ("failure" in verdict && !verdict.needsRealTime) return await all.run();
-  if (!few.leaking) return withFacts(first, { allNodes: { nodes } });
-  const second = await all.run(few.leaking);
-  if (all.hasConfirmed) {
+  if ("failure" in verdict && !verdict.needsRealTime) {
+    return await fullRun.run();
+  }
+  if (!smallRun.leaking) return withFacts(first, { allNodes: { nodes } });
+  const second = await fullRun.run(smallRun.leaking);
+  if (fullRun.hasConfirmed) {
     return withFacts(first, { allNodes: { nodes, outcome: "confirmed" } });
   }
   return second.verdict.verdict === "unknown"

@@ -16,7 +16,7 @@ const PLOT = { left: 50, right: 540, top: 15, bottom: 230 } as const;
 const LEGEND_ROW_HEIGHT = 18;
 /** An axis has at most this many steps between its ticks. */
 const MAX_STEPS = 7;
-/** One for each curve. A chart has at most `MAX_SITES` of them. */
+/** The colour of each curve. A chart must not have more curves than colours. */
 const COLOURS = ["accent", "mark", "good", "bad", "soft"]
   .map((name) => `var(--${name})`);
 
@@ -26,7 +26,10 @@ interface Scale {
   ticks: number[];
 }
 
-/** The titles must be Gyre's own words, because they aren't escaped. */
+/**
+ * Draws a line chart with a heading and a legend. The titles must be trusted
+ * text, because they aren't escaped.
+ */
 export function drawChart(
   yTitle: string,
   xTitle: string,
@@ -83,13 +86,18 @@ function drawXAxis({ ticks, pixelOf }: Scale, title: string): string {
     text((PLOT.left + PLOT.right) / 2, HEIGHT - 6, title);
 }
 
-/** Spans the pixels from `start` to `end` with the values from zero to a round number. */
+/**
+ * Spans the pixels from `start` to `end` with the values from zero to a round
+ * number.
+ */
 function createScale(
   values: readonly number[],
   start: number,
   end: number,
 ): Scale {
   const largest = Math.max(1, ...values);
+  // The step between ticks is the smallest of 1, 2, 5 or 10 times a power of
+  // ten that needs at most `MAX_STEPS` steps. For values up to 90, it is 20.
   const power = 10 ** Math.floor(Math.log10(largest / MAX_STEPS));
   const factor = [1, 2, 5].find((n) => n * power * MAX_STEPS >= largest) ?? 10;
   const step = factor * power;

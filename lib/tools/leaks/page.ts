@@ -1,4 +1,4 @@
-/** The report of `gyre leaks`. */
+/** Renders the HTML report of `gyre leaks`. */
 import { type Content, Html, markup } from "../../util/html.ts";
 import { shadeOf } from "../diagnosis/analysis/ending.ts";
 import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
@@ -28,12 +28,13 @@ import type { LeakStatement, SiteList } from "./statement.ts";
 import type { GrownSite, LeakResult, Verdict } from "./verdict.ts";
 import { describeResult, verdictLines } from "./words.ts";
 
+/** A finished leak check, with everything that its report needs. */
 export interface EndedExperiment {
   stored: StoredLeaks;
   result: LeakResult;
   options: TestOptions & Pick<LeakOptions, "load">;
   invocation: Invocation;
-  /** Its directory, as the verdict names it. */
+  /** The directory of the stored run, as the verdict prints it. */
   shown: string;
   /** The command that repeats the run. */
   repeat: string;
@@ -41,7 +42,7 @@ export interface EndedExperiment {
 
 const FIX_TITLE = "The fix";
 
-/** The statements below a verdict, sorted by their places on the page. */
+/** The statements below a verdict, grouped by their places on the page. */
 interface Parts {
   sentences: string[];
   notes: PageNote[];
@@ -49,6 +50,7 @@ interface Parts {
   unchecked: string[];
 }
 
+/** Returns the HTML of the report. */
 export async function leaksPage(run: EndedExperiment): Promise<string> {
   const { stored, result, options, invocation, shown, repeat } = run;
   const { verdict, log, library } = result;
@@ -57,7 +59,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     options,
     `“${FIX_TITLE}”, below`,
   );
-  const parts = sortStatements(statements);
+  const parts = groupStatements(statements);
   const ending = leakEnding(stored);
   const top = {
     shade: shadeOf(ending),
@@ -69,7 +71,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   const isOwn = (site: Site) =>
     !isInDependency(site) && !isForeign(site, program);
   const text = statementLines(verdictLines(result, options, shown, isOwn));
-  const code = await showCode(parts.lists, result, program, roomBelow(top));
+  const code = await renderCode(parts.lists, result, program, roomBelow(top));
   const codePane = code && pane("code", markup`<h2>Your code</h2>`, code);
   const charts = growthCharts(result);
   const growthPane = charts.length > 0 &&
@@ -89,7 +91,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     commands: { "Repeat this run": repeat },
     sections: {
       "Memory that is no leak": isPass && code,
-      [FIX_TITLE]: library && await showFix(library.details),
+      [FIX_TITLE]: library && await renderFix(library.details),
       "Text and logs": [
         folded("The verdict", text.join("\n")),
         folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
@@ -98,7 +100,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   });
 }
 
-function sortStatements(statements: readonly LeakStatement[]): Parts {
+function groupStatements(statements: readonly LeakStatement[]): Parts {
   const parts: Parts = { sentences: [], notes: [], lists: [], unchecked: [] };
   for (const statement of statements) {
     if (typeof statement === "string") parts.sentences.push(statement);
@@ -119,18 +121,18 @@ function notesWithEvidence(
   return [...notes, { text: sentences.join(" ") }];
 }
 
-async function showFix(markdown: string): Promise<Html> {
+async function renderFix(markdown: string): Promise<Html> {
   const formatter = await loadFormatter();
   const prose = new Html(formatter.formatted(markdown));
   return markup`<div class="prose">${prose}</div>`;
 }
 
 /**
- * Shows the source of each list of sites, and of a crash.
+ * Renders the source code of each list of sites, and of a crash.
  *
  * @param room The rows that are left on the first screen.
  */
-async function showCode(
+async function renderCode(
   lists: readonly SiteList[],
   { verdict, errors }: LeakResult,
   program: RunProgram,
@@ -154,7 +156,10 @@ async function showCode(
   return parts.length > 0 && markup`<div class="view failure">${parts}</div>`;
 }
 
-/** Only the first site of a leak is blamed. */
+/**
+ * Returns the marks for the source lines of growing sites (places that hold
+ * memory). Only the first site of a leak is blamed.
+ */
 function markSites(
   { sites, after }: SiteList,
   { verdict }: Verdict,
@@ -170,12 +175,18 @@ function markSites(
   }));
 }
 
-/** Without a call from the user's code, a site's line is the dependency's own. */
+/**
+ * Whether a site's line is in a dependency. If `calls` is set, the line is the
+ * user's own call into the dependency.
+ */
 function isInDependency({ dependency, calls }: Site): boolean {
   return !!dependency && !calls;
 }
 
-/** A site is where memory comes from. Other code may be the one that keeps it. */
+/**
+ * Returns the label of a site's line. It says only where the memory comes from,
+ * since other code may be what keeps the memory.
+ */
 function labelOf({ variable, unit }: GrownSite): string {
   if (variable) return "Assigned here";
   if (unit === "goroutine") return "Waiting here";

@@ -1,4 +1,4 @@
-/** The reasons why a run has no verdict, and the facts behind them. */
+/** Explains why a leak check has ended without a verdict. */
 import { indentedTable } from "../../util/columns.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { excerpt } from "../../util/shorten.ts";
@@ -26,7 +26,7 @@ export function noVerdictHeadline(verdict: NoVerdict): string {
   return `No verdict: ${reasonText(verdict)}.`;
 }
 
-/** Returns a clause without a full stop. */
+/** Returns the reason as a clause without a full stop. */
 export function reasonText(verdict: NoVerdict): string {
   if (verdict.reason === "failed") return verdict.failure;
   if (verdict.reason === "no-probe" && verdict.probeFailure) {
@@ -37,6 +37,10 @@ export function reasonText(verdict: NoVerdict): string {
   return `the nodes sent ${messages} in one round, too many to measure`;
 }
 
+/**
+ * Describes a storm (a round with too many messages to measure) by its cause
+ * and its most frequent types of message.
+ */
 export function stormLines({ loses, flows, cause }: Storm): string[] {
   const network = loses
     ? "all messages between nodes were getting lost"
@@ -54,6 +58,7 @@ function flowRow({ type, share, directions }: Flow): string[] {
     .map(({ src, dest }) => `${src} → ${dest}`);
   const rest = directions.length - names.length;
   if (rest > 0) names.push(counted(rest, "other direction"));
+  // The node chooses the type, so shorten it and drop control characters.
   const quotedType = JSON.stringify(excerpt(type, 0, MAX_TYPE_LENGTH))
     .replace(/\p{Cc}/gu, " ");
   return [`${rounded(100 * share, 2)} %`, quotedType, joinWithAnd(names)];

@@ -1,4 +1,4 @@
-/** The files of a run of `gyre leaks`. */
+/** Saves a run of `gyre leaks` to its directory. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../util/exact_json.ts";
@@ -7,7 +7,9 @@ import { type EndedExperiment, leaksPage } from "./page.ts";
 import type { Sample } from "./sample.ts";
 import { FIX_FILE } from "./words.ts";
 
-/** Writes the results, the samples, the end of the node's log, and the report. */
+/**
+ * Writes the results, the samples, the end of the node's log, and the report.
+ */
 export async function saveLeaks(
   directory: string,
   run: EndedExperiment,
@@ -15,7 +17,7 @@ export async function saveLeaks(
   const { stored, result, options } = run;
   const write = (name: string, lines: readonly string[]) =>
     writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
-  // The messages of a flood may have bigints.
+  // A result may quote messages with bigints, which `JSON.stringify` rejects.
   const plain: unknown = JSON.parse(stringifyExact(stored));
   write("results.json", [JSON.stringify(plain, undefined, 2)]);
   write("samples.jsonl", result.samples.map(formatSample));

@@ -1,4 +1,7 @@
-/** The options and the measurements of both methods of `gyre leaks`. */
+/**
+ * The options and measurements that both methods of `gyre leaks` share: the
+ * check of each source line, and the check of a node's total size.
+ */
 import type {
   LeakLoad,
   TestWorkload,
@@ -16,9 +19,14 @@ export interface LeakOptions extends TestOptions {
    * The index of the CPU core reserved for this run, if several run at once.
    */
   core?: number | undefined;
-  /** Whether the lost messages are the requests to services, instead of those between nodes. */
+  /**
+   * Whether the lost messages are the requests to services, instead of those
+   * between nodes.
+   */
   silencesServices?: boolean;
-  /** A table that stops growing at this many entries in each node is no leak. */
+  /**
+   * A table that stops growing at this many entries in each node is no leak.
+   */
   tableLimit: number;
   /** Returns the share of the time limit that has passed. */
   spent(): number;
@@ -48,6 +56,7 @@ export interface Sample extends Usage, Counts {
 /** A run is aborted if it uses more than this, to protect the machine. */
 const MAX_USAGE: Usage = { bytes: 800e6, threads: 4000, files: 4000 };
 
+/** Whether the usage endangers the machine, so that the run must be aborted. */
 export function isTooLarge({ bytes, threads, files }: Usage): boolean {
   return bytes > MAX_USAGE.bytes || threads > MAX_USAGE.threads ||
     files > MAX_USAGE.files;
@@ -57,7 +66,10 @@ export function noCounts(): Counts {
   return { unanswered: 0, rpcs: 0, serviceCalls: 0, requests: 0, replies: 0 };
 }
 
-/** Whether a message has a `msg_id` other than `null`. Parsing each message would take too long. */
+/**
+ * Whether a line of compact JSON has a `msg_id` other than `null`. This uses a
+ * pattern, because parsing each message would take too long.
+ */
 export function asksForReply(line: string): boolean {
   return /"msg_id":[^n]/.test(line);
 }

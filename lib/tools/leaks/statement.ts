@@ -1,18 +1,28 @@
-/** The parts of a verdict of `gyre leaks`. The terminal and the report lay them out differently. */
+/**
+ * The parts of a verdict of `gyre leaks`. The terminal and the report lay them
+ * out differently.
+ */
 import type { Statement } from "../diagnosis/words/note.ts";
 import type { GrownSite } from "./verdict.ts";
 
-/** A string is a sentence, or a row of a table. */
+/**
+ * One part of the evidence: a note, a sentence or table row, a list of sites,
+ * or a list of the bugs that the run could not check.
+ */
 export type LeakStatement =
   | Statement
   | SiteList
   | { unchecked: readonly string[] };
 
+/** Sites (places that hold memory, usually source lines) that have grown. */
 export interface SiteList {
-  /** The sentence that introduces the sites, unless the verdict does. */
+  /**
+   * The sentence that introduces the sites, unless the headline introduces
+   * them.
+   */
   intro?: string;
   sites: readonly GrownSite[];
-  /** The events during which they have grown, such as "224 lost RPCs", if that is known. */
+  /** The events during which the sites have grown, such as "224 lost RPCs". */
   after?: string;
 }
 

@@ -1,4 +1,11 @@
-/** The verdicts of `gyre leaks`. */
+/**
+ * The results of `gyre leaks`. Their terms:
+ *
+ * - A probe is code inside a node that reports the memory of each site.
+ * - A site is a place that holds memory, usually a source line.
+ * - A question is one tested condition, such as lost messages.
+ * - A round is a fixed sequence of requests and faults that a run repeats.
+ */
 import type { Cause } from "../../testing/explain/detectors/cause.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import type { LeakyLibrary, Site, Source } from "../languages/runtime.ts";
@@ -9,10 +16,15 @@ import type { Question } from "./by_line/questions.ts";
 import type { LineSample } from "./by_line/samples.ts";
 import type { Sample } from "./sample.ts";
 
+/** The verdict that a resource keeps growing. */
 export interface Leak {
   verdict: "leak";
   resource: keyof Usage;
-  /** The thing that the resource grows with: messages that are lost, late or repeated, clients' requests, or only time. It is missing if the run ended too early to tell. */
+  /**
+   * The thing that the resource grows with: messages that are lost, late or
+   * repeated, clients' requests, or only time. It is missing if the run ended
+   * too early to tell.
+   */
   per: "message" | "request" | "hour" | undefined;
   /** The growth for each message or request, or else in an hour. */
   each: number;
@@ -54,11 +66,15 @@ export interface Lingering {
   stayMs: number;
 }
 
-/** The extent of a check with late and repeated replies that has found no leak. */
+/**
+ * The extent of a check with late and repeated replies that has found no leak.
+ */
 export interface LateReplies {
-  /** The number of such replies in the trial. */
+  /** The number of late and repeated replies that the nodes got. */
   count: number;
-  /** Whether memory grew with those replies, and no question has explained that. */
+  /**
+   * Whether memory grew with these replies, and no longer run has cleared it.
+   */
   hasGrown?: boolean;
   /** The reason why the check has no result. */
   unchecked?: NoVerdict | undefined;
@@ -74,7 +90,10 @@ export interface ByLine {
    */
   question?: Question;
   sites: readonly GrownSite[];
-  /** For a leak: a table with a limit above this many entries in each node would look the same. */
+  /**
+   * For a leak: a table with a limit above this many entries in each node would
+   * look the same.
+   */
   entries?: number;
   lingering?: Lingering | undefined;
   /**
@@ -82,13 +101,18 @@ export interface ByLine {
    * blocked, and may be holding up all later requests.
    */
   stuck?: readonly GrownSite[];
-  /** For a pass: the sites that have grown with new data, with and without loss. */
+  /**
+   * For a pass: the sites that have grown with new data, with and without loss.
+   */
   data?: readonly GrownSite[];
-  /** For a pass of nodes that have peers. */
+  /** For a pass of nodes that have peers: the check of late replies. */
   lateReplies?: LateReplies | undefined;
   /** Whether the lost messages were requests to services. */
   silencesServices?: boolean | undefined;
-  /** For a pass of nodes that call services: the result of a further run in which those don't answer. */
+  /**
+   * For a pass of nodes that call services: the result of a further run in
+   * which the services don't answer.
+   */
   withSilentServices?: {
     verdict: NoLeak | NoVerdict;
     lost: number;
@@ -96,18 +120,24 @@ export interface ByLine {
     lingering?: Lingering | undefined;
   };
   nodes: number;
-  /** The challenge's number of nodes, if this run had fewer, and what a run with all of them said about its leak. */
+  /**
+   * If this run had fewer nodes than the challenge: the full number, and
+   * whether a run with that number confirmed the leak.
+   */
   allNodes?: { nodes: number; outcome?: "confirmed" | NoVerdict };
   /**
    * Set if an earlier run with this smaller number of nodes had a leak that
    * this run didn't confirm.
    */
   leakedWith?: number;
-  /** A callback with a longer deadline than this can look like a leak, in ms. */
+  /**
+   * A callback with a longer deadline than this can look like a leak, in ms.
+   */
   deadlineMs: number;
   isRealTime: boolean;
 }
 
+/** The verdict that nothing kept growing. */
 export interface NoLeak {
   verdict: "no-leak";
   /**
@@ -116,10 +146,14 @@ export interface NoLeak {
    */
   messages: number;
   bytes: number;
-  /** The smallest leak that the run would have shown, in bytes for each of those messages. */
+  /**
+   * The smallest leak that the run would have shown, in bytes for each of those
+   * messages.
+   */
   smallestLeak: number;
 }
 
+/** The result of a run that could not decide, with the reason. */
 export type NoVerdict =
   & { verdict: "unknown" }
   & (
@@ -145,7 +179,10 @@ export interface Storm {
   cause?: Cause | undefined;
 }
 
-/** The messages of one type in a storm, and their directions, the most frequent first. */
+/**
+ * The messages of one type in a storm, and their directions, the most frequent
+ * first.
+ */
 export interface Flow {
   type: string;
   share: number;
@@ -179,7 +216,10 @@ export interface LeakResult {
   /** The source that the program was built from. */
   source?: Source | undefined;
   effort?: Effort;
-  /** The library that has caused a leak. Without `byLine`, the program only contains it. */
+  /**
+   * The library that has caused a leak. Without `byLine`, Gyre knows only that
+   * the program contains the library.
+   */
   library?: LeakyLibrary | undefined;
   /** The reason why a program with a probe was judged by its size. */
   probeFailure?: string | undefined;

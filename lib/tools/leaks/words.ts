@@ -1,4 +1,4 @@
-/** The text of a verdict of `gyre leaks`. */
+/** Writes the text of a verdict of `gyre leaks`, and of the progress line. */
 import { join } from "node:path";
 import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
 import {
@@ -51,7 +51,7 @@ function layOut(
     return [uncheckedNote(statement.unchecked.join("; "))];
   }
   if ("text" in statement) {
-    // Unlike that of a test, this fix is not indented.
+    // As a plain string, the fix is printed without the indentation of a note.
     return [statement.label === "Fix" ? noteText(statement) : statement];
   }
   const { intro, sites, after } = statement;
@@ -62,7 +62,8 @@ function layOut(
 /**
  * Puts the result of an experiment into a headline and statements.
  *
- * @param fixFile The place that has the fix for a leaky library.
+ * @param fixFile The file or section to which the text refers for the fix of a
+ * leaky library.
  */
 export function describeResult(
   result: LeakResult,
@@ -95,7 +96,10 @@ function describeStuckNode(
   return lines;
 }
 
-/** Only a probe proves that a leaky library is the cause. */
+/**
+ * Describes a library with a known leak. Only a measurement by source line
+ * proves that the library is the cause.
+ */
 function describeLibrary(
   { library, byLine }: LeakResult,
   fixFile: string,
@@ -135,7 +139,7 @@ function describeErrors(
   ];
 }
 
-/** Describes the state of a run. */
+/** Returns the progress line for the latest sample. */
 export function progressText(sample: Sample | LineSample): string {
   const size = amount("bytes", sample.bytes);
   const lost = counted(sample.unanswered, "lost message");

@@ -26,7 +26,7 @@ Deno.test("held replies: none arrives before six seconds, and some means one in 
   const { held, events, clock } = heldReplies(15);
   clock.nowUs = 5_999_999;
   await held.release("all");
-  await held.imitate(1);
+  await held.deliverImitations(1);
   clock.nowUs++;
   await held.release("some");
   assertEquals([events, held.size, held.released], [["2 ms", 0, 7, 14], 12, 3]);
@@ -37,7 +37,7 @@ Deno.test("held replies: they arrive in batches, and made-up ones have unused id
   clock.nowUs = 6e6;
   await held.release("all");
   await held.release("all");
-  await held.imitate(2);
+  await held.deliverImitations(2);
   assertEquals([events.slice(-6), held.released], [[
     15,
     "2 ms",

@@ -14,12 +14,12 @@ async function trialWith({ reports = 2, released = 100, site = {} }) {
   const cluster = {
     play() {},
     measureAfter: () => count++ < reports ? report() : undefined,
-    held: { size: Infinity, imitate: () => hasImitated = true },
+    held: { size: Infinity, deliverImitations: () => hasImitated = true },
   } as unknown as Cluster;
   const options = { load: { leakLoad: {} }, tableLimit: 1000 } as LeakOptions;
   const trial = new ReplyTrial(options, []);
   const { verdict } = await trial.run(cluster) ?? {};
-  return { verdict, suspects: [...trial.suspects], hasImitated };
+  return { verdict, suspects: [...trial.findings.suspects], hasImitated };
 }
 
 Deno.test("reply trial: a probe that stops reporting clears nothing", async () => {

@@ -1,6 +1,8 @@
 /**
- * Runs a cluster through rounds of requests, and measures its memory with a
- * probe in each node.
+ * Runs a cluster of nodes for a leak check, and measures its memory. A probe is
+ * code inside each node that reports the live memory of every site (usually a
+ * source line). The cluster runs in rounds, each of which is a fixed sequence
+ * of phases with given requests and network faults.
  */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
@@ -28,30 +30,35 @@ import type { LineSample } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 import { type MessageKind, Traffic } from "./traffic.ts";
 
+/** The memory and the message counters of a cluster at one moment. */
 export type Measurement = Omit<
   LineSample,
   "question" | "nodes" | "rounds" | "isQuiet"
 >;
 
-/** With this delay between nodes, a node gets a value from its client before any peer can send it. */
+/**
+ * The delay between nodes. It ensures that a node gets a value from its client
+ * before any peer can forward the value.
+ */
 const PEER_DELAY_US = 10_000;
 /**
  * Reads are sent in batches of this size, which takes less real time than
  * sending them one by one.
  */
 const READS_AT_ONCE = 4;
-/**
- * How long to wait for the probes' reports, and how often to check for them.
- */
-const REPORT_MS = 10_000;
-const CHECK_MS = PROBE_POLL_MS + 100;
+/** The longest wait for the probes' reports. */
+const REPORT_TIMEOUT_MS = 10_000;
+/** The interval between checks for reports, a little above the probes' own. */
+const REPORT_CHECK_MS = PROBE_POLL_MS + 100;
 
 interface Connection {
   node: string;
   client: string;
 }
 
+/** The nodes of one run, with their network, clients and probes. */
 export class Cluster {
+  /** The replies that are waiting to be delivered late or a second time. */
   readonly held: HeldReplies;
   readonly #options: LeakOptions;
   readonly #machine: Machine;
@@ -69,18 +76,20 @@ export class Cluster {
   readonly #traffic: Traffic;
   readonly #meter: Meter;
   #activity: Activity = "start";
-  /** The node that has caused a storm. */
-  #flooding: string | undefined;
-  /** The faults of the current phase, and the number of replies that they may still hit. */
+  /** The node that has caused a storm: too many messages in one round. */
+  #floodingNode: string | undefined;
+  /** Whether the current phase loses messages. */
   #loses = false;
-  #replies: Phase["replies"];
+  /** The fault that the current phase applies to replies. */
+  #replyFault: Phase["replies"];
+  /** The number of further replies to which that fault applies. */
   #repliesLeft = 0;
   #lastLossUs = 0;
   /** The number of new values so far. */
-  #written = 0;
+  #valuesWritten = 0;
   #pausedMs = 0;
   /** Lets the frozen time advance again. */
-  #release: (() => void) | undefined;
+  #unfreezeTime: (() => void) | undefined;
 
   /**
    * Sets up the network and the probes. The nodes don't run until `start` is
@@ -111,7 +120,7 @@ export class Cluster {
       latency,
       isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
-      delaysUs: (message) => this.#route(message),
+      delaysUs: (message) => this.#applyFaults(message),
       onSend: (message) => this.#count(message),
       keepsClients: true,
       onRejection({ kind, text }) {
@@ -133,16 +142,18 @@ export class Cluster {
       failed,
       unsupported: (failure) =>
         ended({ ...failureOf(failure), needsRealTime: true }),
-      onRun: (ms, hadInput) => meter.add(this.#activity, ms, hadInput),
+      onRun: (ms, hadInput) => meter.addRealTime(this.#activity, ms, hadInput),
       probeOf: (node) => this.#probes.optionsFor(node),
     });
   }
 
-  /** Creates the counter of messages, which ends the run if they become a storm. */
+  /**
+   * Creates the counter of messages, which ends the run if they become a storm.
+   */
   #createTraffic(ended: (verdict: NoVerdict) => void): Traffic {
     const { nodeIds } = this.#options;
     return new Traffic(nodeIds.length, (storm) => {
-      this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
+      this.#floodingNode = nodeIds.find((id) => id === storm.cause?.node);
       ended({
         verdict: "unknown",
         reason: "storm",
@@ -177,9 +188,9 @@ export class Cluster {
    * in use.
    */
   async use<T>(steps: () => Promise<T>): Promise<T> {
-    this.#release?.();
+    this.#unfreezeTime?.();
     const result = await steps();
-    this.#release = this.#machine.time.hold?.();
+    this.#unfreezeTime = this.#machine.time.hold?.();
     return result;
   }
 
@@ -213,13 +224,14 @@ export class Cluster {
     }
   }
 
+  /** Sends the requests of one round, and applies the round's faults. */
   async play(round: Round): Promise<void> {
     const { time } = this.#machine;
     this.#activity = "rounds";
     this.#traffic.startRound();
     for (const phase of round) {
       this.#loses = phase.loses;
-      this.#replies = phase.replies;
+      this.#replyFault = phase.replies;
       this.#repliesLeft = phase.maxReplies ?? THRESHOLDS.late.mostReplies;
       await Promise.all([
         time.sleep(PHASE_MS.busy),
@@ -230,18 +242,24 @@ export class Cluster {
       const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
       if (this.#options.pace && pauseMs > 0) await this.#pause(pauseMs);
       await time.sleep(PHASE_MS.idle);
-      this.#meter.ran(this.#options.nodeIds.length, lengthOf([phase]));
+      this.#meter.addVirtualTime(
+        this.#options.nodeIds.length,
+        lengthOf([phase]),
+      );
     }
   }
 
-  /** Plays rounds, and then measures. It plays fewer if the nodes have too many threads or files. */
+  /**
+   * Plays `count` rounds, and then measures the memory. Stops playing early if
+   * the nodes have too many threads or files.
+   */
   async measureAfter(
     count: number,
     round: Round,
   ): Promise<Measurement | undefined> {
     for (let i = 0; i < count; i++) {
       await this.play(round);
-      if (isTooLarge({ bytes: 0, ...this.#handles() })) break;
+      if (isTooLarge({ bytes: 0, ...this.#countHandles() })) break;
     }
     return await this.measure();
   }
@@ -255,15 +273,15 @@ export class Cluster {
     const probes = this.#probes;
     const { nodeIds } = this.#options;
     this.#activity = "reports";
-    probes.ask();
+    probes.requestReports();
     for (const node of nodeIds) this.#processes.get(node)?.askProbe?.();
     let waitedMs = 0;
     do {
-      waitedMs += CHECK_MS;
-      if (waitedMs > REPORT_MS) return undefined;
-      await time.sleep(CHECK_MS);
+      waitedMs += REPORT_CHECK_MS;
+      if (waitedMs > REPORT_TIMEOUT_MS) return undefined;
+      await time.sleep(REPORT_CHECK_MS);
     } while (!nodeIds.every((node) => this.#hasReported(node)));
-    const { threads, files } = this.#handles();
+    const { threads, files } = this.#countHandles();
     const bytes = Object.values(probes.live)
       .reduce((sum, held) => sum + held.bytes, 0);
     const { handleBytes } = THRESHOLDS;
@@ -282,8 +300,9 @@ export class Cluster {
 
   /**
    * A node may be a wrapper script that starts the real program, and the
-   * wrapper's probe can't see that program's memory. So this waits for the probe
-   * of the program's runtime. If Gyre doesn't know the runtime, any probe will do.
+   * wrapper's probe can't see that program's memory. So this waits for the
+   * probe of the program's runtime. If Gyre doesn't know the runtime, any probe
+   * will do.
    */
   #hasReported(node: string): boolean {
     const runtimes = this.#probes.reported.get(node) ?? [];
@@ -296,17 +315,22 @@ export class Cluster {
       : runtimes.includes(wanted);
   }
 
-  /** Returns the stacks of a node that is in an endless loop, or has caused a storm. The cluster can't go on afterwards. */
-  async takeStacks(): Promise<Stacks | undefined> {
+  /**
+   * Stops the cluster for good, and returns the stacks of a node that is in an
+   * endless loop or has caused a storm.
+   */
+  async stopAndTakeStacks(): Promise<Stacks | undefined> {
     this.#machine.time.stop();
-    if (this.#flooding) await this.#processes.dumpStacks([this.#flooding]);
+    if (this.#floodingNode) {
+      await this.#processes.dumpStacks([this.#floodingNode]);
+    }
     const { stacks, looping } = this.#processes.threads;
-    return stacks.find(({ node }) => node === (this.#flooding ?? looping));
+    return stacks.find(({ node }) => node === (this.#floodingNode ?? looping));
   }
 
   async close(): Promise<void> {
     this.#machine.time.stop();
-    this.#release?.();
+    this.#unfreezeTime?.();
     await this.#processes.stop();
     this.#machine.close();
     this.#probes.close();
@@ -316,11 +340,13 @@ export class Cluster {
     const { nodeIds, load: { leakLoad } } = this.#options;
     const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
     for (let i = 0; i < values; i++) {
-      const operation = leakLoad.createUpdate(this.#written++);
+      const operation = leakLoad.createUpdate(this.#valuesWritten++);
       const targets = writesToAll
         ? this.#connections
         : [cycle(this.#connections, i)];
-      for (const connection of targets) this.#ask(connection, operation);
+      for (const connection of targets) {
+        this.#sendRequest(connection, operation);
+      }
       this.#traffic.counts.writes += targets.length;
       await this.#machine.time.sleep(PHASE_MS.busy / (values + 1));
     }
@@ -335,7 +361,7 @@ export class Cluster {
         await this.#machine.time.sleep(gapMs);
       }
       for (const connection of this.#connections) {
-        this.#ask(connection, cycle(repeated, i));
+        this.#sendRequest(connection, cycle(repeated, i));
       }
     }
   }
@@ -351,7 +377,7 @@ export class Cluster {
     for (const node of nodeIds) this.#processes.signal(node, "SIGCONT");
   }
 
-  #handles(): { threads: number; files: number } {
+  #countHandles(): { threads: number; files: number } {
     const usages = this.#options.nodeIds
       .flatMap((node) => this.#processes.get(node)?.usage?.() ?? []);
     const sum = (name: "threads" | "files") =>
@@ -359,7 +385,7 @@ export class Cluster {
     return { threads: sum("threads"), files: sum("files") };
   }
 
-  #ask({ node, client }: Connection, operation: Operation): void {
+  #sendRequest({ node, client }: Connection, operation: Operation): void {
     const msg_id = ++this.#traffic.counts.requests;
     const body = { ...this.#options.load.request(operation), msg_id };
     this.#network.send({ src: client, dest: node, body });
@@ -371,14 +397,18 @@ export class Cluster {
     this.#network.send({ src: dest, dest: src, body: reply });
   }
 
-  /** Returns the delay of a message in µs, or none if it is lost or held back. */
-  #route(message: Message): number[] {
+  /**
+   * Applies the current faults to a message. Returns its delay in µs, or an
+   * empty array if the message is lost or late. Stores late and repeated
+   * replies in `held`.
+   */
+  #applyFaults(message: Message): number[] {
     const { src, dest, body } = message;
     if (this.#isLost(src, dest)) return [];
     const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
     if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
     this.#traffic.counts.answers++;
-    const fate = this.#repliesLeft > 0 ? this.#replies : undefined;
+    const fate = this.#repliesLeft > 0 ? this.#replyFault : undefined;
     this.#repliesLeft--;
     if (fate === "late" || fate === "repeated") this.held.add(message);
     return fate === "late" || fate === "lost" ? [] : delays;
@@ -403,7 +433,7 @@ export class Cluster {
   #count(message: SentMessage): void {
     const kind = this.#classify(message);
     if (kind === "lost") this.#lastLossUs = message.sentUs;
-    this.#meter.sent(message.line.length);
+    this.#meter.addMessage(message.line.length);
     this.#traffic.count(message, kind);
   }
 

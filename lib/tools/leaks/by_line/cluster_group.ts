@@ -1,4 +1,4 @@
-/** The clusters of one question, which are closed together. */
+/** Opens the clusters that one leak check needs, and closes them together. */
 import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
 import type { LeakOptions } from "../sample.ts";
 import type { LeakResult, NoVerdict } from "../verdict.ts";
@@ -6,7 +6,7 @@ import { Cluster } from "./cluster.ts";
 import type { Meter } from "./meter.ts";
 import type { Stop } from "./stop.ts";
 
-/** The facts that remain of closed clusters. */
+/** The log, errors and stacks that are saved when the clusters close. */
 export type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
 
 export class ClusterGroup {
@@ -19,7 +19,7 @@ export class ClusterGroup {
   /**
    * Creates a group that has no clusters yet.
    *
-   * @param end Stops if a node of any cluster fails.
+   * @param end The signal to stop when a node of any cluster fails.
    */
   constructor(options: LeakOptions, meter: Meter, end: Stop) {
     this.#options = options;
@@ -41,6 +41,7 @@ export class ClusterGroup {
     return cluster;
   }
 
+  /** Stops all clusters, and returns the evidence that a verdict may need. */
   async close(): Promise<Evidence> {
     // Wait for a cluster that is still opening, so that it gets closed too.
     // If opening fails, the caller that asked for the cluster gets the error.
@@ -49,7 +50,7 @@ export class ClusterGroup {
     const errors = this.#clusters.map(({ errors }) => errors).find(nodeErrorOf);
     let stacks: Evidence["stacks"];
     for (const cluster of this.#clusters.toReversed()) {
-      const ownStacks = await cluster.takeStacks();
+      const ownStacks = await cluster.stopAndTakeStacks();
       stacks ??= ownStacks;
       await cluster.close();
     }

@@ -1,4 +1,9 @@
-/** Combines the answers to the questions into a verdict. */
+/**
+ * Combines the results of a leak check into a verdict. The check asks several
+ * questions, such as "do lost messages leave memory behind?", and each question
+ * has a run of its own. A site is a place that holds memory, usually a source
+ * line.
+ */
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import type { LeakyLibrary } from "../../languages/runtime.ts";
 import type { LeakOptions } from "../sample.ts";
@@ -24,17 +29,21 @@ export type Conclusion = Omit<LineResult, "log">;
 /**
  * Combines the answers to all questions into one verdict.
  *
- * @param ended The reason why the run ended early, if it did.
+ * @param endReason The reason why the run ended early, if it did.
  */
 export function conclude(
   runs: readonly QuestionRun[],
-  ended: NoVerdict | undefined,
+  endReason: NoVerdict | undefined,
   options: LeakOptions,
 ): Conclusion {
   const leaking = runs.find(({ judgement }) => judgement.state === "leak");
-  const open = runs.filter(({ judgement }) => judgement.state !== "clear");
-  const growing = open.find(({ judgement }) => judgement.sites.length > 0);
-  const shown = leaking ?? growing ?? open[0];
+  const undecidedRuns = runs.filter(({ judgement }) =>
+    judgement.state !== "clear"
+  );
+  const growing = undecidedRuns.find(({ judgement }) =>
+    judgement.sites.length > 0
+  );
+  const shown = leaking ?? growing ?? undecidedRuns[0];
   const span = spanOf(shown?.samples ?? []);
   const byLine = describeRun(runs, shown, options);
   const samples = runs.flatMap((run) => run.samples);
@@ -54,7 +63,8 @@ export function conclude(
       byLine: { ...byLine, question: "lost", sites, lingering },
     };
   }
-  const verdict = ended ?? (shown ? undecided(shown) : judgePass(runs));
+  const verdict = endReason ??
+    (shown ? explainUndecided(shown) : judgePass(runs));
   const data = withLoss && verdict.verdict === "no-leak"
     ? dataSites(withLoss.samples)
     : [];
@@ -96,7 +106,8 @@ function concludeLeak(
   if (silencesServices && followsFaults) leak.needsSilentService = true;
   const library = findBlamedLibrary(run.question, facts.sites);
   const byLine = { ...facts };
-  // A leaky library is known to have no limit.
+  // A library with a known leak keeps entries without limit, so there is no
+  // table size to rule out.
   if (!library) byLine.entries = estimateEntries(run.judgement.sites, span.to);
   if (leak.needsLoss) byLine.stuck = stuckSites(run.samples);
   const verdict = { ...leak, usesGoLibrary: library?.language === "Go" };
@@ -104,9 +115,10 @@ function concludeLeak(
 }
 
 /**
- * If a leak comes from lost messages, a leaky library at any growing site gets
- * the blame. Otherwise it must be at the first site, since its few callbacks may
- * be unrelated to the leak.
+ * Finds a library with a known leak among the growing sites. If the leak comes
+ * from lost messages, the library may be at any site. Otherwise the library
+ * must be at the first site, since a few leaked callbacks may be unrelated to
+ * the main growth.
  */
 function findBlamedLibrary(
   question: Question,
@@ -119,7 +131,7 @@ function findBlamedLibrary(
 }
 
 /** Returns the reason why a question has ended without an answer. */
-export function undecided({ judgement }: QuestionRun): NoVerdict {
+export function explainUndecided({ judgement }: QuestionRun): NoVerdict {
   const reason = judgement.state === "like-data" ? "like-data" : "too-few";
   return { verdict: "unknown", reason };
 }
@@ -129,6 +141,7 @@ function judgePass(runs: readonly QuestionRun[]): NoLeak | NoVerdict {
   const samplesOf = (wanted: Question) =>
     runs.find(({ question }) => question === wanted)?.samples ?? [];
   const healthy = samplesOf("healthy").at(-1);
+  // The pass quotes the run with lost messages, unless nothing was lost there.
   const usesLoss = !healthy || hasLostMessages(samplesOf("lost"));
   const samples = samplesOf(usesLoss ? "lost" : "healthy");
   // Nodes that have stopped answering don't grow either, so that is not a pass.

@@ -1,11 +1,14 @@
-/** Estimates how many entries are behind the memory of a site. */
+/**
+ * Estimates how many entries of a collection are behind the memory of a site,
+ * which is a place that holds memory, usually a source line.
+ */
 import { countEvents, levelOf, type LineSample, siteOf } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 /**
  * Whether a site consists of large blocks, such as hash tables, so that its
- * number of objects doesn't reveal its number of entries. All sites of a
- * sampling probe are treated this way.
+ * number of objects doesn't reveal its number of entries. A probe that only
+ * samples allocations reports no objects, so all its sites count as tables.
  */
 export function isTable(id: string, sample: LineSample): boolean {
   const objects = levelOf(id, sample, "objects");
@@ -13,13 +16,19 @@ export function isTable(id: string, sample: LineSample): boolean {
   return levelOf(id, sample) >= objects * THRESHOLDS.objectBytes;
 }
 
-/** Whether a probe counts the entries of a site themselves, such as threads or the items of a variable. */
+/**
+ * Whether a probe counts the entries of a site themselves, such as threads or
+ * the items of a variable.
+ */
 function countsEntries(id: string, sample: LineSample): boolean {
   const { unit, variable } = siteOf(id, sample) ?? {};
   return Boolean(unit ?? variable);
 }
 
-/** Estimates the number of entries that the growing sites have in each node. An entry may consist of several objects. */
+/**
+ * Estimates the number of entries that the growing sites have in each node. An
+ * entry may consist of several objects.
+ */
 export function estimateEntries(
   ids: readonly string[],
   sample: LineSample,
@@ -32,5 +41,7 @@ export function estimateEntries(
     const objects = levelOf(id, sample, "objects");
     return countsEntries(id, sample) ? objects : Math.min(objects, events);
   });
+  // The smallest estimate is the safe one: a larger table limit is not ruled
+  // out.
   return Math.ceil(Math.min(...estimates) / sample.nodes);
 }

@@ -1,4 +1,8 @@
-/** The sites that a verdict lists, with their growth. */
+/**
+ * Selects the sites that a verdict lists, and computes their growth. A site is
+ * a place that holds memory, usually a source line. The "run without loss" is a
+ * control cluster that gets the same requests, but loses no messages.
+ */
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import type { Site } from "../../languages/runtime.ts";
 import type { GrownSite } from "../verdict.ts";
@@ -31,17 +35,23 @@ export function grownSites(
   }).filter(({ bytes }) => bytes > 0);
   // List goroutines, tasks, threads and callbacks first: they are usually what
   // keeps the other memory alive.
-  const waits = ({ unit, file }: Site) => Boolean(unit && file);
-  return [...sites.filter(waits), ...sites.filter((site) => !waits(site))];
+  const isWaiter = ({ unit, file }: Site) => Boolean(unit && file);
+  return [
+    ...sites.filter(isWaiter),
+    ...sites.filter((site) => !isWaiter(site)),
+  ];
 }
 
-/** Returns the sites that have grown both with and without loss, the largest first. */
+/**
+ * Returns the sites that have grown both with and without loss, the largest
+ * first.
+ */
 export function dataSites(samples: readonly LineSample[]): GrownSite[] {
   const span = spanOf(samples);
   if (!span || !isNonEmpty(samples)) return [];
   const { from, to } = span;
-  // Stored data takes at least one pointer per request. Smaller growth is just
-  // a buffer that was enlarged.
+  // Stored data takes at least one pointer per request, and `bytesPerEvent` is
+  // half a pointer. Smaller growth is just a buffer that was enlarged.
   const pointerBytes = 2 * THRESHOLDS.bytesPerEvent * countRequests(span);
   const leastBytes = Math.max(visibleBytes(samples), pointerBytes);
   return Object.entries(to.live).map(([id, { site }]) => {
@@ -53,14 +63,19 @@ export function dataSites(samples: readonly LineSample[]): GrownSite[] {
     .sort((x, y) => y.bytes - x.bytes);
 }
 
-/** Returns the goroutines, tasks and threads that wait only in the run with loss, and whose number doesn't grow. */
+/**
+ * Returns the goroutines, tasks and threads that wait only in the run with
+ * loss, and whose number doesn't grow.
+ */
 export function stuckSites(samples: readonly LineSample[]): GrownSite[] {
-  // The last sample of a leak is the one without requests.
+  // The last sample of a leak follows rounds without requests, so compare the
+  // two samples before it.
   const [before, last] = lastThree(samples) ?? [];
   if (!before || !last) return [];
   return Object.entries(last.live).filter(([id, { site, objects }]) => {
-    const waits = site.unit && site.file && !site.variable;
-    return waits && !last.control?.[id] && objects === before.live[id]?.objects;
+    const isWaiter = site.unit && site.file && !site.variable;
+    return isWaiter && !last.control?.[id] &&
+      objects === before.live[id]?.objects;
   }).map(([, { site, ...amounts }]) => ({ ...site, ...amounts }));
 }
 

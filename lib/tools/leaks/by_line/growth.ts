@@ -1,4 +1,8 @@
-/** Finds the sites that have grown with the latest sample. */
+/**
+ * Finds the sites (places that hold memory, usually source lines) that have
+ * grown with the latest sample. Growth is measured against a control cluster,
+ * which gets the same requests but loses no messages.
+ */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
   countEvents,
@@ -11,6 +15,7 @@ import {
 import { growthFloor } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
+/** The sites that have grown, and whether their memory may only have moved. */
 export interface Growth {
   /** The ids of the sites, the fastest first. */
   sites: string[];
@@ -20,7 +25,9 @@ export interface Growth {
    * allocated on another line.
    */
   mayHaveMoved: boolean;
-  /** Like `mayHaveMoved`, but counting only differences that exceed the noise. */
+  /**
+   * Like `mayHaveMoved`, but counting only differences that exceed the noise.
+   */
   hasMoved: boolean;
 }
 
@@ -40,17 +47,22 @@ export function measureGrowth(
   const grownData = gainOf(sites.filter((id) => mayBeData(id, to)), from, to);
   const explainsGrowth = (ids: string[]) =>
     -gainOf(ids, from, to) >= THRESHOLDS.most * grownData;
-  const lacking = Object.keys(to.control ?? {})
+  const shrunkIds = Object.keys(to.control ?? {})
     .filter((id) => mayBeData(id, to) && gain(id) < 0);
-  const clearlyLacking = lacking.filter((id) => -gain(id) > noiseOf(id, to));
+  const clearlyShrunkIds = shrunkIds.filter((id) =>
+    -gain(id) > noiseOf(id, to)
+  );
   return {
     sites,
-    mayHaveMoved: explainsGrowth(lacking),
-    hasMoved: explainsGrowth(clearlyLacking),
+    mayHaveMoved: explainsGrowth(shrunkIds),
+    hasMoved: explainsGrowth(clearlyShrunkIds),
   };
 }
 
-/** A site must exceed all its earlier samples. If it only returns to an earlier size, it is just fluctuating. */
+/**
+ * Returns the ids of the sites that exceed all their earlier samples. A site
+ * that only returns to an earlier size is just fluctuating.
+ */
 function findGrownSites(
   earlier: Readonly<NonEmpty<LineSample>>,
   to: LineSample,
@@ -72,6 +84,8 @@ function findGrownSites(
 /** Returns how many bytes a site's size may vary by chance. */
 function noiseOf(id: string, sample: LineSample): number {
   const held = sample.live[id];
+  // A site without objects was measured by sampling, so its whole size is
+  // noisy.
   const sampled = held?.objects === 0 ? held.bytes : 0;
   return THRESHOLDS.noise * Math.sqrt(Math.max(sampled, dataOf(id, sample)));
 }
@@ -83,6 +97,7 @@ function noiseOf(id: string, sample: LineSample): number {
  */
 function slackOf(id: string, from: LineSample, to: LineSample): number {
   const isCounted = (to.live[id]?.objects ?? 0) > 0;
+  // A real leak adds at least one object per round.
   const hasMoreObjects =
     gainOf([id], from, to, "objects") >= to.rounds - from.rounds;
   return isCounted && !hasMoreObjects

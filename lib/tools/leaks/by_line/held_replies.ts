@@ -3,13 +3,23 @@ import type { Message } from "../../../core/rpc/message.ts";
 import type { TestTime } from "../../process/machine.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
-/** Replies arrive in small batches, because one burst would enlarge a node's queues. */
+/**
+ * Replies arrive in small batches, because one burst would enlarge a node's
+ * queues.
+ */
 const BATCH = { replies: 16, ms: 2 };
-/** "Some" replies are one in this many. Nodes often take turns, so it is no multiple of their usual numbers. */
+/**
+ * `release("some")` delivers one reply in this many. Nodes often take turns, so
+ * the number is coprime to the usual cluster sizes.
+ */
 const SOME_ONE_IN = 7;
-/** No node reaches this id in a run, and it still fits into 32 bits. */
+/**
+ * The first id of made-up replies. No node reaches this id in a run, and it
+ * still fits into 32 bits.
+ */
 const FIRST_UNUSED_ID = 1e9;
 
+/** A store of replies that the network has held back or copied. */
 export class HeldReplies {
   /** The number of held replies that have been delivered. */
   released = 0;
@@ -28,12 +38,15 @@ export class HeldReplies {
     return this.#held.length;
   }
 
+  /** Holds a reply for at least as long as the usual RPC timeouts last. */
   add(reply: Message): void {
     const dueUs = this.#time.nowUs() + THRESHOLDS.late.leastMs * 1000;
     this.#held.push({ reply, dueUs });
   }
 
-  /** Delivers all or some of the replies that have been held for long enough. */
+  /**
+   * Delivers all or some of the replies that have been held for long enough.
+   */
   async release(share: "all" | "some"): Promise<void> {
     const nowUs = this.#time.nowUs();
     const isDue = ({ dueUs }: { dueUs: number }, i: number) =>
@@ -45,8 +58,11 @@ export class HeldReplies {
     await this.#deliverInBatches(due.map(({ reply }) => reply));
   }
 
-  /** Delivers copies of the last released reply, each with an id that no RPC has had. */
-  async imitate(count: number): Promise<void> {
+  /**
+   * Delivers copies of the last released reply, each with an id that no RPC has
+   * had.
+   */
+  async deliverImitations(count: number): Promise<void> {
     const model = this.#lastReleased;
     if (model === undefined) return;
     const copies = Array.from({ length: count }, () => (

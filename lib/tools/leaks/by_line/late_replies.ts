@@ -1,47 +1,65 @@
-/** Looks for leaks of late and repeated replies: first with a trial, then with their questions. */
+/**
+ * Checks whether late or repeated replies leave memory behind. A short trial
+ * comes first. Only if memory grows in the trial do the longer runs of
+ * `REPLY_QUESTIONS` follow, which can prove a leak.
+ */
 import type { LeakOptions } from "../sample.ts";
 import type { LateReplies, NoVerdict } from "../verdict.ts";
-import { undecided } from "./conclusion.ts";
+import { explainUndecided } from "./conclusion.ts";
 import { type OpenCluster, QuestionRun } from "./question_run.ts";
 import { REPLY_QUESTIONS } from "./questions.ts";
 import { ReplyTrial } from "./reply_trial.ts";
 import type { LineSample } from "./samples.ts";
 
-/** Works with new clusters. Returns the reason if it can't go on. */
+/**
+ * A piece of work on clusters that it opens itself. Resolves to a reason if the
+ * work could not be finished.
+ */
 export type Steps = (open: OpenCluster) => Promise<NoVerdict | undefined>;
 
 /**
- * Returns the run that has found a leak, or else the extent of the check.
+ * Runs the check. Returns the run that has found a leak, or else a summary of
+ * how much was checked.
  *
- * @param withLoss The samples of the question "lost", if that has ended.
- * @param play Runs steps, and closes their clusters.
+ * @param withLoss The samples of the run with lost messages, if that run has
+ * ended.
+ * @param play Runs a piece of work, and then closes the work's clusters.
  */
 export async function checkLateReplies(
   options: LeakOptions,
   withLoss: readonly LineSample[],
   play: (steps: Steps) => Promise<NoVerdict | undefined>,
 ): Promise<QuestionRun | LateReplies> {
+  // Nodes that never reply to each other can't get late replies.
   if (withLoss.at(-1)?.answers === 0) return { count: 0 };
   const trial = new ReplyTrial(options, withLoss);
   const failure = await play(async (open) => {
     const cluster = await open();
     return await cluster.use(() => trial.run(cluster));
   });
-  const count = trial.replies;
-  if (trial.suspects.size === 0) return { count, unchecked: failure };
+  const { replies: count, suspects, bounded } = trial.findings;
+  if (suspects.size === 0) return { count, unchecked: failure };
   for (const question of REPLY_QUESTIONS) {
-    const run = new QuestionRun(question, options, trial.bounded);
+    const run = new QuestionRun(question, options, bounded);
     const ended = await play((open) => run.run(open));
     const { state } = run.judgement;
     if (state === "leak") return run;
     if (state !== "clear") {
-      return { count, hasGrown: true, unchecked: ended ?? undecided(run) };
+      return {
+        count,
+        hasGrown: true,
+        unchecked: ended ?? explainUndecided(run),
+      };
     }
   }
   return { count };
 }
 
-/** Returns the reason why an unfinished check leaves the run without a verdict, if it does. */
+/**
+ * Returns the reason why the check is unfinished, if that reason must replace a
+ * pass: the user interrupted the check, or the check ended while memory was
+ * growing. Other failures only add a caveat to the pass.
+ */
 export function findDoubt(
   { unchecked, hasGrown }: LateReplies,
 ): NoVerdict | undefined {

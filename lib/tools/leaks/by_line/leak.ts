@@ -1,4 +1,6 @@
-/** Works out what a leak grows with, and how fast. */
+/**
+ * Works out what a leak grows with (messages, requests or time), and how fast.
+ */
 import type { Usage } from "../../process/machine.ts";
 import { HOUR_MS } from "../amounts.ts";
 import type { GrownSite, Leak, Lingering } from "../verdict.ts";
@@ -15,12 +17,13 @@ import {
 } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
-/** The units of sites that are resources of their own. */
+/** Maps the unit of a site that counts threads or files to that resource. */
 const HANDLES: ReadonlyMap<string | undefined, keyof Usage> = new Map([
   ["thread", "threads"],
   ["open file", "files"],
 ]);
 
+/** The thing that a leak grows with. */
 type Driver = Pick<Leak, "per" | "needsLoss">;
 
 /**
@@ -55,7 +58,10 @@ export function measureLeak(
   };
 }
 
-/** Returns the verdict for memory that is freed eventually, but later than the workload allows. */
+/**
+ * Returns the verdict for memory that is freed eventually, but later than the
+ * workload allows.
+ */
 export function lingeringLeak({ sites: [first] }: Lingering): Leak {
   return {
     verdict: "leak",
@@ -67,12 +73,16 @@ export function lingeringLeak({ sites: [first] }: Lingering): Leak {
   };
 }
 
-/** Decides whether the memory grows with lost messages, with requests, or with time. */
+/**
+ * Decides whether the memory grows with lost messages, with requests, or with
+ * time.
+ */
 function findDriver(
   { question, judgement, samples }: QuestionRun,
   sites: readonly GrownSite[],
   lostMessages: number,
 ): Driver {
+  // Here the messages are the late or repeated replies.
   if (isAboutReplies(question)) return { per: "message" };
   if (question === "lost") return findDriverWithLoss(samples, sites);
   const follows = judgement.state === "leak" ? judgement.follows : undefined;
@@ -96,7 +106,11 @@ function findDriverWithLoss(
     : { per: "request" };
 }
 
-/** For a site that may hold data, the growth without loss has been subtracted already. */
+/**
+ * Whether most of a site's growth also occurs without loss. This is never true
+ * of a site that may hold data, whose growth without loss has been subtracted
+ * already.
+ */
 function growsWithoutLoss(site: GrownSite): boolean {
   const { withoutLoss, bytes } = site;
   if (!withoutLoss || !isNeverData(site)) return false;

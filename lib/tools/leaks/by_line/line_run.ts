@@ -1,6 +1,8 @@
 /**
- * Checks a program that has a probe. It asks each of `QUESTIONS` on fresh
- * clusters, and then checks late replies.
+ * Looks for leaks in a program that has a probe, which reports the live memory
+ * of each source line. The check consists of questions, such as "do lost
+ * messages leave memory behind?". Each of `QUESTIONS` runs on fresh clusters,
+ * and a check of late and repeated replies follows.
  */
 import { errorNote } from "../../diagnosis/stacks/errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
@@ -21,12 +23,18 @@ import { QuestionRun } from "./question_run.ts";
 import { type Question, QUESTIONS } from "./questions.ts";
 import { Stop } from "./stop.ts";
 
+/** A complete leak check with one number of nodes. */
 export class LineRun {
-  /** Whether the nodes of a cluster have answered the requests that set them up. */
+  /**
+   * Whether the nodes of a cluster have answered the requests that set them up.
+   */
   hasStarted = false;
   readonly #options: LeakOptions;
   readonly #abandoned: Promise<NoVerdict>;
-  /** Stops when the run can't go on, or when a leak makes the other questions needless. */
+  /**
+   * Stops when the run can't go on, or when a leak makes the other questions
+   * needless.
+   */
   readonly #end: Stop = new Stop();
   readonly #questionRuns: QuestionRun[] = [];
   readonly #meter: Meter = new Meter();
@@ -35,6 +43,12 @@ export class LineRun {
   #errors: NodeErrors | undefined;
   #stacks: LeakResult["stacks"];
 
+  /**
+   * Prepares the check.
+   *
+   * @param abandoned Resolves if the check must end early, as after an
+   * interrupt.
+   */
   constructor(options: LeakOptions, abandoned: Promise<NoVerdict>) {
     this.#options = options;
     this.#abandoned = abandoned;
@@ -63,33 +77,39 @@ export class LineRun {
     this.#abandoned.then((reason) => this.#end.stop(reason));
     // In real time, the nodes are mostly idle, so all checks run at once.
     const isRealTime = !this.#options.pace;
-    const runningCheck = isRealTime ? this.#checkLateReplies() : undefined;
+    const concurrentReplyCheck = isRealTime
+      ? this.#checkLateReplies()
+      : undefined;
     if (isRealTime) await this.#askAtOnce(suspect);
     else await this.#askInTurn(suspect);
 
     let result = conclude(this.#questionRuns, this.#end.reason, this.#options);
     if (result.verdict.verdict === "no-leak") {
-      const found = await (runningCheck ?? this.#checkLateReplies());
-      if (found) result = this.#withLateReplies(result, found);
+      const outcome = await (concurrentReplyCheck ?? this.#checkLateReplies());
+      if (outcome) result = this.#addLateReplies(result, outcome);
     }
     this.#end.stop();
-    await runningCheck;
+    await concurrentReplyCheck;
     const { effort } = this.#meter;
     const stacks = this.#stacks;
     return { ...result, log: this.#log, errors: this.#errors, stacks, effort };
   }
 
   async #askInTurn(suspect: QuestionRun | undefined): Promise<void> {
-    for (const question of this.#questions(suspect?.question)) {
+    for (const question of this.#listQuestions(suspect?.question)) {
       const run = await this.#ask(question, suspect);
       this.#stopIfLeaking(run);
       if (this.#end.isStopped) return;
     }
   }
 
-  /** A leak ends the run only after the earlier questions have their answers, because a leak in one of those would explain more. */
+  /**
+   * Asks all questions concurrently. A leak ends the run only after the earlier
+   * questions have their answers, because a leak under their simpler conditions
+   * would explain more.
+   */
   async #askAtOnce(suspect: QuestionRun | undefined): Promise<void> {
-    const answers = this.#questions(suspect?.question)
+    const answers = this.#listQuestions(suspect?.question)
       .map((question) => this.#ask(question, suspect));
     const stopAtFirstLeak = async () => {
       for (const answer of answers) this.#stopIfLeaking(await answer);
@@ -101,7 +121,8 @@ export class LineRun {
     if (judgement.state === "leak" || hasConfirmed) this.#end.stop();
   }
 
-  #questions(first?: Question): Question[] {
+  /** Lists the questions that apply to this cluster, starting with `first`. */
+  #listQuestions(first?: Question): Question[] {
     const { nodeIds, load: { peer }, silencesServices } = this.#options;
     if (silencesServices) return ["lost"];
     if (nodeIds.length === 1 && !peer) return ["healthy"];
@@ -125,9 +146,13 @@ export class LineRun {
     return run;
   }
 
-  /** A node that fails in this check keeps the verdict of the other questions. */
+  /**
+   * Checks late and repeated replies, if messages can be lost at all. The check
+   * has its own stop signal, so that a failing node doesn't replace the verdict
+   * of the other questions.
+   */
   async #checkLateReplies(): Promise<QuestionRun | LateReplies | undefined> {
-    if (!this.#questions().includes("lost")) return undefined;
+    if (!this.#listQuestions().includes("lost")) return undefined;
     const withLoss = this.#questionRuns.find(({ question }) =>
       question === "lost"
     );
@@ -138,7 +163,8 @@ export class LineRun {
         const end = new Stop();
         this.#end.stopped.then(() => end.stop(this.#end.reason));
         const { errors } = await this.#play(steps, end);
-        // A node whose reader has died keeps nothing, but that is no pass.
+        // A node whose input thread has died keeps no replies, but must not
+        // pass.
         const error = errors?.threadError;
         if (error) end.stop(failureOf(errorNote(error, error.atMs).text));
         return end.reason;
@@ -146,19 +172,27 @@ export class LineRun {
     );
   }
 
-  #withLateReplies(
+  /** Records the outcome of the late replies, and returns the revised pass. */
+  #addLateReplies(
     pass: Conclusion,
-    found: QuestionRun | LateReplies,
+    outcome: QuestionRun | LateReplies,
   ): Conclusion {
-    if (found instanceof QuestionRun) {
-      this.#questionRuns.push(found);
+    if (outcome instanceof QuestionRun) {
+      this.#questionRuns.push(outcome);
       return conclude(this.#questionRuns, undefined, this.#options);
     }
-    const verdict = findDoubt(found) ?? pass.verdict;
-    return { ...pass, verdict, byLine: { ...pass.byLine, lateReplies: found } };
+    const verdict = findDoubt(outcome) ?? pass.verdict;
+    return {
+      ...pass,
+      verdict,
+      byLine: { ...pass.byLine, lateReplies: outcome },
+    };
   }
 
-  /** Runs steps until they are done or `end` stops, and closes their clusters. A failure stops `end`. */
+  /**
+   * Runs steps until they are done or `end` stops, and closes their clusters. A
+   * failure stops `end`.
+   */
   async #play(steps: Steps, end: Stop): Promise<Evidence> {
     const clusters = new ClusterGroup(this.#options, this.#meter, end);
     const open = async () => {

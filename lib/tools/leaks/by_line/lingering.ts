@@ -24,6 +24,7 @@ import { visibleBytes } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
 const DEADLINE_MS = THRESHOLDS.deadlineMs.virtual;
+/** The time for which the nodes run in each phase, apart from pauses. */
 const RUNNING_MS = PHASE_MS.busy + PHASE_MS.idle;
 /**
  * Each wait lasts this fraction of the time since the last loss, so the result
@@ -36,17 +37,22 @@ const STEP = 0.05;
  */
 const NEARLY_GONE = 0.25;
 
-/** A site that holds more than in the run without loss. */
+/**
+ * A site (a place that holds memory) that is larger than in the run without
+ * loss.
+ */
 interface Suspect {
   id: string;
+  /** The amount by which the site is larger. */
   excess: GrownSite;
-  /** The quantity in which it is measured, and the amount below which it doesn't count. */
+  /** Whether the excess is measured in objects or in bytes. */
   quantity: Quantity;
+  /** An excess below this amount is negligible. */
   threshold: number;
 }
 
 interface Freed extends Suspect {
-  /** The fraction of its excess that is left. */
+  /** The fraction of the excess that is left. */
   shareLeft: number;
 }
 
@@ -54,8 +60,8 @@ interface Freed extends Suspect {
  * Waits in virtual time until the memory for lost messages is freed, but at
  * most about as long as it took to collect the samples.
  *
- * @param round The round that produced the samples. They must have shown no
- * leak.
+ * @param samples The samples so far, which must have shown no leak.
+ * @param round The round that produced the samples.
  */
 export async function findLingering(
   cluster: Cluster,
@@ -64,19 +70,24 @@ export async function findLingering(
 ): Promise<Lingering | undefined> {
   if (!isNonEmpty(samples)) return undefined;
   const last = lastItem(samples);
-  let waiting = findSuspects(samples);
+  let unfreed = findSuspects(samples);
 
-  /** Lets time pass. Returns the suspects that were freed meanwhile, and removes them from those that wait. */
-  async function wait(phases: number, pauseMs: number): Promise<Freed[]> {
+  /**
+   * Lets time pass, and then removes and returns the suspects that were freed.
+   */
+  async function waitAndTakeFreed(
+    phases: number,
+    pauseMs: number,
+  ): Promise<Freed[]> {
     const idle = [{ loses: false, pauseMs }];
     const measured = await cluster.use(() =>
       cluster.measureAfter(phases, idle)
     );
     const live = measured?.live ?? last.live;
-    const freed = waiting.flatMap((suspect) =>
+    const freed = unfreed.flatMap((suspect) =>
       checkFreed(suspect, last, live) ?? []
     );
-    waiting = waiting.filter((suspect) =>
+    unfreed = unfreed.filter((suspect) =>
       !freed.some(({ id }) => id === suspect.id)
     );
     return freed;
@@ -84,15 +95,15 @@ export async function findLingering(
 
   // First let the nodes run without pauses. A backlog doesn't drain while they
   // are suspended, and a timeout that counts ticks doesn't expire.
-  if (waiting.length > 0) await wait(DEADLINE_MS / RUNNING_MS, 0);
+  if (unfreed.length > 0) await waitAndTakeFreed(DEADLINE_MS / RUNNING_MS, 0);
   const roundMs = lengthOf(round) + round.length * DEADLINE_MS;
   const patienceMs = (last.rounds + 1) * roundMs;
   const sites: GrownSite[] = [];
   let stayMs = 0;
-  while (waiting.length > 0 && cluster.sinceLossMs < patienceMs) {
+  while (unfreed.length > 0 && cluster.sinceLossMs < patienceMs) {
     const fromMs = cluster.sinceLossMs;
     const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
-    for (const { excess, shareLeft } of await wait(1, pauseMs)) {
+    for (const { excess, shareLeft } of await waitAndTakeFreed(1, pauseMs)) {
       sites.push(excess);
       // Entries expire at a constant rate, so extrapolate to the time when the
       // remaining ones will be gone.
@@ -103,7 +114,10 @@ export async function findLingering(
   return isNonEmpty(sites) ? { sites, stayMs } : undefined;
 }
 
-/** Returns the sites whose excess is about one object for each message that one round loses, or more. */
+/**
+ * Returns the sites whose excess is large enough to be memory for lost
+ * messages: roughly one object for each message that a round loses.
+ */
 function findSuspects(samples: Readonly<NonEmpty<LineSample>>): Suspect[] {
   const last = lastItem(samples);
   const busy = spanOf(samples)?.to ?? last;
@@ -125,6 +139,7 @@ function findSuspects(samples: Readonly<NonEmpty<LineSample>>): Suspect[] {
   });
 }
 
+/** Returns the suspect with its remainder if nearly all its excess is gone. */
 function checkFreed(
   suspect: Suspect,
   last: LineSample,

@@ -1,7 +1,8 @@
 /**
  * Installs the memory probes in a cluster's nodes, and collects their reports.
- * Each node gets the probes of all runtimes, because a wrapper script may start
- * a program in any language.
+ * A probe is code inside a node that reports the live memory of each site,
+ * which is usually a source line. Each node gets the probes of all runtimes,
+ * because a wrapper script may start a program in any language.
  */
 import {
   appendFileSync,
@@ -52,22 +53,26 @@ export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
   return LEAKY_LIBRARIES.find((library) => library.calls.test(calls));
 }
 
+/** Returns a key that is equal for equal sites. */
 export function idOf(site: Site): string {
   const { file, line, name, calls, unit, dependency, variable } = site;
   return [file, line, name, calls, unit, dependency, variable].join("\t");
 }
 
+/** The probes of one cluster, and their latest reports. */
 export class Probes {
-  /** The memory that the probes have reported since the last call of `ask`. */
+  /** The memory that the probes have reported since the latest request. */
   live: Record<string, Held> = {};
   /**
-   * For each node, the runtimes whose probes have finished their report since
-   * `ask`.
+   * For each node, the runtimes whose probes have answered the latest request.
    */
   readonly reported: Map<string, string[]> = new Map();
-  /** The last error that a probe has reported since `ask`. */
+  /** The last error that a probe has reported since the latest request. */
   failure: string | undefined;
-  /** The command that starts a node: the user's, or one that a probe needs in its place. */
+  /**
+   * The command that starts a node: the user's command, or a probe's wrapper
+   * for it.
+   */
   readonly command: NodeCommand;
   /**
    * The folder for the probes' files. Without permissions, Deno loads a probe
@@ -76,11 +81,11 @@ export class Probes {
   readonly #folder: string = realpathSync(
     mkdtempSync(join(tmpdir(), "gyre-probes-")),
   );
-  readonly #requests: string = join(this.#folder, PROBE_FILE);
+  readonly #requestFile: string = join(this.#folder, PROBE_FILE);
   readonly #loaders: ((env: Variables) => Variables)[];
 
   constructor(program: ProbedProgram) {
-    writeFileSync(this.#requests, "");
+    writeFileSync(this.#requestFile, "");
     this.#loaders = all("probe")
       .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
     const [wrapped = program] = all("probe")
@@ -106,7 +111,7 @@ export class Probes {
   }
 
   #addVariables(userEnv: Variables): Variables {
-    let env: Variables = { ...userEnv, [PROBE_VARIABLE]: this.#requests };
+    let env: Variables = { ...userEnv, [PROBE_VARIABLE]: this.#requestFile };
     for (const load of this.#loaders) env = load(env);
     return env;
   }
@@ -121,13 +126,14 @@ export class Probes {
    * Clears the previous reports, and requests new ones by appending to the file
    * that probes poll.
    */
-  ask(): void {
+  requestReports(): void {
     this.live = {};
     this.reported.clear();
     this.failure = undefined;
-    appendFileSync(this.#requests, ".");
+    appendFileSync(this.#requestFile, ".");
   }
 
+  /** Adds memory to a site of `live`. */
   add(reported: Site, objects: number, bytes: number): void {
     if (!(bytes > 0)) return;
     // Merge all allocations of a line into one site, except those inside a

@@ -1,4 +1,10 @@
-/** Plays the rounds of one question until it has an answer. */
+/**
+ * Runs one question of a leak check, such as "do lost messages leave memory
+ * behind?". It plays rounds of requests and faults on a cluster, and samples
+ * the memory of each site (usually a source line) until the samples answer the
+ * question. Some questions also need controls: clusters that get the same
+ * requests without the fault.
+ */
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { cycle } from "../cycle.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
@@ -32,24 +38,33 @@ export type OpenCluster = () => Promise<Cluster>;
 /** The rounds between two samples. */
 interface Step {
   count: number;
-  /** Whether they have no requests. */
+  /** Whether these rounds have no requests. */
   isQuiet: boolean;
 }
 
+/** The clusters, samples and answer of one question. */
 export class QuestionRun {
   readonly question: Question;
   readonly samples: LineSample[] = [];
+  /** The answer that the samples so far give. */
   judgement: Judgement = judge([]);
   /**
    * Whether this run has reproduced a leak that was found with fewer nodes.
    */
   hasConfirmed = false;
+  /** Memory for lost messages that was freed, but only after a long time. */
   lingering: Lingering | undefined;
-  /** The ids of sites that are known to have a limit. The samples leave them out. */
+  /**
+   * The ids of sites that are known to have a limit. The samples leave them
+   * out.
+   */
   readonly bounded: ReadonlySet<string>;
   readonly #options: LeakOptions;
-  /** The share of the time limit that was spent at the start, and at each sample. */
-  readonly #spent: number[] = [];
+  /**
+   * The share of the time limit that was spent at the start, and at each
+   * sample.
+   */
+  readonly #spentShares: number[] = [];
 
   constructor(
     question: Question,
@@ -62,8 +77,8 @@ export class QuestionRun {
   }
 
   /**
-   * Opens the clusters, and samples them until the question is answered. Returns
-   * a reason if a problem must end the other questions too.
+   * Opens the clusters, and samples them until the question is answered.
+   * Returns a reason if a problem must end the other questions too.
    *
    * @param knownLeaks The ids of the sites that leak with fewer nodes. Their
    * steady growth ends the run.
@@ -74,7 +89,7 @@ export class QuestionRun {
   ): Promise<NoVerdict | undefined> {
     const { question } = this;
     const { load, pace, spent } = this.#options;
-    this.#spent.push(spent());
+    this.#spentShares.push(spent());
     const cluster = await open();
     const hasProbe = await cluster.use(() => cluster.measure());
     if (!hasProbe) return withoutProbe(cluster.probeFailure);
@@ -91,7 +106,8 @@ export class QuestionRun {
       knownLeaks,
     );
     if (problem) return problem;
-    // In real time, memory that is freed very late is already reported as a leak.
+    // In real time, memory that is freed very late is already reported as a
+    // leak.
     if (question === "lost" && pace && this.judgement.state === "clear") {
       this.lingering = await findLingering(cluster, this.samples, usual);
     }
@@ -99,7 +115,8 @@ export class QuestionRun {
   }
 
   /**
-   * Plays and measures rounds until the question is answered. Returns a reason if it can't go on.
+   * Plays and measures rounds until the question is answered. Returns a reason
+   * if it can't go on.
    *
    * @param clusters The cluster under test, followed by its controls.
    */
@@ -136,11 +153,11 @@ export class QuestionRun {
       rounds: this.#rounds + count,
       isQuiet,
       ...own,
-      live: this.#largestOf([own]),
+      live: this.#mergeByLargest([own]),
     };
-    if (controls.length > 0) sample.control = this.#largestOf(controls);
+    if (controls.length > 0) sample.control = this.#mergeByLargest(controls);
     this.samples.push(sample);
-    this.#spent.push(spent());
+    this.#spentShares.push(spent());
     onSample(sample);
     this.judgement = judge(this.samples);
   }
@@ -149,8 +166,11 @@ export class QuestionRun {
     return this.samples.at(-1)?.rounds ?? 0;
   }
 
-  /** Returns the largest size that each site has in some measurements. */
-  #largestOf(measurements: readonly Measurement[]): Live {
+  /**
+   * Returns the largest size of each site across the measurements, without the
+   * `bounded` sites.
+   */
+  #mergeByLargest(measurements: readonly Measurement[]): Live {
     const largest: Record<string, Held> = {};
     for (const { live } of measurements) {
       for (const [id, held] of Object.entries(live)) {
@@ -161,11 +181,16 @@ export class QuestionRun {
     return largest;
   }
 
-  /** Chooses the rounds before the next sample. Returns `undefined` if the question has its answer. */
+  /**
+   * Chooses the rounds before the next sample. Returns `undefined` if the
+   * question has its answer.
+   */
   #planStep(round: Round): Step | undefined {
     const { state } = this.judgement;
     const rounds = this.#rounds;
     const quarter = Math.ceil(rounds / 4);
+    // "level" needs only a short confirmation. Open or steady growth needs a
+    // run that is twice as long.
     if (state === "level") return { count: quarter, isQuiet: false };
     if (state === "open" || (state === "steady" && !this.#hasGrownEnough())) {
       return { count: Math.max(1, rounds), isQuiet: false };
@@ -200,20 +225,26 @@ export class QuestionRun {
     if (hasNoLimit || isTooLarge(doubled)) return true;
     // Entries that expire also grow steadily at first. Run until their expiry
     // would have slowed the growth noticeably.
+    // If growth stops at the deadline, the second half of a run of this length
+    // is slower than the first by the factor `speed.least`.
     const flatMs = 2 * deadlineOf(this.#options) / (1 + THRESHOLDS.speed.least);
     if (last.ms < flatMs) return false;
     return estimateEntries(sites, before) >= this.#options.tableLimit ||
       !this.#hasTimeToDouble();
   }
 
+  /**
+   * Whether doubling the rounds would fit into this question's share of time.
+   */
   #hasTimeToDouble(): boolean {
-    const [start = 0] = this.#spent;
-    const [a, b, now] = lastThree(this.#spent) ?? [start, start, start];
+    const [start = 0] = this.#spentShares;
+    const [older, previous, now] = lastThree(this.#spentShares) ??
+      [start, start, start];
     // The next doubling can cost more than twice as much as the last one, for
     // example if the nodes send all their data in each message. The ratio is
     // NaN if neither took measurable time.
-    const lastCost = now - b;
-    const nextCost = lastCost * Math.max(2, lastCost / (b - a) || 0);
+    const lastCost = now - previous;
+    const nextCost = lastCost * Math.max(2, lastCost / (previous - older) || 0);
     return now + nextCost - start <= THRESHOLDS.timeShare * (1 - start);
   }
 }
@@ -232,7 +263,7 @@ async function measureAll(
   const silent = clusters.find((_, index) => reports[index] === undefined);
   const measured = reports.filter((report) => report !== undefined);
   if (silent || !isNonEmpty(measured)) {
-    return probeSilence(silent ?? clusters[0]);
+    return explainMissingReport(silent ?? clusters[0]);
   }
   if (measured.some(isTooLarge)) {
     return { verdict: "unknown", reason: "too-large" };
@@ -241,7 +272,7 @@ async function measureAll(
 }
 
 /** Returns the reason why a running cluster could not be measured. */
-export function probeSilence({ probeFailure }: Cluster): NoVerdict {
+export function explainMissingReport({ probeFailure }: Cluster): NoVerdict {
   return probeFailure ? withoutProbe(probeFailure) : failureOf(
     "a node's probe has stopped answering, as if the node were stuck",
   );

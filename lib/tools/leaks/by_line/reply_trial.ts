@@ -1,63 +1,90 @@
 /**
- * A short trial with late and repeated replies. It measures one cluster before
- * and after they arrive. Most nodes keep nothing, and so need none of the slow
- * questions of `REPLY_QUESTIONS`. Only those can prove a leak.
+ * A short trial with late and repeated replies. The trial measures the memory
+ * of each site (usually a source line) before and after such replies arrive.
+ * Most nodes keep nothing, and can skip the slow runs of `REPLY_QUESTIONS`. The
+ * trial only finds suspects; proving a leak takes those runs.
  */
 import type { LeakOptions } from "../sample.ts";
 import type { NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
-import { probeSilence } from "./question_run.ts";
+import { explainMissingReport } from "./question_run.ts";
 import { busyPhaseOf, type Phase } from "./rounds.ts";
 import { changeOf, type LineSample } from "./samples.ts";
 import { faultsToBeatNoise, samplingNoise } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
+/** A phase without requests or faults. */
 const QUIET: Phase = { loses: false };
 
-export class ReplyTrial {
+/** The result of a trial. */
+export interface TrialFindings {
   /** The number of late and repeated replies that the nodes got. */
-  replies = 0;
-  /** The ids of the sites that grew when those arrived, and that may have no limit. */
-  readonly suspects: Set<string> = new Set();
+  replies: number;
+  /** The ids of the sites that grew with the replies, and may have no limit. */
+  suspects: ReadonlySet<string>;
   /** The ids of the sites that grew, but only up to a limit. */
-  readonly bounded: Set<string> = new Set();
+  bounded: ReadonlySet<string>;
+}
+
+/** One trial, whose findings can be read even if it is abandoned halfway. */
+export class ReplyTrial {
+  #replies = 0;
+  readonly #suspects: Set<string> = new Set();
+  readonly #bounded: Set<string> = new Set();
   readonly #options: LeakOptions;
   readonly #withLoss: readonly LineSample[];
 
   /**
    * Prepares a trial in which replies come late or twice.
    *
-   * @param withLoss The samples of the question "lost", if that has ended. They
-   * set the trial's length.
+   * @param withLoss The samples of the run with lost messages, if that run has
+   * ended. They set the trial's length.
    */
   constructor(options: LeakOptions, withLoss: readonly LineSample[]) {
     this.#options = options;
     this.#withLoss = withLoss;
   }
 
+  /** The findings so far. */
+  get findings(): TrialFindings {
+    return {
+      replies: this.#replies,
+      suspects: this.#suspects,
+      bounded: this.#bounded,
+    };
+  }
+
+  /** Runs the trial. Returns a reason if the cluster could not be measured. */
   async run(cluster: Cluster): Promise<NoVerdict | undefined> {
-    await this.#collectReplies(cluster);
+    await this.#holdBackReplies(cluster);
     // In the quiet phase, retries succeed and new data stops spreading. A few
-    // replies run their code for the first time, which may allocate memory once.
+    // replies run their code for the first time, which may allocate memory
+    // once.
     const measureAfter = (releases: "some" | "all") =>
       cluster.measureAfter(1, [{ ...QUIET, releases }]);
     const before = await measureAfter("some");
     const after = await measureAfter("all");
-    if (!before || !after) return probeSilence(cluster);
-    this.replies = after.released;
-    if (this.replies === 0) return undefined;
-    const floor = Math.max(
-      THRESHOLDS.bytesPerEvent * this.replies / 2,
+    if (!before || !after) return explainMissingReport(cluster);
+    this.#replies = after.released;
+    if (this.#replies === 0) return undefined;
+    // As in the other runs, the threshold is half of `bytesPerEvent` for each
+    // event, unless the probe's noise is larger.
+    const minGrowth = Math.max(
+      THRESHOLDS.bytesPerEvent * this.#replies / 2,
       samplingNoise(before),
     );
     for (const id of Object.keys(after.live)) {
-      if (growthOf(id, before, after) >= floor) this.suspects.add(id);
+      if (growthOf(id, before, after) >= minGrowth) this.#suspects.add(id);
     }
-    await this.#findLimits(cluster, after, floor);
+    await this.#ruleOutBoundedSites(cluster, after, minGrowth);
     return undefined;
   }
 
-  async #collectReplies(cluster: Cluster): Promise<void> {
+  /**
+   * Plays one phase whose replies are copied, and then phases whose replies are
+   * delayed, until the cluster holds enough replies.
+   */
+  async #holdBackReplies(cluster: Cluster): Promise<void> {
     const { late } = THRESHOLDS;
     const [first] = this.#withLoss;
     const wanted = Math.max(late.replies, first ? faultsToBeatNoise(first) : 0);
@@ -73,42 +100,48 @@ export class ReplyTrial {
   }
 
   /**
-   * Clears the suspects that are tables of recent ids. A node may send too few
-   * RPCs to fill such a table in time, so it gets made-up replies. No network
-   * would send those, so they never prove a leak.
+   * Moves the suspects that stop growing, such as tables of recent ids, to the
+   * bounded sites. A node may send too few RPCs to fill such a table in time,
+   * so the node gets made-up replies in growing batches. No network would send
+   * such replies, so they never prove a leak.
    */
-  async #findLimits(
+  async #ruleOutBoundedSites(
     cluster: Cluster,
     start: Measurement,
-    floor: number,
+    minGrowth: number,
   ): Promise<void> {
-    // A thread for each of those replies could exhaust the machine.
-    if ([...this.suspects].some((id) => start.live[id]?.site.unit)) return;
-    // The real replies may be too few for a sampling probe, so all its sites get the first step.
+    // A site with a unit counts threads or the like, and a thread for each
+    // made-up reply could exhaust the machine.
+    if ([...this.#suspects].some((id) => start.live[id]?.site.unit)) return;
+    // The real replies may have been too few for a sampling probe to notice, so
+    // all its sites are watched during the first batch.
     const isSampled = samplingNoise(start) > 0;
-    let growing = isSampled ? Object.keys(start.live) : [...this.suspects];
+    let growing = isSampled ? Object.keys(start.live) : [...this.#suspects];
     let sent = 0;
     let previous = start;
     const { late, little } = THRESHOLDS;
-    const most = late.imitationsPerEntry * this.#options.tableLimit;
-    while (growing.length > 0 && sent < most) {
-      // Each step at least doubles all replies so far, so that no spare capacity can hold it.
-      const count = Math.max(sent + this.replies, late.firstImitations);
-      await cluster.held.imitate(count);
+    const maxImitations = late.imitationsPerEntry * this.#options.tableLimit;
+    while (growing.length > 0 && sent < maxImitations) {
+      // Each batch at least doubles the replies so far, so that it can't fit
+      // into a table's spare capacity.
+      const count = Math.max(sent + this.#replies, late.firstImitations);
+      await cluster.held.deliverImitations(count);
       const now = await cluster.measureAfter(1, [QUIET]);
       if (!now) return;
+      // After the first batch, a site must keep up a small share of its growth.
       const threshold = (id: string) =>
-        sent === 0 ? floor : little * growthOf(id, start, previous);
-      const goesOn = (id: string) =>
+        sent === 0 ? minGrowth : little * growthOf(id, start, previous);
+      const keepsGrowing = (id: string) =>
         growthOf(id, previous, now) >= threshold(id);
-      // A site that ignores the first step shows nothing about its limit.
-      const full = sent > 0 ? growing.filter((id) => !goesOn(id)) : [];
+      // A site that doesn't grow with the first batch shows nothing about its
+      // limit.
+      const full = sent > 0 ? growing.filter((id) => !keepsGrowing(id)) : [];
       for (const id of full) {
-        this.suspects.delete(id);
-        this.bounded.add(id);
+        this.#suspects.delete(id);
+        this.#bounded.add(id);
       }
-      growing = growing.filter(goesOn);
-      for (const id of growing) this.suspects.add(id);
+      growing = growing.filter(keepsGrowing);
+      for (const id of growing) this.#suspects.add(id);
       sent += count;
       previous = now;
     }

@@ -1,4 +1,8 @@
-/** Defines the requests and message loss in one round of each question. */
+/**
+ * Defines the requests and faults of a leak check. The check asks questions,
+ * such as "do lost messages leave memory behind?". For each question, a cluster
+ * repeats one round, which is a short sequence of phases.
+ */
 import type { LeakLoad } from "../../../testing/maelstrom/test_workload.ts";
 import {
   isAboutReplies,
@@ -18,7 +22,10 @@ export interface Phase {
    * services. A late reply, or the copy of a repeated one, is held back.
    */
   replies?: ReplyQuestion | "lost" | undefined;
-  /** The number of replies with that fate. The default is `THRESHOLDS.late.mostReplies`. */
+  /**
+   * The number of replies with that fate. The default is
+   * `THRESHOLDS.late.mostReplies`.
+   */
   maxReplies?: number;
   /** The held replies that arrive at the end of the busy part. */
   releases?: "all" | "some";
@@ -51,12 +58,16 @@ export const PHASE_MS = { busy: 2000, idle: 1000 } as const;
 /** The numbers of requests in each kind of phase. */
 const REQUESTS = {
   busy: { writes: 36, reads: 12 },
-  /** A few values must still arrive from peers, so that the code for those runs. */
+  /**
+   * A few values must still arrive from peers, so that the code that handles
+   * them runs.
+   */
   healed: { writes: 3 },
   readOnly: { reads: 144 },
   first: { writes: 12 },
 } as const;
 
+/** Returns the round that the cluster under test repeats for a question. */
 export function roundOf(question: Question, load: LeakLoad): Round {
   const busy = busyPhaseOf(load);
   const healed = { loses: false, ...REQUESTS.healed };
@@ -69,21 +80,30 @@ export function roundOf(question: Question, load: LeakLoad): Round {
 
 /** Returns a phase with new data, and without faults. */
 export function busyPhaseOf({ isIdempotent = false }: LeakLoad): Phase {
-  // If all nodes get each value from a client, they have the same data with and without faults.
+  // If all nodes get each value from a client, they have the same data with and
+  // without faults.
   return { loses: false, writesToAll: isIdempotent, ...REQUESTS.busy };
 }
 
-/** Gives the nodes some data before a question that has only reads. */
+/**
+ * Returns a round that gives the nodes some data, for a question whose usual
+ * round has only reads.
+ */
 export function firstRoundOf(question: Question): Round {
   return [{ loses: question === "outage", ...REQUESTS.first }];
 }
 
-/** Returns the round of each control cluster that a question needs. */
+/**
+ * Returns the round of each control cluster that a question needs. A control
+ * gets the same requests as the cluster under test, without the fault in
+ * question.
+ */
 export function controlsOf(question: Question, round: Round): Round[] {
   if (question === "healthy" || question === "outage") return [];
   if (question !== "late") return [withoutFaults(round)];
   // A late reply also causes a timeout, and often a retry. The second control
-  // has those too, so that only the reply's arrival makes the difference.
+  // has the timeouts and retries too, so that only the reply's arrival makes
+  // the difference.
   const unanswered = round.map((phase): Phase => (
     { ...phase, replies: phase.replies && "lost" }
   ));

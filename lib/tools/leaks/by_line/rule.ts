@@ -1,6 +1,6 @@
 /**
- * Decides from the samples of one question whether a site leaks. A site is a
- * place that holds memory, usually a line of code.
+ * Decides from the samples of one run whether a site leaks. A site is a place
+ * that holds memory, usually a line of code.
  *
  * Samples are taken after 1, 2, 4, 8, … identical rounds, and timeouts expire
  * in every round. A leak therefore grows by the same amount per round, while
@@ -20,7 +20,10 @@ import {
 import { faultsForPass, findShortfall } from "./sensitivity.ts";
 import { THRESHOLDS } from "./thresholds.ts";
 
-/** The answer so far. `sites` has the ids of the growing sites, the fastest first. */
+/**
+ * The answer so far. `sites` has the ids of the growing sites, the fastest
+ * first.
+ */
 export type Judgement =
   & { sites: string[] }
   & (
@@ -35,7 +38,10 @@ export type Judgement =
     | { state: "too-few" }
     /** More samples are needed. */
     | { state: "open" }
-    /** The growth has just stopped, or has just begun with a jump. A few more rounds show whether a leak goes on. */
+    /**
+     * The growth has just stopped, or has just begun with a jump. A few more
+     * rounds show whether a leak goes on.
+     */
     | { state: "level" }
     /**
      * The sites grow in proportion to the rounds. Rounds without requests must
@@ -49,38 +55,46 @@ export type Judgement =
     | { state: "leak"; follows: "requests" | "time" | undefined }
   );
 
-type Three = [LineSample, LineSample, LineSample];
+type ThreeSamples = [LineSample, LineSample, LineSample];
 
-/** Decides whether the samples of one question show a leak, show none, or don't suffice yet. */
+/**
+ * Decides whether the samples of one run show a leak, show none, or don't
+ * suffice yet.
+ */
 export function judge(samples: readonly LineSample[]): Judgement {
   const latest = lastThree(samples);
   if (!latest) return { state: "open", sites: [] };
-  const [a, b, c] = latest;
-  if (c.isQuiet) return judgeAfterQuiet(samples, latest);
-  const now = latestGrowth(samples);
-  const before = latestGrowth(samples.slice(0, -1));
+  const [older, previous, last] = latest;
+  if (last.isQuiet) return judgeAfterQuiet(samples, latest);
+  const growth = latestGrowth(samples);
+  const earlierGrowth = latestGrowth(samples.slice(0, -1));
 
+  // Steady growth is a leak, unless it may be data that moved between sites.
   const steady = findSteady(samples).map(({ id }) => id);
-  const mayHaveMoved = now.mayHaveMoved || before.mayHaveMoved;
-  const leaking = steady.filter((id) => !mayHaveMoved || !mayBeData(id, c));
+  const mayHaveMoved = growth.mayHaveMoved || earlierGrowth.mayHaveMoved;
+  const leaking = steady.filter((id) => !mayHaveMoved || !mayBeData(id, last));
   if (leaking.length > 0) return { state: "steady", sites: leaking };
-  if (steady.length > 0 && now.hasMoved && before.hasMoved) {
+  if (steady.length > 0 && growth.hasMoved && earlierGrowth.hasMoved) {
     return { state: "like-data", sites: steady };
   }
 
-  const mayGoOn = (id: string) => !isNew(id, b, c) || before.sites.includes(id);
-  if (now.sites.some(mayGoOn)) return { state: "open", sites: now.sites };
+  // A single jump at a new site is start-up work. Other growth needs more
+  // samples.
+  const mayGoOn = (id: string) =>
+    !isNew(id, previous, last) || earlierGrowth.sites.includes(id);
+  if (growth.sites.some(mayGoOn)) return { state: "open", sites: growth.sites };
   const rising = findStillRising(samples);
   if (rising.length > 0) return { state: "open", sites: rising };
   if (findShortfall(samples) || lacksReplies(samples)) {
-    const state = c.rounds < THRESHOLDS.rounds ? "open" : "too-few";
+    const state = last.rounds < THRESHOLDS.rounds ? "open" : "too-few";
     return { state, sites: [] };
   }
 
-  const isSettled = now.sites.length === 0 &&
-    before.sites.every((id) => isNew(id, a, b)) &&
+  // A pass needs two samples in a row without growth, apart from such jumps.
+  const isSettled = growth.sites.length === 0 &&
+    earlierGrowth.sites.every((id) => isNew(id, older, previous)) &&
     findStillRising(samples.slice(0, -1)).length === 0;
-  return { state: isSettled ? "clear" : "level", sites: now.sites };
+  return { state: isSettled ? "clear" : "level", sites: growth.sites };
 }
 
 function latestGrowth(samples: readonly LineSample[]): Growth {
@@ -90,20 +104,23 @@ function latestGrowth(samples: readonly LineSample[]): Growth {
   return { sites: [], mayHaveMoved: false, hasMoved: false };
 }
 
-/** Returns the sites that have grown with the last two samples at about the same speed, and their latest speed. */
+/**
+ * Returns the sites that have grown with the last two samples at about the same
+ * speed, and their latest speed.
+ */
 function findSteady(
   samples: readonly LineSample[],
 ): { id: string; speed: number }[] {
   const latest = lastThree(samples);
   if (!latest) return [];
-  const [a, b, c] = latest;
+  const [older, previous, last] = latest;
   const { least, most } = THRESHOLDS.speed;
-  const grownBefore = latestGrowth(samples.slice(0, -1)).sites;
+  const earlierIds = latestGrowth(samples.slice(0, -1)).sites;
   return latestGrowth(samples).sites
-    .filter((id) => grownBefore.includes(id))
-    .map((id) => ({ id, speed: speedOf([id], b, c) }))
+    .filter((id) => earlierIds.includes(id))
+    .map((id) => ({ id, speed: speedOf([id], previous, last) }))
     .filter(({ id, speed }) => {
-      const change = speed / speedOf([id], a, b);
+      const change = speed / speedOf([id], older, previous);
       return change >= least && change <= most;
     });
 }
@@ -138,6 +155,7 @@ function isNew(id: string, from: LineSample, to: LineSample): boolean {
   return bytesIn(to) > THRESHOLDS.speed.most * bytesIn(from);
 }
 
+/** Whether a run with late or repeated replies has had too few for a pass. */
 function lacksReplies(samples: readonly LineSample[]): boolean {
   if (!isNonEmpty(samples)) return false;
   const { question, released } = lastItem(samples);
@@ -160,7 +178,7 @@ function speedOf(
  */
 function judgeAfterQuiet(
   samples: readonly LineSample[],
-  [previous, busy, quiet]: Three,
+  [previous, busy, quiet]: ThreeSamples,
 ): Judgement {
   const { sites: steady } = judge(samples.slice(0, -1));
   const drained = steady.filter((id) =>

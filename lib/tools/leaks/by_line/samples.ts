@@ -1,9 +1,14 @@
-/** The samples that probes produce, and the quantities derived from them. */
+/**
+ * The samples of a leak check with probes, and the quantities derived from
+ * them. A sample has the live memory of each site, which is a place that holds
+ * memory, usually a source line.
+ */
 import type { Site } from "../../languages/runtime.ts";
 import type { Counts, Sample } from "../sample.ts";
 import { leakyLibraryOf, type Live } from "./probes.ts";
 import { isAboutReplies, type Question } from "./questions.ts";
 
+/** The state of a cluster after a number of rounds of requests and faults. */
 export interface LineSample extends Sample {
   question: Question;
   nodes: number;
@@ -14,14 +19,16 @@ export interface LineSample extends Sample {
   delivered: number;
   /** The number of requests with new data. */
   writes: number;
-  /** The number of replies from peers, or with `silencesServices` from services. */
+  /**
+   * The number of replies from peers, or with `silencesServices` from services.
+   */
   answers: number;
-  /** The number of those replies that have arrived late, or a second time. */
+  /** The number of replies that have arrived late, or a second time. */
   released: number;
   live: Live;
   /**
    * The memory of a control cluster, which gets the same requests without the
-   * question's fault. With several of them, each site has its largest size.
+   * question's fault. With several controls, each site has its largest size.
    */
   control?: Live;
 }
@@ -36,18 +43,20 @@ export interface Span {
   to: LineSample;
 }
 
-/** Returns the first sample, and the last one that had requests. */
+/** Returns the span from the first sample to the last sample with requests. */
 export function spanOf(samples: readonly LineSample[]): Span | undefined {
   const [from] = samples;
   const to = samples.findLast(({ isQuiet }) => !isQuiet);
   return from && to && { from, to };
 }
 
+/** Returns the last two items in order, or `undefined` if there are fewer. */
 export function lastTwo<T>(items: readonly T[]): [T, T] | undefined {
   const [a, b] = items.slice(-2);
   return a === undefined || b === undefined ? undefined : [a, b];
 }
 
+/** Returns the last three items in order, or `undefined` if there are fewer. */
 export function lastThree<T>(items: readonly T[]): [T, T, T] | undefined {
   const first = items.at(-3);
   const others = lastTwo(items);
@@ -56,7 +65,10 @@ export function lastThree<T>(items: readonly T[]): [T, T, T] | undefined {
 
 export type Quantity = "objects" | "bytes";
 
-/** Goroutines, threads, tasks, files and a leaky library's callbacks are never data that a node needs. */
+/**
+ * Whether a site holds goroutines, threads, tasks, files or a leaky library's
+ * callbacks, which are never data that a node needs.
+ */
 export function isNeverData(site: Site): boolean {
   return site.unit !== undefined || leakyLibraryOf(site) !== undefined;
 }
@@ -133,7 +145,10 @@ export function gainOf(
   );
 }
 
-/** Counts the lost RPCs in a span, or all lost messages if none has asked for a reply. */
+/**
+ * Counts the lost RPCs in a span, or all lost messages if none has asked for a
+ * reply.
+ */
 export function countLost(
   { from, to }: { from: Counts; to: Counts },
 ): { count: number; areRpcs: boolean } {
@@ -141,7 +156,10 @@ export function countLost(
   return { count: rpcs || to.unanswered - from.unanswered, areRpcs: rpcs > 0 };
 }
 
-/** Counts the requests with new data in a span, or all requests if there were only reads. */
+/**
+ * Counts the requests with new data in a span, or all requests if there were
+ * only reads.
+ */
 export function countRequests({ from, to }: Span): number {
   return to.writes - from.writes || to.requests - from.requests;
 }

@@ -1,4 +1,9 @@
-/** The smallest growth that counts, and the number of faults that a pass therefore needs. */
+/**
+ * Computes the smallest growth that a leak check can detect, and the number of
+ * faults (such as lost messages) that the check needs before it reports a pass.
+ * A sampling probe, which estimates memory from a share of the allocations, is
+ * noisy and needs more faults.
+ */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { countEvents, lastTwo, type LineSample, type Span } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
@@ -8,7 +13,8 @@ import { THRESHOLDS } from "./thresholds.ts";
  * the second half of the run, which is the usual distance between the last two
  * samples.
  *
- * @param events The number of events so far that could each have leaked something.
+ * @param events The number of events so far that could each have leaked
+ * something.
  */
 export function growthFloor(
   { from, to }: Span,
@@ -22,8 +28,12 @@ export function growthFloor(
   return Math.max(inWholeRun / 2, samplingNoise(from));
 }
 
-/** Returns the smallest growth in bytes that all samples of a question would have shown. */
+/**
+ * Returns the smallest growth in bytes that all samples of a question would
+ * have shown.
+ */
 export function visibleBytes(samples: Readonly<NonEmpty<LineSample>>): number {
+  // The floor applies to half of the run.
   return 2 * growthFloor({ from: samples[0], to: lastItem(samples) });
 }
 
@@ -40,11 +50,16 @@ export function samplingNoise(
   return isSampled ? THRESHOLDS.noise * Math.sqrt(first.bytes) : 0;
 }
 
-/** Returns the number of faults after which even the smallest callbacks would exceed that noise. */
+/**
+ * Returns the number of faults after which even a leak of the smallest
+ * callbacks would exceed the sampling noise. Only the second half of the faults
+ * counts, hence the factor of 2.
+ */
 export function faultsToBeatNoise(first: LineSample): number {
   return 2 * samplingNoise(first) / THRESHOLDS.lost.bytesEach;
 }
 
+/** Returns the number of faults that a pass needs, given the first sample. */
 export function faultsForPass(first: LineSample): number {
   return Math.max(
     THRESHOLDS.lost.messages,
@@ -59,6 +74,7 @@ export interface Shortfall {
   areRpcs: boolean;
 }
 
+/** Returns the shortfall of a run's samples, if too little was lost so far. */
 export function findShortfall(
   samples: readonly LineSample[],
 ): Shortfall | undefined {

@@ -1,14 +1,18 @@
-/** Ends work that is in progress. */
+/** A signal that ends work in progress, with an optional reason. */
 import { type Deferred, deferred } from "../../../util/deferred.ts";
 import type { NoVerdict } from "../verdict.ts";
 
-/** A signal with a promise. Only the first call of `stop` counts. */
+/** A signal that can be polled or awaited. Only the first `stop` counts. */
 export class Stop {
   isStopped = false;
-  /** It is missing if the work has become needless, rather than failed. */
+  /**
+   * The problem that stopped the work, or `undefined` if the work merely became
+   * needless.
+   */
   reason: NoVerdict | undefined;
   readonly #stopped: Deferred<undefined> = deferred();
 
+  /** Resolves when `stop` is called. */
   get stopped(): Promise<undefined> {
     return this.#stopped.promise;
   }

@@ -1,13 +1,16 @@
 /**
- * The thresholds for judging a program that has a probe, each with its reason.
+ * The thresholds of a leak check with probes, each with its reason. The check
+ * repeats rounds of requests and faults for each question (such as "do lost
+ * messages leave memory behind?"), and a probe in each node reports the memory
+ * of every site (usually a source line).
  */
 import type { LeakOptions } from "../sample.ts";
 
 export const THRESHOLDS = {
   /**
-   * How long Gyre waits for a node's timeouts to expire. A longer timeout can
-   * look like a leak. The wait is shorter in real time, where the user has to
-   * sit through it.
+   * The time that Gyre waits for a node's timeouts to expire. A longer timeout
+   * can look like a leak. The wait is shorter in real time, where the user has
+   * to sit through it.
    */
   deadlineMs: { virtual: 120_000, real: 60_000 },
   /**
@@ -21,7 +24,7 @@ export const THRESHOLDS = {
    * confirming the leak with all nodes.
    */
   timeShare: 0.4,
-  /** How much must have been lost before Gyre reports "No leak". */
+  /** The losses that Gyre needs before it reports "No leak". */
   lost: {
     /**
      * The minimum number of lost messages. Tables grow in jumps, so fewer may
@@ -48,16 +51,25 @@ export const THRESHOLDS = {
     leastMs: 6000,
     /** The number of such replies that makes a table grow visibly. */
     replies: 100,
-    /** Further replies of a phase come in time, or eager retries would become a storm. */
+    /**
+     * The most replies that one phase delays or repeats. Without a limit, eager
+     * retries would flood the network.
+     */
     mostReplies: 1000,
-    /** With this many phases of late replies, a trial in real time ends before the other questions. */
+    /**
+     * With this many phases of late replies, a trial in real time ends before
+     * the other questions.
+     */
     realTimePhases: 3,
-    /** The first number of made-up replies. It makes even a table of bare ids grow visibly. */
+    /**
+     * The first number of made-up replies. It makes even a table of bare ids
+     * grow visibly.
+     */
     firstImitations: 1000,
     /**
-     * The number of made-up replies for each entry of `tableLimit`. Half of them
-     * fill a table, even one with the 16,384 ids that Gyre's own node remembers.
-     * The other half shows that it stays full.
+     * The number of made-up replies for each entry of `tableLimit`. Half of
+     * them fill a table, even one with the 16,384 ids that Gyre's own node
+     * remembers. The other half shows that it stays full.
      */
     imitationsPerEntry: 4,
   },
@@ -83,7 +95,10 @@ export const THRESHOLDS = {
    * sampled sizes, and to comparing the data of two runs.
    */
   noise: 32,
-  /** A thread or an open file counts as this many bytes, so that one for each node and round is a leak. */
+  /**
+   * A thread or an open file counts as this many bytes, so that one for each
+   * node and round is a leak.
+   */
   handleBytes: 512,
   /**
    * An object of at least this size is assumed to be a table with an unknown
@@ -107,10 +122,16 @@ export const THRESHOLDS = {
    */
   little: 1 / 8,
 
-  /** If each node sends more messages than this in a round, the run would be too slow to give a verdict. */
+  /**
+   * If each node sends more messages than this in a round, the run would be too
+   * slow to give a verdict.
+   */
   stormMessages: 10_000,
 } as const;
 
+/**
+ * Returns the wait for timeouts in ms. A run with a `pace` is in virtual time.
+ */
 export function deadlineOf({ pace }: Pick<LeakOptions, "pace">): number {
   return THRESHOLDS.deadlineMs[pace ? "virtual" : "real"];
 }

@@ -16,9 +16,15 @@ import { THRESHOLDS } from "./thresholds.ts";
 /** The description of a storm is based on this many of its last messages. */
 const LAST_MESSAGES = 1000;
 
-/** "delivered" is for messages between nodes that arrive. */
+/**
+ * The fate of a message: lost, delivered between nodes, sent to a service, or
+ * anything else, such as a reply to a client.
+ */
 export type MessageKind = "lost" | "delivered" | "service" | "other";
 
+/**
+ * The message counters of a cluster. Calls `onStorm` if a round has too many.
+ */
 export class Traffic {
   readonly counts: Counts & Record<"delivered" | "writes" | "answers", number> =
     {
@@ -42,6 +48,7 @@ export class Traffic {
     this.#last = [];
   }
 
+  /** Counts a message, and reports a storm when the round reaches its limit. */
   count(message: SentMessage, kind: MessageKind): void {
     const { counts } = this;
     if (kind === "service") counts.serviceCalls++;
@@ -62,7 +69,10 @@ export class Traffic {
   }
 }
 
-/** Groups messages by their type, and then by their direction. The most frequent come first. */
+/**
+ * Groups messages by their type, and then by their direction. The most frequent
+ * come first.
+ */
 function groupIntoFlows(messages: readonly SentMessage[]): Flow[] {
   const types = largestGroupsFirst(
     messages,

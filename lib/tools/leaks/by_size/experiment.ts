@@ -1,6 +1,7 @@
 /**
- * Runs a single node whose peers never answer, and samples its size.
- * Maelstrom's services do answer.
+ * Runs a single node whose peers never answer, and samples the node's total
+ * size, for programs whose memory can't be measured line by line. Maelstrom's
+ * services do answer.
  */
 import type { Operation } from "../../../testing/checkers/history.ts";
 import { maelstromServices } from "../../../testing/maelstrom/services.ts";
@@ -22,6 +23,7 @@ import {
   type Sample,
 } from "../sample.ts";
 
+/** The number of updates that give the node some data to send to its peers. */
 const FIRST_REQUESTS = 8;
 /**
  * After its first requests, the node gets none for this long. The number of
@@ -49,6 +51,7 @@ const BURST = { requests: 20, mostMs: 2000 };
 const STEP = 1 / 64;
 const MIN_STEP_MS = 100;
 
+/** One node in virtual time, with its network and a client. */
 export class Experiment {
   readonly samples: Sample[] = [];
   readonly #options: LeakOptions;
@@ -88,7 +91,8 @@ export class Experiment {
       latency,
       isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
-      onSend: (message) => this.#count(message, message.dest in services),
+      onSend: (message) =>
+        this.#countMessage(message, message.dest in services),
       onRejection({ kind, text }) {
         if (kind === "invalid-output") failed(text);
       },
@@ -128,9 +132,11 @@ export class Experiment {
       if (body) await askOnce(this.#network, time, node_id, body);
     }
     for (let i = 0; i < FIRST_REQUESTS; i++) {
-      this.#ask(load.leakLoad.createUpdate(i));
+      this.#sendRequest(load.leakLoad.createUpdate(i));
     }
-    for (const operation of load.leakLoad.repeated) this.#ask(operation);
+    for (const operation of load.leakLoad.repeated) {
+      this.#sendRequest(operation);
+    }
     if (keepsAsking) this.#keepAsking();
   }
 
@@ -165,6 +171,7 @@ export class Experiment {
     this.#machine.close();
   }
 
+  /** The virtual time for which the node has run, without pauses. */
   get #ms(): number {
     return Math.round(this.#machine.time.nowUs() / 1000) - this.#pausedMs;
   }
@@ -180,19 +187,19 @@ export class Experiment {
     const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
       for (let i = 0; i < burst && !this.#isPaused; i++) {
-        this.#ask(cycle(repeated, this.#counts.requests));
+        this.#sendRequest(cycle(repeated, this.#counts.requests));
       }
       await time.sleep(burst * gapMs);
     }
   }
 
-  #ask(operation: Operation): void {
+  #sendRequest(operation: Operation): void {
     const msg_id = ++this.#counts.requests;
     const body = { ...this.#options.load.request(operation), msg_id };
     this.#network.send({ src: this.#client, dest: this.#node, body });
   }
 
-  #count({ src, dest, line }: SentMessage, isToService: boolean): void {
+  #countMessage({ src, dest, line }: SentMessage, isToService: boolean): void {
     const isToPeer = src === this.#node && dest !== src &&
       this.#nodeIds.includes(dest);
     if (isToService) this.#counts.serviceCalls++;
@@ -203,7 +210,10 @@ export class Experiment {
   }
 }
 
-/** Returns the mean time between requests in ms, for a node that sent some messages in half of the quiet period. */
+/**
+ * Returns the mean time between requests in ms, for a node that sent some
+ * messages in half of the quiet period.
+ */
 function chooseGap(messages: number): number {
   if (messages === 0) return IDLE_GAP_MS;
   const gapMs = MESSAGES_PER_REQUEST * QUIET_MS / 2 / messages;

@@ -1,4 +1,7 @@
-/** Decides from a run's samples whether a node's memory keeps growing. The rule is the same for all languages. */
+/**
+ * Decides from a run's samples whether a node's memory keeps growing. The rule
+ * is the same for all languages.
+ */
 import {
   isNonEmpty,
   lastItem,
@@ -46,17 +49,24 @@ const MIN_FREE = 3 * MB;
 const SPARE_THREADS = 2;
 /**
  * Samples are grouped into time windows. This many windows cover one doubling
- * of the run's length.
+ * of the run's length, so the middle of the run is `WINDOWS` windows before its
+ * end.
  */
 const WINDOWS = 4;
-/** In a leak, one doubling of the run adds at most this many times as much as the one before. */
+/**
+ * In a leak, doubling the run adds at most this many times as much memory as
+ * the previous doubling.
+ */
 const MAX_SPEED_UP = 8;
 /** A plateau may rise by this share of the heap's free space. */
 const FLAT_SHARE = 1 / 4;
 
 type Samples = Readonly<NonEmpty<Sample>>;
 
-/** Finds growth that has continued, without slowing down much, while the run became four times as long. */
+/**
+ * Finds growth that has continued, without slowing down much, while the run
+ * became four times as long.
+ */
 export function findLastingGrowth(
   samples: readonly Sample[],
 ): Growth | undefined {
@@ -68,7 +78,8 @@ export function findLastingGrowth(
   const lastGain = end.bytes - half.bytes;
   const isLarge = end.bytes >= WARM_UP * samples[0].bytes &&
     lastGain >= MIN_LEAKED;
-  // A leak adds twice as much in each doubling. Tables grow in jumps, so the bounds are wide.
+  // A leak adds twice as much in each doubling. Tables grow in jumps, so the
+  // bounds are wide.
   const continues = earlierGain <= lastGain &&
     earlierGain >= lastGain / MAX_SPEED_UP;
   // Uncollected garbage rises and falls. Only a leak lifts even the latest
@@ -117,8 +128,8 @@ function largestRise(samples: Samples, resource: keyof Usage): number {
 }
 
 /**
- * Returns the first sample of a window, with the window's lowest usage. That ignores
- * garbage that waits for its collection.
+ * Returns the first sample of a window, with the window's lowest usage. That
+ * ignores garbage that waits for its collection.
  *
  * @param back The number of windows between this one and the end of the run.
  */

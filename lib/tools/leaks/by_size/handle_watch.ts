@@ -1,4 +1,7 @@
-/** Tells leaked threads or files from those that wait for a timeout. */
+/**
+ * Tells leaked handles (threads or open files) from handles that merely wait
+ * for a timeout.
+ */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Sample } from "../sample.ts";
 import type { Growth } from "./growth.ts";
@@ -10,15 +13,20 @@ import type { Growth } from "./growth.ts";
  */
 const MORE_HANDLES = 600;
 
+/** Watches one kind of handle, and decides when to pause the node. */
 export class HandleWatch {
   readonly resource: "threads" | "files";
-  /** The samples after recent pauses, each higher than the one before. */
-  #stairs: NonEmpty<Sample>;
+  /**
+   * A baseline sample, followed by the sample after each pause in a row that
+   * the handles have outlasted.
+   */
+  #risingSamples: NonEmpty<Sample>;
+  /** The number of handles at which the next pause is due. */
   #pauseAt: number;
 
   constructor(resource: "threads" | "files", first: Sample) {
     this.resource = resource;
-    this.#stairs = [first];
+    this.#risingSamples = [first];
     this.#pauseAt = first[resource] + MORE_HANDLES;
   }
 
@@ -26,19 +34,24 @@ export class HandleWatch {
     return sample[this.resource] >= this.#pauseAt;
   }
 
-  /** Takes the samples around a pause. Returns the growth once the handles have outlasted three pauses in a row. */
+  /**
+   * Records the samples before and after a pause. Returns the growth once the
+   * handles have outlasted three pauses in a row.
+   */
   addPause(before: Sample, after: Sample): Growth | undefined {
     const { resource } = this;
     const haveRemained =
-      after[resource] >= lastItem(this.#stairs)[resource] + MORE_HANDLES;
+      after[resource] >= lastItem(this.#risingSamples)[resource] + MORE_HANDLES;
     if (!haveRemained) {
-      this.#stairs = [after];
+      // The timeouts released handles. Start over, and allow twice the last
+      // peak.
+      this.#risingSamples = [after];
       this.#pauseAt = 2 * before[resource];
       return undefined;
     }
-    const [, first, second] = this.#stairs;
+    const [, first, second] = this.#risingSamples;
     if (first && second) return [first, second, after];
-    this.#stairs.push(after);
+    this.#risingSamples.push(after);
     this.#pauseAt = after[resource] + MORE_HANDLES;
     return undefined;
   }

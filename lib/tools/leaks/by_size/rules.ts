@@ -1,10 +1,16 @@
-/** The rules that turn the sizes of a node into a pass, or into the thing that its leak grows with. */
+/**
+ * Judges a node by its total size: decides whether a flat size is a pass, and
+ * whether a leak grows with messages, requests or time.
+ */
 import { HOUR_MS } from "../amounts.ts";
 import type { Sample } from "../sample.ts";
 import type { Leak, NoLeak, NoVerdict } from "../verdict.ts";
 import { findPlateau, type Growth } from "./growth.ts";
 
-/** "No leak" needs a run that would have shown a leak of this many bytes for each message. */
+/**
+ * "No leak" needs a run that would have shown a leak of this many bytes for
+ * each message.
+ */
 const MAX_HIDDEN_BYTES = 64;
 /**
  * A node counts as silent if it sends its peers less than one RPC per this many
@@ -13,14 +19,22 @@ const MAX_HIDDEN_BYTES = 64;
 const MAX_REQUESTS_PER_RPC = 10;
 /** The longest time for which a silent node is watched. */
 const MAX_SILENT_MS = HOUR_MS;
-/** RPCs are steady if their rate rises by less than this factor while the run doubles. */
+/**
+ * RPCs are steady if their rate rises by less than this factor while the run
+ * doubles.
+ */
 const MAX_STEADY_RISE = 1.4;
 
-/** A run without requests, in fractions of the same part of the first run. */
+/**
+ * A second run, without requests, compared with the same part of the first run.
+ * Each field is a ratio of the second run to the first.
+ */
 export interface Comparison {
-  /** Its usage at the end. */
+  /** The ratio of the usage at the end. */
   level: number;
+  /** The ratio of the growth in usage. */
   growth: number;
+  /** The ratio of the RPCs sent. */
   rpcs: number;
 }
 
@@ -39,6 +53,7 @@ export function judgePlateau(
     : gain("requests") + gain("serviceCalls");
   const smallestLeak = Math.ceil(visibleBytes / messages);
   const isSensitive = smallestLeak <= MAX_HIDDEN_BYTES;
+  // A node that answers most requests without any peer can pass without RPCs.
   const needsNoPeers = to.unanswered === 0 &&
     gain("replies") >= gain("requests") / 2;
   if (sendsRpcs || needsNoPeers) {
@@ -51,7 +66,10 @@ export function judgePlateau(
     : undefined;
 }
 
-/** Decides what a leak grows with, from the way in which the node behaves without requests. */
+/**
+ * Decides what a leak grows with, by comparison with a run without requests. A
+ * quantity counts as independent of requests if that run has over half of it.
+ */
 export function findDriver(
   [from, middle, to]: Growth,
   quiet: Comparison,
@@ -60,7 +78,8 @@ export function findDriver(
     (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_RPC > to.requests - from.requests;
   const growsWithoutRequests = quiet.growth > 1 / 2;
   if (growsWithoutRequests) return sendsRpcs ? "message" : "hour";
-  // If each request starts retries that never end, the messages come faster and faster.
+  // If each request starts retries that never end, the messages come faster and
+  // faster.
   const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
   const isSteady = rate(middle, to) < MAX_STEADY_RISE * rate(from, middle);
   const rpcsNeedRequests = quiet.rpcs < 1 / 2;

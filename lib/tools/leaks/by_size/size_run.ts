@@ -1,4 +1,8 @@
-/** Watches the size of a node without a probe until it is clear whether it leaks, and finds what the leak grows with. */
+/**
+ * Looks for a leak in a program whose memory can't be measured line by line.
+ * Watches the total size of one node until it is clear whether the node leaks,
+ * and then finds out what the leak grows with.
+ */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import type { Deferred } from "../../../util/deferred.ts";
@@ -20,8 +24,9 @@ import { findLastingGrowth, type Growth } from "./growth.ts";
 import { HandleWatch } from "./handle_watch.ts";
 import { type Comparison, findDriver, judgePlateau } from "./rules.ts";
 
-/** A pause lets all timeouts of a node expire. It then gets a moment to act on them. */
+/** The length of a pause, which lets all timeouts of a node expire. */
 const PAUSE_MS = 300_000;
+/** The time that a node gets after a pause to act on its expired timeouts. */
 const AFTER_PAUSE_MS = 100;
 /**
  * The run without requests resembles the first run if it reaches this fraction
@@ -35,9 +40,9 @@ interface Growing {
   growth: Growth;
 }
 
-/** The outcome of one start of the node, and the record of it. */
+/** The outcome of one start of the node, with its samples, errors and log. */
 interface Played<T> extends Pick<LeakResult, "samples" | "errors" | "log"> {
-  found: T | NoVerdict;
+  outcome: T | NoVerdict;
 }
 
 export class SizeRun {
@@ -62,20 +67,20 @@ export class SizeRun {
    */
   async run(): Promise<LeakResult> {
     let executables: Uint8Array[] = [];
-    const { found, ...record } = await this.#play(
+    const { outcome, ...record } = await this.#play(
       { keepsAsking: true },
       async (node) => {
-        const found = await this.#watch(node);
-        if ("growth" in found) executables = node.executables();
-        return found;
+        const result = await this.#watch(node);
+        if ("growth" in result) executables = node.executables();
+        return result;
       },
     );
-    if ("verdict" in found) return { verdict: found, ...record };
-    const per = await this.#findDriver(found);
+    if ("verdict" in outcome) return { verdict: outcome, ...record };
+    const per = await this.#findDriver(outcome);
     const library = per === "message"
       ? findLeakyLibrary([readFileSync(this.#options.bin), ...executables])
       : undefined;
-    const verdict = createLeak(found, per, library);
+    const verdict = createLeak(outcome, per, library);
     return { verdict, ...record, library };
   }
 
@@ -97,14 +102,17 @@ export class SizeRun {
         failed(error.message);
         return abandoned;
       });
-      const found: T | NoVerdict = await Promise.race([abandoned, playing]);
+      const outcome: T | NoVerdict = await Promise.race([abandoned, playing]);
       const { samples, errors, log } = node;
-      return { found, samples, errors, log };
+      return { outcome, samples, errors, log };
     } finally {
       await node.close();
     }
   }
 
+  /**
+   * Runs and samples the node, and abandons the run if the node is too large.
+   */
   async #step(node: Experiment, ms?: number): Promise<Sample> {
     const sample = await node.step(ms);
     this.#options.onSample(sample);
@@ -114,6 +122,9 @@ export class SizeRun {
     return sample;
   }
 
+  /**
+   * Samples the node until a resource keeps growing, or all have levelled off.
+   */
   async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
     const first = await this.#step(node);
     const watches = [
@@ -132,7 +143,8 @@ export class SizeRun {
         if (growth) return { resource: watch.resource, growth };
       }
       // A correct node frees its pending callbacks after a pause, and then
-      // accumulates new ones. That must not count as a leak.
+      // accumulates new ones. That must not count as a leak, so the growth must
+      // begin long after the last pause.
       const growth = findLastingGrowth(node.samples);
       if (growth && growth[0].ms >= 2 * pausedAtMs) {
         return { resource: "bytes", growth };
@@ -145,17 +157,23 @@ export class SizeRun {
   /** Repeats the run without requests, to see whether they cause the growth. */
   async #findDriver({ resource, growth }: Growing): Promise<Leak["per"]> {
     const [from, middle, to] = growth;
-    const { found } = await this.#play({ keepsAsking: false }, async (node) => {
-      // If the runs are alike halfway, skip the rest. Otherwise compare their
-      // second halves, which the warm-up doesn't distort.
-      const half = await this.#compare(node, resource, from, middle);
-      if (Math.min(half.level, half.growth) > ALIKE) return half;
-      return await this.#compare(node, resource, middle, to);
-    });
-    return "verdict" in found ? undefined : findDriver(growth, found);
+    const { outcome } = await this.#play(
+      { keepsAsking: false },
+      async (node) => {
+        // If the runs are alike halfway, skip the rest. Otherwise compare their
+        // second halves, which the warm-up doesn't distort.
+        const half = await this.#compare(node, resource, from, middle);
+        if (Math.min(half.level, half.growth) > ALIKE) return half;
+        return await this.#compare(node, resource, middle, to);
+      },
+    );
+    return "verdict" in outcome ? undefined : findDriver(growth, outcome);
   }
 
-  /** Runs a node up to the time of `to`, and compares it with those two samples of the first run. */
+  /**
+   * Runs a node up to the time of `to`, and compares its growth with the growth
+   * between the first run's samples `from` and `to`.
+   */
   async #compare(
     node: Experiment,
     resource: keyof Usage,
@@ -175,6 +193,7 @@ export class SizeRun {
   }
 }
 
+/** Finds a library with a known leak by a marker string in the executables. */
 function findLeakyLibrary(
   files: readonly Uint8Array[],
 ): LeakyLibrary | undefined {

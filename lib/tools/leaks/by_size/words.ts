@@ -1,6 +1,6 @@
 /**
- * The text of the verdict for a program without a probe, which is judged by the
- * size of one node.
+ * Writes the text of a verdict for a program without a probe (code that reports
+ * memory line by line). Such a program is judged by the total size of one node.
  */
 import {
   isNonEmpty,
@@ -14,7 +14,9 @@ import type { Sample } from "../sample.ts";
 import type { LeakText } from "../statement.ts";
 import type { Leak, LeakResult, NoLeak } from "../verdict.ts";
 
-/** Memory counts as growing if the second half of the run has added this share. */
+/**
+ * Memory counts as growing if the second half of the run has added this share.
+ */
 const GROWING = 0.1;
 
 /**
@@ -99,7 +101,8 @@ function describeLeak(
   const sizes = [samples[0], last].map((sample) =>
     amount(resource, sample[resource])
   ).join(" to ");
-  // Pauses distort the hourly growth of threads and files. A leak by the hour has it in its claim.
+  // Pauses distort the hourly growth of threads and files. For a leak that
+  // grows with time, the headline already has the rate.
   const showsRate = resource === "bytes" &&
     (per === "message" || per === "request");
   const rate = showsRate ? `: ${amount(resource, hourly)} an hour` : "";

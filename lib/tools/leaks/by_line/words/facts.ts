@@ -1,4 +1,4 @@
-/** Words for the facts that several kinds of verdict state. */
+/** Phrases that the texts of several verdicts of `gyre leaks` share. */
 import { counted, rounded } from "../../amounts.ts";
 import { reasonText } from "../../reasons.ts";
 import type { SiteList } from "../../statement.ts";
@@ -6,6 +6,7 @@ import type { ByLine, GrownSite, Leak, Lingering } from "../../verdict.ts";
 import { isAboutReplies, type Question } from "../questions.ts";
 import { countLost, countRequests, type Span } from "../samples.ts";
 
+/** The name of the conditions under which each question of the check runs. */
 export const TOPICS: Readonly<Record<Question, string>> = {
   lost: "lost messages",
   healthy: "a healthy cluster",
@@ -14,7 +15,10 @@ export const TOPICS: Readonly<Record<Question, string>> = {
   repeated: "repeated replies",
 };
 
-/** The question whose sites a verdict lists. */
+/**
+ * The part of a check that a verdict shows: one question, its growing sites
+ * (places that hold memory), and the samples between which they grew.
+ */
 export interface Shown {
   question: Question;
   sites: readonly GrownSite[];
@@ -46,7 +50,7 @@ function describeEvents(
   return counted(Math.round((to.ms - from.ms) / 1000), "second");
 }
 
-/** Says how many nodes ran, and what a run with all of them has shown. */
+/** Says how many nodes ran, and whether the full cluster confirmed the leak. */
 export function describeNodes({ nodes, allNodes }: ByLine): string {
   const ran = `The run had ${counted(nodes, "node")}`;
   if (!allNodes?.outcome) return `${ran}.`;

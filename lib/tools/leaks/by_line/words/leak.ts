@@ -1,4 +1,7 @@
-/** The text of a run with probes that has found a leak. */
+/**
+ * Writes the text of a leak that was found by probes, which report the memory
+ * of each site (usually a source line).
+ */
 import { serviceFaultOf } from "../../../report/text/service_fault.ts";
 import { amount, counted, rounded } from "../../amounts.ts";
 import type { LeakStatement, LeakText } from "../../statement.ts";
@@ -22,6 +25,7 @@ const REPLY_WORDS = {
   },
 } as const;
 
+/** Returns the headline of a leak, and the sites and evidence below it. */
 export function describeLeak(leak: Leak, run: ByLine, shown: Shown): LeakText {
   const { stuck = [] } = run;
   const statements: LeakStatement[] = [
@@ -52,7 +56,10 @@ export function describeLeak(leak: Leak, run: ByLine, shown: Shown): LeakText {
   };
 }
 
-/** Says how large the run was, and which limit of a table it therefore can't rule out. */
+/**
+ * Says how large the run was, and which limit of a table it therefore can't
+ * rule out.
+ */
 function describeExtent(run: ByLine): string {
   if (run.entries === undefined) return describeNodes(run);
   const entries = rounded(run.entries, 2);
@@ -81,9 +88,8 @@ function describeClaim(
       hour: "an hour",
     };
     const growth = `${kept} ${units[leak.per ?? "hour"]}`;
-    return `in ${
-      TOPICS[question]
-    } without new data, the nodes grow by ${growth}`;
+    const topic = TOPICS[question];
+    return `in ${topic} without new data, the nodes grow by ${growth}`;
   }
   const healed = silencesServices
     ? "even after the service is back"
@@ -97,7 +103,10 @@ function describeClaim(
   return `each request with new data leaves ${kept} behind, with or without loss`;
 }
 
-/** The size of a goroutine or a task is only a guess, but their number is known. */
+/**
+ * Formats the amount that leaks per event. Goroutines and tasks are counted,
+ * because their size in bytes is only a guess.
+ */
 function describeAmount(
   { resource, each }: Leak,
   sites: readonly GrownSite[],

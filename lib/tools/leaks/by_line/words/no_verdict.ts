@@ -1,4 +1,4 @@
-/** The partial findings of a run with probes that has no verdict. */
+/** Writes the partial findings of a leak check that ended without a verdict. */
 import { joinWithAnd } from "../../../../util/join_with_and.ts";
 import { isNonEmpty, lastItem } from "../../../../util/non_empty.ts";
 import { counted, rounded } from "../../amounts.ts";
@@ -11,7 +11,8 @@ import { listSites, type Shown, TOPICS } from "./facts.ts";
 /**
  * Describes what a run has shown so far, although it has no verdict.
  *
- * @param shown It is missing if no question has samples without an answer.
+ * @param shown The undecided question and its growing sites, if that question
+ * has samples.
  */
 export function describePartialFindings(
   verdict: NoVerdict,
@@ -35,14 +36,19 @@ export function describePartialFindings(
   }
 
   const wasWaiting = reason === "too-few" || reason === "out-of-time";
-  const own = samples.filter(({ question }) => question === run.question);
+  const questionSamples = samples.filter(({ question }) =>
+    question === run.question
+  );
   const shortfall = wasWaiting && run.sites.length === 0
-    ? describeShortfall(own)
+    ? describeShortfall(questionSamples)
     : [];
   return [...shortfall, ...describeGrowthSoFar(run, shown)];
 }
 
-/** Says under which conditions memory has grown so far, and under which it has not. */
+/**
+ * Says under which conditions memory has grown so far, and under which it has
+ * not.
+ */
 function describeGrowthSoFar(
   run: ByLine,
   shown: Shown | undefined,
@@ -70,7 +76,7 @@ function describeGrowthSoFar(
 /**
  * Says that too few messages were lost for a pass, if that is so.
  *
- * @param samples Those of one question.
+ * @param samples The samples of one question.
  */
 function describeShortfall(samples: readonly LineSample[]): string[] {
   const shortfall = findShortfall(samples);

@@ -1,4 +1,7 @@
-/** The text of a run with probes that has found no leak. */
+/**
+ * Writes the text of a leak check with probes that has found no leak, including
+ * its blind spots: the kinds of leak that the check could not have seen.
+ */
 import {
   isNonEmpty,
   lastItem,
@@ -26,7 +29,7 @@ const MAX_DATA_SITES = 2;
 /**
  * Puts a pass into words, with what the run could not check.
  *
- * @param withLoss The samples of the question "lost".
+ * @param withLoss The samples of the run in which messages were lost.
  * @param unchecked The bugs that this workload can't reveal.
  */
 export function describePass(
@@ -132,6 +135,7 @@ function countCheckedReplies(
   return countOf(lateReplies) + countOf(withSilentServices?.lateReplies);
 }
 
+/** Lists the memory that grew even without loss, and so counts as data. */
 function describeData(
   { data = [] }: ByLine,
   withLoss: readonly LineSample[],
@@ -182,7 +186,7 @@ function listServiceBlindSpots(
     reason: string,
   ) => [`requests to services that get no reply (${reason})`];
   if (services?.verdict.verdict === "unknown") {
-    return spot(inThatRun(services.verdict));
+    return spot(describeExtraRunFailure(services.verdict));
   }
   return services?.lost === 0 ? spot("the nodes sent none in that run") : [];
 }
@@ -195,12 +199,13 @@ function listReplyBlindSpots(
   const spots: string[] = [];
   const add = (senders: string, reason: string) =>
     spots.push(`late or repeated replies of ${senders} (${reason})`);
-  if (ofPeers?.unchecked) add("peers", inThatRun(ofPeers.unchecked));
-  else if (ofPeers?.count === 0 && hasLostMessages(withLoss)) {
+  if (ofPeers?.unchecked) {
+    add("peers", describeExtraRunFailure(ofPeers.unchecked));
+  } else if (ofPeers?.count === 0 && hasLostMessages(withLoss)) {
     add("peers", "none of their messages had an 'in_reply_to'");
   }
   if (services?.lateReplies?.unchecked) {
-    add("services", inThatRun(services.lateReplies.unchecked));
+    add("services", describeExtraRunFailure(services.lateReplies.unchecked));
   } else if (services?.verdict.verdict === "unknown") {
     add("services", "they come after that run");
   }
@@ -212,6 +217,7 @@ function listReplyBlindSpots(
   return [...spots, otherDelays];
 }
 
-function inThatRun(verdict: NoVerdict): string {
+/** Says why an extra run, such as that with silent services, has no result. */
+function describeExtraRunFailure(verdict: NoVerdict): string {
   return `in that run, ${reasonText(verdict)}`;
 }

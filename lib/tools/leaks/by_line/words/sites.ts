@@ -1,4 +1,8 @@
-/** Formats the growing sites for a verdict. */
+/**
+ * Formats the growing sites for a verdict of `gyre leaks`. A site is a place
+ * that holds memory: usually a source line, but sometimes a variable or a
+ * class.
+ */
 import { basename } from "node:path";
 import { indentedTable } from "../../../../util/columns.ts";
 import { groupBy } from "../../../../util/group_by.ts";
@@ -10,6 +14,7 @@ import type { GrownSite } from "../../verdict.ts";
 import { totalBytes } from "../grown_sites.ts";
 import { leakyLibraryOf } from "../probes.ts";
 
+/** The largest number of sites that a verdict lists. */
 export const MAX_SITES = 5;
 /**
  * Objects above this average size are probably tables, so their size is shown
@@ -22,9 +27,11 @@ const GO_PACKAGE = /^.*\/\w+\.\(\*(\w+)\)/;
 const RUST_MODULES = /^([a-z_]+::)+/;
 
 /**
- * Returns a row for each of the first sites.
+ * Returns the lines of a table of the first `MAX_SITES` sites.
  *
- * @param after The events during which they have grown, such as "224 lost RPCs", if that is known.
+ * @param after The events during which the sites have grown, such as "224 lost
+ * RPCs".
+ * @param mayQuote Whether the table may show the source line of a site.
  */
 export function siteTable(
   sites: readonly GrownSite[],
@@ -71,7 +78,11 @@ function addUp(sites: Readonly<NonEmpty<GrownSite>>): GrownSite {
   return { ...lastItem(sites), objects, bytes: totalBytes(sites) };
 }
 
-/** The verdict's cause already names a leaky library, so a row repeats it only for a site in one of its own functions. */
+/**
+ * Whether a site's row should name its dependency. The verdict's cause already
+ * names a leaky library, so a row repeats the name only for a site in one of
+ * the library's own functions.
+ */
 function namesDependency(site: Site): boolean {
   if (!site.dependency) return false;
   return Boolean(site.name) || !leakyLibraryOf(site);
@@ -106,12 +117,15 @@ function describeCode(site: Site, mayQuote: (site: Site) => boolean): string {
   if (variable !== undefined) return variable;
   if (file === undefined) return "";
   const code = mayQuote(site) ? sourceLine(file, line) : "…";
-  // The first line of a function without a name says more.
+  // An anonymous function is best identified by its first line.
   if (name === ANONYMOUS && code) return `in the function of ${code}`;
   return name === undefined ? code ?? "" : `in function ${name}`;
 }
 
-/** Says where to look for the cause of a leak, unless a leaky library is known to be it. */
+/**
+ * Says where to look for the cause of a leak. Returns nothing if the first site
+ * already names a variable, or has no location.
+ */
 export function nextStep(sites: readonly GrownSite[]): string[] {
   const [site] = sites;
   if (site?.variable) return [];
@@ -131,8 +145,8 @@ export function nextStep(sites: readonly GrownSite[]): string[] {
     ];
   }
   if (site?.dependency) {
-    // Either side may hold the memory: a parser returns what it allocates to its
-    // caller, while an RPC client may keep it.
+    // Either side may hold the memory: a parser returns what it allocates to
+    // its caller, while an RPC client may keep it.
     const place = describeDependency(site);
     return [
       `The memory was allocated inside ${place}. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`,
@@ -151,7 +165,10 @@ function isClass({ file, name, variable }: Site): boolean {
   return name !== undefined && file === undefined && variable === undefined;
 }
 
-/** Names a site's dependency and its function, such as "Runtime::call of maelstrom-node". */
+/**
+ * Names a site's dependency and its function, such as "Runtime::call of
+ * maelstrom-node".
+ */
 function describeDependency({ calls = "", dependency = "" }: Site): string {
   const name = calls.replace(GO_PACKAGE, "$1").replace(RUST_MODULES, "");
   return name ? `${name} of ${dependency}` : dependency;

@@ -1,4 +1,7 @@
-/** The text of the verdict for a program that has a probe. */
+/**
+ * Writes the text of a verdict of `gyre leaks` for a program with a probe,
+ * which reports the memory of each source line.
+ */
 import { probeAdvice } from "../../../languages/runtimes.ts";
 import { effortLines, noVerdictHeadline, stormLines } from "../../reasons.ts";
 import type { LeakOptions } from "../../sample.ts";
@@ -16,6 +19,7 @@ import { describePartialFindings } from "./no_verdict.ts";
 import { describePass } from "./pass.ts";
 import { nextStep } from "./sites.ts";
 
+/** Returns the headline and statements for a leak, a pass, or no verdict. */
 export function describeByLine(
   result: LeakResult,
   run: ByLine,
@@ -36,7 +40,12 @@ export function describeByLine(
   }
   if (verdict.verdict === "no-leak") {
     const withLoss = samples.filter(({ question }) => question === "lost");
-    const text = describePass(verdict, run, withLoss, uncheckedIn(workload));
+    const text = describePass(
+      verdict,
+      run,
+      withLoss,
+      listUncheckedBugs(workload),
+    );
     const longestMs = Math.max(...samples.map(({ ms }) => ms));
     text.statements.push(
       ...describeWait(run, longestMs, ", as nothing was left after that"),
@@ -53,6 +62,9 @@ export function describeByLine(
   return text;
 }
 
+/**
+ * Returns the question that the verdict is about, with its sites and samples.
+ */
 function findShown(
   { question, sites }: ByLine,
   samples: readonly LineSample[],
@@ -61,7 +73,10 @@ function findShown(
   return question && span && { question, sites, span };
 }
 
-/** If a probe has failed, the headline already says all there is. */
+/**
+ * Says how to get a probe. If a probe exists but has failed, the headline
+ * already explains the failure.
+ */
 function adviseOnProbe(
   { probeFailure }: { probeFailure?: string | undefined },
   { source }: LeakResult,
@@ -78,7 +93,7 @@ function explainEnd(verdict: NoVerdict, { effort }: LeakResult): string[] {
 /**
  * Says how long a run in real time has waited for deadlines.
  *
- * @param remark Continues the sentence.
+ * @param remark The end of the sentence, with its leading punctuation.
  */
 function describeWait(
   { isRealTime }: ByLine,
@@ -106,7 +121,7 @@ function describeLingeringLeak(
 }
 
 /** Returns the bugs that a workload can't reveal. */
-function uncheckedIn(
+function listUncheckedBugs(
   { unchecked = [], leakLoad }: LeakOptions["load"],
 ): readonly string[] {
   const lifetimeMs = leakLoad.maxCallbackLifetimeMs;
