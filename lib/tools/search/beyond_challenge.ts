@@ -1,4 +1,8 @@
-/** Tries seeds within the limits of a challenge, after a failure beyond them. */
+/**
+ * A search may use more clients and faults than the user's challenge has. After
+ * a failure in such a run, this module tries seeds within the challenge's
+ * limits, and tells the user whether the failure seems to need the extra load.
+ */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
@@ -8,10 +12,11 @@ import type { Engine, Played } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
-/** The limits of the search that stays within the challenge. */
+/** The number of seeds that are tried within the challenge's limits. */
 const SEEDS = 60;
+/** The time after which no further seed starts, in ms. */
 const MAX_MS = 10_000;
-/** A seed that has started may take until this time, in ms. */
+/** The time after which even running seeds are dropped, in ms. */
 const END_MS = 15_000;
 /** The flag that leaves out the faults that no challenge has. */
 const PARTITIONS = { faults: "partition" };
@@ -23,7 +28,7 @@ export interface SearchedChallenge extends ChosenChallenge {
   addedFaults: readonly string[];
 }
 
-/** The differences between a failing run and the challenges. */
+/** Text about the differences between a failing run and the challenges. */
 export interface Beyond {
   /** The words after "Seed 1 fails". */
   condition?: string;
@@ -38,14 +43,17 @@ export interface ComparisonContext {
   engine: Engine;
   /** The number of runs that the engine plays at once. */
   width: number;
-  /** Returns the user's command with other values for some flags, and without those for a single seed. */
+  /**
+   * Returns the user's command with other values for some flags, and without
+   * those for a single seed.
+   */
   searchWith(flags: Record<string, string | undefined>): string;
 }
 
 /**
- * Says so if a run has more clients or faults than its challenge, and runs
- * without them break no check. It only states what was tried, because a rare failure may
- * still happen within the challenge.
+ * Reports that a run has more clients or faults than its challenge, if runs
+ * within the challenge break no check. The text only states what was tried,
+ * because a rare failure may still happen within the challenge.
  */
 export async function beyondChallenge(
   run: Played,
@@ -59,7 +67,7 @@ export async function beyondChallenge(
     };
   }
   if (hasOnlyRaces(run.result)) return {};
-  const clients = mostAtOnce(run);
+  const clients = countPeakClients(run);
   const faults = addedFaults.filter((kind) =>
     run.result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
   );
@@ -88,7 +96,7 @@ export async function beyondPartitions(
   run: Played,
   context: ComparisonContext,
 ): Promise<Beyond | undefined> {
-  const kinds = otherFaultsOf(run);
+  const kinds = listOtherFaultKinds(run);
   if (kinds.length === 0) return undefined;
   const { passes, failing } = await searchWithin(run, run.seed, context);
   if (failing !== undefined) {
@@ -98,7 +106,7 @@ export async function beyondPartitions(
     };
   }
   if (passes === undefined) return undefined;
-  if (!await needsOtherFaults(run, context.engine)) return undefined;
+  if (!await passesWithOnlyPartitions(run, context.engine)) return undefined;
   const faults = kinds.length === 1 ? "a fault" : "faults";
   const list = kinds.join(", ");
   return {
@@ -110,12 +118,15 @@ export async function beyondPartitions(
   };
 }
 
-/** Returns a way to leave out the faults of a run that no challenge has. It plays no further run. */
+/**
+ * Returns a hint on how to search without the faults that no challenge has, if
+ * the run had such faults. Plays no further run.
+ */
 export function partitionsHint(
   run: Played,
   { searchWith }: ComparisonContext,
 ): string[] {
-  if (otherFaultsOf(run).length === 0) return [];
+  if (listOtherFaultKinds(run).length === 0) return [];
   const command = searchWith(PARTITIONS);
   return [
     `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${command}`,
@@ -123,13 +134,16 @@ export function partitionsHint(
 }
 
 /** Returns the kinds of a run's faults, except for partitions. */
-function otherFaultsOf({ result }: Played): string[] {
+function listOtherFaultKinds({ result }: Played): string[] {
   const kinds = new Set(result.causedFaults.map(({ kind }) => kind));
   return [...kinds].filter((kind) => kind !== "partition");
 }
 
-/** Whether a run no longer fails if only its partitions are left. Shrinking may have ended before it tried that. */
-async function needsOtherFaults(
+/**
+ * Plays a run again with only its partitions, and returns whether the failure
+ * disappears. Shrinking may have ended before trying this.
+ */
+async function passesWithOnlyPartitions(
   { seed, cut, demands, result: { causedFaults } }: Played,
   engine: Engine,
 ): Promise<boolean> {
@@ -144,8 +158,9 @@ async function needsOtherFaults(
 }
 
 /**
- * Plays seeds within the challenge. Returns their description if none broke a
- * check, a seed that failed, or neither if one had no verdict or took too long.
+ * Plays seeds within the challenge. Returns `passes`, a phrase such as "60
+ * seeds passed", if no seed broke a check, or else the `failing` seed. Returns
+ * neither if a seed had no verdict or took too long.
  */
 async function searchWithin(
   { demands }: Played,
@@ -157,10 +172,10 @@ async function searchWithin(
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
   const timeout = AbortSignal.timeout(END_MS);
-  const found = await seeds.run(width, () => {}, timeout);
+  const shown = await seeds.run(width, () => {}, timeout);
   const { passed, failed, onlyRaced } = seeds;
   if (failed.length > onlyRaced) {
-    return found && failureKind(found.result) ? { failing: found.seed } : {};
+    return shown && failureKind(shown.result) ? { failing: shown.seed } : {};
   }
   if (timeout.aborted) return {};
   const passes = onlyRaced > 0
@@ -169,24 +184,29 @@ async function searchWithin(
   return { passes };
 }
 
-/** Returns a line if a run has more clients than its challenge. It plays no further run. */
+/** Returns a remark if a run has more clients than its challenge. */
 export function crowdLines(
   run: Played,
   { clientsPerNode }: SearchedChallenge,
 ): string[] {
   if (run.result.rejections.length > 0 || hasOnlyRaces(run.result)) return [];
-  const clients = mostAtOnce(run);
+  const clients = countPeakClients(run);
   if (clients <= clientsPerNode) return [];
   return [
     `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
   ];
 }
 
-/** Returns the largest number of clients that wait for one node at the same time. */
-function mostAtOnce(
+/**
+ * Returns the largest number of clients that wait for one node at the same
+ * time.
+ */
+function countPeakClients(
   { result, options: { concurrency, nodeIds } }: Played,
 ): number {
   const entries = result.history.filter(({ final }) => !final);
+  // A client waits from its request until the reply, or until just before its
+  // timeout, when it may send the next request.
   const waitsAt = (ms: number, { invokedAt, completedAt }: HistoryEntry) =>
     invokedAt <= ms &&
     ms < Math.min(completedAt, invokedAt + CLIENT_TIMEOUT_MS - 1);
@@ -194,6 +214,7 @@ function mostAtOnce(
     entries.filter((other) => other.node === node && waitsAt(invokedAt, other))
       .length;
   const open = entries.map(countWaiting).reduce((a, b) => Math.max(a, b), 0);
-  // An operation with an unknown outcome stays open, although its client goes on.
+  // An operation with an unknown outcome stays open, although its client goes
+  // on.
   return Math.min(open, Math.ceil(concurrency / nodeIds.length));
 }

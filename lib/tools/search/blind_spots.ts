@@ -1,4 +1,8 @@
-/** The kinds of bugs that a search which passed couldn't have found. */
+/**
+ * Lists the blind spots of a search that has passed: the kinds of bugs that it
+ * couldn't have found. They follow from its coverage, which says how far Gyre
+ * could control the program's time and threads.
+ */
 import { isNonEmpty } from "../../util/non_empty.ts";
 import {
   type BlindSpot,
@@ -11,38 +15,41 @@ import { RUNTIMES } from "../languages/runtimes.ts";
 export function joinCoverage(
   all: readonly (Coverage | undefined)[],
 ): Coverage | undefined {
-  const known = all.filter((coverage) => coverage !== undefined);
-  if (!isNonEmpty(known)) return undefined;
-  const [first] = known;
-  const withPauses = known.find(({ pauses }) => pauses !== "none");
+  const coverages = all.filter((coverage) => coverage !== undefined);
+  if (!isNonEmpty(coverages)) return undefined;
+  const [first] = coverages;
+  const withPauses = coverages.find(({ pauses }) => pauses !== "none");
   const rank = ({ locks }: Coverage) => LOCK_COVERAGES.indexOf(locks);
-  const withBestLocks = known.reduce((a, b) => rank(b) > rank(a) ? b : a);
+  const withBestLocks = coverages.reduce((a, b) => rank(b) > rank(a) ? b : a);
   return {
     ...first,
-    hasThreads: known.some(({ hasThreads }) => hasThreads),
+    hasThreads: coverages.some(({ hasThreads }) => hasThreads),
     pauses: withPauses?.pauses ?? first.pauses,
     locks: withBestLocks.locks,
   };
 }
 
+/** Whether a search with this coverage can't find a kind of bug. */
 export function hasBlindSpot(
-  search: Coverage | undefined,
+  coverage: Coverage | undefined,
   kind: BlindSpot["kind"],
 ): boolean {
-  return search !== undefined &&
-    spotsOfRuntime(search).some((spot) => spot.kind === kind);
+  return coverage !== undefined &&
+    listRuntimeSpots(coverage).some((spot) => spot.kind === kind);
 }
 
-function spotsOfRuntime(search: Coverage): readonly BlindSpot[] {
-  const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
-  return runtime?.blindSpots(search) ?? [];
+function listRuntimeSpots(coverage: Coverage): readonly BlindSpot[] {
+  const runtime = RUNTIMES.find(({ name }) => name === coverage.runtime);
+  return runtime?.blindSpots(coverage) ?? [];
 }
 
 /** The steps that this machine needs before a search can find more. */
 export interface Advice {
   /** The way to make native programs run in virtual time, if they can't. */
   forNative?: string | undefined;
-  /** The way to get the race detector, if Gyre's own build has failed to add it. */
+  /**
+   * The way to get the race detector, if Gyre's own build has failed to add it.
+   */
   forDetector?: string | undefined;
 }
 
@@ -53,25 +60,25 @@ export interface Advice {
  * @param unchecked The bugs that this workload can't reveal.
  */
 export function describeBlindSpots(
-  search: Coverage,
+  coverage: Coverage,
   { forNative, forDetector }: Advice = {},
   unchecked: readonly string[] = [],
 ): string[] {
-  const pauses = search.pauses ?? "none";
-  const inRuntime = spotsOfRuntime({ ...search, pauses }).map((spot) =>
+  const pauses = coverage.pauses ?? "none";
+  const inRuntime = listRuntimeSpots({ ...coverage, pauses }).map((spot) =>
     spot.kind === "data-races" && forDetector
       ? { ...spot, step: forDetector }
       : spot
   );
   const spots = [
-    ...spotsOfMachine(search, forNative),
+    ...listMachineSpots(coverage, forNative),
     ...inRuntime,
     { bugs: "leaks", step: "use gyre leaks" },
   ];
   return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];
 }
 
-function spotsOfMachine(
+function listMachineSpots(
   { machine, locks }: Coverage,
   forNative: string | undefined,
 ): Pick<BlindSpot, "bugs" | "step">[] {

@@ -1,4 +1,8 @@
-/** Decides whether a busy machine could be the reason why a run in real time did not pass. */
+/**
+ * Decides whether a busy machine could be the reason why a run in real time did
+ * not pass. A busy machine delays the nodes, which can cause timeouts and stale
+ * reads, but never a mistake such as a duplicate id.
+ */
 import type { FindingKind } from "../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
@@ -10,11 +14,17 @@ import type { TestResult } from "../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { causesOf } from "../diagnosis/case.ts";
 
-/** Gyre's timers show a busy machine if one is this late, in ms. Nodes rarely have shorter timeouts. */
+/**
+ * The machine counts as busy if one of Gyre's own timers fires this late, in
+ * ms. Nodes rarely have shorter timeouts.
+ */
 const LATE_TIMER_MS = 100;
 /** A request shows a delay if it takes this long, in ms. */
 const SLOW_REQUEST_MS = 1000;
-/** A node that answers all its requests also gets to repeat a message within this time, in ms. */
+/**
+ * A recovery period of this length, in ms, lets even a delayed node resend its
+ * messages, provided that it answers all its requests.
+ */
 const AMPLE_RECOVERY_MS = 10_000;
 
 /** The kinds of problems that no delay excuses. */
@@ -30,13 +40,18 @@ const CERTAIN_KINDS: readonly (FindingKind | undefined)[] = [
   "malformed-result",
   "malformed-reply",
 ];
-/** The checks that no delay excuses. "skipped" finds polls that skip a message. */
+/**
+ * The checks that no delay excuses. "skipped" finds polls that skip a message.
+ */
 const CERTAIN_CHECKS: readonly (string | undefined)[] = [
   "skipped",
   ...CERTAIN_KINDS,
 ];
 
-/** Whether a run has evidence of a delay, and none of a mistake that is independent of delays. */
+/**
+ * Whether a run has evidence of a delay, and none of a mistake that is
+ * independent of delays.
+ */
 export function mayBeDelay(
   result: TestResult,
   options: Pick<TestOptions, "recoveryMs">,
@@ -47,7 +62,8 @@ export function mayBeDelay(
 function showsDelay(result: TestResult): boolean {
   const { longestLagMs = 0, history, findings } = result;
   if (longestLagMs >= LATE_TIMER_MS) return true;
-  // The node's own error explains its missing replies, and a fault explains those during it.
+  // Slow requests are no sign of a busy machine if the node has had an error,
+  // or if they overlap a fault.
   if (nodeErrorOf(result)) return false;
   const disruptions = findDisruptions(result);
   const isDisrupted = ({ invokedAt: ms }: HistoryEntry) =>
@@ -65,6 +81,7 @@ function isSlow(
     completedAt < Infinity && completedAt - invokedAt >= SLOW_REQUEST_MS;
 }
 
+/** Whether a run has a problem, or a diagnosed cause, that no delay excuses. */
 function provesMistake(
   result: TestResult,
   { recoveryMs }: Pick<TestOptions, "recoveryMs">,
@@ -75,7 +92,8 @@ function provesMistake(
   );
   if (hasWrongOutput) return true;
 
-  // A valid run fails only with --strict, for its hints. Its causes are hints, too.
+  // A valid run fails only with --strict, for its hints. Its causes are hints,
+  // too.
   const isValid = outcome === "valid";
   const problems = isValid ? hints : problemsOf(result);
   if ([...problems, ...rejections].some(isCertain)) return true;

@@ -1,12 +1,19 @@
-/** The interface between the search and the two ways to run nodes. */
+/**
+ * The interface between a search and the engines that run its nodes. A seed
+ * determines a whole run. A cut removes parts of that run, which is how a
+ * failure is shrunk.
+ */
 import type { ObservedRun } from "../source_lines/observed_run.ts";
 import type { ShortRun } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Demands } from "./judge.ts";
 
-/** The parts of a run that are left. Numbers count from 0, and a missing field leaves everything. */
+/**
+ * The parts of a seed's run that are kept. Nodes, requests and faults are
+ * listed by their positions, from 0. A missing field keeps everything.
+ */
 export interface Cut {
-  /** The numbers of the nodes. They get the first ids, because programs expect those. */
+  /** The kept nodes. They are renamed n0, n1, …, as programs expect. */
   nodes?: readonly number[] | undefined;
   requests?: readonly number[] | undefined;
   faults?: readonly number[] | undefined;
@@ -16,7 +23,10 @@ export interface Cut {
   maxFaultMs?: number | undefined;
   /** The wait between the set-up and the first request, in ms. */
   waitMs?: number | undefined;
-  /** Selects other latencies, thread switches and random numbers. 0 is the seed's own. */
+  /**
+   * Selects other latencies, thread switches and random numbers. 0 is the
+   * seed's own.
+   */
   timing?: number | undefined;
 }
 
@@ -29,22 +39,34 @@ export interface Trial {
 
 /** A trial and its result. */
 export interface Played extends Trial, ShortRun {
-  /** Whether it was stopped because a node hung. Playing it again would only cost time. */
+  /**
+   * Whether the run was stopped because a node hung, so that playing it again
+   * would only cost time.
+   */
   hangs?: boolean;
-  /** Whether it took so much real time that only smaller runs are worth playing. */
+  /**
+   * Whether the run took so much real time that only smaller runs are worth
+   * playing.
+   */
   isSlow?: boolean;
-  /** In real time: how many further runs of a failure failed in the same way. */
+  /**
+   * In real time: how many further runs of a failure failed in the same way.
+   */
   repeats?: { failed: number; of: number };
   /** In real time: a failure of the same trial that did not happen again. */
   unconfirmed?: TestResult;
 }
 
-/** Whether a run is still of use. An engine may keep asking, before and after its start. */
+/**
+ * Whether a run is still of use. An engine may keep asking, before and after
+ * its start.
+ */
 export type IsWanted = (hasStarted: boolean) => boolean;
 
-/** A run was not played to its end, as it was no longer wanted. */
+/** The error for a run that was ended early, as it was no longer wanted. */
 export class Dropped extends Error {}
 
+/** Awaits a run, and resolves to `undefined` if the run is dropped. */
 export function unlessDropped<T>(run: Promise<T>): Promise<T | undefined> {
   return run.catch((error) => {
     if (error instanceof Dropped) return undefined;
@@ -71,11 +93,14 @@ export interface Smallest {
 
 /** The behaviour of a program on a healthy network. */
 export interface WarmUp {
-  /** The time after which it certainly serves, in ms. It is 0 if it serves at once, or never. */
+  /**
+   * The time after which the program certainly serves requests, in ms. It is 0
+   * if the program serves at once, or never.
+   */
   waitMs: number;
   /** The types of requests that have succeeded. */
   succeeded: readonly string[];
-  /** The time for which it got requests, in ms. */
+  /** The time for which the program got requests, in ms. */
   periodMs: number;
   /** The reason why a run ended early, such as a crash. */
   failure?: string | undefined;
@@ -89,48 +114,57 @@ export interface RunProgress {
   messages: number;
 }
 
+/** A summary of all seeds that an engine prints in place of the usual one. */
 export interface Statistics {
   lines: string[];
-  /** It is false if the lines reveal a failure. */
+  /**
+   * Whether the statistics are free of failures, such as a missing rare event.
+   */
   passes: boolean;
 }
 
-/** Runs nodes: programs in virtual or real time, or Gyre's nodes in the simulator. */
+/**
+ * Runs nodes: programs in virtual or real time, or Gyre's nodes in the
+ * simulator.
+ */
 export interface Engine {
   /** Whether two runs of one trial differ. */
   readonly isRealTime?: boolean;
-  /** Calls may overlap. */
+  /** Plays and judges a trial. Calls may overlap. */
   play(trial: Trial, isWanted?: IsWanted): Promise<Played>;
-  /** Returns the state of the oldest run that is being played, if it is slow. */
+  /**
+   * Returns the state of the oldest run that is being played, if it is slow.
+   */
   slowRun?(): RunProgress | undefined;
   /** Finds out how long the nodes need before they serve. */
   warmUp?(): Promise<WarmUp>;
-  shrink(found: Played, limits: ShrinkLimits): Promise<Smallest>;
-  /** Returns the run to show, with its `threadSwitch`, if experiments prove that a failure needs one. */
+  /** Looks for a smaller run that fails in the same way. */
+  shrink(failing: Played, limits: ShrinkLimits): Promise<Smallest>;
+  /**
+   * Returns the run to show, with its `threadSwitch`, if experiments prove that
+   * a failure needs one.
+   */
   findSwitch?(
     failing: Played,
     signal: AbortSignal,
   ): Promise<Played | undefined>;
-  /** Returns a function that plays a run of the user's module again, and records the calls behind its messages. A program is repeated with an observer instead. */
+  /**
+   * Returns a function that plays a run of the user's module again, and records
+   * the calls behind its messages. Engines for programs don't implement this.
+   */
   observerOf?(
     run: Played,
   ): (() => Promise<ObservedRun | undefined>) | undefined;
-  /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
+  /**
+   * Returns the flags that repeat a trial, besides its seed and demands.
+   * `undefined` removes a flag.
+   */
   flagsOf(trial: Trial): Record<string, string | undefined>;
-  /** Returns an engine whose runs have only the clients and faults of the challenge, or without one, only partitions. */
+  /**
+   * Returns an engine whose runs have only the clients and faults of the
+   * challenge, or without one, only partitions.
+   */
   withinChallenge?(): Engine;
   /** Describes the seeds so far, in place of the usual line. */
   statistics?(seconds: number): Statistics | undefined;
-}
-
-/** Formats numbers for a flag, with ranges such as 3-7. */
-export function rangesText(numbers: readonly number[]): string {
-  const ranges: [from: number, to: number][] = [];
-  for (const number of numbers) {
-    const last = ranges.at(-1);
-    if (last && number === last[1] + 1) last[1] = number;
-    else ranges.push([number, number]);
-  }
-  return ranges.map(([from, to]) => from === to ? from : `${from}-${to}`)
-    .join(",") || "none";
 }

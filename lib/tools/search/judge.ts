@@ -1,4 +1,8 @@
-/** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
+/**
+ * Judges the short runs of a search. Maelstrom's checks assume a long run: some
+ * would fail a correct node in a short run, and others would miss a bug. This
+ * module drops the former, and adds checks that make up for the latter.
+ */
 import { checkFinalErrors } from "../../testing/checkers/final_errors.ts";
 import { problem } from "../../testing/checkers/finding.ts";
 import {
@@ -21,10 +25,10 @@ export interface Demands {
 }
 
 /**
- * Returns the result with the findings that hold for a run of any length. It is no
- * failure if there was nothing to check, or no request of some type succeeded. It is
- * one if a node has a data race, is stuck at the end, keeps refusing a final request,
- * or prints a line that Maelstrom rejects.
+ * Returns the result with only the findings that hold for a run of any length.
+ * A run doesn't fail just because there was nothing to check, or no request of
+ * some type succeeded. It does fail if a node has a data race, is stuck at the
+ * end, keeps refusing a final request, or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) return judgeOnlyRaces(result);
@@ -37,13 +41,13 @@ export function judged(result: TestResult, demands: Demands): TestResult {
     .filter(({ kind }) => !isRejected || kind !== "no-progress");
   const fails = isRejected ||
     findings.some(({ outcome }) => outcome === "fail");
-  const races = fails ? [] : dataRaces(result);
+  const races = fails ? [] : findFirstRace(result);
   return {
     ...result,
     isShort: true,
     outcome: fails || races.length > 0 ? "invalid" : "valid",
     findings: [...races, ...findings],
-    hints: result.hints.filter((hint) => counts(hint, demands)),
+    hints: result.hints.filter((hint) => appliesToShortRun(hint, demands)),
   };
 }
 
@@ -66,26 +70,32 @@ export function judgedFindings(
   demands: Demands,
 ): Finding[] {
   return [
-    ...stuckNodes(result.history),
+    ...findStuckNode(result.history),
     ...checkFinalErrors(result.history),
     ...result.findings,
     ...demands.strict ? result.hints : [],
-  ].filter((finding) => counts(finding, demands));
+  ].filter((finding) => appliesToShortRun(finding, demands));
 }
 
-function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
+function appliesToShortRun(
+  { outcome, kind, type }: Finding,
+  demands: Demands,
+): boolean {
   return kind === "none-succeeded"
     ? type === demands.mustSucceed
     : outcome !== "unknown";
 }
 
-/** Whether a judged run fails only because of a data race, which may be harmless. */
+/**
+ * Whether a judged run fails only because of a data race, which may be
+ * harmless.
+ */
 export function hasOnlyRaces({ findings }: TestResult): boolean {
   return findings[0]?.kind === "data-race";
 }
 
 /** Returns the first data race as a finding. */
-function dataRaces({ races = [] }: TestResult): Finding[] {
+function findFirstRace({ races = [] }: TestResult): Finding[] {
   return races.slice(0, 1).map((race) => ({
     check: "threads",
     outcome: "fail",
@@ -95,8 +105,10 @@ function dataRaces({ races = [] }: TestResult): Finding[] {
   }));
 }
 
-/** Finds the first final request without a reply. All faults had ended by then. */
-function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
+/**
+ * Finds the first final request without a reply. All faults had ended by then.
+ */
+function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   const stuck = history.find(({ final, unanswered }) => final && unanswered);
   if (stuck === undefined) return [];
   const { node } = stuck;
@@ -112,7 +124,10 @@ function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
   }];
 }
 
-/** Returns a key that failures of the same kind share; `undefined` if a judged run has none. */
+/**
+ * Returns a key that failures of the same kind share, or `undefined` if the
+ * judged run has not failed.
+ */
 export function failureKind(result: TestResult): string | undefined {
   const { outcome, findings, rejections, history } = result;
   if (outcome === "valid" || outcome === "unknown") return undefined;
@@ -123,10 +138,18 @@ export function failureKind(result: TestResult): string | undefined {
   return history.length === 0 ? "set-up" : "crash";
 }
 
-/** Whether a smaller run shows a cause. Any run does if there is none. */
+/**
+ * Whether a shrunk run still proves the original failure's cause. This is
+ * always true if the original had no proven cause.
+ */
 export function keepsCause(
   result: TestResult,
   cause: string | undefined,
 ): boolean {
   return cause === undefined || provenCause(result) === cause;
+}
+
+/** Whether a run has not passed, for a reason other than a data race. */
+export function breaksCheck(result: TestResult): boolean {
+  return result.outcome !== "valid" && !hasOnlyRaces(result);
 }

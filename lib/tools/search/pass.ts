@@ -1,4 +1,7 @@
-/** The verdict of a search in which all seeds passed. */
+/**
+ * Writes the verdict of a search in which all seeds passed, with its
+ * reservations: the reasons why the pass proves less than it seems to.
+ */
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
@@ -25,29 +28,34 @@ import type { Played } from "./engine.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
 
-/** A search that runs out of time with fewer seeds says so. */
+/** A timed search that ends with fewer seeds warns that rare bugs need more. */
 const ENOUGH_SEEDS = 100;
 
 const NOTHING_CUT =
   "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
 export interface PassedSearch {
-  /** The run of its last seed. */
+  /** The run of the last seed. */
   last: Played;
   seeds: Seeds;
   plan: SearchPlan;
   elapsedMs: number;
-  /** The way to get the race detector, if Gyre's own build has failed to add it. */
+  /**
+   * The way to get the race detector, if Gyre's own build has failed to add it.
+   */
   forDetector: string | undefined;
 }
 
+/** The text of a pass. */
 export interface Pass
   extends Required<Pick<SearchWords, "verdict" | "opening" | "reservations">> {
   /** The kinds of bugs that a search of a program could not find. */
   blindSpots: readonly string[];
 }
 
-/** Puts a search whose seeds have all passed into words, with its reservations. */
+/**
+ * Puts a search whose seeds have all passed into words, with its reservations.
+ */
 export function describePass(search: PassedSearch): Pass {
   const hints = collectHints(search.seeds);
   const facts = collectFacts(search, hints.length);
@@ -66,12 +74,12 @@ function describeVerdict(
   { last, seeds: { passed, requests }, elapsedMs }: PassedSearch,
   reservations: Pass["reservations"],
 ): string {
-  const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
+  const subject = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   const size = sizeQualifier(reservations);
   const time = `${(elapsedMs / 1000).toFixed(1)} s`;
   const share = `${requests.ok} of ${plural(requests.sent, "request")}`;
   const qualifier = mainQualifier(reservations);
-  return `${who} passed${size} in ${time}${qualifier}. ${share} succeeded`;
+  return `${subject} passed${size} in ${time}${qualifier}. ${share} succeeded`;
 }
 
 /** Lists the ways in which the seeds tested less than the user may expect. */
@@ -93,7 +101,8 @@ function collectFacts(
   hints: number,
 ): PassFacts {
   const { splits, passed } = seeds;
-  // The user of a watch knows that its search is short.
+  // In watch mode, a test follows and the search is meant to be short, so few
+  // seeds need no warning.
   const isTimed = plan.maxMs !== Infinity && !plan.precedesTest;
   const lacksSplit = splits.has("unsplit") && !splits.has("split");
   return {
@@ -138,7 +147,7 @@ function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {
 }
 
 function fewSeedsText(passed: number, elapsedMs: number): string {
-  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60e3);
+  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60_000);
   return `Rare bugs can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`;
 }
 

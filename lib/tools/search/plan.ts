@@ -8,9 +8,14 @@ export interface SearchPlan extends SeedPlan {
   /** The time for shrinking; 0 skips it. */
   shrinkMs: number;
   challenge: SearchedChallenge | undefined;
-  /** Whether the user's node gets faults of all kinds, although the user named none. */
+  /**
+   * Whether the user's node gets faults of all kinds, although the user named
+   * none.
+   */
   drawsAllFaults?: boolean;
-  /** The change after which virtual time could run native programs, if it can't. */
+  /**
+   * If this machine can't run native programs in virtual time: how to fix that.
+   */
   forNative?: string | undefined;
   /** Whether `--real-time` is the next step if there is no verdict. */
   offersRealTime?: boolean;

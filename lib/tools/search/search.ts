@@ -1,4 +1,7 @@
-/** The steps of `gyre sim`: search, repeat, shrink and compare. */
+/**
+ * The steps of `gyre sim`: play seeds until a run fails, repeat that run,
+ * shrink it, and compare it with runs within the limits of the challenge.
+ */
 import { provenCause } from "../diagnosis/case.ts";
 import type {
   SearchFacts,
@@ -38,7 +41,10 @@ import {
 import { type Statement, statementLines } from "../diagnosis/words/note.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 
-/** The time in which runs with a race detector start, after a search without one. */
+/**
+ * After a search without a race detector has passed, runs with a detector keep
+ * starting for this long, in ms.
+ */
 const RACES_MS = 3000;
 
 /** The time between updates of the progress line, in ms. */
@@ -48,7 +54,10 @@ const PROGRESS_MS = 500;
 export interface SearchContext extends ComparisonContext {
   /** Returns an engine that detects data races, if `engine` can't. */
   forRaces?: (() => Promise<Engine | undefined>) | undefined;
-  /** Says how to get the race detector, if Gyre has tried to build the program with it. */
+  /**
+   * Says how to get the race detector, if Gyre has tried to build the program
+   * with it.
+   */
   adviseOnRaces?: (() => Promise<string>) | undefined;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
@@ -62,7 +71,7 @@ export interface SearchContext extends ComparisonContext {
 export interface FoundRun {
   played: Played;
   words: SearchWords;
-  /** The flags that select it. */
+  /** The flags that select the run. */
   flags: Record<string, string | undefined>;
   elapsedMs: number;
   /** The parts of the result that the search as a whole decides. */
@@ -70,14 +79,14 @@ export interface FoundRun {
 }
 
 /** The end of a search that has no run to show. */
-interface Told {
+interface EndWithText {
   verdict: TestResult["outcome"];
   lines: readonly Statement[];
   reservations: readonly Reservation[];
 }
 
 /** The end of a search that shows a run. */
-interface Shown {
+interface EndWithRun {
   verdict: TestResult["outcome"];
   run: Played;
   words: SearchWords;
@@ -101,14 +110,14 @@ export class Search {
   }
 
   async run(): Promise<SearchResult | FoundRun> {
-    const timer = setInterval(() => this.#progress(this.#step), PROGRESS_MS);
+    const timer = setInterval(() => this.#showStep(this.#step), PROGRESS_MS);
     const end = await this.#search().finally(() => clearInterval(timer));
     const { firstSeed, noVerdictGrade } = this.#plan;
     const { signal, engine } = this.#context;
     const { passed, failed } = this.#seeds;
     const { verdict } = end;
-    const own = verdict === "unknown" ? noVerdictGrade : verdict;
-    const grade: Grade = signal.aborted ? "interrupted" : own;
+    const verdictGrade = verdict === "unknown" ? noVerdictGrade : verdict;
+    const grade: Grade = signal.aborted ? "interrupted" : verdictGrade;
     const facts: SearchFacts = {
       preface: this.#preface,
       blindSpots: this.#blindSpots,
@@ -131,48 +140,52 @@ export class Search {
     return { played, words, flags, elapsedMs, searched: { facts, grade } };
   }
 
-  async #search(): Promise<Told | Shown> {
+  async #search(): Promise<EndWithText | EndWithRun> {
     const { engine, width, signal } = this.#context;
     const seeds = this.#seeds;
-    const showProgress = () => this.#progress(progressText(seeds, this.#plan));
+    const showProgress = () => this.#showStep(progressText(seeds, this.#plan));
     showProgress();
     const first = await this.#unlessInterrupted(seeds.run(width, showProgress));
-    const found = first?.result.outcome === "valid"
+    const chosen = first?.result.outcome === "valid"
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
-    if (found === undefined || (engine.isRealTime && signal.aborted)) {
+    if (chosen === undefined || (engine.isRealTime && signal.aborted)) {
       const passed = plural(seeds.passed, "passed seed");
       const summary = `Interrupted after ${passed}.`;
       return { verdict: "unknown", lines: [summary], reservations: [] };
     }
-    return await this.#conclude(found);
+    return await this.#conclude(chosen);
   }
 
   /** Describes the search by the run that it has chosen to show. */
-  async #conclude(found: Played): Promise<Told | Shown> {
+  async #conclude(chosen: Played): Promise<EndWithText | EndWithRun> {
     const { engine } = this.#context;
     const seeds = this.#seeds;
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
-    const { outcome } = found.result;
+    const { outcome } = chosen.result;
     if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {
-      const pass = await this.#describePass(found);
+      const pass = await this.#describePass(chosen);
       return statistics
-        ? withStatistics(statistics, pass, found)
-        : this.#passed(found, pass);
+        ? withStatistics(statistics, pass, chosen)
+        : this.#concludePass(chosen, pass);
     }
     this.#preface.push(...statistics?.lines ?? []);
-    if (outcome === "valid") return this.#noWrite(found);
-    const others = seeds.failed.filter((seed) => seed !== found.seed);
+    if (outcome === "valid") return this.#concludeNoWrite(chosen);
+    const others = seeds.failed.filter((seed) => seed !== chosen.seed);
     if (this.#plan.playsAll && others.length > 0) {
       this.#preface.push(`Other seeds that did not pass: ${others.join(", ")}`);
     }
     if (statistics) this.#preface.push("");
     return outcome === "unknown"
-      ? this.#noVerdict(found)
-      : await this.#failed(found);
+      ? this.#concludeNoVerdict(chosen)
+      : await this.#concludeFailure(chosen);
   }
 
-  /** Plays crowded runs with a race detector. If one has a race, the search goes on with it and its engine. */
+  /**
+   * Plays runs with many concurrent requests under a race detector. If a run
+   * has a race, returns that run and switches the search to the detector's
+   * engine.
+   */
   async #searchRaces(passed: Played): Promise<Played> {
     const { forRaces, signal } = this.#context;
     const engine = await forRaces?.();
@@ -180,15 +193,15 @@ export class Search {
     const demands = { strict: false, onlyRaces: true };
     const limits = { ...CROWDED, seeds: Infinity, maxMs: RACES_MS, demands };
     const seeds = new Seeds({ ...this.#plan, ...limits }, engine);
-    const found = await seeds.run(MAX_RUNS, () => {});
+    const chosen = await seeds.run(MAX_RUNS, () => {});
     signal.throwIfAborted();
     const { coverage, races } = this.#seeds;
     if (coverage && seeds.coverage?.detectsRaces) coverage.detectsRaces = true;
-    if (!found || found.result.outcome === "valid") return passed;
+    if (!chosen || chosen.result.outcome === "valid") return passed;
     for (const [key, race] of seeds.races) races.set(key, race);
     this.#seeds.revoke(seeds.failed);
     this.#context = { ...this.#context, engine };
-    return found;
+    return chosen;
   }
 
   async #describePass(last: Played): Promise<Pass> {
@@ -200,7 +213,10 @@ export class Search {
     return describePass({ last, seeds, plan, elapsedMs, forDetector });
   }
 
-  #passed(run: Played, { blindSpots, ...words }: Pass): Told | Shown {
+  #concludePass(
+    run: Played,
+    { blindSpots, ...words }: Pass,
+  ): EndWithText | EndWithRun {
     this.#blindSpots = blindSpots;
     if (this.#plan.seeds === 1) return { verdict: "valid", run, words };
     const { verdict, opening, reservations } = words;
@@ -211,7 +227,8 @@ export class Search {
     };
   }
 
-  #noWrite(last: Played): Shown {
+  /** Ends a search whose seeds passed only because no write ever succeeded. */
+  #concludeNoWrite(last: Played): EndWithRun {
     const failure = noWriteText(this.#seeds);
     const run: Played = {
       ...last,
@@ -220,7 +237,7 @@ export class Search {
     return { verdict: "unknown", run, words: noVerdictWords(run) };
   }
 
-  #noVerdict(run: Played): Told | Shown {
+  #concludeNoVerdict(run: Played): EndWithText | EndWithRun {
     const words = noVerdictWords(run, this.#partitionsHint(run));
     if (isWorthShowing(run.result)) return { verdict: "unknown", run, words };
     const summary = `${words.verdict}: ${problemText(run.result)}.`;
@@ -231,43 +248,49 @@ export class Search {
     return { verdict: "unknown", lines: [summary, ...step], reservations };
   }
 
-  async #failed(found: Played): Promise<Shown> {
-    this.#progress(`Seed ${found.seed} fails. Playing it again`);
-    const second = await this.#again(found);
-    const shrinks = this.#mayShrink(found, second);
-    const smallest = shrinks ? await this.#shrink(found) : undefined;
-    const { small = found, isCutShort = false } = smallest ?? {};
+  async #concludeFailure(chosen: Played): Promise<EndWithRun> {
+    this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
+    const second = await this.#playAgain(chosen);
+    const shrinks = this.#mayShrink(chosen, second);
+    const smallest = shrinks ? await this.#shrink(chosen) : undefined;
+    const { small = chosen, isCutShort = false } = smallest ?? {};
 
-    const again = small === found ? second : await this.#again(small);
+    const again = small === chosen ? second : await this.#playAgain(small);
     const isRepeatable = again !== undefined && isSameRun(small.result, again);
     const withSwitch = this.#context.engine.isRealTime || isRepeatable
       ? await this.#findSwitch(small)
       : undefined;
     const shown = withSwitch ?? small;
 
-    const compared = shrinks ? await this.#beyondChallenge(small) : undefined;
+    const compared = shrinks
+      ? await this.#compareWithChallenge(small)
+      : undefined;
     const beyond = compared ?? { remarks: this.#partitionsHint(small) };
-    const failure = { found, small, shown, isCutShort, again, beyond };
+    const failure = { found: chosen, small, shown, isCutShort, again, beyond };
     const words = failureWords(failure, this.#seeds, this.#plan);
-    return { verdict: found.result.outcome, run: shown, words };
+    return { verdict: chosen.result.outcome, run: shown, words };
   }
 
   /**
-   * Decides whether to shrink a failure. A run that was played again must have failed in the same way.
+   * Decides whether to shrink a failure. A run that was played again must have
+   * failed in the same way.
    *
    * @param second The result of playing the run again, if that was done.
    */
-  #mayShrink(found: Played, second: TestResult | undefined): boolean {
+  #mayShrink(chosen: Played, second: TestResult | undefined): boolean {
     const { cut, shrinkMs } = this.#plan;
     if (cut || shrinkMs <= 0) return false;
-    // These runs aren't played again.
-    if (this.#context.engine.isRealTime || found.isSlow) return true;
+    // Slow runs and runs in real time aren't played again before shrinking.
+    if (this.#context.engine.isRealTime || chosen.isSlow) return true;
     return second !== undefined &&
-      failureKind(second) === failureKind(found.result);
+      failureKind(second) === failureKind(chosen.result);
   }
 
-  /** Plays a run a second time, unless it hangs, is slow, differs anyway, or the user has interrupted. */
-  async #again(run: Played): Promise<TestResult | undefined> {
+  /**
+   * Plays a run a second time, unless it hangs, is slow, differs anyway, or the
+   * user has interrupted.
+   */
+  async #playAgain(run: Played): Promise<TestResult | undefined> {
     const { engine, signal } = this.#context;
     const { seed, cut, demands, hangs, isSlow } = run;
     if (hangs || isSlow || engine.isRealTime || signal.aborted) {
@@ -278,22 +301,24 @@ export class Search {
   }
 
   /**
-   * The way to the smallest run may lead through runs that prove no cause. So the cause is demanded
-   * only if it got lost, except in real time, where one attempt takes all the time.
+   * Shrinks a failing run, keeping its proven cause. The way to the smallest
+   * run may lead through runs that prove no cause, so a first pass doesn't
+   * demand the cause, and a second pass follows only if the cause got lost.
+   * Real time allows only one pass, which demands the cause.
    */
-  async #shrink(found: Played): Promise<Smallest | undefined> {
+  async #shrink(chosen: Played): Promise<Smallest | undefined> {
     const { engine, signal } = this.#context;
-    this.#progress(`Seed ${found.seed} fails. Shrinking`);
+    this.#showStep(`Seed ${chosen.seed} fails. Shrinking`);
     const untilMs = performance.now() + this.#plan.shrinkMs;
     const shrink = (cause?: string) =>
-      this.#unlessInterrupted(engine.shrink(found, {
+      this.#unlessInterrupted(engine.shrink(chosen, {
         maxMs: Math.max(0, Math.round(untilMs - performance.now())),
         signal,
         cause,
         onAttempt: (size) =>
-          this.#progress(`Seed ${found.seed} fails. Shrinking: ${size}`),
+          this.#showStep(`Seed ${chosen.seed} fails. Shrinking: ${size}`),
       }));
-    const cause = provenCause(found.result);
+    const cause = provenCause(chosen.result);
     if (engine.isRealTime) return await shrink(cause);
     const smallest = await shrink();
     return !smallest || keepsCause(smallest.small.result, cause)
@@ -301,26 +326,30 @@ export class Search {
       : await shrink(cause);
   }
 
-  /** A data race has its lines already, and so has a crash beside one. */
+  /**
+   * Looks for the thread switch that a failure needs. Skips that if the report
+   * already has source lines: for a data race, or for a crash in a run with a
+   * race.
+   */
   async #findSwitch(run: Played): Promise<Played | undefined> {
     const { engine, signal } = this.#context;
     const { races = [], crash } = run.result;
     const hasLines = hasOnlyRaces(run.result) ||
       (races.length > 0 && crash?.stack?.length);
     if (!engine.findSwitch || hasLines) return undefined;
-    this.#progress(
+    this.#showStep(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
     );
     return await this.#unlessInterrupted(engine.findSwitch(run, signal));
   }
 
-  async #beyondChallenge(run: Played): Promise<Beyond | undefined> {
+  async #compareWithChallenge(run: Played): Promise<Beyond | undefined> {
     const context = this.#context;
     const { challenge, drawsAllFaults } = this.#plan;
     if (context.signal.aborted) return undefined;
     if (!challenge && !drawsAllFaults) return undefined;
     const other = challenge ? "the challenge" : "runs with only partitions";
-    this.#progress(`Seed ${run.seed} fails. Comparing it with ${other}`);
+    this.#showStep(`Seed ${run.seed} fails. Comparing it with ${other}`);
     const comparing = challenge
       ? beyondChallenge(run, challenge, context)
       : beyondPartitions(run, context);
@@ -332,7 +361,7 @@ export class Search {
     return this.#plan.drawsAllFaults ? partitionsHint(run, this.#context) : [];
   }
 
-  #progress(step: string): void {
+  #showStep(step: string): void {
     const { engine, progress } = this.#context;
     this.#step = step;
     progress(stepText(step, this.#elapsedMs(), engine.slowRun?.()));
@@ -350,12 +379,15 @@ export class Search {
   }
 }
 
-/** The simulator's statistics replace the usual verdict, unless that has something to add. */
+/**
+ * Ends a search with the simulator's statistics. The usual verdict comes before
+ * them only if it has reservations beyond the general warnings.
+ */
 function withStatistics(
   { lines, passes }: Statistics,
   { verdict, opening, reservations }: Pass,
   { options }: Played,
-): Told {
+): EndWithText {
   const warnings = warningsOf(options);
   if (!passes) return { verdict: "invalid", lines, reservations: warnings };
   if (reservations.length === warnings.length) {

@@ -1,4 +1,7 @@
-/** Tries seeds on all cores. */
+/**
+ * Plays the seeds of a search side by side, and sums up their results. A seed
+ * is "unbroken" if it passed, or had only a data race.
+ */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
@@ -30,13 +33,18 @@ import {
   unlessDropped,
   type WarmUp,
 } from "./engine.ts";
-import { type Demands, hasOnlyRaces } from "./judge.ts";
+import { breaksCheck, type Demands } from "./judge.ts";
+import { NotableRuns } from "./notable_runs.ts";
 import { mayBeTooEarly } from "./programs/warm_up.ts";
+import { SeedQueue } from "./seed_queue.ts";
 import { problemText } from "./short_run.ts";
 import { Successes } from "./successes.ts";
 import { WorkerError } from "./watched_worker.ts";
 
-/** One of this many seeds doesn't wait until the nodes serve, because their start may have bugs, too. */
+/**
+ * One of this many seeds doesn't wait until the nodes serve, because their
+ * start may have bugs, too.
+ */
 const EARLY_EVERY = 10;
 
 /** The seeds to try. */
@@ -46,46 +54,58 @@ export interface SeedPlan {
   step?: number;
   /** The number of seeds; `Infinity` if only time limits them. */
   seeds: number;
-  /** The time after which no further seed starts; `Infinity` without a limit. */
+  /**
+   * The time after which no further seed starts; `Infinity` without a limit.
+   */
   maxMs: number;
-  /** Whether seeds go on after one has not passed, unless a flood or an endless loop has ended it. */
+  /**
+   * Whether seeds go on after one has not passed, unless a flood or an endless
+   * loop has ended it.
+   */
   playsAll: boolean;
   demands: Demands;
-  /** The part of the only seed's run that is played. */
+  /** If only one seed is played: the part of its run to play. */
   cut: Cut | undefined;
 }
 
-/** The state of a search. */
+/** Plays the seeds of one search, and holds their totals. */
 export class Seeds {
   passed = 0;
   /** The seeds that did not pass. */
   readonly failed: number[] = [];
-  /** The number of requests of the seeds that broke no check, and of those that succeeded. */
+  /** The number of requests in unbroken seeds, and how many succeeded. */
   readonly requests = { sent: 0, ok: 0 };
-  /** The errors that clients got in those seeds. */
+  /** The errors that clients got in unbroken seeds. */
   errorReplies: readonly ErrorReplies[] = [];
-  /** The requests of those seeds by type, and how many got no reply. */
+  /** The requests of unbroken seeds by type, and how many got no reply. */
   replyCounts: readonly MissingReplies[] = [];
-  /** The effects that their partitions had. */
+  /** The ways in which partitions have split the clusters of unbroken seeds. */
   readonly splits: Set<Split> = new Set();
-  /** The lowest of those seeds in which a node had no successful final request. */
+  /**
+   * The lowest unbroken seed in which a node had no successful final request.
+   */
   unread: { seed: number; gap: FinalGap } | undefined;
-  /** Whether one of their hints shows a mistake. */
+  /** Whether a hint of an unbroken seed shows a mistake. */
   hasMistake = false;
-  /** The number of those seeds in which no write succeeded. */
+  /** The number of unbroken seeds in which no write succeeded. */
   withoutWrites = 0;
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
-  /** For each kind of hint, that of the lowest seed. */
+  /** For each kind of hint, the hint from the lowest seed. */
   readonly hints: Map<string, Pick<Note, "text" | "rows"> & { seed: number }> =
     new Map();
   /** For each pair of places, the data race of the lowest seed. */
   readonly races: Map<string, Required<Race>> = new Map();
   /** The kinds of bugs that the seeds could show. */
   coverage: Coverage | undefined;
-  /** How far the seeds that broke no check have tested replication and partitions. */
+  /**
+   * The extent to which unbroken seeds have tested replication and partitions.
+   */
   readonly exercised: Exercised = new Exercised();
-  /** It is measured only once a seed has had requests that the nodes didn't serve. */
+  /**
+   * The time that the nodes need before they serve. It is measured only once a
+   * seed has had requests that the nodes didn't serve.
+   */
   warmUp: WarmUp | undefined;
   readonly #plan: SeedPlan;
   readonly #engine: Engine;
@@ -99,8 +119,9 @@ export class Seeds {
   }
 
   /**
-   * Runs the seeds. Returns the lowest one that does not pass, or else the last one.
-   * A data race that broke no check may hide a worse bug, so the search goes on after it.
+   * Runs the seeds. Returns the run of the lowest seed that does not pass, or
+   * else the last run. A data race that broke no check may hide a worse bug, so
+   * the search goes on after it.
    *
    * @param width The number of seeds that run at once.
    * @param onEnded Called after each seed.
@@ -113,10 +134,11 @@ export class Seeds {
   ): Promise<Played | undefined> {
     const queue = new SeedQueue(this.#plan, stop);
     const notable = new NotableRuns(this.#plan);
-    const successes = this.#successes(width);
+    const successes = this.#createSuccesses(width);
     const firstPlayed = deferred<void>();
     await Promise.all(Array.from({ length: width }, async (_, lane) => {
-      // The first seed decides whether the others wait. That must not depend on the number of cores.
+      // The first seed decides whether the others wait. That must not depend on
+      // the number of cores.
       const { warmUp, isRealTime } = this.#engine;
       if (lane > 0 && warmUp && !isRealTime) await firstPlayed.promise;
       for (const seed of queue.take()) {
@@ -132,7 +154,8 @@ export class Seeds {
         notable.add(played);
         this.#add(played);
         if (endsSearch(played.result, this.#plan)) {
-          // In virtual time, lower seeds go on, so that every machine reports the same one.
+          // In virtual time, lower seeds go on, so that every machine reports
+          // the same one.
           queue.dropFrom(isRealTime ? this.#plan.firstSeed : seed);
         }
         onEnded();
@@ -142,7 +165,11 @@ export class Seeds {
     return notable.choose();
   }
 
-  /** Counts seeds as failed, after all have passed in an engine without a race detector. */
+  /**
+   * Turns passed seeds into failed seeds, after a race detector has found races
+   * in them. Raced seeds that this search never played are added as failed,
+   * too.
+   */
   revoke(raced: readonly number[]): void {
     const { firstSeed } = this.#plan;
     const { length } = raced.filter((seed) =>
@@ -163,11 +190,11 @@ export class Seeds {
     if (breaksCheck(result)) return;
     if (result.outcome !== "valid") this.onlyRaced++;
     this.#collectHints(played);
-    this.#count(played);
+    this.#addToTotals(played);
     this.#noteGaps(played);
   }
 
-  #successes(width: number): Successes {
+  #createSuccesses(width: number): Successes {
     return new Successes({
       width,
       warmUp: async () => (await this.#warmUp())?.succeeded ?? [],
@@ -178,7 +205,10 @@ export class Seeds {
     });
   }
 
-  /** Plays a seed. It also fails if it has a type of request that never succeeds. */
+  /**
+   * Plays a seed. It also fails if it has a type of request that never
+   * succeeds.
+   */
   async #playSeed(
     seed: number,
     successes: Successes,
@@ -194,7 +224,10 @@ export class Seeds {
     );
   }
 
-  /** Plays a seed. If it passes, but came before the nodes served, it is played again after a wait. */
+  /**
+   * Plays a seed. If it passes, but came before the nodes served, it is played
+   * again after a wait.
+   */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut, demands, firstSeed } = this.#plan;
     const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
@@ -226,9 +259,11 @@ export class Seeds {
     try {
       return await this.#engine.play(trial, isWanted);
     } catch (error) {
-      const isOfSeed = error instanceof WorkerError && seeds > 1 &&
+      const needsSeedInMessage = error instanceof WorkerError && seeds > 1 &&
         (error.kind === "stalled" || error.kind === "forbidden");
-      if (isOfSeed) error.message = `seed ${trial.seed}: ${error.message}`;
+      if (needsSeedInMessage) {
+        error.message = `seed ${trial.seed}: ${error.message}`;
+      }
       throw error;
     }
   }
@@ -247,7 +282,7 @@ export class Seeds {
     }
   }
 
-  #count({ result, options }: Played): void {
+  #addToTotals({ result, options }: Played): void {
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
     this.requests.sent += result.history.length;
@@ -265,7 +300,8 @@ export class Seeds {
 
   /** Notes whether a seed had no final read, or no write. */
   #noteGaps({ seed, result: { history }, options }: Played): void {
-    // Without a challenge, the simulator makes this check itself, and returns no history.
+    // Without a challenge, the simulator makes this check itself, and returns
+    // no history.
     if (history.length === 0) return;
     const workload = WORKLOADS[options.workload]?.create(options);
     const gap = workload && findGap(workload, history, options.nodeIds);
@@ -280,90 +316,6 @@ export class Seeds {
   }
 }
 
-/** Hands out the seeds of a plan to the lanes that play them side by side. */
-class SeedQueue {
-  readonly #firstSeed: number;
-  readonly #step: number;
-  readonly #untilMs: number;
-  readonly #stop: AbortSignal | undefined;
-  #next: number;
-  /** The lowest seed that is not wanted. */
-  #endSeed: number;
-
-  constructor(
-    { firstSeed, seeds, maxMs, step = 1 }: SeedPlan,
-    stop: AbortSignal | undefined,
-  ) {
-    this.#firstSeed = this.#next = firstSeed;
-    this.#step = step;
-    this.#untilMs = performance.now() + maxMs;
-    this.#stop = stop;
-    this.#endSeed = firstSeed + seeds * step;
-  }
-
-  /** Yields the next seed that no lane has taken, for as long as one may start. */
-  *take(): Generator<number> {
-    while (this.isWanted(this.#next, false)) {
-      const seed = this.#next;
-      this.#next += this.#step;
-      yield seed;
-    }
-  }
-
-  /** Whether a seed may start or go on. The time limit spares the first seed and those that have started. */
-  isWanted(seed: number, hasStarted: boolean): boolean {
-    if (this.#stop?.aborted || seed >= this.#endSeed) return false;
-    return hasStarted || seed === this.#firstSeed ||
-      performance.now() < this.#untilMs;
-  }
-
-  /** Drops a seed and all higher ones. */
-  dropFrom(seed: number): void {
-    this.#endSeed = Math.min(this.#endSeed, seed);
-  }
-}
-
-/** Keeps the runs among which a search chooses the one to show. */
-class NotableRuns {
-  readonly #playsAll: boolean;
-  #broken: Played | undefined;
-  #raced: Played | undefined;
-  #last: Played | undefined;
-
-  constructor({ playsAll }: Pick<SeedPlan, "playsAll">) {
-    this.#playsAll = playsAll;
-  }
-
-  add(run: Played): void {
-    if (!this.#last || run.seed > this.#last.seed) this.#last = run;
-    if (breaksCheck(run.result)) {
-      if (!this.#broken || this.#compare(run, this.#broken) <= 0) {
-        this.#broken = run;
-      }
-    } else if (run.result.outcome !== "valid") {
-      if (!this.#raced || run.seed < this.#raced.seed) this.#raced = run;
-    }
-  }
-
-  choose(): Played | undefined {
-    const hasNoVerdict = this.#broken?.result.outcome === "unknown";
-    if (hasNoVerdict) return this.#raced ?? this.#broken;
-    return this.#broken ?? this.#raced ?? this.#last;
-  }
-
-  #compare(a: Played, b: Played): number {
-    // Among all seeds, a failure matters more than a missing verdict.
-    const rank = ({ result }: Played) =>
-      Number(this.#playsAll && result.outcome === "unknown");
-    return rank(a) - rank(b) || a.seed - b.seed;
-  }
-}
-
-/** Whether a run has not passed, for a reason other than a data race. */
-function breaksCheck(result: TestResult): boolean {
-  return result.outcome !== "valid" && !hasOnlyRaces(result);
-}
-
 function endsSearch(result: TestResult, { playsAll }: SeedPlan): boolean {
   return breaksCheck(result) && (!playsAll || result.failure !== undefined);
 }
@@ -372,11 +324,15 @@ function isOk({ status }: HistoryEntry): boolean {
   return status === "ok";
 }
 
-/** A part of a run may have only reads, or only requests that must fail. */
+/**
+ * Whether the plan's runs must have successful requests. A cut-down run need
+ * not, because it may have only reads, or only requests that must fail.
+ */
 function needsSuccesses({ cut, demands }: SeedPlan): boolean {
   return !cut?.requests && !cut?.nodes && !demands.onlyRaces;
 }
 
+/** Stores a value under a key, unless a value from a lower seed is there. */
 function keepLowest<T extends { seed: number }>(
   kept: Map<string, T>,
   key: string,

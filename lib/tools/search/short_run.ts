@@ -1,4 +1,4 @@
-/** Describes and compares the runs of `gyre sim`, for both engines. */
+/** Describes and compares the short runs that `gyre sim` plays. */
 import { natureOf } from "../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
@@ -16,7 +16,9 @@ export interface ShortRun {
   options: TestOptions;
   result: TestResult;
   logs: readonly LogLine[];
-  /** Extra lines that the engine adds to the verdict, such as a playground link. */
+  /**
+   * Extra lines that the engine adds to the verdict, such as a playground link.
+   */
   notes?: readonly string[];
 }
 
@@ -45,7 +47,10 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
   ];
 }
 
-/** Whether two runs have the same outcome, and the same messages at the same times. */
+/**
+ * Whether two runs have the same outcome, and the same messages at the same
+ * times.
+ */
 export function isSameRun(first: TestResult, second: TestResult): boolean {
   return first.outcome === second.outcome && firstDifference(first, second) < 0;
 }
@@ -60,7 +65,10 @@ function firstDifference(
   );
 }
 
-/** Says that a run is not repeatable, and shows the first message that differs, if a second run differed. */
+/**
+ * Says that a run is not repeatable, and shows the first message that differs,
+ * if a second run differed.
+ */
 export function differenceLines(
   first: TestResult,
   second: TestResult,

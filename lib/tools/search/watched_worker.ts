@@ -4,7 +4,7 @@ import { startThread, type Thread } from "../process/worker_thread.ts";
 
 /** A message from a worker. */
 export type Answer =
-  /** It makes progress. For `follow`, this describes the next step. */
+  /** A heartbeat. In the task "follow", it describes the next step. */
   | { alive: string | undefined }
   /** The size of the smallest run, during `shrink`. */
   | { left: string }
@@ -17,7 +17,8 @@ export type Answer =
 export class WorkerError extends Error {
   /**
    * "usage" means that a flag names something that the seed doesn't have, and
-   * "forbidden" that the node does something that is impossible in a simulation.
+   * "forbidden" that the node does something that is impossible in a
+   * simulation.
    */
   readonly kind: "usage" | "forbidden" | "error" | "stalled";
 
@@ -33,18 +34,20 @@ export function isStall(error: unknown): boolean {
 }
 
 /**
- * A worker that is terminated when it makes no progress. This is the only way to
- * notice and end an endless loop in a node's code.
+ * A worker that is terminated when it makes no progress. This is the only way
+ * to notice and end an endless loop in a node's code.
  */
 export class WatchedWorker<Task> {
-  /** The time without progress after which it is terminated, in s. */
+  /** The time without progress after which the worker is terminated, in s. */
   readonly stallSeconds: number;
   readonly #module: string;
   #worker: Thread | undefined;
-  /** Takes the answers to the running task. */
-  #hear: ((answer: Answer) => void) | undefined;
-  /** Whether the worker has been loaded, which takes a while on a busy machine. */
-  #isUp = false;
+  /** Receives the worker's messages about the running task. */
+  #onAnswer: ((answer: Answer) => void) | undefined;
+  /**
+   * Whether the worker has been loaded, which takes a while on a busy machine.
+   */
+  #isLoaded = false;
   /** Terminates the worker if it makes no progress. */
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -57,23 +60,24 @@ export class WatchedWorker<Task> {
   /**
    * Runs a task.
    *
-   * @param hear Called with each message before the result.
-   * @param stallSeconds The time without progress after which the worker is terminated, in s.
+   * @param onProgress Called with each message before the result.
+   * @param stallSeconds The time without progress after which the worker is
+   * terminated, in s.
    * @throws {WorkerError} The task failed or stalled.
    */
   ask<T>(
     task: Task,
-    hear: (answer: Answer) => void = () => {},
+    onProgress: (answer: Answer) => void = () => {},
     stallSeconds: number = this.stallSeconds,
   ): Promise<T> {
     const worker = this.#worker ??= this.#start();
     return new Promise<T>((resolve, reject) => {
-      const end = () => {
+      const finish = () => {
         clearTimeout(this.#timer);
-        this.#hear = undefined; // a late sign of life would start the timer again
+        this.#onAnswer = undefined; // a late sign of life would start the timer again
       };
       const fail = (kind: WorkerError["kind"], text: string) => {
-        end();
+        finish();
         reject(new WorkerError(kind, text));
       };
       const stalled = () => {
@@ -83,23 +87,26 @@ export class WatchedWorker<Task> {
           `nothing happened for ${stallSeconds} s, as in an endless loop (see --stall-seconds)`,
         );
       };
-      if (this.#isUp) this.#countDown(stallSeconds, stalled);
-      this.#hear = (data) => {
+      if (this.#isLoaded) this.#countDown(stallSeconds, stalled);
+      this.#onAnswer = (data) => {
         clearTimeout(this.#timer);
         if ("done" in data) {
-          end();
+          finish();
           return resolve(data.done as T);
         }
         if ("failed" in data) return fail(data.failed, data.text);
-        this.#isUp = true; // it reports this once it is loaded
+        this.#isLoaded = true; // a worker sends its first message once it is loaded
         this.#countDown(stallSeconds, stalled);
-        hear(data);
+        onProgress(data);
       };
       worker.postMessage(task);
     });
   }
 
-  /** Starts the timer. It counts single seconds: if the whole process is stopped, as by Ctrl-Z, at most one of them passes. */
+  /**
+   * Starts the timer. It counts single seconds: if the whole process is
+   * stopped, as by Ctrl-Z, at most one of them passes.
+   */
   #countDown(seconds: number, onZero: () => void): void {
     const next = () =>
       seconds > 1 ? this.#countDown(seconds - 1, onZero) : onZero();
@@ -109,11 +116,11 @@ export class WatchedWorker<Task> {
   #start(): Thread {
     const worker = startThread<Answer>(
       moduleUrl(this.#module),
-      (answer) => this.#worker === worker && this.#hear?.(answer),
+      (answer) => this.#worker === worker && this.#onAnswer?.(answer),
       (text) => {
         if (this.#worker !== worker) return;
         this.end();
-        this.#hear?.({ failed: "error", text });
+        this.#onAnswer?.({ failed: "error", text });
       },
     );
     return worker;
@@ -124,6 +131,6 @@ export class WatchedWorker<Task> {
     clearTimeout(this.#timer);
     this.#worker?.terminate();
     this.#worker = undefined;
-    this.#isUp = false;
+    this.#isLoaded = false;
   }
 }

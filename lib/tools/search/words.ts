@@ -1,4 +1,6 @@
-/** The text of the progress of `gyre sim`, and of its verdicts other than a pass. */
+/**
+ * Writes the progress line of `gyre sim`, and its verdicts other than a pass.
+ */
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import { changeLines, differenceLines } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -17,7 +19,7 @@ import type { SearchWords } from "../diagnosis/examine.ts";
 export interface Failure {
   /** The run that failed first. */
   found: Played;
-  /** That run after shrinking. */
+  /** The same run after shrinking. */
   small: Played;
   /** The run to show: `small`, or a variant that isolates a thread switch. */
   shown: Played;
@@ -25,9 +27,11 @@ export interface Failure {
   isCutShort: boolean;
   /** The result of playing `small` a second time, if that was done. */
   again: TestResult | undefined;
+  /** The comparison with runs within the limits of the challenge. */
   beyond: Beyond;
 }
 
+/** Returns the progress of the seeds, such as "12 of 100 seeds passed". */
 export function progressText(
   { passed, failed }: Seeds,
   plan: SearchPlan,
@@ -36,7 +40,10 @@ export function progressText(
   return `${passed}${ofTotal(plan)} seeds passed${others}`;
 }
 
-/** Adds the time to a step, so that the progress line moves while one run takes long. */
+/**
+ * Adds the time to a step, so that the progress line moves while one run takes
+ * long.
+ */
 export function stepText(
   step: string,
   elapsedMs: number,
@@ -49,6 +56,7 @@ export function stepText(
   return `${step} (${seconds}; seed ${slow.seed} is at ${time}, ${messages})`;
 }
 
+/** Explains that the seeds prove nothing, because no write succeeded. */
 export function noWriteText({ passed }: Seeds): string {
   const others = passed > 1 ? ` or in ${plural(passed - 1, "other seed")}` : "";
   return `no write succeeded in it${others}, so there was nothing to check`;
@@ -67,6 +75,7 @@ export function noVerdictWords(
   return { verdict: `No verdict for seed ${seed}`, title: "The run", remarks };
 }
 
+/** Puts a failure into words, for the terminal and the report. */
 export function failureWords(
   failure: Failure,
   seeds: Seeds,
@@ -85,7 +94,7 @@ export function failureWords(
   const remarks = failureRemarks(failure, seeds);
   return {
     verdict: `Seed ${small.seed}${total} fails${condition}`,
-    // A run that hangs has no story that its remarks could follow.
+    // A run that hangs has no timeline, so its remarks go into the opening.
     opening: [...comparison, ...crowd, ...small.hangs ? remarks : []],
     title: small.hangs ? undefined : title,
     remarks: [
@@ -122,7 +131,10 @@ function failureRemarks(
   return lines;
 }
 
-/** Rules out a slow election as the reason why no request of a type has succeeded. */
+/**
+ * Rules out a slow election as the reason why no request of a type has
+ * succeeded.
+ */
 function askedAgainLines(
   { result, demands: { mustSucceed } }: Played,
   seeds: Seeds,
@@ -141,9 +153,11 @@ function askedAgainLines(
 /** Returns the data races that only other runs of the search had. */
 function otherRaces(run: Played, seeds: Seeds): Race[] {
   const { races = [] } = run.result;
-  const own = new Set(races.map(raceKey));
+  const shownKeys = new Set(races.map(raceKey));
   return withoutEchoes([...seeds.races.values()], races)
-    .filter((race) => !own.has(raceKey(race))).sort((a, b) => a.seed - b.seed);
+    .filter((race) => !shownKeys.has(raceKey(race))).sort((a, b) =>
+      a.seed - b.seed
+    );
 }
 
 /** Returns the words after a count of seeds, such as " of 100". */

@@ -10,7 +10,7 @@ interface Slot<Task> {
   core: number;
 }
 
-/** The workers. Each starts with its first task. */
+/** A pool of workers. Each worker starts when it gets its first task. */
 export class Workers<Task> {
   /** The number of jobs that run at once. Further ones wait. */
   readonly size: number = usableCores();
@@ -18,11 +18,12 @@ export class Workers<Task> {
   readonly #idle: Slot<Task>[];
   readonly #waiting: ((slot: Slot<Task>) => void)[] = [];
   /** The functions that reject the jobs in progress. */
-  readonly #rejects = new Set<(error: Error) => void>();
+  readonly #rejecters = new Set<(error: Error) => void>();
 
   /**
    * @param module The workers' path in `lib/`, without extension.
-   * @param stallSeconds The time without progress after which a task is stopped, in s.
+   * @param stallSeconds The time without progress after which a task is
+   * stopped, in s.
    */
   constructor(module: string, stallSeconds: number) {
     this.#all = Array.from({ length: this.size }, (_, core) => (
@@ -34,13 +35,13 @@ export class Workers<Task> {
   /** Runs a job as soon as a worker is idle. */
   use<T>(job: Job<Task, T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.#rejects.add(reject);
-      this.#use(job).then(resolve, reject)
-        .finally(() => this.#rejects.delete(reject));
+      this.#rejecters.add(reject);
+      this.#runInSlot(job).then(resolve, reject)
+        .finally(() => this.#rejecters.delete(reject));
     });
   }
 
-  async #use<T>(job: Job<Task, T>): Promise<T> {
+  async #runInSlot<T>(job: Job<Task, T>): Promise<T> {
     const slot = this.#idle.pop() ??
       await new Promise<Slot<Task>>((resolve) => this.#waiting.push(resolve));
     try {
@@ -54,7 +55,7 @@ export class Workers<Task> {
 
   /** Terminates the workers, and rejects the jobs in progress. */
   end(): void {
-    for (const reject of this.#rejects) reject(new Error("interrupted"));
+    for (const reject of this.#rejecters) reject(new Error("interrupted"));
     this.#waiting.length = 0;
     for (const { worker } of this.#all) worker.end();
   }

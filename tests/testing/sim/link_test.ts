@@ -10,11 +10,8 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
-import {
-  createRunLink,
-  plan,
-  planReplay,
-} from "../../../lib/tools/search/nodes/plan.ts";
+import { plan, planReplay } from "../../../lib/tools/search/nodes/plan.ts";
+import { createRunLink } from "../../../lib/tools/search/nodes/run_notes.ts";
 import fc from "../../support/fast_check.ts";
 import { everyNth } from "../../support/form.ts";
 

@@ -2,7 +2,8 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { type Engine, rangesText } from "../../../lib/tools/search/engine.ts";
+import type { Engine } from "../../../lib/tools/search/engine.ts";
+import { rangesText } from "../../../lib/tools/search/ranges_text.ts";
 import type { SearchPlan } from "../../../lib/tools/search/plan.ts";
 import {
   mayBeTooEarly,

@@ -1,4 +1,6 @@
-/** Plans simulations that ask what a challenge asks: its nodes, faults and checks. */
+/**
+ * Plans simulations that mirror a challenge, with its nodes, faults and checks.
+ */
 import type {
   Finding,
   HistoryEntry,
@@ -18,7 +20,7 @@ import { type Demands, judgedFindings } from "../judge.ts";
 /** The options of a challenge, after the user's changes. */
 export interface ChallengeChoices {
   test: Omit<TestOptions, "seed">;
-  /** The seed chooses this, unless the user does. */
+  /** The user's number of clients per node. Without it, the seed chooses. */
   clientsPerNode: number | undefined;
 }
 
@@ -41,14 +43,22 @@ export function challengeOptions(
   faults: FaultKind[];
 } {
   const random = new Random(seed, "challenge");
-  const own = test.nemesis.map((kind) => kind === "kill" ? "crash" : kind);
-  const kinds = [...new Set([...own, ...added])];
+  const challengeKinds = test.nemesis.map((kind) =>
+    kind === "kill" ? "crash" : kind
+  );
+  const kinds = [...new Set([...challengeKinds, ...added])];
   const chosenClients = random.pick([1, 2, 4]);
   // A simulated node takes no time, so without latency it would have no races.
   const jitter = { distribution: "exponential", meanMs: 1 } as const;
-  // A share of failures means little in a short run, and a crashed node can't reply.
-  const isTotal = test.availability === 1 && !kinds.includes("crash");
-  const checked = { ...test, seed, availability: isTotal ? 1 : undefined };
+  // Only the demand that every request succeeds is checked, because a share of
+  // failures means little in a short run. A crashed node can't meet it.
+  const needsFullAvailability = test.availability === 1 &&
+    !kinds.includes("crash");
+  const checked = {
+    ...test,
+    seed,
+    availability: needsFullAvailability ? 1 : undefined,
+  };
   return {
     seed,
     nodes: test.nodeIds.length,
@@ -65,7 +75,10 @@ export function challengeOptions(
   };
 }
 
-/** Returns the simulator's requests with Maelstrom's checks. Maelstrom probes no node. */
+/**
+ * Returns a workload with the simulator's requests and Maelstrom's checks. It
+ * leaves out the simulator's probes of node state, which Maelstrom lacks.
+ */
 function withMaelstromChecks(test: TestOptions, demands: Demands): Workload {
   const { probe: _probe, checkStored: _checkStored, final, ...requests } =
     scenarioNamed(test.workload).workload;

@@ -1,4 +1,7 @@
-/** The engine for `--node` and for Gyre's own nodes: an adapter for the simulator. */
+/**
+ * The search engine for a module given with `--node`, and for Gyre's own nodes.
+ * It runs each seed in Gyre's simulator, on a pool of workers.
+ */
 import { writeFileSync } from "node:fs";
 import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -14,25 +17,35 @@ import {
   type Engine,
   type IsWanted,
   type Played,
-  rangesText,
   type ShrinkLimits,
   type Smallest,
   type Statistics,
   type Trial,
 } from "../engine.ts";
+import { rangesText } from "../ranges_text.ts";
 import { isStall, type WatchedWorker, WorkerError } from "../watched_worker.ts";
 import type { Workers } from "../workers.ts";
-import { toModuleUrl, usageText } from "./load.ts";
+import { toModuleUrl } from "./load.ts";
 import { type Choices, CUSTOM } from "./plan.ts";
 import { Tables } from "./tables.ts";
-import type { Ran, Shrank, Task } from "./tasks.ts";
+import type { RunResult, ShrinkResult, Task } from "./tasks.ts";
 import { EMPTY_RESULT } from "./test_result.ts";
+import { usageText } from "./usage_text.ts";
 
-/** The time after which a step counts as hanging when a stalled seed runs again, in s. */
+/**
+ * The time after which a step counts as hanging when a stalled seed runs again,
+ * in s.
+ */
 const FOLLOW_SECONDS = 5;
-/** Capturing stacks is slow, so only this part of a flood is played again. */
+/**
+ * Capturing stacks is slow, so when a flood of messages is played again to
+ * capture them, it ends at this share of the usual limit.
+ */
 const OBSERVED_FLOOD = 0.05;
-/** The time between checks that a run is still wanted, in ms. Dropping it costs a new worker, so short runs finish. */
+/**
+ * The time between checks that a run is still wanted, in ms. It is long enough
+ * for short runs to finish, because dropping a run costs a new worker.
+ */
 const POLL_MS = 1000;
 
 /** The simulations that a command line asks for. */
@@ -40,7 +53,7 @@ export interface NodeSettings {
   choices: Omit<Choices, "seed">;
   /** The options of the challenge, or else the defaults of `gyre test`. */
   test: Omit<TestOptions, "seed">;
-  /** Whether only one seed runs. The other outputs need that. */
+  /** Whether only one seed runs. The log, trace and diagram require this. */
   isSingle: boolean;
   logLevel: LogLevel | undefined;
   traceFile: string | undefined;
@@ -54,7 +67,7 @@ export class NodeEngine implements Engine {
   readonly #settings: NodeSettings;
   readonly #workers: Workers<Task>;
   readonly #tables = new Tables();
-  /** The lines about the diagram's pages. */
+  /** The output lines that name the files of a diagram with several pages. */
   #pages: string[] = [];
 
   constructor(settings: NodeSettings, workers: Workers<Task>) {
@@ -64,7 +77,7 @@ export class NodeEngine implements Engine {
 
   async play(trial: Trial, isWanted: IsWanted = () => true): Promise<Played> {
     const { isSingle, logLevel } = this.#settings;
-    const choices = this.#choicesOf(trial);
+    const choices = this.#toChoices(trial);
     const isFirst = isSingle && this.#tables.isEmpty;
     const task: Task = {
       task: "run",
@@ -75,23 +88,23 @@ export class NodeEngine implements Engine {
     const ran = await this.#useWhile(
       isWanted,
       (worker) =>
-        worker.ask<Ran>(task).catch((error) =>
-          describeHang(worker, choices, error)
+        worker.ask<RunResult>(task).catch((error) =>
+          diagnoseHang(worker, choices, error)
         ),
     );
-    if (typeof ran === "string") return this.#hangingRun(trial, ran);
+    if (typeof ran === "string") return this.#recordHangingRun(trial, ran);
 
-    // A link has its own seed, which replaces that of the trial.
+    // A replayed link has its own seed, which replaces the trial's seed.
     const { seed, result, logs, notes, nodes, clientsPerNode, counted } = ran;
     this.#tables.add(counted);
-    if (isFirst) this.#write(ran.trace);
+    if (isFirst) this.#writeTraceAndDiagram(ran.trace);
     const options = this.#testOptions(seed, counted.workload, nodes);
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
     const { cut, demands } = trial;
     return { seed, cut, demands, result, logs, options, notes };
   }
 
-  #hangingRun({ seed, cut, demands }: Trial, failure: string): Played {
+  #recordHangingRun({ seed, cut, demands }: Trial, failure: string): Played {
     this.#tables.addHanging();
     const { workload = CUSTOM } = this.#settings.choices;
     const result = { ...EMPTY_RESULT, failure };
@@ -107,23 +120,23 @@ export class NodeEngine implements Engine {
   }
 
   async shrink(
-    found: Played,
+    failing: Played,
     { maxMs, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
-    const choices = this.#choicesOf(found);
+    const choices = this.#toChoices(failing);
     const { cut, isCutShort } = await this.#workers.use((worker) =>
-      worker.ask<Shrank>(
+      worker.ask<ShrinkResult>(
         { task: "shrink", choices, maxMs, cause },
         (answer) => "left" in answer && onAttempt(answer.left),
       )
-    ).catch((error): Shrank => {
+    ).catch((error): ShrinkResult => {
       // A smaller run that stalls is no reason to lose the failure.
       if (!isStall(error)) throw error;
       return { cut: undefined, isCutShort: false };
     });
-    const small = cut && await this.play({ ...found, cut });
+    const small = cut && await this.play({ ...failing, cut });
     const fails = small !== undefined && small.result.outcome !== "valid";
-    return { small: fails ? small : found, isCutShort };
+    return { small: fails ? small : failing, isCutShort };
   }
 
   observerOf(
@@ -132,7 +145,7 @@ export class NodeEngine implements Engine {
     const { failure, endlessLoop } = run.result;
     // A lower limit would end a loop of retries before it counts as endless.
     const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
-    const choices = { ...this.#choicesOf(run), twice: false, floodShare };
+    const choices = { ...this.#toChoices(run), twice: false, floodShare };
     if (run.hangs || choices.node === undefined) return undefined;
     // This run only adds detail, so no error in it may change the verdict.
     return () =>
@@ -176,7 +189,7 @@ export class NodeEngine implements Engine {
     const { choices, countsRareEvents, isSingle } = this.#settings;
     if (choices.challenge && !countsRareEvents) return undefined;
     const tables = this.#tables;
-    const missing = countsRareEvents ? tables.missing() : [];
+    const missing = countsRareEvents ? tables.describeMissingEvents() : [];
     const lines = isSingle
       ? tables.describeOnlySeed({ countsRareEvents })
       : tables.describeSeeds({
@@ -212,7 +225,7 @@ export class NodeEngine implements Engine {
     ).finally(() => clearInterval(timer));
   }
 
-  #choicesOf({ seed, cut, demands }: Trial): Choices {
+  #toChoices({ seed, cut, demands }: Trial): Choices {
     const { choices } = this.#settings;
     return {
       ...choices,
@@ -224,8 +237,11 @@ export class NodeEngine implements Engine {
     };
   }
 
-  /** Writes the trace and the diagram. A long diagram continues in further files. */
-  #write(trace: string[]): void {
+  /**
+   * Writes the trace and the diagram. A long diagram continues in further
+   * files.
+   */
+  #writeTraceAndDiagram(trace: string[]): void {
     const { traceFile, diagramFile: file, diagram } = this.#settings;
     if (traceFile) writeFileSync(traceFile, trace.join("\n") + "\n");
     if (!file) return;
@@ -237,6 +253,7 @@ export class NodeEngine implements Engine {
       throw usage === undefined ? error : new UsageError(usage);
     }
     pages.forEach((svg, i) => {
+      // The second page of "run.svg" is "run-2.svg".
       const name = i === 0 ? file : file.replace(/(\.\w+)?$/, `-${i + 1}$1`);
       writeFileSync(name, svg);
       if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
@@ -244,8 +261,11 @@ export class NodeEngine implements Engine {
   }
 }
 
-/** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */
-async function describeHang(
+/**
+ * Runs a stalled seed again, and describes the step that hangs. Throws all
+ * other errors.
+ */
+async function diagnoseHang(
   worker: WatchedWorker<Task>,
   choices: Choices,
   error: unknown,

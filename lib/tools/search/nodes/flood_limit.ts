@@ -1,19 +1,27 @@
-/** Ends a simulation whose nodes flood each other. The simulator's own limit would take hours. */
+/**
+ * Ends a simulation whose nodes flood each other with messages. The simulator's
+ * own limit would take hours to reach.
+ */
 import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import type { Check } from "../../../testing/checkers/check.ts";
 import { endlessText } from "../../runner/retry_loops.ts";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
 import type { TracedRetries } from "./traced_retries.ts";
 
-/** The name of the check. Its violation means that there is no verdict. */
+/** The name of the check. A run that violates it gets no verdict. */
 export const FLOOD = "flood";
-/** Each node may take this many steps in a simulated second, and more for each request and peer. */
+/**
+ * Each node may take this many steps in a simulated second, and more for each
+ * request and peer.
+ */
 const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
 
 /**
- * Adds a check that ends a simulation at a flood, or at an endless loop of retries.
+ * Adds a check that ends a simulation at a flood, or at an endless loop of
+ * retries.
  *
- * @param share The part of the usual limit that applies.
+ * @param share The fraction of the usual limit that applies.
+ * @param retries The detector of endless retries, if the run has one.
  */
 export function withFloodLimit(
   options: SimulationOptions,
@@ -29,7 +37,7 @@ export function withFloodLimit(
     share * nodes *
       (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),
   );
-  const limit = (): Check => {
+  const createCheck = (): Check => {
     let steps = 0;
     let sinceMs = 0;
     return {
@@ -47,5 +55,5 @@ export function withFloodLimit(
     };
   };
   const ownChecks = typeof checks === "function" ? checks : () => checks;
-  return { ...options, checks: () => [...ownChecks(), limit()] };
+  return { ...options, checks: () => [...ownChecks(), createCheck()] };
 }

@@ -1,4 +1,8 @@
-/** Nodes that report their progress. */
+/**
+ * Subclasses of `Node` with which a simulation's worker shows that it is alive.
+ * Beating nodes send a cheap heartbeat. Followed nodes describe every step,
+ * which locates the hang when a stalled seed is run again.
+ */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
 import { idOf } from "../../../core/node/hooks.ts";
@@ -11,30 +15,36 @@ import type { Handler, SendBody } from "../../../core/node/handler.ts";
 import type { Body } from "../../../core/rpc/message.ts";
 import { ownCalls } from "./own_frames.ts";
 
-/** The number of messages and delayed functions between two reports. */
-const BEAT = 1000;
+/** The number of messages and timers between two heartbeats. */
+const STEPS_PER_BEAT = 1000;
 
-/** Prints no warnings in the runs whose logs nobody reads, such as those of shrinking. */
+/**
+ * A node that logs nothing by default, for runs whose logs nobody reads, such
+ * as those of shrinking.
+ */
 class QuietNode extends Node {
   constructor(options: NodeOptions = {}) {
     super({ log() {}, ...options });
   }
 }
 
-/** Creates a class of nodes that call `alive` regularly while they make progress. */
+/**
+ * Creates a class of nodes that call `alive` regularly while they make
+ * progress.
+ */
 export function createBeatingClass(
   alive: () => void,
 ): new (options?: NodeOptions) => AnyNode {
-  let beats = 0;
+  let steps = 0;
   return class BeatingNode extends QuietNode {
     override receive(line: string, readableAt?: number): void {
-      if (++beats % BEAT === 0) alive();
+      if (++steps % STEPS_PER_BEAT === 0) alive();
       super.receive(line, readableAt);
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       return super.after(ms, () => {
-        if (++beats % BEAT === 0) alive();
+        if (++steps % STEPS_PER_BEAT === 0) alive();
         return fn();
       });
     }
@@ -42,8 +52,8 @@ export function createBeatingClass(
 }
 
 /**
- * Creates a class of nodes that describe each step before they start it, with the
- * request that caused it.
+ * Creates a class of nodes that describe each step before they start it, with
+ * the request that caused it.
  *
  * @param onStep Called with each description.
  */
@@ -55,7 +65,7 @@ export function createFollowedClass(
   return class FollowedNode extends QuietNode {
     /** The causes of the messages that the node has sent, by `msg_id`. */
     readonly #origins: Map<number, string | undefined> = new Map();
-    /** The description of its latest input. */
+    /** The description of the node's latest input. */
     #step = "";
 
     #announce(step: string, cause?: string): void {
@@ -77,7 +87,7 @@ export function createFollowedClass(
       handler: Handler<B>,
       options?: HandlerOptions,
     ): void {
-      const place = placeText();
+      const place = describeCallSite();
       super.on<B>(type, (request, limits) => {
         this.#announce(`${this.#step}, in the handler${place}`);
         return handler(request, limits);
@@ -91,7 +101,7 @@ export function createFollowedClass(
     }
 
     override every(ms: number, fn: () => unknown): () => void {
-      const place = placeText();
+      const place = describeCallSite();
       return super.every(ms, () => {
         this.#announce(`running a task of every ${ms} ms${place}`);
         return fn();
@@ -100,7 +110,7 @@ export function createFollowedClass(
 
     override after(ms: number, fn: () => unknown): () => void {
       const from = origin.getStore();
-      const place = placeText();
+      const place = describeCallSite();
       return super.after(ms, () => {
         this.#announce(
           `running a task scheduled ${ms} ms before${place}`,
@@ -112,8 +122,10 @@ export function createFollowedClass(
   };
 }
 
-/** Names the user's present line, if there is one. */
-function placeText(): string {
+/**
+ * Returns " at file:line" for the user's calling code, or "" without such code.
+ */
+function describeCallSite(): string {
   const [place] = ownCalls();
   return place ? ` at ${fileAndLine(place)}` : "";
 }

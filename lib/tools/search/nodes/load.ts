@@ -1,9 +1,6 @@
 /** Loads a user's module for `--node`. */
-import process from "node:process";
 import { pathToFileURL } from "node:url";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
-import { currentProcess } from "../../../core/stdio/current_process.ts";
-import { OptionError } from "../../../util/option_error.ts";
 
 /** Matches the scheme of a URL. A single letter would be a drive on Windows. */
 const SCHEME = /^[a-z]{2,}:/;
@@ -36,44 +33,4 @@ export async function load(url: string): Promise<NodeModule> {
   throw new Error(
     "it must export a function 'setUp', such as export function setUp(node) { node.on(…) }",
   );
-}
-
-/**
- * Prevents modules from ending the process and reading its stdin, as a module does
- * that serves its node when it is loaded.
- *
- * @param refused Called with the problem and the fix. It must not return.
- */
-export async function forbidProcess(
-  refused: (why: string) => never,
-): Promise<void> {
-  const refuse = (tried: string) =>
-    refused(
-      `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }', or name the file that exports 'setUp'`,
-    );
-  const reads = () => refuse("reads stdin");
-  const { Deno: deno } = globalThis as { Deno?: { stdin: object } };
-  const [name, runtime] = deno ? ["Deno", deno] : ["process", process];
-  Object.assign(runtime, {
-    exit: (code = 0) => refuse(`calls ${name}.exit(${code})`),
-  });
-  if (!deno) Object.defineProperty(process, "stdin", { get: reads });
-  Object.defineProperties(deno?.stdin ?? (await currentProcess()).stdin, {
-    read: { value: reads },
-    readable: { get: reads },
-  });
-}
-
-/** The flags of options that only the library can check, because they depend on the seed or the trace. */
-const FLAGS: Readonly<Record<string, string>> = {
-  onlyFaults: "--only-faults",
-  onlyOperations: "--only-ops",
-  lanes: "--only-nodes",
-};
-
-/** Describes the library's error about such an option, with its flag. */
-export function usageText(error: unknown): string | undefined {
-  return error instanceof OptionError
-    ? `${FLAGS[error.option]} ${error.problem}`
-    : undefined;
 }

@@ -1,4 +1,7 @@
-/** Records the user's calls behind each message of a simulation, as the observer for JavaScript does for a process. */
+/**
+ * Records the stack of the user's code behind each message of a simulation, so
+ * that a report can show the source line that sent the message.
+ */
 import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import { WATCHER, type Watcher } from "../../../core/node/watcher.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -10,7 +13,9 @@ import {
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { ownCalls } from "./own_frames.ts";
 
+/** Collects the stacks of one simulation. */
 export class SimulationObserver implements Watcher<Stack> {
+  /** The stack that scheduled the running callback, which the node sets. */
   startedBy: Stack | undefined;
   readonly #handlers = new Map<string, Stack>();
   /** The different stacks so far, and the index of each by its text. */
@@ -35,19 +40,22 @@ export class SimulationObserver implements Watcher<Stack> {
     );
   }
 
-  /** Called for each message, while it is being sent. */
-  sent(): void {
+  /**
+   * Records the current stack. Call this for each message while it is being
+   * sent.
+   */
+  recordSend(): void {
     const stack = ownCalls().concat(this.startedBy ?? []);
     const key = JSON.stringify(stack);
     const addStack = () => this.#stacks.push(stack) - 1;
     this.#senders.push(getOrInsert(this.#indices, key, addStack));
   }
 
-  /** Presents a simulation as a run of observed processes. */
-  runOf(simulated: TestResult, nodes: number): ObservedRun {
+  /** Converts a simulation to the form that reports use for real processes. */
+  toObservedRun(simulated: TestResult, nodes: number): ObservedRun {
     const processes = Array.from({ length: nodes }, (_, i) => {
       const node = `n${i}`;
-      return { node, report: this.#reportOf(node, simulated) };
+      return { node, report: this.#createReport(node, simulated) };
     });
     const printed: ObservedRun["printed"][number][] = [];
     const messages = simulated.messages.map((message) => {
@@ -59,9 +67,9 @@ export class SimulationObserver implements Watcher<Stack> {
     return { result: { ...simulated, messages }, processes, printed };
   }
 
-  #reportOf(node: string, { messages }: TestResult): Report {
-    const writes = this.#senders.flatMap((stack, m) => {
-      const message = messages[m];
+  #createReport(node: string, { messages }: TestResult): Report {
+    const writes = this.#senders.flatMap((stack, index) => {
+      const message = messages[index];
       if (message?.src !== node) return [];
       return [[stack, `${message.line}\n`] as const];
     });

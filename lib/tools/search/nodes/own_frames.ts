@@ -1,4 +1,8 @@
-/** Finds the frames of the user's modules in the stacks of a simulation. */
+/**
+ * Finds the frames of the user's modules in the stacks of a simulation. On some
+ * runtimes, the simulator runs translated copies of those modules, whose URLs
+ * are mapped back to the originals.
+ */
 import process from "node:process";
 import { stripVTControlCharacters } from "node:util";
 import { isOwnFile, pathOf } from "../../languages/shared/own_files.ts";
@@ -7,20 +11,30 @@ import { isObject } from "../../../util/is_object.ts";
 
 /** The prefix of the temporary directory with translated modules. */
 export const COPIES = "gyre-sim-";
-/** Matches the URL of a translated module, which ends with the path of the original. */
+/**
+ * Matches the URL of a translated module, which ends with the path of the
+ * original.
+ */
 const IN_COPY = RegExp(`file://.*?/${COPIES}\\w+(/.+)\\.mjs(?=:\\d)`);
 const FRAME = /^\s+at /;
-/** Captures the URL and the line of a frame such as `at f (file:///a.ts:3:5)`. */
+/**
+ * Captures the URL and the line of a frame such as `at f (file:///a.ts:3:5)`.
+ */
 const PLACE = /(file:\/\/.+?):(\d+):\d+\)?$/;
 /** The start of syntax errors in Deno before 2.9. */
 const UNPARSED = /^TypeError: The module's source code could not be parsed: /;
-/** Error names that help nobody. Deno throws a TypeError if it can't load a module. */
+/**
+ * Matches error names that tell the user nothing. For example, Deno throws a
+ * `TypeError` if it can't load a module.
+ */
 const USELESS_NAME =
   /^Error: |^TypeError: (?=SyntaxError: |Module not found|Import )/;
 /** The depth of a captured stack. Gyre's own frames count, too. */
 const MAX_CALLS = 40;
 
-/** Formats an error. Its stack contains only the frames in the user's modules. */
+/**
+ * Formats an error. Its stack contains only the frames in the user's modules.
+ */
 export function errorText(error: unknown): string {
   const stack = isObject(error) ? error["stack"] : undefined;
   if (typeof stack !== "string") return String(error);
@@ -37,14 +51,16 @@ export function ownFrames(stack: string): string[] {
     .map(withOriginalUrl);
 }
 
-/** Returns the place in a frame of a stack, if that is in the user's modules. */
+/**
+ * Returns the place in a frame of a stack, if that is in the user's modules.
+ */
 export function ownPlace(frame: string): Place | undefined {
   const [, url, line] = PLACE.exec(withOriginalUrl(frame)) ?? [];
   if (!url || !isOwnFile(url)) return undefined;
   return { file: pathOf(url), line: Number(line) };
 }
 
-/** Returns the user's present calls, innermost first. */
+/** Returns the user's frames of the current stack, innermost first. */
 export function ownCalls(): Place[] {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = MAX_CALLS;

@@ -1,13 +1,13 @@
-/** Plans the run of a seed: the workload, the cluster and the faults. */
+/**
+ * Plans the simulation of a seed: its workload, cluster and faults. The user's
+ * flags fix some of these, and the rest are drawn at random from the seed.
+ */
 import { NODE_DEFAULTS, type NodeOptions } from "../../../core/node/options.ts";
-import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
 import {
   type BytesOptions,
   decodeLink,
-  encodeLink,
   type FaultKind,
   type Latency,
-  type LinkedOptions,
   Random,
   Simulation,
   type SimulationOptions,
@@ -28,15 +28,21 @@ import {
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, toModuleUrl } from "./load.ts";
 import { scenarioNamed } from "./scenario_named.ts";
 
-/** The maximum length of a message in bytes, unless its workload has longer ones. */
+/**
+ * The maximum length of a message in bytes, unless its workload has longer
+ * ones.
+ */
 const USUAL_MESSAGE_BYTES = 1024;
-/** The longer maximums, by workload. They aren't fields of the scenarios, because users spread those into a simulation's options. */
+/**
+ * The maximum length of a message in bytes, for workloads with long messages.
+ * This is no field of a scenario, because users spread scenarios into a
+ * simulation's options.
+ */
 const LONG_MESSAGES: Readonly<Record<string, number>> = {
   "g-set": 16_384,
   broadcast: 16_384,
@@ -49,7 +55,10 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
   "txn-rw-register-raft": 40_000,
 };
 
-/** The fault that lowers `maxPending`. Only Gyre's own nodes get it without being asked. */
+/**
+ * The fault that lowers `maxPending`. Only Gyre's own nodes get it without
+ * being asked.
+ */
 export const LOW_LIMIT = "max-pending";
 const LOW_MAX_PENDING = 10;
 
@@ -76,7 +85,10 @@ export interface Choices {
   challenge?: ChallengeChoices | undefined;
   /** The demands on the runs of a challenge. */
   demands?: Demands;
-  /** The path or URL of a module with the nodes' code. By default, the workload's own nodes run. */
+  /**
+   * The path or URL of a module with the nodes' code. By default, the
+   * workload's own nodes run.
+   */
   node?: string | undefined;
   /** The URL to load instead of `node`, if the runtime needs a translation. */
   nodeUrl?: string;
@@ -93,7 +105,9 @@ export interface Choices {
   replay?: string | undefined;
   /** Whether to run the seed twice, and compare the traces. */
   twice?: boolean | undefined;
-  /** The part of the limit for floods that applies; by default all of it. */
+  /**
+   * The fraction of the limit on message floods that applies. The default is 1.
+   */
   floodShare?: number | undefined;
 }
 
@@ -115,9 +129,10 @@ interface NamedScenario extends Pick<Scenario, "faults" | "checks"> {
 }
 
 /**
- * Returns the workload that the user has named, or else that of the user's module, or else the drawn one.
+ * Chooses the workload: the one that the user has named, or else the one that
+ * the user's module exports, or else the seed's.
  *
- * @throws {Error} The module exports no workload, or one that doesn't exist.
+ * @throws {Error} The module exports no workload, or an unknown one.
  */
 function chooseScenario(
   { seed, workload: named }: Choices,
@@ -146,25 +161,29 @@ function chooseScenario(
   } catch (error) {
     throw new Error(`Invalid 'workload' export: ${errorMessage(error)}`);
   }
-  // A user's workload may have state, so it must not generate operations that are then left out.
+  // A user's workload may have state, so it must not generate operations that
+  // are then left out.
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
 }
 
 /** The first choices for a seed's run, on which the later ones depend. */
 interface Outline {
-  /** Makes all choices. Another order of draws would change the run of every seed. */
+  /**
+   * The source of all choices. Reordering its draws changes every seed's run.
+   */
   random: Random;
   workload: string;
   /**
-   * Whether the run has many RPCs at once, whose replies arrive as they expire. Then
-   * the table of pending RPCs has several segments, and the reaper needs many slices.
+   * Whether the run has many RPCs at once, whose replies arrive as they expire.
+   * Then the table of pending RPCs has several segments, and the reaper needs
+   * many slices.
    */
   isCrowded: boolean;
 }
 
 /**
- * Plans the run of a seed. The seed always chooses everything, so that a user's
- * choice doesn't change the others.
+ * Plans the run of a seed. The seed always chooses everything, even the values
+ * that the user has fixed, so that fixing one value doesn't change the others.
  *
  * @throws {Error} The node can't be loaded.
  */
@@ -274,7 +293,8 @@ function drawTimeouts(
   const patientMs = random.pick(isCrowded ? [100] : [100, 500, 2000, 2000.5]);
   const reapIntervalMs = random.chance(CHANCES.rareReaps) ? 500 : undefined;
   const inputGraceMs = random.pick([2000, 2000, 20]);
-  // With constant latencies and rare reaps, replies arrive exactly at their deadlines.
+  // With constant latencies and rare reaps, replies arrive exactly at their
+  // deadlines.
   const isExact = random.chance(CHANCES.exactDeadlines) &&
     reapIntervalMs !== undefined &&
     distribution === "constant" && meanMs > 0;
@@ -298,8 +318,10 @@ function drawMaxPending(
 function drawByteLimits(
   { random, workload, isCrowded }: Outline,
 ): BytesOptions {
-  // There must be room for replies to all clients of a crowded run. Otherwise some might never get one.
+  // There must be room for replies to all clients of a crowded run. Otherwise
+  // some might never get one.
   const messageBytes = LONG_MESSAGES[workload] ?? USUAL_MESSAGE_BYTES;
+
   const tight = isCrowded ? 40_000 : 2 * messageBytes;
   const maxOutputBytes = random.pick([tight, 524_288]);
   return { maxLineBytes: 70_000, maxOutputBytes };
@@ -329,43 +351,11 @@ function planChallenge(
   return { workload: challenge.test.workload, faults: chosen.faults, options };
 }
 
-/** Names the settings of a simulation's nodes that differ from their defaults. */
-export function settingsLines(
-  { nodeOptions, bytes }: SimulationOptions,
-): string[] {
-  const defaults: Record<string, unknown> = {
-    ...NODE_DEFAULTS,
-    ...SERVE_DEFAULTS,
-  };
-  const texts = Object.entries({ ...nodeOptions, ...bytes })
-    .map(([name, value]) => ({ name, value, usual: defaults[name] ?? "none" }))
-    .filter(({ value, usual }) => typeof value === "number" && value !== usual)
-    .map(({ name, value, usual }) => `${name} ${value} (default: ${usual})`);
-  return texts.length > 0
-    ? [`In this run, the nodes had ${joinWithAnd(texts)}.`]
-    : [];
-}
-
-/**
- * Creates a link to a planned simulation.
- *
- * @param options The nodes must be the workload's own.
- */
-export function createRunLink(
-  workload: string,
-  options: SimulationOptions,
-): Promise<string> {
-  return encodeLink({
-    workload,
-    options: options as LinkedOptions,
-    leavesOut: true,
-  });
-}
-
 /**
  * Plans the run of a link.
  *
- * @throws {Error} The link is invalid, its workload doesn't exist, or it contains a node's code.
+ * @throws {Error} The link is invalid, its workload doesn't exist, or it
+ * contains a node's code.
  */
 export async function planReplay(link: string): Promise<Planned> {
   const run = await decodeLink(link);

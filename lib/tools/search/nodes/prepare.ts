@@ -8,9 +8,11 @@ import type { Choices } from "./plan.ts";
 import type { Task } from "./tasks.ts";
 
 /**
- * Loads the node of some choices once, and adds the URL from which workers load it.
+ * Checks that the user's module loads, and returns the choices with the URL
+ * from which the workers can load it.
  *
- * @param cleanUps Gets a function that removes temporary files.
+ * @param cleanUps The list to which a function that removes temporary files is
+ * added.
  * @throws {Error} The module can't be loaded. The message starts with its name.
  */
 export async function prepareNode(
@@ -21,7 +23,10 @@ export async function prepareNode(
   const { node } = given;
   if (node === undefined) return given;
   try {
-    const choices = { ...given, nodeUrl: await loadableUrl(node, cleanUps) };
+    const choices = {
+      ...given,
+      nodeUrl: await translateIfNeeded(node, cleanUps),
+    };
     await workers.use((worker) => worker.ask({ task: "load", choices }));
     return choices;
   } catch (error) {
@@ -39,7 +44,11 @@ function describeLoadError(node: string, error: unknown): string {
   return `${node}: ${message}`;
 }
 
-async function loadableUrl(
+/**
+ * Returns a URL from which this runtime can load the module. Deno loads
+ * TypeScript itself. Node.js and the compiled binary need a translated copy.
+ */
+async function translateIfNeeded(
   node: string,
   cleanUps: (() => void)[],
 ): Promise<string> {
@@ -48,7 +57,8 @@ async function loadableUrl(
     Deno?: { build: { standalone: boolean } };
   };
   if (deno?.build.standalone === false) return url;
-  // Not a literal: Deno would download the package that strips types.
+  // The specifier is computed, or Deno would download the package that strips
+  // types although it never needs it.
   const { Translation }: typeof import("./translate.ts") = await import(
     moduleUrl("tools/search/nodes/translate")
   );

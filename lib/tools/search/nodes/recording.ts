@@ -7,7 +7,10 @@ import { LoggedMistakes } from "../../runner/logged_mistakes.ts";
 import type { SimulationObserver } from "./observer.ts";
 import { ownFrames, ownPlace } from "./own_frames.ts";
 
-/** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
+/**
+ * The maximum number of lines of the trace, and of the log, that are kept to
+ * explain a failure.
+ */
 export const MAX_EXPLAINED = 500_000;
 const HAS_FRAME = /\n\s+at /;
 
@@ -16,15 +19,19 @@ export interface RecordingOptions {
   inFull: boolean;
   /** The most detailed level of the log entries that are also printed. */
   logLevel: LogLevel | undefined;
-  /** Gets notice of each message that is kept. */
+  /** The observer to notify of each message whose trace line is kept. */
   observer: SimulationObserver | undefined;
 }
 
+/** Collects the lines of a simulation's trace and log as they are produced. */
 export class Recording {
   readonly trace: string[] = [];
   readonly logs: LogLine[] = [];
   readonly mistakes: LoggedMistakes = new LoggedMistakes();
-  /** The first unhandled rejection, or other error with a line of the user's code. */
+  /**
+   * The first unhandled rejection, or other error with a line of the user's
+   * code.
+   */
   threadError: ThreadError | undefined;
   readonly #options: RecordingOptions;
   #messageCount = 0;
@@ -33,19 +40,23 @@ export class Recording {
     this.#options = options;
   }
 
+  /** Adds a line of the trace, which is an event as JSON. */
   addEvent(line: string): void {
     const { inFull, observer } = this.#options;
     const hasRoom = this.trace.length < MAX_EXPLAINED;
     if (line.includes('"e":"send"')) {
       this.#messageCount++;
-      if (hasRoom) observer?.sent();
+      if (hasRoom) observer?.recordSend();
     }
     if (inFull || hasRoom) this.trace.push(line);
   }
 
+  /**
+   * Adds a node's log entry, and prints the entry if `logLevel` asks for it.
+   */
   addLogEntry(entry: LogEntry): void {
     const { atMs, node, level, text, kind } = entry;
-    if (this.#prints(level)) {
+    if (this.#shouldPrint(level)) {
       console.error(`${atMs} ms ${node} ${level}: ${text}`);
     }
     if (kind === "mistake") this.mistakes.addWarning(node, text);
@@ -56,7 +67,7 @@ export class Recording {
     }
   }
 
-  #prints(level: LogLevel): boolean {
+  #shouldPrint(level: LogLevel): boolean {
     const { logLevel } = this.#options;
     return logLevel !== undefined &&
       LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel);

@@ -1,4 +1,7 @@
-/** Carries out the tasks of the simulator's workers. */
+/**
+ * Carries out the tasks that a search gives to a simulator's worker: loading a
+ * module, running a seed, locating a hang, capturing stacks, and shrinking.
+ */
 import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import {
   shrink,
@@ -16,53 +19,52 @@ import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import { type Answer, WorkerError } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { createBeatingClass, createFollowedClass } from "./followed_node.ts";
-import { usageText } from "./load.ts";
 import { SimulationObserver } from "./observer.ts";
-import {
-  type Choices,
-  createRunLink,
-  plan,
-  type Planned,
-  settingsLines,
-} from "./plan.ts";
+import { type Choices, plan, type Planned } from "./plan.ts";
+import { createRunLink, settingsLines } from "./run_notes.ts";
 import { MAX_EXPLAINED, Recording } from "./recording.ts";
 import { type Listeners, runTwice } from "./run_twice.ts";
 import { toSeedResult } from "./tables.ts";
-import type { Ran, Shrank, Task } from "./tasks.ts";
+import type { RunResult, ShrinkResult, Task } from "./tasks.ts";
 import { EMPTY_RESULT, toTestResult } from "./test_result.ts";
 import { TracedRetries } from "./traced_retries.ts";
+import { usageText } from "./usage_text.ts";
 
-/** Reports the progress of a task. */
-type Say = (answer: Answer) => void;
+/** Sends the progress of a task to the search. */
+type ReportProgress = (answer: Answer) => void;
 
-/** Returns the result of a task. */
-export async function runTask(task: Task, say: Say): Promise<unknown> {
+/** Runs a task, and returns its result. */
+export async function runTask(
+  task: Task,
+  report: ReportProgress,
+): Promise<unknown> {
   switch (task.task) {
     case "load":
       await plan(task.choices);
-      return await nextEventLoopTurn(); // a module may go on after it has been loaded
+      // A module may go on after it has been loaded, and only then fail.
+      return await nextEventLoopTurn();
     case "run":
-      return await run(task, say);
+      return await run(task, report);
     case "follow":
-      await simulate(await planWatched(task, say), task.choices, {});
+      await simulate(await planWatched(task, report), task.choices, {});
       return undefined;
     case "observe":
-      return await observe(task.choices, say);
+      return await observe(task.choices, report);
     case "shrink":
-      return await findSmaller(task, say);
+      return await findSmaller(task, report);
   }
 }
 
 /** Plans a seed's run, with nodes that report their progress. */
 async function planWatched(
   { choices, task }: Task,
-  say: Say,
+  report: ReportProgress,
   retries?: TracedRetries,
 ): Promise<Planned> {
   const { options, ...planned } = await plan(choices);
   const nodeClass = task === "follow"
-    ? createFollowedClass((step) => say({ alive: step }))
-    : createBeatingClass(() => say({ alive: undefined }));
+    ? createFollowedClass((step) => report({ alive: step }))
+    : createBeatingClass(() => report({ alive: undefined }));
   const limited = runsUsersNode(choices)
     ? withFloodLimit(options, choices.floodShare, retries)
     : options;
@@ -93,16 +95,16 @@ function simulate(
   return new Simulation({ ...options, ...listeners }).run();
 }
 
-/** Simulates one seed, and returns what the search needs to know about it. */
+/** Simulates one seed, and returns the facts that the search needs. */
 async function run(
   task: Task & { task: "run" },
-  say: Say,
+  report: ReportProgress,
   observer?: SimulationObserver,
-): Promise<Ran> {
+): Promise<RunResult> {
   const { choices, inFull, logLevel } = task;
   const finished = await record(
     task,
-    say,
+    report,
     new Recording({ inFull, logLevel, observer }),
   );
   const { planned, result, recording } = finished;
@@ -111,7 +113,8 @@ async function run(
   const isChallenge = choices.challenge !== undefined;
   const isShown = !passes || (inFull && isChallenge);
   return {
-    // A challenge's hints need the faults and messages of the runs that pass, too.
+    // A challenge's hints need the faults and messages of the runs that pass,
+    // too.
     result: passes && !isChallenge
       ? { ...EMPTY_RESULT, outcome: "valid" }
       : describeRun(finished),
@@ -136,12 +139,12 @@ interface Finished {
 /** Plans, simulates and judges a seed. */
 async function record(
   task: Task,
-  say: Say,
+  report: ReportProgress,
   recording: Recording,
 ): Promise<Finished> {
   const { choices } = task;
   const retries = new TracedRetries();
-  const planned = await planWatched(task, say, retries);
+  const planned = await planWatched(task, report, retries);
   checkOptions(planned.options);
   const simulated = await simulate(planned, choices, {
     onLog: (entry) => recording.addLogEntry(entry),
@@ -170,7 +173,10 @@ function describeRun(
   };
 }
 
-/** Returns the run's settings. A failure of Gyre's own nodes also gets a link, unless it came from one. */
+/**
+ * Returns notes on the run's unusual settings. A failure of Gyre's own nodes
+ * also gets a link that replays it, unless the run came from a link.
+ */
 async function listNotes(
   { planned: { workload, options }, result }: Finished,
   choices: Choices,
@@ -191,14 +197,18 @@ function judge(
   return challenge && outcome === "undecided" ? "pass" : outcome;
 }
 
-async function observe(choices: Choices, say: Say): Promise<ObservedRun> {
+async function observe(
+  choices: Choices,
+  report: ReportProgress,
+): Promise<ObservedRun> {
   const observer = new SimulationObserver();
   const { result, nodes } = await observer.during(() =>
-    run({ task: "run", choices, inFull: false }, say, observer)
+    run({ task: "run", choices, inFull: false }, report, observer)
   );
-  return observer.runOf(result, nodes);
+  return observer.toObservedRun(result, nodes);
 }
 
+/** Simulates a run, and returns the kind of cause that its trace proves. */
 async function findCause(
   options: SimulationOptions,
 ): Promise<string | undefined> {
@@ -212,26 +222,30 @@ async function findCause(
   return provenCause(toTestResult(result, options, trace));
 }
 
-/** Shrinks a failing seed. If the failure has a proven cause, each smaller run must have the same. */
+/**
+ * Shrinks a failing seed. If the failure has a proven cause, each smaller run
+ * must have the same.
+ */
 async function findSmaller(
   task: Task & { task: "shrink" },
-  say: Say,
-): Promise<Shrank> {
-  const { options } = await planWatched(task, say);
+  report: ReportProgress,
+): Promise<ShrinkResult> {
+  const { options } = await planWatched(task, report);
   const { cause, maxMs } = task;
   const limits: ShrinkOptions = {
     maxMs,
     onRun({ options: smaller, result: { faults, history } }) {
       const { nodes = SIMULATION_DEFAULTS.nodes, onlyFaults } = smaller;
       const faultCount = (onlyFaults ?? faults).length;
-      say({ left: sizeText(nodes, requestCount(history), faultCount) });
+      report({ left: sizeText(nodes, requestCount(history), faultCount) });
     },
   };
   if (cause) {
     limits.accepts = async (smaller) => await findCause(smaller) === cause;
   }
-  // It rejects if the seed doesn't fail again, or if the user's module throws in a
-  // smaller run. Neither is a reason to lose the failure, which then keeps its size.
+  // `shrink` rejects if the seed doesn't fail again, or if the user's module
+  // throws in a smaller run. Neither is a reason to lose the failure, which
+  // then keeps its size.
   const small = await shrink(options, limits).catch(() => undefined);
   if (!small) return { cut: undefined, isCutShort: false };
   const { nodes, onlyFaults, onlyOperations } = small.options;

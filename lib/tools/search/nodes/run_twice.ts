@@ -8,7 +8,10 @@ import type { TraceEvent } from "../../../testing/trace/event.ts";
 
 export type Listeners = Pick<SimulationOptions, "onTrace" | "onLog">;
 
-/** The first event that differs. One of the traces may have ended before it. */
+/**
+ * The first event in which two traces differ. A line is `undefined` if its
+ * trace ended before that event.
+ */
 interface Difference {
   event: number;
   first: string | undefined;
@@ -16,9 +19,10 @@ interface Difference {
 }
 
 /**
- * Returns the result of the first run. It fails if the second run has another trace.
+ * Runs a simulation twice. Returns the result of the first run, marked as
+ * failed if the second run has a different trace.
  *
- * @param listeners Get the trace and the log of the first run.
+ * @param listeners The callbacks for the trace and the log of the first run.
  */
 export async function runTwice(
   options: SimulationOptions,
@@ -34,6 +38,7 @@ export async function runTwice(
     },
   }).run();
 
+  // Compare the second trace as it arrives, and keep its first differing line.
   let event = 0;
   let second: string | undefined;
   const again = await new Simulation({

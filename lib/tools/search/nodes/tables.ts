@@ -1,4 +1,7 @@
-/** The tables of simulations: counts, messages per operation, latencies and rare events. */
+/**
+ * Sums up simulations in the tables that `gyre sim` prints: counts of messages
+ * and operations, messages per operation, latencies and rare events.
+ */
 import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import { requestTypeOf } from "../../../testing/checkers/history.ts";
 import {
@@ -68,8 +71,9 @@ export interface SeedResult
   faults: readonly FaultKind[];
   /** The latencies behind `metrics` by type of request, in ms. */
   latencies: Record<string, number[]>;
-  /** The lines above and below the tables, if it is the only seed. */
+  /** The lines to print above the tables, if this is the only seed. */
   above: string[];
+  /** The lines to print below the tables, if this is the only seed. */
   below: string[];
 }
 
@@ -104,7 +108,10 @@ export function toSeedResult(
   };
 }
 
-/** Returns the latencies by type of request, and those that the workload defines. */
+/**
+ * Returns the latencies by type of request, and those that the workload
+ * defines.
+ */
 function measureLatencies(
   { history }: SimulationResult,
   { workload }: SimulationOptions,
@@ -159,14 +166,14 @@ export class Tables {
         row[column] += column === "seeds" ? 1 : counts[column];
       }
     }
-    for (const what of Object.keys(SOMETIMES) as Sometimes[]) {
-      const before = this.#sometimes.get(what) ?? 0;
-      this.#sometimes.set(what, before + sometimes[what]);
+    for (const event of Object.keys(SOMETIMES) as Sometimes[]) {
+      const before = this.#sometimes.get(event) ?? 0;
+      this.#sometimes.set(event, before + sometimes[event]);
     }
-    this.#measure(result);
+    this.#addMeasurements(result);
   }
 
-  #measure({ workload, metrics, latencies }: SeedResult): void {
+  #addMeasurements({ workload, metrics, latencies }: SeedResult): void {
     const measured = getOrInsert(this.#measured, workload, () => ({
       operations: 0,
       messages: { all: 0, betweenNodes: 0, withServices: 0 },
@@ -186,7 +193,7 @@ export class Tables {
 
   describeOnlySeed(options: TableOptions): string[] {
     const { above = [], below = [] } = this.#last ?? {};
-    return [...above, ...this.#tables(options), ...below];
+    return [...above, ...this.#formatTables(options), ...below];
   }
 
   describeSeeds(
@@ -197,13 +204,15 @@ export class Tables {
     const time = `${options.seconds.toFixed(1)} s`;
     const twice = options.twice ? ", each twice" : "";
     return [
-      ...this.#tables(options),
+      ...this.#formatTables(options),
       `${seeds} in ${time}${twice}: ${fail} failed, ${undecided} undecided`,
     ];
   }
 
-  /** Returns a line about the rare events that never happened, if there are any. */
-  missing(): string[] {
+  /**
+   * Returns a line about the rare events that never happened, if there are any.
+   */
+  describeMissingEvents(): string[] {
     const names = [...this.#sometimes].filter(([, count]) => count === 0)
       .map(([event]) => `${event} (${SOMETIMES[event]})`);
     if (names.length === 0) return [];
@@ -211,22 +220,25 @@ export class Tables {
     return [`Rare events that never happened in ${seeds}: ${names.join("; ")}`];
   }
 
-  #tables({ countsRareEvents }: TableOptions): string[] {
+  #formatTables({ countsRareEvents }: TableOptions): string[] {
     if (this.isEmpty) return [];
-    const tables = [this.#counts(), this.#metrics()];
-    if (countsRareEvents) tables.push(this.#rareEvents());
+    const tables = [this.#formatCounts(), this.#formatMetrics()];
+    if (countsRareEvents) tables.push(this.#formatRareEvents());
     return `\n${tables.join("\n\n")}\n`.split("\n");
   }
 
-  #rareEvents(): string {
+  #formatRareEvents(): string {
     return table([
       ["rare events", "count"],
       ...[...this.#sometimes].map(([event, count]) => [event, String(count)]),
     ]);
   }
 
-  /** Returns a table of the counts, with a row for each workload and fault, and the total. For a single seed, it has only the total. */
-  #counts(): string {
+  /**
+   * Returns a table of the counts, with a row for each workload and fault, and
+   * the total. For a single seed, it has only the total.
+   */
+  #formatCounts(): string {
     const total = this.#rows.get(ALL);
     if (this.#seeds === 1 && total) {
       const columns = COLUMNS.filter((column) => column !== "seeds");
@@ -237,7 +249,7 @@ export class Tables {
   }
 
   /** Returns tables of the messages per operation and of the latencies. */
-  #metrics(): string {
+  #formatMetrics(): string {
     const workloads = [...this.#measured].sort(([a], [b]) => a < b ? -1 : 1);
     const messages = workloads.filter(([, { operations }]) => operations > 0)
       .map(([workload, measured]) => messagesRow(workload, measured));

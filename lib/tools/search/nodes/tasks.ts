@@ -1,4 +1,6 @@
-/** The tasks of the simulator's workers, and their results. */
+/**
+ * The tasks that a search sends to the simulator's workers, and their results.
+ */
 import type { ShortRun } from "../short_run.ts";
 import type { LogLevel } from "../../../testing/sim/mod.ts";
 import type { Cut } from "../engine.ts";
@@ -9,7 +11,10 @@ import type { SeedResult } from "./tables.ts";
 export type Task =
   /** Loads the node's module, and plans the seed's run. */
   | { task: "load"; choices: Choices }
-  /** Runs a seed. With `inFull`, a run that passes keeps its messages and logs, too. */
+  /**
+   * Runs a seed. With `inFull`, a run that passes keeps its messages and logs,
+   * too.
+   */
   | {
     task: "run";
     choices: Choices;
@@ -28,20 +33,24 @@ export type Task =
     cause: string | undefined;
   };
 
-/** The result of `run`. */
-export interface Ran extends Required<Omit<ShortRun, "options">> {
+/** The result of the task "run". */
+export interface RunResult extends Required<Omit<ShortRun, "options">> {
   seed: number;
   nodes: number;
   /** Set in the runs of a challenge, whose clients each stay with one node. */
   clientsPerNode: number | undefined;
+  /** The figures for the tables of statistics. */
   counted: SeedResult;
   /** The lines of the trace, with `inFull`. */
   trace: string[];
 }
 
-/** The result of `shrink`. */
-export interface Shrank {
-  /** The smaller run; `undefined` if the seed could not be shrunk, as when it did not fail again. */
+/** The result of the task "shrink". */
+export interface ShrinkResult {
+  /**
+   * The smaller run; `undefined` if the seed could not be shrunk, as when it
+   * did not fail again.
+   */
   cut: Cut | undefined;
   isCutShort: boolean;
 }

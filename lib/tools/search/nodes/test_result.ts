@@ -1,4 +1,6 @@
-/** Converts a simulation to the result of a test, which reports are made from. */
+/**
+ * Converts a simulation to the result of a test, which reports are made from.
+ */
 import type { Finding } from "../../../testing/checkers/history.ts";
 import { isInternal } from "../../../testing/explain/messages/message.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
@@ -89,15 +91,18 @@ function toCausedFault(fault: Fault): CausedFault {
   };
 }
 
-/** Returns the failed checks of the workload, the other violations, and the remaining findings. */
+/**
+ * Returns all findings, the most important first: the workload's failed checks,
+ * then the simulator's other violations, and then the rest.
+ */
 function collectFindings(result: SimulationResult): Finding[] {
   // Without a kind, only the name of the check says what is wrong.
-  const found = result.findings.map((finding) =>
+  const findings = result.findings.map((finding) =>
     finding.kind || finding.unlisted
       ? finding
       : { ...finding, text: `${finding.check}: ${finding.text}` }
   );
-  const checks = new Set(found.map(({ check }) => check));
+  const checks = new Set(findings.map(({ check }) => check));
   const violated = rankViolations(result)
     .filter(({ check }) => !checks.has(check))
     .map(({ event, atMs, node, ...violation }): Finding => {
@@ -106,11 +111,15 @@ function collectFindings(result: SimulationResult): Finding[] {
       const text = `${violation.check}: ${violation.text} (${where})`;
       return { ...violation, outcome: "fail", text };
     });
-  const failed = found.filter(({ outcome }) => outcome === "fail");
-  const others = found.filter(({ outcome }) => outcome !== "fail");
+  const failed = findings.filter(({ outcome }) => outcome === "fail");
+  const others = findings.filter(({ outcome }) => outcome !== "fail");
   return [...failed, ...violated, ...others];
 }
 
+/**
+ * Rebuilds the messages from a trace. An event has a time `t` in ms and a kind
+ * `e`, and refers to a message by `m`, the position among all sent messages.
+ */
 function collectMessages(events: readonly TraceEvent[]): SentMessage[] {
   const messages: SentMessage[] = [];
   let arrivals = 0;

@@ -19,15 +19,24 @@ import { EXPORTS, moduleUrl } from "../../../util/installation.ts";
 import { COPIES } from "./own_frames.ts";
 import { stripTypes } from "./strip_types.ts";
 
-/** Matches the specifier of an import or of a re-export. */
+/**
+ * Matches `from "x"`, `import "x"` and `import("x"`. Captures the text before
+ * the quote, the quote, and the specifier.
+ */
 const SPECIFIER = /(\b(?:from|import)\s*\(?\s*)(["'])([^"'\n]+)\2/g;
 const PACKAGE = "@gyre/node";
 const SCRIPT_FILE = /\.m?[jt]s$/;
-/** Matches a specifier that names a file, such as "./a.ts", "/a.ts" or "file:///a.ts". */
+/**
+ * Matches a specifier that names a file, such as "./a.ts", "/a.ts" or
+ * "file:///a.ts".
+ */
 const FILE_SPECIFIER = /^(\.{0,2}\/|file:)/;
 const SHEBANG = /^#!.*/;
 
-/** JavaScript copies of a module and of the files that it imports, in a temporary directory. */
+/**
+ * JavaScript copies of a module and of the files that it imports, in a
+ * temporary directory.
+ */
 export class Translation {
   readonly #directory: string = mkdtempSync(join(tmpdir(), COPIES));
   /** The URLs of the copies, by the path of the original. */
@@ -54,15 +63,19 @@ export class Translation {
   }
 
   #copy(file: string): string {
-    const known = this.#copies.get(file);
-    if (known !== undefined) return known;
+    const existing = this.#copies.get(file);
+    if (existing !== undefined) return existing;
     const url = pathToFileURL(file).href;
     if (!SCRIPT_FILE.test(file)) return url;
+    // The copy's path ends with the original's, less the colon of a Windows
+    // drive.
     const copy = join(this.#directory, `${file.replace(":", "")}.mjs`);
     const copyUrl = pathToFileURL(copy).href;
     this.#copies.set(file, copyUrl); // early, because imports may form a cycle
     const source = readAsJavaScript(file).replace(SHEBANG, "");
     const code = this.#rewriteImports(source, url);
+    // Let `import.meta` describe the original. The prelude shares the first
+    // line, so line numbers stay the same.
     const meta = { url, filename: file, dirname: dirname(file) };
     const prelude = code.includes("import.meta")
       ? `Object.assign(import.meta, ${JSON.stringify(meta)});`
@@ -102,7 +115,8 @@ export class Translation {
 function readAsJavaScript(file: string): string {
   const source = readFileSync(file, "utf8");
   try {
-    const stripped = stripTypes(source); // for JavaScript, too: its errors have a place
+    // Parse JavaScript too, because this parser's errors have a line number.
+    const stripped = stripTypes(source);
     return file.endsWith("ts") ? stripped : source;
   } catch (error) {
     const { message, loc } = error as Error & {

@@ -1,20 +1,23 @@
-/** The simulator's worker: loads nodes and runs simulations, one after the other. */
+/**
+ * The simulator's worker: loads nodes and runs simulations, one after the
+ * other.
+ */
 import { joinParent } from "../../process/worker_thread.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import { type Answer, WorkerError } from "../watched_worker.ts";
-import { forbidProcess } from "./load.ts";
+import { forbidProcess } from "./forbid_process.ts";
 import { errorText } from "./own_frames.ts";
 import { runTask } from "./run_task.ts";
 import type { Task } from "./tasks.ts";
 
 guardConsole();
 
-const say = joinParent<Task, Answer>(async (task) => {
+const send = joinParent<Task, Answer>(async (task) => {
   try {
-    await forbidden;
-    say({ done: await runTask(task, say) });
+    await processGuarded;
+    send({ done: await runTask(task, send) });
   } catch (error) {
-    say(
+    send(
       error instanceof WorkerError
         ? { failed: error.kind, text: error.message }
         : { failed: "error", text: errorText(error) },
@@ -22,9 +25,10 @@ const say = joinParent<Task, Answer>(async (task) => {
   }
 });
 
-const forbidden = forbidProcess((why) => {
-  say({ failed: "forbidden", text: why });
+const processGuarded = forbidProcess((why) => {
+  send({ failed: "forbidden", text: why });
   throw new Error(`the node ${why}`);
 });
 
-say({ alive: undefined });
+// Tell the search that this worker has loaded.
+send({ alive: undefined });

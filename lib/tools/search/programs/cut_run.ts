@@ -1,4 +1,7 @@
-/** Cuts a drawn run down to some of its nodes, requests, faults and time. */
+/**
+ * Applies a cut to the run of a seed. A cut keeps only some of the run's nodes,
+ * requests and faults, and may shorten its waits. Shrinking tries many cuts.
+ */
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { Random } from "../../../util/random.ts";
 import { inTurn } from "../../runner/in_turn.ts";
@@ -8,7 +11,10 @@ import type { Script, ScriptedRequest } from "../../runner/script.ts";
 
 /** The load ends this long after the last request or fault, in ms. */
 const END_MS = 1;
-/** One of this many timings has the slowest nodes. */
+/**
+ * A timing is a number that selects other random latencies and thread switches.
+ * One of this many timings makes the nodes as slow as possible.
+ */
 const SLOW_EVERY = 3;
 
 /** An item of a drawn run, with its position in that run. */
@@ -17,6 +23,7 @@ interface Numbered<T> {
   item: T;
 }
 
+/** The parts of a run that a cut keeps. */
 interface Remains {
   /** The nodes, with their old ids. */
   nodes: Numbered<string>[];
@@ -68,17 +75,23 @@ export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
   };
 }
 
-/** Applies the lists of a cut. A request or a fault also goes if its node does. */
+/**
+ * Selects the parts that a cut lists. A request or a fault is also removed if
+ * its node is.
+ */
 function findRemains({ nodeIds, script }: ScriptedRun, cut: Cut): Remains {
   const nodes = select(nodeIds, cut.nodes);
   // The nodes that are left get the first ids.
   const newIds = new Map(
     nodes.map(({ item }, i) => [item, inTurn(nodeIds, i)]),
   );
+  // Clients are dealt to the nodes in turn: client `c` talks to node `c % n`,
+  // as that node's client number `floor(c / n)`. Both stay the same with fewer
+  // nodes.
   const requests = select(script.requests, cut.requests).flatMap(
     ({ number, item: { client, ...request } }) => {
-      const node = nodes.findIndex((left) =>
-        left.number === client % nodeIds.length
+      const node = nodes.findIndex((kept) =>
+        kept.number === client % nodeIds.length
       );
       if (node === -1) return [];
       const turn = Math.floor(client / nodeIds.length);
@@ -106,7 +119,10 @@ function select<T>(
     .filter(({ number }) => only?.includes(number) ?? true);
 }
 
-/** Returns a fault with the new ids; `undefined` if it affects no node that is left. */
+/**
+ * Returns a fault with the new ids; `undefined` if it affects no node that is
+ * left.
+ */
 function renameNodes(
   fault: Fault,
   names: ReadonlyMap<string, string>,
@@ -147,6 +163,7 @@ function shortenWaits(
   for (const ms of [...times].sort((a, b) => a - b)) {
     const maxMs = ends.includes(ms) ? maxFaultMs : maxGapMs;
     savedMs += Math.max(0, ms - lastMs - maxMs);
+    // Round to whole microseconds.
     moved.set(ms, Math.round((ms - savedMs) * 1000) / 1000);
     lastMs = ms;
   }

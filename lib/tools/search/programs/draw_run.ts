@@ -1,4 +1,8 @@
-/** Draws a short run from a seed: its pace, clients, requests and faults. */
+/**
+ * Draws a short run of a program from a seed: its clients, requests and faults,
+ * and its pace. The pace has `busyMs`, the scale of the virtual time that a
+ * node takes for each step.
+ */
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { ExperimentPlan } from "../../process/lock_experiment.ts";
 import type { Pace } from "../../process/machine.ts";
@@ -33,10 +37,11 @@ export interface RunSpace {
 /** The options of a test that plays a script. */
 export interface ScriptedRun extends TestOptions {
   script: Script;
-  /** The longest stall, if its nodes may stall, in ms. */
+  /** The longest stall (a very short pause) in ms, if the nodes may stall. */
   maxStallMs?: number;
-  /** It replaces the thread switches that the seed would choose. */
+  /** A plan that replaces the thread switches that the seed would choose. */
   experiment?: ExperimentPlan;
+  /** The shared memory through which the search follows the run. */
   live?: LiveRun;
 }
 
@@ -52,14 +57,20 @@ interface Style {
   periodsMs: readonly number[];
   /** The largest number of requests that are due together. */
   bursts: readonly number[];
-  /** The longest partition, as a share of the longest one in a whole test. 0 is none. */
+  /**
+   * The longest partition, as a share of the longest one in a whole test. 0 is
+   * none.
+   */
   partitionShares: readonly number[];
   interleaves: readonly boolean[];
   /** The share of the requests during which their node stalls briefly. */
   stallShare: number;
 }
 
-/** Seeds take turns, because a bug often needs several extremes at once. */
+/**
+ * Seeds take turns among these styles, because a bug often needs several
+ * extremes at once, which independent draws would rarely give.
+ */
 const STYLES: readonly Style[] = [{ // anything
   clientsPerNode: [1, 2, 4],
   keyCounts: [2, 3, 10],
@@ -89,7 +100,7 @@ const STYLES: readonly Style[] = [{ // anything
   stallShare: 0.15,
 }];
 
-/** The seeds of the crowded runs. */
+/** The seeds that get the last of `STYLES`, with many requests at once. */
 export const CROWDED: { firstSeed: number; step: number } = {
   firstSeed: 2,
   step: STYLES.length,
@@ -98,7 +109,10 @@ export const CROWDED: { firstSeed: number; step: number } = {
 /** The highest `busyMs` of a run. */
 export const MAX_BUSY_MS = 3;
 const BUSY_MS = [0.05, 0.2, 1, MAX_BUSY_MS];
-/** The period in which the requests of a burst are due, as a multiple of `busyMs`. */
+/**
+ * The period in which the requests of a burst are due, as a multiple of
+ * `busyMs`.
+ */
 const SPREADS = [0, 1, 4, 16];
 /** The latest start of a stall after its request, as a multiple of `busyMs`. */
 const STALL_START = 4;
@@ -122,8 +136,10 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
   const maxBurst = random.pick(style.bursts);
   const share = random.pick(style.partitionShares);
   const busyMs = random.pick(BUSY_MS);
-  // A share of failures means little in a short run, and a crashed node can't reply.
-  const isTotal = test.availability === 1 && !faults.includes("crash");
+  // Only the demand that every request succeeds is checked, because a share of
+  // failures means little in a short run. A crashed node can't meet it.
+  const needsFullAvailability = test.availability === 1 &&
+    !faults.includes("crash");
   const options: PacedOptions = {
     ...test,
     seed,
@@ -131,7 +147,7 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
     concurrency: fixed.concurrency ?? perNode * test.nodeIds.length,
     keyCount: fixed.keyCount ?? keyCount,
     isShort: true,
-    availability: isTotal ? 1 : undefined,
+    availability: needsFullAvailability ? 1 : undefined,
   };
   const requests = drawRequests(
     options,
@@ -144,7 +160,7 @@ export function drawRun(space: RunSpace, seed: number): ScriptedRun {
       ? drawPartitions(options, requests, share)
       : drawFaults(options, kind, periodMs)
   );
-  // A workload that refuses faults measures time.
+  // A workload that refuses faults checks deadlines, which stalls would break.
   const measuresTime = WORKLOADS[test.workload]?.refused?.includes("nemesis");
   const mayStall = !measuresTime && style.stallShare > 0;
   const stalls = mayStall && !space.lacksPauses
@@ -191,7 +207,10 @@ function drawRequests(
   return requests.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Draws pauses as short as those that a garbage collector or a busy machine causes. */
+/**
+ * Draws pauses as short as those that a garbage collector or a busy machine
+ * causes.
+ */
 function drawStalls(
   { seed, nodeIds, pace }: PacedOptions,
   requests: readonly ScriptedRequest[],
@@ -208,6 +227,7 @@ function drawStalls(
   });
 }
 
+/** Draws the faults of one kind, other than partitions. */
 function drawFaults(
   options: TestOptions,
   kind: ScriptFaultKind,
@@ -224,14 +244,20 @@ function drawFaults(
   }));
 }
 
-/** Programs see real files, so their wall clock must not show a date in the future. */
+/**
+ * Programs see real files, so their wall clock must not show a date in the
+ * future.
+ */
 function neverAhead(fault: Fault): Fault {
   return fault.kind === "wall-clock"
     ? { ...fault, byMs: -Math.abs(fault.byMs) }
     : fault;
 }
 
-/** Draws partitions that Maelstrom could cause, too. Most begin while a request is in progress. */
+/**
+ * Draws partitions that Maelstrom could cause, too. Most begin while a request
+ * is in progress.
+ */
 function drawPartitions(
   options: PacedOptions,
   requests: readonly ScriptedRequest[],

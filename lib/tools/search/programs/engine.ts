@@ -1,4 +1,7 @@
-/** The engine for `--bin`: programs in any language, in virtual time. */
+/**
+ * The search engine for `--bin`, which runs programs in any language in virtual
+ * time. A seed determines a whole run, and a cut keeps only a part of that run.
+ */
 import { sizeText } from "../../diagnosis/words/remarks.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
@@ -8,7 +11,6 @@ import {
   type Engine,
   type IsWanted,
   type Played,
-  rangesText,
   type RunProgress,
   type ShrinkLimits,
   type Smallest,
@@ -17,6 +19,7 @@ import {
   type WarmUp,
 } from "../engine.ts";
 import { type Demands, failureKind, keepsCause } from "../judge.ts";
+import { rangesText } from "../ranges_text.ts";
 import { isStall, WorkerError } from "../watched_worker.ts";
 import { cutRun, listKeptParts } from "./cut_run.ts";
 import { drawRun, type RunSpace, type ScriptedRun } from "./draw_run.ts";
@@ -29,7 +32,9 @@ import { warmUp } from "./warm_up.ts";
 
 /** A run is slow after this much real time, in ms. */
 const SLOW_MS = 10_000;
-/** The interval at which the engine asks whether a run is still wanted, in ms. */
+/**
+ * The interval at which the engine asks whether a run is still wanted, in ms.
+ */
 const POLL_MS = 100;
 
 /** The flag of each field of a cut. */
@@ -119,26 +124,28 @@ export class ProgramEngine implements Engine {
   }
 
   async shrink(
-    found: ProgramRun,
+    original: ProgramRun,
     { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
-    const whole = drawRun(this.#space, found.seed);
-    const kind = failureKind(found.result);
+    const whole = drawRun(this.#space, original.seed);
+    const kind = failureKind(original.result);
     const isAlike = (result: TestResult) =>
       failureKind(result) === kind &&
       keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const attempt = async (cut: Cut, options: { skipsStacks: boolean }) => {
+      // !options => X
+      // The time limit drops attempts, but not the final run for the stacks.
       const isWanted = () => !options.skipsStacks || !isLate();
-      const playing = this.#playTrial({ ...found, cut }, isWanted, options);
+      const playing = this.#playTrial({ ...original, cut }, isWanted, options);
       const played = await unlessDropped(playing).catch((error) => {
         // A smaller run that stalls is no reason to lose the failure.
         if (!isStall(error) && !signal.aborted) throw error;
       });
       return played && isAlike(played.result) ? played : undefined;
     };
-    const best = await shrinkRun(whole, found, {
+    const best = await shrinkRun(whole, original, {
       run: (cut) => attempt(cut, { skipsStacks: true }),
       isOver: () => isLate() || signal.aborted,
       onAttempt(cut) {
@@ -146,8 +153,9 @@ export class ProgramEngine implements Engine {
         onAttempt(sizeText(nodes.length, requests.length, faults.length));
       },
     });
-    // Only the smallest run gets the stacks of its stuck nodes.
-    const lacksStacks = best !== found && found.result.stacks?.length;
+    // Attempts skip the slow dump of stuck nodes' stacks, so play the smallest
+    // run once more to get them.
+    const lacksStacks = best !== original && original.result.stacks?.length;
     const full = lacksStacks && !signal.aborted
       ? await attempt(best.cut, { skipsStacks: false })
       : undefined;
@@ -190,6 +198,10 @@ export class ProgramEngine implements Engine {
   }
 }
 
+/**
+ * Returns the flags that select a cut. A flag is `undefined` if it must be
+ * absent.
+ */
 export function cutFlags(cut: Cut): Record<string, string | undefined> {
   return Object.fromEntries(
     Object.entries(CUT_FLAGS).map(([field, flag]) => {
@@ -200,16 +212,24 @@ export function cutFlags(cut: Cut): Record<string, string | undefined> {
   );
 }
 
-/** Returns the kinds of a test's faults, and the added ones. */
+/**
+ * Returns the kinds of faults of a test's nemesis, together with the added
+ * kinds.
+ */
 export function listFaultKinds(
   { nemesis }: RunSpace["test"],
   added: readonly string[],
 ): RunSpace["faults"] {
-  const own = nemesis.map((kind) => kind === "kill" ? "crash" : kind);
-  return SCRIPT_FAULTS.filter((kind) => [...own, ...added].includes(kind));
+  const testKinds = nemesis.map((kind) => kind === "kill" ? "crash" : kind);
+  return SCRIPT_FAULTS.filter((kind) =>
+    [...testKinds, ...added].includes(kind)
+  );
 }
 
-/** Returns the same cut, without the numbers of requests and faults whose nodes are gone. */
+/**
+ * Returns the same cut, without the numbers of requests and faults whose nodes
+ * are gone.
+ */
 export function withoutStaleNumbers(run: ScriptedRun, cut: Cut): Cut {
   const { requests, faults } = listKeptParts(run, cut);
   return {

@@ -1,4 +1,8 @@
-/** Plays a failing run again, with other timings and with chosen thread switches. */
+/**
+ * Plays variants of a failing run, to test whether the failure needs a switch
+ * between threads. A variant chooses where threads wait, and a timing: a number
+ * that selects other random latencies.
+ */
 import type {
   ExperimentPlan,
   ExperimentRecord,
@@ -11,19 +15,31 @@ import type { ScriptedRun } from "./draw_run.ts";
 import type { Play } from "./play_run.ts";
 import { Random } from "../../../util/random.ts";
 
-/** The timings take turns between these mean waits, in ms. A long wait lets a ticker overtake a thread. */
+/**
+ * The timings take turns between these mean waits, in ms. A long wait lets a
+ * periodic timer overtake a thread.
+ */
 const MEAN_WAITS_MS = [20, 5, 20, 100];
-/** Waits at all locks are short, or a thread that waits once would never catch up. */
+/**
+ * The mean wait if threads wait at all locks, in ms. It is short, or a thread
+ * that waits once would never catch up.
+ */
 const EVERYWHERE_MS = 2;
 /** The longest delay of all requests in a run with pauses, in ms. */
 const MAX_SHIFT_MS = 300;
-/** A slow network reorders messages for this long after the last request, in ms. */
+/**
+ * A slow network reorders messages for this long after the last request, in ms.
+ */
 const REORDERING_MS = 1000;
 
+/** The resources that the experiments may use. */
 export interface Budget {
   /** The number of runs that are started together. */
   width: number;
-  /** The real time for the runs of all experiments, in ms. It is generous, so that a busy machine finds the same line. */
+  /**
+   * The real time for the runs of all experiments, in ms. It is generous, so
+   * that a busy machine finds the same line.
+   */
   maxMs: number;
 }
 
@@ -35,19 +51,26 @@ export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
   timing: number;
   /** Whether all requests are due at once. */
   isCrowded?: boolean;
-  /** Whether messages take as long as a wait and overtake each other, which widens a race across an RPC. */
+  /**
+   * Whether messages take as long as a wait and overtake each other, which
+   * widens a race across an RPC.
+   */
   hasSlowNetwork?: boolean;
   /** Whether stuck nodes are asked for their stacks. */
   wantsStacks?: boolean;
 }
 
+/** The result of playing a variant. */
 export interface Outcome {
   variant: Variant;
   run: Played;
   record: ExperimentRecord;
-  /** Whether it fails in the same way as the original run. */
+  /** Whether the variant fails in the same way as the original run. */
   fails: boolean;
-  /** Whether it has no failure at all, except for data races, which need no switch. */
+  /**
+   * Whether the variant has no failure, except for data races, which need no
+   * switch.
+   */
   passes: boolean;
 }
 
@@ -57,8 +80,12 @@ export class NoSwitch extends Error {}
 /** The experiments have used up their time, so the question stays open. */
 export class OutOfTime extends Error {}
 
+/** Plays the variants of one failing run, within a budget of real time. */
 export class Experiments {
-  /** The program. A build with lines may take its place. */
+  /**
+   * The path of the program. A caller may replace it with a build that has line
+   * numbers.
+   */
   bin: string;
   readonly width: number;
   readonly #maxMs: number;
@@ -83,7 +110,8 @@ export class Experiments {
   }
 
   /**
-   * Plays variants of the failing run in batches, until the time budget is spent.
+   * Plays variants of the failing run in batches, until the time budget is
+   * spent.
    *
    * @throws {NoSwitch} A run has failed although no thread was held up.
    * @throws {OutOfTime}
@@ -150,15 +178,20 @@ export class Experiments {
 }
 
 /**
- * A request must arrive during a pause in a timer's thread. The other pauses of the
- * failing run have moved that timer, so every other timing moves the requests.
+ * Returns the wait before the first request, with a random shift for odd
+ * timings. Some races need a request to arrive while a timer's thread is
+ * paused. Without the failing run's other pauses, that timer fires at another
+ * time, so the requests must move too.
  */
 function shiftedWait({ waitMs }: Cut, timing: number): number | undefined {
   if (timing % 2 === 0) return waitMs;
   return (waitMs ?? 0) + new Random(timing, "shift").int(MAX_SHIFT_MS);
 }
 
-/** Latency alone rarely swaps two messages to one receiver, so the run also gets a fault. */
+/**
+ * Returns the run with slow and reordered messages. Latency alone rarely swaps
+ * two messages to one receiver, so the run also gets a reordering fault.
+ */
 function withSlowNetwork(run: ScriptedRun, meanMs: number): ScriptedRun {
   const until = run.timeLimitMs + REORDERING_MS;
   const reordering = {

@@ -1,7 +1,16 @@
 /**
- * Finds the thread switch that a failure needs. Holding a thread up also delays its
- * messages, which can cause a failure by itself, or by chance. So a switch counts only if
- * many timings fail with it, and none fails if the whole node or the network is slow instead.
+ * Finds the thread switch that a failure needs, by playing the failing run
+ * again with changes. The terms:
+ *
+ * - A site is an instruction at which the program takes a lock.
+ * - A place is a site together with the calls that lead to it.
+ * - A hold makes one thread wait at a place, and a stall makes its whole node
+ *   wait.
+ * - A timing is a number that selects other random latencies.
+ *
+ * A hold also delays the thread's messages, which can cause a failure by
+ * itself, or by chance. So a switch counts only if many timings fail with it,
+ * and none fails if the whole node or the network is slow instead.
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { Random } from "../../../util/random.ts";
@@ -27,11 +36,18 @@ import {
 const CONTROLS = 12;
 /** Each place is tried with at least this many timings. */
 const MIN_ROUNDS = 10;
-/** Few places get more timings, so that all together get about this many runs. */
+/**
+ * Few places get more timings, so that all together get about this many runs.
+ */
 const MIN_TRIALS = 150;
-/** This many further timings must fail with the switch. If it made no difference, a control would fail first in 127 of 128 cases. */
+/**
+ * This many further timings must fail with the switch. If it made no
+ * difference, a control would fail first in 127 of 128 cases.
+ */
 const CONFIRMATIONS = 7;
-/** The confirmation gives up after this many timings in a row that don't fail. */
+/**
+ * The confirmation gives up after this many timings in a row that don't fail.
+ */
 const MAX_MISSES = 60;
 /** A timing is played with holds, with stalls, and with a slow network. */
 const RUNS_PER_TIMING = 3;
@@ -39,7 +55,10 @@ const MAX_FRAMES = 3;
 const OUT_OF_TIME =
   "Gyre ran out of time while it tested whether the failure needs a thread switch.";
 
-/** Builds the program again if the present build has no lines, and returns its path. */
+/**
+ * Builds the program again if the present build has no line numbers, and
+ * returns its path.
+ */
 export type BuildWithLines = () => Promise<string | undefined>;
 
 /** The places at which the threads of a run take locks. */
@@ -51,8 +70,8 @@ interface Survey {
 }
 
 /**
- * Returns the run to show for a failure, or `undefined` if it needs no switch. If
- * one switch suffices, that run has no other.
+ * Returns the run to show for a failure, or `undefined` if it needs no switch.
+ * If one switch suffices, that run has no other.
  */
 export async function findSwitch(
   failing: Played,
@@ -80,18 +99,19 @@ async function isolateSwitch(
   // The lines at which the failing run has paused are the most likely.
   const chosen = survey.places.filter(({ isChosen }) => isChosen);
   const others = survey.places.filter(({ isChosen }) => !isChosen);
-  const place = await sufficientPlace(experiments, chosen) ??
-    await sufficientPlace(experiments, others);
+  const place = await findSufficientPlace(experiments, chosen) ??
+    await findSufficientPlace(experiments, others);
   const confirmed = await confirm(
     experiments,
     (timing) =>
       place ? holdAt(place, timing) : holdAtRandomSites(survey, timing),
   );
   if (!place) return withSwitch(failing, { unit });
-  const shown = await inOneNode(experiments, confirmed);
+  const shown = await narrowToOneNode(experiments, confirmed);
   if (!shown) return withSwitch(failing, { unit });
   const knownFrames = place.frame ? [place.frame] : survey.frames.get(place);
-  const frames = knownFrames ?? await printedFrames(experiments, shown.variant);
+  const frames = knownFrames ??
+    await replayForFrames(experiments, shown.variant);
   return withSwitch(shown.run, { unit, place: describePlace(shown, frames) });
 }
 
@@ -123,7 +143,10 @@ function cannotSwitch(coverage: Coverage | undefined): boolean {
     (!coverage.hasThreads || coverage.locks === "none-found");
 }
 
-/** Lists the places that the user's code reaches. Each run can watch only a few sites. */
+/**
+ * Lists the places that the user's code reaches. Each run can watch only a few
+ * sites.
+ */
 async function surveyPlaces(experiments: Experiments): Promise<Survey> {
   const { count } = DEBUG_REGISTERS;
   const watching = (batch: number): Variant => (
@@ -139,22 +162,29 @@ async function surveyPlaces(experiments: Experiments): Promise<Survey> {
     RUNTIMES.find(({ name }) =>
       records.some(({ runtime }) => runtime === name)
     ) ?? {};
-  const frames = await ownFrames(stacks?.followsTrap ? [] : places);
-  // A library's own threads take many locks. Without symbols, they can't be told apart.
+  const frames = await resolveOwnFrames(stacks?.followsTrap ? [] : places);
+  // A library's own threads take many locks. Without symbols, they can't be
+  // told apart.
   const own = places.filter((place) => frames.get(place)?.length);
   return { places: own.length > 0 ? own : places, stacks, frames };
 }
 
-async function ownFrames(
+async function resolveOwnFrames(
   places: readonly LockPlace[],
 ): Promise<Survey["frames"]> {
   const own: Survey["frames"] = new Map();
   const compiled = places.filter(({ frame }) => frame === undefined);
   for (const [file, group] of groupBy(compiled, ({ file }) => file)) {
-    const known = await framesAt(file, group.flatMap(({ stack }) => stack));
+    const framesByAddress = await framesAt(
+      file,
+      group.flatMap(({ stack }) => stack),
+    );
     for (const place of group) {
-      const frames = place.stack.flatMap((address) => known.get(address) ?? []);
-      // Beside frames with lines, the others belong to code that the compiler has added.
+      const frames = place.stack.flatMap((address) =>
+        framesByAddress.get(address) ?? []
+      );
+      // Beside frames with lines, the others belong to code that the compiler
+      // has added.
       const hasLines = frames.some(({ isOwn, line }) => isOwn && line);
       own.set(
         place,
@@ -166,7 +196,7 @@ async function ownFrames(
 }
 
 /** Returns a place at which holding threads up has made the run fail. */
-async function sufficientPlace(
+async function findSufficientPlace(
   experiments: Experiments,
   places: readonly LockPlace[],
 ): Promise<LockPlace | undefined> {
@@ -178,7 +208,8 @@ async function sufficientPlace(
     );
     const [first, ...others] = places.filter((_, i) => outcomes[i]?.fails);
     if (first === undefined) continue;
-    // Any lock between a read and its use suffices, such as that of a logger. The last one is the use.
+    // A wait at any lock between a read and its use causes the failure, even at
+    // a logger's lock. Choose the place that is reached last, which is the use.
     let last = first;
     for (const other of others) {
       const sites = [last.site, other.site];
@@ -193,24 +224,29 @@ async function sufficientPlace(
   return undefined;
 }
 
-/** Plays new timings, each with holds, with stalls and with a slow network. Returns those that have failed only with the holds. */
+/**
+ * Plays new timings, each with holds, with stalls and with a slow network.
+ * Returns those that have failed only with the holds.
+ */
 async function confirm(
   experiments: Experiments,
   variantOf: (timing: number) => Variant,
 ): Promise<Outcome[]> {
   const confirmed: Outcome[] = [];
   const atOnce = Math.floor(experiments.width / RUNS_PER_TIMING);
-  let first = MIN_TRIALS;
+  // The search for a place has used the timings below `MIN_TRIALS`.
+  let nextTiming = MIN_TRIALS;
   while (confirmed.length < CONFIRMATIONS) {
     const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
-    if (first > lastHit + MAX_MISSES) throw new NoSwitch();
-    const variants = range(atOnce).map((i) => variantOf(first + i));
+    if (nextTiming > lastHit + MAX_MISSES) throw new NoSwitch();
+    const variants = range(atOnce).map((i) => variantOf(nextTiming + i));
     const outcomes = await experiments.playAll(variants.flatMap(withControls));
+    // The third outcome needs no check: `playAll` throws if a control fails.
     while (outcomes.length > 0) {
       const [held, stalled] = outcomes.splice(0, RUNS_PER_TIMING);
       if (held?.fails && stalled?.passes) confirmed.push(held);
     }
-    first += atOnce;
+    nextTiming += atOnce;
   }
   return confirmed;
 }
@@ -223,8 +259,11 @@ function withControls(variant: Variant): Variant[] {
   ];
 }
 
-/** Returns a run that fails if only the threads of one node wait, and passes if none do. */
-async function inOneNode(
+/**
+ * Returns a run that fails if only the threads of one node wait, and passes if
+ * none do.
+ */
+async function narrowToOneNode(
   experiments: Experiments,
   confirmed: readonly Outcome[],
 ): Promise<(Outcome & { node: string }) | undefined> {
@@ -243,8 +282,11 @@ async function inOneNode(
   return undefined;
 }
 
-/** Lets the runtime print the stack at a place. It knows inlined calls, even in a stripped program. */
-async function printedFrames(
+/**
+ * Plays a variant again, and lets the runtime print the stack at its place. The
+ * runtime knows inlined calls, even in a stripped program.
+ */
+async function replayForFrames(
   experiments: Experiments,
   variant: Variant,
 ): Promise<readonly Frame[]> {
@@ -253,7 +295,8 @@ async function printedFrames(
     action: "print",
   });
   const { node, fromMs } = record.waits[0] ?? { node: "", fromMs: 0 };
-  // The log may have earlier stacks. A node's clock is at most 1 ms ahead of its log.
+  // The log may have earlier stacks. A node's clock is at most 1 ms ahead of
+  // its log.
   const sinceMs = fromMs - startMsOf(run) - 1;
   const lines = run.logs.filter((line) =>
     line.node === node && line.atMs >= sinceMs
@@ -279,7 +322,10 @@ function describePlace(
   };
 }
 
-/** A closure may be called from its own line, through other functions that add nothing. */
+/**
+ * Drops the inner frames of a closure that is called from the line that defines
+ * it. The frames in between add nothing.
+ */
 function withoutClosureCalls(frames: readonly Place[]): readonly Place[] {
   const [innermost] = frames;
   if (!innermost?.line) return frames;

@@ -1,4 +1,9 @@
-/** Reduces a failing run of a program to a smaller one. */
+/**
+ * Reduces a failing run of a program to a smaller run that fails in the same
+ * way. Each attempt plays a cut, which keeps only some nodes, requests and
+ * faults. A cut may also change the timing, a number that selects other random
+ * latencies. The suspects are the requests that the failure names.
+ */
 import { reduceList } from "../../../testing/sim/shrink.ts";
 import { inTurn } from "../../runner/in_turn.ts";
 import type { Cut, Played } from "../engine.ts";
@@ -6,17 +11,26 @@ import { cutRun, listKeptParts } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { PlayedRun } from "./play_run.ts";
 
-/** The limits for waits, in ms. The first one with which the run fails is kept. */
+/**
+ * The limits for waits, in ms. The first one with which the run fails is kept.
+ */
 export const MAX_GAPS_MS: readonly number[] = [0, 10, 1000];
 const MAX_FAULTS_MS = [100, 1000, 6000];
-/** The number of runs that are tried at once. It is fixed, so that all machines find the same cut. */
+/**
+ * The number of runs that are tried at once. It is fixed, so that all machines
+ * find the same cut.
+ */
 const WIDTH = 2;
-/** A race may need many timings to show again. They are tried while more requests than this are left. */
+/**
+ * A race may need many timings to show again. Shrinking tries new timings for
+ * as long as more than this many requests are left.
+ */
 const FEW_REQUESTS = 3;
-/** The number of rounds in a row that may fail to remove a request then. */
+/** Shrinking ends after this many rounds in a row that remove no request. */
 const MAX_IDLE_ROUNDS = 5;
-/** In each round, the requests that a problem names get this many timings, with these numbers of neighbours in turn. */
+/** The number of attempts to reproduce a race with the suspects alone. */
 const RACE_TIMINGS = 20;
+/** The numbers of nearby requests that such attempts keep too, in turn. */
 const NEIGHBOURS = [0, 6, 2, 4];
 
 /** A trial of a program, and its result. */
@@ -24,7 +38,10 @@ export type ProgramRun = Played & PlayedRun;
 
 /** The environment of {@linkcode shrinkRun}. */
 export interface ShrinkContext {
-  /** Runs a cut. Returns its failure if that is of the original kind. Calls may overlap. */
+  /**
+   * Runs a cut. Returns its failure if that is of the original kind. Calls may
+   * overlap.
+   */
   run(cut: Cut): Promise<ProgramRun | undefined>;
   /** Whether the time for shrinking is over. */
   isOver(): boolean;
@@ -41,23 +58,23 @@ export async function shrinkRun(
   const shrinker = new RunShrinker(run, first, context);
   // After a slow run, there is no time for another one of its size.
   if (first.isSlow) {
-    await shrinker.nearSuspects(NEIGHBOURS.length);
-    await shrinker.fewer("nodes");
+    await shrinker.keepNearSuspects(NEIGHBOURS.length);
+    await shrinker.removeSome("nodes");
   }
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.tryInOrder([{ faults: [] }]);
   const isRace = first.suspects.length > 1;
-  await shrinker.nearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
-  await shrinker.fewer("nodes"); // early, because it makes runs faster
+  await shrinker.keepNearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
+  await shrinker.removeSome("nodes"); // early, because it makes runs faster
   for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
     const isNearer = shrinker.variesTiming &&
-      await shrinker.nearSuspects(RACE_TIMINGS);
-    const hasFewer = await shrinker.fewer("requests");
+      await shrinker.keepNearSuspects(RACE_TIMINGS);
+    const hasFewer = await shrinker.removeSome("requests");
     idle = hasFewer || isNearer ? 0 : idle + 1;
-    await shrinker.fewer("faults");
-    await shrinker.fewer("nodes");
+    await shrinker.removeSome("faults");
+    await shrinker.removeSome("nodes");
     await shrinker.tryInOrder(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
-    if (shrinker.left("requests").length <= FEW_REQUESTS) break;
+    if (shrinker.listKept("requests").length <= FEW_REQUESTS) break;
     shrinker.variesTiming = true;
   }
   await shrinker.tryInOrder(
@@ -68,9 +85,13 @@ export async function shrinkRun(
 
 type Part = "nodes" | "requests" | "faults";
 
+/** Tries cuts, and keeps the smallest run that still fails. */
 class RunShrinker {
   best: ProgramRun;
-  /** Whether each run gets a new timing. Any change upsets a race, so only luck shrinks it. */
+  /**
+   * Whether each run gets a new timing. Any change upsets a race, so only luck
+   * shrinks it.
+   */
   variesTiming = false;
   readonly #run: ScriptedRun;
   readonly #context: ShrinkContext;
@@ -84,25 +105,28 @@ class RunShrinker {
     this.#context = context;
   }
 
-  left(part: Part): number[] {
+  listKept(part: Part): number[] {
     return listKeptParts(this.#run, this.best.cut)[part];
   }
 
   /** Removes nodes, requests or faults. Returns whether it could. */
-  fewer(part: Part): Promise<boolean> {
+  removeSome(part: Part): Promise<boolean> {
     return reduceList(
-      this.left(part),
+      this.listKept(part),
       (rests) => this.tryInOrder(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,
       WIDTH,
     );
   }
 
-  /** Keeps only the requests that the problem names, and those closest to them in time. Returns whether it could. */
-  async nearSuspects(count: number): Promise<boolean> {
+  /**
+   * Keeps only the requests that the problem names, and those closest to them
+   * in time. Returns whether it could.
+   */
+  async keepNearSuspects(count: number): Promise<boolean> {
     const { cut, suspects } = this.best;
     if (suspects.length === 0) return false;
-    const left = this.left("requests");
+    const left = this.listKept("requests");
     const nearest = byDistance(cutRun(this.#run, cut), suspects);
     const changes = Array.from({ length: count }, (_, i): Cut => {
       const size = suspects.length + inTurn(NEIGHBOURS, i);
@@ -115,7 +139,10 @@ class RunShrinker {
     return await this.tryInOrder(changes) >= 0;
   }
 
-  /** Keeps the first change with which the run still fails. Returns its index, or -1. */
+  /**
+   * Keeps the first change with which the run still fails. Returns its index,
+   * or -1.
+   */
   async tryInOrder(changes: readonly Cut[]): Promise<number> {
     const { isOver, onAttempt } = this.#context;
     for (let start = 0; start < changes.length && !isOver(); start += WIDTH) {
@@ -130,6 +157,9 @@ class RunShrinker {
     return -1;
   }
 
+  /**
+   * Plays a change of the best cut, unless its run is no smaller or was tried.
+   */
   async #try(change: Cut): Promise<ProgramRun | undefined> {
     const before = cutRun(this.#run, this.best.cut);
     const timing = this.variesTiming ? { timing: ++this.#timings } : {};
@@ -144,7 +174,10 @@ class RunShrinker {
   }
 }
 
-/** Returns the positions of a run's requests: the suspects, and then the others by their distance in time. */
+/**
+ * Returns the positions of a run's requests: the suspects, and then the others
+ * by their distance in time.
+ */
 export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
   const times = run.script.requests.map(({ atMs }) => atMs);
   const suspectTimes = times.filter((_, position) =>
@@ -159,7 +192,10 @@ export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
     .map(({ position }) => position);
 }
 
-/** Returns a number that falls with each node, request or fault that is cut, and else with the duration. */
+/**
+ * Returns the size by which runs are compared: the number of nodes, requests
+ * and faults, plus a fraction below 1 that lets the duration break ties.
+ */
 export function sizeOf({ nodeIds, script, timeLimitMs }: ScriptedRun): number {
   const parts = nodeIds.length + script.requests.length + script.faults.length;
   return parts + timeLimitMs / (timeLimitMs + 1);

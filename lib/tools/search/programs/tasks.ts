@@ -17,7 +17,10 @@ export interface Task {
   stallMs: number;
 }
 
-/** Returns a function that plays runs in workers. It throws a `WorkerError` if a run can't start, or stalls. */
+/**
+ * Returns a function that plays runs in workers. It throws a `WorkerError` if a
+ * run can't start, or stalls.
+ */
 export function playIn(workers: Workers<Task>): Play {
   return (run, demands) => {
     // A worker that is terminated can't remove its run's folder.
@@ -27,18 +30,22 @@ export function playIn(workers: Workers<Task>): Play {
       const stallMs = worker.stallSeconds * 1000;
       const task = { run, demands, core, folder, stallMs };
       const played = await worker.ask<PlayedRun>(task);
-      return withValues(played, (text) => parseExact(String(text)));
+      return convertValuesInPlace(played, (text) => parseExact(String(text)));
     }).finally(() => folder && removeRunFolder(folder));
   };
 }
 
-/** Prepares a run for another thread. A structured clone would lose numbers such as `1.0`. */
+/**
+ * Prepares a run for the parent thread, by replacing its values with their JSON
+ * text in place. A structured clone would lose the spelling of numbers such as
+ * `1.0`.
+ */
 export function packForParent(played: PlayedRun): PlayedRun {
-  return withValues(played, stringifyExact);
+  return convertValuesInPlace(played, stringifyExact);
 }
 
 /** Converts the values that nodes have returned, in place. */
-function withValues(
+function convertValuesInPlace(
   played: PlayedRun,
   convert: (value: unknown) => unknown,
 ): PlayedRun {

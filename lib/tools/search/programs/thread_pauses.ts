@@ -1,4 +1,9 @@
-/** Pauses the threads of a program in Python during one run, so that others overtake them. */
+/**
+ * Makes the threads of a Python program pause at random lines, so that other
+ * threads overtake them and races show. A Python package that is loaded into
+ * each node does the pausing, and reports to this module through the node's
+ * log.
+ */
 import { dirname } from "node:path";
 import { Random } from "../../../util/random.ts";
 import {
@@ -20,7 +25,7 @@ import { runtimesOf } from "../../source_lines/observable.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { memoized } from "../../../util/memoized.ts";
 
-/** The longest pause, in ms. A search stalls whole nodes for as long. */
+/** The longest pause, in ms. It equals the longest stall of a whole node. */
 const MAX_PAUSE_MS = 90;
 /**
  * Pauses take at most a quarter of a node's time, plus one pause and 25 ms. So
@@ -29,8 +34,10 @@ const MAX_PAUSE_MS = 90;
 const MAX_DELAY_MS = 500;
 
 /**
- * The seed picks one of these. A short pause lets the handlers of a burst overlap, and
- * a long one lets a request overtake a timer. Long ones are rare, so few lines share them.
+ * The seed picks one of these styles. `share` is the fraction of the lines that
+ * pause. A short pause lets the handlers of a burst overlap, and a long pause
+ * lets a request overtake a timer. Few long pauses fit into a run, so fewer
+ * lines get them.
  */
 const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
   { share: 0.6, maxMs: 4 },
@@ -41,12 +48,17 @@ const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
 
 type Loader = (env: Variables, plan: PausePlan) => Variables;
 
-/** A script may start any interpreter. Finding that out reads the program, which is too slow for each run. */
+/**
+ * Whether a program may run Python, as any script may. This is cached, because
+ * reading the program for each run would be too slow.
+ */
 const mayBePython = memoized((bin: string) =>
   runtimesOf(bin, undefined).includes(python)
 );
 
+/** The pauses of one run. */
 export class ThreadPauses {
+  /** The run's machine, wrapped so that its nodes load the package. */
   readonly machine: Machine;
   readonly #run: ScriptedRun;
   readonly #record: ExperimentRecord = {
@@ -57,7 +69,10 @@ export class ThreadPauses {
   };
   #coverage: PauseCoverage = "none";
 
-  /** Returns `undefined` if the program is certainly not in Python. */
+  /**
+   * Installs the package in the run's folder. Returns `undefined` if the
+   * program is certainly not in Python.
+   */
   static open(run: ScriptedRun, machine: Machine): ThreadPauses | undefined {
     const { cwd } = machine;
     if (!cwd || !mayBePython(run.bin)) return undefined;
@@ -77,13 +92,16 @@ export class ThreadPauses {
     return this.#coverage === "none" ? 0 : MAX_DELAY_MS;
   }
 
-  /** The observations, if the run is an experiment and the program has started a thread. */
+  /**
+   * The observations, if the run is an experiment and the program has started a
+   * thread.
+   */
   get record(): ExperimentRecord | undefined {
     const hasRecord = this.#run.experiment && this.#coverage !== "none";
     return hasRecord ? this.#record : undefined;
   }
 
-  /** Adds the kind of pauses that the run had. */
+  /** Returns the result with the kind of pauses that the run had. */
   describe(result: TestResult): TestResult {
     const pauses = this.#coverage;
     const coverage = result.coverage?.map((node) =>
@@ -103,14 +121,14 @@ export class ThreadPauses {
         variables: (env) => load(probe?.variables(env) ?? env, plan),
         takes: (line) => {
           const report = readReport(line);
-          if (report) this.#take(report, node);
+          if (report) this.#recordReport(report, node);
           return report !== undefined || (probe?.takes(line) ?? false);
         },
       },
     };
   }
 
-  #take(report: PauseReport, node: string): void {
+  #recordReport(report: PauseReport, node: string): void {
     if ("switches" in report) this.#coverage = report.switches;
     if ("place" in report) {
       const { place: frame, isChosen } = report;
@@ -138,7 +156,8 @@ function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
   const style = new Random(seed, "pauses").pick(STYLES);
   if (experiment === undefined) return { seed, ...style };
   const { place, meanMs } = experiment;
-  // Some timings lengthen the failure's pauses. Others must not, because long pauses can't overlap.
+  // An experiment with a long mean wait lengthens the failing run's pauses. The
+  // other experiments keep them, because long pauses can't overlap.
   const atPlaceMs = Math.min(Math.max(style.maxMs, meanMs), MAX_PAUSE_MS);
   return {
     seed,

@@ -1,4 +1,7 @@
-/** Finds out how long nodes need before they serve, as when they must elect a leader. */
+/**
+ * Finds out how long nodes need before they serve, as when they must elect a
+ * leader.
+ */
 import {
   type HistoryEntry,
   requestTypeOf,
@@ -10,25 +13,35 @@ import type { WarmUp } from "../engine.ts";
 import type { RunSpace, ScriptedRun } from "./draw_run.ts";
 import type { Play } from "./play_run.ts";
 
-/** The runs, each with evenly spread requests. The next one is played only while some type of request isn't served. */
+/**
+ * The runs, each with evenly spread requests. The next run is played only while
+ * some type of request isn't served.
+ */
 const ATTEMPTS = [
   { periodMs: 300, requests: 30 },
   { periodMs: 8000, requests: 120 },
   { periodMs: 32_000, requests: 120 },
 ];
-/** A client whose request was dropped waits for its timeout, so others must go on. */
+/**
+ * A client whose request was dropped waits for its timeout, so others must go
+ * on.
+ */
 const CLIENTS_PER_NODE = 8;
-/** Runs wait this many times as long as the measured time, which varies with the seed. */
+/**
+ * Runs wait this many times as long as the measured time, which varies with the
+ * seed.
+ */
 const MARGIN = 2;
 
 /** Whether the first request of some type was refused, or got no reply. */
 export function mayBeTooEarly(history: readonly HistoryEntry[]): boolean {
-  return byType(history).some(([first]) => !isServed(first));
+  return groupByType(history).some(([first]) => !isServed(first));
 }
 
 /**
  * Asks nodes on a healthy network until they have served each type of request.
- * These runs only measure. They end without a recovery, so their checks would prove nothing.
+ * These runs only measure. They end without a recovery, so their checks would
+ * prove nothing.
  */
 export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
   let history: readonly HistoryEntry[] = [];
@@ -38,7 +51,10 @@ export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
     if (failure !== undefined) return { ...measure(history), failure };
     history = result.history.filter(({ final }) => !final);
     const isIgnored = result.rejections.length > 0;
-    if (isIgnored || byType(history).every((all) => all.some(isServed))) break;
+    if (
+      isIgnored ||
+      groupByType(history).every((entries) => entries.some(isServed))
+    ) break;
   }
   return measure(history);
 }
@@ -67,17 +83,20 @@ function toRun(
 
 function measure(history: readonly HistoryEntry[]): WarmUp {
   // A type whose first request was served needs no wait.
-  const times = byType(history).map((all) =>
-    isServed(all[0]) ? 0 : all.find(isServed)?.invokedAt ?? 0
+  const times = groupByType(history).map((entries) =>
+    isServed(entries[0]) ? 0 : entries.find(isServed)?.invokedAt ?? 0
   );
   const succeeded = history.filter(({ status }) => status === "ok");
   return {
+    // Round up to whole seconds.
     waitMs: Math.ceil(MARGIN * Math.max(0, ...times) / 1000) * 1000,
     succeeded: [...new Set(succeeded.map(requestTypeOf))],
     periodMs: history.at(-1)?.invokedAt ?? 0,
   };
 }
 
-function byType(history: readonly HistoryEntry[]): NonEmpty<HistoryEntry>[] {
+function groupByType(
+  history: readonly HistoryEntry[],
+): NonEmpty<HistoryEntry>[] {
   return [...groupBy(history, requestTypeOf).values()];
 }

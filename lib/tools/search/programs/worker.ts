@@ -7,28 +7,29 @@ import type { Answer } from "../watched_worker.ts";
 import { joinParent } from "../../process/worker_thread.ts";
 import { packForParent, type Task } from "./tasks.ts";
 
-/** The shortest time between two signs of life, in ms. */
+/** The shortest time between two heartbeats, in ms. */
 const ALIVE_MS = 50;
 
-let aliveAt = 0;
+let lastHeartbeatMs = 0;
 
-const say = joinParent<Task, Answer>(async (task) => {
+const send = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, folder, stallMs } = task;
   try {
     const experiment = run.experiment && new LockExperiment(run.experiment);
     const machine = await openMachine({ ...run, core, folder, experiment });
-    const played = await playRun(run, demands, machine, showLife, stallMs);
+    const played = await playRun(run, demands, machine, sendHeartbeat, stallMs);
     const record = played.record ?? experiment?.record;
-    say({ done: packForParent({ ...played, record }) });
+    send({ done: packForParent({ ...played, record }) });
   } catch (error) {
-    say({ failed: "error", text: unexpectedText(error) });
+    send({ failed: "error", text: unexpectedText(error) });
   }
 });
 
-function showLife(): void {
-  if (performance.now() - aliveAt < ALIVE_MS) return;
-  aliveAt = performance.now();
-  say({ alive: undefined });
+function sendHeartbeat(): void {
+  if (performance.now() - lastHeartbeatMs < ALIVE_MS) return;
+  lastHeartbeatMs = performance.now();
+  send({ alive: undefined });
 }
 
-say({ alive: undefined });
+// Tell the search that this worker has loaded.
+send({ alive: undefined });

@@ -1,4 +1,8 @@
-/** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
+/**
+ * The search engine for `--bin` in real time. A run may fail here only because
+ * the machine is busy, so the engine confirms such a failure by repeating the
+ * run while the other runs are stopped.
+ */
 import { system } from "../../system/system.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { mayBeDelay } from "../delays.ts";
@@ -24,7 +28,10 @@ import { sizeText } from "../../diagnosis/words/remarks.ts";
 import { Experiments } from "../programs/experiments.ts";
 import { findSwitch } from "../programs/find_switch.ts";
 
-/** The faults that real processes can't get. Windows has no signal that stops one. */
+/**
+ * The faults that real processes can't get. Windows has no signal that pauses a
+ * process.
+ */
 export const NOT_IN_REAL_TIME: readonly string[] = [
   "drift",
   "wall-clock",
@@ -32,51 +39,66 @@ export const NOT_IN_REAL_TIME: readonly string[] = [
 ];
 /** The largest number of seeds at once. */
 export const MAX_RUNS = 64;
-/** A failing run is repeated with at most this many nodes at once. A small one is repeated more often. */
+/** While a failing run is repeated, at most this many nodes run at once. */
 const FEW_NODES = 20;
+/** The bounds on the number of repeats. A run with few nodes gets more. */
 const MIN_REPEATS = 3;
 const MAX_REPEATS = 10;
-/** An attempt to shrink a run saves time. The smallest run is then repeated in full. */
+/**
+ * The settings that make an attempt at shrinking faster. The smallest run is
+ * then repeated without them.
+ */
 const ATTEMPT = { skipsStacks: true, patienceMs: 2000 };
-/** Each experiment takes as long as its run, but mostly waits. */
+/**
+ * The budget of the experiments on thread switches. Each takes as long as its
+ * run, but mostly waits, so many run at once.
+ */
 const EXPERIMENTS = { width: 30, maxMs: 180_000 };
 
 export class RealTimeEngine implements Engine {
   readonly isRealTime = true;
   readonly #space: RunSpace;
   readonly #runs: Runs;
-  /** The latest check of a failure. Each check stops all other runs, which start again after it. */
-  #check: Promise<unknown> = Promise.resolve();
+  /**
+   * The latest confirmation of a failure. Each confirmation stops all other
+   * runs, which start again after it.
+   */
+  #confirmation: Promise<unknown> = Promise.resolve();
 
   constructor(space: RunSpace, runs: Runs) {
     this.#space = { ...space, lacksPauses: NOT_IN_REAL_TIME.includes("pause") };
     this.#runs = runs;
   }
 
-  /** A failure that a delay could explain counts only if it happens again with few other runs. */
+  /**
+   * Plays a trial. A failure that a delay could explain counts only if it
+   * happens again with few other runs.
+   */
   async play(
     trial: Trial,
     isWanted: IsWanted = () => true,
   ): Promise<ProgramRun> {
     let hasStarted = false;
     for (;;) {
-      const check = this.#check;
-      await check;
-      const isCurrent = () => check === this.#check;
+      const confirmation = this.#confirmation;
+      await confirmation;
+      // Another run disturbs this run by starting a new confirmation.
+      const isUndisturbed = () => confirmation === this.#confirmation;
       try {
         const run = await this.#play(
           trial,
-          (isRunning) => isWanted(hasStarted ||= isRunning) && isCurrent(),
+          (isRunning) => isWanted(hasStarted ||= isRunning) && isUndisturbed(),
         );
         if (!needsRepeat(run)) return run;
-        if (!isCurrent()) continue;
-        const checked = this.#confirm(run);
-        // Other runs only wait for the check. Its error goes to this run's caller.
-        this.#check = checked.catch(() => {});
-        return checked;
+        if (!isUndisturbed()) continue;
+        const confirmed = this.#confirm(run);
+        // Other runs only wait for the confirmation. Its error goes to this
+        // run's caller.
+        this.#confirmation = confirmed.catch(() => {});
+        return confirmed;
       } catch (error) {
-        // A run that was dropped for another run's check starts again.
-        if (isCurrent()) throw error;
+        // A run that was dropped for another run's confirmation starts again.
+        if (isUndisturbed()) throw error;
       }
     }
   }
@@ -88,7 +110,10 @@ export class RealTimeEngine implements Engine {
     );
   }
 
-  /** Repeats a failing run. If it doesn't fail again, the search goes on with fewer nodes at once. */
+  /**
+   * Repeats a failing run. If it doesn't fail again, the search goes on with
+   * fewer nodes at once.
+   */
   async #confirm(run: ProgramRun): Promise<ProgramRun> {
     const { nodes } = this.#runs;
     const again = await this.#repeat(run);
@@ -107,16 +132,16 @@ export class RealTimeEngine implements Engine {
   }
 
   async shrink(
-    found: ProgramRun,
+    original: ProgramRun,
     { maxMs, signal, cause, onAttempt }: ShrinkLimits,
   ): Promise<Smallest> {
-    const whole = drawRun(this.#space, found.seed);
+    const whole = drawRun(this.#space, original.seed);
     const untilMs = performance.now() + maxMs;
     const isOver = () => performance.now() >= untilMs || signal.aborted;
-    const { seed, demands } = found;
+    const { seed, demands } = original;
     const isAlike = (run: Played) =>
-      failsLike(found)(run) && keepsCause(run.result, cause);
-    const best = await shrinkAtOnce(whole, found, {
+      failsLike(original)(run) && keepsCause(run.result, cause);
+    const best = await shrinkAtOnce(whole, original, {
       isOver,
       attempt: async (cut, isWanted) => {
         const playing = this.#play({ seed, cut, demands }, isWanted, ATTEMPT);
@@ -132,9 +157,9 @@ export class RealTimeEngine implements Engine {
     if (best.repeats) return { small: best, isCutShort };
     const small = { ...best, cut: withoutStaleNumbers(whole, best.cut) };
     const again = await unlessDropped(this.#repeat(small));
-    const recurs = again?.some(failsLike(found));
-    // The load of the other attempts may have made it fail.
-    if (!recurs && needsRepeat(small)) return { small: found, isCutShort };
+    const recurs = again?.some(failsLike(original));
+    // The load of the other attempts may have made the small run fail.
+    if (!recurs && needsRepeat(small)) return { small: original, isCutShort };
     const shown = again && withRepeats(again.find(isAlike) ?? small, again);
     return { small: shown ?? small, isCutShort };
   }
@@ -157,6 +182,7 @@ export class RealTimeEngine implements Engine {
     return { date: undefined, "real-time": "", ...cutFlags(cut) };
   }
 
+  /** Plays a run several more times, with few nodes running at once. */
   async #repeat(
     { seed, cut, demands, options }: Played,
   ): Promise<NonEmpty<ProgramRun>> {
@@ -182,7 +208,7 @@ export class RealTimeEngine implements Engine {
       trial.demands,
       isWanted,
     );
-    // Reports tell real time by the missing pace.
+    // Reports recognize a run in real time by its missing `pace`.
     return { ...played, ...trial, options: { ...drawn, pace: undefined } };
   }
 }

@@ -1,4 +1,7 @@
-/** Plays runs side by side in real time, as many as the machine can take. Short runs mostly wait. */
+/**
+ * Plays runs side by side in real time, as many as the machine can take. Short
+ * runs mostly wait.
+ */
 import { deferred } from "../../../util/deferred.ts";
 import { Random } from "../../../util/random.ts";
 import type { Capacity } from "../../process/capacity.ts";
@@ -8,28 +11,39 @@ import type { Demands } from "../judge.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
 import { type PlayedRun, playRun } from "../programs/play_run.ts";
 
-/** The share of inputs that wait for up to a stall's length in a crowded run. A scripted stall rarely meets a real node's short steps. */
+/**
+ * In a run with stalls, the share of inputs that are held back for up to a
+ * stall's length. Scripted stalls alone would rarely hit a real node's short
+ * steps.
+ */
 const STALL_CHANCE = 0.05;
 
-type Open = (holdMs: () => number) => Machine;
+/** Creates the machine for a run. `holdMs` draws the delay of each input. */
+type OpenMachine = (holdMs: () => number) => Machine;
 
-/** Starts cost the most CPU time, so runs start one after the other. */
+/**
+ * A queue of runs. They start one after the other, because starting costs the
+ * most CPU time.
+ */
 export class Runs {
   /** The largest number of nodes at once. A single run may have more. */
   maxNodes: number;
   readonly #capacity: Capacity;
-  readonly #open: Open;
+  readonly #open: OpenMachine;
   readonly #signal: AbortSignal;
   #nodes = 0;
   /** Resolves when the latest run has been set up. */
   #latest: Promise<void> = Promise.resolve();
-  /** A busy machine rests until then, for as long as the latest start took. */
+  /**
+   * On a busy machine, no run starts before this time. The rest lasts as long
+   * as the latest start took.
+   */
   #restsUntilMs = 0;
 
   /** @param signal Ends all runs. */
   constructor(
     capacity: Capacity,
-    open: Open,
+    open: OpenMachine,
     signal: AbortSignal,
   ) {
     this.maxNodes = capacity.processes;
@@ -56,22 +70,25 @@ export class Runs {
     const previous = this.#latest;
     const setUp = deferred<void>();
     this.#latest = setUp.promise;
-    const goesOn = (hasStarted: boolean) =>
+    const shouldContinue = (hasStarted: boolean) =>
       !this.#signal.aborted && isWanted(hasStarted);
     try {
       await previous;
-      while (goesOn(false)) {
+      while (shouldContinue(false)) {
         if (await this.#hasRoom(run.nodeIds.length)) break;
       }
-      if (!goesOn(false)) throw new Dropped();
+      if (!shouldContinue(false)) throw new Dropped();
       this.#restAfter(setUp.promise);
-      return await this.#playNow(run, demands, goesOn, setUp.resolve);
+      return await this.#playNow(run, demands, shouldContinue, setUp.resolve);
     } finally {
       setUp.resolve();
     }
   }
 
-  /** Times a start that begins now, so that a busy machine rests for as long afterwards. */
+  /**
+   * Times a start that begins now, so that a busy machine rests for as long
+   * afterwards.
+   */
   #restAfter(setUp: Promise<void>): void {
     const startMs = performance.now();
     setUp.then(() => {
@@ -88,7 +105,7 @@ export class Runs {
   async #playNow(
     run: ScriptedRun,
     demands: Demands,
-    goesOn: IsWanted,
+    shouldContinue: IsWanted,
     onSetUp: () => void,
   ): Promise<PlayedRun> {
     const { length } = run.nodeIds;
@@ -100,15 +117,18 @@ export class Runs {
       this.#open(createInputDelays(run)),
       (test) => {
         if (test.progress.nowMs > 0) onSetUp();
-        isDropped ||= !goesOn(true);
+        isDropped ||= !shouldContinue(true);
         if (isDropped) test.abandon("it was dropped");
       },
     ).finally(() => this.#nodes -= length);
-    if (isDropped || !goesOn(true)) throw new Dropped();
+    if (isDropped || !shouldContinue(true)) throw new Dropped();
     return played;
   }
 
-  /** Measuring the load takes a moment, so a caller may ask in a loop. */
+  /**
+   * Whether the machine can take more nodes. Measuring the load takes a moment,
+   * so a loop around this doesn't spin.
+   */
   async #hasRoom(nodes: number): Promise<boolean> {
     if (this.#nodes === 0) return true;
     const load = await this.#capacity.load();
@@ -117,7 +137,10 @@ export class Runs {
   }
 }
 
-/** Returns a function that draws the time for which a node's new input is held back, in ms. */
+/**
+ * Returns a function that draws the time for which a node's new input is held
+ * back, in ms.
+ */
 export function createInputDelays(
   { seed, pace, maxStallMs }: ScriptedRun,
 ): () => number {

@@ -1,4 +1,8 @@
-/** Shrinks a run in real time. An attempt takes seconds there, so many random cuts are tried at once. */
+/**
+ * Shrinks a failing run in real time. An attempt takes seconds there, so many
+ * random cuts are tried at once. A cut keeps only some of the run's nodes,
+ * requests and faults.
+ */
 import { Random } from "../../../util/random.ts";
 import type { Cut, IsWanted } from "../engine.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
@@ -32,7 +36,7 @@ export interface ShrinkAtOnceContext
   attempt(cut: Cut, isWanted: IsWanted): Promise<ProgramRun | undefined>;
 }
 
-/** Returns the smallest failure that it finds. */
+/** Tries random cuts, and returns the smallest run that still fails. */
 export async function shrinkAtOnce(
   run: ScriptedRun,
   first: ProgramRun,
@@ -50,7 +54,8 @@ export async function shrinkAtOnce(
       const size = sizeOf(smaller);
       const isWanted = () => size < bestSize && goesOn();
       if (smaller.script.requests.length === 0 || !isWanted()) {
-        // Such a cut costs nothing, but must count a little: the smallest run has no other cuts.
+        // A cut that is empty or no smaller isn't played. It still counts as a
+        // fraction of a miss, so that the loop ends once no smaller cut exists.
         misses += 1 / MAX_MISSES;
         continue;
       }
@@ -68,10 +73,12 @@ export async function shrinkAtOnce(
   return best;
 }
 
+/** Draws a random part of the best run so far. */
 function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
   const { nodes, requests, faults } = listKeptParts(run, best.cut);
-  // Each order of magnitude is as likely as the others.
-  const takeStart = (list: number[]) =>
+  // Takes a prefix of random length. Each order of magnitude of the length is
+  // equally likely.
+  const takeRandomPrefix = (list: number[]) =>
     list.slice(0, Math.floor((list.length + 1) ** random.fraction()))
       .sort((a, b) => a - b);
   const nearest = byDistance(cutRun(run, best.cut), best.suspects);
@@ -81,7 +88,7 @@ function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
     nearest.flatMap((position) => requests[position] ?? []),
   ]);
   const kept = random.chance(CHANCES.fewerRequests)
-    ? takeStart(ordered)
+    ? takeRandomPrefix(ordered)
     : requests;
   const askedNodes = run.script.requests.filter((_, i) => kept.includes(i))
     .map(({ client }) => client % run.nodeIds.length);

@@ -10,11 +10,13 @@ import {
 } from "../../../../lib/tools/search/nodes/own_frames.ts";
 import {
   type Choices,
-  createRunLink,
   plan,
   planReplay,
-  settingsLines,
 } from "../../../../lib/tools/search/nodes/plan.ts";
+import {
+  createRunLink,
+  settingsLines,
+} from "../../../../lib/tools/search/nodes/run_notes.ts";
 import { optionsOf } from "../../runner/records.ts";
 import { fingerprint } from "../fingerprint.ts";
 

@@ -1,0 +1,47 @@
+/** Chooses the run that a search shows, among the runs of all its seeds. */
+import type { Played } from "./engine.ts";
+import { breaksCheck } from "./judge.ts";
+import type { SeedPlan } from "./seeds.ts";
+
+/** Keeps the best candidates for the run to show. */
+export class NotableRuns {
+  readonly #playsAll: boolean;
+  /** The first run that broke a check, or had no verdict. */
+  #broken: Played | undefined;
+  /** The run of the lowest seed that had only a data race. */
+  #raced: Played | undefined;
+  /** The run of the highest seed. */
+  #last: Played | undefined;
+
+  constructor({ playsAll }: Pick<SeedPlan, "playsAll">) {
+    this.#playsAll = playsAll;
+  }
+
+  add(run: Played): void {
+    if (!this.#last || run.seed > this.#last.seed) this.#last = run;
+    if (breaksCheck(run.result)) {
+      if (!this.#broken || this.#compare(run, this.#broken) <= 0) {
+        this.#broken = run;
+      }
+    } else if (run.result.outcome !== "valid") {
+      if (!this.#raced || run.seed < this.#raced.seed) this.#raced = run;
+    }
+  }
+
+  /**
+   * Returns a failure, or else a data race, or else a run without a verdict, or
+   * else the last run.
+   */
+  choose(): Played | undefined {
+    const hasNoVerdict = this.#broken?.result.outcome === "unknown";
+    if (hasNoVerdict) return this.#raced ?? this.#broken;
+    return this.#broken ?? this.#raced ?? this.#last;
+  }
+
+  #compare(a: Played, b: Played): number {
+    // Among all seeds, a failure matters more than a missing verdict.
+    const rank = ({ result }: Played) =>
+      Number(this.#playsAll && result.outcome === "unknown");
+    return rank(a) - rank(b) || a.seed - b.seed;
+  }
+}

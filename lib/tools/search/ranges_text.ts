@@ -1,0 +1,13 @@
+/** Formats lists of numbers for flags such as `--only-ops`. */
+
+/** Joins ascending numbers into ranges, such as "0-2,4", or returns "none". */
+export function rangesText(numbers: readonly number[]): string {
+  const ranges: [from: number, to: number][] = [];
+  for (const number of numbers) {
+    const last = ranges.at(-1);
+    if (last && number === last[1] + 1) last[1] = number;
+    else ranges.push([number, number]);
+  }
+  return ranges.map(([from, to]) => from === to ? from : `${from}-${to}`)
+    .join(",") || "none";
+}
