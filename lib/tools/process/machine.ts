@@ -1,4 +1,7 @@
-/** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
+/**
+ * The interface of all ways to run a user's program: real, traced, and
+ * WebAssembly.
+ */
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { Coverage, Variables } from "../languages/runtime.ts";
 
@@ -20,47 +23,72 @@ export interface ProcessOptions {
   /** Path of the program. */
   file: string;
   /**
-   * Its arguments.
+   * The program's arguments.
    *
    * @default {[]}
    */
   args?: readonly string[];
-  /** The variables that it gets besides those of Gyre. */
+  /** The variables that the program gets besides those of Gyre. */
   env?: Variables | undefined;
-  /** The id of its node. A WebAssembly program gets the files of the node's previous process. */
+  /**
+   * The id of the program's node. A WebAssembly program gets the files of the
+   * node's previous process.
+   */
   node?: string;
-  /** Whether it must find all of its input, and the end of that, when it starts. Virtual time does that anyway. */
+  /**
+   * Whether the program must find its whole input, already closed, when it
+   * starts. In virtual time, it always does.
+   */
   isPiped?: boolean;
   /**
-   * Whether its main thread runs whenever it can, and each write to stdout takes
-   * a moment. It then exits as early as it could. That needs the tracer.
+   * Whether the main thread runs whenever it can, and each write to stdout
+   * takes a moment. The program then exits as early as it ever could. This
+   * needs the tracer.
    */
   favoursMain?: boolean | undefined;
-  /** The file that gets its stderr. An existing file is continued. */
-  logFile?: string;
-  /** Called if that file can't be written any further, as on a full disk. */
+  /** The file that gets the program's stderr. An existing file is continued. */
+  logFile?: string | undefined;
+  /** Called if the log file can't be written any further, as on a full disk. */
   onLogError?: ((error: Error) => void) | undefined;
+  /** Connects probes: code inside the program that reports through stderr. */
   probe?: {
     /** Adds the variables that load the probes. */
     variables(env: Variables): Variables;
-    /** Gets each line of stderr first. Returns whether it is a probe's, and no part of the log. */
+    /**
+     * Gets each line of stderr first. Returns whether the line is a probe's
+     * report, and so no part of the log.
+     */
     takes(line: string): boolean;
   } | undefined;
-  /** The folder for the reports of observers, if it is observed. That needs virtual time. */
+  /**
+   * If the program is observed, the folder for the observers' reports on the
+   * source line of each message. This needs virtual time.
+   */
   reports?: string | undefined;
-  /** Gets each line of its stdout, without the line break. */
+  /** Gets each line of the program's stdout, without the line break. */
   onLine(line: string): void;
-  /** Gets the start of each line of its stdout that is too long. */
+  /** Gets the start of each line of the program's stdout that is too long. */
   onLongLine?(start: string): void;
-  /** Gets each line of its stderr. */
+  /** Gets each line of the program's stderr. */
   onLog?(line: string): void;
-  /** Called when it has ended, and all of its output has been read. */
+  /** Called when the program has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
-  /** Called when it is ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
+  /**
+   * Called when the program is ended because it did something that can't be
+   * simulated, such as "is a 32-bit program". The text may end with a next
+   * step.
+   */
   onUnsupported?(action: string): void;
-  /** Called when it seems to be in an endless loop. Its stacks follow in its log. Then `onUnsupported` is called, unless the test is already over. */
+  /**
+   * Called when the program seems to be in an endless loop. Its stacks follow
+   * in its log. Then `onUnsupported` is called, unless the test is already
+   * over.
+   */
   onLoop?(): void;
-  /** Called after each of its turns in virtual time, with the real time that the turn took. */
+  /**
+   * Called after each of the program's turns in virtual time, with the real
+   * time that the turn took.
+   */
   onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
   /**
    * Called repeatedly while the process computes in virtual time without
@@ -80,52 +108,76 @@ export interface ClockFault {
   offsetMs: number;
 }
 
-/** The resources that a program holds, with all processes that it has started. */
+/**
+ * The resources that a program holds, with all processes that it has started.
+ */
 export interface Usage {
-  /** Its own memory, without the files that it has mapped. */
+  /** The program's own memory, without the files that it has mapped. */
   bytes: number;
   threads: number;
-  /** Its open file descriptors. */
+  /** The program's open file descriptors. */
   files: number;
 }
 
 /** A program's attempt to use something that virtual time doesn't have. */
 export interface Refusal {
   kind: "address" | "call";
-  /** For example "127.0.0.1:6379", the path of a Unix socket, or "io_uring_setup". */
+  /**
+   * For example "127.0.0.1:6379", the path of a Unix socket, or
+   * "io_uring_setup".
+   */
   name: string;
-  /** Whether libraries try it without needing it. */
+  /** Whether libraries make this attempt without needing it to succeed. */
   isProbe: boolean;
 }
 
 /** A running program, with all processes that it has started. */
 export interface NodeProcess {
-  /** Resolves when it has ended and all of its output has been read. */
+  /**
+   * Resolves when the program has ended and all of its output has been read.
+   */
   readonly exited: Promise<ProcessExit>;
-  /** The latest lines of its stderr. */
+  /** The latest lines of the program's stderr. */
   readonly log: readonly string[];
-  /** The text in its stdout since the last line break. */
+  /** The text in the program's stdout since the last line break. */
   readonly unfinished: string;
-  /** The refusal that may have stopped it, as it has sent nothing since. */
+  /**
+   * The refusal that may have stopped the program, as it has sent nothing
+   * since.
+   */
   readonly needed?: Refusal | undefined;
-  /** Writes a line, without its line break, to its stdin. */
+  /** Writes a line to the program's stdin. The line must have no line break. */
   send(line: string): void;
-  /** Closes its stdin. Most programs then flush their output and end. */
+  /**
+   * Closes the program's stdin. Most programs then flush their output and end.
+   */
   endInput(): void;
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void;
-  /** Changes its clocks from now on. A real process has no such method. */
+  /**
+   * Changes the program's clocks from now on. A real process has no such
+   * method.
+   */
   setClock?(fault: ClockFault): void;
-  /** Measures it. A real process has no such method. */
+  /** Measures the program. A real process has no such method. */
   usage?(): Usage;
-  /** Says which kinds of bugs its run could show. It must still be running. */
+  /**
+   * Says which kinds of bugs the program's run could show. It must still be
+   * running.
+   */
   coverage?(): Coverage | undefined;
-  /** Asks its probe for a report, if that doesn't look at a file of this machine. */
+  /**
+   * Asks the program's probe for a report, for probes that can't poll a file.
+   */
   askProbe?(): void;
-  /** Reads the executables that its processes run. Only a traced program has any. */
+  /**
+   * Reads the executables that the program's processes run. Only a traced
+   * program has any.
+   */
   executables?(): Uint8Array[];
   /**
-   * Makes its runtime print the stacks of its threads to its log, if that can. All further
-   * output goes there, too, and the program may end. Call it once the test's time has stopped.
+   * Makes the program's runtime print the stacks of its threads to its log, if
+   * the runtime supports it. All further output goes there, too, and the
+   * program may end. Call it once the test's time has stopped.
    */
   dumpStacks?(): Promise<void> | void;
   stop(): Promise<ProcessExit>;
@@ -134,7 +186,10 @@ export interface NodeProcess {
 /** The time of one test: real or virtual. */
 export interface TestTime extends Scheduler {
   sleep(ms: number): Promise<void>;
-  /** Stops virtual time until the result is called, so that a caller may await something else. */
+  /**
+   * Stops virtual time until the result is called, so that a caller may await
+   * something else.
+   */
   hold?(): () => void;
   /** Cancels all calls. */
   stop(): void;
@@ -143,7 +198,10 @@ export interface TestTime extends Scheduler {
 /** Runs the programs of one test. */
 export interface Machine {
   readonly time: TestTime;
-  /** The working directory of its programs, if that is on the disk. `close` removes it. */
+  /**
+   * The programs' working directory, if that is on the disk. `close` removes
+   * it.
+   */
   readonly cwd?: string | undefined;
   /**
    * Starts a program as a new process.
@@ -151,19 +209,30 @@ export interface Machine {
    * @throws {Error} The program can't be started.
    */
   start(options: ProcessOptions): Promise<NodeProcess>;
-  /** Frees its resources, after all programs have ended. */
+  /** Frees the machine's resources, after all programs have ended. */
   close(): void;
 }
 
 /** The timing of programs in virtual time. */
 export interface Pace {
-  /** The mean time for which a node is busy before it reads new input, in ms. */
+  /**
+   * The mean time for which a node is busy before it reads new input, in ms.
+   */
   busyMs: number;
-  /** Whether threads are also held up at their system calls and locks, so that handlers overlap. */
+  /**
+   * Whether threads are also held up at their system calls and locks, so that
+   * handlers overlap.
+   */
   interleaves: boolean;
-  /** Whether runtimes are told to collect garbage early, so that it doesn't look like growth. */
+  /**
+   * Whether runtimes are told to collect garbage early, so that it doesn't look
+   * like growth.
+   */
   collectsEarly?: boolean;
 }
 
-/** This system or runtime can't run a program in the requested way. The message says what works instead. */
+/**
+ * This system or runtime can't run a program in the requested way. The message
+ * says what works instead.
+ */
 export class MachineError extends Error {}

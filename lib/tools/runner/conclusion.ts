@@ -1,4 +1,8 @@
-/** The checks at the end of a test. */
+/**
+ * Checks the history of a test: all its requests with their outcomes. Problems
+ * that Maelstrom would report are findings. Problems that only stricter checks
+ * reveal are hints.
+ */
 import { problem } from "../../testing/checkers/finding.ts";
 import {
   countRequests,
@@ -10,7 +14,10 @@ import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import { isComplete, isOpen } from "./load.ts";
 
-/** The largest history that is searched for hints, in elements: it takes about a second. */
+/**
+ * The largest history that is searched for hints, counted in the elements of
+ * all results. Searching that many takes about a second.
+ */
 const MAX_HINT_SIZE = 1_000_000;
 
 /** The check whose finding repeats the first wrong output of a node. */
@@ -22,7 +29,7 @@ export type Outcome = "valid" | "invalid" | "unknown";
 /**
  * Makes all checks that Maelstrom makes.
  *
- * @param availability The part of the requests that must succeed.
+ * @param availability The fraction of the requests that must succeed.
  */
 export function checkHistory(
   workload: TestWorkload,
@@ -38,7 +45,10 @@ export function checkHistory(
   ];
 }
 
-/** Returns the failures that the start of a history proves, however it would have continued. */
+/**
+ * Returns the failures that the start of a history proves, however it would
+ * have continued.
+ */
 export function provenFailures(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
@@ -48,12 +58,14 @@ export function provenFailures(
   const ended = history.filter((entry) => !isOpen(entry));
   const certain = workload.check(history)
     .filter((finding) => !workload.isProvisional?.(finding, history));
-  // Enough later successes would meet any lower demand.
+  // Only a demand for total availability can fail early. Enough later successes
+  // would meet any lower demand.
   if (availability === 1) certain.push(checkAvailability(ended, availability));
   const proven = certain.filter(({ outcome }) => outcome === "fail");
   const firstRefused = proven.filter(({ kind }) => kind === "unavailable")
     .map(({ operations }) => operations?.[0]);
-  // If all requests of its type were refused, that says more than the first refusal.
+  // If all requests of a refused request's type have failed too, report that as
+  // well, because it says more than a single refusal.
   const refusals = checkEachTypeSucceeds(ended)
     .filter(({ operations }) => firstRefused.includes(operations?.[0]));
   return [...proven, ...refusals];
@@ -61,7 +73,8 @@ export function provenFailures(
 
 /**
  * Whether a test may stop, because the start of its history proves a failure. A
- * missing reply isn't enough: the rest of the test shows whether the node is stuck.
+ * missing reply isn't enough: the rest of the test shows whether the node is
+ * stuck.
  */
 export function isCertainFailure(
   workload: TestWorkload,
@@ -78,7 +91,8 @@ export function isCertainFailure(
 /**
  * Makes stricter checks than Maelstrom.
  *
- * @returns The problems; none if the history is too large to be searched quickly.
+ * @returns The problems; none if the history is too large to be searched
+ * quickly.
  */
 export function findHints(
   workload: TestWorkload,
@@ -89,12 +103,12 @@ export function findHints(
     0,
   );
   if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
-  const found = [
+  const findings = [
     ...workload.checkBeyondMaelstrom?.(history) ?? [],
     ...checkEachTypeSucceeds(history)
       .filter((finding) => isOptional(finding, workload)),
   ];
-  return found.filter(({ outcome }) => outcome === "fail");
+  return findings.filter(({ outcome }) => outcome === "fail");
 }
 
 function isOptional(

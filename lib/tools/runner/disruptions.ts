@@ -2,7 +2,10 @@
 import type { CausedFault } from "./nemesis.ts";
 import type { TestResult } from "./result.ts";
 
-/** A pause that is shorter than this, in µs, is only the stall of a busy machine. */
+/**
+ * A pause that is shorter than this, in µs, is only the stall of a busy
+ * machine.
+ */
 const MIN_PAUSE_US = 100_000;
 
 /** The part of a test's result that shows its faults and their effects. */
@@ -18,7 +21,10 @@ export interface Disruption {
   untilMs: number;
 }
 
-/** Returns the faults, except for brief stalls, and for partitions in a run in which they cut no message. */
+/**
+ * Returns the faults, except for brief stalls, and for partitions in a run in
+ * which they cut no message.
+ */
 export function findDisruptions(run: FaultRecord): Disruption[] {
   const { causedFaults, messages, messageCount } = run;
   const mayHaveCut = messages.length < messageCount ||

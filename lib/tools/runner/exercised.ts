@@ -1,27 +1,45 @@
-/** Counts how far runs have put replication and partitions to the test. */
+/**
+ * Counts how far runs have put replication and partitions to the test, so that
+ * a pass can warn if they had no effect.
+ */
 import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
 import { type Disruption, findDisruptions } from "./disruptions.ts";
 import type { TestResult } from "./result.ts";
 
-/** Nodes may replicate in batches, so they get this long after the first write and after each fault, in ms. */
+/**
+ * The time that nodes get to replicate, after the first write and after each
+ * fault, in ms. They may replicate in batches.
+ */
 const CATCH_UP_MS = 2000;
-/** Nodes that never send a message get only this long, whatever the faults, in ms. */
+/**
+ * The time that nodes get instead if they never send each other a message, in
+ * ms.
+ */
 const SILENT_MS = 1000;
-/** With fewer chances, it may be luck that no read returned another node's write. */
+/**
+ * The smallest number of `chances` that proves a lack of replication. With
+ * fewer, it may be luck that no read returned another node's write.
+ */
 const ENOUGH_CHANCES = 10;
 
 /** The counts of one run, or the sums of several. */
 export class Exercised {
-  /** The reads of a key that another node had written last, when the nodes had had time to replicate. */
+  /**
+   * The number of reads that could have shown replication: another node had
+   * written the key last, and the nodes had had time to replicate.
+   */
   chances = 0;
-  /** The reads that returned another node's write. */
+  /** The number of reads that returned another node's write. */
   sharedReads = 0;
-  /** The runs with a partition. */
+  /** The number of runs with a partition. */
   partitioned = 0;
-  /** The runs in which a partition cut a message. */
+  /** The number of runs in which a partition cut a message. */
   cut = 0;
 
-  /** Whether no node has read another node's write, although there were enough chances. */
+  /**
+   * Whether no node has read another node's write, although there were enough
+   * chances.
+   */
   get lacksReplication(): boolean {
     return this.sharedReads === 0 && this.chances >= ENOUGH_CHANCES;
   }
@@ -43,7 +61,10 @@ export class Exercised {
     return this;
   }
 
-  /** Counts the reads that returned another node's write, and those that could have. */
+  /**
+   * Counts the reads that returned another node's write, and those that could
+   * have.
+   */
   #countReads(
     { history, messagesBetweenNodes }: TestResult,
     disruptions: readonly Disruption[],

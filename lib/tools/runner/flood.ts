@@ -1,4 +1,9 @@
-/** Notices a flood of messages that would hold up virtual time for minutes. */
+/**
+ * Notices a flood of messages that would hold up virtual time for minutes. A
+ * flood is either an endless exchange of errors, or too many messages with
+ * signs of a loop. A link is a pair of sender and receiver, and internal
+ * messages are those between nodes or with services.
+ */
 import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
 import { findForwardingLoop } from "../../testing/explain/detectors/forwarding_loop.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
@@ -21,33 +26,64 @@ import { bodyOf, toTraceEvents } from "./trace.ts";
 
 /** The number of messages between two checks. */
 const INTERVAL = 8192;
-/** Until the first check, errors are counted at this interval. With a high latency, their loop is slow. */
+/**
+ * Before the first full check, error loops are looked for at this interval.
+ * With a high latency, such a loop would take long to reach `INTERVAL`
+ * messages.
+ */
 const ERROR_INTERVAL = 64;
-/** A check reads only this many of the last messages, so that it stays short. */
+/**
+ * A check reads only this many of the last messages, so that it stays short.
+ */
 const WINDOW = 2 * INTERVAL;
-/** After this many checks, the interval grows by this factor. Most floods start with the first value. */
+/**
+ * After this many checks, the interval grows by the same factor, because most
+ * floods begin early in a run.
+ */
 const THINNING = 8;
-/** A test with fewer messages in a virtual second ends soon enough by itself. */
+/**
+ * A test with fewer messages in a virtual second ends soon enough by itself.
+ */
 const MIN_PER_SECOND = 5000;
-/** At this rate, time nearly stands still, so weaker evidence than a forwarding loop suffices. */
+/**
+ * At this rate, time nearly stands still, so weaker evidence than a forwarding
+ * loop suffices.
+ */
 const STANDSTILL_PER_SECOND = 100_000;
-/** A message repeats faster than any ticker if one link has at least `least` copies, and one per `everyMs`. */
+/**
+ * A message repeats faster than any periodic timer if one link has at least
+ * `least` copies of it, and at least one copy per `everyMs`.
+ */
 const REPEATS = { least: 10, everyMs: 0.9 };
-/** In a flood, this share of the messages repeats that fast. Acknowledgements always look alike, so they don't count. */
+/**
+ * In a flood, this share of the messages repeats that fast. Acknowledgements
+ * always look alike, so they don't count.
+ */
 const REPEATED_SHARE = 0.75;
 /**
- * Messages explode if there are at least `least` of them and `perRequest` for each
- * request, and their later half took at most `share` of the time.
+ * Messages explode if there are at least `least` of them and `perRequest` for
+ * each request, and their later half took at most `share` of the time.
  */
 const EXPLOSION = { least: 100_000, perRequest: 1000, share: 1 / 8 };
-/** A mesh that ends by itself sends a value and its reply over each link. An explosion sends twice as much. */
+/**
+ * An explosion also needs this many messages per request and link. That is
+ * twice the traffic of a correct mesh, which sends each value and its reply
+ * over each link.
+ */
 const EXPLOSION_PER_LINK = 4;
-/** A numbered burst of a correct node ends within this many messages. */
+/**
+ * A correct node may send data as a burst of numbered parts, which ends within
+ * this many messages.
+ */
 const MAX_BURST = 60_000;
 
+/** The kind of a flood: a loop of errors, or too many messages. */
 export type Flood = "errors" | "too-many";
 
-/** Returns the way in which the nodes flood each other, if they do. Call it after each message. */
+/**
+ * Returns the way in which the nodes flood each other, if they do. Call it
+ * after each message.
+ */
 export function findFlood(
   messages: readonly SentMessage[],
   requests: number,
@@ -63,14 +99,19 @@ export function findFlood(
   return isDue && areTooMany(messages, requests) ? "too-many" : undefined;
 }
 
-/** Whether the messages of a run in real time would have held up virtual time. */
+/**
+ * Whether the messages of a run in real time would have held up virtual time.
+ */
 export function isHeavy(
   { messagesBetweenNodes, elapsedMs }: TestResult,
 ): boolean {
   return 1000 * messagesBetweenNodes / elapsedMs >= MIN_PER_SECOND;
 }
 
-/** Notices the start of a flood that an earlier run has shown. In real time, backlogs hide its pattern. */
+/**
+ * Notices the start of a flood that an earlier run has already shown. This only
+ * counts messages, because in real time, backlogs hide a flood's pattern.
+ */
 export function findKnownFlood(
   { length }: readonly SentMessage[],
   requests: number,
@@ -88,8 +129,8 @@ function hasErrorLoop(messages: readonly SentMessage[]): boolean {
 }
 
 /**
- * Many messages alone prove nothing, so they must go round in circles, repeat
- * faster than any ticker, or multiply.
+ * Whether the messages are a flood. Their number alone proves nothing: they
+ * must also go round in circles, repeat faster than any timer, or multiply.
  */
 function areTooMany(
   messages: readonly SentMessage[],
@@ -98,16 +139,20 @@ function areTooMany(
   if (messages.length < STORM_PER_REQUEST * requests) return false;
   const perSecond = rateOf(messages.slice(-INTERVAL / 2));
   if (perSecond < MIN_PER_SECOND) return false;
+  // Analyse the recent messages, and of the earlier ones only clients'
+  // requests.
   const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
   const events = toTraceEvents(earlier.concat(messages.slice(-WINDOW)), []);
   const table = new MessageTable(events, {
     completeFromMessage: earlier.length,
   });
-  const asked = table.internal
+  const nonAcknowledgements = table.internal
     .filter((message) => !table.isAcknowledgement(message));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
-    (repeatsFast(messages, asked, table) || explodes(messages, requests));
-  return standsStill || findForwardingLoop(asked, table) !== undefined;
+    (repeatsFast(messages, nonAcknowledgements, table) ||
+      explodes(messages, requests));
+  return standsStill ||
+    findForwardingLoop(nonAcknowledgements, table) !== undefined;
 }
 
 /** Returns the number of internal messages per second. */
@@ -124,18 +169,20 @@ function durationUs(messages: readonly SentMessage[]): number {
 /**
  * Whether most messages are copies that repeat faster than any ticker.
  *
- * @param asked The table's internal messages, without acknowledgements.
+ * @param nonAcknowledgements The table's internal messages, without
+ * acknowledgements.
  */
 function repeatsFast(
   all: readonly SentMessage[],
-  asked: readonly TracedMessage[],
+  nonAcknowledgements: readonly TracedMessage[],
   table: MessageTable,
 ): boolean {
   const { internal } = table;
-  // If over two thirds of the messages are replies, the replies answer each other.
-  const countsReplies = 3 * asked.length < internal.length &&
+  // If over two thirds of the messages are replies, the replies answer each
+  // other. That must hold both for the recent messages and for the whole run.
+  const countsReplies = 3 * nonAcknowledgements.length < internal.length &&
     3 * all.filter(isReply).length > 2 * all.length;
-  const suspects = countsReplies ? internal : asked;
+  const suspects = countsReplies ? internal : nonAcknowledgements;
   // Less than a quarter of the messages can't be the cause of the flood.
   if (!isNonEmpty(suspects) || 4 * suspects.length < internal.length) {
     return false;
@@ -162,7 +209,8 @@ function groupCopies(
   const typesWithValues = new Set(
     table.values.valueFields.map(({ field }) => field.type),
   );
-  // In a burst without a set's values, a counter may number the parts of some data.
+  // In a burst, a counter may number the parts of some data, so only exact
+  // copies count. This doesn't apply to types that carry a set's values.
   const contentOf = (message: TracedMessage) =>
     isBurst && !typesWithValues.has(typeLabelOf(message.body))
       ? toExactContentKey(message)
@@ -172,6 +220,7 @@ function groupCopies(
   return [...groupBy(suspects, keyOf).values()];
 }
 
+/** Whether the messages multiply: see {@linkcode EXPLOSION}. */
 function explodes(messages: readonly SentMessage[], requests: number): boolean {
   const { length } = messages;
   const links = new Set(messages.map(linkOf));

@@ -1,17 +1,23 @@
 /**
- * Finds out whether a program knows a workload. A program that treats each of the
- * workload's own requests like a made-up request doesn't know the workload.
+ * Finds out whether a program knows a workload. A program that treats each of
+ * the workload's own requests like a made-up request doesn't know the workload.
  */
 import type { SendBody } from "../../core/node/node.ts";
-import { stringifyExact } from "../../util/exact_json.ts";
 import { memoized } from "../../util/memoized.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
-import { all } from "../languages/runtimes.ts";
+import {
+  comparableWords,
+  disguise,
+  listDifferences,
+  loggedWords,
+} from "./disguise.ts";
 import { USAGE } from "./log_errors.ts";
 import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
 
 const TOPOLOGY = { type: "topology", topology: { n0: [] } };
-/** For the workload of each challenge, the requests that those of the other challenges don't have. */
+/**
+ * For the workload of each challenge, the requests that no other challenge has.
+ */
 const OWN_REQUESTS: Readonly<Record<string, NonEmpty<SendBody>>> = {
   "echo": [{ type: "echo", echo: "Please echo 1" }],
   "unique-ids": [{ type: "generate" }],
@@ -30,17 +36,21 @@ const OWN_REQUESTS: Readonly<Record<string, NonEmpty<SendBody>>> = {
 };
 /** A request that no program knows. */
 export const NONSENSE: SendBody = { type: "gyreprobe" };
-/** A difference must show this many times. Fewer tries suffice if each one lasts until the timeout. */
+/**
+ * A difference between a real and a disguised request counts if it shows in
+ * this many tries. Fewer suffice if each try has to wait for the timeout.
+ */
 const TRIES = { usual: 5, unanswered: 2 };
-/** Python and Ruby suggest a similar name, which a made-up one may not have. */
-const SUGGESTION = /Did you mean.*/;
 
+/** The result of asking a program about a workload. */
 export type Knowledge =
-  /** With "no-init", the program has not answered `init`. */
+  /** The program knows the workload, refuses it, or has not answered `init`. */
   | { kind: "known" | "refused" | "no-init" }
-  /** It has ignored a request of this type, as a handler that is stuck would. */
+  /**
+   * The program has ignored a request of this type, as a stuck handler would.
+   */
   | { kind: "silent"; type: string }
-  /** It has printed its usage, and exited before `init`. */
+  /** The program has printed its usage, and exited before `init`. */
   | { kind: "usage"; lines: readonly string[] };
 
 /** Two ways to get a program's reaction to a request. */
@@ -51,7 +61,10 @@ interface Asker {
   askOnce: Ask;
 }
 
-/** Returns a function that asks one program about a workload, once. */
+/**
+ * Returns a function that asks a program about a workload, and caches the
+ * answer.
+ */
 export function createExaminer(
   ask: Ask,
 ): (workload: string) => Promise<Knowledge> {
@@ -68,20 +81,25 @@ export function createExaminer(
         ? { kind: "usage", lines }
         : { kind: "no-init" };
     }
-    const known = await Promise.all([
-      ...requests.map((request) => knows(request, asker)),
+    const areKnown = await Promise.all([
+      ...requests.map((request) => probeKnowledge(request, asker)),
       workload === "g-counter" && readsCounter(asker),
     ]);
-    if (known.includes(true)) return { kind: "known" };
+    if (areKnown.includes(true)) return { kind: "known" };
     if (!isUnanswered(first)) return { kind: "refused" };
+    // Silence counts as a refusal if the program logs the types that it lacks.
     const isRefused = lines.length > 0 &&
       await (logsRefusal ??= logsUnknownTypes(asker));
     return isRefused ? { kind: "refused" } : { kind: "silent", type };
   });
 }
 
-/** Whether a request succeeds, or the program reacts to it and to a made-up request with the same difference each time. */
-async function knows(
+/**
+ * Asks a program, and returns whether it knows a request: the request succeeds,
+ * or the reactions to the request and to its disguise differ in the same way
+ * each time.
+ */
+async function probeKnowledge(
   request: SendBody,
   { ask, askOnce }: Asker,
 ): Promise<boolean> {
@@ -90,7 +108,7 @@ async function knows(
   for (let tries = 1;; tries++) {
     const pair = await Promise.all([
       tries === 1 ? askOnce(request) : ask(request),
-      ask(disguised(request)),
+      ask(disguise(request)),
     ]);
     const [real, madeUp] = pair;
     if (hasSucceeded(real)) return true;
@@ -104,16 +122,10 @@ async function knows(
   }
 }
 
-function listDifferences(real: Reaction, madeUp: Reaction): string[] {
-  const realTraits = listTraits(real);
-  const madeUpTraits = listTraits(madeUp);
-  return [
-    ...without(realTraits, madeUpTraits).map((trait) => `+${trait}`),
-    ...without(madeUpTraits, realTraits).map((trait) => `-${trait}`),
-  ];
-}
-
-/** Whether a program's `read` belongs to a counter, and not to broadcast. A counter returns a number, or fails because a service has none yet. */
+/**
+ * Whether a program's `read` belongs to a counter, and not to broadcast. A
+ * counter returns a number, or fails because a service has none yet.
+ */
 async function readsCounter(asker: Asker): Promise<boolean> {
   const read = { type: "read" };
   const reaction = await asker.askOnce(read);
@@ -122,10 +134,13 @@ async function readsCounter(asker: Asker): Promise<boolean> {
   }
   if (reaction.sent.size === 0) return false;
   const isBroadcast = hasSucceeded(await asker.askOnce(TOPOLOGY));
-  return !isBroadcast && await knows(read, asker);
+  return !isBroadcast && await probeKnowledge(read, asker);
 }
 
-/** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */
+/**
+ * Whether a program logs something for a made-up type that it doesn't log for a
+ * request that it handles.
+ */
 async function logsUnknownTypes({ ask, askOnce }: Asker): Promise<boolean> {
   for (const [request] of Object.values(OWN_REQUESTS)) {
     if (!hasSucceeded(await askOnce(request))) continue;
@@ -134,81 +149,19 @@ async function logsUnknownTypes({ ask, askOnce }: Asker): Promise<boolean> {
       ask(NONSENSE),
       ask(NONSENSE),
     ]);
-    const expected = [...loggedWords(usual), ...comparableWords(NONSENSE.type)];
+    const expected = new Set([
+      ...loggedWords(usual),
+      ...comparableWords(NONSENSE.type),
+    ]);
     // The second try removes random words.
     const repeated = new Set(loggedWords(madeUpAgain));
-    return without(loggedWords(madeUp), expected)
-      .some((word) => repeated.has(word));
+    return loggedWords(madeUp).some((word) =>
+      repeated.has(word) && !expected.has(word)
+    );
   }
   return false;
 }
 
-/**
- * Returns a request of the same shape, with its type and its fields' names in ROT13.
- * The field `key` stays, because a program may know it from the services.
- */
-function disguised({ type, ...fields }: SendBody): SendBody {
-  const renamed = Object.entries(fields)
-    .map(([name, value]) => [name === "key" ? name : rot13(name), value]);
-  return { type: rot13(type), ...Object.fromEntries(renamed) };
-}
-
-/** Lists the parts of a reaction. The order of words doesn't count, because maps print in any order. */
-function listTraits({ reply, exitCode, lines, sent }: Reaction): string[] {
-  const places = all("errors").flatMap(({ find }) => find(lines))
-    .flatMap(({ places }) => places).filter(({ isOwn }) => isOwn);
-  return [
-    `exit ${exitCode}`,
-    `error ${reply?.["code"]}`,
-    ...[...sent].map((type) => `sent ${comparableWords(type)}`),
-    ...places.map(({ file, line }) => `${file}:${line}`),
-    ...listNumberedWords([stringifyExact(reply ?? {}), ...lines]),
-  ];
-}
-
-/** Returns each word of some lines with the number of its occurrence, such as "type 2". */
-function listNumberedWords(lines: readonly string[]): string[] {
-  // A timer may log the same line any number of times, so each line counts once.
-  const distinctLines = new Map(lines.map((line) => {
-    const words = comparableWords(line).sort();
-    return [words.join(), words];
-  }));
-  const counts = new Map<string, number>();
-  return [...distinctLines.values()].flat().map((word) => {
-    const count = (counts.get(word) ?? 0) + 1;
-    counts.set(word, count);
-    return `${word} ${count}`;
-  });
-}
-
-function loggedWords({ lines }: Reaction): string[] {
-  return lines.flatMap(comparableWords);
-}
-
-/** Returns the words of a text, folded so that a request and its disguise have the same. Words with digits, such as times and ids, are left out. */
-function comparableWords(text: string): string[] {
-  const folded = foldRot13(text.replace(SUGGESTION, "").toLowerCase());
-  return folded.split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
-}
-
-/** Maps n–z to a–m, which makes a text equal to its ROT13. */
-function foldRot13(text: string): string {
-  return text.replace(/[n-z]+/g, rot13);
-}
-
-function rot13(text: string): string {
-  return text.replace(
-    /[a-z]/g,
-    (letter) =>
-      String.fromCharCode(letter.charCodeAt(0) + (letter < "n" ? 13 : -13)),
-  );
-}
-
 function isUnanswered({ reply, hasExited }: Reaction): boolean {
   return !reply && !hasExited;
-}
-
-function without(some: readonly string[], others: readonly string[]): string[] {
-  const excluded = new Set(others);
-  return some.filter((item) => !excluded.has(item));
 }

@@ -1,4 +1,7 @@
-/** Measures how late Gyre's own timers are. Late timers lower the rate of requests, and delay messages. */
+/**
+ * Measures how late Gyre's own timers are. Late timers lower the rate of
+ * requests, and delay messages.
+ */
 import type { Scheduler } from "../../util/scheduler.ts";
 
 /** Timers fire up to this late even on an idle machine, in µs. */
@@ -12,22 +15,22 @@ export interface Lag {
   longestMs: number;
 }
 
-/** Starts to measure. Returns a function that stops it. */
+/** Starts measuring. Returns a function that stops, and returns the result. */
 export function watchLag(time: Scheduler): () => Lag {
   const startUs = time.nowUs();
   let lostUs = 0;
   let longestUs = 0;
   let cancel: () => void;
-  const wait = () => {
+  const scheduleProbe = () => {
     const dueUs = time.nowUs() + INTERVAL_US;
     cancel = time.schedule(dueUs, () => {
       const lateUs = time.nowUs() - dueUs;
       lostUs += Math.max(0, lateUs - LATE_US);
       longestUs = Math.max(longestUs, lateUs);
-      wait();
+      scheduleProbe();
     });
   };
-  wait();
+  scheduleProbe();
   return () => {
     cancel();
     const share = lostUs / Math.max(1, time.nowUs() - startUs);

@@ -23,14 +23,22 @@ import type { ScriptedRequest } from "./script.ts";
 
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
 const FINAL_MS = 10_000;
-/** Timers have whole ms, so a request may leave this early, in µs. */
+/**
+ * Timers count whole ms, so a request may be sent this much too early, in µs.
+ */
 const EARLY_US = 500;
 /** The mean pause before a repeated final request, in ms. */
 const FINAL_PAUSE_MS = 200;
-/** A scripted request is left out if its client or node is not ready within this time, in ms. */
+/**
+ * A scripted request is left out if its client or node is not ready within this
+ * time, in ms.
+ */
 const MAX_WAIT_MS = 6000;
 
-/** The number of elements that are kept of all reads together, except for the last ones. */
+/**
+ * The results of reads are kept until all results together have this many
+ * elements. Final reads are always kept.
+ */
 const MAX_ELEMENTS = 20_000_000;
 /** The result of a read whose elements were too many to keep. */
 const NOT_KEPT: readonly unknown[] = [];
@@ -49,7 +57,10 @@ export function isOpen({ completedAt, error }: HistoryEntry): boolean {
 interface Worker {
   client: Client;
   readonly node: string;
-  /** The failed request that ends its client. The next request opens a new one. */
+  /**
+   * The failed request that has ended the client. The worker's next request
+   * opens a new client.
+   */
   fatal?: HistoryEntry | undefined;
 }
 
@@ -71,7 +82,10 @@ export interface LoadContext {
   violated: ClientWorld["reportViolation"];
 }
 
-/** Clients that send requests. Each waits for the reply before it sends the next one. */
+/**
+ * Clients that send requests. Each waits for the reply before it sends the next
+ * one.
+ */
 export class Load {
   /** All operations, in the order in which they were sent. */
   readonly history: HistoryEntry[] = [];
@@ -84,7 +98,9 @@ export class Load {
   /** The number of elements in the results so far. */
   #elementCount = 0;
   #nextIndex = 0;
-  /** When the next request is due; `undefined` if none is to come. */
+  /**
+   * The time at which the next request is due; `undefined` if none is to come.
+   */
   #dueUs: number | undefined;
   /** Whether a timer is set for that time. */
   #isTimerSet = false;
@@ -92,7 +108,10 @@ export class Load {
   #lacksClient = false;
   /** The index of the worker whose turn is next. */
   #turn = 0;
-  /** The scripted requests that are due, each with the time at which it is left out. */
+  /**
+   * The scripted requests that are due, each with the time at which it is left
+   * out.
+   */
   #queued: { request: ScriptedRequest; untilUs: number }[] = [];
   #cancelScript: (() => void)[] = [];
   /** The checks of the conditions that `#until` waits for. */
@@ -110,14 +129,17 @@ export class Load {
     return this.#workers.filter(({ client }) => client.isBusy).length;
   }
 
-  /** Connects the clients, and sends requests until {@linkcode Load.stop} is called. */
+  /**
+   * Connects the clients, and sends requests until {@linkcode Load.stop} is
+   * called.
+   */
   start(): void {
     const { concurrency, nodeIds, rate, script } = this.#options;
     this.#workers = Array.from({ length: concurrency }, (_, i) => ({
       client: this.#connect(),
       node: inTurn(nodeIds, i),
     }));
-    if (script) return this.#play(script.requests);
+    if (script) return this.#scheduleScript(script.requests);
     if (rate === 0) return;
     this.#dueUs = this.#context.time.nowUs();
     this.#sendDue();
@@ -142,7 +164,10 @@ export class Load {
     await this.#until(() => this.busy === 0 && this.#queued.length === 0);
   }
 
-  /** Lets each client send the workload's final requests, and waits for the replies. */
+  /**
+   * Lets each client send the workload's final requests, and waits for the
+   * replies.
+   */
   async finish(): Promise<void> {
     const { time, workload } = this.#context;
     const untilUs = time.nowUs() + FINAL_MS * 1000;
@@ -157,31 +182,48 @@ export class Load {
     );
   }
 
+  /**
+   * Sends one worker's final requests.
+   *
+   * @param untilUs The time limit, not counting the pauses before retries.
+   */
   async #finish(
     worker: Worker,
     operations: readonly Operation[],
     untilUs: number,
   ): Promise<void> {
-    const { time, random, workload } = this.#context;
+    const { time } = this.#context;
     const { resends, patienceMs = FINAL_RETRY_WINDOW_MS } = this.#options;
+    const maxRetries = resends ? FINAL_RETRIES : 0;
     const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
+    let pausedUs = 0;
     for (const operation of operations) {
       let entry = await this.#askFinal(worker, operation);
-      for (let left = FINAL_RETRIES; left > 0; left--) {
-        if (!resends || !entry || !isRefused(entry)) break;
+      // A node may refuse a request for a while, such as during an election.
+      for (let retries = 0; retries < maxRetries; retries++) {
+        if (!entry || !isRefused(entry)) break;
         await this.#sleepUntil(time.nowUs() + pauseUs);
-        untilUs += pauseUs;
+        pausedUs += pauseUs;
         entry = await this.#askFinal(worker, operation, { probe: true });
       }
     }
-    // A new client would not know where to continue.
+    await this.#sendFollowUps(worker, untilUs + pausedUs);
+  }
+
+  /**
+   * Sends the further final requests that the workload asks for, such as polls
+   * up to the end of a log. Stops at the time limit, or when the client fails,
+   * because a new client would not know where to continue.
+   */
+  async #sendFollowUps(worker: Worker, untilUs: number): Promise<void> {
+    const { time, random, workload } = this.#context;
     while (worker.fatal === undefined) {
-      const next = workload.nextFinal?.(worker.client.id);
-      if (next === undefined) return;
-      const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
-      if (us > untilUs) return;
-      await this.#sleepUntil(us);
-      await this.#askFinal(worker, next);
+      const operation = workload.nextFinal?.(worker.client.id);
+      if (operation === undefined) return;
+      const dueUs = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
+      if (dueUs > untilUs) return;
+      await this.#sleepUntil(dueUs);
+      await this.#askFinal(worker, operation);
     }
   }
 
@@ -191,7 +233,7 @@ export class Load {
     operation: Operation,
     { probe = false } = {},
   ): Promise<HistoryEntry | undefined> {
-    const client = this.#clientOf(worker);
+    const client = this.#renewClientIfFailed(worker);
     const index = this.#nextIndex++;
     client.enqueue({ index, operation, node: worker.node, final: true, probe });
     const entry = client.current;
@@ -202,7 +244,9 @@ export class Load {
     return new Promise((resolve) => this.#context.time.schedule(us, resolve));
   }
 
-  /** Resolves when a condition holds, which may change whenever a request ends. */
+  /**
+   * Resolves when a condition holds, which may change whenever a request ends.
+   */
   #until(holds: () => boolean): Promise<void> {
     return new Promise((resolve) => {
       const check = () => {
@@ -215,7 +259,7 @@ export class Load {
     });
   }
 
-  #play(requests: readonly ScriptedRequest[]): void {
+  #scheduleScript(requests: readonly ScriptedRequest[]): void {
     const { time } = this.#context;
     const startUs = time.nowUs();
     this.#cancelScript = requests.map((request) => {
@@ -227,6 +271,9 @@ export class Load {
     });
   }
 
+  /**
+   * Sends the scripted requests whose client is idle, and drops overdue ones.
+   */
   #sendQueued(): void {
     const { time } = this.#context;
     const stillQueued = [];
@@ -250,7 +297,7 @@ export class Load {
     const { workload } = this.#context;
     const { nodeIds } = this.#options;
     const index = this.#nextIndex++;
-    this.#clientOf(worker).enqueue({
+    this.#renewClientIfFailed(worker).enqueue({
       index,
       operation: (view) => workload.generate(random, index, nodeIds, view),
       node: worker.node,
@@ -258,6 +305,7 @@ export class Load {
     });
   }
 
+  /** Sends the requests that are due, and sets a timer for the next one. */
   #sendDue(): void {
     const { time, random } = this.#context;
     const { rate, script } = this.#options;
@@ -266,13 +314,14 @@ export class Load {
       const nowUs = time.nowUs();
       const leavesUs = this.#dueUs - EARLY_US;
       if (leavesUs > nowUs) return this.#setTimer(leavesUs);
-      const worker = this.#nextWorker();
+      const worker = this.#takeNextWorker();
       // As in Maelstrom, a late request delays all further ones. The usual
-      // delay of a timer doesn't count, because Maelstrom's timers have almost none.
+      // delay of a timer doesn't count, because Maelstrom's timers have almost
+      // none.
       const excusedUs = this.#lacksClient ? 0 : LATE_US;
       const fromUs = Math.max(this.#dueUs, nowUs - excusedUs);
       this.#lacksClient = worker === undefined;
-      if (worker === undefined) return; // the first one that is idle goes on
+      if (worker === undefined) return; // a client that becomes idle calls this again
       this.#send(worker, random);
       // The gap is uniform between 0 and twice its mean.
       this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
@@ -292,8 +341,11 @@ export class Load {
     return !client.isBusy && this.#context.isReady(node);
   }
 
-  /** Picks the idle worker for the next request. The order shapes stable latencies. */
-  #nextWorker(): Worker | undefined {
+  /**
+   * Picks the idle worker for the next request, in Maelstrom's order, because
+   * the order affects the latencies that challenges grade.
+   */
+  #takeNextWorker(): Worker | undefined {
     const { random, workload } = this.#context;
     const workers = this.#workers;
     const isIdle = (worker: Worker) => this.#isIdle(worker);
@@ -303,7 +355,8 @@ export class Load {
     }
     const worker = workers.find((next, i) => i >= this.#turn && isIdle(next)) ??
       workers.find(isIdle);
-    // Maelstrom's nemesis has a turn too, which goes to the first idle client.
+    // The extra turn is that of Maelstrom's nemesis, which causes faults. On
+    // that turn, the first idle client sends.
     if (worker) this.#turn = (this.#turn + 1) % (workers.length + 1);
     return worker;
   }
@@ -351,8 +404,11 @@ export class Load {
     });
   }
 
-  /** Returns the client for a new request. As in Maelstrom, a failed client gets messages until then. */
-  #clientOf(worker: Worker): Client {
+  /**
+   * Returns the worker's client, after replacing it if it has failed. As in
+   * Maelstrom, a failed client gets messages until it is replaced.
+   */
+  #renewClientIfFailed(worker: Worker): Client {
     const { client, fatal } = worker;
     if (fatal === undefined) return client;
     const type = requestTypeOf(fatal);

@@ -1,20 +1,36 @@
-/** Finds the exceptions and panics in a node's log, however long their stacks are. */
+/**
+ * Finds the exceptions and panics in a node's log, however long their stacks
+ * are.
+ */
 import { all } from "../languages/runtimes.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import { Latest } from "../../util/latest.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 
-/** The number of entries that are kept. An entry is a line and the stack below it. */
+/**
+ * The number of entries that are kept. An entry is a line and the stack below
+ * it.
+ */
 const KEPT_ENTRIES = 100;
 /** A longer stack keeps at least this many lines at each end. */
 const KEPT_STACK_LINES = 200;
-/** A thread's error must be among this many entries after the line that announces it. Other threads log meanwhile. */
+/**
+ * A thread's error must be among this many entries after the line that
+ * announces it. Other threads log meanwhile.
+ */
 const THREAD_ENTRIES = 50;
-/** An error without a stack explains a crash only if it is among this many last entries. */
+/**
+ * An error without a stack explains a crash only if it is among this many last
+ * entries.
+ */
 const LAST_ENTRIES = 4;
-/** A process has survived an error if it sends a message this much later, in ms. */
+/**
+ * A process has survived an error if it sends a message this much later, in ms.
+ */
 const SURVIVED_MS = 100;
-/** Matches a line such as `TypeError [ERR_X]: …` or `java.io.IOException: …`. */
+/**
+ * Matches a line such as `TypeError [ERR_X]: …` or `java.io.IOException: …`.
+ */
 const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
 /** A line that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
@@ -56,11 +72,15 @@ export class LogErrors {
   /** The entries from the first uncaught error of a thread on. */
   #threadEntries: Entry[] | undefined;
 
-  /** Takes a line. Returns whether it announces the first uncaught error of a thread. */
+  /**
+   * Adds a line. Returns whether it announces the first uncaught error of a
+   * thread.
+   */
   add(line: string, atMs = 0): boolean {
     const { last } = this.#entries;
     if (last && STACK_LINE.test(line)) {
       last.atMs = atMs;
+      // Drop the middle third of a long stack.
       if (last.lines.push(line) > 3 * KEPT_STACK_LINES) {
         last.lines.splice(KEPT_STACK_LINES, KEPT_STACK_LINES);
       }
@@ -78,15 +98,19 @@ export class LogErrors {
 
   /** Returns the first uncaught error of a thread. */
   threadError(): LoggedError | undefined {
-    return errorsIn(linesOf(this.#threadEntries ?? []))[0];
+    return findErrors(linesOf(this.#threadEntries ?? []))[0];
   }
 
-  /** Whether that error has certainly ended a thread. */
+  /** Whether the first uncaught error has certainly ended a thread. */
   get hasEndedThread(): boolean {
     return ENDS_THREAD.test(this.#threadEntries?.[0]?.lines[0] ?? "");
   }
 
-  /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
+  /**
+   * Returns the likely reason for the process's end: its usage text, its last
+   * error, or else its last line. Lines that the process has survived don't
+   * count.
+   */
   crashReason(): LoggedError | undefined {
     const entries = this.#entriesNotSurvived();
     const lines = linesOf(entries);
@@ -94,8 +118,9 @@ export class LogErrors {
     const usage = hasSent ? undefined : lines.find((line) => USAGE.test(line));
     if (usage) return { text: usage };
 
-    const error = errorsIn(lines).at(-1);
-    // The line after an error may be its message.
+    const error = findErrors(lines).at(-1);
+    // An error without a stack wins only if it comes after the last full error.
+    // Skip the line after that error, which may be its message.
     const afterError = error ? error.at + 2 : 0;
     const lastLines = linesOf(entries.slice(-LAST_ENTRIES));
     const withoutStack = lines
@@ -108,10 +133,12 @@ export class LogErrors {
     return lastLine === undefined ? undefined : { text: lastLine.trim() };
   }
 
+  /** Returns the entries after which the process has not gone on sending. */
   #entriesNotSurvived(): Entry[] {
     const entries = this.#entries.items;
     return entries.filter((entry, i) => {
-      // An error's heading stays with its message, whose stack may take long to print.
+      // An error's heading stays with its message, whose stack may take long to
+      // print.
       const message = IN_THREAD.test(entry.lines[0]) ? entries[i + 1] : entry;
       return (message ?? entry).atMs + SURVIVED_MS > this.sentMs;
     });
@@ -120,7 +147,7 @@ export class LogErrors {
   /** Returns a recent error, or else the last warning. */
   warning(): LoggedError | undefined {
     const entries = this.#entries.items;
-    const [error] = errorsIn(linesOf(entries));
+    const [error] = findErrors(linesOf(entries));
     if (error) return error;
     const warning = entries.map(({ lines }) => lines[0])
       .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line));
@@ -128,8 +155,13 @@ export class LogErrors {
   }
 }
 
-/** Returns the errors of all languages in order, each with its place in the user's code if it has one. */
-function errorsIn(lines: readonly string[]): (LoggedError & { at: number })[] {
+/**
+ * Returns the errors of all languages in order, each with its place in the
+ * user's code if it has one.
+ */
+function findErrors(
+  lines: readonly string[],
+): (LoggedError & { at: number })[] {
   return FORMATS.flatMap(({ find }) => find(lines))
     .sort((a, b) => a.at - b.at)
     .map(({ at, text, places, depth }) => {

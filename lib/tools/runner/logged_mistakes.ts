@@ -1,10 +1,15 @@
-/** Finds the warnings about a wrong use of Gyre's library in the nodes' logs. */
+/**
+ * Finds the warnings about a wrong use of Gyre's library in the nodes' logs.
+ */
 import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 
 /** The number of different warnings that a verdict shows. */
 const MAX_KEPT = 3;
 
-/** Matches such a warning on stderr, where it follows the name and the level. */
+/**
+ * Matches a warning about a mistake on stderr, after the logger's name and
+ * level.
+ */
 const WARNING = RegExp(`\\bwarn: (${MISTAKE_PREFIX}.+)`);
 
 export interface LoggedMistake {
@@ -12,7 +17,7 @@ export interface LoggedMistake {
   text: string;
 }
 
-/** Whether a log line of a process or of a simulation is such a warning. */
+/** Whether a log line of a process or a simulation warns of a mistake. */
 export function isMistake(line: string): boolean {
   return line.startsWith(MISTAKE_PREFIX) || WARNING.test(line);
 }
@@ -21,17 +26,21 @@ export function isMistake(line: string): boolean {
 export class LoggedMistakes {
   readonly #byKind = new Map<string, LoggedMistake>();
 
+  /** The first distinct warnings, in the order in which they appeared. */
   get first(): LoggedMistake[] {
     return [...this.#byKind.values()];
   }
 
-  /** Takes any line of a node's stderr. */
+  /** Adds a line of a node's stderr, if it is a warning about a mistake. */
   add(node: string, line: string): void {
     const warning = WARNING.exec(line)?.[1];
     if (warning !== undefined) this.addWarning(node, warning);
   }
 
-  /** Takes a warning that starts with {@linkcode MISTAKE_PREFIX}, and keeps its first line. */
+  /**
+   * Adds a warning that starts with {@linkcode MISTAKE_PREFIX}, and keeps its
+   * first line.
+   */
   addWarning(node: string, warning: string): void {
     if (this.#byKind.size === MAX_KEPT) return;
     const [text = ""] = warning.slice(MISTAKE_PREFIX.length).split("\n", 1);

@@ -10,9 +10,10 @@ export interface Receiver<T> {
 }
 
 /**
- * Delivers items as Maelstrom does. It takes the one that is due first, and waits
- * for it. Meanwhile, items that are due earlier wait too, such as a client's
- * request. This shapes the latencies that the challenges grade.
+ * Delivers items as Maelstrom does: the mailbox takes the item that is due
+ * first, and sleeps until its deadline. An item that is added meanwhile must
+ * wait too, even if it is due earlier, as a client's request is. This affects
+ * the latencies that the challenges grade.
  */
 export class Mailbox<T> {
   readonly #heap = new DeadlineHeap<HeapEntry & { item: T }>();

@@ -2,10 +2,16 @@
 import { isInternal } from "../../testing/explain/messages/message.ts";
 import type { SentMessage } from "./network.ts";
 
-/** The number of messages that are kept, and of their characters. Later ones are only counted. */
+/**
+ * The limits on the kept messages: their number, and their total length. Later
+ * messages are only counted.
+ */
 const MAX_KEPT = 500_000;
 const MAX_CHARACTERS = 100_000_000;
-/** Messages within this many characters also keep their parsed bodies, which need more memory. */
+/**
+ * Messages within this many characters also keep their parsed bodies, which
+ * need more memory.
+ */
 const MAX_PARSED_CHARACTERS = 10_000_000;
 
 /** Keeps and counts messages. */
@@ -20,7 +26,10 @@ export class MessageLog {
   betweenNodes = 0;
   #characters = 0;
 
-  /** Returns whether the message is kept. */
+  /**
+   * Counts a message, and keeps it if there is room. Returns whether it is
+   * kept.
+   */
   add(message: SentMessage): boolean {
     this.count++;
     this.#characters += message.line.length;
@@ -32,7 +41,10 @@ export class MessageLog {
     return fits;
   }
 
-  /** Sets all messages so far aside. Those between nodes still count, as in Maelstrom. */
+  /**
+   * Moves all messages so far to `setUp`, and restarts the counts. As in
+   * Maelstrom, `betweenNodes` still includes the set-up.
+   */
   endSetUp(): void {
     this.setUp = this.kept.splice(0);
     this.count = 0;

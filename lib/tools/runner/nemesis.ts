@@ -1,4 +1,8 @@
-/** Causes faults while clients send requests. */
+/**
+ * The nemesis, Maelstrom's name for the part of a test that causes faults. It
+ * partitions the network, and kills or pauses nodes, while clients send
+ * requests.
+ */
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { Random } from "../../util/random.ts";
 import { partitionDrops } from "../../testing/sim/cluster/partition_drops.ts";
@@ -7,17 +11,17 @@ import type { NemesisFault, TestOptions } from "./options.ts";
 
 /** A fault that a test caused. */
 export interface CausedFault {
-  /** Its kind. */
+  /** The kind of fault. */
   kind: NemesisFault | Fault["kind"];
-  /** When it began, in µs. */
+  /** The time at which the fault began, in µs. */
   fromUs: number;
-  /** When it ended, in µs; `Infinity` before that. */
+  /** The time at which the fault ended, in µs; `Infinity` while it lasts. */
   untilUs: number;
   /** The nodes that were killed or paused, or whose clocks were wrong. */
   nodes: readonly string[];
   /** For a partition, the senders whose messages got lost, by receiver. */
   drops: Readonly<Record<string, readonly string[]>>;
-  /** The fault of a script that caused it. */
+  /** The entry in the script, if a script caused the fault. */
   scripted?: Fault;
 }
 
@@ -62,7 +66,9 @@ export function drawPartition(
   );
 }
 
-/** Causes faults of some kinds. Of each kind there is at most one at a time. */
+/**
+ * Causes faults at random times, with at most one fault of each kind at a time.
+ */
 export class Nemesis {
   /** All faults so far. */
   readonly faults: CausedFault[] = [];
@@ -88,7 +94,10 @@ export class Nemesis {
     this.#target = target;
   }
 
-  /** Causes faults until {@linkcode Nemesis.stop} is called. The first partition begins at once, as in Maelstrom. */
+  /**
+   * Causes faults until {@linkcode Nemesis.stop} is called. The first partition
+   * begins at once, as in Maelstrom.
+   */
   start(): void {
     const { nemesis, nemesisIntervalMs, timeLimitMs, nodeIds } = this.#options;
     this.#endUs = this.#time.nowUs() + timeLimitMs * 1000;
@@ -102,7 +111,10 @@ export class Nemesis {
     }
   }
 
-  /** Ends kills and pauses, and resolves when all nodes run. A partition stays until {@linkcode Nemesis.heal}. */
+  /**
+   * Ends kills and pauses, and resolves when all nodes run. A partition stays
+   * until {@linkcode Nemesis.heal}.
+   */
   async stop(): Promise<void> {
     this.#isOver = true;
     for (const fault of this.#active) {
@@ -123,7 +135,7 @@ export class Nemesis {
   }
 
   /** Returns a time from 0 to twice the mean interval, as in Maelstrom. */
-  #intervalMs(): number {
+  #drawIntervalMs(): number {
     return this.#options.nemesisIntervalMs * 2 * this.#random.fraction();
   }
 
@@ -144,13 +156,19 @@ export class Nemesis {
       if (kind === "kill") this.#target.kill(node);
       else this.#target.pause(node);
     }
-    this.#after(Math.min(this.#intervalMs(), this.#longestMs(fault)), () => {
-      this.#end(fault);
-      this.#after(this.#intervalMs(), () => this.#begin(kind));
-    });
+    this.#after(
+      Math.min(this.#drawIntervalMs(), this.#longestMs(fault)),
+      () => {
+        this.#end(fault);
+        this.#after(this.#drawIntervalMs(), () => this.#begin(kind));
+      },
+    );
   }
 
-  /** Returns at least one and at most a minority of the shuffled nodes, unless all are restarting. */
+  /**
+   * Returns at least one and at most a minority of the shuffled nodes, unless
+   * all are restarting.
+   */
   #drawVictims(shuffled: readonly string[]): string[] {
     // A node that is killed or paused while it starts would fail its `init`.
     const running = shuffled.filter((node) => !this.#restarts.has(node));

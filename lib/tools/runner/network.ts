@@ -1,4 +1,7 @@
-/** The network between processes, clients and services. It accepts what Maelstrom accepts. */
+/**
+ * The network between processes, clients and services. It accepts what
+ * Maelstrom accepts.
+ */
 import type { Facts, FindingKind } from "../../testing/checkers/facts.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import {
@@ -23,15 +26,17 @@ import { TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {
-  /** When it was sent, in µs. */
+  /** The time of sending, in µs. */
   sentUs: number;
-  /** When it arrived, in µs; `undefined` if it did not. */
+  /** The time of arrival, in µs; `undefined` if the message did not arrive. */
   arrivedUs?: number;
   /** The number of messages that had arrived before it. */
   turn?: number;
-  /** When a duplicate arrived, in µs. */
+  /** The time at which a duplicate arrived, in µs. */
   againUs?: number;
-  /** Why it got lost, such as "partition", "down" or "loss". */
+  /**
+   * The reason why the message got lost, such as "partition", "down" or "loss".
+   */
   lost?: string;
   /** The sender's id. */
   src: string;
@@ -39,9 +44,15 @@ export interface SentMessage {
   dest: string;
   /** The message as JSON, as its receiver gets it. */
   line: string;
-  /** If a node has printed it: the number of lines that all nodes had printed before. */
+  /**
+   * If a node has printed it: the number of lines that all nodes had printed
+   * before.
+   */
   printed?: number | undefined;
-  /** The body in `line`, if it is kept to save parsing it again. It must not be changed. */
+  /**
+   * The body in `line`, if it is kept to save parsing it again. It must not be
+   * changed.
+   */
   body?: TracedBody | undefined;
 }
 
@@ -54,7 +65,7 @@ export interface Rejection extends Facts {
   line: string;
   /** The client that was gone, if the line was rejected for that reason. */
   goneClient?: string;
-  /** The advice of a runtime that may explain it. */
+  /** The key of a runtime's advice that may explain the rejection. */
   pitfall?: "secondInit";
   /** The time of a line that made Maelstrom ignore its node, in µs. */
   atUs?: number;
@@ -66,23 +77,33 @@ export interface TestNetworkOptions {
   time: Scheduler;
   /** Draws latencies. */
   random: Random;
-  /** Latency between nodes, and between nodes and services. Clients have none. */
+  /**
+   * Latency between nodes, and between nodes and services. Clients have none.
+   */
   latency: Latency;
   /** The services, by id. */
   services: Readonly<Record<string, Service>>;
-  /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
+  /**
+   * Returns the extra delay of each copy of a message between nodes and
+   * services, in µs.
+   */
   delaysUs?: ((message: Message) => number[]) | undefined;
   /** Returns the time for which a service holds back a reply, in µs. */
   holdsUs?: ((request: Message, reply: SendBody) => number) | undefined;
   /** Whether clients stay, so that a late reply is accepted. */
   keepsClients?: boolean;
-  /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
+  /**
+   * Whether only Gyre has the workload. Rejections then don't say what
+   * Maelstrom would do.
+   */
   isGyreOnlyWorkload?: boolean;
-  /** A message was sent. */
+  /** Called when a message is sent. */
   onSend(message: SentMessage): void;
-  /** A message has arrived. */
+  /** Called when a message arrives. */
   onArrive?(message: SentMessage): void;
-  /** A node printed a line that Maelstrom rejects, or reads only in part. */
+  /**
+   * Called when a node prints a line that Maelstrom rejects, or reads in part.
+   */
   onRejection(rejection: Rejection): void;
 }
 
@@ -101,25 +122,38 @@ export const MAX_SHOWN = 1000;
 const OWN_LIMIT =
   "That is Gyre's limit, and it ignores the node's later output";
 const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
-/** In Maelstrom, the second reply races with the end of the client that sent `init`. */
+/**
+ * In Maelstrom, the second reply races with the end of the client that sent
+ * `init`.
+ */
 const SECOND_INIT_OK_IN_MAELSTROM =
   `Maelstrom only sometimes notices, and then ignores the node's later output`;
 
-/** Delivers each message, after its latency, unless a partition separates sender and receiver. */
+/**
+ * Delivers each message, after its latency, unless a partition separates sender
+ * and receiver.
+ */
 export class TestNetwork {
-  /** Writes a line to a node's process, by node id; missing while it is down. */
+  /**
+   * Writes a line to a node's process, by node id; missing while it is down.
+   */
   readonly nodes: Map<string, Write> = new Map();
   /** By receiving node: the nodes whose messages get lost. */
   drops: Readonly<Record<string, readonly string[]>> = {};
   /** The message that is being delivered to a client. */
   delivering: SentMessage | undefined;
   readonly #options: TestNetworkOptions;
-  /** The mailboxes of nodes and services. Clients get their messages at once. */
+  /**
+   * The mailboxes of nodes and services. Clients get their messages at once.
+   */
   readonly #mailboxes = new Map<string, Mailbox<Parcel>>();
   readonly #clients = new Map<string, (message: Message) => void>();
   /** The clients that are gone, with the reason. */
   readonly #goneClients = new Map<string, string>();
-  /** The nodes whose output is ignored: as in Maelstrom, those that have printed a wrong line. */
+  /**
+   * The nodes whose output is ignored: as in Maelstrom, those that have printed
+   * a wrong line.
+   */
   readonly #ignored = new Set<string>();
   readonly #whenIgnored = new Map<string, Deferred<void>>();
   /** The nodes that were killed, and have not started again. */
@@ -135,7 +169,7 @@ export class TestNetwork {
       this.#mailboxes.set(
         id,
         new Mailbox(options.time, {
-          loses: ({ sent }) => this.#loses(sent),
+          loses: ({ sent }) => this.#dropIfPartitioned(sent),
           receive: (parcel) => this.#arrive(parcel),
         }),
       );
@@ -149,12 +183,17 @@ export class TestNetwork {
     if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
   }
 
-  /** Drops the rest of a process's output. It may be killed in the middle of a line, which is not its fault. */
+  /**
+   * Drops the rest of a killed process's output, which may end in the middle of
+   * a line through no fault of the node.
+   */
   killed(node: string): void {
     this.#killed.add(node);
   }
 
-  /** Connects a client. Returns its id: by default c0, c1, …, as in Maelstrom. */
+  /**
+   * Connects a client. Returns its id: by default c0, c1, …, as in Maelstrom.
+   */
   connect(
     receive: (message: Message) => void,
     id = `c${this.#nextClient++}`,
@@ -170,7 +209,10 @@ export class TestNetwork {
     this.#goneClients.set(id, reason);
   }
 
-  /** Passes the messages for all clients so far to one function, also those for clients that are gone. */
+  /**
+   * Passes the messages for all clients so far to one function, also those for
+   * clients that are gone.
+   */
   replaceClients(receive: (message: Message) => void): void {
     for (const id of [...this.#clients.keys(), ...this.#goneClients.keys()]) {
       if (isClient(id)) this.#clients.set(id, receive);
@@ -187,7 +229,9 @@ export class TestNetwork {
     return getOrInsert(this.#whenIgnored, node, deferred<void>).promise;
   }
 
-  /** Takes a line that a node printed. */
+  /**
+   * Sends the message in a line that a node has printed, or rejects the line.
+   */
   fromNode(node: string, line: string): void {
     const printed = this.#printed++;
     if (this.isIgnored(node) || this.#killed.has(node)) return;
@@ -198,7 +242,7 @@ export class TestNetwork {
       return this.#reject(node, line, problem, {}, effect);
     }
     const { message, rest } = parsed;
-    const problem = this.#wrongAddress(message, node);
+    const problem = this.#findAddressProblem(message, node);
     if (problem !== undefined) {
       return this.#rejectAddress(node, line, message, problem);
     }
@@ -209,7 +253,9 @@ export class TestNetwork {
     this.send(message, printed);
   }
 
-  /** Takes the start of a line that a node did not end in time. */
+  /**
+   * Rejects a line that has grown too long, and ignores the node from now on.
+   */
   lineTooLong(node: string, start: string): void {
     if (this.isIgnored(node)) return;
     this.#ignore(
@@ -225,7 +271,9 @@ export class TestNetwork {
     const message = { id: this.#nextId++, src, dest, body };
     const sentUs = time.nowUs();
     const line = stringifyExact(message);
-    // Clients and services may change the bodies that they send or receive.
+    // Keeping the body saves parsing the line later. Only a body that goes from
+    // one process to another is safe to share, because clients and services may
+    // change the bodies that they send or receive.
     const isReusable = printed !== undefined && this.nodes.has(dest);
     const kept = isReusable ? body : copyIfFlat(body);
     const sent: SentMessage = {
@@ -248,7 +296,8 @@ export class TestNetwork {
     }
     const delays = delaysUs(message);
     if (delays.length === 0) sent.lost = "loss";
-    // A delayed message waits outside the mailbox, where it would hold up all others.
+    // A delayed message waits outside the mailbox, where it would hold up all
+    // others.
     const put = () => mailbox.put(parcel, time.nowUs() + latencyMs * 1000);
     for (const us of delays) {
       if (us === 0) put();
@@ -318,7 +367,10 @@ export class TestNetwork {
   }
 
   /** Returns the reason why Maelstrom would not deliver a message. */
-  #wrongAddress({ src, dest }: Message, node: string): string | undefined {
+  #findAddressProblem(
+    { src, dest }: Message,
+    node: string,
+  ): string | undefined {
     const exists = (id: string) =>
       this.#mailboxes.has(id) || this.#clients.has(id);
     if (!exists(src)) {
@@ -331,7 +383,7 @@ export class TestNetwork {
       : `a message to ${dest}, which is gone: ${gone}`;
   }
 
-  #loses(sent: SentMessage): boolean {
+  #dropIfPartitioned(sent: SentMessage): boolean {
     const isCut = this.drops[sent.dest]?.includes(sent.src) ?? false;
     if (isCut) sent.lost = "partition";
     return isCut;
@@ -377,7 +429,10 @@ export class TestNetwork {
   }
 }
 
-/** Copies a body that has only strings and numbers, which is faster than parsing it later. */
+/**
+ * Copies a body that has only strings and numbers, which is faster than parsing
+ * it later.
+ */
 function copyIfFlat(body: Body): Body | undefined {
   for (const field in body) {
     const value = body[field];
@@ -386,7 +441,10 @@ function copyIfFlat(body: Body): Body | undefined {
   return { ...body };
 }
 
-/** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
+/**
+ * Describes a part of a message that Maelstrom reads in another way than its
+ * sender means it.
+ */
 function describeMisreading(
   { dest, body }: Message,
   rest: string,

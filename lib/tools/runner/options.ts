@@ -22,29 +22,53 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   args: readonly string[];
   /** The variables that the program gets besides those of Gyre. */
   env?: NodeCommand["env"];
-  /** The value of `--bin`, its arguments and its variables, as the user has named them. */
+  /**
+   * The value of `--bin`, its arguments and its variables, as the user has
+   * named them.
+   */
   named?: NodeCommand | undefined;
   /** The timing of the program in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
   /** The day on which virtual time starts, such as "2026-12-01". */
   date?: string | undefined;
-  /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
+  /**
+   * A fixed list of requests and faults. Without a script, they are drawn at
+   * random according to `rate` and `nemesis`.
+   */
   script?: Script | undefined;
   /** Whether the test stops soon after its history proves a failure. */
   failFast?: boolean;
-  /** Whether `failFast` also stops, without a verdict, if all replies to one type of request are malformed. */
+  /**
+   * Whether `failFast` also stops, without a verdict, if all replies to one
+   * type of request are malformed.
+   */
   stopsIfMalformed?: boolean;
-  /** Whether a test in real time repeats one with a flood. It then ends at the flood's start. */
+  /**
+   * Whether this test repeats, in real time, a test that had a flood of
+   * messages. The test then ends when the flood starts.
+   */
   expectsFlood?: boolean;
-  /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
+  /**
+   * Whether stuck nodes are ended without being asked for their stacks, which
+   * takes time.
+   */
   skipsStacks?: boolean;
-  /** Whether requests that never got a reply, and final ones that were refused, are sent again at the end. The test fails if one hangs again. */
+  /**
+   * Whether requests that never got a reply, and final ones that were refused,
+   * are sent again at the end. The test fails if one hangs again.
+   */
   resends?: boolean;
-  /** The wait for a reply to such a request, in ms. By default it is long enough for nodes that back off. */
+  /**
+   * The wait for a reply to a request that is sent again, in ms. By default it
+   * is long enough for nodes that back off.
+   */
   patienceMs?: number;
-  /** The wait between the set-up and the first request, in ms, for nodes that must elect a leader. */
+  /**
+   * The wait between the set-up and the first request, in ms, for nodes that
+   * must elect a leader.
+   */
   waitMs?: number | undefined;
-  /** How long clients send requests, in ms. */
+  /** The time for which clients send requests, in ms. */
   timeLimitMs: number;
   /** The wait before the final requests, in ms. */
   recoveryMs: number;
@@ -52,7 +76,9 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   rate: number;
   /** The latency between nodes. */
   latency: Latency;
-  /** The faults. */
+  /**
+   * The kinds of faults that the nemesis (Maelstrom's fault injector) causes.
+   */
   nemesis: readonly NemesisFault[];
   /** The mean time between two changes by the nemesis, in ms. */
   nemesisIntervalMs: number;

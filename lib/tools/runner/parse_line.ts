@@ -4,6 +4,7 @@ import { firstObject, tryParseExact } from "../../util/exact_json.ts";
 import { isJsonObject } from "../../util/json_types.ts";
 import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
+/** The outcome of reading one line. */
 export type ParsedLine =
   /** The message, and the text after it, which Maelstrom ignores. */
   | { message: Message; rest: string }
@@ -12,7 +13,10 @@ export type ParsedLine =
 
 const ONLY_MESSAGES = "only messages may go to stdout; print logs to stderr";
 const STARTS_NESTING = /^\s*[{[]/;
-/** Matches a message that a language has printed in its own syntax, such as `{'src': 'n0'`. */
+/**
+ * Matches a message that a language has printed in its own syntax, such as
+ * `{'src': 'n0'`.
+ */
 const UNENCODED_MESSAGE = /^\s*\{\s*'?(id|src|dest|body)'?:/;
 /** Matches a brace before a quoted key, or before the end of the line. */
 const STARTS_JSON_OBJECT = /^[ \t]*\{\s*("|$)/;
@@ -43,7 +47,8 @@ function toParsedLine(value: unknown, rest: string): ParsedLine {
     findAddressProblem("dest", value["dest"]) ?? findFieldProblem(value);
   if (problem !== undefined) return { problem };
   if (!isJsonObject(value["body"])) value["body"] = {};
-  // The envelope is valid now. Like Maelstrom, this accepts a body without a type.
+  // The envelope is valid now. Like Maelstrom, this accepts a body without a
+  // type.
   return { message: value as unknown as Message, rest };
 }
 

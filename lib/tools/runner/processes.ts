@@ -1,4 +1,6 @@
-/** The nodes of a test as processes: their starts, signals, crashes and logs. */
+/**
+ * The nodes of a test as processes: their starts, signals, crashes and logs.
+ */
 import { join } from "node:path";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
@@ -22,9 +24,12 @@ import { ThreadEvidence } from "./threads/evidence.ts";
 import { REPORT_BORDER } from "./threads/races.ts";
 import { excerpt } from "../../util/shorten.ts";
 
-/** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
+/**
+ * The wait for a silent node, in ms: once before its input is closed, and once
+ * afterwards.
+ */
 const OVERTIME_MS = 3500;
-/** The interval of checks for its output, in ms. */
+/** The interval of checks for a silent node's output, in ms. */
 const POLL_MS = 5;
 /** The maximum length of a message in a failure. */
 const MAX_SHOWN = 200;
@@ -40,7 +45,10 @@ export interface ProcessesContext {
   network: TestNetwork;
   /** The directory of the nodes' logs, if they are written to files. */
   logDirectory?: string | undefined;
-  /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
+  /**
+   * Gets each line of the nodes' logs, and whether it is part of a race report
+   * or of stacks.
+   */
   onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
   onLogError?: ((node: string, error: Error) => void) | undefined;
   checkForStall?: ProcessOptions["checkForStall"];
@@ -68,7 +76,9 @@ export class Processes {
   readonly #context: ProcessesContext;
   readonly #processes = new Map<string, NodeProcess>();
   readonly #starts = new Map<string, number>();
-  /** The nodes whose end is no crash. */
+  /**
+   * The nodes that Gyre has ended on purpose, so that their exit is no crash.
+   */
   readonly #ended = new Set<string>();
   readonly #events: TraceEvent[] = [];
   readonly #lastInputs = new Map<string, string>();
@@ -87,7 +97,10 @@ export class Processes {
     this.#context = context;
   }
 
-  /** The first message that a {@linkcode StartGate} held back, except after a restart. */
+  /**
+   * The first message that a {@linkcode StartGate} held back, except after a
+   * restart.
+   */
   get heldBack(): Message | undefined {
     return this.#heldBack ? JSON.parse(this.#heldBack) : undefined;
   }
@@ -127,7 +140,10 @@ export class Processes {
     });
   }
 
-  /** Starts a new record of a node's log, and returns the options that connect its next process to the test. */
+  /**
+   * Starts a new record of a node's log, and returns the options that connect
+   * its next process to the test.
+   */
   #prepareProcess(node: string, input: ProcessInput): ProcessOptions {
     const { bin, args, env } = this.#options;
     const { machine, network, logDirectory, unsupported } = this.#context;
@@ -140,7 +156,7 @@ export class Processes {
       args,
       env,
       probe: this.#context.probeOf?.(node),
-      ...toLogOption(logDirectory, node),
+      logFile: logFileIn(logDirectory, node),
       onLine: (line) => {
         if (this.#isOver) return;
         if (this.starts(node) === 1) this.#heldBack ??= input.gate.firstWaiting;
@@ -151,7 +167,7 @@ export class Processes {
       },
       onLogError: (error) => this.#context.onLogError?.(node, error),
       onLongLine: (start) => network.lineTooLong(node, start),
-      onExit: (exit) => this.#exited(node, exit, errors),
+      onExit: (exit) => this.#handleExit(node, exit, errors),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
       onLoop: () => {
         this.threads.expectStacks(node);
@@ -164,14 +180,17 @@ export class Processes {
     };
   }
 
-  /** Returns a function that searches each line of a process's log for evidence, and passes it on. */
+  /**
+   * Returns a function that searches each line of a process's log for errors,
+   * races and stacks, and then passes the line to `onLog`.
+   */
   #followLog(node: string, errors: LogErrors): (line: string) => void {
     const { machine, onLog } = this.#context;
-    const read = this.threads.follow(node, () => this.#counts(node));
+    const read = this.threads.follow(node, () => this.#isUnderTest(node));
     return (line) => {
       const isDump = read(line);
       const atMs = machine.time.nowUs() / 1000;
-      if (!isDump && errors.add(line, atMs) && this.#counts(node)) {
+      if (!isDump && errors.add(line, atMs) && this.#isUnderTest(node)) {
         this.#withThreadError ??= { node, atMs, errors };
       }
       this.mistakes.add(node, line);
@@ -193,7 +212,9 @@ export class Processes {
     this.#processOf(node).setClock?.(fault);
   }
 
-  /** Asks nodes for their stacks. From now on, no node's output or end counts. */
+  /**
+   * Asks nodes for their stacks. From now on, no node's output or end counts.
+   */
   async dumpStacks(nodes: readonly string[]): Promise<void> {
     this.#isOver = true;
     await Promise.all(nodes.map((node) => {
@@ -210,8 +231,9 @@ export class Processes {
   }
 
   /**
-   * Gathers evidence on a node that has not replied: a slow program replies later,
-   * and one that doesn't flush replies when its input ends.
+   * Gathers evidence on a node that has not replied: a slow program replies
+   * later, and a program that doesn't flush its output replies when its input
+   * ends.
    *
    * @param hasSent Whether the node has sent a message since it was asked.
    */
@@ -232,14 +254,17 @@ export class Processes {
     await wait();
   }
 
-  /** Says which node fell silent after virtual time refused it something, if any. */
+  /**
+   * Describes a node that fell silent after virtual time refused it a system
+   * call or a network address, if there is such a node.
+   */
   refusal(): string | undefined {
     for (const [node, { needed }] of this.#processes) {
       if (needed === undefined) continue;
-      const what = needed.kind === "address"
+      const resource = needed.kind === "address"
         ? `${needed.name}, as virtual time has no network`
         : `the system call ${needed.name}, which virtual time doesn't have`;
-      return `${node} sent nothing after it was refused ${what}. ${IN_REAL_TIME}`;
+      return `${node} sent nothing after it was refused ${resource}. ${IN_REAL_TIME}`;
     }
     return undefined;
   }
@@ -266,11 +291,21 @@ export class Processes {
     const { node, atMs, errors } = this.#withThreadError;
     const error = errors.threadError();
     if (error === undefined) return undefined;
-    const found = { node, atMs, text: error.text, stack: error.stack ?? [] };
-    return errors.hasEndedThread ? { ...found, endsThread: true } : found;
+    const threadError = {
+      node,
+      atMs,
+      text: error.text,
+      stack: error.stack ?? [],
+    };
+    return errors.hasEndedThread
+      ? { ...threadError, endsThread: true }
+      : threadError;
   }
 
-  /** Returns events for the inputs that were closed, for crashes, and for output without a line break at the time `t`. */
+  /**
+   * Returns events for the inputs that were closed, for crashes, and for output
+   * without a line break at the time `t`.
+   */
   pipeEvents(t: number): TraceEvent[] {
     return this.#events.concat(
       [...this.#processes].flatMap(([node, { unfinished: text }]) =>
@@ -286,12 +321,12 @@ export class Processes {
   }
 
   /** Whether a node runs as part of the test, and is not being ended. */
-  #counts(node: string): boolean {
+  #isUnderTest(node: string): boolean {
     return !this.#isOver && !this.#ended.has(node);
   }
 
-  #exited(node: string, exit: ProcessExit, errors: LogErrors): void {
-    if (!this.#counts(node)) return;
+  #handleExit(node: string, exit: ProcessExit, errors: LogErrors): void {
+    if (!this.#isUnderTest(node)) return;
     const runtime = this.threads.deadlockOf(node);
     if (runtime !== undefined) {
       const threads = `${runtime.stacks?.unit ?? "thread"}s`;
@@ -320,14 +355,12 @@ export class Processes {
   }
 }
 
-export type LogOption = Pick<ProcessOptions, "logFile">;
-
-/** Returns the option that writes a process's log to a file, if there is a directory for logs. */
-export function toLogOption(
+/** Returns the path of a process's log, if there is a directory for logs. */
+export function logFileIn(
   directory: string | undefined,
   name: string,
-): LogOption {
-  return directory ? { logFile: join(directory, `${name}.log`) } : {};
+): string | undefined {
+  return directory ? join(directory, `${name}.log`) : undefined;
 }
 
 function findFatalError(
@@ -341,7 +374,10 @@ function findFatalError(
     : errors.crashReason();
 }
 
-/** Quotes the last input of a crashed node, or gives its length if that explains the error. */
+/**
+ * Quotes the last input of a crashed node, or gives its length if that explains
+ * the error.
+ */
 function describeLastInput(line: string, error: string): string {
   const bytes = new TextEncoder().encode(line).length;
   return error.includes("Scanner: token too long") && bytes >= SCANNER_MAX_BYTES

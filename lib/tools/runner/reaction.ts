@@ -22,18 +22,27 @@ const INIT = { type: "init", node_id: NODE, node_ids: [NODE] };
 /** The wait for log lines, which may arrive after a later message, in ms. */
 const SETTLE_MS = 30;
 const MAX_LINES = 200;
-/** If more processes started at once, a slow runtime could miss the time limit of `init`. */
+/**
+ * If more processes started at once, a slow runtime could miss the time limit
+ * of `init`.
+ */
 const MAX_STARTING = 6;
 
+/** The behaviour of a node after one request. */
 export interface Reaction {
-  /** The type of the last request that the node got. The other fields start with that request. */
+  /**
+   * The type of the last request that the node got: "init" if that failed. The
+   * other fields describe the time since that request.
+   */
   type: string;
   reply: Body | undefined;
   hasExited: boolean;
   exitCode?: number | null | undefined;
-  /** The first lines of its log, and its rejected line. */
+  /**
+   * The first lines of the node's log, and any output line that was rejected.
+   */
   lines: string[];
-  /** The types of its messages to services. */
+  /** The types of the node's messages to services. */
   sent: Set<string>;
 }
 
@@ -42,7 +51,10 @@ interface AskOptions {
   lingers?: boolean;
 }
 
-/** Sends a request to a new process, as a program may choose its workload by its first request. */
+/**
+ * Sends a request to a new process. Each request needs its own process, because
+ * a program may choose its workload by its first request.
+ */
 export type Ask = (
   request: SendBody,
   options?: AskOptions,
@@ -68,6 +80,8 @@ export function createAsker(
   return async (request, { lingers = false } = {}) => {
     const started = deferred<void>();
     starts.push(started.promise);
+    // Wait for the start that began `MAX_STARTING` calls earlier, if there is
+    // one.
     await starts.at(-1 - MAX_STARTING);
     try {
       signal.throwIfAborted();
@@ -126,7 +140,8 @@ export class LoneNode {
   }
 
   /**
-   * Starts the node and sends `init`, and then the request if `init` has succeeded.
+   * Starts the node and sends `init`, and then the request if `init` has
+   * succeeded.
    *
    * @param onStarted Called when `init` has been answered, or has failed.
    */
@@ -178,6 +193,7 @@ export class LoneNode {
   }
 }
 
+/** Whether the node has answered its request with the matching "_ok" type. */
 export function hasSucceeded({ type, reply }: Reaction): boolean {
   return reply?.type === `${type}_ok`;
 }

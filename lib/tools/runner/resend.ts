@@ -1,4 +1,7 @@
-/** Sends the unanswered requests of a short run again, to find those that hang for good. */
+/**
+ * Sends the unanswered requests of a short run again, to find those that hang
+ * for good.
+ */
 import { problem } from "../../testing/checkers/finding.ts";
 import {
   type Finding,
@@ -13,9 +16,16 @@ import type { TestNetwork } from "./network.ts";
 
 /** The shortest wait for a reply, in ms. */
 const MIN_PATIENCE_MS = 30_000;
-/** A request is sent this often during that wait, because a node may drop it until it knows a leader. */
+/**
+ * A request is sent this often during that wait, because a node may drop it
+ * until it knows a leader.
+ */
 const ATTEMPTS = 4;
-/** A late reply to an earlier request restarts the wait, as the node may have a backlog. This limits the attempts. */
+/**
+ * The most attempts for one request. More than `ATTEMPTS` can be needed,
+ * because a late reply to an earlier request shows a backlog and restarts the
+ * wait.
+ */
 const MAX_ATTEMPTS = 12;
 /** After this time, each node gets only one request of each type, in ms. */
 const BUDGET_MS = 10_000;
@@ -38,15 +48,24 @@ export interface ResendContext {
   time: Scheduler;
   network: TestNetwork;
   workload: TestWorkload;
-  /** The duration of the faults, in ms. A node that backs off may sleep for longer than that. */
+  /**
+   * The duration of the faults, in ms. A node that backs off may sleep for
+   * longer than that.
+   */
   loadMs: number;
   /** Replaces the wait for a reply, in ms. */
   patienceMs: number | undefined;
 }
 
-/** Sends requests again, one at a time. Any reply counts, even an error or a late one. */
+/**
+ * Sends requests again, one at a time. Any reply counts, even an error or a
+ * late one.
+ */
 export class Resender {
-  /** The indices of the operations that got a reply when they, or one like them, were sent again. */
+  /**
+   * The indices of the operations for which the same or a similar request has
+   * now got a reply.
+   */
   readonly answered: Set<number> = new Set();
   readonly #context: ResendContext;
   readonly #patienceMs: number;
@@ -59,7 +78,10 @@ export class Resender {
       Math.max(MIN_PATIENCE_MS, 2 * context.loadMs);
   }
 
-  /** Returns the first request that gets no reply again. It doesn't change the history. */
+  /**
+   * Sends the unanswered requests again, and returns the first one that still
+   * gets no reply. Leaves the history unchanged.
+   */
   async findHang(history: readonly HistoryEntry[]): Promise<Hang | undefined> {
     const { time, network } = this.#context;
     const untilUs = time.nowUs() + BUDGET_MS * 1000;
@@ -71,9 +93,9 @@ export class Resender {
       const requestKey = `${entry.node} ${canonical(entry.request)}`;
       const key = time.nowUs() > untilUs ? typeKey : requestKey;
       if (!answeredKeys.has(key)) {
-        const again = await this.#resend(entry, index);
-        if (again === "undecided") break;
-        if (again !== "answered") return this.#hang(entry, again);
+        const outcome = await this.#resend(entry, index);
+        if (outcome === "undecided") break;
+        if (outcome !== "answered") return this.#toHang(entry, outcome);
         answeredKeys.add(typeKey).add(requestKey);
       }
       this.answered.add(entry.index);
@@ -81,7 +103,11 @@ export class Resender {
     return undefined;
   }
 
-  /** Returns the first attempt if the node has answered none. */
+  /**
+   * Sends one request until the node answers. Returns the first attempt's
+   * history entry if the request hangs, or "undecided" if late replies kept
+   * arriving.
+   */
   async #resend(
     { f, key, value, node }: HistoryEntry,
     index: number,
@@ -119,7 +145,9 @@ export class Resender {
     return "undecided";
   }
 
-  /** Returns the history entry of an attempt that is sent now and gets no reply. */
+  /**
+   * Returns the history entry of an attempt that is sent now and gets no reply.
+   */
   #unansweredProbe(attempt: Attempt): HistoryEntry {
     return {
       ...attempt,
@@ -133,7 +161,7 @@ export class Resender {
     };
   }
 
-  #hang(original: HistoryEntry, entry: HistoryEntry): Hang {
+  #toHang(original: HistoryEntry, entry: HistoryEntry): Hang {
     const { node, index } = original;
     const type = requestTypeOf(original);
     const seconds = Math.round(this.#patienceMs / 1000);

@@ -19,13 +19,17 @@ import type { ThreadSwitch } from "./threads/switch.ts";
 /** The result of a test. */
 export interface TestResult {
   /**
-   * "failed" means that the test could not go on, such as after a crash. "unknown" means
-   * that a check had no verdict, the test was interrupted, or a node can't be simulated.
+   * "failed" means that the test could not go on, such as after a crash.
+   * "unknown" means that a check had no verdict, the test was interrupted, or a
+   * node can't be simulated.
    */
   outcome: "valid" | "invalid" | "unknown" | "failed";
   /** The reason why the test ended early. */
   failure: string | undefined;
-  /** Whether the test left out requests, because its failure was certain, or likely with `stopsIfMalformed`. */
+  /**
+   * Whether the test left out requests, because its failure was certain, or
+   * likely with `stopsIfMalformed`.
+   */
   stoppedEarly?: true | undefined;
   /** Whether a node did something that works only in real time. */
   needsRealTime?: boolean;
@@ -33,9 +37,14 @@ export interface TestResult {
   findings: readonly Finding[];
   /** The problems that only checks stricter than Maelstrom's found. */
   hints: readonly Finding[];
-  /** The results of the workload's samples. */
+  /**
+   * The results of the workload's samples: fixed inputs with expected outputs.
+   */
   samples?: readonly SampleResult[];
-  /** The first message of a node that waited because its receiver had not answered `init`. */
+  /**
+   * The first message that was held back because its receiver had not yet
+   * answered `init`.
+   */
   heldBack?: Message | undefined;
   /** The nodes' output that Maelstrom doesn't accept. */
   rejections: readonly Rejection[];
@@ -49,13 +58,18 @@ export interface TestResult {
   threadError?: ThreadError | undefined;
   /** The first crash of a node. */
   crash?: NodeCrash | undefined;
-  /** The trace events "eof", "exit" and "unfinished": closed inputs, crashes, and output without a line break. */
+  /**
+   * The trace events "eof", "exit" and "unfinished": closed inputs, crashes,
+   * and output without a line break.
+   */
   pipeEvents: readonly TraceEvent[];
   /** The data races that the nodes' detectors have reported. */
   races?: readonly Race[];
   /** The stacks of the nodes that seemed to be stuck. */
   stacks?: readonly Stacks[];
-  /** The thread switch that the failure needs, if experiments have shown one. */
+  /**
+   * The thread switch that the failure needs, if experiments have shown one.
+   */
   threadSwitch?: ThreadSwitch | undefined;
   /** The node that was in an endless loop when the test ended. */
   looping?: string | undefined;
@@ -63,7 +77,10 @@ export interface TestResult {
   slowedLoop?: RetryLoop | undefined;
   /** The loop of retries that has ended the test. */
   endlessLoop?: RetryLoop | undefined;
-  /** For each node of a short run, or of one in virtual time, the kinds of bugs that it could show. */
+  /**
+   * For each node of a short run, or of one in virtual time, the kinds of bugs
+   * that it could show.
+   */
   coverage?: readonly (Coverage | undefined)[] | undefined;
   /** Whether a search has paused threads of a program in Python. */
   hasPauses?: boolean;
@@ -73,37 +90,63 @@ export interface TestResult {
   nodes?: readonly string[] | undefined;
   /** All operations. */
   history: readonly HistoryEntry[];
-  /** The indices of the operations without a reply that got one when they were sent again. */
+  /**
+   * The indices of the operations without a reply that got one when they were
+   * sent again.
+   */
   answeredAgain?: readonly number[] | undefined;
-  /** The messages of the set-up, if that has ended. Their times are negative. */
+  /**
+   * The messages of the set-up, if that has ended. Their times are negative.
+   */
   setUp?: readonly SentMessage[];
-  /** The time of the first request on the machine's clock, in µs. The other times count from it. */
+  /**
+   * The time of the first request on the machine's clock, in µs. The other
+   * times count from it.
+   */
   startUs?: number;
-  /** The messages that were sent after the set-up; the first ones, if there are very many. */
+  /**
+   * The messages that were sent after the set-up; the first ones, if there are
+   * very many.
+   */
   messages: readonly SentMessage[];
   /** The number of all messages after the set-up. */
   messageCount: number;
-  /** The number of messages between nodes, and with services, during the whole test. */
+  /**
+   * The number of messages between nodes, and with services, during the whole
+   * test.
+   */
   messagesBetweenNodes: number;
-  /** Whether it is a run of `gyre sim`. Its few requests make counts per request meaningless. */
+  /**
+   * Whether this is a run of `gyre sim`, which has too few requests for counts
+   * per request to mean anything.
+   */
   isShort?: boolean;
-  /** The causes of a simulation's problem. Those of a program are found in `messages`. */
+  /**
+   * The causes of a simulation's problem. A program's causes are derived later
+   * from `messages`.
+   */
   causes?: readonly Cause[];
   /** The duration of the load, in ms. */
   loadMs: number;
   /** In real time: the delays of Gyre's own timers during the load. */
   lag?: Lag | undefined;
-  /** In real time: the longest of those delays in any phase, in ms. */
+  /** In real time: the longest delay of Gyre's timers in any phase, in ms. */
   longestLagMs?: number | undefined;
   /** The duration of the whole test in its own time, real or virtual, in ms. */
   elapsedMs: number;
 }
 
-/** The unexpected end of a process. Its `text` is the error in its log, or says that there is none. */
+/**
+ * The unexpected end of a process. Its `text` is the error in its log, or says
+ * that there is none.
+ */
 export interface NodeCrash extends ThreadError {
-  /** The way in which it ended, such as "crashed: it exited with code 2". */
+  /**
+   * The way in which the process ended, such as "crashed: it exited with code
+   * 2".
+   */
   how: string;
-  /** Whether it exited with code 0 before it had printed a line. */
+  /** Whether the process exited with code 0 before it had printed a line. */
   isEarlyEnd?: boolean;
 }
 

@@ -4,6 +4,9 @@
  * At first, an endless loop looks like the wait for a lock. Only seconds of
  * virtual time tell them apart, and those are costly at full speed. So the
  * store first slows the loop down.
+ *
+ * An exact loop repeats a compare-and-set with the same `from` value. A loose
+ * loop repeats a request for the same key with any values.
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import {
@@ -21,11 +24,19 @@ import { isNeverAnswered } from "./resend.ts";
 
 /** A loop runs at full speed for this many failures. */
 const FREE_TRIES = 1000;
-/** If the node gets more requests during those, each may just fail once or twice, which is no loop. */
+/**
+ * If clients send the node more requests than this during the free tries, each
+ * request may just fail once or twice, which is no loop.
+ */
 const MAX_REQUESTS = 100;
-/** After the free tries, the store holds each error back for this long, in µs. */
+/**
+ * After the free tries, the store holds each error back for this long, in µs.
+ */
 const HOLD_US = 20_000;
-/** A node that waits this long between tries only polls, and is left alone, in µs. */
+/**
+ * A node that waits at least this many µs between tries is only polling, and
+ * isn't slowed down.
+ */
 const PAUSE_US = 5000;
 /** A loop without a try for this long has ended, in µs. */
 const IDLE_US = 1_000_000;
@@ -37,14 +48,20 @@ type LoopsByNode = Map<string, RetryLoop>;
 
 /** The recent requests of one type for one key of a store. */
 interface Target {
-  /** The `from` values of the requests that have succeeded since the last sweep. */
+  /**
+   * The `from` values of the requests that have succeeded since the last sweep.
+   */
   succeeded: Set<ValueId>;
-  /** The loops with any `from` values. Most targets have no loops, so both maps are created on demand. */
+  /**
+   * The loops with any `from` values. Most targets have no loops, so both maps
+   * are created on demand.
+   */
   looseLoops: LoopsByNode | undefined;
   /** The loops that repeat one `from` value, by that value. */
   exactLoops: Map<ValueId, LoopsByNode> | undefined;
 }
 
+/** Follows the replies of the stores, and decides which ones to delay. */
 export class RetryLoops {
   /** The first loop that was slowed down. */
   slowed: RetryLoop | undefined;
@@ -59,7 +76,10 @@ export class RetryLoops {
   readonly #onLong: (loop: RetryLoop) => void;
   #sweptUs = 0;
 
-  /** @param onLong Called once for each slowed loop that outlasts a client's timeout. */
+  /**
+   * @param onLong Called once for each slowed loop that outlasts a client's
+   * timeout.
+   */
   constructor(onLong: (loop: RetryLoop) => void) {
     this.#onLong = onLong;
   }
@@ -69,10 +89,12 @@ export class RetryLoops {
     this.#requests.set(node, (this.#requests.get(node) ?? 0) + 1);
   }
 
-  /** Counts a store's reply, and returns the time for which it must wait, in µs. */
+  /**
+   * Counts a store's reply, and returns the time for which it must wait, in µs.
+   */
   add(request: Message, reply: SendBody, nowUs: number): number {
     if (nowUs - this.#sweptUs > IDLE_US) this.#sweep(nowUs);
-    const target = this.#targetOf(request);
+    const target = this.#getOrCreateTarget(request);
     const from = toValueId(request.body["from"]);
     if (reply.type !== "error") {
       target.succeeded.add(from);
@@ -86,19 +108,25 @@ export class RetryLoops {
     // The node has only lost a race against an equal request.
     if (target.succeeded.has(from)) looseLoops.delete(request.src);
     return Math.max(
-      this.#count(this.#loopIn(exactLoops, "exact", request, nowUs), nowUs),
-      this.#count(this.#loopIn(looseLoops, "loose", request, nowUs), nowUs),
+      this.#countFailure(
+        this.#continueOrStartLoop(exactLoops, "exact", request, nowUs),
+        nowUs,
+      ),
+      this.#countFailure(
+        this.#continueOrStartLoop(looseLoops, "loose", request, nowUs),
+        nowUs,
+      ),
     );
   }
 
-  #targetOf({ dest, body }: Message): Target {
+  #getOrCreateTarget({ dest, body }: Message): Target {
     const byType = getOrInsert(this.#targets, dest, () => new Map());
     const byKey = getOrInsert(byType, body.type, () => new Map());
     return getOrInsert(byKey, toValueId(body["key"]), createTarget);
   }
 
   /** Counts a failure, and returns the wait for its reply, in µs. */
-  #count(loop: RetryLoop, nowUs: number): number {
+  #countFailure(loop: RetryLoop, nowUs: number): number {
     if (++loop.tries <= FREE_TRIES || nowUs - loop.lastUs >= PAUSE_US) {
       loop.lastUs = nowUs;
       return 0;
@@ -113,7 +141,7 @@ export class RetryLoops {
   }
 
   /** Returns the loop that a failed request continues or starts. */
-  #loopIn(
+  #continueOrStartLoop(
     loops: LoopsByNode,
     kind: keyof RetryPatterns,
     request: Message,
@@ -121,11 +149,11 @@ export class RetryLoops {
   ): RetryLoop {
     const { src: node, dest: store, body: { type } } = request;
     const requests = this.#requests.get(node) ?? 0;
-    const known = loops.get(node);
-    const continues = known &&
-      (known.tries > FREE_TRIES ||
-        requests - known.requestsBefore <= MAX_REQUESTS);
-    if (continues) return known;
+    const current = loops.get(node);
+    const continues = current &&
+      (current.tries > FREE_TRIES ||
+        requests - current.requestsBefore <= MAX_REQUESTS);
+    if (continues) return current;
     const loop = {
       node,
       store,
@@ -155,7 +183,10 @@ function createTarget(): Target {
   return { succeeded: new Set(), looseLoops: undefined, exactLoops: undefined };
 }
 
-/** Returns the targets that still have a loop, without their successes and idle loops. */
+/**
+ * Returns the targets that still have a loop, without their successes and idle
+ * loops.
+ */
 function keepActiveTargets(
   targets: ReadonlyMap<ValueId, Target>,
   nowUs: number,
@@ -181,8 +212,9 @@ function removeIdleLoops(loops: LoopsByNode, nowUs: number): void {
 }
 
 /**
- * Returns an id that equal JSON values share. Numbers and most strings are their
- * own ids, which is fast. Any other id is the JSON of a list with the value.
+ * Returns an id that equal JSON values share. Numbers and most strings are
+ * their own ids, which is fast. Any other id is the JSON of a list with the
+ * value.
  */
 function toValueId(value: unknown): ValueId {
   if (value === undefined) return "[null]";
@@ -193,7 +225,8 @@ function toValueId(value: unknown): ValueId {
 
 /**
  * Whether a long loop began during a client's request that has timed out, and
- * no fault can explain that. A lock's holder may need any time to recover from one.
+ * no fault can explain that. A lock's holder may need any time to recover from
+ * a fault.
  */
 export function isEndless(loop: RetryLoop, run: FaultRecord): boolean {
   const blocksClient = run.history.some((entry) =>
@@ -202,7 +235,9 @@ export function isEndless(loop: RetryLoop, run: FaultRecord): boolean {
   return blocksClient && findDisruptions(run).length === 0;
 }
 
-/** Whether a loop began while a client waited for its node to answer a request. */
+/**
+ * Whether a loop began while a client waited for its node to answer a request.
+ */
 export function beganDuring(
   loop: RetryLoop,
   { node, invokedAt }: Pick<HistoryEntry, "node" | "invokedAt">,

@@ -1,4 +1,7 @@
-/** Runs one test: starts the nodes, sends requests, causes faults, and checks the history. */
+/**
+ * Runs one test: starts the nodes, sends requests, causes faults, and checks
+ * the history.
+ */
 import type { Finding } from "../../testing/checkers/history.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
@@ -51,19 +54,27 @@ import {
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
-import { silentNodes } from "./threads/evidence.ts";
-import { findUnanswered } from "./unanswered.ts";
+import { findUnanswered, silentNodes } from "./unanswered.ts";
 
-/** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
+/**
+ * A test goes on for this long after its failure is certain, in ms, because a
+ * crash or an error may follow that explains it.
+ */
 const AFTERMATH_MS = 500;
 
 /** A test can't go on; the message says why. */
 class TestFailure extends Error {}
 
-/** A test ends through no fault of a node: it can't be simulated, or isn't needed. */
+/**
+ * A test ends through no fault of a node: it can't be simulated, or isn't
+ * needed.
+ */
 class NoVerdict extends TestFailure {}
 
-/** A test ends after Ctrl-C or a flood. It has a verdict only if its history already proves a failure. */
+/**
+ * A test ends after Ctrl-C or a flood. It has a verdict only if its history
+ * already proves a failure.
+ */
 class CutShort extends NoVerdict {}
 
 /** The result of sending unanswered requests again. */
@@ -112,19 +123,27 @@ export class TestRun {
   readonly #nemesis: Nemesis | ScriptedNemesis;
   readonly #messages = new MessageLog();
   readonly #rejections: Rejection[] = [];
-  /** The nodes that run, and have answered the set-up. Only they get requests. */
+  /**
+   * The nodes that run, and have answered the set-up. Only they get requests.
+   */
   readonly #ready = new Set<string>();
   /** Rejects when the test can't go on. */
   readonly #failure = deferred<never>();
   /** The time of the first request; 0 before it. */
   #startUs = 0;
-  /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
+  /**
+   * Whether messages are no longer recorded. The record ends at the message
+   * that proves a flood or a loop, although the nodes take a moment to stop.
+   */
   #isRecordClosed = false;
   readonly #loops = new RetryLoops((loop) => this.#checkLoop(loop));
   #endlessLoop: RetryLoop | undefined;
   /** Whether all phases have ended. */
   #isPlayed = false;
-  /** Whether a node did something that can't be simulated. An endless loop counts, too. */
+  /**
+   * Whether a node did something that can't be simulated. An endless loop
+   * counts, too.
+   */
   #isUnsupported = false;
   #loadMs = 0;
   #lag: Lag | undefined;
@@ -240,7 +259,10 @@ export class TestRun {
       : new Nemesis(this.#options, this.#time, random, target);
   }
 
-  /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
+  /**
+   * Ends a test that the nodes' own messages would keep from ending in virtual
+   * time.
+   */
   #checkFlood(): void {
     const { kept, betweenNodes } = this.#messages;
     const { pace, expectsFlood } = this.#options;
@@ -252,16 +274,19 @@ export class TestRun {
     this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
   }
 
-  /** Ends a test for a loop of retries. After the last phase, that would only hide a request that hangs. */
+  /**
+   * Ends the test if a loop of retries is endless. After the last phase, ending
+   * the test would only hide a request that hangs.
+   */
   #checkLoop(loop: RetryLoop): void {
     if (this.#isRecordClosed || this.#isPlayed) return;
-    if (!isEndless(loop, this.#record())) return;
+    if (!isEndless(loop, this.#faultRecord())) return;
     this.#isRecordClosed = true;
     this.#endlessLoop = loop;
     this.cutShort(endlessText(loop));
   }
 
-  #record(): FaultRecord {
+  #faultRecord(): FaultRecord {
     return {
       history: this.#load.history,
       causedFaults: this.#nemesis.faults,
@@ -290,7 +315,7 @@ export class TestRun {
     return this.#load.origins.get(index);
   }
 
-  /** Ends the test early. */
+  /** Ends the test early, as failed. */
   cancel(reason: string): void {
     this.#failure.reject(new TestFailure(reason));
   }
@@ -324,40 +349,51 @@ export class TestRun {
       this.#isPlayed = true;
       const coverage = this.#coverage();
       const resent = await this.#resend();
-      await this.#dumpStacks(this.#suspects(resent));
+      await this.#dumpStacks(this.#listSuspectNodes(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
       const { hang, answeredAgain } = resent;
       return { ...this.#judge(hang), coverage, answeredAgain };
     } catch (error) {
       if (error instanceof NoVerdict) return this.#resultWithoutEnd(error);
-      if (error instanceof TestFailure) return this.#result([], error.message);
+      if (error instanceof TestFailure) {
+        return this.#finalizeResult([], error.message);
+      }
       if (!(error instanceof SetUpFailure)) throw error;
-      return this.#result(await this.#examine(error), error.message);
+      return this.#finalizeResult(await this.#examine(error), error.message);
     } finally {
       await this.#stop();
     }
   }
 
-  /** Checks a test that was played to its end. A request that hangs joins the history afterwards. */
+  /**
+   * Checks a test that was played to its end. A request that hangs joins the
+   * history afterwards.
+   */
   #judge(hang: Resent["hang"]): TestResult {
     const findings = [...this.#check(), ...sampleFindings(this.#samples)];
     if (hang) {
       findings.push(hang.finding);
       this.#load.history.push(hang.entry);
     }
-    return this.#result(findings);
+    return this.#finalizeResult(findings);
   }
 
-  /** Returns the result of a test that has ended early through no fault of a node. */
+  /**
+   * Returns the result of a test that has ended early through no fault of a
+   * node.
+   */
   #resultWithoutEnd(reason: NoVerdict): TestResult {
     const failure = reason.message;
-    const proven = reason instanceof CutShort ? this.#proven() : [];
-    const result = this.#result(proven, failure);
+    const proven = reason instanceof CutShort ? this.#findProvenFailures() : [];
+    const result = this.#finalizeResult(proven, failure);
     const outcome = result.findings.length > 0 ? "invalid" : "unknown";
     return { ...result, outcome, failure };
   }
 
-  /** In real time, this reads the nodes' programs, so only a search asks for it. */
+  /**
+   * Returns the kinds of bugs that each node could show. In real time, finding
+   * that out reads the nodes' programs, so it is done only for a search.
+   */
   #coverage(): (Coverage | undefined)[] {
     const { nodeIds, script, pace } = this.#options;
     if (!script && !pace) return [];
@@ -367,10 +403,10 @@ export class TestRun {
   #check(): Finding[] {
     const { history } = this.#load;
     if (!this.#stoppedEarly) {
-      return this.#wrongOutput() ??
+      return this.#findWrongOutput() ??
         checkHistory(this.#workload, history, this.#options.availability);
     }
-    const proven = this.#proven();
+    const proven = this.#findProvenFailures();
     if (proven.length > 0) return proven;
     const malformed = findAlwaysMalformed(
       this.#workload,
@@ -384,14 +420,17 @@ export class TestRun {
     );
   }
 
-  #proven(): Finding[] {
+  #findProvenFailures(): Finding[] {
     const { history } = this.#load;
-    return this.#wrongOutput() ??
+    return this.#findWrongOutput() ??
       provenFailures(this.#workload, history, this.#options.availability);
   }
 
-  /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
-  #wrongOutput(): Finding[] | undefined {
+  /**
+   * Returns the first wrong output as a failure, in a workload of Gyre's own.
+   * The history then lacks replies, so it isn't checked.
+   */
+  #findWrongOutput(): Finding[] | undefined {
     const [rejection] = this.#rejections;
     if (!rejection || !isGyreOnlyWorkload(this.#options.workload)) {
       return undefined;
@@ -414,7 +453,7 @@ export class TestRun {
       .then(() => this.#time.sleep(AFTERMATH_MS))
       .then(() => this.#certain.resolve(true), this.#failure.reject);
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
-    await this.#unlessCertain(
+    await this.#waitOrStopEarly(
       Promise.race([this.#time.sleep(timeLimitMs), Promise.all(allIgnored)]),
     );
     this.#loadMs = this.progress.nowMs;
@@ -453,15 +492,21 @@ export class TestRun {
     });
   }
 
-  /** Waits for the end of a phase, unless the test may stop first. */
-  async #unlessCertain(phase: Promise<unknown>): Promise<void> {
+  /**
+   * Waits for the end of a phase, or until a failure is certain, which sets
+   * `#stoppedEarly`.
+   */
+  async #waitOrStopEarly(phase: Promise<unknown>): Promise<void> {
     this.#stoppedEarly ??= await Promise.race([
       this.#certain.promise,
       phase.then(() => undefined),
     ]);
   }
 
-  /** Starts all nodes. Once all have answered `init`, each gets the workload's own request. */
+  /**
+   * Starts all nodes. Once all have answered `init`, each gets the workload's
+   * own request.
+   */
   async #setUp(): Promise<void> {
     const { nodeIds, topology: shape } = this.#options;
     const { prepare, replies } = this.#workload;
@@ -504,13 +549,14 @@ export class TestRun {
       ? 0
       : this.#workload.recoveryMs ?? this.#options.recoveryMs;
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
-    await this.#unlessCertain(this.#time.sleep(ms));
+    await this.#waitOrStopEarly(this.#time.sleep(ms));
     if (!this.#stoppedEarly) await this.#load.finish();
   }
 
   /**
-   * Sends the requests without a reply again, unless the run fails anyway. The history is
-   * complete by then, so nothing else that happens counts, such as a crash or a wrong line.
+   * Sends the requests without a reply again, unless the run fails anyway. The
+   * history is complete by then, so nothing else that happens counts, such as a
+   * crash or a wrong line.
    */
   async #resend(): Promise<Resent> {
     const { resends, nodeIds } = this.#options;
@@ -526,7 +572,8 @@ export class TestRun {
       patienceMs: this.#options.patienceMs,
     });
     const rejectionCount = this.#rejections.length;
-    // The run is complete, so a failure during these extra requests only ends them.
+    // The run is complete, so a failure during these extra requests only ends
+    // them.
     const hang = await Promise.race([
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
@@ -548,18 +595,24 @@ export class TestRun {
   }
 
   /** Returns the nodes whose stacks may show why a request got no reply. */
-  #suspects({ hang, answeredAgain }: Resent): string[] {
-    if (this.#wrongOutput()) return [];
+  #listSuspectNodes({ hang, answeredAgain }: Resent): string[] {
+    if (this.#findWrongOutput()) return [];
     if (hang) return [hang.entry.node];
     const { history } = this.#load;
-    const unanswered = findUnanswered({ ...this.#record(), answeredAgain });
+    const unanswered = findUnanswered({
+      ...this.#faultRecord(),
+      answeredAgain,
+    });
     const open = history.filter(({ index }) => !answeredAgain?.includes(index));
     const silent = silentNodes(open, this.#options.availability === 1);
     const dropping = unanswered.map(({ entries: [first] }) => first.node);
     return [...new Set([...silent, ...dropping])];
   }
 
-  /** Returns the finding of a node that has not replied, after gathering evidence on it. */
+  /**
+   * Returns the finding of a node that has not replied, after gathering
+   * evidence on it.
+   */
   async #examine({ silent, message: text }: SetUpFailure): Promise<Finding[]> {
     if (silent === undefined) return [];
     const { kept } = this.#messages;
@@ -567,7 +620,8 @@ export class TestRun {
     const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
     if (this.#startUs === 0) {
       const watching = this.#processes.watchSilence(silent, hasSent);
-      // The set-up has already failed. A further failure only ends the search for evidence.
+      // The set-up has already failed. A further failure only ends the search
+      // for evidence.
       await Promise.race([watching, this.#failure.promise]).catch(() => {});
     }
     await this.#dumpStacks([silent]);
@@ -575,12 +629,16 @@ export class TestRun {
     return [{ check: "set-up", outcome: "fail", text, kind, nodes: [silent] }];
   }
 
-  #result(findings: Finding[], failure?: string): TestResult {
+  /**
+   * Builds the result. Call this only once, because it shifts the recorded
+   * times in place.
+   */
+  #finalizeResult(findings: Finding[], failure?: string): TestResult {
     const { history } = this.#load;
     const outcome = failure === undefined
       ? combineOutcomes(findings)
       : "failed";
-    this.#countFrom(this.#startUs);
+    this.#shiftTimes(this.#startUs);
     const { threadError, crash } = this.#processes.errors();
     const startMs = this.#startUs / 1000;
     const refusal = outcome === "valid" ? undefined : this.#processes.refusal();
@@ -625,7 +683,7 @@ export class TestRun {
   }
 
   /** Makes all times of the result count from the first request. */
-  #countFrom(startUs: number): void {
+  #shiftTimes(startUs: number): void {
     for (const entry of this.#load.history) {
       entry.invokedAt -= startUs / 1000;
       entry.completedAt -= startUs / 1000;

@@ -1,4 +1,7 @@
-/** The requests and faults of a test as plain data, so that a shrinker can cut them. */
+/**
+ * The requests and faults of a test as plain data, so that a shrinker can cut
+ * them.
+ */
 import type { Fault } from "../../testing/trace/fault.ts";
 
 /** The kinds of faults that a script may have. */
@@ -24,13 +27,17 @@ export interface ScriptedRequest {
   /** The client's number, from 0. Clients are assigned to the nodes in turn. */
   client: number;
   /**
-   * The seed of its operation. The workload generates the operation when it is sent,
-   * so values stay unique and offsets valid, whichever other requests were cut.
+   * The seed of its operation. The workload generates the operation when it is
+   * sent, so values stay unique and offsets valid, whichever other requests
+   * were cut.
    */
   seed: number;
 }
 
-/** Replaces the rate and the nemesis of a test. Times count from the end of the set-up. */
+/**
+ * Replaces the rate and the nemesis of a test. Times count from the end of the
+ * set-up.
+ */
 export interface Script {
   /** The requests, ordered by time. */
   requests: readonly ScriptedRequest[];

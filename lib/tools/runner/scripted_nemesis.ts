@@ -1,4 +1,8 @@
-/** Causes the faults of a script. */
+/**
+ * Causes the faults of a script, which fixes each fault and its time in
+ * advance. It replaces the nemesis, the part of a test that causes faults at
+ * random.
+ */
 import type { ClockFault } from "../process/machine.ts";
 import { Network } from "../../testing/sim/cluster/network.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
@@ -8,7 +12,10 @@ import type { CausedFault, NemesisTarget } from "./nemesis.ts";
 import type { Latency } from "../../testing/maelstrom/latency.ts";
 import type { Script } from "./script.ts";
 
-/** Slow links and reordering multiply the latency, but at least this time, in ms. */
+/**
+ * Slow links and reordering multiply the mean latency, which therefore counts
+ * as at least this many ms.
+ */
 const MIN_LATENCY_MS = 5;
 /** The highest latency of a slow link, in µs. */
 const MAX_SLOW_US = 1_000_000;
@@ -72,7 +79,10 @@ export class ScriptedNemesis {
     for (const fault of this.#active.keys()) this.#end(fault);
   }
 
-  /** Returns the extra delay of each copy of a message that arrives, in µs. */
+  /**
+   * Returns the extra delay of each copy of a message, in µs. A lost message
+   * has no copies, and a duplicated message has two.
+   */
   delaysUs(src: string, dest: string): number[] {
     const network = this.#network;
     if (network.shouldInject("loss")) return [];
@@ -133,7 +143,7 @@ export class ScriptedNemesis {
     }
   }
 
-  /** The pauses of a node may overlap. */
+  /** Whether any pause of a node is active. Its pauses may overlap. */
   #isPaused(node: string): boolean {
     return [...this.#active.keys()].some((fault) =>
       fault.kind === "pause" && fault.node === node

@@ -1,4 +1,7 @@
-/** The steps before a test's first operation: starts, `init`, and the workload's own request, such as `topology`. */
+/**
+ * The steps before a test's first operation: starts, `init`, and the workload's
+ * own request, such as `topology`.
+ */
 import {
   findSchemaErrors,
   type ReplySchema,
@@ -11,14 +14,18 @@ import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
-/** Maelstrom's time limits, in ms. */
+/** Maelstrom's time limit for the reply to `init`, in ms. */
 export const INIT_MS = 10_000;
+/** Maelstrom's time limit for the reply to any other request, in ms. */
 const REQUEST_MS = 5000;
 /** The `msg_id` of a client's first request. */
 const MSG_ID = 1;
-/** The time for each node in each step of a start, in ms. Maelstrom takes 50 to 320 ms to start 25 processes. */
+/**
+ * The nodes' starts, and then their `init` requests, are spread over this many
+ * ms per node. Maelstrom takes 50 to 320 ms to start 25 processes.
+ */
 const STEP_MS = 10;
-/** The maximum duration of a step, in ms. */
+/** The longest time over which they are spread, in ms. */
 const MAX_STEP_MS = 500;
 
 /** A node has failed a request of the set-up. */
@@ -33,9 +40,9 @@ export class SetUpFailure extends Error {
 }
 
 /**
- * Starts all processes, and then sends `init` to all. As in Maelstrom, each node has its
- * own time in both steps. Otherwise the nodes' tickers would be in step, which changes
- * the latencies of gossip.
+ * Starts all processes, and then sends `init` to all. As in Maelstrom, each
+ * node gets a random delay in both steps. Otherwise the nodes' timers would be
+ * in sync, which changes the latencies of gossip.
  */
 export async function startNodes(
   nodeIds: readonly string[],
@@ -53,8 +60,8 @@ export async function startNodes(
 }
 
 /**
- * Sends a request from a new client, and checks the reply. As in Maelstrom, the client
- * of `init` is gone right after that, and any other stays.
+ * Sends a request from a new client, and checks the reply. As in Maelstrom, the
+ * client of `init` is gone right after that, and any other stays.
  *
  * @param schema The reply's fields. Without it, the reply may have any.
  * @throws {SetUpFailure} There is no correct reply in time.

@@ -2,8 +2,9 @@
 import { isClient } from "../../testing/explain/messages/message.ts";
 
 /**
- * A node gets `init` first, and its peers' messages only once it has printed a line.
- * Maelstrom's own libraries handle lines concurrently, and break if one overtakes `init`.
+ * Lets clients' messages, such as `init`, pass at once, but holds back all
+ * others until the node has printed a line. Maelstrom's own libraries handle
+ * lines concurrently, and break if a peer's message overtakes `init`.
  */
 export class StartGate {
   readonly #send: (line: string) => void;
@@ -14,15 +15,20 @@ export class StartGate {
     this.#send = send;
   }
 
+  /**
+   * Sends a line from `src` to the node, or queues it while the gate is closed.
+   */
   write(line: string, src: string): void {
     if (this.#waiting === undefined || isClient(src)) this.#send(line);
     else this.#waiting.push(line);
   }
 
+  /** The first line that is being held back. */
   get firstWaiting(): string | undefined {
     return this.#waiting?.[0];
   }
 
+  /** Sends the queued lines, and lets all further lines pass. */
   open(): void {
     this.#waiting?.forEach(this.#send);
     this.#waiting = undefined;

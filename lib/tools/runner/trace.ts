@@ -22,10 +22,13 @@ export interface TabledRun extends RunFacts {
 
 const tables = new WeakMap<TabledRun, MessageTable>();
 
-/** Returns the table of a finished run. It numbers the messages as `messages.jsonl` does. */
+/**
+ * Returns the indexed messages of a finished run, cached for each run. The
+ * table numbers the messages as `messages.jsonl` does.
+ */
 export function tableOf(run: TabledRun): MessageTable {
-  const known = tables.get(run);
-  if (known) return known;
+  const cached = tables.get(run);
+  if (cached) return cached;
   const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
   const events = toTraceEvents(setUp.concat(messages), causedFaults);
   const table = new MessageTable(events.concat(pipeEvents), run);
@@ -39,7 +42,11 @@ export function bodyOf({ body, line }: SentMessage): TracedBody {
     (parseExact(line, parseUnsafeInteger) as { body: TracedBody }).body;
 }
 
-/** Returns the events of a trace, in order. It ends with the last message. */
+/**
+ * Returns the events of a trace, in order. Faults that began after the last
+ * message are left out. An event has a time `t` in ms and a kind `e`, and
+ * refers to a message by its position `m`.
+ */
 export function toTraceEvents(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
@@ -63,7 +70,10 @@ export function toTraceEvents(
   return events.sort((a, b) => a.t - b.t);
 }
 
-/** Returns faults in the simulator's terms, with the times at which they happened. */
+/**
+ * Returns faults in the simulator's terms, with the times at which they
+ * happened.
+ */
 export function plainFaults(faults: readonly CausedFault[]): Fault[] {
   return faults.flatMap(toPlainFaults);
 }
@@ -81,7 +91,7 @@ function toPlainFaults(fault: CausedFault): Fault[] {
   return nodes.map((node) => ({ kind: plainKind, node, ...times }));
 }
 
-/** Returns the same events as lines, for the player. */
+/** Returns the events of a trace as JSON lines, for the report's player. */
 export function toTraceLines(
   messages: readonly SentMessage[],
   faults: readonly CausedFault[],
@@ -91,7 +101,9 @@ export function toTraceLines(
     .map((event) => stringifyExact(withTypeLabel(event)));
 }
 
-/** The player needs a string as the type, but a faulty node may send any value. */
+/**
+ * The player needs a string as the type, but a faulty node may send any value.
+ */
 function withTypeLabel(event: TraceEvent): TraceEvent {
   const { body } = event;
   if (!body || typeof body.type === "string") return event;

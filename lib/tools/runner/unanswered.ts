@@ -5,51 +5,61 @@ import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { type FaultRecord, findDisruptions } from "./disruptions.ts";
 import { isNeverAnswered } from "./resend.ts";
 
-/** A fault explains a missing reply if it is this close to the request, in ms. An election takes a few seconds. */
+/**
+ * A fault explains a missing reply if it is this close to the request, in ms.
+ * An election takes a few seconds.
+ */
 const NEAR_MS = 5000;
 
 /** Requests of one type that one node never answered. */
 export interface Unanswered {
   /** The requests, in order. */
   entries: NonEmpty<HistoryEntry>;
-  /** Whether they are the node's last ones of that type, and it answered none when it got them again. */
+  /**
+   * Whether these are the node's last requests of the type, and it answered
+   * none of them when they were sent again.
+   */
   isStuck: boolean;
-  /** Whether each of them was close to a fault, or came before the node was ready. */
+  /** Whether each request was close to a fault. */
   isExcused: boolean;
 }
 
-/** Groups the requests that never got a reply, except for final ones. Stuck nodes come first, then the earliest request. */
+/**
+ * Groups the requests that never got a reply, except for final ones. Stuck
+ * nodes come first, then the earliest request.
+ */
 export function findUnanswered(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;
   if (!history.some(isNeverAnswered)) return [];
   const disruptions = findDisruptions(run);
-  const isCalm = ({ invokedAt: ms }: HistoryEntry) =>
+  const isFarFromFaults = ({ invokedAt: ms }: HistoryEntry) =>
     disruptions.every(({ fromMs, untilMs }) =>
       ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS
     );
   const answered = new Set(answeredAgain);
-  const found: Unanswered[] = [];
-  for (
-    const group of groupBy(history, ({ node, f }) => `${node} ${f}`).values()
-  ) {
+  const groups: Unanswered[] = [];
+  const byNodeAndType = groupBy(history, ({ node, f }) => `${node} ${f}`);
+  for (const group of byNodeAndType.values()) {
     const lastAnswered = group.findLastIndex((entry) =>
       !isNeverAnswered(entry) || answered.has(entry.index)
     );
     const stuck = group.slice(lastAnswered + 1);
     if (isNonEmpty(stuck)) {
-      const isExcused = !stuck.some(isCalm);
-      found.push({ entries: stuck, isStuck: true, isExcused });
+      const isExcused = !stuck.some(isFarFromFaults);
+      groups.push({ entries: stuck, isStuck: true, isExcused });
     }
-    // A node may drop requests while it starts, for example until it knows a leader.
+    // A node may drop requests while it starts, for example until it knows a
+    // leader.
     const readyMs = firstSuccessMs(history, group[0].node);
     const dropped = group.slice(0, lastAnswered + 1).filter((entry) =>
-      isNeverAnswered(entry) && entry.invokedAt >= readyMs && isCalm(entry)
+      isNeverAnswered(entry) && entry.invokedAt >= readyMs &&
+      isFarFromFaults(entry)
     );
     if (isNonEmpty(dropped)) {
-      found.push({ entries: dropped, isStuck: false, isExcused: false });
+      groups.push({ entries: dropped, isStuck: false, isExcused: false });
     }
   }
-  return found.filter(({ entries: [first] }) => !first.final).sort((a, b) =>
+  return groups.filter(({ entries: [first] }) => !first.final).sort((a, b) =>
     Number(b.isStuck) - Number(a.isStuck) ||
     a.entries[0].index - b.entries[0].index
   );
@@ -63,4 +73,22 @@ function firstSuccessMs(
     entry.node === node && entry.status === "ok"
   );
   return first?.completedAt ?? Infinity;
+}
+
+/**
+ * Returns the nodes that may be stuck: those that did not answer their last
+ * request.
+ *
+ * @param countsAll Whether any request without a reply counts.
+ */
+export function silentNodes(
+  history: readonly HistoryEntry[],
+  countsAll: boolean,
+): string[] {
+  const silent = new Set<string>();
+  for (const { node, unanswered } of history) {
+    if (unanswered) silent.add(node);
+    else if (!countsAll) silent.delete(node);
+  }
+  return [...silent];
 }

@@ -1,4 +1,6 @@
-/** Checks the history of a running test, to learn when its failure is certain. */
+/**
+ * Checks the history of a running test, to learn when its failure is certain.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
 import type { TestTime } from "../../process/machine.ts";
@@ -10,7 +12,10 @@ import { type Checker, startCheckerThread } from "./other_thread.ts";
 
 /** The shortest time between two checks, in ms. */
 const INTERVAL_MS = 100;
-/** In virtual time, checks end after this part of the load. Later ones cost the most, and save the least. */
+/**
+ * Checks in this thread end after this fraction of the load's duration. Later
+ * checks would cost the most, and save the least time.
+ */
 const CHECKED_SHARE = 0.75;
 
 /** The parts of a running test that the checks read. */
@@ -23,15 +28,18 @@ export interface RunningTest {
   messageCount(): number;
 }
 
+/** The repeated checks of one test. */
 export interface EarlyChecks {
   /** Starts the checks, and resolves when the test may stop. */
   untilCertain(): Promise<void>;
+  /** Releases the checker's thread, if it has one. */
   end(): void;
 }
 
 /**
- * Returns `undefined` if a test can't fail early. Call this before the set-up,
- * because the start of a thread would delay the first requests.
+ * Prepares the checks, or returns `undefined` if the test can't fail early.
+ * Call this before the set-up, because starting a thread would delay the first
+ * requests.
  */
 export function createEarlyChecks(
   options: TestOptions,
@@ -60,18 +68,20 @@ function chooseChecker(
   const needsWholeRun = workload.checksOnlyFinalReads &&
     options.availability !== 1;
   if (needsWholeRun) return undefined;
-  // A played peer keeps its part of the record in this thread.
+  // In real time, checks need another thread, or they would delay messages. But
+  // a peer that the workload simulates keeps its records in this thread.
   return options.pace || workload.peer
-    ? inThisThread(options, test)
+    ? createLocalChecker(options, test)
     : startCheckerThread(options, history);
 }
 
 /**
- * A check reads the whole history, so it waits until enough messages have paid
- * for it. That bounds the cost of all checks without a real clock, so a seed
- * always stops at the same point.
+ * Creates a checker that runs in this thread. A check reads the whole history,
+ * so it runs only after a number of new messages in proportion to the history's
+ * length. That bounds the cost without a real clock, so a seed always stops at
+ * the same point.
  */
-function inThisThread(
+function createLocalChecker(
   { availability, timeLimitMs }: TestOptions,
   { time, workload, history, messageCount }: RunningTest,
 ): Checker {

@@ -9,12 +9,15 @@ import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import type { Rejection } from "../network.ts";
 
-/** Fewer replies, or a shorter time, may only show a node without data, such as Go's `null` for an empty list. */
+/**
+ * The evidence that is needed. Fewer replies, or a shorter time, may only show
+ * a node that has no data yet: Go encodes an empty list as `null`.
+ */
 const ENOUGH = { replies: 20, ms: 1000 };
 
 /**
- * Finds a type of request with many malformed replies and no success. The finding
- * gives no verdict, because one later success would satisfy Maelstrom.
+ * Finds a type of request with many malformed replies and no success. The
+ * finding gives no verdict, because one later success would satisfy Maelstrom.
  */
 export function findAlwaysMalformed(
   { optionalRequestTypes = [] }: TestWorkload,

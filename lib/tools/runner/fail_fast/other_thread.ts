@@ -1,4 +1,7 @@
-/** Checks a growing history in a worker thread, so that the test's messages don't wait. */
+/**
+ * Checks a growing history in a worker thread, so that the test's messages
+ * don't wait.
+ */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { startThread } from "../../process/worker_thread.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
@@ -6,26 +9,38 @@ import { moduleUrl } from "../../../util/installation.ts";
 import { isOpen } from "../load.ts";
 import type { TestOptions } from "../options.ts";
 
-/** A new or changed operation. Its result is text, as a structured clone would lose numbers such as `1.0`. */
+/**
+ * A new or changed operation. Its result is text, as a structured clone would
+ * lose numbers such as `1.0`.
+ */
 interface Change {
   position: number;
   entry: HistoryEntry;
   result: string | undefined;
 }
 
-/** A message to the thread. It answers only if the failure is certain. */
+/**
+ * A message to the thread. The thread answers only if the failure is certain.
+ */
 export interface Update {
   options: TestOptions;
   changes: Change[];
 }
 
+/** Decides whether a growing history already proves a failure. */
 export interface Checker {
-  /** Gives the checker the new operations, and returns whether it has found the failure certain so far. Call it regularly. */
+  /**
+   * Gives the checker the new operations, and returns whether a failure is
+   * certain so far. Call this regularly.
+   */
   poll(): boolean;
   end?(): void;
 }
 
-/** Starts a thread that checks a history. Its answer to one poll arrives before a later one. */
+/**
+ * Starts a thread that checks a history. The thread works in the background, so
+ * a poll returns the result of an earlier poll's data.
+ */
 export function startCheckerThread(
   options: TestOptions,
   history: readonly HistoryEntry[],
@@ -34,7 +49,9 @@ export function startCheckerThread(
   const thread = startThread<true>(
     moduleUrl("tools/runner/fail_fast/worker"),
     () => isCertain = true,
-    () => {}, // the test then runs to its end, where the same checks follow
+    // If the thread fails, the test runs to its end, where the same checks
+    // follow.
+    () => {},
   );
   const takeChanges = trackChanges(history);
   return {
@@ -46,7 +63,10 @@ export function startCheckerThread(
   };
 }
 
-/** Returns a function that lists the operations that have started or ended since its last call. */
+/**
+ * Returns a function that lists the operations that have started or ended since
+ * its last call.
+ */
 export function trackChanges(history: readonly HistoryEntry[]): () => Change[] {
   let copiedCount = 0;
   /** The operations that had not ended when they were last copied. */

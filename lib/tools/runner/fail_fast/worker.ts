@@ -6,14 +6,17 @@ import { parseExact } from "../../../util/exact_json.ts";
 import { isCertainFailure } from "../conclusion.ts";
 import type { Update } from "./other_thread.ts";
 
-/** After a check, the thread rests this many times as long, so that the nodes keep their CPU time. */
-const REST = 10;
+/**
+ * After a check, the thread rests this many times as long, so that the nodes
+ * keep their CPU time.
+ */
+const REST_FACTOR = 10;
 
 const history: HistoryEntry[] = [];
 let isChanged = false;
 let restsUntilMs = 0;
 
-const say = joinParent<Update, true>(({ options, changes }) => {
+const send = joinParent<Update, true>(({ options, changes }) => {
   for (const { position, entry, result } of changes) {
     history[position] = { ...entry, result: result && parseExact(result) };
     isChanged = true;
@@ -22,6 +25,7 @@ const say = joinParent<Update, true>(({ options, changes }) => {
   if (!isChanged || startMs < restsUntilMs) return;
   isChanged = false;
   const workload = createWorkload(options.workload, options);
-  if (isCertainFailure(workload, history, options.availability)) say(true);
-  restsUntilMs = performance.now() + REST * (performance.now() - startMs);
+  if (isCertainFailure(workload, history, options.availability)) send(true);
+  restsUntilMs = performance.now() +
+    REST_FACTOR * (performance.now() - startMs);
 });

@@ -1,4 +1,7 @@
-/** Decides whether a program passes some samples. */
+/**
+ * Decides whether a program passes a sample: a fixed input with the lines that
+ * the program must print for it.
+ */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import { isObject } from "../../../util/is_object.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -7,13 +10,22 @@ import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
 import type { Output, Piping } from "./pipe.ts";
 import { readJson } from "./messages.ts";
 
-/** A handler may race with the end of the input, so a sample runs more than once. */
+/**
+ * A handler may race with the end of the input, so a sample runs more than
+ * once.
+ */
 const RUNS = { "real-time": 20, "virtual-time": 2, "once": 1 } as const;
-/** The number of runs with stdin open. A single one would blame the end of the input for a crash that happens by chance. */
+/**
+ * The number of runs with stdin open. A single one would blame the end of the
+ * input for a crash that happens by chance.
+ */
 const OPEN_RUNS = 5;
 /** The runs of a sample end sooner if they have taken this long, in ms. */
 const BUDGET_MS = 1000;
-/** The wait for missing lines while stdin stays open, in ms. It exceeds the usual timeouts of RPCs. */
+/**
+ * The wait for missing lines while stdin stays open, in ms. It exceeds the
+ * usual timeouts of RPCs.
+ */
 const OPEN_MS = 3000;
 
 /** Runs a sample in a new process. */
@@ -25,12 +37,15 @@ export interface SampleOptions {
   args: readonly string[];
 }
 
-/** The run of a sample that has failed, or else the first one with the fewest replies. */
+/**
+ * The most telling run of a sample: the run that failed, or else the first run
+ * with the fewest replies.
+ */
 export interface SampleResult extends Output, Comparison {
   sample: Sample;
-  /** The number of all its runs. */
+  /** The number of times that the sample has run. */
   runs: number;
-  /** The number of its runs that left a request unanswered. */
+  /** The number of runs that left a request unanswered. */
   incompleteRuns?: number;
   /** The arguments that Gyre has added to the user's. */
   addedArgs?: readonly string[];
@@ -40,7 +55,8 @@ export interface SampleResult extends Output, Comparison {
 
 /**
  * Checks a sample. A node on Gyre's library starts with a random `msg_id`, in
- * case it has restarted. No restart can happen here, so it is told to start at 0.
+ * case it has restarted. No restart can happen here, so it is told to start at
+ * 0.
  */
 export async function checkSample(
   sample: Sample,
@@ -77,13 +93,15 @@ async function runRepeatedly(
   };
   const first = await run(1);
   if (first.difference || !first.exit) return first;
-  // In virtual time, a write is so fast that a handler may always end before the main thread.
+  // In virtual time, a write is so fast that a handler may always finish before
+  // the main thread exits. So the repeats favour the main thread.
   const isSlowed = mode === "virtual-time";
   const results = [first];
   let { ms } = first;
   while (results.length < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
     const result = await run(results.length + 1, { favoursMain: isSlowed });
-    // Threads that are held up print in orders that a real machine rarely shows.
+    // Threads that are held up print in orders that a real machine rarely
+    // shows, so only missing lines count in such a run.
     if (isSlowed ? hasExitedEarly(result) : result.difference) return result;
     results.push(result);
     ms += result.ms;
@@ -98,7 +116,10 @@ function hasExitedEarly({ exit, lines, sample }: SampleResult): boolean {
   return exit !== undefined && lines.length < sample.expected.length;
 }
 
-/** Sets `losesAtEnd` for the first sample whose process has exited too early. More would take too long. */
+/**
+ * Sets `losesAtEnd` for the first sample whose process has exited too early.
+ * Examining more samples would take too long.
+ */
 export async function explainEarlyExit(
   results: readonly SampleResult[],
   pipe: Pipe,
@@ -111,6 +132,9 @@ export async function explainEarlyExit(
   early.losesAtEnd = await completesIfOpen(piping, pipe);
 }
 
+/**
+ * Runs a sample with stdin left open, and returns whether no line is missing.
+ */
 async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   const timeoutMs = Math.min(piping.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
@@ -121,12 +145,18 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   return true;
 }
 
-/** Lists the kinds of some lines, in a fixed order, because concurrent handlers print in any order. */
+/**
+ * Lists the kinds of some lines, in a fixed order, because concurrent handlers
+ * print in any order.
+ */
 function listKinds(lines: readonly string[]): string {
   return lines.map((line) => canonical(kindOf(line))).sort().join();
 }
 
-/** Returns only the type of a message, whose ids vary. Any other line counts in full, even a body without an envelope. */
+/**
+ * Returns only the type of a message, whose ids vary. Any other line counts in
+ * full, even a body without an envelope.
+ */
 function kindOf(line: string): unknown {
   const value = readJson(line);
   const body = isObject(value) ? value["body"] : undefined;

@@ -1,6 +1,7 @@
 /**
- * Compares a program's output with a sample. Exercises leave out the replies
- * that vary, so a sample with an unanswered request lists only the start.
+ * Compares a program's output with a sample: a fixed input with its expected
+ * lines. Samples leave out replies that vary. So if a request has no reply
+ * among the expected lines, those lines are only the start of the output.
  */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -13,20 +14,30 @@ import {
   requestsIn,
 } from "./messages.ts";
 
-/** A library answers with these errors if a handler is missing or has thrown. Another error may be the right reply. */
+/**
+ * A library answers with these errors if a handler is missing or has thrown.
+ * Another error may be the right reply.
+ */
 const UNHANDLED: readonly unknown[] = [ErrorCode.notSupported, ErrorCode.crash];
 
-/** The lists are empty if there is a difference. Users' scripts read these fields in `--json`. */
+/**
+ * The result of a comparison. Its lists are empty if there is a difference.
+ * Users' scripts read these fields in `--json`.
+ */
 export interface Comparison {
   difference: Difference | undefined;
   /** The messages after the expected lines. */
   uncompared: readonly string[];
   /** The requests whose reply is neither in the sample nor in the output. */
   unanswered: readonly Request[];
-  /** The requests whose reply is not in the sample, and is an error of {@linkcode UNHANDLED}. */
+  /**
+   * The requests whose reply is not in the sample, and is an error of
+   * {@linkcode UNHANDLED}.
+   */
   unhandled: readonly (Request & { code: number })[];
 }
 
+/** Compares the printed lines with a sample. */
 export function compare(sample: Sample, lines: readonly string[]): Comparison {
   const { input, expected } = sample;
   const requests = requestsIn(input);
@@ -45,7 +56,8 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
 
   const uncompared = lines.slice(expected.length);
   const replies = findReplies(unlisted, uncompared);
-  // An exercise may answer with text, and Gyre can't tell which request that is for.
+  // An exercise may answer with text, and Gyre can't tell which request that is
+  // for.
   const hasText = expected.some((line) => !readMessage(line));
   const unanswered = hasText
     ? []
@@ -58,6 +70,11 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
   return { difference, uncompared, unanswered, unhandled };
 }
 
+/**
+ * Finds the first wrong line.
+ *
+ * @param isPartial Whether further messages may follow the expected lines.
+ */
 function findDifference(
   expected: readonly string[],
   lines: readonly string[],
@@ -66,7 +83,8 @@ function findDifference(
   if (!isPartial) return firstDifference(expected, lines);
   const inStart = firstDifference(expected, lines.slice(0, expected.length));
   if (inStart) return inStart;
-  // A body alone is a message only in an exercise that prints it so.
+  // A body without an envelope counts as a message only if the expected lines
+  // have one too.
   const allowsBodies = expected.some((line) => !readMessage(line)?.envelope);
   const index = lines.findIndex((line, index) => {
     if (index < expected.length) return false;

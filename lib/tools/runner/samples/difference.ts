@@ -2,7 +2,10 @@
 import { canonical } from "../../../util/canonical.ts";
 import { readJson } from "./messages.ts";
 
-/** The first line of an output that differs. JSON has sorted keys, and no spaces. */
+/**
+ * The first line of an output that differs. If both lines are JSON, they are
+ * given with sorted keys and without spaces.
+ */
 export interface Difference {
   /** The line's number, from 1. */
   line: number;
@@ -16,6 +19,9 @@ export interface Difference {
   isOnlyMsgId?: true;
 }
 
+/**
+ * Returns the first line in which an output differs from the expected lines.
+ */
 export function firstDifference(
   expectedLines: readonly string[],
   foundLines: readonly string[],
@@ -29,7 +35,10 @@ export function firstDifference(
   return undefined;
 }
 
-/** Large integers keep all their digits, and 1.0 becomes 1. */
+/**
+ * Returns a line's JSON in canonical form, or `undefined` for text. Large
+ * integers keep all their digits, and 1.0 becomes 1.
+ */
 function canonicalJson(text = ""): string | undefined {
   const value = readJson(text);
   return value === undefined ? undefined : canonical(value);

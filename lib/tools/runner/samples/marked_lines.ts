@@ -1,4 +1,8 @@
-/** Shows an expected and a found line. Marks enclose their difference, and stay in place if a line wraps. */
+/**
+ * Shows an expected line above the line that a program printed. The marks « and
+ * » enclose their difference. Unlike a caret below, they stay in place if a
+ * line wraps.
+ */
 import { escapeInvisible } from "../../../util/characters.ts";
 import type { Difference } from "./difference.ts";
 import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
@@ -6,10 +10,14 @@ import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
 /** The most characters before, inside and after the marks. */
 const MAX_PART = 150;
 const MAX_LINE = 3 * MAX_PART;
-/** Match up to 30 characters of a word at the end or the start of a text. `\p{Cs}` is half of a surrogate pair. */
+/**
+ * Match up to 30 characters of a word at the end or the start of a text.
+ * `\p{Cs}` is half of a surrogate pair.
+ */
 const WORD_AT_END = /[\p{L}\p{Cs}\w]{0,30}$/u;
 const WORD_AT_START = /^[\p{L}\p{Cs}\w]{0,30}/u;
 
+/** Returns the two lines to print for a difference. */
 export function markedLines(difference: Difference): string[] {
   const [expected, found] = showBoth(difference);
   return [`expected  ${expected}`, `found     ${found}`];
@@ -41,7 +49,10 @@ function markDifference(expected: string, found: string): string[] {
   });
 }
 
-/** Returns the lengths of the common prefix and the common suffix, which don't overlap. */
+/**
+ * Returns the lengths of the common prefix and the common suffix, which don't
+ * overlap.
+ */
 function measureCommonEnds(
   a: string,
   b: string,

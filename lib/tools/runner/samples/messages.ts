@@ -1,4 +1,7 @@
-/** Reads the messages of a sample, and pairs its requests with their replies. */
+/**
+ * Reads the messages of a sample (a fixed input with its expected output), and
+ * pairs its requests with their replies.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { parseExact, parseUnsafeInteger } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -6,12 +9,14 @@ import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { isTooDeep } from "../../../util/json_depth.ts";
 
+/** A line that is a message, or only a message's body. */
 export interface SampleMessage {
-  /** Some exercises print only a body. It has no `src` and no `dest`. */
+  /** The whole message, or `undefined` if the line is only a body. */
   envelope: Record<string, unknown> | undefined;
   body: Record<string, unknown>;
 }
 
+/** An input line that asks for a reply. */
 export interface Request {
   /** The number of its line in the input, from 1. */
   line: number;
@@ -20,13 +25,16 @@ export interface Request {
   msgId: unknown;
 }
 
-/** Returns `undefined` for text. JSON that is nested too deeply counts as text. */
+/**
+ * Parses a line, or returns `undefined` if it is text. JSON that is nested too
+ * deeply counts as text.
+ */
 export function readJson(line: string): unknown {
   if (isTooDeep(line)) return undefined;
   return orElse(() => parseExact(line, parseUnsafeInteger), undefined);
 }
 
-/** Returns `undefined` for a line that is neither a message nor a body. */
+/** Parses a message or a body. Returns `undefined` for any other line. */
 export function readMessage(line: string): SampleMessage | undefined {
   // A failed parse is slow, and most broken lines don't look like an object.
   const text = line.trim();
@@ -48,7 +56,10 @@ export function requestsIn(input: readonly string[]): Request[] {
   });
 }
 
-/** Returns the reply to each request that has one. Requests with the same id need a reply each. */
+/**
+ * Returns the reply to each request that has one. Requests with the same id
+ * need a reply each.
+ */
 export function findReplies(
   requests: readonly Request[],
   output: readonly string[],

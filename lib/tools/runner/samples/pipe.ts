@@ -1,4 +1,7 @@
-/** Pipes a sample into a new process, as `program < input` does, and collects its output. */
+/**
+ * Pipes the input of a sample (a fixed input with its expected output) into a
+ * new process, as `program < input` does, and collects the process's output.
+ */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import { IN_REAL_TIME } from "../../process/guest.ts";
 import {
@@ -11,9 +14,13 @@ import {
 import { deferred } from "../../../util/deferred.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 
-/** A program is ended if it prints this many lines besides the expected ones and a reply to each line of the input. It may never stop. */
+/**
+ * A program is ended if it prints this many lines besides the expected ones and
+ * a reply to each line of the input. It may never stop.
+ */
 const MAX_EXTRA_LINES = 1000;
 
+/** The output of one process, and the way in which it ended. */
 export interface Output {
   lines: string[];
   /** The last lines of stderr. */
@@ -28,15 +35,20 @@ export interface Output {
   unsupported?: string;
 }
 
+/** A sample, and the way in which to run it. */
 export interface Piping extends Sample, Pick<ProcessOptions, "favoursMain"> {
   /** The program's arguments. */
   args: readonly string[];
-  /** Whether stdin stays open. The run then ends at the expected number of lines. */
+  /**
+   * Whether stdin stays open. The run then ends at the expected number of
+   * lines.
+   */
   staysOpen?: boolean;
 }
 
 /**
- * Feeds a sample's input to a new process, and returns what it printed and how it ended.
+ * Feeds a sample's input to a new process, and returns what it printed and how
+ * it ended.
  *
  * @throws {Error} The program can't be started, or the signal has aborted.
  */
@@ -83,7 +95,7 @@ export async function pipeSample(
   const ending = await ended.promise;
   const printed = { lines, isCut: lines.length === maxLines };
   const output = {
-    ...findLack(process, lines.length, expected.length),
+    ...findUnsupportedNeed(process, lines.length, expected.length),
     ...ending,
     ...collectOutput(process, printed),
     ms: (time.nowUs() - startUs) / 1000,
@@ -95,8 +107,10 @@ export async function pipeSample(
   return output;
 }
 
-/** Blames missing lines on virtual time if it has refused the process something. */
-function findLack(
+/**
+ * Blames missing lines on virtual time if it has refused the process something.
+ */
+function findUnsupportedNeed(
   { needed }: NodeProcess,
   lineCount: number,
   expectedCount: number,
@@ -107,7 +121,10 @@ function findLack(
   return { unsupported };
 }
 
-/** Adds the log to the lines of a process, and its unfinished last line unless the output was cut. */
+/**
+ * Adds the log to the lines of a process, and its unfinished last line unless
+ * the output was cut.
+ */
 function collectOutput(
   { unfinished, log }: NodeProcess,
   { lines, isCut }: Pick<Output, "lines" | "isCut">,

@@ -1,4 +1,6 @@
-/** The results of samples in words. */
+/**
+ * Describes the results of samples: fixed inputs with their expected outputs.
+ */
 import { exitText } from "../../process/machine.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
@@ -9,9 +11,10 @@ import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
+/** The number of log lines that are shown, and the most characters of each. */
 const LOG = { lines: 8, width: 200 };
 
-function differenceOf({ difference, sample }: SampleResult): Difference {
+function requireDifference({ difference, sample }: SampleResult): Difference {
   if (!difference) throw new Error(`${sample.name} has not failed`);
   return difference;
 }
@@ -27,9 +30,10 @@ function differenceText(
   result: SampleResult,
 ): string {
   const { sample, exit, lines } = result;
-  const { line, expected, found, allowsMessages, isOnlyMsgId } = differenceOf(
-    result,
-  );
+  const { line, expected, found, allowsMessages, isOnlyMsgId } =
+    requireDifference(
+      result,
+    );
   if (isOnlyMsgId) {
     return `the output differs only in msg_id, first in line ${line}`;
   }
@@ -47,7 +51,7 @@ function differenceText(
 /** Shows the difference, the end of stderr, and any cause. */
 export function evidenceLines(result: SampleResult): string[] {
   const { log, losesAtEnd } = result;
-  const difference = differenceOf(result);
+  const difference = requireDifference(result);
   const lines = [...markedLines(difference), ...logLines(log)];
   if (losesAtEnd) {
     lines.push(
@@ -59,6 +63,7 @@ export function evidenceLines(result: SampleResult): string[] {
   return lines;
 }
 
+/** Quotes the last lines of a program's stderr. */
 export function logLines(log: readonly string[]): string[] {
   if (log.length === 0) return [];
   const end = log.slice(-LOG.lines)
@@ -66,7 +71,10 @@ export function logLines(log: readonly string[]): string[] {
   return ["The end of stderr:", ...end];
 }
 
-/** Gives advice only for a sample whose ids count from 0. Others may have no `msg_id`, or skip some. */
+/**
+ * Says how to number the messages. It advises only for a sample whose ids count
+ * up from 0, because other samples may have no `msg_id`, or skip some.
+ */
 function msgIdAdvice(result: SampleResult): string[] {
   const countsFromZero = result.sample.expected.every((line, index) =>
     readMessage(line)?.body["msg_id"] === index
@@ -79,14 +87,19 @@ function msgIdAdvice(result: SampleResult): string[] {
     : [fix];
 }
 
-/** Returns the arguments that Gyre has added for some of the samples, if any. */
+/**
+ * Returns the arguments that Gyre has added for some of the samples, if any.
+ */
 export function addedArguments(
   results: readonly SampleResult[],
 ): string | undefined {
   return results.find(({ addedArgs }) => addedArgs)?.addedArgs?.join(" ");
 }
 
-/** Returns a hint if a program has printed the right lines, but has not ended well. */
+/**
+ * Returns a hint if a program has printed the right lines, but has not ended
+ * well.
+ */
 export function exitHints(results: readonly SampleResult[]): string[] {
   const result = results.find(({ difference, exit }) =>
     !difference && exit?.code !== 0

@@ -1,13 +1,12 @@
-/** Checks a workload's own samples before its test. */
+/**
+ * Runs a workload's samples (fixed inputs with expected outputs) before its
+ * test.
+ */
 import { type Problem, toFindings } from "../../../testing/checkers/finding.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import type { TestOptions } from "../options.ts";
-import {
-  type LogOption,
-  type ProcessesContext,
-  toLogOption,
-} from "../processes.ts";
+import { logFileIn, type ProcessesContext } from "../processes.ts";
 import {
   checkSample,
   explainEarlyExit,
@@ -18,6 +17,7 @@ import {
 import { pipeSample } from "./pipe.ts";
 import { evidenceLines, failureText } from "./words.ts";
 
+/** The name of the check in the findings about samples. */
 export const SAMPLES_CHECK = "samples";
 
 /**
@@ -34,16 +34,16 @@ export async function runWorkloadSamples(
   >,
   signal: AbortSignal,
 ): Promise<SampleResult[]> {
-  const pipeWith = (log: LogOption): Pipe => (piping) => {
-    const program = { file, env, checkForStall, ...log };
+  const pipeWith = (logFile?: string): Pipe => (piping) => {
+    const program = { file, env, checkForStall, logFile };
     return pipeSample(piping, program, machine, signal);
   };
   const mode = chooseMode({ script, pace });
   const results = await Promise.all(samples.map((sample, i) => {
-    const log = toLogOption(logDirectory, `sample-${i + 1}`);
-    return checkSample(sample, pipeWith(log), { mode, args });
+    const logFile = logFileIn(logDirectory, `sample-${i + 1}`);
+    return checkSample(sample, pipeWith(logFile), { mode, args });
   }));
-  await explainEarlyExit(results, pipeWith({}), args);
+  await explainEarlyExit(results, pipeWith(), args);
   return results;
 }
 
@@ -54,6 +54,7 @@ function chooseMode(
   return pace ? "virtual-time" : "real-time";
 }
 
+/** Converts the results of samples to the findings of a test. */
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {
   if (results.length === 0) return [];
   const problems = results.flatMap((result): Problem[] => {

@@ -1,5 +1,4 @@
 /** Collects the data races and the stacks that the nodes' runtimes print. */
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Runtime } from "../../languages/runtime.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import { type Race, raceKey, RaceReader, withoutEchoes } from "./races.ts";
@@ -28,20 +27,23 @@ export class ThreadEvidence {
   /**
    * Follows the log of a new process.
    *
-   * @param counts Whether the test still runs. A program that is being ended may race with its own clean-up.
-   * @returns Takes a line, and returns whether it belongs to a report or to stacks.
+   * @param isUnderTest Whether the test still runs. A program that is being
+   * ended may race with its own clean-up.
+   * @returns A function that reads a line, and returns whether the line belongs
+   * to a race report or to stacks.
    */
-  follow(node: string, counts: () => boolean): (line: string) => boolean {
+  follow(node: string, isUnderTest: () => boolean): (line: string) => boolean {
     const reader = new RaceReader((race) => {
       const key = raceKey(race);
-      if (!counts() || this.#races.has(key)) return;
+      if (!isUnderTest() || this.#races.has(key)) return;
       this.#races.set(key, { node, ...race });
     });
     return (line) => {
-      if (reporterOfDeadlock(line) && counts()) this.expectStacks(node);
+      if (findDeadlockReporter(line) && isUnderTest()) this.expectStacks(node);
       const dump = this.#dumps.get(node);
       if (dump === undefined) return reader.read(line);
-      // A loop may log many lines before the first stack.
+      // A loop may log many lines before the first stack. If the buffer fills
+      // up without one, start again.
       if (dump.length === MAX_DUMP_LINES - 1 && !parseStacks(node, dump)) {
         dump.length = 0;
       }
@@ -50,34 +52,21 @@ export class ThreadEvidence {
     };
   }
 
-  /** Takes the rest of a node's log for its stacks. */
+  /** Treats the rest of a node's log as a dump of its stacks. */
   expectStacks(node: string): void {
     if (!this.#dumps.has(node)) this.#dumps.set(node, []);
   }
 
-  /** Returns the runtime that has ended a node because none of its threads could run, if any. */
+  /**
+   * Returns the runtime that has ended a node because none of its threads could
+   * run, if any.
+   */
   deadlockOf(node: string): Runtime | undefined {
-    return reporterOfDeadlock(this.#dumps.get(node)?.[0] ?? "");
+    return findDeadlockReporter(this.#dumps.get(node)?.[0] ?? "");
   }
 }
 
-function reporterOfDeadlock(line: string): Runtime | undefined {
+/** Returns the runtime that announces a deadlock with this log line, if any. */
+function findDeadlockReporter(line: string): Runtime | undefined {
   return RUNTIMES.find(({ stacks }) => stacks?.deadlock === line);
-}
-
-/**
- * Returns the nodes that may be stuck: those that did not answer their last request.
- *
- * @param countsAll Whether any request without a reply counts.
- */
-export function silentNodes(
-  history: readonly HistoryEntry[],
-  countsAll: boolean,
-): string[] {
-  const silent = new Set<string>();
-  for (const { node, unanswered } of history) {
-    if (unanswered) silent.add(node);
-    else if (!countsAll) silent.delete(node);
-  }
-  return [...silent];
 }

@@ -7,18 +7,23 @@ export interface Access {
   isWrite: boolean;
   /** The innermost frame of the user's code, if the report has one. */
   frame: Frame | undefined;
-  /** The function of a library that the user's code has called, if the access is inside that. */
+  /**
+   * The function of a library that the user's code has called, if the access is
+   * inside that.
+   */
   inside?: string | undefined;
   lock?: HeldLock | undefined;
 }
 
-/** Two accesses to the same memory that nothing orders, the earlier one first. */
+/**
+ * Two accesses to the same memory that nothing orders, the earlier one first.
+ */
 export interface Race {
   node: string;
   accesses: readonly [Access, Access];
-  /** The way to get files and lines, if the report has none. */
+  /** Advice on how to get files and lines, if the report has none. */
   forLines?: string | undefined;
-  /** The seed whose run had it, if that is not the run that is shown. */
+  /** The seed whose run had the race, if that is not the run that is shown. */
   seed?: number;
 }
 
@@ -32,9 +37,12 @@ function placeKey({ frame }: Access): string {
 }
 
 /**
- * Leaves out a race with a write inside a library if its other line is part of a race in
- * the user's own code. If a line reads a list without a lock, it also races with the
- * function that has filled the list, such as `json.Unmarshal`.
+ * Leaves out echoes: races with a write inside a library, whose other line also
+ * races with the user's own code. For example, a line that reads a list without
+ * a lock also races with the function that has filled the list, such as
+ * `json.Unmarshal`.
+ *
+ * @param others Further races that may make one of `races` an echo.
  */
 export function withoutEchoes<T extends Pick<Race, "accesses">>(
   races: readonly T[],
@@ -58,12 +66,15 @@ export function withoutEchoes<T extends Pick<Race, "accesses">>(
 /** The line before and after a report. */
 export const REPORT_BORDER = "==================";
 const FORMATS = all("races");
-/** Matches the heading of an access, such as "Previous write at 0x1" or "Read of size 8". */
+/**
+ * Matches the heading of an access, such as "Previous write at 0x1" or "Read of
+ * size 8".
+ */
 const ACCESS = /^\s*(?:previous )?(?:atomic )?(read|write) (?:at|of size) /i;
-/** The sections after the two accesses. */
+/** Matches the headings of the sections after the two accesses. */
 const FURTHER =
   /^\s*(Goroutine \d|Location is|Thread T\d|Mutex M\d|As if sync)/;
-/** A report that is longer has lost its end. */
+/** A report with this many lines is assumed to have lost its closing border. */
 const MAX_LINES = 2000;
 
 type Report = Omit<Race, "node">;
@@ -78,7 +89,7 @@ export class RaceReader {
     this.#onRace = onRace;
   }
 
-  /** Takes a line of the log. Returns whether it stands in a report. */
+  /** Reads a line of the log. Returns whether the line is part of a report. */
   read(line: string): boolean {
     const started = FORMATS.find(({ heading }) => line.startsWith(heading));
     if (started) this.#report = { format: started, lines: [] };

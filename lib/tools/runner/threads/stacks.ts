@@ -7,12 +7,21 @@ export interface Stacks {
   node: string;
   /** The runtime's word for a thread. */
   unit: string;
+  /** The places at which threads are blocked. */
   waits: readonly Wait[];
-  /** The frames of the user's code in each thread that has any, innermost first. */
+  /**
+   * The frames of the user's code in each thread that has any, innermost first.
+   */
   threads: readonly (readonly Frame[])[];
-  /** The same for the threads that were not waiting, if the runtime can tell. */
+  /**
+   * Like `threads`, for the threads that were not waiting, if the runtime can
+   * tell.
+   */
   running?: Stacks["threads"] | undefined;
-  /** The same for the threads that were waiting for another one, if the runtime can tell. */
+  /**
+   * Like `threads`, for the threads that were waiting for another thread, if
+   * the runtime can tell.
+   */
   parked?: Stacks["threads"] | undefined;
   /** Whether further threads are missing in the dump. */
   isPartial: boolean;
@@ -28,18 +37,20 @@ export function parseStacks(
   if (format === undefined) return undefined;
   const { unit, heading, framesOf, waitOf, isPartial, deadlock } = format;
   const starts = lines.flatMap((line, i) => heading.test(line) ? i : []);
-  const parts = starts.map((start, i) => lines.slice(start, starts[i + 1]));
+  const threadDumps = starts.map((start, i) =>
+    lines.slice(start, starts[i + 1])
+  );
   const isDeadlocked = lines.some((line) => line === deadlock);
   const ownFrames = (threads: string[][]) =>
-    threads.map((part) => framesOf(part).filter(({ isOwn }) => isOwn))
+    threads.map((dump) => framesOf(dump).filter(({ isOwn }) => isOwn))
       .filter(({ length }) => length > 0);
   return {
     node,
     unit,
-    waits: parts.flatMap((part) => waitOf(part, isDeadlocked) ?? []),
-    threads: ownFrames(parts),
-    running: format.running && ownFrames(format.running(parts)),
-    parked: format.isParked && ownFrames(parts.filter(format.isParked)),
+    waits: threadDumps.flatMap((dump) => waitOf(dump, isDeadlocked) ?? []),
+    threads: ownFrames(threadDumps),
+    running: format.running && ownFrames(format.running(threadDumps)),
+    parked: format.isParked && ownFrames(threadDumps.filter(format.isParked)),
     isPartial: isPartial?.(lines) ?? false,
   };
 }

@@ -133,7 +133,7 @@ Deno.test("a workload's samples have their own logs, and run once in a search", 
   const run = async (changes: Partial<TestOptions>) => {
     const logs = new Set<string>();
     const machine = machineWith(({ onLine, onExit, logFile }) => {
-      logs.add(logFile.replace("\\", "/"));
+      logs.add(String(logFile).replace("\\", "/"));
       onLine("x");
       onExit(EXIT);
     });
