@@ -1,4 +1,8 @@
-/** Files that a build creates. The binary and the npm package contain them, and a checkout builds them on demand. */
+/**
+ * Locates, builds and reads assets: large generated files that Gyre needs at
+ * run time. The binary and the npm package contain them, and a checkout builds
+ * them on demand.
+ */
 import type { Buffer } from "node:buffer";
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -7,13 +11,16 @@ import { fileURLToPath } from "node:url";
 import { IS_PACKAGE, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
 import { unpack } from "./files.ts";
 
-/** The player of reports, the playground's page, and the npm package's files for `gyre new`. */
+/**
+ * The player of reports, the playground's page, and the npm package's files for
+ * `gyre new`.
+ */
 export type Asset = "player.txt" | "playground.html" | "package.json.gz";
 
 /** One of the builds that bring an asset up to date. */
 export interface BuildStep {
   asset: Asset;
-  /** Its position, from 1 to `total`. */
+  /** The position of the step, from 1 to `total`. */
   number: number;
   total: number;
 }
@@ -37,6 +44,7 @@ export const PACKAGE_ASSETS: readonly Asset[] = [
 
 /** The time limit of a build, which downloads packages the first time. */
 const BUILD_MS = 300_000;
+/** The inputs that all assets share. */
 const CODE = ["deno.json", "lib", "playground", "scripts"];
 /** The files and folders of a checkout from which each asset is built. */
 const INPUTS: Readonly<Record<Asset, readonly string[]>> = {
@@ -69,7 +77,8 @@ function inCheckout(path: string): string {
 
 /**
  * Returns the time of the last change in a file or folder; 0 if it is missing.
- * A checkout runs in Deno, whose own functions take a third of the time of `node:fs`.
+ * A checkout runs in Deno, whose own functions take a third of the time of
+ * `node:fs`.
  */
 function changedAt(path: string): number {
   try {
@@ -86,7 +95,7 @@ function changedAt(path: string): number {
 /**
  * Reads an asset. A checkout first builds it, if it is missing or outdated.
  *
- * @param announce Is called before each step of the build.
+ * @param announce Called before each step of the build.
  * @throws {Error} The build failed.
  */
 export function readAsset(
@@ -102,7 +111,8 @@ export function readAsset(
   if (IS_SOURCE || IS_PACKAGE || name !== "playground.html") {
     return readFileSync(assetPath(name));
   }
-  // The binary has this large file only once, because each of its nodes reads all of it.
+  // To stay small, the binary holds this large file only inside the packed npm
+  // package. Each node that the binary runs reads the whole binary.
   const files = unpack(readAsset("package.json.gz"));
   const asset = files.get(`dist/npm/lib/assets/${name}`);
   if (asset === undefined) throw new Error(`this binary lacks ${name}`);
@@ -113,7 +123,10 @@ function announceOnTerminal({ asset }: BuildStep): void {
   if (process.stderr.isTTY) console.error(`Building dist/${asset} …`);
 }
 
-/** Returns the steps that build an asset, after the outdated ones that it contains. */
+/**
+ * Returns the steps that build an asset, after the outdated ones that it
+ * contains.
+ */
 function planBuild(name: Asset): BuildStep[] {
   const parts = name === "package.json.gz" ? PACKAGE_ASSETS : [];
   const assets = [...parts.filter((part) => !isCurrent(part)), name];

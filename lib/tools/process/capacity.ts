@@ -11,21 +11,33 @@ const FILES_PER_PROCESS = 4;
 const OWN_FILES = 64;
 /** The memory that is reserved for each process. */
 const BYTES_PER_PROCESS = 48e6;
-/** A machine is full if it has less free memory than this, or than half of its total. */
+/**
+ * A machine is full if it has less free memory than this, or than half of its
+ * total.
+ */
 const SPARE_BYTES = 1e9;
 /** The length of one sample of the load. */
 const SAMPLE_MS = 50;
-/** A timer that is later than this shows that Gyre itself lacks CPU time, in ms. */
+/**
+ * A timer that is later than this shows that Gyre itself lacks CPU time, in ms.
+ */
 const MAX_LATE_MS = 15;
 /** A machine is free if this share of one core is idle. */
 const MIN_IDLE_CORES = 0.4;
-/** A single sample is too short to tell a free machine from a gap in its load. */
+/**
+ * A single sample is too short to tell a free machine from a gap in its load.
+ */
 const SAMPLES = 6;
 const MIN_FREE_SAMPLES = 5;
 
-/** "busy": no core is idle, but a process that wakes up gets one soon. */
+/**
+ * The load of a machine. "free": a core is idle. "busy": no core is idle, but a
+ * process that wakes up gets one soon. "full": memory is short, or timers are
+ * late.
+ */
 export type Load = "free" | "busy" | "full";
 
+/** The room that this machine has for further processes. */
 export interface Capacity {
   /** The number of processes that open files and memory allow. */
   processes: number;
@@ -33,6 +45,7 @@ export interface Capacity {
   load(): Promise<Load>;
 }
 
+/** Returns the capacity of this machine, within the limits of any container. */
 export function measureCapacity(
   memory: MemoryShare = memoryShare(),
 ): Capacity {
@@ -43,7 +56,10 @@ export function measureCapacity(
   return { processes, load: () => sampleLoad(memory) };
 }
 
-/** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
+/**
+ * Watches a machine for a third of a second. Returns whether it had CPU time to
+ * spare nearly throughout.
+ */
 export async function staysFree(
   capacity: Pick<Capacity, "load"> = { load: () => sampleLoad(memoryShare()) },
 ): Promise<boolean> {
@@ -76,6 +92,7 @@ export function judgeLoad(
   return spareCores >= MIN_IDLE_CORES ? "free" : "busy";
 }
 
+/** Whether too little memory is free to start further processes. */
 export function lacksMemory(memory: MemoryShare): boolean {
   // macOS keeps almost no memory free.
   return process.platform !== "darwin" &&
@@ -86,7 +103,8 @@ export function lacksMemory(memory: MemoryShare): boolean {
  * Starts to watch the cores that Gyre may use.
  *
  * @param idleTimes Returns the idle time of each core of the host, in ms.
- * @returns A function that takes the time since then in ms, and returns the number of unused cores.
+ * @returns A function that takes the time since then in ms, and returns the
+ * number of unused cores.
  */
 export function watchCores(
   { cores, quota }: CpuShare,

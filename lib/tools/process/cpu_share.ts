@@ -1,15 +1,21 @@
-/** The CPU time that Linux lets this process use, under `taskset` or in a container. */
+/**
+ * The CPU time that Linux lets this process use, under `taskset` or in a
+ * container.
+ */
 import { posix } from "node:path";
 import process from "node:process";
 import { CGROUPS, findGroups, type Read, readWithCat } from "./cgroups.ts";
 
+/** The limits on this process's use of the CPU. */
 export interface CpuShare {
-  /** The numbers of the cores that it may run on; missing if they aren't known. */
+  /**
+   * The numbers of the cores that the process may run on, if they are known.
+   */
   cores?: readonly number[] | undefined;
   quota?: Quota | undefined;
 }
 
-/** The tightest limit of its control groups. */
+/** The tightest CPU limit among the process's control groups. */
 export interface Quota {
   /** The CPU time per second, in cores. */
   cores: number;
@@ -19,12 +25,14 @@ export interface Quota {
 
 let cached: CpuShare | undefined;
 
+/** Returns the limits of this process. They are read only once. */
 export function cpuShare(): CpuShare {
   return cached ??= process.platform === "linux"
     ? readCpuShare(readWithCat)
     : {};
 }
 
+/** Reads the limits from `/proc` and `/sys`. */
 export function readCpuShare(read: Read): CpuShare {
   const [, list] = /^Cpus_allowed_list:\s*(\S+)/m
     .exec(read("/proc/self/status")) ?? [];
@@ -44,7 +52,7 @@ function expandRange(range: string): number[] {
   return Array.from({ length }, (_, i) => Number(first) + i);
 }
 
-/** Without a quota, `cores` is not positive. */
+/** Reads the quota of a cgroup v2. Without a quota, `cores` is not positive. */
 function readQuotaV2(group: string, read: Read): Quota {
   const file = (name: string) => read(posix.join(CGROUPS, group, name));
   const [us, periodUs] = file("cpu.max").split(" ");

@@ -15,7 +15,10 @@ const ELF_HEADER = { abi: 7, processor: 18 };
 // The first bytes of programs, in hex.
 const ELF = "7f454c46";
 const WINDOWS = "4d5a";
-/** A program for one processor, or a universal one. Java's classes also start with "cafebabe". */
+/**
+ * Matches a macOS program for one processor, or a universal one. Java's classes
+ * also start with "cafebabe", but not with the zeros after it.
+ */
 const MACH_O = /^(c[ef]faedfe|cafebabe000000)/;
 const NAMES: Readonly<Record<string, string>> = {
   linux: "Linux",
@@ -30,7 +33,9 @@ const CANT_EXECUTE = 126;
 /** An emulated program is ended after this long, in ms. */
 const TRY_MS = 1000;
 
-/** The system and the processor that a program needs, as far as they are known. */
+/**
+ * The system and the processor that a program needs, as far as they are known.
+ */
 interface Target {
   system?: string;
   processor?: string;
@@ -56,7 +61,7 @@ export function problemWithFormat(
   const runsInWsl = system === "win32" && env["WSL_DISTRO_NAME"] !== undefined;
   if (runsInWsl) return undefined;
   if (system !== platform) return describe(system, platform);
-  if (processor === arch || isEmulated(path)) return undefined;
+  if (processor === arch || tryEmulation(path)) return undefined;
   return describe(processor, arch);
 }
 
@@ -73,8 +78,11 @@ function readTarget(start: Buffer): Target {
   return { system: "linux", processor: processor ?? "another processor" };
 }
 
-/** Only a try shows whether Linux has an emulator for a processor. */
-function isEmulated(path: string): boolean {
+/**
+ * Tries to run a program, and returns whether the kernel could start it. No
+ * other check shows whether Linux has an emulator for its processor.
+ */
+function tryEmulation(path: string): boolean {
   const { status } = spawnSync("/bin/sh", ["-c", 'exec "$0"', path], {
     stdio: "ignore",
     timeout: TRY_MS,

@@ -27,7 +27,9 @@ export function readFiles(root: string, paths: readonly string[]): Files {
   return files;
 }
 
-/** Writes files below `root`. Scripts that start with `#!` become executable. */
+/**
+ * Writes files below `root`. Scripts that start with `#!` become executable.
+ */
 export function writeFiles(root: string, files: Files): void {
   for (const [path, bytes] of files) {
     const file = join(root, path);
@@ -37,14 +39,16 @@ export function writeFiles(root: string, files: Files): void {
   }
 }
 
-/** Puts files into one asset. */
+/**
+ * Serializes files as gzipped JSON. Latin-1 maps each byte to one character.
+ */
 export function pack(files: Files): Buffer {
   const entries = [...files]
     .map(([path, bytes]) => [path, bytes.toString("latin1")]);
   return gzipSync(JSON.stringify(entries));
 }
 
-/** Takes files out of an asset. */
+/** Restores the files that {@linkcode pack} has serialized. */
 export function unpack(asset: Uint8Array): Files {
   const entries: [string, string][] = JSON.parse(gunzipSync(asset).toString());
   return new Map(

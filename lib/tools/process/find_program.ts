@@ -15,7 +15,10 @@ export function findProgram(name: string): string | undefined {
     .flatMap((directory) => listSpellings(join(directory, name))).find(isFile);
 }
 
-/** Adds the extension that one may leave out, as in "node" for "node.exe". Other paths stay as they are. */
+/**
+ * Adds an extension that Windows lets users leave out, turning "node" into
+ * "node.exe". Other paths stay as they are.
+ */
 export function withExtension(path: string): string {
   return listSpellings(path).find(isFile) ?? path;
 }
@@ -42,7 +45,10 @@ function isFile(path: string): boolean {
   }
 }
 
-/** A program from the Microsoft Store is a special link, which can be started but not followed. */
+/**
+ * Whether a path is the special link of a program from the Microsoft Store,
+ * which can be started but not followed.
+ */
 function isAlias(path: string): boolean {
   return system.extensions.length > 0 &&
     orElse(() => !lstatSync(path).isDirectory(), false);

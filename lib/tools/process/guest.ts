@@ -1,4 +1,7 @@
-/** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
+/**
+ * The interface of a guest: a program that runs only when it is told to, so
+ * that its time can be simulated. It is either a traced process or WebAssembly.
+ */
 import type { Random } from "../../util/random.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import type { NodeExperiment } from "./lock_experiment.ts";
@@ -7,38 +10,49 @@ import type { NodeClock } from "./node_clock.ts";
 
 /** A program whose time, input and random numbers are all under control. */
 export interface Guest {
-  /** Adds bytes to its stdin. It reads them when it runs. */
+  /** Adds bytes to the guest's stdin. The guest reads them when it runs. */
   write(bytes: Uint8Array): void;
-  /** Closes its stdin, after the bytes so far. */
+  /** Closes the guest's stdin, after the bytes so far. */
   endInput(): void;
   /**
-   * Runs it until it waits or ends, but for at most `calls` system calls.
+   * Runs the guest until it waits or ends, but for at most `calls` system
+   * calls.
    *
-   * @returns The time of its clock at which it wants to continue, in ns: `Infinity`
-   * if it waits only for input, and `undefined` if it is still busy.
+   * @returns The time on the guest's clock at which it wants to continue, in
+   * ns: `Infinity` if it waits only for input, and `undefined` if it is still
+   * busy.
    * @throws {Unsupported}
    */
   run(calls: number): number | undefined;
-  /** Whether Gyre delays one of its threads, which would otherwise run. */
+  /**
+   * Whether Gyre delays one of the guest's threads, which would otherwise run.
+   */
   isHeldUp?(): boolean;
   usage(): Usage;
   coverage?(): Coverage | undefined;
-  /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
+  /**
+   * Measures the guest's CPU time. Only the difference across a call of `run`
+   * has a meaning.
+   */
   cpuMs?(): number;
-  /** Asks the probe inside it for a report. */
+  /** Asks the memory probe inside the guest for a report. */
   askProbe?(): void;
-  /** Reads the executables that its processes run. */
+  /** Reads the executables that the guest's processes run. */
   executables?(): Uint8Array[];
   /**
-   * Makes its runtimes print their stacks. Returns whether any of its processes can.
-   * An observer inside a process writes its report instead.
+   * Makes the guest's runtimes print their stacks, and returns whether any of
+   * its processes can. A process with an observer, which records the source
+   * line of each message, writes the observer's report instead.
    *
-   * @param loops Whether it is in an {@linkcode EndlessLoop}.
+   * @param loops Whether the guest is in an {@linkcode EndlessLoop}.
    */
   askForStacks?(loops: boolean): boolean;
-  /** Whether an observer inside one of its processes waits for `askForStacks`. */
+  /**
+   * Whether an observer inside one of the guest's processes waits for
+   * `askForStacks`.
+   */
   owesReport?(): boolean;
-  /** Ends it, if it still runs, and frees its resources. */
+  /** Ends the guest, if it still runs, and frees its resources. */
   kill(): void;
 }
 
@@ -47,23 +61,31 @@ export interface GuestHost {
   readonly clock: NodeClock;
   /** The number of guests that the test has started before this one. */
   readonly index: number;
-  /** In an experiment, this decides on the thread switches instead of the seed. */
+  /**
+   * In an experiment, this decides on the thread switches instead of the seed.
+   */
   readonly experiment?: NodeExperiment | undefined;
-  /** Returns a generator for one purpose. The seed, the guest and the purpose decide its numbers. */
+  /**
+   * Returns a generator for one purpose. The seed, the guest and the purpose
+   * decide its numbers.
+   */
   random(purpose: string): Random;
-  /** Takes bytes of its stdout. The guest may reuse them afterwards. */
+  /** Takes bytes of the guest's stdout. The guest may reuse them afterwards. */
   output(bytes: Uint8Array): void;
-  /** Takes bytes of its stderr. The guest may reuse them afterwards. */
+  /** Takes bytes of the guest's stderr. The guest may reuse them afterwards. */
   log(bytes: Uint8Array): void;
-  /** It has tried to use an address, or a system call, that virtual time doesn't have. */
+  /**
+   * The guest has tried to use an address, or a system call, that virtual time
+   * doesn't have.
+   */
   refused(refusal: Refusal): void;
-  /** It has ended by itself, during {@linkcode Guest.run}. */
+  /** The guest has ended by itself, during {@linkcode Guest.run}. */
   exited(exit: ProcessExit): void;
 }
 
 /** Creates the guests of one test. */
 export interface Guests {
-  /** Their working directory, if that is on the disk. */
+  /** The guests' working directory, if that is on the disk. */
   readonly cwd?: string;
   /** Prepares a program, without running any of its code. */
   create(
@@ -73,13 +95,16 @@ export interface Guests {
     >,
     host: GuestHost,
   ): Guest;
-  /** Frees its resources, after all guests were killed. */
+  /** Frees the shared resources, after all guests were killed. */
   close(): void;
 }
 
 /** A guest does something that can't be simulated. */
 export class Unsupported extends Error {
-  /** The user's next step, as a sentence without its full stop; empty if there is none. */
+  /**
+   * The user's next step, as a sentence without its full stop; empty if there
+   * is none.
+   */
   readonly nextStep: string;
 
   /** @param action Continues "n1 …", as in "stops a process with a signal". */
@@ -96,5 +121,8 @@ export class EndlessLoop extends Unsupported {}
 export const IN_REAL_TIME =
   "Test it in real time, which is the default of gyre test";
 
-/** A guest that computes this long without a system call is ended, in ms of real time. */
+/**
+ * A guest that computes this long without a system call is ended, in ms of real
+ * time.
+ */
 export const MAX_COMPUTE_MS = 5000;

@@ -15,25 +15,35 @@ import {
   splitFirstLine,
 } from "./program_file.ts";
 
-/** The change that Maelstrom needs on Windows. */
+/** The advice on how to let Maelstrom start a script on Windows. */
 const ON_WINDOWS = "a .cmd file that starts it";
 
-/** Matches `env` itself, one of its options, or a variable, such as "/usr/bin/env", "-S" or "A=1". */
+/**
+ * Matches `env` itself, one of its options, or a variable, such as
+ * "/usr/bin/env", "-S" or "A=1".
+ */
 const PART_OF_ENV = /(^|\/)env$|^-|=/;
 
 /** A script that Gyre starts with its interpreter. */
 export interface InterpretedScript
   extends Pick<Launch, "env" | "defaultArgs" | "substitute"> {
-  /** The interpreter's name, and its path if it is installed. */
+  /** The interpreter's name. */
   interpreter: string;
+  /** The interpreter's path, if it is installed. */
   bin: string | undefined;
   /** The arguments, up to the script. */
   args: readonly string[];
-  /** The change with which Maelstrom could start it, or "" if it needs none. */
+  /**
+   * The change after which Maelstrom could start the script, or "" if it needs
+   * none.
+   */
   forMaelstrom: string;
 }
 
-/** Returns the way to start a script in a known language or with `#!`, if the system can't start it. */
+/**
+ * Returns the way to start a script in a known language or with `#!`, if the
+ * system can't start it.
+ */
 export function findInterpreter(
   path: string,
   env: Variables = {},
@@ -44,7 +54,7 @@ export function findInterpreter(
   // Only `env` itself can apply the variables of a first line.
   const setsVariables = !isWindows && named.some((word) => /^\w+=/.test(word));
   if (scripts?.launch && !setsVariables) {
-    return asProject(path, scripts.launch, named, env);
+    return launchAsProject(path, scripts.launch, named, env);
   }
   const script = isWindows
     ? interpretOnWindows(path, scripts, named)
@@ -53,7 +63,8 @@ export function findInterpreter(
     return script;
   }
   const [name, ...options] = withoutEnv(named);
-  // A first line that names a version or a path has made the choice.
+  // If the first line names a version or a path, the user has chosen the
+  // interpreter. Otherwise prefer the project's own copy.
   if (name !== undefined && !findScriptsRunBy(name)) return script;
   const own = findProjectInterpreter(path, scripts, env);
   if (own === undefined) return script;
@@ -65,7 +76,10 @@ export function findInterpreter(
   };
 }
 
-/** Returns the copy of the interpreter that belongs to a script's project, such as that of a Python venv. */
+/**
+ * Returns the copy of the interpreter that belongs to a script's project, such
+ * as that of a Python venv.
+ */
 function findProjectInterpreter(
   path: string,
   { interpreterOf, printsPath }: Scripts,
@@ -77,14 +91,15 @@ function findProjectInterpreter(
 }
 
 /** Lets the script's language choose the interpreter. */
-function asProject(
+function launchAsProject(
   path: string,
   launch: NonNullable<Scripts["launch"]>,
   words: readonly string[],
   env: Variables,
 ): InterpretedScript | undefined {
   const named = withoutEnv(words);
-  // Unlike macOS, Linux passes all words after `env` as one, unless the first is -S.
+  // Unlike macOS, Linux passes all words after `env` as one, unless the first
+  // is -S.
   const isOneWord = process.platform === "linux" && named.length > 1 &&
     named.length === words.length - 1;
   const isStartable = named.length > 0 && !isOneWord && !isWindows &&
@@ -94,7 +109,9 @@ function asProject(
   return { ...launched, forMaelstrom: adviseOnLaunch(path, launched) };
 }
 
-/** Returns the change with which Maelstrom could start a script in the same way. */
+/**
+ * Returns the change with which Maelstrom could start a script in the same way.
+ */
 function adviseOnLaunch(path: string, { firstLine: command }: Launch): string {
   if (command === undefined) {
     return "a script that starts it with the options of its project";
@@ -135,7 +152,8 @@ function interpretOnPosix(
   if (!scripts || isStartable) return undefined;
   const [interpreter, ...args] = scripts.interpreter;
   const chmod = `chmod +x ${shownPath(path)}`;
-  // The script's own choice counts, unless that is just the usual one, or missing.
+  // The script's own choice counts, unless that is just the usual one, or
+  // missing.
   if (bin && existsSync(bin) && named.at(-1) !== interpreter) {
     return {
       interpreter: named.join(" "),
@@ -155,7 +173,10 @@ function interpretOnPosix(
   };
 }
 
-/** Windows ignores `#!`, and lacks the folders in that line. So Gyre takes only the name and the arguments. */
+/**
+ * Chooses an interpreter on Windows, which ignores `#!` and lacks the folders
+ * in that line. Only the line's program name and arguments are used.
+ */
 export function interpretOnWindows(
   path: string,
   scripts: Scripts | undefined,
@@ -165,7 +186,7 @@ export function interpretOnWindows(
   const [program, ...args] = own.length > 0 ? own : scripts?.interpreter ?? [];
   if (program === undefined) return undefined;
   const name = posix.basename(program);
-  // Python has other names there.
+  // Python has other names on Windows.
   const { aliases = [name] } = findScriptsRunBy(name) ?? {};
   const script = {
     args: [...args, path],
@@ -175,7 +196,8 @@ export function interpretOnWindows(
     const bin = locate(interpreter);
     if (bin !== undefined) return { ...script, interpreter, bin };
   }
-  // The line may name a version, such as python3.11, which Windows doesn't have by that name.
+  // The line may name a version, such as python3.11, which Windows doesn't have
+  // by that name.
   if (scripts && own.length > 0) return interpretOnWindows(path, scripts, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
@@ -186,18 +208,22 @@ function findScriptsRunBy(name: string): Scripts | undefined {
   );
 }
 
-/** Returns the path of an interpreter. Gyre's own Deno or Node.js may not be in the PATH. */
+/**
+ * Returns the path of an interpreter. Gyre's own Deno or Node.js may not be in
+ * the PATH.
+ */
 function locate(name: string): string | undefined {
   const { execPath } = process;
-  const found = findProgram(name) ??
+  const path = findProgram(name) ??
     (parse(execPath).name === name ? execPath : undefined);
   const input = findScriptsRunBy(name)?.printsPath;
-  if (found === undefined || input === undefined) return found;
-  // Without Python, Windows has a program of that name that only points to the Store.
-  return askForPath(found, input) || (isWindows ? undefined : found);
+  if (path === undefined || input === undefined) return path;
+  // Without Python, Windows has a program of that name that only points to the
+  // Store.
+  return askForPath(path, input) || (isWindows ? undefined : path);
 }
 
-/** Runs the program with which an interpreter prints its own path. */
+/** Asks an interpreter for its own path, by running `input` in it. */
 function askForPath(bin: string, input: string): string | undefined {
   const { file, args, ...quoting } = system.commandOf(bin, []);
   const { status, stdout } = spawnSync(file, args, {

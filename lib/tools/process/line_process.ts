@@ -1,4 +1,7 @@
-/** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
+/**
+ * A node as a process: it exchanges lines through stdin and stdout, and logs to
+ * stderr.
+ */
 import type { ChildProcess } from "node:child_process";
 import process from "node:process";
 import { deferred } from "../../util/deferred.ts";
@@ -19,28 +22,43 @@ import {
 /** Options of {@linkcode LineProcess.start}. */
 export interface LineProcessOptions extends ProcessOptions {
   /**
-   * Its working directory.
+   * The working directory.
    *
    * @default that of this process
    */
   cwd?: string;
-  /** Returns the time for which new input is held back, in ms, as if it were busy. */
+  /**
+   * Returns the time for which new input is held back, in ms, as if the process
+   * were busy.
+   */
   holdMs?: (() => number) | undefined;
 }
 
-/** How long a process may take to end after SIGTERM and the end of its input, in ms. */
+/**
+ * The time that a process gets to end after SIGTERM and the end of its input,
+ * in ms.
+ */
 const GRACE_MS = 300;
-/** How long the output of a killed process may stay open, in ms: a process that left its group may hold it. */
+/**
+ * The longest wait for a killed process's output to close, in ms. A child that
+ * has left the process group may keep it open.
+ */
 const CLOSE_MS = 1000;
 
-/** The coverage of each command. Finding it holds up all other runs. */
+/**
+ * For each command, the kinds of bugs that its runs could show. This is cached,
+ * because finding it out holds up all other runs.
+ */
 const coverages = new Map<string, Coverage>();
 
 /**
- * A running program. Signals reach all processes that it starts, and those end with it.
+ * A running program. Signals reach all processes that it starts, and those end
+ * with it.
  */
 export class LineProcess implements NodeProcess {
-  /** Resolves when the process has ended and all of its output has been read. */
+  /**
+   * Resolves when the process has ended and all of its output has been read.
+   */
   readonly exited: Promise<ProcessExit>;
   readonly pid: number;
   readonly #child: ChildProcess;
@@ -74,7 +92,7 @@ export class LineProcess implements NodeProcess {
     stdout.once("end", () => output.endStdout());
     stderr.on("data", (bytes: Uint8Array) => output.stderr(bytes));
     this.#stdin = stdin;
-    stdin.on("error", () => {}); // it has closed its input, or has ended
+    stdin.on("error", () => {}); // the process has closed its input, or has ended
     const allRead = Promise.all(
       [stdout, stderr].map((stream) =>
         new Promise((resolve) => stream.once("end", resolve))
@@ -83,7 +101,10 @@ export class LineProcess implements NodeProcess {
     this.exited = this.#awaitEnd(allRead, options.onExit);
   }
 
-  /** Ends all that the process has started once it exits, and closes its output. */
+  /**
+   * Waits for the process to exit, then kills its children and closes its
+   * output.
+   */
   async #awaitEnd(
     allRead: Promise<unknown>,
     onExit: ProcessOptions["onExit"],
@@ -124,24 +145,27 @@ export class LineProcess implements NodeProcess {
     });
   }
 
-  /** The latest lines of its stderr. */
+  /** The latest lines of the process's stderr. */
   get log(): readonly string[] {
     return this.#output.log;
   }
 
-  /** The size of the input that doesn't fit into its pipe yet, in bytes, approximately. */
+  /**
+   * The size of the input that doesn't fit into the process's pipe yet, in
+   * bytes, approximately.
+   */
   get unread(): number {
     return this.#stdin.writableLength + this.#unsent.length;
   }
 
-  /** The text in its stdout since the last line break. */
+  /** The text in the process's stdout since the last line break. */
   get unfinished(): string {
     return this.#output.unfinished;
   }
 
   /**
-   * Writes a line to its stdin. All lines of one turn of the event loop are
-   * written together.
+   * Writes a line to the process's stdin. All lines of one turn of the event
+   * loop are written together.
    *
    * @param line The line, without a line break.
    */
@@ -154,7 +178,9 @@ export class LineProcess implements NodeProcess {
     this.#unsent += line + "\n";
   }
 
-  /** Closes its stdin. Most programs then flush their output and end. */
+  /**
+   * Closes the process's stdin. Most programs then flush their output and end.
+   */
   endInput(): void {
     this.#write();
     this.#stdin.end();
@@ -185,7 +211,7 @@ export class LineProcess implements NodeProcess {
     signalRuntimes(this.#tree, "probe");
   }
 
-  /** Makes its runtime print the stacks of its threads to its log. */
+  /** Makes the process's runtime print the stacks of its threads to its log. */
   async dumpStacks(): Promise<void> {
     if (this.#isOver) return;
     const sent = this.#outputBytes;
@@ -198,12 +224,13 @@ export class LineProcess implements NodeProcess {
   }
 
   /**
-   * Ends the process: by SIGTERM and the end of its input, then by SIGKILL. Windows has no SIGTERM.
+   * Ends the process: by SIGTERM and the end of its input, then by SIGKILL.
+   * Windows has no SIGTERM.
    *
-   * @param graceMs How long it may take before it is killed.
+   * @param graceMs The time after which the process is killed.
    */
   async stop(graceMs: number = GRACE_MS): Promise<ProcessExit> {
-    this.signal("SIGCONT"); // else a paused one would not notice
+    this.signal("SIGCONT"); // a paused process would not notice SIGTERM
     this.signal("SIGTERM");
     this.#stdin.end();
     const killing = setTimeout(() => this.signal("SIGKILL"), graceMs);

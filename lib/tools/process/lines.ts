@@ -11,7 +11,7 @@ export interface LineReader {
   onLongLine(start: string): void;
 }
 
-/** Takes bytes, and passes on lines. */
+/** Decodes chunks of UTF-8, and passes each complete line to a reader. */
 export class LineSplitter {
   /** The text after the last line break. */
   unfinished = "";
@@ -24,6 +24,7 @@ export class LineSplitter {
     this.#reader = reader;
   }
 
+  /** Adds a chunk, which may end in the middle of a line or a character. */
   write(bytes: Uint8Array): void {
     const text = this.#decoder.decode(bytes, { stream: true });
     let from = 0;

@@ -9,11 +9,14 @@ import {
   writeSync,
 } from "node:fs";
 
-/** The size of a batch in bytes, and the longest time for which it waits, in ms of real time. */
+/**
+ * The size of a batch in bytes, and the longest time for which it waits, in ms
+ * of real time.
+ */
 const BATCH = { bytes: 1 << 16, ms: 200 };
 /** A log that grows beyond this size loses its middle. */
 export const MAX_LOG_BYTES = 100e6;
-/** A cut keeps about this much of the start, and as much of the end. */
+/** When the middle is cut, about this many bytes are kept at each end. */
 const KEPT_BYTES = 2e6;
 /** A cut moves at most this far to reach a line break, in bytes. */
 const MAX_SHIFT = 10_000;
@@ -27,7 +30,10 @@ export interface LogFileOptions {
   onError?: ((error: Error) => void) | undefined;
 }
 
-/** A log file that can't be written is no fault of the program, which goes on without it. */
+/**
+ * A log with a size limit. If the file can't be written, that is no fault of
+ * the program, which goes on without it.
+ */
 export class LogFile {
   readonly #path: string;
   readonly #onError: ((error: Error) => void) | undefined;
@@ -81,9 +87,11 @@ export class LogFile {
 
   #store(bytes: Uint8Array): void {
     this.#attempt((file) => {
-      // A full disk first takes a part of the bytes, and only the next write fails.
+      // A full disk first takes a part of the bytes, and only the next write
+      // fails.
       for (let at = 0; at < bytes.length;) {
-        // Real time decides on the batches, so they must not decide on the cut.
+        // Cut at an exact size. The batches depend on real time, so a cut
+        // between two batches would differ from run to run.
         if (this.#fileBytes >= MAX_LOG_BYTES) this.#cut();
         const room = MAX_LOG_BYTES - this.#fileBytes;
         const count = writeSync(file, bytes.subarray(at, at + room));
@@ -114,7 +122,10 @@ export class LogFile {
   }
 }
 
-/** Replaces the middle of a log with a note. Its count includes that of an earlier note. */
+/**
+ * Replaces the middle of a log with a note of the number of bytes cut. That
+ * number includes the bytes of an earlier cut.
+ */
 function withoutMiddle(log: Buffer): Buffer {
   if (log.length < 2 * (KEPT_BYTES + MAX_SHIFT)) return log;
   const textAt = (at: number) => log.toString("latin1", at, at + MAX_SHIFT);

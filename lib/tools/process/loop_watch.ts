@@ -1,62 +1,99 @@
-/** Notices an endless loop that makes system calls, to allocate memory, to log or to read the clock. */
+/**
+ * Notices an endless loop that makes system calls, for example to allocate
+ * memory, to log or to read the clock. It watches a guest: a program that runs
+ * in virtual time, a slice at a time. "Output" means messages on stdout, and
+ * "log" means stderr.
+ */
 import { EndlessLoop, type Guest } from "./guest.ts";
 import type { ProcessOptions } from "./machine.ts";
 
 /** The CPU time that a guest may use without output, in ms. */
 const MAX_SILENT_MS = 10_000;
-/** The same limit before its first output, when it may be compiling itself, in ms. */
+/**
+ * The CPU time that a guest may use before its first output, when it may be
+ * compiling itself, in ms.
+ */
 const MAX_STARTING_MS = 60_000;
-/** The count of CPU time restarts after this much virtual time, in µs. A loop that lets time pass faster can be simulated. */
+/**
+ * The count of CPU time restarts after this much virtual time, in µs. A loop
+ * that lets time pass faster can be simulated.
+ */
 const PERIOD_US = 1e6;
-/** Reading CPU time is slow, so it counts only after this much real time, in ms. */
+/**
+ * Reading CPU time is slow, so it counts only after this much real time, in ms.
+ */
 const UNMEASURED_MS = 100;
-/** A guest that has used this much CPU time without output may be the reason for a stall, in ms. */
+/**
+ * A guest that has used this much CPU time without output may be the reason for
+ * a stall, in ms.
+ */
 const SUSPECT_CPU_MS = 500;
 /** A guest may log this much without output, unless it waits in between. */
 const MAX_LOGGED_BYTES = 32e6;
-/** The count of logged bytes restarts after this much virtual time, in µs, so a node that polls may keep a modest log. */
+/**
+ * The count of logged bytes restarts after this much virtual time, in µs, so a
+ * node that polls may keep a modest log.
+ */
 const LOG_PERIOD_US = 10e6;
-/** A guest that has ignored a request for this long may already be in its loop, in µs. */
+/**
+ * A guest that has ignored a request for this long may already be in its loop,
+ * in µs.
+ */
 const SUSPECT_IGNORED_US = 5000;
-/** So may a guest that has logged this many bytes. */
+/** A guest that has logged this many bytes may already be in its loop. */
 const SUSPECT_BYTES = 100_000;
-/** A guest spins once it has neither waited nor sent a message for this long, in µs. */
+/**
+ * A guest spins once it has neither waited nor sent a message for this long, in
+ * µs.
+ */
 const SPIN_US = 500_000;
-/** A guest that spins may ignore a request for this long, in µs. Its client has given up by then. */
+/**
+ * A guest that spins may ignore a request for this long, in µs. Its client has
+ * given up by then.
+ */
 const MAX_IGNORED_US = 6e6;
-/** A longer gap between two runs of a busy guest is a pause, and counts only this much, in µs. */
+/**
+ * A longer gap between two runs of a busy guest is a pause, and counts only
+ * this much, in µs.
+ */
 const MAX_GAP_US = 100_000;
-/** A guest that polls by design begins to do so by the time it has answered "init" and "topology". */
+/**
+ * A guest that polls by design begins to do so by the time it has answered
+ * "init" and "topology".
+ */
 const SET_UP_OUTPUTS = 2;
 
 const LOOK_FOR_LOOP = "Look for a loop that never ends";
 
 type WatchOptions = Pick<ProcessOptions, "checkForStall" | "hasRequest">;
 
-/** Adds up the CPU time and the log of a guest without output. A busy machine makes no difference. */
+/**
+ * Adds up the CPU time and the log of a guest without output. A busy machine
+ * makes no difference.
+ */
 export class LoopWatch {
   readonly #guest: Guest;
   readonly #options: WatchOptions;
-  /** The time of its latest run. */
+  /** The time of the guest's latest run. */
   #nowUs = 0;
   /** The time at which the count of CPU time restarts. */
   #periodEndUs = 0;
-  /** The real time that it has used in the present period. */
+  /** The real time that the guest has used in the present period. */
   #realMs = 0;
-  /** The CPU time that it has used in the present period. */
+  /** The CPU time that the guest has used in the present period. */
   #cpuMs = 0;
-  /** The size of its log since it last waited or sent a message. */
+  /** The size of the guest's log since it last waited or sent a message. */
   #loggedBytes = 0;
-  /** The time at which it logged the first of those bytes. */
+  /** The time at which the guest logged the first of those bytes. */
   #loggedSinceUs = 0;
-  /** The time for which it has been busy while a request was waiting. */
+  /** The time for which the guest has been busy while a request was waiting. */
   #ignoredUs = 0;
-  /** The number of its writes to stdout. */
+  /** The number of the guest's writes to stdout. */
   #outputs = 0;
-  /** The time of its last write to stdout. */
+  /** The time of the guest's last write to stdout. */
   #outputUs = 0;
   #hasWaitedAfterSetUp = false;
-  /** The end of its last wait; `Infinity` while it waits. */
+  /** The end of the guest's last wait; `Infinity` while it waits. */
   #busySinceUs = Infinity;
 
   constructor(guest: Guest, options: WatchOptions) {
@@ -69,20 +106,29 @@ export class LoopWatch {
     return this.#realMs >= UNMEASURED_MS;
   }
 
-  /** Whether the guest is still logging or computing, so that new input is not the reason. */
+  /**
+   * Whether the guest is still logging or computing, so that new input is not
+   * the reason.
+   */
   get isOccupied(): boolean {
     return this.#loggedBytes > SUSPECT_BYTES ||
       this.#ignoredUs > SUSPECT_IGNORED_US ||
       this.isComputing;
   }
 
-  /** Whether the guest seems to be in a loop. Its other threads may have gone on sending. */
+  /**
+   * Whether the guest seems to be in a loop. Its other threads may have gone on
+   * sending.
+   */
   get isSpinning(): boolean {
     return this.#fellSilent ||
       this.#hasWaitedAfterSetUp && this.#nowUs > this.#busySinceUs + SPIN_US;
   }
 
-  /** Whether the guest fell silent when it stopped waiting. One that polls by design goes on sending. */
+  /**
+   * Whether the guest has sent nothing since about the time when it stopped
+   * waiting. A guest that polls by design goes on sending.
+   */
   get #fellSilent(): boolean {
     return this.#outputs > 0 && this.#outputUs < this.#busySinceUs + SPIN_US &&
       this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
@@ -105,13 +151,19 @@ export class LoopWatch {
     this.#endPeriod();
   }
 
-  /** Forgets what the guest has logged and ignored, because it has waited or sent a message. */
+  /**
+   * Resets the counts of logged bytes and ignored time, because the guest has
+   * waited or sent a message.
+   */
   #resetSilence(): void {
     this.#loggedBytes = 0;
     this.#ignoredUs = 0;
   }
 
-  /** Makes the count of CPU time restart at the next check, so that the run which has sent a message doesn't count. */
+  /**
+   * Makes the count of CPU time restart at the next check, so that the run
+   * which has sent a message doesn't count.
+   */
   #endPeriod(): void {
     this.#periodEndUs = 0;
   }

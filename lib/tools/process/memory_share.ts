@@ -1,15 +1,22 @@
-/** The memory that this process may use. Deno reports that of the host, even in a container. */
+/**
+ * The memory that this process may use. Deno reports that of the host, even in
+ * a container.
+ */
 import { freemem, totalmem } from "node:os";
 import { posix } from "node:path";
 import process from "node:process";
 import { CGROUPS, findGroups, type Read, readWithCat } from "./cgroups.ts";
 
+/** The total and the free memory within this process's limits. */
 export interface MemoryShare {
   totalBytes: number;
   freeBytes(): number;
 }
 
-/** The files of each version of cgroups. The usage includes cached files, which Linux drops when it needs room. */
+/**
+ * The files of each version of cgroups. The usage includes cached files, which
+ * Linux drops when it needs room.
+ */
 const FILES = {
   1: {
     folder: "memory",
@@ -25,11 +32,12 @@ const FILES = {
   },
 };
 
-let known: MemoryShare | undefined;
+let cached: MemoryShare | undefined;
 
+/** Returns the memory of this process's container, or else that of the host. */
 export function memoryShare(): MemoryShare {
   const host = { totalBytes: totalmem(), freeBytes: freemem };
-  return known ??= process.platform === "linux"
+  return cached ??= process.platform === "linux"
     ? readMemoryShare(readWithCat, host)
     : host;
 }

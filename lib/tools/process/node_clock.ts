@@ -1,20 +1,25 @@
 /** The clocks of a node in virtual time. */
 import type { ClockFault } from "./machine.ts";
 
-/** The monotonic clock at the start of a test, in ns: the machine has been up for a while. */
+/**
+ * The monotonic clock at the start of a test, in ns: the machine has been up
+ * for a while.
+ */
 const UPTIME_NS = 1000e9;
 
 /**
- * Each reading moves a clock by this much, in ns. It stands for the work since the last
- * one, which Gyre may not see. It is not round, so that the last digits change, too.
+ * Each reading moves a clock by this much, in ns. It stands for the work since
+ * the last one, which Gyre may not see. It is not round, so that the last
+ * digits change, too.
  */
 export const READING_NS = 1009;
 /** The time that a system call takes, in ns. */
 export const CALL_NS = 3000;
 
 /**
- * Returns the default date of virtual time, such as "2026-12-01". Nodes see real files,
- * and on a date in the future, tools such as `go` and `cargo` would empty their caches.
+ * Returns the default date of virtual time, such as "2026-12-01". Nodes see
+ * real files, and on a date in the future, tools such as `go` and `cargo` would
+ * empty their caches.
  */
 export function firstOfMonth(): string {
   return `${new Date().toISOString().slice(0, "YYYY-MM".length)}-01`;
@@ -22,17 +27,25 @@ export function firstOfMonth(): string {
 
 /** A monotonic clock and a wall clock, which follow the time of a test. */
 export class NodeClock {
-  /** The monotonic clock, in whole ns. A node that runs moves it ahead of the test, which then catches up. */
+  /**
+   * The monotonic clock, in whole ns. A node that runs moves it ahead of the
+   * test, which then catches up.
+   */
   ns: number = UPTIME_NS;
   /** The wall clock minus the monotonic clock, in ns. */
   wallOffsetNs: bigint;
   readonly #startMs: number;
   #rate = 1;
-  /** The time of the test at which the rate last changed, and the clock at that time. */
+  /**
+   * The time of the test at which the rate last changed, and the clock at that
+   * time.
+   */
   #baseUs = 0;
   #baseNs = UPTIME_NS;
 
-  /** @param startMs The wall clock at the start of the test, in ms since 1970. */
+  /**
+   * @param startMs The wall clock at the start of the test, in ms since 1970.
+   */
   constructor(startMs: number) {
     this.#startMs = startMs;
     this.wallOffsetNs = wallOffset(startMs);

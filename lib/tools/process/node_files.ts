@@ -7,9 +7,10 @@ import { orElse } from "../../util/or_else.ts";
 /** The most that one run keeps, for all of its nodes together. */
 export const FILE_LIMITS = { bytes: 20e6, files: 1000 } as const;
 
-/** Their folder in a stored run. */
+/** The folder of the nodes' files in a stored run. */
 export const FILES_FOLDER = "node-files";
 
+/** The files of one run, as far as they fit the limits. */
 export interface NodeFiles {
   /** The contents of each file, by its path in the working directory. */
   kept: Map<string, Uint8Array>;
@@ -17,14 +18,20 @@ export interface NodeFiles {
   dropped: number;
 }
 
-/** The fate of those files once their run is stored. */
+/** The numbers of the nodes' files that were stored or left out. */
 export interface FileCounts extends Pick<NodeFiles, "dropped"> {
   kept: number;
-  /** The number of files that the store's file system has refused, for example because of their names. */
+  /**
+   * The number of files that the store's file system has refused, for example
+   * because of their names.
+   */
   uncopied: number;
 }
 
-/** Reads the regular files below a folder, if it has any. Small files come first, so that one huge file displaces no others. */
+/**
+ * Reads the regular files below a folder, if it has any. Small files come
+ * first, so that one huge file displaces no others.
+ */
 export function readNodeFiles(folder: string): NodeFiles | undefined {
   const files = filesIn(folder, Infinity, () => false).flatMap((path) => {
     const stats = orElse(() => lstatSync(path), undefined);

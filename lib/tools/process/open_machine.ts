@@ -1,4 +1,7 @@
-/** Chooses the way to run a program. */
+/**
+ * Opens the machine that runs a test's programs: as ordinary processes in real
+ * time, as traced processes in virtual time, or as WebAssembly in either.
+ */
 import { tmpdir } from "node:os";
 import { orElse } from "../../util/or_else.ts";
 import type { Guests } from "./guest.ts";
@@ -24,12 +27,21 @@ export interface MachineOptions {
   seed: number;
   /** The timing in virtual time. Without it, time is real. */
   pace?: Pace | undefined;
-  /** The day on which virtual time starts. The default is the first of this month. */
+  /**
+   * The day on which virtual time starts. The default is the first of this
+   * month.
+   */
   date?: string | undefined;
-  /** Tells tests that run side by side apart, from 0, so that each gets its own core. */
+  /**
+   * Tells tests that run side by side apart, from 0, so that each gets its own
+   * core.
+   */
   core?: number | undefined;
   experiment?: LockExperiment | undefined;
-  /** A folder from {@linkcode createRunFolder} for a traced run, if another thread must be able to remove it. */
+  /**
+   * A folder from {@linkcode createRunFolder} for a traced run, if another
+   * thread must be able to remove it.
+   */
   folder?: string | undefined;
 }
 
@@ -58,6 +70,10 @@ export async function openMachine(
   };
 }
 
+/**
+ * Returns the means to run the program step by step, or `undefined` if it runs
+ * as an ordinary process.
+ */
 async function openGuests(
   { bin, pace, core, folder }: MachineOptions,
 ): Promise<Guests | undefined> {
@@ -74,7 +90,7 @@ async function openGuests(
  * @param holdMs Returns the time for which a process's new input is held back.
  */
 export function realMachine(holdMs?: () => number): Machine {
-  // Most programs need no files, so they get their chance even without a folder.
+  // Most programs need no files, so run them even if no folder can be created.
   const folder = orElse(createRunFolder, undefined);
   const { cwd, env } = folder
     ? nodeWorkplaceIn(folder)

@@ -8,7 +8,7 @@ import type { ProcessOptions } from "./machine.ts";
 export const MAX_LINE: number = 32 * 1024 * 1024;
 /** Longer lines of stderr are cut, except in the log file. */
 const MAX_LOG_LINE = 10_000;
-/** How many lines of stderr are kept in memory. */
+/** The number of lines of stderr that are kept in memory. */
 const KEPT_LINES = 100;
 
 /** Passes on the lines of stdout, and writes stderr to the log file. */
@@ -55,16 +55,20 @@ export class ProcessOutput {
     return this.#stdout.unfinished;
   }
 
+  /** Processes a chunk of the program's stdout. */
   stdout(bytes: Uint8Array): void {
     if (this.#isDiverted) this.stderr(bytes);
     else this.#stdout.write(bytes);
   }
 
-  /** Sends all further bytes of stdout to the log. Java prints its stacks there. */
+  /**
+   * Sends all further bytes of stdout to the log. Java prints its stacks there.
+   */
   divert(): void {
     this.#isDiverted = true;
   }
 
+  /** Processes a chunk of the program's stderr. */
   stderr(bytes: Uint8Array): void {
     this.#file?.write(bytes);
     this.#stderr.write(bytes);

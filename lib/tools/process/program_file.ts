@@ -9,9 +9,10 @@ import { isWindows } from "../system/system.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
 
-/** The names and first lines of scripts that are not for the shell. */
-const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
-const OTHER_LINE = /^(import|from|require|const|use)\b/;
+/** Matches the name of a script that is not for the shell. */
+const NON_SHELL_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
+/** Matches the first line of such a script. */
+const NON_SHELL_LINE = /^(import|from|require|const|use)\b/;
 
 /**
  * Says why a file can't be started.
@@ -59,7 +60,10 @@ export function isWebAssembly(path: string): boolean {
   return firstLine(path).startsWith("\0asm");
 }
 
-/** Returns the command that starts a program. As in Maelstrom, the shell runs a script without `#!`. */
+/**
+ * Returns the command that starts a program. As in Maelstrom, the shell runs a
+ * script without `#!`.
+ */
 export function commandForProgram(
   path: string,
   args: readonly string[],
@@ -81,7 +85,7 @@ export function firstLine(path: string): string {
   return readFileStart(path).toString("latin1").replace(/\n.*/s, "");
 }
 
-/** Windows tells programs by their extensions. */
+/** Says why Windows can't start a file, which it decides by the extension. */
 export function problemWithName(path: string): string | undefined {
   if (hasProgramName(path)) return undefined;
   if (firstLine(path).startsWith("MZ")) {
@@ -96,8 +100,10 @@ function problemWithInterpreter(
   line: string,
 ): string | undefined {
   if (!line.startsWith("#!")) {
-    // Maelstrom gives such a script to the shell, which helps only if it is a shell script.
-    return isText(line) && (OTHER_FILE.test(path) || OTHER_LINE.test(line))
+    // Maelstrom gives such a script to the shell, which helps only if it is a
+    // shell script.
+    return isText(line) &&
+        (NON_SHELL_FILE.test(path) || NON_SHELL_LINE.test(line))
       ? `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`
       : undefined;
   }
@@ -109,6 +115,7 @@ function problemWithInterpreter(
   if (interpreter !== "" && !existsSync(interpreter)) {
     return `${path} needs the interpreter ${interpreter}, which does not exist`;
   }
+  // Skip the options and variables of `env`.
   const program = args.find((arg) => !/^-|=/.test(arg));
   if (!interpreter.endsWith("/env") || program === undefined) return undefined;
   return findProgram(program) !== undefined

@@ -2,7 +2,10 @@
 import { EventQueue } from "../../util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
-/** The event loop gets a turn after this long, in µs, even if more calls are due. */
+/**
+ * The event loop gets a turn after this long, in µs, even if more calls are
+ * due.
+ */
 const MAX_TURN_US = 10_000;
 
 /** Real time from now on. One timer serves all scheduled calls. */
@@ -32,9 +35,9 @@ export class RealTime implements TestTime {
   }
 
   /**
-   * Waits.
+   * Resolves after a time.
    *
-   * @param ms How long, in ms.
+   * @param ms The time in ms.
    */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {

@@ -1,4 +1,8 @@
-/** Records a compiled program's stacks from its memory, and stores them as an observer's report. */
+/**
+ * Records the stack behind each write to stdout of a compiled program, by
+ * reading its memory. The report lets Gyre show the source line that sent each
+ * message.
+ */
 import { statSync, writeFileSync } from "node:fs";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Runtime } from "../languages/runtime.ts";
@@ -11,6 +15,7 @@ import {
   type Writer,
 } from "../languages/shared/observer.ts";
 
+/** Collects the writes of one process. */
 export class Recorder {
   readonly #reader: MemoryReader;
   readonly #facts: Pick<Report, "runtime" | "builtMs">;
@@ -26,9 +31,10 @@ export class Recorder {
   }
 
   /**
-   * Returns `undefined` if the runtime can't read this program.
+   * Creates a recorder, or returns `undefined` if Gyre can't read the stacks of
+   * this program.
    *
-   * @param program The path of its file.
+   * @param program The path of the program's file.
    */
   static of(
     runtime: Runtime | undefined,
@@ -77,7 +83,8 @@ export class Recorder {
       };
       writeFileSync(path, JSON.stringify(report));
     } catch {
-      // The program must be ended even if the disk is full. The user is told that there is no report.
+      // The program must be ended even if the disk is full. The user is told
+      // that there is no report.
     }
   }
 }

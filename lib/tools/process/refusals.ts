@@ -1,4 +1,9 @@
-/** Tells the addresses and system calls that a node needs from those that it can do without. */
+/**
+ * Virtual time refuses network addresses and some system calls. This module
+ * finds the refusal that has stopped a node, among those that the node can do
+ * without. A probe is an attempt that libraries make without needing it to
+ * succeed.
+ */
 import type { Refusal } from "./machine.ts";
 
 /** The errors of a refused probe, in the words of C and of Node.js. */
@@ -10,9 +15,9 @@ const ERRORS: Readonly<Record<Refusal["kind"], RegExp>> = {
 
 /** The refusals of one node. */
 export class Refusals {
-  /** The names of those without which it has gone on. */
+  /** The names of the refusals after which the node has gone on sending. */
   readonly #needless = new Set<string>();
-  /** Those since its last message, by name. */
+  /** The refusals since the node's last message, by name. */
   readonly #recent = new Map<string, Refusal>();
 
   add(refusal: Refusal): void {
@@ -27,8 +32,11 @@ export class Refusals {
     this.#recent.clear();
   }
 
-  /** Returns the refusal after which the node has fallen silent. A probe counts only if the log has its error. */
-  needed(log: readonly string[]): Refusal | undefined {
+  /**
+   * Returns the refusal after which the node has fallen silent. A probe counts
+   * only if the log has its error.
+   */
+  findNeeded(log: readonly string[]): Refusal | undefined {
     const recent = [...this.#recent.values()];
     return recent.findLast(({ isProbe }) => !isProbe) ??
       recent.findLast(({ kind }) =>

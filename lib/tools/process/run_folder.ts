@@ -1,4 +1,7 @@
-/** The folder of one run. Nodes name files after ids that other runs have too, so runs must not share one. */
+/**
+ * The folder of one run. Nodes name files after ids that other runs have too,
+ * so runs must not share one.
+ */
 import { Buffer } from "node:buffer";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,13 +15,17 @@ const NODES = "tmp";
 
 let onCreated: ((folder: string) => void) | undefined;
 
-/** Sets the function that gets each folder which this thread creates from now on. */
+/**
+ * Sets the function that gets each folder which this thread creates from now
+ * on.
+ */
 export function onRunFolder(listener: (folder: string) => void): void {
   onCreated = listener;
 }
 
 /**
- * Creates a folder. Its path always has the same length, so that it doesn't change a node's addresses.
+ * Creates a folder. Its path always has the same length, so that it doesn't
+ * change a node's addresses.
  *
  * @throws {MachineError}
  */
@@ -36,7 +43,10 @@ export function createRunFolder(): string {
   }
 }
 
-/** Returns a node's working directory, and the variables that make it the temporary one. In Maelstrom, they are the same too. */
+/**
+ * Returns a node's working directory, and the variables that also make it the
+ * temporary directory, as in Maelstrom.
+ */
 export function nodeWorkplaceIn(
   folder: string,
 ): { cwd: string; env: Variables } {
@@ -44,7 +54,10 @@ export function nodeWorkplaceIn(
   return { cwd, env: { TMPDIR: cwd, TMP: cwd, TEMP: cwd } };
 }
 
-/** Hides the random part of the folder's name in a log, so that the log repeats. The JVM prints it at each start. */
+/**
+ * Hides the random part of the folder's name in a log, so that the log repeats.
+ * The JVM prints it at each start.
+ */
 export function maskFolderName(log: Uint8Array, folder: string): Uint8Array {
   const bytes = Buffer.from(log.buffer, log.byteOffset, log.length);
   const text = bytes.toString("latin1");
@@ -54,6 +67,7 @@ export function maskFolderName(log: Uint8Array, folder: string): Uint8Array {
     : log;
 }
 
+/** Removes a folder with its contents, as far as possible. */
 export function removeRunFolder(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

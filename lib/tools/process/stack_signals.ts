@@ -1,4 +1,7 @@
-/** Finds the runtimes of real processes, and asks them for their stacks or for a probe's report. */
+/**
+ * Finds the runtimes of real processes, and asks them for their stacks or for a
+ * probe's report.
+ */
 import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { isAbsolute } from "node:path";
@@ -18,16 +21,24 @@ import { system } from "../system/system.ts";
 import { threadsIfBusy } from "./busy_threads.ts";
 import { findProgram } from "./find_program.ts";
 
-/** The time that a runtime gets for printing, in ms. Some end afterwards, and others don't. */
+/**
+ * The time that a runtime gets for printing, in ms. Some end afterwards, and
+ * others don't.
+ */
 export const DUMP_MS = 2000;
 
-/** The runtime of each executable. Searching a large one holds up all messages. */
+/**
+ * The runtime of each executable. Searching a large one holds up all messages.
+ */
 const runtimes = new Map<string, Runtime | undefined>();
 
 /**
- * Sends each process of a tree a signal of its runtime. Others get none, as it would only end them.
+ * Sends each process of a tree the signal at which its runtime prints stacks or
+ * a memory report. A process without such a signal gets none, because a signal
+ * would only end it.
  *
- * @param printers The thread that gets the signal in place of a process, by the id of that process.
+ * @param printers The thread that gets the signal in place of a process, by the
+ * id of that process.
  * @returns Whether any process has got a signal.
  */
 export function signalRuntimes(
@@ -46,8 +57,9 @@ export function signalRuntimes(
 }
 
 /**
- * Finds the busy processes of a tree, and in each the thread that should get the signal for stacks.
- * That is the busiest one, except that Go can't print a stack from inside its race detector.
+ * Finds the busy processes of a tree, and in each the thread that should get
+ * the signal for stacks. That is the busiest one, except that Go can't print a
+ * stack from inside its race detector.
  */
 export async function findBusyPrinters(
   tree: ProcessTree,
@@ -63,11 +75,15 @@ export async function findBusyPrinters(
   return printers;
 }
 
-/** Describes the program of a tree. Wrappers and shells come last among the runtimes. */
+/**
+ * Returns the kinds of bugs that a tree's program could show. If several
+ * runtimes are present, the first in `RUNTIMES` counts, where wrappers and
+ * shells come last.
+ */
 export function findTreeCoverage(tree: ProcessTree): Coverage {
   const paths = tree.programs().map(([, path]) => path);
-  const found = paths.map(runtimeAt);
-  const runtime = RUNTIMES.find((runtime) => found.includes(runtime));
+  const present = paths.map(runtimeAt);
+  const runtime = RUNTIMES.find((runtime) => present.includes(runtime));
   return {
     runtime: runtime?.name,
     machine: "real",
@@ -83,7 +99,10 @@ export function runtimeAt(path: string): Runtime | undefined {
   return getOrInsert(runtimes, path, () => runtimeOf(openProgramFile(path)));
 }
 
-/** macOS gives only the name of a program that was started through the PATH. */
+/**
+ * Opens an executable by its path or name. macOS gives only the name of a
+ * program that was started through the PATH.
+ */
 function openProgramFile(path: string): ProgramFile {
   const read = () =>
     readFileSync(isAbsolute(path) ? path : findProgram(path) ?? "");

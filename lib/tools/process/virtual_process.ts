@@ -1,4 +1,8 @@
-/** A guest as a node of a test: decides when it runs. */
+/**
+ * Connects a guest, which is a program that runs only when it is told to, to
+ * the time of a test. The guest runs in turns of a limited number of system
+ * calls.
+ */
 import { deferred } from "../../util/deferred.ts";
 import { Random } from "../../util/random.ts";
 import { excerpt } from "../../util/shorten.ts";
@@ -26,14 +30,26 @@ import { ProcessOutput } from "./output.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
 
-/** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
+/**
+ * Programs start up to this much apart, in µs. Some seed their random numbers
+ * with the time.
+ */
 const MAX_START_US = 2000;
-/** A node that keeps running gets a slice of system calls in each interval of this length, in µs. */
+/**
+ * A node that keeps running gets a slice of system calls in each interval of
+ * this length, in µs.
+ */
 const SLICE_US = 1000;
-/** The system calls in a slice. Slices without output shrink, so that a polling loop costs little. */
+/**
+ * The system calls in a slice. Slices without output shrink, so that a polling
+ * loop costs little.
+ */
 const MAX_CALLS = 256;
 const MIN_CALLS = 16;
-/** Stacks end after this many bytes, about 300 goroutines. Go makes a system call for each word. */
+/**
+ * Stacks end after this many bytes, about 300 goroutines. Go makes a system
+ * call for each word.
+ */
 const MAX_DUMP_BYTES = 400_000;
 /** The maximum length of an input in a failure. */
 const MAX_SHOWN = 200;
@@ -49,7 +65,10 @@ export interface VirtualContext {
   startMs: number;
   /** The number of processes that the test has started before this one. */
   index: number;
-  /** The mean time for which it is busy before it reads new input, in ms. */
+  /**
+   * The mean time for which the program is busy before it reads new input, in
+   * ms.
+   */
   busyMs: number;
   experiment?: LockExperiment | undefined;
 }
@@ -61,21 +80,27 @@ export class VirtualProcess implements NodeProcess {
   readonly #options: ProcessOptions;
   readonly #time: TestTime;
   readonly #busyMs: number;
-  /** Gives the delays of inputs. An observer changes how often the guest runs, so the clock has its own stream. */
+  /** Draws the delays of inputs. */
   readonly #pace: Random;
+  /**
+   * Draws the clock's sub-µs steps. It is separate from `#pace`, because
+   * observing a guest changes how often it runs, which must not change the
+   * delays.
+   */
   readonly #clockSteps: Random;
   readonly #clock: NodeClock;
   readonly #output: ProcessOutput;
   readonly #refusals = new Refusals();
   readonly #guest: Guest;
   readonly #watch: LoopWatch;
-  /** The input that arrived while it was busy, and the time at which it gets it. */
+  /** The input that has arrived while the guest was busy. */
   #input = "";
+  /** The time at which the guest gets that input. */
   #inputUs = Infinity;
   #endsInput = false;
-  /** The last lines that it got before it began to compute. */
+  /** The last lines that the guest got before it began to compute. */
   #lastInput = "";
-  /** Its next turn. */
+  /** The guest's next turn. */
   #next: { us: number; cancel(): void } | undefined;
   /** The number of system calls in that turn. */
   #calls = MAX_CALLS;
@@ -132,7 +157,7 @@ export class VirtualProcess implements NodeProcess {
   }
 
   get needed(): Refusal | undefined {
-    return this.#refusals.needed(this.log);
+    return this.#refusals.findNeeded(this.log);
   }
 
   send(line: string): void {
@@ -176,7 +201,7 @@ export class VirtualProcess implements NodeProcess {
   /**
    * Asks the program to print its stacks, and waits for them.
    *
-   * @param loops Whether it is in an {@linkcode EndlessLoop}.
+   * @param loops Whether the program is in an {@linkcode EndlessLoop}.
    */
   dumpStacks(loops = false): void {
     try {
@@ -185,7 +210,8 @@ export class VirtualProcess implements NodeProcess {
       this.#output.divert();
       this.#awaitStacks(loops);
     } catch (error) {
-      // The verdict is there already.
+      // The test has its verdict already, so a failure here only costs the
+      // stacks.
       if (!(error instanceof Unsupported)) throw error;
     }
   }
@@ -204,8 +230,8 @@ export class VirtualProcess implements NodeProcess {
     const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
     while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
       if (performance.now() > endMs) return;
-      // Go sleeps before it prints its stacks. A slice must take time, as it does
-      // in a test, or that sleep would never end beside a busy thread.
+      // Go sleeps before it prints its stacks. A slice must take time, as it
+      // does in a test, or that sleep would never end beside a busy thread.
       const sliceEndNs = clock.ns + SLICE_US * 1000;
       const calls = loops ? MIN_CALLS : MAX_CALLS;
       const untilNs = this.#guest.run(calls) ?? sliceEndNs;
@@ -221,7 +247,7 @@ export class VirtualProcess implements NodeProcess {
   }
 
   #runAt(earliestUs: number): void {
-    // It is busy until the test has caught up with its clock.
+    // The guest is busy until the test has caught up with its clock.
     const us = Math.max(earliestUs, this.#clock.usAt(this.#clock.ns));
     if (this.#isOver || us >= (this.#next?.us ?? Infinity)) return;
     this.#next?.cancel();

@@ -5,12 +5,16 @@ import { deferred } from "../../util/deferred.ts";
 import { EventQueue } from "../../util/event_queue.ts";
 import type { TestTime } from "./machine.ts";
 
-/** The event loop gets a turn after this many events or ms, for signals and the progress line. */
+/**
+ * The event loop gets a turn after this many events or ms, for signals and the
+ * progress line.
+ */
 const TURN = { events: 64, ms: 20 };
 
 /**
- * Calls scheduled functions in order, without waiting. All promises settle between
- * two calls. Code on this time must await nothing real: time would pass meanwhile.
+ * Calls scheduled functions in order, without waiting. All promises settle
+ * between two calls. Code on this time must await nothing real: time would pass
+ * meanwhile.
  */
 export class VirtualTime implements TestTime {
   readonly #queue = new EventQueue();
@@ -66,7 +70,10 @@ export class VirtualTime implements TestTime {
   }
 }
 
-/** Resolves once no other microtask is left, if a microtask calls it. */
+/**
+ * Resolves once the microtask queue is empty. This holds only if the caller
+ * runs in a microtask, because `nextTick` callbacks then follow all microtasks.
+ */
 function settled(): Promise<void> {
   return new Promise((resolve) => process.nextTick(resolve));
 }

@@ -1,4 +1,7 @@
-/** Worker threads: the web's where the runtime has them, otherwise those of Node.js. */
+/**
+ * Worker threads: the web's where the runtime has them, otherwise those of
+ * Node.js.
+ */
 import { Console } from "node:console";
 import process from "node:process";
 import { Writable } from "node:stream";
@@ -10,12 +13,16 @@ export interface Thread {
   terminate(): unknown;
 }
 
-/** A message of a worker in Node.js. */
+/**
+ * A message of a worker in Node.js: either data, or console output to print.
+ */
 type Posted<T> = { data: T } | { stream: "stdout" | "stderr"; text: string };
 
 const HAS_WEB_WORKERS = "Worker" in globalThis;
 
-/** Starts the module at `url` in a worker. `onError` gets its uncaught errors. */
+/**
+ * Starts the module at `url` in a worker. `onError` gets its uncaught errors.
+ */
 export function startThread<T>(
   url: string,
   onMessage: (message: T) => void,
@@ -38,7 +45,10 @@ export function startThread<T>(
   return worker;
 }
 
-/** Connects a worker to its parent, and returns the function that sends a message there. */
+/**
+ * Connects a worker to its parent, and returns the function that sends a
+ * message there.
+ */
 export function joinParent<In, Out>(
   onMessage: (message: In) => void,
 ): (message: Out) => void {
@@ -50,7 +60,8 @@ export function joinParent<In, Out>(
   const port = parentPort;
   if (port === null) throw new Error("only a worker can join its parent");
   const post = (posted: Posted<Out>) => port.postMessage(posted);
-  // Node.js holds back a busy worker's output, and loses it when the worker ends.
+  // Node.js holds back a busy worker's output, and loses it when the worker
+  // ends.
   const printer = (stream: "stdout" | "stderr") =>
     new Writable({
       write(chunk, _, done) {

@@ -32,8 +32,8 @@ Deno.test("holds take at most a quarter of a node's time, counted over 100 ms", 
 function run(plan: Partial<ExperimentPlan>, int = (_range: number) => 0) {
   const experiment = new LockExperiment({ sites: [3], meanMs: 1, ...plan });
   const node = experiment.forNode("n0", diceWith(int), () => 5);
-  node.hasSites(7);
-  node.hasSites(2);
+  node.recordSiteCount(7);
+  node.recordSiteCount(2);
   assertEquals(node.sites, [3]);
   const decisions = [placeAt(1), placeAt(2), placeAt(1, "other")].map((place) =>
     node.atLock(place, "Go")

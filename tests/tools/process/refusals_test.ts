@@ -6,19 +6,19 @@ Deno.test("a refusal counts only until the node sends a message, and then never 
   const add = (name: string) =>
     refusals.add({ kind: "address", name, isProbe: false });
   ["a", "b"].forEach(add);
-  assertEquals(refusals.needed([])?.name, "b");
+  assertEquals(refusals.findNeeded([])?.name, "b");
   refusals.recordOutput();
   add("a");
-  assertEquals(refusals.needed([]), undefined);
+  assertEquals(refusals.findNeeded([]), undefined);
   add("c");
-  assertEquals(refusals.needed([])?.name, "c");
+  assertEquals(refusals.findNeeded([])?.name, "c");
 });
 
 Deno.test("a refused probe counts only if the log has its error, and nothing else was refused", () => {
   const refusals = new Refusals();
   refusals.add({ kind: "address", name: "/run/x", isProbe: true });
   refusals.add({ kind: "call", name: "rseq", isProbe: true });
-  const needed = (line: string) => refusals.needed(["started", line])?.name;
+  const needed = (line: string) => refusals.findNeeded(["started", line])?.name;
   assertEquals(
     [
       "Connection refused",

@@ -1,4 +1,8 @@
-/** Keeps this thread and its tracees on one core. They take turns, and waking another core takes much longer. */
+/**
+ * Keeps this thread and the processes that it traces on one core. They take
+ * turns, and waking another core takes much longer than a switch on the same
+ * one.
+ */
 import { libc } from "./libc.ts";
 import { listBits } from "./linux.ts";
 
@@ -8,8 +12,9 @@ const SET_SIZE = 128;
 /**
  * Pins this thread, and the processes that it starts.
  *
- * @param index The position of the core among the allowed ones. Without it, the present core.
- * @returns Frees the thread again.
+ * @param index The position of the core among the allowed ones. Without it, the
+ * present core.
+ * @returns A function that restores the thread's previous cores.
  */
 export function pinToCore(index: number | undefined): () => void {
   const size = BigInt(SET_SIZE);
@@ -19,6 +24,7 @@ export function pinToCore(index: number | undefined): () => void {
   const chosen = index === undefined ? undefined : cores[index % cores.length];
   const core = chosen ?? libc.sched_getcpu();
   const pinned = new Uint8Array(SET_SIZE);
+  // Set the core's bit, with eight cores to a byte.
   pinned[core >> 3] = 1 << (core & 7);
   libc.sched_setaffinity(0, size, pinned);
   return () => void libc.sched_setaffinity(0, size, allowed);

@@ -1,4 +1,7 @@
-/** Hardware breakpoints, which stop a thread just before it takes a lock. They change no code. */
+/**
+ * Hardware breakpoints, which stop a thread just before it takes a lock. They
+ * change no code.
+ */
 import type { Random } from "../../../util/random.ts";
 import type { LockSites } from "../../languages/runtime.ts";
 import type { LockPlace } from "../lock_experiment.ts";
@@ -7,10 +10,16 @@ import { readStack } from "./stack.ts";
 import type { Tracee } from "./tracee.ts";
 import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
 
-/** The breakpoints of a process end after this many stops, so that a busy lock doesn't slow a run down. */
+/**
+ * The breakpoints of a process end after this many stops, so that a busy lock
+ * doesn't slow a run down.
+ */
 const MAX_HITS = 500;
 
-/** The breakpoints of one process. Each of its threads needs them in its own registers. */
+/**
+ * The breakpoints of one process. Each of its threads needs them in its own
+ * registers.
+ */
 export class Breakpoints {
   readonly executable: Executable;
   /** The distance from an address in the file to the one in memory. */
@@ -20,7 +29,10 @@ export class Breakpoints {
   /** The number of stops so far. */
   hits = 0;
 
-  /** @param sites Addresses in the file of a process that has just started its program. */
+  /**
+   * @param sites Addresses in the file of a process that has just started its
+   * program.
+   */
   constructor(pid: number, executable: Executable, sites: readonly number[]) {
     this.executable = executable;
     this.#offset = loadedEntry(pid) - executable.entry;
@@ -29,7 +41,8 @@ export class Breakpoints {
 
   /**
    * Sets the breakpoints in a thread that is about to run, or clears them after
-   * {@linkcode MAX_HITS} stops. On a machine without debug registers, it has no effect.
+   * {@linkcode MAX_HITS} stops. On a machine without debug registers, it has no
+   * effect.
    */
   update(thread: Tracee): void {
     if (this.hits >= MAX_HITS) {
@@ -40,7 +53,10 @@ export class Breakpoints {
     }
   }
 
-  /** Counts a thread's SIGTRAP as a stop if it came from one of them, and returns whether it did. */
+  /**
+   * Counts a thread's SIGTRAP if it came from one of the breakpoints, and
+   * returns whether it did.
+   */
   recordHit(thread: Tracee): boolean {
     thread.loadRegisters();
     const address = thread.get(REGISTERS.instruction);
@@ -49,7 +65,10 @@ export class Breakpoints {
     return true;
   }
 
-  /** Returns the place of a thread that has stopped at one of them. */
+  /**
+   * Returns the lock and the stack of a thread that has stopped at a
+   * breakpoint.
+   */
   lockPlaceOf(thread: Tracee): LockPlace {
     const { path: file, lockSites } = this.executable;
     const stack = readStack(thread, this.executable, this.#offset);
@@ -58,7 +77,10 @@ export class Breakpoints {
   }
 }
 
-/** Lets the seed choose one lock for each debug register. The groups of locks take turns. */
+/**
+ * Draws the address of one lock for each debug register, taking from each group
+ * of locks in turn.
+ */
 export function drawSites(lockSites: LockSites, random: Random): number[] {
   const groups = lockSites.map((group) => random.shuffle(group));
   const sites: number[] = [];

@@ -4,9 +4,11 @@ import { executableOf } from "./executable.ts";
 import type { Tasks } from "./tasks.ts";
 
 /**
- * Describes the process that reads the node's input. The others are its wrappers and helpers.
+ * Describes the process that reads the node's input. The node's other processes
+ * are only wrappers and helpers.
  *
- * @param hasBreakpoints Whether this machine stops a thread at a hardware breakpoint.
+ * @param hasBreakpoints Whether this machine stops a thread at a hardware
+ * breakpoint.
  */
 export function findCoverage(
   { processes }: Tasks,

@@ -18,24 +18,35 @@ import {
 } from "./x86_64.ts";
 
 const PR_SET_NO_NEW_PRIVS = 38;
-/** The arguments of `seccomp` that add a filter, without the slow mitigations of speculative execution. */
+/**
+ * The arguments of `seccomp` that add a filter, without the slow mitigations of
+ * speculative execution.
+ */
 const ADD_FILTER = [1, 4];
-/** This entry of the auxiliary vector points to random bytes, which seed Go's maps and scheduler. */
+/**
+ * This entry of the auxiliary vector points to random bytes, which seed Go's
+ * maps and scheduler.
+ */
 const AT_RANDOM = 25;
 const RANDOM_BYTES = 16;
 /** This entry has the address of the vDSO. */
 const AT_SYSINFO_EHDR = 33;
 const WORD_SIZE = 8;
-/** The size of `struct sock_fprog`, which has the length and the address of a filter. */
+/**
+ * The size of `struct sock_fprog`, which has the length and the address of a
+ * filter.
+ */
 const FILTER_HEADER_SIZE = 16;
 const FILTER_INSTRUCTION_SIZE = 8;
 
+/** Makes the traced thread perform a system call, and returns the result. */
 type Inject = (call: CallName, ...args: readonly number[]) => number;
 
 /**
  * Gives a process the node's clock and random numbers.
  *
- * @param filter For the node's first process. The others inherit it.
+ * @param filter The seccomp filter, for the node's first process. Later
+ * processes inherit it.
  * @throws {Refused | Unsupported}
  */
 export function prepareProcess(
@@ -88,7 +99,9 @@ function addFilter(
   inject("seccomp", ...ADD_FILTER, spare);
 }
 
-/** Lets a thread make system calls, and then restores its code and registers. */
+/**
+ * Lets a thread make system calls, and then restores its code and registers.
+ */
 function withInjectedCalls<T>(
   thread: Thread,
   makeCalls: (inject: Inject) => T,
@@ -125,14 +138,19 @@ function runToTrap(thread: Thread): void {
   }
 }
 
-/** The stack starts with the number of arguments, the arguments, the environment and the auxiliary vector. */
+/**
+ * Points the auxiliary vector to Gyre's vDSO, and replaces its random bytes.
+ * The stack starts with the number of arguments, the arguments, the environment
+ * and then that vector.
+ */
 function replaceAuxiliaryValues(
   thread: Thread,
   stack: number,
   vdso: number,
 ): void {
   const argumentCount = thread.wordAt(stack);
-  // Skip the count, the arguments and their final null, and then the environment and its null.
+  // Skip the count, the arguments and their final null, and then the
+  // environment and its null.
   let at = stack + WORD_SIZE * (argumentCount + 2);
   while (thread.wordAt(at) !== 0) at += WORD_SIZE;
   for (at += WORD_SIZE; thread.wordAt(at) !== 0; at += 2 * WORD_SIZE) {

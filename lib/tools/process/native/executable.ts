@@ -1,4 +1,7 @@
-/** The facts of the program that a traced process runs. Each file is read once. */
+/**
+ * Reads the facts about the executable that a traced process runs. Each file is
+ * read only once.
+ */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { LockSites, Runtime } from "../../languages/runtime.ts";
 import {
@@ -9,31 +12,47 @@ import {
 import { Elf, longAt, type Span } from "../../languages/shared/elf.ts";
 import { readProc, readProcBytes } from "./libc.ts";
 
+/** The facts about an executable file. */
 export interface Executable {
   path: string;
   runtime: Runtime | undefined;
-  /** Whether it was built with ThreadSanitizer, or with a race detector that uses it. */
+  /**
+   * Whether the program was built with ThreadSanitizer, or with a race detector
+   * that uses it.
+   */
   detectsRaces: boolean;
-  /** The address of its first instruction, in the file. */
+  /** The address of the program's first instruction, in the file. */
   entry: number;
+  /** The addresses of the instructions that take locks. */
   lockSites: LockSites;
+  /** Returns the address ranges of the user's own functions. */
   ownFunctions(): readonly Span[];
   /** See {@linkcode Runtime.canPollInput}. */
   canPollInput: boolean;
 }
 
-/** The first code in `/proc/PID/maps` is the program's. The group has its device, inode and path. */
+/**
+ * The first code in `/proc/PID/maps` is the program's. The group has its
+ * device, inode and path.
+ */
 const CODE_MAPPING = /^\S+ r-xp \w+ (.*)/m;
-/** The entry of the auxiliary vector with the address of the first instruction. */
+/**
+ * The entry of the auxiliary vector with the address of the first instruction.
+ */
 const AT_ENTRY = 9;
 /** Each entry of that vector has a type and a value. */
 const AUXV_ENTRY = { size: 16, value: 8 };
 
-const known = new Map<string, Executable>();
+const executablesByMapping = new Map<string, Executable>();
 
+/** Returns the facts about the executable that a process currently runs. */
 export function executableOf(pid: number): Executable {
   const [, mapping = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
-  return getOrInsert(known, mapping, () => readExecutable(pid, mapping));
+  return getOrInsert(
+    executablesByMapping,
+    mapping,
+    () => readExecutable(pid, mapping),
+  );
 }
 
 /** Returns the address at which the kernel has started a process's program. */

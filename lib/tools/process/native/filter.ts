@@ -1,8 +1,14 @@
-/** The seccomp filter, which decides at which system calls a thread stops. All others run at full speed. */
+/**
+ * The seccomp filter, which decides at which system calls a thread stops. All
+ * others run at full speed.
+ */
 import { PIPE_BUF, PROT, STDERR, STDOUT } from "./linux.ts";
 import { type CallName, SYSCALL } from "./x86_64.ts";
 
-/** An instruction of BPF: its code, the numbers of instructions to skip if true and if false, and a constant. */
+/**
+ * An instruction of BPF: its code, the numbers of instructions to skip if true
+ * and if false, and a constant.
+ */
 type Instruction = readonly [number, number, number, number];
 
 // The codes of instructions, from linux/filter.h.
@@ -23,9 +29,10 @@ const loadArgument = (position: number): Instruction => {
 };
 const result = (action: number): Instruction => [RETURN, 0, 0, action];
 
-/** Decides for each of these calls by its arguments. */
+/** The rules for calls that stop a thread only with certain arguments. */
 const NARROWED: Partial<Record<CallName, Instruction[]>> = {
-  // Stops only a mapping of code from a file, which may have random instructions.
+  // Stop only a mapping of code from a file, which may have instructions that
+  // return random numbers. A descriptor of -1 means that there is no file.
   mmap: [
     loadArgument(2),
     [IF_ANY_BIT, 0, 2, PROT.EXEC],
@@ -36,7 +43,10 @@ const NARROWED: Partial<Record<CallName, Instruction[]>> = {
   ],
 };
 
-/** Lets short writes to stdout and stderr pass. They are most of a node's system calls. */
+/**
+ * Lets short writes to stdout and stderr pass. They are most of a node's system
+ * calls.
+ */
 const UNLESS_OUTPUT: Instruction[] = [
   loadArgument(0),
   [IF_EQUAL, 1, 0, STDOUT],
@@ -47,7 +57,9 @@ const UNLESS_OUTPUT: Instruction[] = [
   result(STOP),
 ];
 
-/** Stops a write to stdout, and leaves other writes to the rest of the filter. */
+/**
+ * Stops a write to stdout, and leaves other writes to the rest of the filter.
+ */
 const IF_STDOUT: Instruction[] = [
   loadArgument(0),
   [IF_EQUAL, 0, 1, STDOUT],
@@ -65,10 +77,17 @@ const unlessZero = (position: number): Instruction[] => [
 
 /** The calls that each kind of filter decides by their arguments. */
 const KINDS = {
-  /** Each write is a chance to switch threads. */
+  /**
+   * For runs that switch threads often: every write stops, as a chance to
+   * switch.
+   */
   interleaving: NARROWED,
+  /** For most runs: short writes to stdout and stderr pass. */
   usual: { ...NARROWED, write: UNLESS_OUTPUT },
-  /** Neither a read of a non-blocking stdin nor a poll with a timeout of 0 can block. */
+  /**
+   * For a non-blocking stdin: reads of descriptor 0 and polls with a timeout of
+   * 0 pass too, because neither can block.
+   */
   polling: {
     ...NARROWED,
     write: UNLESS_OUTPUT,
@@ -81,7 +100,8 @@ const KINDS = {
  * Returns the filter's instructions.
  *
  * @param calls The system calls that stop a thread.
- * @param options With `stopsAtMessages`, short writes to stdout stop it, too.
+ * @param options With `stopsAtMessages`, short writes to stdout stop a thread,
+ * too.
  */
 export function filterFor(
   calls: readonly CallName[],
@@ -99,6 +119,8 @@ export function filterFor(
     ...calls.flatMap((call) => when(call, narrowed[call] ?? [result(STOP)])),
     result(ALLOW),
   ];
+  // Encode each `struct sock_filter`: a 16-bit code, two 8-bit jumps, and a
+  // 32-bit constant.
   const words = program.flatMap(([code, ifTrue, ifFalse, constant]) => [
     code | ifTrue << 16 | ifFalse << 24,
     constant,

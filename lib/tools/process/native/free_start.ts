@@ -1,16 +1,24 @@
 /**
- * Lets an interpreter start in no virtual time. Its observer runs inside it, and takes
- * many system calls to load. Those would delay all timers of the node, so that the
- * run that looks for source lines would differ from the run that has failed.
+ * Lets an interpreter start in no virtual time. To find the source line of each
+ * message, Gyre repeats a failed run with an observer loaded into the
+ * interpreter. Loading that takes many system calls. If they took time, all
+ * timers of the node would shift, and the repeated run would differ from the
+ * failed run.
  */
 import { READING_NS } from "../node_clock.ts";
 import type { Vdso } from "./vdso.ts";
 
-/** A start ends after this many stops, so that time passes in a program that polls. */
+/**
+ * The free start ends after this many stops at system calls, so that time
+ * passes in a program that polls.
+ */
 const MAX_STOPS = 5000;
-/** The clock must still move, as a program may expect two readings to differ. */
+/**
+ * The clock must still move, as a program may expect two readings to differ.
+ */
 const FREE_READING_NS = 1;
 
+/** Tracks whether a node is still in its free start. */
 export class FreeStart {
   readonly #vdso: Pick<Vdso, "setReadingNs">;
   #stopsLeft = 0;
@@ -20,7 +28,7 @@ export class FreeStart {
     this.#vdso = vdso;
   }
 
-  /** Called when the node starts an interpreter. Only the first one is free. */
+  /** Begins the free start. Only a node's first interpreter gets one. */
   begin(): void {
     if (this.#hasBegun) return;
     this.#hasBegun = true;
@@ -35,7 +43,7 @@ export class FreeStart {
     return this.#stopsLeft > 0;
   }
 
-  /** Called when all threads of the node wait. */
+  /** Ends the free start. Call this when all threads of the node wait. */
   end(): void {
     if (this.#stopsLeft > 0) this.#vdso.setReadingNs(READING_NS);
     this.#stopsLeft = 0;

@@ -10,7 +10,10 @@ type CType = typeof INT | typeof LONG | typeof POINTER;
 interface Signature {
   parameters: CType[];
   result: CType;
-  /** The function's name in C, if that differs. FFI needs one entry for each way to call a variadic function. */
+  /**
+   * The function's name in C, if that differs. FFI needs one entry for each way
+   * to call a variadic function.
+   */
   name?: string;
 }
 

@@ -1,21 +1,35 @@
 /**
- * Go's monitor thread wakes every 20 µs to look at the other threads, which would be half
- * of all stops. A sleep may always take longer, so it sleeps until there is something to see.
+ * Go's monitor thread wakes every 20 µs to look at the other threads, which
+ * would cause half of all the tracer's stops. A sleep may always take longer
+ * than asked, so this module lets the monitor sleep until it has work to do. A
+ * processor is Go's permit to run goroutines.
  */
 import type { Variables } from "../../languages/runtime.ts";
 import type { Executable } from "./executable.ts";
 import type { Monitor, Thread, Wait } from "./tasks.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
-/** No other thread of Go sleeps for this long, in ns. */
+/**
+ * The monitor's first sleep, in ns. It identifies the monitor, because no other
+ * thread sleeps for exactly this long.
+ */
 const FIRST_SLEEP_NS = 20_000;
 /** The monitor needs two looks to take the processor from a blocked thread. */
 const LOOKS_AT_BLOCKED = 2;
-/** While another processor is free, it leaves that one to the thread for this long, in ns. */
+/**
+ * While another processor is free, the monitor lets a blocked thread keep its
+ * processor for this long, in ns.
+ */
 const GRACE_NS = 10e6;
-/** It gets a look after this many stops, to preempt a goroutine that keeps running. */
+/**
+ * The monitor wakes after this many stops of other threads, to preempt a
+ * goroutine that keeps running.
+ */
 const STOPS_PER_LOOK = 64;
-/** Its longest sleep, in ns. It also starts periodic garbage collections. */
+/**
+ * The monitor's longest sleep, in ns. It must wake, because it also starts
+ * periodic garbage collections.
+ */
 const MAX_SLEEP_NS = 1e9;
 /** Go's scheduler waits in these calls, without a goroutine. */
 const IDLE_CALLS: readonly number[] = [
@@ -28,11 +42,14 @@ const IDLE_CALLS: readonly number[] = [
 export class GoMonitor implements Monitor {
   thread: Thread | undefined;
   readonly #processors: number;
-  /** The number of times that it must still wake to look at the thread that has blocked last. */
+  /**
+   * The number of times that the monitor must still wake to look at the thread
+   * that has blocked last.
+   */
   #looks = 0;
   /** The time by which those looks are due. */
   #dueNs = Infinity;
-  /** The number of stops of other threads since it last woke. */
+  /** The number of stops of other threads since the monitor last woke. */
   #stops = 0;
 
   /** @param processors The value of `GOMAXPROCS`. */
@@ -75,7 +92,9 @@ export class GoMonitor implements Monitor {
     this.#dueNs = thread.node.clock.ns + GRACE_NS;
   }
 
-  /** Whether goroutines may be waiting for a processor, while no thread can run. */
+  /**
+   * Whether goroutines may be waiting for a processor, while no thread can run.
+   */
   #lacksProcessors({ node, process }: Thread): boolean {
     const occupying = node.tasks.threadsOf(process)
       .filter((thread) => thread.wait === undefined || isBlocked(thread));
@@ -83,7 +102,10 @@ export class GoMonitor implements Monitor {
   }
 }
 
-/** Whether a thread waits in a goroutine's system call, such as the `read` of stdin. */
+/**
+ * Whether a thread waits in a goroutine's system call, such as the `read` of
+ * stdin.
+ */
 function isBlocked(thread: Thread): boolean {
   return thread.wait !== undefined &&
     !IDLE_CALLS.includes(thread.get(REGISTERS.call));

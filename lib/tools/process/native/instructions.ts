@@ -1,4 +1,8 @@
-/** Emulates the processor's own sources of time and randomness. */
+/**
+ * Emulates the processor's own sources of time and randomness. Reading the time
+ * stamp counter faults in a traced process. The random instructions, `rdrand`
+ * and `rdseed`, are patched so that they fault too.
+ */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { readProc } from "./libc.ts";
 import { viewOf } from "./linux.ts";
@@ -12,15 +16,22 @@ import {
   REGISTERS,
 } from "./x86_64.ts";
 
-/** A line of `/proc/PID/maps` with code from a file: its start, its end, and its offset, device and inode. */
+/**
+ * A line of `/proc/PID/maps` with code from a file: its start, its end, and its
+ * offset, device and inode.
+ */
 const CODE_MAPPING = /^(\w+)-(\w+) r-xp (\w+ \S+ [1-9]\d*) /gm;
-/** The offsets of random instructions in each part of a file. Searching a large program takes a while. */
+/**
+ * The offsets of random instructions in each part of a file. Searching a large
+ * program takes a while.
+ */
 const offsetsByPart = new Map<string, readonly number[]>();
 
 /**
  * Makes the random instructions in a process's code fault.
  *
- * @param start The address of the only mapping to change.
+ * @param start The address of the only mapping to change. The default is all
+ * mappings.
  */
 export function patchRandomInstructions(thread: Thread, start?: number): void {
   const maps = readProc(`${thread.tid}/maps`);
@@ -43,7 +54,10 @@ export function patchRandomInstructions(thread: Thread, start?: number): void {
   }
 }
 
-/** Performs the instruction at which a thread has faulted. Returns `false` if the fault is real. */
+/**
+ * Performs the instruction at which a thread has faulted. Returns `false` if
+ * the fault is real.
+ */
 export function emulateFaulting(thread: Thread): boolean {
   const { node } = thread;
   thread.loadRegisters();

@@ -1,4 +1,7 @@
-/** The tracer's only way to the kernel: the functions of the C library, and a few wrappers. */
+/**
+ * The tracer's only way to the kernel: the functions of the C library, and a
+ * few wrappers.
+ */
 import { Buffer } from "node:buffer";
 import { OPEN, setLong, viewOf } from "./linux.ts";
 import { SYSCALL } from "./x86_64.ts";
@@ -8,7 +11,11 @@ type Int = number;
 type Long = bigint;
 type Pointer = ArrayBufferView | null;
 
-/** Functions that return -1 set {@linkcode errno}. */
+/**
+ * The C functions that the tracer calls. Those that return -1 set
+ * {@linkcode errno}. Names in camel case are variants of `ptrace` and `syscall`
+ * with other types of arguments.
+ */
 export interface CFunctions {
   ptrace(request: Int, tid: Int, address: Long, data: Long): Int;
   ptraceInto(request: Int, tid: Int, address: Long, data: Pointer): Int;
@@ -48,6 +55,7 @@ export interface CFunctions {
   __errno_location(): Long;
 }
 
+/** The signature of the functions that copy memory between processes. */
 type Transfer = (
   tid: Int,
   local: Pointer,
@@ -57,6 +65,7 @@ type Transfer = (
   flags: Long,
 ) => Int;
 
+/** The C functions, and the access to raw memory that they need. */
 export interface Libc extends CFunctions {
   /** Returns the address of an array's first byte. */
   addressOf(bytes: Uint8Array<ArrayBuffer>): number;
@@ -68,7 +77,10 @@ export interface Libc extends CFunctions {
 export let libc: Libc;
 let errnoCell: Int32Array;
 
-/** All transfers of a thread's memory go through this buffer, because finding an array's address is slow. */
+/**
+ * All transfers of a thread's memory go through this buffer, because finding an
+ * array's address is slow.
+ */
 export const scratch: Uint8Array<ArrayBuffer> = new Uint8Array(1 << 16);
 /** The layout of `struct iovec`, which describes a range of memory. */
 export const IOVEC = { size: 16, address: 0, length: 8 } as const;
@@ -84,7 +96,10 @@ export function useLibc(library: Libc): void {
   setLong(localView, IOVEC.address, libc.addressOf(scratch));
 }
 
-/** Copies a thread's memory to {@linkcode scratch}. Returns the number of bytes, or -1. */
+/**
+ * Copies a thread's memory to {@linkcode scratch}. Returns the number of bytes,
+ * or -1.
+ */
 export function readMemory(tid: number, at: number, length: number): number {
   setRanges(at, length);
   return libc.process_vm_readv(tid, local, 1n, remote, 1n, 0n);
@@ -124,7 +139,10 @@ export function cString(text: string): Uint8Array {
 
 const chunk = new Uint8Array(1 << 16);
 
-/** Reads a file in `/proc`, for which Deno would need all permissions. It is empty if it doesn't exist. */
+/**
+ * Reads a file in `/proc`, for which Deno would need all permissions. The
+ * result is empty if the file doesn't exist.
+ */
 export function readProcBytes(path: string): Buffer {
   const fd = libc.open(cString(`/proc/${path}`), OPEN.CLOEXEC);
   const parts: Buffer[] = [];

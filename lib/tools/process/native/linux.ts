@@ -59,7 +59,10 @@ export const FILE_TYPE = {
   PIPE: 0o10000, SOCKET: 0o140000,
 } as const;
 
-/** Reads a signed 64-bit integer. It is exact up to 2^53, which all addresses are below. */
+/**
+ * Reads a signed 64-bit integer. It is exact up to 2^53, which all addresses
+ * are below.
+ */
 export function getLong(view: DataView, at: number): number {
   return view.getUint32(at, true) + view.getInt32(at + 4, true) * 2 ** 32;
 }
@@ -79,7 +82,10 @@ export function ints(...values: readonly number[]): Uint8Array {
   return new Uint8Array(Int32Array.from(values).buffer);
 }
 
-/** Returns the numbers below `count` that are in a bit set, such as `fd_set` or `cpu_set_t`. */
+/**
+ * Returns the numbers below `count` that are in a bit set, such as `fd_set` or
+ * `cpu_set_t`.
+ */
 export function listBits(set: Uint8Array, count: number): number[] {
   const members: number[] = [];
   for (const [index, byte] of set.entries()) {

@@ -1,18 +1,25 @@
-/** Moves a thread in an endless loop to a place at which its stack shows that loop. */
+/**
+ * Moves a thread in an endless loop to a place at which its stack shows that
+ * loop.
+ */
 import { executableOf, loadedEntry } from "./executable.ts";
 import type { Thread } from "./tasks.ts";
 import { REGISTERS } from "./x86_64.ts";
 
 /** A loop is watched for this many instructions. */
 const WATCHED_STEPS = 5000;
-/** If a long loop isn't back at its start after this many, any of the user's lines will do. */
+/**
+ * If a long loop isn't back at its start after this many instructions, any of
+ * the user's lines will do.
+ */
 const PATIENT_STEPS = 2 * WATCHED_STEPS;
-/** After this many, the thread stays wherever it is. */
+/** After this many instructions, the thread stays wherever it is. */
 const MAX_STEPS = 3 * WATCHED_STEPS;
 
 /**
- * Stops a thread at the first instruction that it repeats in the user's outermost function.
- * A tick stops it anywhere, and Go can't print a stack from inside its race detector.
+ * Steps a thread to the first instruction that it repeats in the user's
+ * outermost function. The tracer's timer stops a thread at an arbitrary place,
+ * and Go can't print a stack from inside its race detector.
  *
  * @param step Runs one instruction, and returns whether the thread can go on.
  */
@@ -22,7 +29,8 @@ export function stepToLoopStart(thread: Thread, step: () => boolean): void {
   const ownFunctions = executable.ownFunctions();
   if (ownFunctions.length === 0) return;
   const offset = loadedEntry(pid) - executable.entry;
-  // Stacks grow downwards, so the outermost function has the highest stack pointer.
+  // Stacks grow downwards, so the outermost function has the highest stack
+  // pointer.
   let outermost = { stack: 0, at: 0 };
   for (let steps = 0; steps < MAX_STEPS && step(); steps++) {
     thread.loadRegisters();

@@ -1,4 +1,8 @@
-/** Records the writes of traced processes whose observers read their memory. */
+/**
+ * Records the stack behind each write to stdout of a traced, compiled program,
+ * by reading the program's memory. The reports let Gyre show the source line
+ * that sent each message.
+ */
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
@@ -18,6 +22,7 @@ import {
 } from "./tracee.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
+/** Records the writes of all processes of one node. */
 export class Observation {
   readonly #folder: string;
   /** The recorder of each process that has written to stdout. */
@@ -29,8 +34,11 @@ export class Observation {
     this.#folder = folder;
   }
 
-  /** Looks at a thread that has stopped, and writes its report if it exits. Returns whether it stands before a write to stdout. */
-  noteWrite(thread: Thread, status: Status): boolean {
+  /**
+   * Handles a thread's stop: records a write to stdout, or saves the report if
+   * the process exits. Returns whether the thread is about to write to stdout.
+   */
+  recordStop(thread: Thread, status: Status): boolean {
     if (hasEnded(status)) return false;
     const { pid } = thread.process;
     const event = eventOf(status);
@@ -77,7 +85,10 @@ function openRecorder(pid: number): Recorder | undefined {
   return Recorder.of(runtime, `/proc/${pid}/exe`, memoryOf(pid, path));
 }
 
-/** Gives access to a process's memory. Its bounds are those of the program at `path`. */
+/**
+ * Gives access to a process's memory. Its bounds are those of the program at
+ * `path`.
+ */
 function memoryOf(pid: number, path: string): Memory {
   const tracee = new Tracee(pid);
   // Each line starts with a range of addresses, such as "00400000-004a2000".
@@ -97,7 +108,10 @@ function bytesAt(tracee: Tracee, address: number, length: number): Buffer {
   return Buffer.from(tracee.read(address, length).buffer);
 }
 
-/** Whether a thread stands before a write to stdout. Its registers must be loaded. */
+/**
+ * Whether a thread stands before a write to stdout. Its registers must be
+ * loaded.
+ */
 export function writesStdout(thread: Thread): boolean {
   return thread.get(REGISTERS.call) === SYSCALL.write &&
     thread.int(0) === STDOUT;

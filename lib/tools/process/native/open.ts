@@ -1,4 +1,6 @@
-/** Checks whether this system can trace programs, and says what works otherwise. */
+/**
+ * Checks whether this system can trace programs, and says what works otherwise.
+ */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { LIB_URL } from "../../../util/installation.ts";
@@ -8,13 +10,16 @@ import { wasmExample } from "../../languages/runtimes.ts";
 import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
 
+/** The npm package that users of Node.js are told to run Gyre with. */
 const DENO = "deno@2.9.6";
 
 type Tracer = typeof import("./traced_guests.ts");
 
-/** The reason why virtual time can't run native programs here, and the change after which it can. */
+/** An obstacle to running native programs in virtual time on this machine. */
 export interface Lack {
+  /** The description of the obstacle. */
   reason: string;
+  /** The change that removes the obstacle. */
   step: string;
 }
 
@@ -45,13 +50,18 @@ export async function openNative(
   );
 }
 
-/** Returns `undefined` if virtual time can run native programs here. */
+/**
+ * Loads the tracer, and returns the obstacle to native programs in virtual
+ * time, if there is one.
+ */
 export async function lackOfNative(): Promise<Lack | undefined> {
   const loaded = await (tracer ??= loadTracer());
   return "tracedGuests" in loaded ? undefined : loaded;
 }
 
-/** Returns the lack that shows without an attempt to trace a program, if any. */
+/**
+ * Returns an obstacle that shows without an attempt to trace a program, if any.
+ */
 export function findLackOfHost(
   { env, platform, arch, versions }: Host,
 ): Lack | undefined {
@@ -77,7 +87,10 @@ export function findLackOfHost(
   return undefined;
 }
 
-/** Loads glibc, and traces a trivial program. Returns the lack that prevents this, if any. */
+/**
+ * Loads glibc, and traces a trivial program. Returns the obstacle that prevents
+ * this, if any.
+ */
 export function tryTracer(
   { loadGlibc, findRefusedCall }: Pick<Tracer, "loadGlibc" | "findRefusedCall">,
 ): Lack | undefined {

@@ -1,12 +1,15 @@
 /**
- * Pipes whose capacity is the same in each run. Linux limits the pipe buffers of a user
- * who isn't root, and beyond that limit it grants only the smallest.
+ * Pipes whose capacity is the same in each run. Linux limits the pipe buffers
+ * of a user who isn't root, and beyond that limit it grants only the smallest.
  */
 import { MachineError } from "../machine.ts";
 import { cString, errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF, viewOf } from "./linux.ts";
 
-/** The capacity of stdout and stderr, in bytes. It takes a tick to notice that one is full. */
+/**
+ * The capacity of stdout and stderr, in bytes. It is large, because the tracer
+ * notices a full pipe only at the next tick of its timer.
+ */
 const OUTPUT_CAPACITY = 1 << 18;
 
 /** The descriptors of a pipe's ends. */
@@ -20,7 +23,10 @@ export function openInputPipe(): Pipe {
   return openPipeWithCapacity(PIPE_BUF);
 }
 
-/** The stdout and stderr of all nodes of a test. One node runs at a time, and its turn ends with empty pipes. */
+/**
+ * The stdout and stderr of all nodes of a test. One node runs at a time, and
+ * its turn ends with empty pipes.
+ */
 export class OutputPipes {
   /** The ends from which Gyre reads. */
   readonly ends: readonly [stdout: number, stderr: number];
@@ -33,7 +39,10 @@ export class OutputPipes {
     this.ends = [stdout.read, stderr.read];
   }
 
-  /** Returns the ends of one node. They are opened anew, because copies would share `O_NONBLOCK` with other nodes. */
+  /**
+   * Returns the ends of one node. They are opened anew, because copies would
+   * share `O_NONBLOCK` with other nodes.
+   */
   openForWriting(): number[] {
     return this.ends.map((fd) => reopen(fd, OPEN.WRONLY));
   }

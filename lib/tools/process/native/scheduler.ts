@@ -1,4 +1,9 @@
-/** Chooses the thread of a node that runs next. Only the seed, or an experiment, decides. */
+/**
+ * Chooses the thread of a node that runs next. Only the seed, or the plan of an
+ * experiment on thread switches, decides. A hold delays one thread so that
+ * others overtake it. Runs with interleaving have holds, and choose among
+ * threads at random.
+ */
 import type { LockSites } from "../../languages/runtime.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import type { NodeExperiment } from "../lock_experiment.ts";
@@ -8,17 +13,27 @@ import { SIGNAL } from "./linux.ts";
 import { acceptSignal, isInterrupted } from "./signals.ts";
 import type { Thread, TracedNode } from "./tasks.ts";
 
-/** At one of this many stops, another thread may be chosen although the present one could go on. */
+/**
+ * At one of this many stops, another thread may be chosen although the present
+ * one could go on.
+ */
 const SWITCH_ONE_IN = 4;
-/** With interleaving, a thread is held up at one of this many system calls. The seed picks a number for each node. */
+/**
+ * With interleaving, a thread is held up at one of this many system calls. The
+ * seed picks a number for each node.
+ */
 const HOLD_ONE_IN = [2, 4, 8];
 
+/** The scheduler of one traced node. */
 export class Scheduler {
   readonly #node: TracedNode;
   readonly #pace: Pace;
   readonly #holds: Record<"call" | "lock", Holds>;
   readonly #experiment: NodeExperiment | undefined;
-  /** In an experiment: the thread that runs until it blocks, even across the node's turns. */
+  /**
+   * In an experiment: the thread that runs until it blocks, even across the
+   * node's turns.
+   */
   #current: Thread | undefined;
   #turns = 0;
 
@@ -64,7 +79,7 @@ export class Scheduler {
   #chooseAfter(last: Thread | undefined): Thread | undefined {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
-    if (last !== undefined && this.#goesOn(last)) return last;
+    if (last !== undefined && this.#decideToContinue(last)) return last;
     let ready = threads.filter((thread) => canRun(thread, ns));
     if (ready.some(({ hasYielded }) => hasYielded)) {
       const others = ready.filter(({ hasYielded }) => !hasYielded);
@@ -75,18 +90,21 @@ export class Scheduler {
     return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
   }
 
-  /** Returns the addresses of the locks at which the threads of a new program stop. */
+  /**
+   * Returns the addresses of the locks at which the threads of a new program
+   * stop.
+   */
   chooseSites(lockSites: LockSites): number[] {
     if (!this.#pace.interleaves) return [];
     if (!this.#experiment) return drawSites(lockSites, this.#node.order);
     const all = lockSites.flat();
-    this.#experiment.hasSites(all.length);
+    this.#experiment.recordSiteCount(all.length);
     return this.#experiment.sites.flatMap((site) => all[site] ?? []);
   }
 
   /** Decides on a thread that is about to take a lock. */
   atLock(thread: Thread, breakpoints: Breakpoints): void {
-    if (!this.#experiment) return this.#mayHold(thread, "lock");
+    if (!this.#experiment) return this.#drawHold(thread, "lock");
     const { clock, tasks } = this.#node;
     if (tasks.threads.length === 1) return;
     const decision = this.#experiment.atLock(
@@ -100,7 +118,10 @@ export class Scheduler {
     else acceptSignal(thread, SIGNAL.SIGTRAP);
   }
 
-  /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
+  /**
+   * Picks one of the ready threads. Without interleaving, they take turns,
+   * which is closest to a machine on which all run at once.
+   */
   #pick(ready: readonly Thread[]): Thread {
     if (this.#pace.interleaves) return this.#node.order.pick(ready);
     const thread = ready.reduce((a, b) => b.lastTurn < a.lastTurn ? b : a);
@@ -108,18 +129,19 @@ export class Scheduler {
     return thread;
   }
 
-  #goesOn(thread: Thread): boolean {
+  /** Decides whether a thread keeps running. This may start a hold. */
+  #decideToContinue(thread: Thread): boolean {
     const { tasks, order, clock } = this.#node;
     if (thread.isGone || thread.wait || thread.hasYielded) return false;
     if (this.#experiment) return thread.heldUntilNs <= clock.ns;
     if (this.#pace.interleaves && thread.isAtCall) {
-      this.#mayHold(thread, "call");
+      this.#drawHold(thread, "call");
     }
     if (thread.heldUntilNs > clock.ns) return false;
     return tasks.threads.length === 1 || order.int(SWITCH_ONE_IN) > 0;
   }
 
-  #mayHold(thread: Thread, at: "call" | "lock"): void {
+  #drawHold(thread: Thread, at: "call" | "lock"): void {
     const { clock: { ns }, tasks } = this.#node;
     if (tasks.threads.length === 1) return;
     const holdNs = this.#holds[at].draw(ns);

@@ -1,4 +1,7 @@
-/** Sends signals within a node, and finds the threads that they wake. The kernel keeps and delivers them. */
+/**
+ * Sends signals within a node, and finds the threads that they wake. The kernel
+ * keeps and delivers them.
+ */
 import process from "node:process";
 import { Unsupported } from "../guest.ts";
 import { libc, readProc, syscall } from "./libc.ts";
@@ -18,13 +21,14 @@ const setOf = (...signals: number[]): bigint =>
 
 const { SIGCHLD, SIGCONT, SIGURG, SIGWINCH, SIGKILL } = SIGNAL;
 const { SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU } = SIGNAL;
-/** The signals that, without a handler, do nothing, and those that stop a process. All others end it. */
+/** The signals that do nothing without a handler. */
 const HARMLESS = setOf(SIGCHLD, SIGCONT, SIGURG, SIGWINCH);
+/** The signals that stop a process without a handler. All others end it. */
 const STOPPING = setOf(SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU);
 /** The code in `siginfo_t` for a signal from a POSIX timer. */
 const SI_TIMER = -2;
 
-/** Sets of signals. */
+/** The sets of signals of one thread, as bit masks. */
 interface SignalState {
   pending: bigint;
   blocked: bigint;
@@ -34,7 +38,8 @@ interface SignalState {
 
 function readSignalState({ tid }: Thread): SignalState {
   const status = readProc(`${tid}/status`);
-  // The lines look like "SigBlk:  0000000000010000". A thread that has ended has none.
+  // The lines look like "SigBlk:  0000000000010000". A thread that has ended
+  // has none.
   const setNamed = (name: string) => {
     const [, hex = "0"] = RegExp(`^${name}:\\s*(\\w+)`, "m").exec(status) ?? [];
     return BigInt(`0x${hex}`);
@@ -57,7 +62,10 @@ export function isInterrupted(thread: Thread, wait: Wait): boolean {
   return (state.pending & interrupting) !== 0n;
 }
 
-/** Notes which processes have taken all their signals, as looking for signals is slow. */
+/**
+ * Clears `hasSignals` for the processes without a pending signal, so that the
+ * slow search for signals is skipped for them.
+ */
 export function noteTakenSignals(tasks: Tasks): void {
   for (const { process, tid } of tasks.threads) {
     if (!process.hasSignals || tid !== process.pid) continue;
@@ -91,9 +99,11 @@ export function signalThread(
 }
 
 /**
- * Sends a signal to a process. As in Linux, the first thread that doesn't block it gets it.
+ * Sends a signal to a process. As in Linux, the first thread that doesn't block
+ * it gets it.
  *
- * @param options `value` is that of the POSIX timer that sends it. The `preferred` threads come before the others.
+ * @param options `value` is that of the POSIX timer that sends it. The
+ * `preferred` threads come before the others.
  */
 export function signalProcess(
   tasks: Tasks,

@@ -1,4 +1,8 @@
-/** Starts a program under `ptrace`. Nothing else is ever traced. */
+/**
+ * Starts a program under `ptrace`. A shell starts first and waits, so that Gyre
+ * can attach to it before it becomes the program. Gyre never traces any process
+ * that it hasn't started.
+ */
 import { cString, errno, libc } from "./libc.ts";
 import { EVENT, longs, PTRACE, SIGNAL, viewOf } from "./linux.ts";
 import { Tracee } from "./tracee.ts";
@@ -9,12 +13,18 @@ const MARK_CALLS = 1;
 const KILL_ON_EXIT = 1 << 20;
 const OPTIONS = Object.values(EVENT)
   .reduce((all, event) => all | 1 << event, MARK_CALLS | KILL_ON_EXIT);
-/** Flags of `posix_spawn`: a process group of its own, default signal handlers, and no blocked signals. */
+/**
+ * Flags of `posix_spawn`: a process group of its own, default signal handlers,
+ * and no blocked signals.
+ */
 const SPAWN_FLAGS = 2 | 4 | 8;
 /** More than the size of glibc's structures for `posix_spawn`. */
 const STRUCT_SIZE = 512;
 const ADDR_NO_RANDOMIZE = 0x40000;
-/** Says that it is ready, and starts the program after an empty line. If Gyre ends first, so does the shell. */
+/**
+ * The shell's script: it prints a line to say that it is ready, and starts the
+ * program once it has read a line. If Gyre ends first, so does the shell.
+ */
 const SCRIPT = 'echo; read _ && exec "$@"';
 
 /** The kernel refuses a part of tracing. The message names the system call. */
@@ -25,14 +35,14 @@ export interface Command {
   argv: readonly string[];
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
-  /** Its stdin, stdout and stderr. */
+  /** The descriptors for the program's stdin, stdout and stderr. */
   fds: readonly number[];
 }
 
 /**
  * Starts the shell that will become the program, with fixed addresses.
  *
- * @returns Its process id.
+ * @returns The shell's process id.
  * @throws {Refused}
  */
 export function spawn({ argv, env, cwd, fds }: Command): number {
@@ -72,7 +82,9 @@ export function seize(pid: number): void {
   throw new Refused("ptrace", { cause });
 }
 
-/** Returns an array of pointers that ends with NULL, followed by their texts. */
+/**
+ * Returns an array of pointers that ends with NULL, followed by their texts.
+ */
 function encodeTextList(texts: readonly string[]): Uint8Array {
   const encoded = texts.map(cString);
   let at = 8 * (texts.length + 1);

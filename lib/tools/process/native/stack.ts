@@ -7,24 +7,37 @@ import { readProcBytes } from "./libc.ts";
 import type { Tracee } from "./tracee.ts";
 import { REGISTERS } from "./x86_64.ts";
 
-/** Without optimization, a library may need ten calls to get from the user's code to a lock. */
+/**
+ * Without optimization, a library may need ten calls to get from the user's
+ * code to a lock.
+ */
 const MAX_DEPTH = 16;
 /** `push rbp; mov rbp, rsp`, perhaps after `endbr64`. */
 const PROLOGUE = /^(f30f1efa)?554889e5/;
 /** A jump to a function of a shared library. */
 const JUMP = /^ff25/;
 
-/** The place of an instruction's return address: on top of the stack, beside the frame pointer, or unknown. */
+/**
+ * The place of an instruction's return address: on top of the stack, beside the
+ * frame pointer, or unknown.
+ */
 type ReturnPlace = "top" | "frame" | "unknown";
 
-/** Returns `undefined` for an address outside the program's code. */
+/**
+ * Says where an instruction's return address is. Returns `undefined` for an
+ * address outside the program's code.
+ */
 type ReturnPlaceFinder = (address: number) => ReturnPlace | undefined;
 
-/** The finder of each program. Only experiments need one, so the code is read on first use. */
+/**
+ * The finder of each program. Only experiments need one, so the code is read on
+ * first use.
+ */
 const finders = new WeakMap<Executable, ReturnPlaceFinder>();
 
 /**
- * Returns the thread's instruction and the calls that have led to it, as addresses in its file.
+ * Returns the thread's instruction and the calls that have led to it, as
+ * addresses in its file.
  *
  * @param offset The distance from an address in the file to the one in memory.
  */
@@ -36,7 +49,7 @@ export function readStack(
   const returnPlaceOf = getOrInsert(
     finders,
     executable,
-    () => readCode(thread.tid, executable),
+    () => createFinder(thread.tid, executable),
   );
   const stack: number[] = [];
   let address = thread.get(REGISTERS.instruction) - offset;
@@ -47,14 +60,15 @@ export function readStack(
     stack.push(address);
     if (place === "unknown") break;
     const slot = place === "top" ? thread.get(REGISTERS.stack) : frame + 8;
-    // A return address may belong to the next line, but the byte before it is part of the call.
+    // A return address may belong to the next line, but the byte before it is
+    // part of the call.
     address = thread.wordAt(slot) - offset - 1;
     if (place === "frame") frame = thread.wordAt(frame);
   }
   return stack;
 }
 
-function readCode(pid: number, { runtime }: Executable): ReturnPlaceFinder {
+function createFinder(pid: number, { runtime }: Executable): ReturnPlaceFinder {
   const elf = new Elf(readProcBytes(`${pid}/exe`));
   const sections = elf.sections.filter(({ name }) =>
     /^\.(plt|text)/.test(name)

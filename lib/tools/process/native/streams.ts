@@ -12,7 +12,7 @@ const BUFFER_SIZE = BigInt(buffer.length);
 /** Moves bytes between the pipes and the test, and never blocks. */
 export class Streams {
   /** The program's ends of the pipes. */
-  readonly theirs: readonly number[];
+  readonly programEnds: readonly number[];
   readonly #stdin: number;
   #isStdinOpen = true;
   readonly #stdout: number;
@@ -24,18 +24,21 @@ export class Streams {
 
   constructor(host: GuestHost, outputs: OutputPipes) {
     const stdin = openInputPipe();
-    this.theirs = [stdin.read, ...outputs.openForWriting()];
+    this.programEnds = [stdin.read, ...outputs.openForWriting()];
     this.#stdin = stdin.write;
     [this.#stdout, this.#stderr] = outputs.ends;
     this.#host = host;
   }
 
-  /** Closes the program's ends here, and waits for the line of the shell that starts it. */
+  /**
+   * Closes the program's ends here, and waits for the line of the shell that
+   * starts it.
+   */
   awaitShell(): void {
-    for (const fd of this.theirs) libc.close(fd);
+    for (const fd of this.programEnds) libc.close(fd);
     libc.fcntl(this.#stdout, FCNTL.SETFL, 0);
     while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR) {
-      // A tick has interrupted the read.
+      // The watchdog's timer signal has interrupted the read.
     }
     for (const fd of [this.#stdin, this.#stdout, this.#stderr]) {
       libc.fcntl(fd, FCNTL.SETFL, OPEN.NONBLOCK);
@@ -72,7 +75,10 @@ export class Streams {
     return true;
   }
 
-  /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
+  /**
+   * Fills stdin, and empties stdout and stderr. Returns whether that may let a
+   * thread go on.
+   */
   moveBytes(): boolean {
     const hasInput = this.fillInput();
     const wasStdoutFull = drain(this.#stdout, this.#host.output);

@@ -1,4 +1,7 @@
-/** The state of a traced node: its processes and threads, and what they wait for. */
+/**
+ * The state of a traced node: its processes and threads, and the conditions
+ * that they wait for. Programs see virtual ids, which are the same in each run.
+ */
 import type { Random } from "../../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
 import type { ProcessExit } from "../machine.ts";
@@ -22,7 +25,10 @@ import type { CallName } from "./x86_64.ts";
 export const REAL = undefined;
 /** The kernel performs the call, and this function changes its result. */
 export type After = (result: number) => number;
-/** A handler's decision on a system call. A number is its result, or its negated error code. */
+/**
+ * A handler's decision on a system call. A number is its result, or its negated
+ * error code.
+ */
 export type Outcome = number | typeof REAL | After | Wait;
 /** Decides on the system call at which a thread has stopped. */
 export type Handler = (thread: Thread) => Outcome;
@@ -30,74 +36,96 @@ export type Handlers = Partial<Record<CallName, Handler>>;
 
 /** The conditions on which a stopped thread continues. */
 export interface Wait {
-  /** Its timeout on the node's monotonic clock. */
+  /** The timeout, on the node's monotonic clock. */
   untilNs: number;
   /** Whether Gyre imposes the wait, and the program has not asked for it. */
   isImposed?: boolean;
   isReady?(): boolean;
   /** Like `isReady`, but all other threads go first. */
   isReadyWhenIdle?(): boolean;
-  /** The signals that don't end the wait, if they aren't those that the thread blocks. */
+  /**
+   * The signals that don't end the wait, if they aren't those that the thread
+   * blocks.
+   */
   blocked?: bigint | undefined;
   /** The signals that end the wait in any case. */
   wanted?: bigint;
   futex?: { address: number; value: number; bits: number };
   /** Continues the call. */
   finish(reason: "ready" | "timeout" | "signal"): Outcome;
-  /** Frees its descriptors. */
+  /** Frees the descriptors that the wait holds. */
   release?(): void;
 }
 
 /** The parts of a node that all of its threads share. */
 export interface TracedNode {
-  /** The number of system calls at which it has stopped. */
+  /** The number of system calls at which the node has stopped. */
   calls: number;
   readonly clock: NodeClock;
   readonly tasks: Tasks;
   readonly timers: Timers;
   readonly forks: Forks;
-  /** The inodes of its stdin, stdout and stderr. */
+  /** The inodes of the node's stdin, stdout and stderr. */
   readonly streamInodes: readonly (number | undefined)[];
   /** Chooses among threads. */
   readonly order: Random;
   /** Gives the program's random bytes. */
   readonly entropy: Random;
-  /** The real time at which its test began, in ms since 1970. */
+  /** The real time at which the node's test began, in ms since 1970. */
   readonly realStartMs: number;
   readonly refused: GuestHost["refused"];
 }
 
-/** Decides when a runtime's thread that watches the others wakes. */
+/**
+ * Decides when a runtime's monitor wakes: the thread that watches the others.
+ */
 export interface Monitor {
-  /** That thread, once it has slept. */
+  /** The monitor's thread, once it has slept. */
   readonly thread: Thread | undefined;
-  /** Returns its wait in place of a sleep of `ns`; `undefined` for other threads. */
+  /**
+   * Returns the wait that replaces a sleep of `ns` by the monitor, or
+   * `undefined` for other threads.
+   */
   waitOf(thread: Thread, ns: number): Wait | undefined;
   /** Notes that a thread has stopped, or has begun to wait. */
   stopped(thread: Thread): void;
 }
 
+/** A process of a node. */
 export interface Process {
-  /** Its id in the kernel, and the one that the program sees. */
+  /** The id in the kernel. */
   readonly pid: number;
+  /** The id that the program sees. */
   readonly id: number;
   readonly pidfd: number;
   readonly parent: Process | undefined;
-  /** The children that it has not collected. */
+  /** The children that the process has not collected. */
   readonly children: Set<Process>;
-  /** The id of its process group, as the program sees it. */
+  /** The id of the process group, as the program sees it. */
   group: number;
-  /** Whether it has called `execve` or has ended, which ends its parent's `vfork`. */
+  /**
+   * Whether the process has called `execve` or has ended, which ends its
+   * parent's `vfork`.
+   */
   hasLeft: boolean;
-  /** Whether one of its threads may have a signal that it has not taken. */
+  /**
+   * Whether one of the process's threads may have a signal that it has not
+   * taken.
+   */
   hasSignals: boolean;
-  /** Whether it has read from its stdin. */
+  /** Whether the process has read from its stdin. */
   readsInput?: boolean;
-  /** Whether its stdin is non-blocking, so that reading it causes no stop. */
+  /**
+   * Whether the process's stdin is non-blocking, so that reading it causes no
+   * stop.
+   */
   pollsInput?: boolean;
-  /** Gyre's copy of the descriptor on which it then waits for input. */
+  /**
+   * With `pollsInput`: Gyre's copy of the descriptor on which the process waits
+   * for input.
+   */
   poller?: number;
-  /** Whether it has started a second thread. */
+  /** Whether the process has started a second thread. */
   hasThreads?: boolean;
   goMonitor?: Monitor | undefined;
   breakpoints?: Breakpoints | undefined;
@@ -110,20 +138,23 @@ export class Thread extends Tracee {
   readonly id: number;
   readonly process: Process;
   readonly node: TracedNode;
-  /** Whether it stands before a system call on which no handler has decided. */
+  /**
+   * Whether the thread stands before a system call on which no handler has
+   * decided.
+   */
   isAtCall = false;
   wait: Wait | undefined;
   /** Changes the result of the system call that the kernel is performing. */
   after: After | undefined;
-  /** The signal that it takes when it continues. */
+  /** The signal that the thread takes when it continues. */
   signal = 0;
-  /** Whether it lets all other threads go first. */
+  /** Whether the thread lets all other threads go first. */
   hasYielded = false;
-  /** The number of the last choice among threads that it won. */
+  /** The number of the last choice among threads that the thread won. */
   lastTurn = 0;
-  /** It doesn't run before this time, as if it had lost its core. */
+  /** The thread doesn't run before this time, as if it had lost its core. */
   heldUntilNs = 0;
-  /** Whether it ends its whole process when it continues. */
+  /** Whether the thread ends its whole process when it continues. */
   isExiting = false;
   isGone = false;
 
@@ -199,7 +230,10 @@ export class Tasks {
     if (process.poller !== undefined) libc.close(process.poller);
   }
 
-  /** Collects the threads of a dying process. The kernel gives up the first one last. */
+  /**
+   * Collects the threads of a dying process. The kernel gives up the first one
+   * last.
+   */
   collect(process: Process): void {
     let status = 0;
     for (const thread of this.threadsOf(process).reverse()) {

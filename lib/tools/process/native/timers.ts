@@ -1,13 +1,19 @@
-/** The timers that a node has set in the kernel: `alarm`, interval timers, POSIX timers and `timerfd`. */
+/**
+ * The timers that a node has set in the kernel: `alarm`, interval timers, POSIX
+ * timers and `timerfd`.
+ */
 
+/** A timer on the node's virtual clock. */
 export interface Timer {
-  /** The next expiry on the node's monotonic clock; `Infinity` if it is not set. */
+  /**
+   * The next expiry on the node's monotonic clock; `Infinity` if it is not set.
+   */
   dueNs: number;
   /** The time between expiries; 0 if there is only one. */
   intervalNs: number;
-  /** Whether absolute times for it are on the wall clock. */
+  /** Whether the timer's absolute times are on the wall clock. */
   readonly isWall: boolean;
-  /** A descriptor that Gyre holds for it. */
+  /** For a `timerfd`: Gyre's copy of the descriptor. */
   readonly fd?: number;
   /** Called with the number of expiries since the last call. */
   fire(count: number): void;
@@ -29,6 +35,9 @@ export class Timers extends Map<string, Timer> {
     return first;
   }
 
+  /**
+   * Fires each timer that has expired by `ns`, and schedules its next expiry.
+   */
   fireDue(ns: number): void {
     for (const timer of this.values()) {
       const { dueNs, intervalNs } = timer;

@@ -1,4 +1,8 @@
-/** Runs the Linux programs of one test under `ptrace`. */
+/**
+ * Runs the Linux programs of one test under `ptrace`, as guests: programs that
+ * run only when they are told to. Also tries out whether this machine supports
+ * tracing and hardware breakpoints.
+ */
 import process from "node:process";
 import { Random } from "../../../util/random.ts";
 import { variablesFor } from "../../languages/runtimes.ts";
@@ -78,7 +82,10 @@ export function tracedGuests(
   };
 }
 
-/** Traces a trivial program. Returns the system call that the kernel refuses, if any. */
+/**
+ * Traces a trivial program. Returns the system call that the kernel refuses, if
+ * any.
+ */
 export function findRefusedCall(): string | undefined {
   const pidfd = syscall("pidfd_open", process.pid);
   const copy = syscall("pidfd_getfd", pidfd, pidfd);
@@ -93,7 +100,10 @@ export function findRefusedCall(): string | undefined {
   }
 }
 
-/** Whether a hardware breakpoint stops a thread. Some machines refuse to set one, and others ignore it. */
+/**
+ * Whether a hardware breakpoint stops a thread. Some machines refuse to set
+ * one, and others ignore it.
+ */
 export function tryBreakpoint(): boolean {
   let triggers = false;
   startShell((thread) => {

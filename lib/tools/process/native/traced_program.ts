@@ -1,6 +1,11 @@
 /**
- * A Linux program as a guest. One of its threads runs at a time, from one stop to the
- * next. A thread whose system call would block stays stopped until the call can go on.
+ * A Linux program as a guest. One of its threads runs at a time, from one stop
+ * to the next. A thread whose system call would block stays stopped until the
+ * call can go on.
+ *
+ * A stop is any point at which `ptrace` hands a thread to Gyre. A tick is a
+ * periodic signal that interrupts Gyre's wait for a stop. An observer records
+ * the source line behind each message.
  */
 import type { Coverage } from "../../languages/runtime.ts";
 import type { Guest, GuestHost } from "../guest.ts";
@@ -54,9 +59,15 @@ import { REGISTERS } from "./x86_64.ts";
 
 /** A node's turn ends when its clock is this far ahead of the test, in ns. */
 const MAX_AHEAD_NS = 1e6;
-/** An endless loop runs on for at most this long, in ms of real or virtual time, until a tick preempts it. */
+/**
+ * An endless loop runs on for at most this long, in ms of real or virtual time,
+ * until a tick preempts it.
+ */
 const MAX_PREEMPT_MS = 2000;
-/** It is then held up for this long, in ns, while another thread takes the signal for stacks. */
+/**
+ * The preempted thread is then held up for this long, in ns, while another
+ * thread takes the signal for stacks.
+ */
 const HEAD_START_NS = 500_000;
 /** The duration of a write to stdout with `favoursMain`, in ns. */
 const SLOW_WRITE_NS = 1e6;
@@ -71,7 +82,9 @@ export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
   favoursMain?: boolean | undefined;
   /** The real time at which the test began, in ms since 1970. */
   realStartMs: number;
-  /** Called when a process stands before the first instruction of a new program. */
+  /**
+   * Called when a process stands before the first instruction of a new program.
+   */
   onExec: ((thread: Thread) => void) | undefined;
   /** Whether this machine stops a thread at a hardware breakpoint. */
   hasBreakpoints(): boolean;
@@ -85,16 +98,24 @@ export class TracedProgram implements Guest {
   readonly #vdso: Vdso;
   readonly #start: FreeStart;
   readonly #settings: TraceSettings;
-  /** The node's first process, and its first thread. */
+  /** The node's first process. */
   readonly #root: Process;
   readonly #firstThread: Thread;
   readonly #observation: Observation | undefined;
   #wasAskedForStacks = false;
-  /** Whether threads also stop at the system calls that the filter lets pass. */
+  /**
+   * Whether threads also stop at the system calls that the filter lets pass.
+   */
   #stopsAtAllCalls = false;
-  /** The thread that has not come to its next stop, if the watchdog gave up on it. */
+  /**
+   * The thread that has not come to its next stop, if the watchdog gave up on
+   * it.
+   */
   #running: Thread | undefined;
-  /** Whether it prints its stacks during an endless loop. Ticks then preempt its threads. */
+  /**
+   * Whether the program is printing its stacks during an endless loop. Ticks
+   * then preempt its threads.
+   */
   #loops = false;
   /** The thread of the last stop, if a tick has caused that stop. */
   #preempted: Thread | undefined;
@@ -111,8 +132,8 @@ export class TracedProgram implements Guest {
   ) {
     const { env, cwd, pace, outputs, forks, realStartMs } = settings;
     const streams = new Streams(host, outputs);
-    const streamInodes = streams.theirs.map(channelInodeOf);
-    const pid = spawn({ argv, env, cwd, fds: streams.theirs });
+    const streamInodes = streams.programEnds.map(channelInodeOf);
+    const pid = spawn({ argv, env, cwd, fds: streams.programEnds });
     streams.awaitShell();
     seize(pid);
     const node: TracedNode = {
@@ -145,7 +166,8 @@ export class TracedProgram implements Guest {
 
   endInput(): void {
     this.#streams.endInput();
-    // Time must pass in a loop that ignores the end of its input and reads again.
+    // Time must pass in a loop that ignores the end of its input and reads
+    // again.
     if (this.#root.pollsInput) this.#stopsAtAllCalls = true;
   }
 
@@ -162,7 +184,7 @@ export class TracedProgram implements Guest {
     if (!this.#root.hasLeft) {
       // The shell is not stopped: it goes on to `execve`.
       this.#streams.releaseShell();
-      this.#stopped(this.#firstThread, this.#awaitStop(this.#firstThread));
+      this.#handleStop(this.#firstThread, this.#awaitStop(this.#firstThread));
     }
     this.#streams.fillInput();
     let thread: Thread | undefined;
@@ -231,7 +253,7 @@ export class TracedProgram implements Guest {
     this.#observation?.end();
     this.#loops = loops;
     const spinner = this.#running;
-    if (spinner) this.#stopped(spinner, this.#awaitStop(spinner));
+    if (spinner) this.#handleStop(spinner, this.#awaitStop(spinner));
     else if (loops) this.#preemptLoop();
     if (spinner && spinner === this.#preempted && !spinner.wait) {
       stepToLoopStart(spinner, () => this.#singleStep(spinner));
@@ -242,7 +264,8 @@ export class TracedProgram implements Guest {
   }
 
   /**
-   * Sends a process the signal of its observer, or else that for its stacks. Returns whether it has one.
+   * Sends a process the signal of its observer, or else that for its stacks.
+   * Returns whether it has one.
    *
    * @param spinner The thread that never comes to a stop, if any.
    */
@@ -252,13 +275,13 @@ export class TracedProgram implements Guest {
     const observerSignal = this.#observation ? observer?.signal : undefined;
     const name = observerSignal ?? stacks?.signal;
     if (name === undefined) return false;
-    // A thread that never stops must print its own stack. One that stands at a
-    // system call can't always do that, so a waiting thread does it.
+    // A thread that never stops must print its own stack. A thread that stands
+    // at a system call can't always do that, so a waiting thread does it.
     const preferred = tasks.threadsOf(process).filter((thread) =>
       spinner ? thread === spinner : this.#loops && thread.wait
     );
-    // That may be Go's monitor. The signal's handler sleeps before it prints,
-    // so the monitor's sleeps must no longer be stretched.
+    // The chosen thread may be Go's monitor. The signal's handler sleeps before
+    // it prints, so the monitor's sleeps must no longer be stretched.
     if (this.#loops) process.goMonitor = undefined;
     signalProcess(tasks, process, SIGNAL[name], { preferred });
     return true;
@@ -274,8 +297,9 @@ export class TracedProgram implements Guest {
   }
 
   /**
-   * Stops an endless loop between two system calls. Most of its calls are those of the
-   * garbage collector, and Go can't print the stack of a goroutine that is pausing the others.
+   * Stops an endless loop between two system calls. Most of its calls are those
+   * of the garbage collector, and Go can't print the stack of a goroutine that
+   * is pausing the others.
    */
   #preemptLoop(): void {
     const { clock } = this.#node;
@@ -301,13 +325,16 @@ export class TracedProgram implements Guest {
     }
   }
 
-  /** Runs one instruction of a preempted thread. Returns whether it can run another. */
+  /**
+   * Runs one instruction of a preempted thread. Returns whether it can run
+   * another.
+   */
   #singleStep(thread: Thread): boolean {
     thread.singleStep();
     const status = this.#awaitStop(thread);
     const isTrap = !hasEnded(status) && signalOf(status) === SIGNAL.SIGTRAP;
     if (isTrap && eventOf(status) === 0) return true;
-    this.#stopped(thread, status);
+    this.#handleStop(thread, status);
     return eventOf(status) === INTERRUPTED && !thread.wait;
   }
 
@@ -335,16 +362,22 @@ export class TracedProgram implements Guest {
     if (thread.isExiting) return this.#node.tasks.collect(thread.process);
     const status = this.#awaitStop(thread);
     this.#vdso.collect();
-    this.#stopped(thread, status);
+    this.#handleStop(thread, status);
   }
 
-  /** Records a write to stdout. Returns whether only an observed program stops there. */
+  /**
+   * Records a write to stdout. Returns whether the thread has stopped only
+   * because it is observed, so that the stop must stay hidden.
+   */
   #observe(thread: Thread, status: Status): boolean {
-    return this.#observation?.noteWrite(thread, status) === true &&
+    return this.#observation?.recordStop(thread, status) === true &&
       thread.long(2) <= PIPE_BUF && !this.#settings.pace.interleaves;
   }
 
-  /** Real time decides when a tick comes, so a tick may act only on a thread that can't go on. */
+  /**
+   * Waits for a thread's next stop. Ticks come in real time, so to keep runs
+   * repeatable, a tick may act only on a thread that can't go on.
+   */
   #awaitStop(thread: Thread): Status {
     const { tasks } = this.#node;
     for (let watchdog: Watchdog | undefined;;) {
@@ -363,7 +396,8 @@ export class TracedProgram implements Guest {
         watchdog = new Watchdog(thread.tid);
         continue;
       }
-      // `execve`, or a kill from outside, ends the other threads, and waits until they are collected.
+      // `execve`, or a kill from outside, ends the other threads, and waits
+      // until they are collected.
       for (const other of tasks.threadsOf(thread.process).slice(1)) {
         if (other !== thread && other.tryCollect()) tasks.remove(other);
       }
@@ -371,8 +405,8 @@ export class TracedProgram implements Guest {
     }
   }
 
-  #stopped(thread: Thread, status: Status): void {
-    if (hasEnded(status)) return this.#ended(thread, status);
+  #handleStop(thread: Thread, status: Status): void {
+    if (hasEnded(status)) return this.#handleEnd(thread, status);
     const event = eventOf(status);
     const signal = signalOf(status);
     this.#preempted = event === INTERRUPTED ? thread : undefined;
@@ -393,11 +427,11 @@ export class TracedProgram implements Guest {
   }
 
   #stoppedAtExec(thread: Thread): void {
-    const filter = this.#root.hasLeft ? undefined : this.#chooseFilter(thread);
+    const filter = this.#root.hasLeft ? undefined : this.#setUpFilter(thread);
     thread.process.hasLeft = true;
     prepareProcess(thread, this.#vdso.path, filter);
     this.#settings.onExec?.(thread);
-    this.#examine(thread.process);
+    this.#configureScheduling(thread.process);
   }
 
   #stoppedAtSignal(thread: Thread, signal: number): void {
@@ -411,11 +445,12 @@ export class TracedProgram implements Guest {
   }
 
   /**
-   * Returns the filter for the node's first program, and makes its stdin non-blocking if
-   * that is safe. Whenever a read blocks, Go hands its processor to another thread, which
-   * takes about six stops. A run that looks for races needs those stops to hold threads up.
+   * Returns the filter for the node's first program, and makes its stdin
+   * non-blocking if that is safe. Whenever a read blocks, Go hands its
+   * processor to another thread, which takes about six stops. A run that looks
+   * for races needs those stops to hold threads up.
    */
-  #chooseFilter(thread: Thread): Uint8Array {
+  #setUpFilter(thread: Thread): Uint8Array {
     if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
       return filterFor(HANDLED, "interleaving");
     }
@@ -428,8 +463,10 @@ export class TracedProgram implements Guest {
     return filterFor(HANDLED, "polling", options);
   }
 
-  /** Fits the scheduling of a process to the program that it has just started. */
-  #examine(process: Process): void {
+  /**
+   * Fits the scheduling of a process to the program that it has just started.
+   */
+  #configureScheduling(process: Process): void {
     const { env } = this.#settings;
     const executable = executableOf(process.pid);
     if (executable.runtime?.observer?.install) this.#start.begin();
@@ -440,7 +477,7 @@ export class TracedProgram implements Guest {
       : undefined;
   }
 
-  #ended(thread: Thread, status: Status): void {
+  #handleEnd(thread: Thread, status: Status): void {
     const { tasks } = this.#node;
     tasks.remove(thread);
     if (thread.tid === thread.process.pid) tasks.ended(thread.process, status);
@@ -449,7 +486,10 @@ export class TracedProgram implements Guest {
   }
 }
 
-/** Applies a handler's change to the result of the system call that has just ended. */
+/**
+ * Applies a handler's change to the result of the system call that has just
+ * ended.
+ */
 function changeResult(thread: Thread): void {
   if (thread.after === undefined) return;
   thread.loadRegisters();

@@ -1,4 +1,7 @@
-/** A traced thread: its registers, its memory, and its stops. Only the thread that started it may use it. */
+/**
+ * A traced thread: its registers, its memory, and its stops. Only the thread
+ * that started it may use it.
+ */
 import { errno, libc, readMemory, scratch, writeMemory } from "./libc.ts";
 import { ERRNO, getLong, PTRACE, setLong, SIGNAL, viewOf } from "./linux.ts";
 import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
@@ -12,7 +15,10 @@ export const CALL_ENDED: number = SIGNAL.SIGTRAP | 0x80;
 /** The event of a stop by {@linkcode Tracee.interrupt}, or by SIGCONT. */
 export const INTERRUPTED = 128;
 
-/** The result of `waitpid`. */
+/**
+ * The result of `waitpid`. Its low byte is 0x7f for a stop. The next byte has
+ * the stop's signal or the exit code, and the byte above has the ptrace event.
+ */
 export type Status = number;
 export const hasEnded = (status: Status): boolean => (status & 0xff) !== 0x7f;
 export const eventOf = (status: Status): number => status >> 16;
@@ -27,12 +33,15 @@ export type Position = 0 | 1 | 2 | 3 | 4 | 5;
 const status = new Int32Array(new ArrayBuffer(4));
 const scratchView = viewOf(scratch);
 
-/** A thread that is stopped, except between {@linkcode Tracee.resume} and its next status. */
+/**
+ * A thread that is stopped, except between {@linkcode Tracee.resume} and its
+ * next status.
+ */
 export class Tracee {
-  /** Its id in the kernel. */
+  /** The thread's id in the kernel. */
   readonly tid: number;
   readonly #registers = new Uint8Array(new ArrayBuffer(REGISTERS.size));
-  /** Its registers, as last loaded. */
+  /** The thread's registers, as last loaded. */
   readonly registers: DataView = viewOf(this.#registers);
 
   constructor(tid: number) {
@@ -55,29 +64,35 @@ export class Tracee {
     setLong(this.registers, register, value);
   }
 
-  /** Returns a 32-bit argument of its system call. */
+  /** Returns a 32-bit argument of the thread's system call. */
   int(position: Position): number {
     return this.registers.getInt32(REGISTERS.arguments[position], true);
   }
 
-  /** Returns an address or a size among the arguments of its system call. */
+  /**
+   * Returns an address or a size among the arguments of the thread's system
+   * call.
+   */
   long(position: Position): number {
     return this.get(REGISTERS.arguments[position]);
   }
 
-  /** Returns the 64-bit integer at an address in its memory. */
+  /** Returns the 64-bit integer at an address in the thread's memory. */
   wordAt(address: number): number {
     return getLong(this.peek(address, 8), 0);
   }
 
-  /** Returns up to 64 KiB of its memory, which is valid until the next access. Bytes that can't be read are 0. */
+  /**
+   * Returns up to 64 KiB of the thread's memory, which is valid until the next
+   * access. Bytes that can't be read are 0.
+   */
   peek(address: number, length: number): DataView {
     const count = readMemory(this.tid, address, length);
     if (count < length) scratch.fill(0, Math.max(0, count), length);
     return scratchView;
   }
 
-  /** Returns a copy of its memory. Bytes that can't be read are 0. */
+  /** Returns a copy of the thread's memory. Bytes that can't be read are 0. */
   read(address: number, length: number): Uint8Array {
     const bytes = new Uint8Array(length);
     for (let at = 0; at < length; at += scratch.length) {
@@ -88,14 +103,14 @@ export class Tracee {
     return bytes;
   }
 
-  /** Writes up to 64 KiB to its memory, unless the address is 0. */
+  /** Writes up to 64 KiB to the thread's memory, unless the address is 0. */
   write(address: number, bytes: Uint8Array): void {
     if (address === 0) return;
     scratch.set(bytes);
     writeMemory(this.tid, address, bytes.length);
   }
 
-  /** Replaces up to 8 bytes of its code, which is read-only. */
+  /** Replaces up to 8 bytes of the thread's code, which is read-only. */
   patch(address: number, code: Uint8Array): void {
     const word = this.read(address, 8);
     word.set(code);
@@ -103,42 +118,53 @@ export class Tracee {
     libc.ptrace(PTRACE.POKETEXT, this.tid, BigInt(address), value);
   }
 
-  /** Makes it stop with SIGTRAP before the instructions at some addresses, and no others. */
+  /**
+   * Makes the thread stop with SIGTRAP before the instructions at some
+   * addresses, and no others.
+   */
   setBreakpoints(addresses: readonly number[]): void {
     const set = (at: number, value: number) =>
       libc.ptrace(PTRACE.POKEUSER, this.tid, BigInt(at), BigInt(value));
     for (const [i, address] of addresses.entries()) {
       set(DEBUG_REGISTERS.addresses + 8 * i, address);
     }
-    // Every second bit switches one on.
+    // Bit 2i enables breakpoint i. The modulo keeps two bits per address.
     set(DEBUG_REGISTERS.control, 0b01010101 % 4 ** addresses.length);
   }
 
   /**
-   * Lets it run to its next stop.
+   * Lets the thread run to its next stop.
    *
    * @param signal The signal that it takes first, or 0.
-   * @param until With "any call", it also stops at the start and the end of every system call.
+   * @param until With "any call", it also stops at the start and the end of
+   * every system call.
    */
   resume(signal = 0, until: "next stop" | "any call" = "next stop"): void {
     const request = until === "any call" ? PTRACE.SYSCALL : PTRACE.CONT;
     libc.ptrace(request, this.tid, 0n, BigInt(signal));
   }
 
-  /** Lets it run one instruction. It then stops with SIGTRAP. */
+  /** Lets the thread run one instruction. It then stops with SIGTRAP. */
   singleStep(): void {
     libc.ptrace(PTRACE.SINGLESTEP, this.tid, 0n, 0n);
   }
 
-  /** Stops it in a system call that blocks. The call starts again when it continues. */
+  /**
+   * Stops the thread in a system call that blocks. The call starts again when
+   * it continues.
+   */
   interrupt(): void {
     libc.ptrace(PTRACE.INTERRUPT, this.tid, 0n, 0n);
   }
 
-  /** Waits until it stops or ends. Returns `undefined` if a signal to this process came first. */
+  /**
+   * Waits until the thread stops or ends. Returns `undefined` if a signal to
+   * this process came first.
+   */
   tryWait(): Status | undefined {
     if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return lastStatus();
-    // The engine's own calls can overwrite EINTR before it is read. The only other error is ECHILD.
+    // The engine's own calls can overwrite EINTR before it is read. The only
+    // other error is ECHILD.
     if (errno() !== ERRNO.ECHILD) return undefined;
     throw new Error(
       `can't wait for thread ${this.tid}: it is no child of Gyre`,
@@ -148,12 +174,12 @@ export class Tracee {
   /** Waits for a stop or an end that is certain to come. */
   waitFully(): Status {
     for (;;) {
-      const found = this.tryWait();
-      if (found !== undefined) return found;
+      const result = this.tryWait();
+      if (result !== undefined) return result;
     }
   }
 
-  /** Collects it if it has ended, without waiting. */
+  /** Collects the thread if it has ended, without waiting. */
   tryCollect(): boolean {
     return libc.waitpid(this.tid, status, ALL_TASKS | NO_HANG) > 0 &&
       hasEnded(lastStatus());

@@ -12,6 +12,7 @@ const OWN_MEMORY = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;
 const LENGTH_AT = 16;
 const entries = Buffer.alloc(1 << 15);
 
+/** Adds up the memory, threads and open files of a node's processes. */
 export function measureUsage({ processes, threads }: Tasks): Usage {
   const usage = { bytes: 0, threads: threads.length, files: 0 };
   for (const { pid } of processes) {
@@ -23,11 +24,15 @@ export function measureUsage({ processes, threads }: Tasks): Usage {
   return usage;
 }
 
+/** Reads the executable file of each of a node's processes. */
 export function readExecutables({ processes }: Tasks): Uint8Array[] {
   return processes.map(({ pid }) => readProcBytes(`${pid}/exe`));
 }
 
-/** Lists `/proc/PID/fd`, for which Deno would need all permissions. */
+/**
+ * Counts the entries of `/proc/PID/fd` through libc, because Deno would need
+ * all permissions to list it.
+ */
 function countFiles(pid: number): number {
   const fd = libc.open(cString(`/proc/${pid}/fd`), OPEN.CLOEXEC);
   const call = BigInt(SYSCALL.getdents64);

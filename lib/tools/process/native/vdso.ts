@@ -1,6 +1,7 @@
 /**
- * A replacement for the vDSO, the library from which programs read the time without a
- * system call. It reads the node's clock from a page that it shares with Gyre.
+ * A replacement for the vDSO, the library from which programs read the time
+ * without a system call. It reads the node's clock from a page that it shares
+ * with Gyre.
  */
 import process from "node:process";
 import { type NodeClock, READING_NS } from "../node_clock.ts";
@@ -14,7 +15,10 @@ export const VDSO_SIZE: number = 2 * PAGE_SIZE;
 const NS = 0;
 const WALL_OFFSET_NS = 8;
 const READINGS_LEFT = 16;
-/** After this many readings, a thread stops, so that a loop that polls the clock lets time pass. */
+/**
+ * After this many readings, a thread stops, so that a loop that polls the clock
+ * lets time pass.
+ */
 const READINGS_PER_STOP = 200;
 const MFD_CLOEXEC = 1;
 
@@ -35,7 +39,10 @@ function shorts(...values: readonly number[]): Uint8Array {
   return new Uint8Array(Uint16Array.from(values).buffer);
 }
 
-/** Returns an `Elf64_Phdr` for a part of the file that is loaded at its own offset. */
+/**
+ * Returns an `Elf64_Phdr` for a part of the file that is loaded at its own
+ * offset.
+ */
 function segment(
   type: number,
   flags: number,
@@ -49,7 +56,10 @@ function segment(
   ];
 }
 
-/** Returns the smallest ELF library that exports the function. See elf(5) for its structures. */
+/**
+ * Returns the smallest ELF library that exports the function. See elf(5) for
+ * its structures.
+ */
 function buildLibrary(): Uint8Array {
   const names = cString(`\0${FUNCTION}\0${VERSION}`);
   // deno-fmt-ignore
@@ -101,7 +111,7 @@ const LIBRARY = buildLibrary();
 
 /** The vDSO of one node. All of its processes map the same memory. */
 export class Vdso {
-  /** The file that they map. */
+  /** The path of the file that the processes map. */
   readonly path: string;
   readonly #fd = libc.memfd_create(cString("vdso"), MFD_CLOEXEC);
   readonly #address: bigint;
@@ -134,7 +144,9 @@ export class Vdso {
     this.#variables.setInt32(READINGS_LEFT, READINGS_PER_STOP, true);
   }
 
-  /** Moves the clock by that thread's readings. */
+  /**
+   * Takes the clock back after a thread has run. Its readings have advanced it.
+   */
   collect(): void {
     this.#clock.ns = getLong(this.#variables, NS);
   }

@@ -1,4 +1,8 @@
-/** Notices a thread that doesn't come to its next stop. */
+/**
+ * Notices a traced thread that doesn't come to its next stop. A tick, which is
+ * a periodic signal, interrupts the tracer's wait so that it can look at the
+ * thread.
+ */
 import { basename } from "node:path";
 import { allAdvice } from "../../languages/runtimes.ts";
 import { EndlessLoop, MAX_COMPUTE_MS, Unsupported } from "../guest.ts";
@@ -18,15 +22,23 @@ const SA_NOCLDSTOP = 1;
 const SIGEVENT_SIZE = 64;
 /** The layout of `struct sigaction`. */
 const ACTION = { size: 152, handler: 0, flags: 136 };
-/** The positions of the CPU times in `/proc/PID/stat`, among the fields after the state. */
+/**
+ * The positions of the CPU times in `/proc/PID/stat`, among the fields after
+ * the state.
+ */
 const STAT_FIELD = { userTime: 10, systemTime: 11 };
 /** The unit of CPU time in `/proc`, in ms. */
 const CPU_UNIT_MS = 10;
 
-/** Interrupts the system calls of this thread at each tick. Returns a function that stops that. */
+/**
+ * Interrupts the system calls of this thread at each tick. Returns a function
+ * that stops that.
+ */
 export function startTicks(): () => void {
   prepareSignals();
   const event = new Uint8Array(SIGEVENT_SIZE);
+  // `struct sigevent`: an unused value, the signal, and the thread that gets
+  // it.
   event.set(ints(0, 0, TICK_SIGNAL, SIGEV_THREAD_ID, syscall("gettid")));
   const created = new Uint8Array(8);
   libc.timer_create(CLOCK_MONOTONIC, event, created);
@@ -48,10 +60,14 @@ function prepareSignals(): void {
   libc.sigaction(SIGNAL.SIGCHLD, action, null);
 }
 
-/** Reads the state and the CPU time of a process or thread, by its folder in `/proc`. */
+/**
+ * Reads the state and the CPU time of a process or thread, by its folder in
+ * `/proc`.
+ */
 export function readStat(folder: string): { state: string; cpuMs: number } {
   const stat = readProc(`${folder}/stat`);
-  // The fields follow the program's name, which is in parentheses and may contain anything.
+  // The fields follow the program's name, which is in parentheses and may
+  // contain anything.
   const afterName = stat.slice(stat.lastIndexOf(")") + ") ".length);
   const [state = "", ...fields] = afterName.split(" ");
   const units = Number(fields[STAT_FIELD.userTime]) +
@@ -60,7 +76,10 @@ export function readStat(folder: string): { state: string; cpuMs: number } {
   return { state, cpuMs: Number.isNaN(units) ? 0 : units * CPU_UNIT_MS };
 }
 
-/** Watches one thread until its next stop. CPU time counts, so a busy machine makes no difference. */
+/**
+ * Watches one thread until its next stop. CPU time counts, so a busy machine
+ * makes no difference.
+ */
 export class Watchdog {
   readonly #tid: number;
   #firstCpuMs: number | undefined;
@@ -73,8 +92,9 @@ export class Watchdog {
   /**
    * Looks at the thread.
    *
-   * @returns Whether it waits in `write`, which the filter may let pass.
-   * @throws {Unsupported} It computes or blocks for too long.
+   * @returns Whether the thread waits in `write`, which the filter may let
+   * pass.
+   * @throws {Unsupported} The thread computes or blocks for too long.
    */
   tick(): boolean {
     const { state, cpuMs } = readStat(`${this.#tid}/task/${this.#tid}`);
@@ -101,7 +121,9 @@ export class Watchdog {
   }
 }
 
-/** Returns the launcher that a command line calls, such as "cargo run", if any. */
+/**
+ * Returns the launcher that a command line calls, such as "cargo run", if any.
+ */
 function findLauncher(
   [file = "", ...args]: readonly string[],
 ): string | undefined {

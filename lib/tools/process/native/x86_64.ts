@@ -1,4 +1,6 @@
-/** The facts of x86-64: numbers of system calls, registers, and machine code. */
+/**
+ * The facts of x86-64: numbers of system calls, registers, and machine code.
+ */
 import { Buffer } from "node:buffer";
 
 /** The system calls that Gyre makes, injects, refuses or handles. */
@@ -36,20 +38,27 @@ export const REGISTERS = {
   size: 216,
   /** The number of the system call that has begun. */
   call: 120,
-  /** The number of a system call before it begins, and its result afterwards. */
+  /**
+   * The number of a system call before it begins, and its result afterwards.
+   */
   result: 80,
   arguments: [112, 104, 96, 56, 72, 64],
   instruction: 128,
   stack: 152,
   frame: 32,
 } as const;
-/** The number of hardware breakpoints, and the offsets in `struct user` of their addresses and their switches. */
+/**
+ * The number of hardware breakpoints, and the offsets in `struct user` of their
+ * addresses and their switches.
+ */
 export const DEBUG_REGISTERS = {
   count: 4,
   addresses: 848,
   control: 904,
 } as const;
-/** The offsets of the registers in the order of their numbers in machine code. */
+/**
+ * The offsets of the registers in the order of their numbers in machine code.
+ */
 // deno-fmt-ignore
 const NUMBERED = [80, 88, 96, 40, 152, 32, 104, 112, 72, 64, 56, 48, 24, 16, 8, 0] as const;
 const [RAX, RCX, RDX] = NUMBERED;
@@ -87,7 +96,7 @@ export function is64Bit(registers: DataView): boolean {
  * Returns the machine code of a `clock_gettime` that reads shared memory.
  *
  * @param at The offsets of its variables from the start of the code.
- * @param readingNs How much each reading moves the clock.
+ * @param readingNs The time by which each reading moves the clock.
  */
 export function clockCode(
   at: { ns: number; wallOffsetNs: number; readingsLeft: number },
@@ -113,7 +122,10 @@ export function clockCode(
   ];
 }
 
-/** The opcode of `rdrand` and `rdseed`, and that of `ud2`, which replaces it and faults. */
+/**
+ * The opcode of `rdrand` and `rdseed`, and that of `ud2`, which replaces it and
+ * faults.
+ */
 export const RANDOM_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0xc7);
 export const FAULT_OPCODE: Uint8Array = Uint8Array.of(0x0f, 0x0b);
 /** The rest of `rdrand` or `rdseed` after the opcode, in hex. */
@@ -129,33 +141,41 @@ const AFTER_RANDOM_OPCODE = RegExp(
 const AFTER_OPCODE_LENGTH = 10;
 
 /**
- * Returns the offsets of `rdrand` and `rdseed` in machine code. Their bytes may also
- * be part of other instructions, but a real one is followed by a test of its success.
+ * Returns the offsets of `rdrand` and `rdseed` in machine code. Their bytes may
+ * also be part of other instructions, but a real one is followed by a test of
+ * its success.
  */
 export function findRandomInstructions(code: Uint8Array): number[] {
   const bytes = Buffer.from(code.buffer, code.byteOffset, code.length);
-  const found: number[] = [];
+  const offsets: number[] = [];
   let at = bytes.indexOf(RANDOM_OPCODE);
   while (at !== -1) {
     const end = at + RANDOM_OPCODE.length;
     const after = bytes.toString("hex", end, end + AFTER_OPCODE_LENGTH);
-    if (AFTER_RANDOM_OPCODE.test(after)) found.push(at);
+    if (AFTER_RANDOM_OPCODE.test(after)) offsets.push(at);
     at = bytes.indexOf(RANDOM_OPCODE, end);
   }
-  return found;
+  return offsets;
 }
 
 /** The most bytes that {@linkcode emulateInstruction} reads. */
 export const MAX_EMULATED_LENGTH = 5;
 const RDTSC = "0f31";
 const RDTSCP = "0f01f9";
-/** A patched `rdrand` or `rdseed`, such as "490f0bf1". The groups are the 16-bit prefix, the REX bits and the register. */
+/**
+ * A patched `rdrand` or `rdseed`, such as "490f0bf1". The groups are the 16-bit
+ * prefix, the REX bits and the register.
+ */
 const PATCHED_RANDOM = /^(66)?(?:4(.))?0f0bf(.)/;
-/** The bits of a REX prefix that select the registers from r8 on, and 64-bit operands. */
+/**
+ * The bits of a REX prefix that select the registers from r8 on, and 64-bit
+ * operands.
+ */
 const REX = { highRegister: 1, wide: 8 };
 
 /**
- * Performs a faulting instruction that reads the time stamp counter or random bits.
+ * Performs a faulting instruction that reads the time stamp counter or random
+ * bits.
  *
  * @returns Whether it is such an instruction.
  */
@@ -174,7 +194,10 @@ export function emulateInstruction(
   return true;
 }
 
-/** Performs `rdtsc` or `rdtscp`, if the code starts with one, and returns that instruction. */
+/**
+ * Performs `rdtsc` or `rdtscp`, if the code starts with one, and returns that
+ * instruction.
+ */
 function emulateCounter(
   hex: string,
   registers: DataView,
@@ -189,7 +212,10 @@ function emulateCounter(
   return instruction;
 }
 
-/** Performs `rdrand` or `rdseed`, if the code starts with one, and returns that instruction. */
+/**
+ * Performs `rdrand` or `rdseed`, if the code starts with one, and returns that
+ * instruction.
+ */
 function emulateRandom(
   hex: string,
   registers: DataView,

@@ -1,6 +1,7 @@
 /** The system calls that a WebAssembly program imports. */
 import type { WASI } from "./shim.ts";
 
+/** The implementations of the system calls, by name. */
 export type Calls = WASI["wasiImport"];
 
 /** Returns a system call that the library is known to have. */

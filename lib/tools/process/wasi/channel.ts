@@ -1,4 +1,7 @@
-/** The memory that a test shares with the thread of a program. The two take turns, so only one runs at a time. */
+/**
+ * The memory that a test shares with the thread of a program. The two take
+ * turns, so only one runs at a time.
+ */
 import type { Pace } from "../machine.ts";
 import { Pipe } from "./pipe.ts";
 
@@ -8,16 +11,24 @@ export interface Launch {
   args: readonly string[];
   env?: Readonly<Record<string, string | undefined>> | undefined;
   pid: number;
-  /** The seed of its random bytes and its holds. */
+  /** The seed of the program's random bytes and delays. */
   seed: number;
   pace: Pace | undefined;
-  /** Whether the test decides on each hold, for an experiment. */
+  /**
+   * Whether the test decides on each hold (a delay before a lock), as it does
+   * in an experiment on thread switches.
+   */
   asksAtLocks?: boolean;
-  /** The path of the program and the folder for its report, if it is observed. */
+  /**
+   * The path of the program and the folder for its report, if it is observed.
+   */
   observed?: { path: string; reports: string } | undefined;
 }
 
-/** The owner of the turn: the program, or else the test, for one of several reasons. */
+/**
+ * The side that may run. `program` is the program's turn. Every other value is
+ * the test's turn, and says why.
+ */
 export const Turn = {
   /** The thread is still loading its modules. */
   starting: 0,
@@ -26,21 +37,30 @@ export const Turn = {
   waiting: 2,
   /** The program has used up its system calls. */
   busy: 3,
-  /** Its stdout or stderr is full. */
+  /** The program's stdout or stderr is full. */
   full: 4,
-  /** No program runs. The previous one has left an `exitCode`, or a text in `unsupported`. */
+  /**
+   * No program runs. The previous one has left an `exitCode`, or a text in
+   * `unsupported`.
+   */
   idle: 5,
-  /** The program is about to take the lock at `place`, and asks for `holdNs`. */
+  /**
+   * The program is about to take the lock at `place`, and asks for `holdNs`.
+   */
   atLock: 6,
 } as const;
 export type Turn = typeof Turn[keyof typeof Turn];
 
-/** The numbers that the two threads share, for {@linkcode Channel.get} and {@linkcode Channel.set}. */
+/**
+ * The numbers that the two threads share, for {@linkcode Channel.get} and
+ * {@linkcode Channel.set}.
+ */
 export const Value = {
   /** The number of system calls that the program may still make. */
   calls: 0,
-  /** Its monotonic clock. */
+  /** The program's monotonic clock. */
   nowNs: 1,
+  /** The time until which the program waits. */
   untilNs: 2,
   /** 1 if no input follows the bytes in `stdin`. */
   inputEnds: 3,
@@ -51,19 +71,22 @@ export const Value = {
   keepsFiles: 6,
   /** The size of the program's memory at its latest system call. */
   memoryBytes: 7,
-  /** The number of files that it has opened and not closed. */
+  /** The number of files that the program has opened and not closed. */
   openFiles: 8,
-  /** The number of reports that its probe was asked for. It sees that as the size of stdin. */
+  /**
+   * The number of memory reports that the program's probe was asked for. The
+   * probe sees this as the size of stdin.
+   */
   reports: 9,
-  /** 1 if it has been held up at a lock. */
+  /** 1 if the program has been held up at a lock. */
   wasHeld: 10,
-  /** 1 if its next poll or reading of the clock must fail. */
+  /** 1 if the program's next poll or reading of the clock must fail. */
   failsCall: 11,
-  /** A hash of its stack at a lock. */
+  /** A hash of the program's stack at a lock. */
   place: 12,
-  /** The result of its call before that lock. */
+  /** The time for which the program must wait before that lock. */
   holdNs: 13,
-  /** 1 if it was ended because it kept yielding. */
+  /** 1 if the program was ended because it kept yielding. */
   keptYielding: 14,
 } as const;
 export type Value = typeof Value[keyof typeof Value];
@@ -78,7 +101,10 @@ const VALUES_AT = 16;
 const PIPES_AT = VALUES_AT + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
 const PIPE_COUNT = 5;
 
-/** One thread's view of the shared memory. Only the owner of the turn may change it. */
+/**
+ * One thread's view of the shared memory. Only the owner of the turn may change
+ * it.
+ */
 export class Channel {
   readonly buffer: SharedArrayBuffer;
   readonly stdin: Pipe;
@@ -151,7 +177,9 @@ export class Channel {
     Atomics.notify(this.#turn, 0);
   }
 
-  /** Blocks for as long as the turn is `turn`. Returns `false` after a timeout. */
+  /**
+   * Blocks for as long as the turn is `turn`. Returns `false` after a timeout.
+   */
   waitWhile(turn: Turn, timeoutMs: number = Infinity): boolean {
     // The notification of an earlier turn can arrive late.
     while (this.turn === turn) {

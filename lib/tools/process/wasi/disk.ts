@@ -1,4 +1,7 @@
-/** The files of a node, in memory. */
+/**
+ * The files of a WebAssembly node, in memory. They build on the classes of a
+ * WASI library.
+ */
 import { Unsupported } from "../guest.ts";
 import { HostEntries } from "./host_files.ts";
 import {
@@ -17,14 +20,18 @@ const MAX_DISK_BYTES = MAX_DISK_MIB * 2 ** 20;
 /** A file system with a size limit. */
 export class Disk {
   readonly root: PreopenDirectory;
-  /** The variables that name its empty working directory. */
+  /** The variables that name the empty working directory. */
   readonly env: Readonly<Record<string, string>>;
   /** An upper bound of the size of all files. */
   #bytes = 0;
 
-  /** @param options With `copiesHost`, it starts with the machine's files, and not only with empty directories. */
+  /**
+   * @param options With `copiesHost`, the disk starts with the machine's files,
+   * and not only with empty directories.
+   */
   constructor({ copiesHost }: { copiesHost: boolean }) {
-    // The library numbers files across disks, so a run would depend on earlier ones.
+    // The library numbers files across disks, so a run would depend on earlier
+    // ones.
     Object.assign(Inode, { next_ino: 1n });
     const empty = (name: string): [string, Inode] => [name, new Directory([])];
     const entries = copiesHost
@@ -36,7 +43,9 @@ export class Disk {
     this.env = { PWD: folder, TMPDIR: folder };
   }
 
-  /** Returns the descriptor to use in place of one that the library has opened. */
+  /**
+   * Returns the descriptor to use in place of one that the library has opened.
+   */
   adopt(fd: Fd, flags: number): Fd {
     return fd instanceof OpenFile ? new DiskFile(this, fd.file, flags) : fd;
   }
@@ -58,6 +67,7 @@ export class Disk {
       throw new Unsupported(`stores more than ${MAX_DISK_MIB} MiB in files`);
     }
     const fits = size <= data.buffer.byteLength;
+    // At least double the capacity.
     const buffer = fits ? data.buffer : new ArrayBuffer(size + data.length);
     file.data = new Uint8Array(buffer, 0, size);
     if (!fits) file.data.set(data);
@@ -71,7 +81,10 @@ function sizeOf(inode: Inode): number {
     .reduce((sum, entry) => sum + sizeOf(entry), 0);
 }
 
-/** An open file that grows through its disk. The library would copy all of a log file for each new line. */
+/**
+ * An open file that grows through its disk. The library would copy all of a log
+ * file for each new line.
+ */
 class DiskFile extends OpenFile {
   readonly #disk: Disk;
   readonly #appends: boolean;

@@ -1,12 +1,19 @@
-/** Gyre's additions to WASI. A program imports them if Gyre has built it in place of a native one. */
+/**
+ * Gyre's additions to WASI. A program imports them if Gyre has built it in
+ * place of a native one.
+ */
 import { Buffer } from "node:buffer";
 import process from "node:process";
 import { HOLD_IMPORT, type Variables } from "../../languages/runtime.ts";
 import type { Scheduler } from "./scheduler.ts";
 
+/** The names of the additional functions. */
 export const HOST_CALLS = ["getpid", "getenv", "dial"] as const;
 
-/** Whether Gyre has built a module in place of a native program. Only such a module imports `getenv`. */
+/**
+ * Whether Gyre has built a module in place of a native program. Only such a
+ * module imports `getenv`.
+ */
 export function replacesNative(module: WebAssembly.Module): boolean {
   return WebAssembly.Module.imports(module).some(({ module: from, name }) =>
     from === HOLD_IMPORT.module && name === "getenv"
@@ -28,7 +35,10 @@ export function hostCalls(
   const variables = new Map(Object.entries({ ...process.env, ...env }));
   return {
     getpid: () => pid,
-    /** Returns the value's size, or -1. Variables come one by one, so that unused ones can't change a run. */
+    /**
+     * Returns the value's size, or -1. Variables come one by one, so that
+     * unused ones can't change a run.
+     */
     getenv(nameAt, nameSize, valueAt, valueSize) {
       const value = variables.get(bytes(nameAt, nameSize).toString());
       if (value === undefined) return -1;

@@ -8,10 +8,16 @@ import type { Random } from "../../../util/random.ts";
 import { Directory, type Fd, File, type Inode, wasi } from "./shim.ts";
 import { Stream } from "./streams.ts";
 
-/** A larger file seems to be missing. It is probably an old log, which each node would copy. */
+/**
+ * A larger file seems to be missing. It is probably an old log, which each node
+ * would copy.
+ */
 const MAX_COPY_BYTES = 16 * 2 ** 20;
 
-/** The entries of a directory. Each is copied from the machine when a program first names it. */
+/**
+ * The entries of a directory. Each is copied from the machine when a program
+ * first names it.
+ */
 export class HostEntries extends Map<string, Inode> {
   readonly #path: string;
   /** A file that the program has removed must not come back. */
@@ -49,10 +55,10 @@ export function devices(
   [stdin, stdout, stderr]: readonly Fd[],
   random: Random,
 ): Directory {
-  const urandom = new Source((length) =>
+  const urandom = new Device((length) =>
     Uint8Array.from({ length }, () => random.int(256))
   );
-  const empty = new Source(() => new Uint8Array());
+  const empty = new Device(() => new Uint8Array());
   const all = { stdin, stdout, stderr, urandom, random: urandom, null: empty };
   return new Directory(
     Object.entries(all).map(([name, fd]) => {
@@ -63,8 +69,8 @@ export function devices(
   );
 }
 
-/** A device that discards writes. */
-class Source extends Stream {
+/** A device that reads from a function, and discards writes. */
+class Device extends Stream {
   readonly #read: (size: number) => Uint8Array;
 
   constructor(read: (size: number) => Uint8Array) {

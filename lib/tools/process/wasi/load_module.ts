@@ -1,4 +1,7 @@
-/** Compiles a WebAssembly file, and checks that it is a program for WASI preview 1. */
+/**
+ * Compiles a WebAssembly file, and checks that it is a program for WASI preview
+ * 1.
+ */
 import { readFileSync, statSync } from "node:fs";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { HOLD_IMPORT } from "../../languages/runtime.ts";
@@ -9,7 +12,9 @@ import { HOST_CALLS } from "./host_calls.ts";
 /** This byte of the header is 0 in a module, and 1 in a component. */
 const LAYER_AT = 6;
 
-/** Imports that Gyre doesn't provide, as "module.name". The first match counts. */
+/**
+ * Imports that Gyre doesn't provide, as "module.name". The first match counts.
+ */
 const REFUSED_IMPORTS: readonly { pattern: RegExp; problem: string }[] = [
   ...allAdvice("browserBuild").map(({ imports, fix }) => ({
     pattern: imports,
@@ -21,13 +26,17 @@ const REFUSED_IMPORTS: readonly { pattern: RegExp; problem: string }[] = [
       "uses threads, which WASI preview 1 doesn't have: build it without them, or test a native build",
   },
   {
-    // Libraries import the four calls of preview 1 without using them. Others are extensions, such as "sock_open".
+    // Libraries import the four calls of preview 1 without using them. Others
+    // are extensions, such as "sock_open".
     pattern: /^wasi_snapshot_preview1\.sock_(?!(accept|recv|send|shutdown)$)/,
     problem: "uses network sockets, but a node may only use stdin and stdout",
   },
 ];
 
-/** The latest module. It keeps the machine code that V8 has optimized in earlier runs. */
+/**
+ * The latest module. It keeps the machine code that V8 has optimized in earlier
+ * runs.
+ */
 let latest: { key: string; module: WebAssembly.Module } | undefined;
 
 /**

@@ -13,7 +13,10 @@ const STDOUT = 1;
 /** The layout of WASI's `ciovec`, which describes one buffer of a write. */
 const IOVEC = { bytes: 8, address: 0, length: 4 };
 
-/** Replaces `fd_write` among a program's system calls. Returns a function that writes the report. */
+/**
+ * Replaces `fd_write` among a program's system calls. Returns a function that
+ * writes the report.
+ */
 export function observe(
   { path, reports }: NonNullable<Launch["observed"]>,
   calls: Calls,

@@ -32,7 +32,10 @@ export class Pipe {
     return bytes.subarray(count);
   }
 
-  /** Removes up to `count` bytes, and returns them. The next write may overwrite them. */
+  /**
+   * Removes up to `count` bytes, and returns them. The next write may overwrite
+   * them.
+   */
   read(count: number = CAPACITY): Uint8Array {
     const start = this.#start;
     const end = start + Math.min(count, this.length);

@@ -1,9 +1,15 @@
-/** The system call `poll_oneoff`, with which a program sleeps and waits for input. */
+/**
+ * The system call `poll_oneoff`, with which a program sleeps and waits for
+ * input.
+ */
 import type { Scheduler } from "./scheduler.ts";
 import { type Fd, wasi } from "./shim.ts";
 import { Input } from "./streams.ts";
 
-/** The layouts of WASI's `subscription` and `event`: their sizes, and the offsets of their fields. */
+/**
+ * The layouts of WASI's `subscription` and `event`: their sizes, and the
+ * offsets of their fields.
+ */
 const SUBSCRIPTION = { bytes: 48, type: 8, id: 16, timeout: 24, flags: 40 };
 const EVENT = { bytes: 32, error: 8, type: 10, available: 16 };
 
@@ -12,9 +18,9 @@ interface Subscription {
   userdata: bigint;
   type: number;
   error: number;
-  /** The time of the monotonic clock at which it is ready. */
+  /** The time on the monotonic clock at which the subscription is ready. */
   dueNs: number;
-  /** Whether input makes it ready. */
+  /** Whether input makes the subscription ready. */
   wantsInput: boolean;
 }
 
@@ -26,27 +32,30 @@ export interface Poll {
   count: number;
 }
 
-/** Blocks until some subscriptions are ready, writes their events, and returns their number. Returns 0 if the call must fail. */
+/**
+ * Blocks until some subscriptions are ready, writes their events, and returns
+ * their number. Returns 0 if the call must fail.
+ */
 export function poll(
   { memory, subscriptionsAt, eventsAt, count }: Poll,
   scheduler: Scheduler,
   fds: readonly Fd[],
 ): number {
-  const all: Subscription[] = [];
+  const subscriptions: Subscription[] = [];
   let untilNs = Infinity;
   for (let i = 0; i < count; i++) {
     const at = subscriptionsAt + i * SUBSCRIPTION.bytes;
     const subscription = readSubscription(memory, at, scheduler, fds);
-    all.push(subscription);
+    subscriptions.push(subscription);
     untilNs = Math.min(untilNs, subscription.dueNs);
   }
   const isReady = ({ dueNs, wantsInput }: Subscription) =>
     dueNs <= scheduler.nowNs || (wantsInput && scheduler.hasInput);
-  while (!all.some(isReady)) {
+  while (!subscriptions.some(isReady)) {
     scheduler.wait(untilNs);
     if (scheduler.takeFailure()) return 0;
   }
-  const ready = all.filter(isReady);
+  const ready = subscriptions.filter(isReady);
   ready.forEach(({ userdata, type, error, wantsInput }, i) => {
     const at = eventsAt + i * EVENT.bytes;
     const available = wantsInput ? scheduler.channel.stdin.length : 0;

@@ -1,4 +1,7 @@
-/** A program's side of a channel: its clocks, and the points at which the test takes over. */
+/**
+ * The WebAssembly program's side of the memory that it shares with the test:
+ * its clocks, and the points at which it blocks so that the test can run.
+ */
 import { READING_NS } from "../node_clock.ts";
 import { type Channel, Turn, Value } from "./channel.ts";
 import type { Pipe } from "./pipe.ts";
@@ -6,7 +9,10 @@ import type { Pipe } from "./pipe.ts";
 /** Unwinds the stack of a program that the test has killed. */
 export class Killed extends Error {}
 
-/** Blocks a program's thread while the test runs. Each method that blocks may throw {@linkcode Killed}. */
+/**
+ * Blocks a program's thread while the test runs. Each method that blocks may
+ * throw {@linkcode Killed}.
+ */
 export class Scheduler {
   readonly channel: Channel;
 
@@ -29,7 +35,10 @@ export class Scheduler {
     return this.channel.stdin.length > 0 || this.channel.is(Value.inputEnds);
   }
 
-  /** Whether the present call must fail, so that the program prints its stacks. Only one call does. */
+  /**
+   * Whether the present call must fail, so that the program prints its stacks.
+   * Only one call does.
+   */
   takeFailure(): boolean {
     const fails = this.channel.is(Value.failsCall);
     this.channel.set(Value.failsCall, 0);
@@ -42,7 +51,9 @@ export class Scheduler {
     return this.nowNs;
   }
 
-  /** Counts a system call. Blocks first if the program has used up its calls. */
+  /**
+   * Counts a system call. Blocks first if the program has used up its calls.
+   */
   countCall(): void {
     if (this.channel.get(Value.calls) === 0) this.#block(Turn.busy);
     this.channel.add(Value.calls, -1);
@@ -54,7 +65,7 @@ export class Scheduler {
     this.#block(Turn.waiting);
   }
 
-  /** Lets the test decide on a hold before a lock. */
+  /** Asks the test how long to wait before the lock at `place`, in ns. */
   askAtLock(place: number): number {
     this.channel.set(Value.place, place);
     this.#block(Turn.atLock);
@@ -70,7 +81,10 @@ export class Scheduler {
     }
   }
 
-  /** Reports an address at once, so that the test knows which output came after it. */
+  /**
+   * Reports an address at once, so that the test knows which output came after
+   * it.
+   */
   dial(address: Uint8Array): void {
     this.channel.dialled.write(address);
     this.#block(Turn.full);

@@ -1,5 +1,9 @@
-/** The WASI library. The npm package has this file as a bundle, so that it needs no other package. */
-// The specifier is complete, because projects that link to Gyre don't have its import map.
+/**
+ * The WASI library. The npm package has this file as a bundle, so that it needs
+ * no other package.
+ */
+// The specifier is complete, because projects that link to Gyre don't have its
+// import map.
 export {
   Directory,
   Fd,

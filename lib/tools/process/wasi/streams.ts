@@ -1,4 +1,4 @@
-/** The descriptors of stdin, stdout and stderr. */
+/** The descriptors of a WebAssembly program's stdin, stdout and stderr. */
 import { Unsupported } from "../guest.ts";
 import { Value } from "./channel.ts";
 import type { Pipe } from "./pipe.ts";
@@ -45,12 +45,18 @@ export class Input extends Stream {
     this.#scheduler = scheduler;
   }
 
-  /** A probe polls the size of stdin, to learn how many reports it was asked for. */
+  /**
+   * Returns the number of memory reports that were asked for. The probe inside
+   * the program learns that number by polling the size of stdin.
+   */
   protected override size(): bigint {
     return BigInt(this.#scheduler.channel.get(Value.reports));
   }
 
-  /** Blocks until a read is possible. Returns `false` instead if the program has set `NONBLOCK`, as Go does. */
+  /**
+   * Blocks until a read is possible. Returns `false` instead if the program has
+   * set `NONBLOCK`, as Go does.
+   */
   awaitInput(): boolean {
     while (!this.#scheduler.hasInput) {
       if (this.flags & wasi.FDFLAGS_NONBLOCK) return false;
@@ -72,7 +78,10 @@ export class Input extends Stream {
     }
   }
 
-  /** Fills one of the buffers of a read. It never blocks, as an earlier buffer may hold input already. */
+  /**
+   * Fills one of the buffers of a read. It never blocks, as an earlier buffer
+   * may hold input already.
+   */
   override fd_read(size: number): ReturnType<Fd["fd_read"]> {
     this.#yields = 0;
     const data = this.#scheduler.channel.stdin.read(size);

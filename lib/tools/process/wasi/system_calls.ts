@@ -1,4 +1,7 @@
-/** Runs a program with WASI's system calls: those of the library, except for time, input and random bytes. */
+/**
+ * Runs a program with WASI's system calls: those of the library, except for
+ * time, input and random bytes.
+ */
 import { Buffer } from "node:buffer";
 import { Random } from "../../../util/random.ts";
 import { HOLD_IMPORT, type Variables } from "../../languages/runtime.ts";
@@ -15,12 +18,18 @@ import { WASI, wasi, WASIProcExit } from "./shim.ts";
 import { Input, Output } from "./streams.ts";
 
 const MAX_MEMORY_MIB = 1024;
-/** The name and the environment are constant, so that runs don't depend on a path or a shell. */
+/**
+ * The name and the environment are constant, so that runs don't depend on a
+ * path or a shell.
+ */
 const PROGRAM_NAME = "node.wasm";
 const ENVIRONMENT = { HOME: "/tmp" };
 /** The calls that change the number of open files. */
 const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
-/** A program may write this often after a request for its stacks, until a write fails instead of the clock. */
+/**
+ * To get a program's stacks, Gyre makes its next reading of the clock fail. If
+ * the program writes this often without such a reading, a write fails instead.
+ */
 const MAX_LATE_WRITES = 100;
 /** No write can be this long. */
 const IMPOSSIBLE_COUNT = 2 ** 31 - 1;
@@ -29,7 +38,8 @@ const OK = wasi.ERRNO_SUCCESS;
 /**
  * Runs a program to its end, and returns its exit code.
  *
- * @param observe Replaces system calls. Its result is called when the program ends.
+ * @param observe Replaces system calls. Its result is called when the program
+ * ends.
  * @throws {Unsupported | Killed} Any other error is a trap.
  */
 export function runProgram(
@@ -39,8 +49,8 @@ export function runProgram(
   observe?: (calls: Calls, system: WASI) => () => void,
 ): number {
   const { module, args, pid, seed } = launch;
-  const own = { ...disk.env, ...launch.env };
-  const system = createSystem(args, own, scheduler, disk);
+  const env = { ...disk.env, ...launch.env };
+  const system = createSystem(args, env, scheduler, disk);
   const dev = devices(system.fds, new Random(seed, "devices"));
   disk.root.dir.contents.set("dev", dev);
   const calls = {
@@ -59,7 +69,7 @@ export function runProgram(
     wasi_snapshot_preview1: metered(calls, system, scheduler),
     [HOLD_IMPORT.module]: {
       [HOLD_IMPORT.name]: holdCall(launch, scheduler),
-      ...hostCalls(pid, own, scheduler, () => memoryOf(system).buffer),
+      ...hostCalls(pid, env, scheduler, () => memoryOf(system).buffer),
     },
   });
   try {
@@ -87,7 +97,10 @@ function createSystem(
   return new WASI([PROGRAM_NAME, ...args], variables, fds, { debug: false });
 }
 
-/** Returns the function that a program calls before each lock. It doesn't count as a system call, so an endless loop around a lock is still noticed. */
+/**
+ * Returns the function that a program calls before each lock. It doesn't count
+ * as a system call, so an endless loop around a lock is still noticed.
+ */
 function holdCall(
   { seed, pace, asksAtLocks }: Launch,
   scheduler: Scheduler,
@@ -105,7 +118,10 @@ function holdCall(
   };
 }
 
-/** Makes each call count itself, and measure the program's memory and open files. */
+/**
+ * Makes each call count itself, and measure the program's memory and open
+ * files.
+ */
 function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
   const { channel } = scheduler;
   const meter = (call: Calls[string], opened = 0) => (...args: unknown[]) => {
@@ -157,7 +173,11 @@ function clockCalls(system: WASI, scheduler: Scheduler): Calls {
   };
 }
 
-/** Gets the stack of a loop that only writes. Go's `println` ends at an error, and `os.File` at an impossible count. */
+/**
+ * Returns a `fd_write` that can fail on purpose, to get the stack of a loop
+ * that only writes. Go's `println` gives up at an error, and `os.File` at an
+ * impossible count.
+ */
 function writeCalls(system: WASI, scheduler: Scheduler): Calls {
   const write = callNamed(system.wasiImport, "fd_write");
   let lateWrites = 0;

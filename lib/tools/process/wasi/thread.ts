@@ -1,4 +1,7 @@
-/** Worker threads for WebAssembly programs. A thread lets a program block, and lets Gyre end an endless loop. */
+/**
+ * Worker threads for WebAssembly programs. A thread lets a program block, and
+ * lets Gyre end an endless loop.
+ */
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { moduleUrl } from "../../../util/installation.ts";
@@ -13,11 +16,17 @@ const CHECK_MS = 100;
 
 /** A thread that runs one program after another. */
 export class Thread {
-  /** Threads are reused, because a start takes longer than a short test. */
+  /**
+   * The idle threads. They are reused, because a start takes longer than a
+   * short test.
+   */
   static readonly #free: Thread[] = [];
   readonly channel: Channel = new Channel();
   readonly #worker: Worker;
-  /** Whether a program has run since the last release. Its files stay for the next one. */
+  /**
+   * Whether a program has run since the last release. Its files stay for the
+   * next one.
+   */
   #hasFiles = false;
   #isEnded = false;
 
@@ -28,9 +37,11 @@ export class Thread {
   }
 
   /**
-   * Makes sure that threads can start. Later, a test blocks, and can't receive their errors.
+   * Makes sure that threads can start. Later, a test blocks, and can't receive
+   * their errors.
    *
-   * @throws {MachineError} They can't, for example because a download failed.
+   * @throws {MachineError} No thread can start, for example because a download
+   * failed.
    */
   static async prepare(): Promise<void> {
     if (Thread.#free.length > 0) return;
@@ -76,7 +87,7 @@ export class Thread {
    * Lets the program run, and returns the reason why it stopped.
    *
    * @param adviceOnLoop The user's next step if it never stops.
-   * @throws {EndlessLoop} It computed for too long.
+   * @throws {EndlessLoop} The program computed for too long.
    */
   resume(adviceOnLoop: string): Turn {
     const { channel } = this;

@@ -1,4 +1,7 @@
-/** A WebAssembly program, as its test sees it. */
+/**
+ * A WebAssembly program as a guest: a program that runs only when its test
+ * tells it to. The program itself runs on a worker thread.
+ */
 import process from "node:process";
 import {
   type Coverage,
@@ -17,7 +20,10 @@ import type { Thread } from "./thread.ts";
 const WITHOUT_WASI =
   "Change that, or test a build for your system instead of WebAssembly";
 const LOOK_FOR_LOOP = "Look for a loop that never ends";
-/** The next step for an endless loop, if a native build of the program can print its stacks. */
+/**
+ * The next step for an endless loop, if a native build of the program can print
+ * its stacks.
+ */
 const LOOK_AT_NATIVE_STACK =
   `${LOOK_FOR_LOOP}. For its stack, test a build for your system instead of WebAssembly`;
 /** A trap is reported like the `abort` of a native program. */
@@ -87,7 +93,10 @@ export class WasiGuest implements Guest {
     return turn === Turn.busy ? undefined : channel.get(Value.untilNs);
   }
 
-  /** Whether the program has stopped only because a pipe is too small for its input or output. */
+  /**
+   * Whether the program has stopped only because a pipe is too small for its
+   * input or output.
+   */
   #waitsForPipe(turn: Turn): boolean {
     if (turn === Turn.full) return true;
     const { stdin } = this.#thread.channel;
@@ -99,7 +108,7 @@ export class WasiGuest implements Guest {
   #decideAtLock(experiment: NodeExperiment): void {
     const { channel } = this.#thread;
     const place = { file: "", site: 0, stack: [channel.get(Value.place)] };
-    experiment.hasSites(1);
+    experiment.recordSiteCount(1);
     const decision = experiment.atLock(place, this.#runtime?.name);
     channel.set(Value.holdNs, 0);
     if (decision === undefined) return;
@@ -115,7 +124,10 @@ export class WasiGuest implements Guest {
     return { bytes, threads: 1, files: channel.get(Value.openFiles) };
   }
 
-  /** Its thread can't be measured alone, so the process's time is capped at real time. */
+  /**
+   * Estimates the program's CPU time. A single thread can't be measured, so
+   * this uses the whole process's CPU time, capped at the real time.
+   */
   cpuMs(): number {
     const { user, system } = process.cpuUsage();
     const [cpu, real] = [(user + system) / 1000, performance.now()];

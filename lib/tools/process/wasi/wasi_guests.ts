@@ -9,6 +9,7 @@ import { loadModule } from "./load_module.ts";
 import { Thread } from "./thread.ts";
 import { WasiGuest } from "./wasi_guest.ts";
 
+/** The number of different seeds for a program. */
 const SEEDS = 2 ** 32;
 
 /**

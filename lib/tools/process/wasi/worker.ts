@@ -1,4 +1,7 @@
-/** The main module of a thread that runs WebAssembly programs, one after another. */
+/**
+ * The main module of a thread that runs WebAssembly programs, one after
+ * another.
+ */
 import { parentPort, workerData } from "node:worker_threads";
 import { stackOf } from "../../../util/describe_error.ts";
 import { Unsupported } from "../guest.ts";
@@ -9,7 +12,10 @@ import { Killed, Scheduler } from "./scheduler.ts";
 import { EndlessYield } from "./streams.ts";
 import { runProgram } from "./system_calls.ts";
 
-/** A frame of the program, such as "    at main (wasm://wasm/1f2e:wasm-function[3]:0x4a)". */
+/**
+ * A frame of the program, such as "    at main
+ * (wasm://wasm/1f2e:wasm-function[3]:0x4a)".
+ */
 const WASM_FRAME = /^ +at .*wasm:\/\/.*$/gm;
 
 const channel = new Channel(workerData);

@@ -38,7 +38,7 @@ function experimentWith(
 ): NodeExperiment {
   return {
     sites: [2, 0, 9],
-    hasSites: (count) => seen.push(count),
+    recordSiteCount: (count) => seen.push(count),
     atLock: (...args) => (seen.push(...args), action && { action, ns: 500 }),
   };
 }

@@ -20,7 +20,7 @@ function open(kernel: Kernel) {
   };
   const outputs = new OutputPipes();
   const streams = new Streams(host as GuestHost, outputs);
-  const ends = streams.theirs.map((fd) => kernel.ours.get(fd)!);
+  const ends = streams.programEnds.map((fd) => kernel.ours.get(fd)!);
   const [stdin, stdout, stderr] = ends.map(({ file }) => file);
   return {
     streams,

@@ -51,7 +51,7 @@ Deno.test("wasi guest: an experiment holds up a goroutine, stalls the node, or h
     const seen: unknown[] = [];
     const { guest, channel, clock } = start(() => Turn.atLock, go, {
       sites: [],
-      hasSites: (count) => seen.push(count),
+      recordSiteCount: (count) => seen.push(count),
       atLock: (...args) => (seen.push(...args), action && { action, ns: 500 }),
     });
     const startNs = clock.ns;

@@ -1,4 +1,7 @@
-/** Copies of a thread's descriptors, with which Gyre finds out whether a call would block. */
+/**
+ * Inspects a traced thread's file descriptors through copies in Gyre's own
+ * process, to find out whether a system call would block.
+ */
 import { libc, syscall } from "../libc.ts";
 import { FCNTL, FILE_TYPE, getLong, OPEN, viewOf } from "../linux.ts";
 import type { Thread } from "../tasks.ts";
@@ -12,12 +15,19 @@ const statView = viewOf(stat);
 /** Room for the array of `poll`, with two integers for each descriptor. */
 let polled = new Int32Array(64);
 
-/** Returns a copy of a descriptor, which the caller must close; -1 if there is no such descriptor. */
-export function copyOf(thread: Thread, fd: number): number {
+/**
+ * Returns a copy of a descriptor, which the caller must close; -1 if there is
+ * no such descriptor.
+ */
+export function copyDescriptor(thread: Thread, fd: number): number {
   return syscall("pidfd_getfd", thread.process.pidfd, fd);
 }
 
-/** Closes a copy. If the node has made that pipe or socket, no other copy may keep it open. */
+/**
+ * Closes a copy. For a pipe or socket that the node has created, this also
+ * waits until no process that Gyre is forking holds a copy, which would keep it
+ * open.
+ */
 export function closeCopy({ node }: Thread, copy: number): void {
   const inode = channelInodeOf(copy);
   libc.close(copy);
@@ -33,19 +43,24 @@ export function channelInodeOf(fd: number): number | undefined {
   return isChannel ? getLong(statView, STAT.inode) : undefined;
 }
 
-/** Whether a call on a descriptor may wait. That is false for an invalid one. */
+/**
+ * Whether a call on a descriptor may wait. That is false for an invalid one.
+ */
 export function isBlocking(copy: number): boolean {
   return (libc.fcntl(copy, FCNTL.GETFL, 0) & OPEN.NONBLOCK) === 0;
 }
 
 /** Makes calls on a thread's descriptor fail instead of waiting. */
 export function setNonBlocking(thread: Thread, fd: number): void {
-  const copy = copyOf(thread, fd);
+  const copy = copyDescriptor(thread, fd);
   libc.fcntl(copy, FCNTL.SETFL, OPEN.NONBLOCK);
   libc.close(copy);
 }
 
-/** Tells regular files and random devices, which never block, from all other descriptors. */
+/**
+ * Tells regular files and random devices, which never block, from all other
+ * descriptors.
+ */
 export function kindOf(copy: number): "file" | "random" | "other" {
   const type = loadStat(copy);
   if (type === FILE_TYPE.REGULAR) return "file";
@@ -63,7 +78,7 @@ export function isAnyReady(interests: readonly number[]): boolean {
   const { length } = interests;
   if (length > polled.length) polled = new Int32Array(length);
   for (let i = 0; i < length; i++) polled[i] = interests[i]!;
-  // A tick makes `poll` fail only if nothing is ready.
+  // The watchdog's timer signal makes `poll` fail only if nothing is ready.
   return libc.poll(polled, BigInt(length / 2), 0) > 0;
 }
 
@@ -74,7 +89,10 @@ export function closeAll(thread: Thread, interests: readonly number[]): void {
   });
 }
 
-/** Fills `stat`, and returns the type of the file; `undefined` for an invalid descriptor. */
+/**
+ * Fills `stat`, and returns the type of the file; `undefined` for an invalid
+ * descriptor.
+ */
 function loadStat(fd: number): number | undefined {
   if (libc.syscallInto(FSTAT, fd, stat) !== 0) return undefined;
   return statView.getUint32(STAT.mode, true) & FILE_TYPE.MASK;

@@ -6,7 +6,9 @@ import type { Position } from "../tracee.ts";
 import { STAT } from "../x86_64.ts";
 import { readNs, TIME_SIZE, TIMESPEC, writeNs } from "./time_values.ts";
 
-/** The offsets of a file's mode, its time of modification, and its other times. */
+/**
+ * The offsets of a file's mode, its time of modification, and its other times.
+ */
 interface Layout {
   mode: number;
   modified: number;
@@ -21,8 +23,9 @@ const LAG_MS = 20;
 const DIRECTORY_TIME = longs(1, 0);
 
 /**
- * Gives a file that has changed during the test the node's present time. Directories
- * never change: other programs write to them, and runtimes then search them again.
+ * Gives a file that has changed during the test the node's present time.
+ * Directories never change: other programs write to them, and runtimes then
+ * search them again.
  *
  * @param position The position of the argument with the result's address.
  */

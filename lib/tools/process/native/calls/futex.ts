@@ -1,4 +1,7 @@
-/** Futexes, on which all locks, channels and condition variables wait. The kernel takes no part. */
+/**
+ * Simulates futexes, on which all locks, channels and condition variables wait.
+ * The kernel takes no part.
+ */
 import { Unsupported } from "../../guest.ts";
 import { ERRNO } from "../linux.ts";
 import type { Handlers, Outcome, Thread, Wait } from "../tasks.ts";
@@ -15,6 +18,9 @@ const PRIVATE = 128;
 const ON_WALL_CLOCK = 256;
 const OPERATION_MASK = 127;
 const ALL_BITS = -1;
+/**
+ * Replaces the wait of a woken thread. It is due at once, and returns success.
+ */
 const WOKEN: Wait = { untilNs: 0, finish: () => 0 };
 
 const finish: Wait["finish"] = (reason) =>
@@ -46,7 +52,10 @@ function wake(thread: Thread, most: number, bits: number): number {
   return woken.length;
 }
 
-/** Wakes the threads that wait for the end of a thread. The kernel has cleared the word with its id. */
+/**
+ * Wakes the threads that wait for the end of a thread. The kernel has cleared
+ * the word with its id.
+ */
 export function wakeJoiners({ node, process }: Thread): void {
   for (const thread of node.tasks.threadsOf(process)) {
     const futex = thread.wait?.futex;

@@ -1,4 +1,7 @@
-/** The system calls that stop a thread: those that can block, and those whose results differ between runs. */
+/**
+ * The system calls that stop a thread: those that can block, and those whose
+ * results differ between runs.
+ */
 import type { Handler, Outcome, Thread } from "../tasks.ts";
 import { type CallName, REGISTERS, SYSCALL } from "../x86_64.ts";
 import { CLOCK_CALLS } from "./clocks.ts";
@@ -13,7 +16,10 @@ import { SOCKET_CALLS } from "./sockets.ts";
 import { TIMER_CALLS } from "./timers.ts";
 import { TRANSFER_CALLS } from "./transfers.ts";
 
-/** The filter tests them in this order, so the frequent ones come first. */
+/**
+ * All handlers. The seccomp filter tests the calls in this order, so the
+ * frequent ones come first.
+ */
 const ALL = Object.entries({
   ...FUTEX_CALLS,
   ...TRANSFER_CALLS,
@@ -28,6 +34,7 @@ const ALL = Object.entries({
   ...HIDDEN_CALLS,
 }) as [CallName, Handler][];
 
+/** The system calls at which a thread must stop. */
 export const HANDLED: readonly CallName[] = ALL.map(([name]) => name);
 
 /** The handlers by the number of their system call. */
@@ -35,7 +42,10 @@ const HANDLERS: ReadonlyMap<number, Handler> = new Map(
   ALL.map(([name, handler]) => [SYSCALL[name], handler]),
 );
 
-/** Decides on the system call at which the filter has stopped a thread. Its registers must be loaded. */
+/**
+ * Decides on the system call at which the filter has stopped a thread. Its
+ * registers must be loaded.
+ */
 export function handleCall(thread: Thread): Outcome {
   const call = thread.get(REGISTERS.call);
   const handler = HANDLERS.get(call);

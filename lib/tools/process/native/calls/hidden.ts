@@ -1,15 +1,23 @@
-/** System calls that can't be simulated. Programs are told that they don't exist, and most use older ones. */
+/**
+ * System calls that can't be simulated. Programs are told that they don't
+ * exist, and most use older ones.
+ */
 import { ERRNO } from "../linux.ts";
 import type { Handler, Handlers } from "../tasks.ts";
 import type { CallName } from "../x86_64.ts";
 
-/** A program that makes this many further calls has found another way, as Node.js does without io_uring. */
+/**
+ * A program that makes this many further calls has found another way, as
+ * Node.js does without io_uring.
+ */
 const CALLS_TO_GO_ON = 50;
 
 /**
- * Creates a handler that pretends that the kernel lacks a call, and records the refusal.
+ * Creates a handler that pretends that the kernel lacks a call, and records the
+ * refusal.
  *
- * @param options `isProbe` says that the C library tries the call in every program.
+ * @param options `isProbe` says that the C library tries the call in every
+ * program.
  */
 function hidden(name: CallName, { isProbe = false } = {}): [CallName, Handler] {
   return [name, ({ node }) => {

@@ -5,7 +5,10 @@ import type { Handlers, Thread } from "../tasks.ts";
 import type { Position } from "../tracee.ts";
 
 export const RUSAGE_SIZE = 144;
-/** The machine that nodes see. With one core, programs that block a worker thread would hang. */
+/**
+ * The number of cores that nodes see. With one core, programs that block a
+ * worker thread would hang.
+ */
 const CORES = 4;
 const MEMORY_BYTES = 2 ** 33;
 /** The unit of the result of `times`, in ns. */
@@ -13,7 +16,10 @@ const CLOCK_TICK_NS = 1e7;
 const SCHED_OTHER = 0;
 const SCHED_ATTR_SIZE = 48;
 
-/** Writes a call's answer to the address in one of its arguments. Returns 0, for success. */
+/**
+ * Writes a call's answer to the address in one of its arguments. Returns 0, for
+ * success.
+ */
 function answer(thread: Thread, position: Position, bytes: Uint8Array): number {
   thread.write(thread.long(position), bytes);
   return 0;
@@ -29,7 +35,8 @@ export const HOST_CALLS: Handlers = {
     return cores.length;
   },
   sched_setaffinity: () => 0,
-  // The kernel doesn't know virtual thread ids. Every thread keeps the default policy.
+  // The kernel doesn't know virtual thread ids. Every thread keeps the default
+  // policy.
   sched_getscheduler: () => SCHED_OTHER,
   sched_getparam: (thread) => answer(thread, 1, ints(0)),
   sched_getattr: (thread) =>

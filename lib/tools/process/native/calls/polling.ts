@@ -1,4 +1,8 @@
-/** System calls that wait for one of several descriptors. The kernel performs them once one is ready. */
+/**
+ * System calls that wait for one of several descriptors. The kernel performs
+ * such a call once a descriptor is ready. A list of interests alternates
+ * between a copy of a descriptor and the events that are awaited on it.
+ */
 import { listBits, POLL, viewOf } from "../linux.ts";
 import {
   type Handlers,
@@ -7,7 +11,7 @@ import {
   type Thread,
   type Wait,
 } from "../tasks.ts";
-import { closeAll, copyOf, isAnyReady } from "./descriptors.ts";
+import { closeAll, copyDescriptor, isAnyReady } from "./descriptors.ts";
 import { readSignalSet } from "./signals.ts";
 import { readTimeout, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";
 
@@ -15,7 +19,10 @@ import { readTimeout, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";
 const MAX_FDS = 8192;
 /** The layout of `struct pollfd`. */
 const POLLFD = { size: 8, fd: 0, events: 4, returned: 6 };
-/** The arguments of `select` with sets of descriptors, and the event that each set waits for. */
+/**
+ * The arguments of `select` with sets of descriptors, and the event that each
+ * set waits for.
+ */
 const SELECT_SETS = [[1, POLL.IN], [2, POLL.OUT], [3, POLL.PRI]] as const;
 
 /**
@@ -50,14 +57,17 @@ function afterMs(thread: Thread, ms: number): number {
 
 function epollWait(thread: Thread, maskAt: number): Outcome {
   if (thread.int(3) === 0) return REAL;
-  const interests = [copyOf(thread, thread.int(0)), POLL.IN];
+  const interests = [copyDescriptor(thread, thread.int(0)), POLL.IN];
   const untilNs = afterMs(thread, thread.int(3));
   return awaitAny(thread, interests, untilNs, maskAt, zeroOnTimeout);
 }
 
-/** Go's runtime has one poller and never closes it, so one copy serves all of its waits. */
+/**
+ * Go's runtime has one poller and never closes it, so one copy serves all of
+ * its waits.
+ */
 function awaitPoller(thread: Thread): Wait {
-  const copy = thread.process.poller ??= copyOf(thread, thread.int(0));
+  const copy = thread.process.poller ??= copyDescriptor(thread, thread.int(0));
   const interests = [copy, POLL.IN];
   return {
     untilNs: afterMs(thread, thread.int(3)),
@@ -67,7 +77,7 @@ function awaitPoller(thread: Thread): Wait {
 }
 
 /** Returns the interests of `poll` or `ppoll`, and clears their results. */
-function pollInterests(thread: Thread): number[] {
+function takePollInterests(thread: Thread): number[] {
   const count = Math.min(thread.int(1) >>> 0, MAX_FDS);
   const entries = thread.read(thread.long(0), POLLFD.size * count);
   const view = viewOf(entries);
@@ -77,7 +87,7 @@ function pollInterests(thread: Thread): number[] {
     const fd = view.getInt32(at + POLLFD.fd, true);
     if (fd < 0) continue;
     interests.push(
-      copyOf(thread, fd),
+      copyDescriptor(thread, fd),
       view.getUint16(at + POLLFD.events, true),
     );
   }
@@ -85,15 +95,20 @@ function pollInterests(thread: Thread): number[] {
   return interests;
 }
 
-function selectInterests(thread: Thread): number[] {
+function copySelectInterests(thread: Thread): number[] {
   const count = Math.min(thread.int(0) >>> 0, MAX_FDS);
   return SELECT_SETS.flatMap(([position, event]) => {
     const set = thread.read(thread.long(position), Math.ceil(count / 8));
-    return listBits(set, count).flatMap((fd) => [copyOf(thread, fd), event]);
+    return listBits(set, count).flatMap((
+      fd,
+    ) => [copyDescriptor(thread, fd), event]);
   });
 }
 
-/** Waits in a call whose timeout is in memory, where the kernel leaves the remaining time. */
+/**
+ * Waits in a call whose timeout is in memory, where the kernel leaves the
+ * remaining time.
+ */
 function awaitWithTimeoutAt(
   thread: Thread,
   interests: readonly number[],
@@ -121,21 +136,26 @@ export const POLL_CALLS: Handlers = {
   poll(thread) {
     const ms = thread.int(2);
     if (ms === 0) return REAL;
-    const interests = pollInterests(thread);
+    const interests = takePollInterests(thread);
     return awaitAny(thread, interests, afterMs(thread, ms), 0, zeroOnTimeout);
   },
   ppoll(thread) {
     const timeout = [thread.long(2), TIMESPEC] as const;
-    const interests = pollInterests(thread);
+    const interests = takePollInterests(thread);
     return awaitWithTimeoutAt(thread, interests, timeout, thread.long(3));
   },
   select(thread) {
     const timeout = [thread.long(4), TIMEVAL] as const;
-    return awaitWithTimeoutAt(thread, selectInterests(thread), timeout, 0);
+    return awaitWithTimeoutAt(thread, copySelectInterests(thread), timeout, 0);
   },
   pselect6(thread) {
     const timeout = [thread.long(4), TIMESPEC] as const;
     const maskAt = thread.wordAt(thread.long(5));
-    return awaitWithTimeoutAt(thread, selectInterests(thread), timeout, maskAt);
+    return awaitWithTimeoutAt(
+      thread,
+      copySelectInterests(thread),
+      timeout,
+      maskAt,
+    );
   },
 };

@@ -1,4 +1,7 @@
-/** System calls that start, name, end and collect threads and processes. Programs see only virtual ids. */
+/**
+ * System calls that start, name, end and collect threads and processes.
+ * Programs see only virtual ids.
+ */
 import { PARENT_ID } from "../../process_ids.ts";
 import { libc } from "../libc.ts";
 import { ERRNO, EVENT, ints, PTRACE, SIGINFO, viewOf } from "../linux.ts";
@@ -58,7 +61,10 @@ function waitUntil(thread: Thread, isReady: () => boolean): Outcome {
   return thread.wait;
 }
 
-/** Lets the kernel perform a call with another argument. The program gets its own back. */
+/**
+ * Lets the kernel perform a call with another argument. The original argument
+ * is restored afterwards.
+ */
 export function withArgument(
   thread: Thread,
   position: Position,

@@ -1,4 +1,7 @@
-/** System calls that send signals, or wait for them. A node can signal only its own processes. */
+/**
+ * System calls that send signals, or wait for them. A node can signal only its
+ * own processes.
+ */
 import { Unsupported } from "../../guest.ts";
 import { ERRNO, SIGINFO } from "../linux.ts";
 import { hideRealValues, signalProcess, signalThread } from "../signals.ts";

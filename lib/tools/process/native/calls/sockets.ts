@@ -1,4 +1,7 @@
-/** System calls with a socket's address. They fail as on a machine without a network, so nothing leaves the node. */
+/**
+ * System calls with a socket's address. They fail as on a machine without a
+ * network, so nothing leaves the node.
+ */
 import { Buffer } from "node:buffer";
 import { ERRNO } from "../linux.ts";
 import { type Handlers, REAL, type Thread } from "../tasks.ts";
@@ -20,7 +23,10 @@ interface Address {
   isUnix: boolean;
 }
 
-/** Returns `undefined` if a call has no address, or asks the kernel, as for the network interfaces. */
+/**
+ * Returns `undefined` if a call has no address, or asks the kernel, as for the
+ * network interfaces.
+ */
 function readAddress(thread: Thread, [at, length]: Place): Address | undefined {
   const bytes = Buffer.alloc(MAX_ADDRESS);
   bytes.set(thread.read(at, Math.min(length >>> 0, MAX_ADDRESS)));
@@ -79,7 +85,8 @@ export const SOCKET_CALLS: Handlers = {
   bind(thread) {
     const address = readAddress(thread, [thread.long(1), thread.int(2)]);
     if (address === undefined) return REAL;
-    // Nobody can know a port that the kernel would choose, so it needs none.
+    // Port 0 lets the kernel choose. No other process could learn that port, so
+    // pretend success.
     if (!address.isUnix && address.name.endsWith(":0")) return 0;
     return refuse(thread, address, "EADDRNOTAVAIL");
   },

@@ -2,10 +2,11 @@
 import { getLong, longs } from "../linux.ts";
 import type { Thread } from "../tasks.ts";
 
-/** The unit of the second field, in ns. */
+/** The unit of the fraction in a `timespec`, in ns. */
 export const TIMESPEC = 1;
+/** The unit of the fraction in a `timeval`, in ns. */
 export const TIMEVAL = 1000;
-/** The size of both, in bytes. */
+/** The size of either structure, in bytes. */
 export const TIME_SIZE = 16;
 /** The flag of `clock_nanosleep` and of timers for an absolute time. */
 export const ABSOLUTE = 1;
@@ -13,16 +14,21 @@ export const ABSOLUTE = 1;
 export const SLACK_NS = 50_000;
 const [CLOCK_REALTIME, CLOCK_REALTIME_COARSE] = [0, 5];
 
-/** Whether a clock's id means the wall clock. All others are the monotonic clock. */
+/**
+ * Whether a clock's id means the wall clock. All others are the monotonic
+ * clock.
+ */
 export function isWallClock(id: number): boolean {
   return id === CLOCK_REALTIME || id === CLOCK_REALTIME_COARSE;
 }
 
+/** Reads a structure with the given unit, and returns its value in ns. */
 export function readNs(thread: Thread, address: number, unit: number): number {
   const value = thread.peek(address, TIME_SIZE);
   return getLong(value, 0) * 1e9 + getLong(value, 8) * unit;
 }
 
+/** Writes a time in ns as a structure with the given unit. */
 export function writeNs(
   thread: Thread,
   address: number,
@@ -34,7 +40,10 @@ export function writeNs(
   thread.write(address, longs(Number(whole / 1_000_000_000n), fraction));
 }
 
-/** Reads a duration, and returns its end on the monotonic clock; `Infinity` if the address is 0. */
+/**
+ * Reads a duration, and returns its end on the monotonic clock; `Infinity` if
+ * the address is 0.
+ */
 export function readTimeout(
   thread: Thread,
   address: number,
@@ -44,7 +53,10 @@ export function readTimeout(
   return thread.node.clock.ns + readNs(thread, address, unit);
 }
 
-/** Reads an absolute time, and converts it to the monotonic clock; `Infinity` if the address is 0. */
+/**
+ * Reads an absolute time, and converts it to the monotonic clock; `Infinity` if
+ * the address is 0.
+ */
 export function readDeadline(
   thread: Thread,
   address: number,

@@ -1,4 +1,7 @@
-/** System calls that set timers, which send a signal or make a descriptor readable. */
+/**
+ * System calls that set timers, which send a signal or make a descriptor
+ * readable.
+ */
 import { getOrInsert } from "../../../../util/get_or_insert.ts";
 import { libc, readProc } from "../libc.ts";
 import { ERRNO, getLong, ints, longs, POLL, SIGNAL } from "../linux.ts";
@@ -6,7 +9,7 @@ import { signalProcess, signalThread } from "../signals.ts";
 import type { Handlers, Thread } from "../tasks.ts";
 import type { Timer } from "../timers.ts";
 import { REGISTERS, SYSCALL } from "../x86_64.ts";
-import { copyOf, isAnyReady } from "./descriptors.ts";
+import { copyDescriptor, isAnyReady } from "./descriptors.ts";
 import { withArgument } from "./processes.ts";
 import {
   ABSOLUTE,
@@ -25,7 +28,10 @@ const SIGEV_NONE = 1;
 const SIGEV_THREAD_ID = 4;
 /** The layout of `struct sigevent`, as far as Gyre reads it. */
 const SIGEVENT = { size: 20, value: 0, signal: 8, kind: 12, tid: 16 };
-/** A timer's setting is its interval, followed by its first expiry at this offset. */
+/**
+ * A timer's setting is its interval, followed by its first expiry at this
+ * offset.
+ */
 const FIRST_EXPIRY = 16;
 
 type ClockKind = "wall" | "monotonic";
@@ -41,7 +47,9 @@ function createTimer(clock: ClockKind, fire: Timer["fire"]): Timer {
   return { dueNs: Infinity, intervalNs: 0, isWall, fire };
 }
 
-/** Returns an interval timer of a process. Those that count CPU time never fire. */
+/**
+ * Returns an interval timer of a process. Those that count CPU time never fire.
+ */
 function intervalTimer({ node, process }: Thread, kind: number): Timer {
   const key = `interval ${process.id} ${kind}`;
   const fire = () => {
@@ -58,7 +66,10 @@ function posixTimer(thread: Thread): Timer | undefined {
   return thread.node.timers.get(posixKey(thread, thread.int(0)));
 }
 
-/** Names the `eventfd` that stands for a `timerfd`. All copies of a descriptor have the same name. */
+/**
+ * Names the `eventfd` that stands for a `timerfd`. All copies of a descriptor
+ * have the same name.
+ */
 function descriptorKey({ tid }: Thread, fd: number): string {
   return /^eventfd-id:.*/m.exec(readProc(`${tid}/fdinfo/${fd}`))?.[0] ?? "";
 }
@@ -108,7 +119,9 @@ function changeSetting(
   return 0;
 }
 
-/** Performs `timer_settime` or `timerfd_settime`, which have the same arguments. */
+/**
+ * Performs `timer_settime` or `timerfd_settime`, which have the same arguments.
+ */
 function setTime(thread: Thread, timer: Timer | undefined): number {
   return changeSetting(thread, timer, {
     settingAt: thread.long(2),
@@ -172,13 +185,14 @@ export const TIMER_CALLS: Handlers = {
       ? 0
       : -ERRNO.EINVAL,
 
-  // An `eventfd` has the same flags, and reading it returns a count in the same way.
+  // An `eventfd` has the same flags, and reading it returns a count in the same
+  // way.
   timerfd_create(thread) {
     const clock = clockOf(thread);
     thread.set(REGISTERS.call, SYSCALL.eventfd2);
     return withArgument(thread, 0, 0, (result) => {
       if (result < 0) return result;
-      const fd = copyOf(thread, result);
+      const fd = copyDescriptor(thread, result);
       const timer = createTimer(
         clock,
         (count) => libc.write(fd, longs(count), 8n),

@@ -1,4 +1,7 @@
-/** System calls that read and write. The kernel performs them as soon as they can't block. */
+/**
+ * System calls that read and write. The kernel performs them as soon as they
+ * can't block.
+ */
 import { Buffer } from "node:buffer";
 import { Unsupported } from "../../guest.ts";
 import { IOVEC, libc } from "../libc.ts";
@@ -14,7 +17,7 @@ import {
 import { REGISTERS, SYSCALL } from "../x86_64.ts";
 import {
   closeCopy,
-  copyOf,
+  copyDescriptor,
   isAnyReady,
   isBlocking,
   kindOf,
@@ -24,13 +27,19 @@ import { checkDestination } from "./sockets.ts";
 const MSG_DONTWAIT = 0x40;
 /** The most buffers in one `readv` or `writev`. */
 const IOV_MAX = 1024;
-/** The start of `struct msghdr`, which has the address of the destination and its length. */
+/**
+ * The start of `struct msghdr`, which has the address of the destination and
+ * its length.
+ */
 const MSGHDR = { size: 12, name: 0, nameLength: 8 };
 /** The most bytes that one call gets from a source of randomness. */
 const MAX_RANDOM = 1 << 16;
 /** The most bytes that one call may write to a pipe. */
 const MAX_WRITE = 1 << 28;
-/** Filling a pipe with short writes takes this long, in ns, so that time passes in a loop that only prints. */
+/**
+ * Filling a pipe with short writes takes this long, in ns, so that time passes
+ * in a loop that only prints.
+ */
 const FULL_PIPE_NS = 20e6;
 
 /** A range of a thread's memory. */
@@ -38,7 +47,10 @@ type Span = readonly [address: number, length: number];
 
 const finish = (): Outcome => REAL;
 
-/** Lets the call run once a descriptor is ready. It closes the copy. */
+/**
+ * Lets the call run once a descriptor is ready, and then closes Gyre's copy of
+ * the descriptor.
+ */
 function whenReady(thread: Thread, copy: number, event: number): Outcome {
   const interests = [copy, event];
   if (isAnyReady(interests) || !isBlocking(copy)) {
@@ -53,7 +65,11 @@ function whenReady(thread: Thread, copy: number, event: number): Outcome {
   };
 }
 
-/** Returns the wait of an interrupted thread, if it was blocked in a write that had not stopped it. */
+/**
+ * Returns a wait for room in a pipe, if a thread was interrupted in a blocked
+ * write. Short writes pass the filter without a stop, so only an interrupt
+ * reveals that they block.
+ */
 export function awaitRoom(thread: Thread): Wait | undefined {
   thread.loadRegisters();
   if (
@@ -63,18 +79,22 @@ export function awaitRoom(thread: Thread): Wait | undefined {
   return {
     untilNs: thread.node.clock.ns + FULL_PIPE_NS,
     isImposed: true,
-    finish: () => whenReady(thread, copyOf(thread, thread.int(0)), POLL.OUT),
+    finish: () =>
+      whenReady(thread, copyDescriptor(thread, thread.int(0)), POLL.OUT),
   };
 }
 
-/** Lets a call on a socket run once that is ready, unless its flags say not to wait. */
+/**
+ * Lets a call on a socket run once that is ready, unless its flags say not to
+ * wait.
+ */
 function whenSocketReady(
   thread: Thread,
   flags: number,
   event: number,
 ): Outcome {
   if (flags & MSG_DONTWAIT) return REAL;
-  return whenReady(thread, copyOf(thread, thread.int(0)), event);
+  return whenReady(thread, copyDescriptor(thread, thread.int(0)), event);
 }
 
 function fillRandom(thread: Thread, [address, length]: Span): number {
@@ -85,7 +105,7 @@ function fillRandom(thread: Thread, [address, length]: Span): number {
 
 function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
   if (thread.int(0) === STDIN) thread.process.readsInput = true;
-  const copy = copyOf(thread, thread.int(0));
+  const copy = copyDescriptor(thread, thread.int(0));
   const kind = kindOf(copy);
   if (kind === "other") return whenReady(thread, copy, POLL.IN);
   closeCopy(thread, copy);
@@ -93,7 +113,7 @@ function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
 }
 
 function write(thread: Thread, spans: readonly Span[]): Outcome {
-  const copy = copyOf(thread, thread.int(0));
+  const copy = copyDescriptor(thread, thread.int(0));
   const size = spans.reduce((sum, [, length]) => sum + length, 0);
   if (size <= PIPE_BUF || !isBlocking(copy) || kindOf(copy) !== "other") {
     return whenReady(thread, copy, POLL.OUT);
@@ -106,7 +126,9 @@ function write(thread: Thread, spans: readonly Span[]): Outcome {
   return writeInPieces(thread, copy, Buffer.concat(parts));
 }
 
-/** Performs a write that may not fit into its pipe, as the reader makes room. */
+/**
+ * Performs a write that may not fit into its pipe, as the reader makes room.
+ */
 function writeInPieces(thread: Thread, copy: number, bytes: Uint8Array): Wait {
   const interests = [copy, POLL.OUT];
   let written = 0;
