@@ -42,22 +42,33 @@ interface Pipe {
   write: number;
 }
 
-/** Opens three pipes; `undefined` if the system has no `mkfifo`. */
-function openNamedPipes(): Record<keyof Streams, Pipe> | undefined {
+/** Opens three named pipes, or returns `undefined` if that fails. */
+export function openNamedPipes(): Record<keyof Streams, Pipe> | undefined {
   const dir = mkdtempSync(join(tmpdir(), "gyre-pipes-"));
+  const opened: number[] = [];
+  const openEnd = (name: string, flags: number): number => {
+    const fd = openSync(join(dir, name), flags);
+    opened.push(fd);
+    return fd;
+  };
+  const openPipe = (name: string): Pipe => ({
+    // With O_NONBLOCK, opening doesn't wait for a writer. Spawning the child
+    // makes its end of the pipe blocking again.
+    read: openEnd(name, constants.O_RDONLY | constants.O_NONBLOCK),
+    write: openEnd(name, constants.O_WRONLY),
+  });
   try {
-    const pathOf = (name: string) => join(dir, name);
-    execFileSync("mkfifo", ["0", "1", "2"].map(pathOf), { stdio: "ignore" });
-    const open = (name: string): Pipe => ({
-      // With O_NONBLOCK, opening doesn't wait for a writer. Spawning the child
-      // makes its end of the pipe blocking again.
-      read: openSync(pathOf(name), constants.O_RDONLY | constants.O_NONBLOCK),
-      write: openSync(pathOf(name), constants.O_WRONLY),
-    });
-    return { stdin: open("0"), stdout: open("1"), stderr: open("2") };
+    const paths = ["0", "1", "2"].map((name) => join(dir, name));
+    execFileSync("mkfifo", paths, { stdio: "ignore" });
+    return {
+      stdin: openPipe("0"),
+      stdout: openPipe("1"),
+      stderr: openPipe("2"),
+    };
   } catch {
-    // The file system may also refuse named pipes. Whatever the reason, the
-    // caller falls back to the streams of the runtime.
+    // `mkfifo` may be missing, or the file system may refuse named pipes.
+    // Whatever the reason, the caller falls back to the streams of the runtime.
+    for (const fd of opened) closeSync(fd);
     return undefined;
   } finally {
     rmSync(dir, { recursive: true });

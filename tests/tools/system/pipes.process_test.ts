@@ -1,0 +1,33 @@
+/** The named pipes that a child gets in Node.js. */
+import { assertEquals, assertThrows } from "@std/assert";
+import { execFileSync } from "node:child_process";
+import { constants, openSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { openNamedPipes } from "../../../lib/tools/system/pipes.ts";
+import { temporaryFolder } from "../../support/permissions.ts";
+import { test } from "../../support/permissions.ts";
+
+test(
+  "named pipes that open only in part leave no descriptor behind",
+  { ignore: Deno.build.os === "windows" },
+  () => {
+    const folder = temporaryFolder();
+    const pipe = join(folder, "pipe");
+    execFileSync("mkfifo", [pipe]);
+    // This stand-in provides only the first of the three pipes.
+    const script = `#!/bin/sh\nln -s '${pipe}' "$1"\n`;
+    writeFileSync(join(folder, "mkfifo"), script, { mode: 0o755 });
+    const path = process.env["PATH"];
+    process.env["PATH"] = `${folder}:${path}`;
+    try {
+      assertEquals(openNamedPipes(), undefined);
+    } finally {
+      process.env["PATH"] = path;
+    }
+    // Opening a pipe for writing fails if nobody has it open for reading.
+    assertThrows(() =>
+      openSync(pipe, constants.O_WRONLY | constants.O_NONBLOCK)
+    );
+  },
+);
