@@ -64,9 +64,12 @@ const RANKS: Readonly<Record<Reservation["kind"], number>> = {
  */
 export interface PassFacts extends Pick<Caveats, "staleBuild"> {
   workload: string;
+  /** The challenge, with the names of the options that the user has changed. */
   challenge: { id: string; changed: readonly string[] } | undefined;
   nodeCount?: number;
+  /** A node that stopped answering, although no check failed. */
   stuck?: Stuck | undefined;
+  /** Evidence that the checks lacked, such as a final read. */
   gap?: Gap | undefined;
   errorReplies?: readonly ErrorReplies[] | undefined;
   missingReplies?: readonly MissingReplies[] | undefined;
@@ -81,7 +84,11 @@ export interface PassFacts extends Pick<Caveats, "staleBuild"> {
   hints: number;
   /** Whether one of the hints shows a mistake. */
   hasMistake: boolean;
+  /** Only for a search: whether it could not detect data races. */
   lacksRaceDetector?: boolean;
+  /**
+   * Only for a search: whether its time allowed too few seeds for rare bugs.
+   */
   hasFewSeeds?: boolean;
 }
 
