@@ -1,7 +1,7 @@
 /** Chooses the run that a search shows, among the runs of all its seeds. */
 import type { Played } from "./engine.ts";
 import { breaksCheck } from "./judge.ts";
-import type { SeedPlan } from "./seeds.ts";
+import type { SeedPlan } from "./seed_queue.ts";
 
 /** Keeps the best candidates for the run to show. */
 export class NotableRuns {

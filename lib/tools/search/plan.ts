@@ -1,7 +1,7 @@
 /** The settings of a search. */
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
-import type { SeedPlan } from "./seeds.ts";
+import type { SeedPlan } from "./seed_queue.ts";
 
 /** The search that a command line asks for. */
 export interface SearchPlan extends SeedPlan {

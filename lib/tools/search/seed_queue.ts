@@ -1,5 +1,27 @@
 /** Decides which seeds of a search may start, and which may go on. */
-import type { SeedPlan } from "./seeds.ts";
+import type { Cut } from "./engine.ts";
+import type { Demands } from "./judge.ts";
+
+/** The seeds to try. */
+export interface SeedPlan {
+  firstSeed: number;
+  /** The distance between two seeds; 1 by default. */
+  step?: number;
+  /** The number of seeds; `Infinity` if only time limits them. */
+  seeds: number;
+  /**
+   * The time after which no further seed starts; `Infinity` without a limit.
+   */
+  maxMs: number;
+  /**
+   * Whether seeds go on after one has not passed, unless a flood or an endless
+   * loop has ended it.
+   */
+  playsAll: boolean;
+  demands: Demands;
+  /** If only one seed is played: the part of its run to play. */
+  cut: Cut | undefined;
+}
 
 /** Hands out the seeds of a plan to several loops that play side by side. */
 export class SeedQueue {

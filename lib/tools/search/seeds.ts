@@ -33,10 +33,10 @@ import {
   unlessDropped,
   type WarmUp,
 } from "./engine.ts";
-import { breaksCheck, type Demands } from "./judge.ts";
+import { breaksCheck } from "./judge.ts";
 import { NotableRuns } from "./notable_runs.ts";
 import { mayBeTooEarly } from "./programs/warm_up.ts";
-import { SeedQueue } from "./seed_queue.ts";
+import { type SeedPlan, SeedQueue } from "./seed_queue.ts";
 import { problemText } from "./short_run.ts";
 import { Successes } from "./successes.ts";
 import { WorkerError } from "./watched_worker.ts";
@@ -46,27 +46,6 @@ import { WorkerError } from "./watched_worker.ts";
  * start may have bugs, too.
  */
 const EARLY_EVERY = 10;
-
-/** The seeds to try. */
-export interface SeedPlan {
-  firstSeed: number;
-  /** The distance between two seeds; 1 by default. */
-  step?: number;
-  /** The number of seeds; `Infinity` if only time limits them. */
-  seeds: number;
-  /**
-   * The time after which no further seed starts; `Infinity` without a limit.
-   */
-  maxMs: number;
-  /**
-   * Whether seeds go on after one has not passed, unless a flood or an endless
-   * loop has ended it.
-   */
-  playsAll: boolean;
-  demands: Demands;
-  /** If only one seed is played: the part of its run to play. */
-  cut: Cut | undefined;
-}
 
 /** Plays the seeds of one search, and holds their totals. */
 export class Seeds {
