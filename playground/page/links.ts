@@ -19,7 +19,8 @@ import {
   speed,
   tab,
 } from "./model.ts";
-import { forgetView, isInReport, isLeaving } from "./storage.ts";
+import { isInReport } from "./storage.ts";
+import { forgetView, isLeaving } from "./view_storage.ts";
 
 /** The minimum interval between two changes of the address, in ms. Browsers refuse more frequent ones. */
 const INTERVAL_MS = 300;

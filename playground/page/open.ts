@@ -23,7 +23,7 @@ import {
   violations,
 } from "./model.ts";
 import { begin, goToFirstViolation, seek } from "./run.ts";
-import { reducesMotion } from "./theme.ts";
+import { reducesMotion } from "./device.ts";
 import {
   readViewBeforeReload,
   restoreAndTrackView,

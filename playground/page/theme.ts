@@ -25,8 +25,3 @@ export function toggleTheme(): void {
   chosen = theme.value = theme.value === "dark" ? "light" : "dark";
   store("theme", chosen);
 }
-
-/** Whether the user prefers reduced motion. */
-export function reducesMotion(): boolean {
-  return matchMedia("(prefers-reduced-motion: reduce)").matches;
-}

@@ -3,7 +3,7 @@ import { effect } from "@preact/signals";
 import { file, ranId, reopenFile } from "./files.ts";
 import { doneMs, guess, isRepeating } from "./lesson.ts";
 import { lesson, type PanelTab, playing, tab } from "./model.ts";
-import { storedView, storeView } from "./storage.ts";
+import { storedView, storeView } from "./view_storage.ts";
 
 /** The state of a browser tab, apart from its run. */
 export interface View {

@@ -17,6 +17,7 @@ import { Top } from "./top.tsx";
 /** The tabs with wide tables, which get more room on a large screen. */
 const TABLES: readonly PanelTab[] = ["logs", "messages"];
 
+/** The playground's root component. */
 export function App(): VNode {
   const side = sidePanel();
   return (

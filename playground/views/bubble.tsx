@@ -8,6 +8,9 @@ import { withBreakableFields } from "./unbroken.ts";
 /** The horizontal distance between the pointer and the bubble, in px. */
 const OFFSET = 14;
 
+/**
+ * Shows the hovered message beside the pointer, once its details have loaded.
+ */
 export function Bubble(): VNode | null {
   const message = pointed.value;
   const pointer = pointedAt.value;

@@ -33,6 +33,7 @@ const REPAINT_MS = 2000;
 /** The maximum number of device pixels per px. More would cost time, and hardly show. */
 const MAX_SCALE = 2;
 
+/** A canvas that keeps itself painted while it is mounted. */
 export function Canvas(): VNode {
   const canvas = useRef<HTMLCanvasElement>(null);
   useEffect(() => keepPainting(elementOf(canvas)), []);

@@ -20,6 +20,7 @@ const MIN_SCALE = 4;
  */
 const CURVE_OFFSET = 1.5;
 
+/** Draws the curves as steps, from the start of the run up to `nowMs`. */
 export function Chart(
   { chart: { curves, most }, nowMs }: { chart: ChartData; nowMs: number },
 ): VNode {

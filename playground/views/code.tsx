@@ -33,6 +33,7 @@ import { playCode, testCode } from "./run_code.ts";
 /** The prefix of an `<option>` value that creates a file, as in "new echo". */
 const NEW_FILE = "new ";
 
+/** The "Code" tab: a toolbar, the editor, the code's error and its output. */
 export function Code(): VNode {
   const box = useRef<HTMLDivElement>(null);
   const isInRun = runState.value !== "not running";

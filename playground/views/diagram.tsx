@@ -28,6 +28,9 @@ import { selectedMessage } from "./selection.ts";
 /** The width of the scrollbar, in px. */
 const SCROLLBAR_WIDTH = 18;
 
+/**
+ * Shows the worker's diagram, and lets the user select its arrows and lanes.
+ */
 export function Diagram(): VNode {
   const box = useRef<HTMLDivElement>(null);
   const lanes = useRef<HTMLDivElement>(null);

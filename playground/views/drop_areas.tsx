@@ -39,6 +39,7 @@ export function areaAt({ x }: Point): number | undefined {
   return GROUP_NAMES[target] === currentGroup ? undefined : target;
 }
 
+/** Shows the areas during a drag, and highlights the area under the node. */
 export function DropAreas(): VNode | null {
   const node = dragged.value;
   if (node === undefined) return null;

@@ -29,6 +29,10 @@ function replaceChange(
   return others.toSpliced(later === -1 ? others.length : later, 0, replacement);
 }
 
+/**
+ * Edits one change. Saving repeats the run with it, and calls `close` if that
+ * succeeds.
+ */
 export function EditChange({ change, index, close }: {
   change: Intervention;
   /** The position of the change in the list. */

@@ -4,6 +4,9 @@
 import type { VNode } from "preact";
 import { file, isOwn, remove, rename } from "../page/files.ts";
 
+/**
+ * Shows the controls, unless the open file is an unedited example or lesson.
+ */
 export function FileName(): VNode | null {
   if (!isOwn.value) return null;
   const { id, name, code } = file.value;

@@ -39,6 +39,7 @@ export function along(from: Point, to: Point, part: number): Point {
   return { x: mix(from.x, to.x, part), y: mix(from.y, to.y, part) };
 }
 
+/** Returns the distance between two points, in px. */
 export function distanceBetween(a: Point, b: Point): number {
   return Math.hypot(a.x - b.x, a.y - b.y);
 }

@@ -111,6 +111,7 @@ export function PartitionEntry(): VNode {
   );
 }
 
+/** The whole legend of a simulated run. */
 export function Legend(): VNode {
   const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);

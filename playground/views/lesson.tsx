@@ -31,6 +31,10 @@ import { Legend } from "./legend.tsx";
 import { Task } from "./lesson_task.tsx";
 import { unbroken } from "./unbroken.ts";
 
+/**
+ * Reveals a lesson in stages: the task after the user's guess, and the answer
+ * once the task is done.
+ */
 export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
   const hasGuessed = guess.value !== undefined;
   const section = useRef<HTMLElement>(null);

@@ -29,6 +29,7 @@ import { unbroken } from "./unbroken.ts";
  */
 const LEADING_MARK = /^[.,]/;
 
+/** Shows a lesson's task as a paragraph with its controls. */
 export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
   const firstControl = task.findIndex((part) => typeof part !== "string");
   return (

@@ -6,6 +6,7 @@ import { lesson as current } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { useFocusInside } from "./focus.ts";
 
+/** Shows a button for each lesson, which starts that lesson. */
 export function Lessons(): VNode {
   return (
     <section

@@ -40,6 +40,7 @@ export function linksOf(network: Network, isApart: boolean): Link[] {
   return links.filter(({ a, b }) => areInOneGroup(groups, a, b));
 }
 
+/** Whether two nodes belong to the same group. */
 export function areInOneGroup(groups: Groups, a: string, b: string): boolean {
   return groups.some((group) => group.includes(a) && group.includes(b));
 }

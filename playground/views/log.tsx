@@ -3,6 +3,7 @@ import type { VNode } from "preact";
 import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import { formatMs } from "../page/model.ts";
 
+/** Lists log lines with their times and nodes, or a hint if there are none. */
 export function Log({ lines, isOwnOnly = false }: {
   /** The lines, or `undefined` while they are loading. */
   lines: readonly LogLine[] | undefined;

@@ -29,6 +29,7 @@ import { withBreakableFields } from "./unbroken.ts";
 const RAFT_DETAILS =
   /"(?:from|to)":"n\d+\/\w+",|"(?:preVote|transfer)":false,/g;
 
+/** Shows the menu for the kind of object that `target` is. */
 export function Menu({ target }: { target: Selected }): VNode | null {
   const frame = textFrame.value;
   if (frame === undefined) return null;

@@ -30,6 +30,7 @@ const KEY_STEPS: Readonly<Record<string, number>> = {
   ArrowUp: -1,
 };
 
+/** Shows a heading, any `children`, and a button for each entry. */
 export function MenuBox({ target, name, subtitle, entries, children }: {
   target: Selected;
   name: string;

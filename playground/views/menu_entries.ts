@@ -24,12 +24,14 @@ const SLOW = { messageMs: 200, callbackMs: 20 };
  */
 const HASTY_RATE = 2;
 
+/** A button in a menu. */
 export interface MenuEntry {
   name: string;
   /** An intervention to make, or a function to call. */
   action: InterventionAction | (() => void);
 }
 
+/** Returns the entries that apply to a node in its current state. */
 export function nodeEntries(node: NodeView, frame: Frame): MenuEntry[] {
   const { id, state } = node;
   const moves = groupEntries(id, frame);

@@ -33,6 +33,9 @@ const LONG_TYPE = /^(.{9,})([A-Z_].*)$/;
 /** Matches a JSON array that has no arrays or objects inside it. */
 const FLAT_ARRAY = /\[[^[\]{}]*\]/g;
 
+/**
+ * Shows the selected message, a filter, and the messages that match the filter.
+ */
 export function Messages(): VNode {
   const messages = panels.value?.messages;
   const example = recorded.value ? types.value[0] ?? "init" : "n1 lost";

@@ -35,6 +35,9 @@ import { layout, size, things } from "./stage.ts";
 import { onlyClient } from "./things.ts";
 import { findLongWait } from "./waiting_client.ts";
 
+/**
+ * The picture, with the description of the last step and the legend below it.
+ */
 export function Network(): VNode {
   return (
     <section class="network" aria-label="Network">

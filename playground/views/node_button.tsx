@@ -23,11 +23,15 @@ const TINY_RADIUS = 14;
 /** The gap between a node's rings and its labels, in px. */
 const LABEL_GAP = 5;
 
+/**
+ * A node that the user can click or drag, with its labels. In a recording, the
+ * node is only an image.
+ */
 export function NodeButton(
   { node, place }: { node: NodeView; place: Point },
 ): VNode {
   const { id, state } = node;
-  const { nodeRadius, ringRoom, width } = layout.value;
+  const { nodeRadius, ringRoom } = layout.value;
   const labels = nodeLabels(node, {
     layout: layout.value,
     place,
@@ -67,21 +71,35 @@ export function NodeButton(
         </button>
       )}
       {labels.length > 0 && (
-        <span
-          class="labels"
-          aria-hidden="true"
-          style={{
-            left: `${place.x}px`,
-            top: `${place.y + nodeRadius + ringsWidth + LABEL_GAP}px`,
-            maxWidth: `${2 * Math.min(place.x, width - place.x)}px`,
-          }}
-        >
-          {labels.map((label) => (
-            <LabelLine key={label.text} label={label} term={node.term ?? 1} />
-          ))}
-        </span>
+        <Labels
+          labels={labels}
+          term={node.term ?? 1}
+          x={place.x}
+          top={place.y + nodeRadius + ringsWidth + LABEL_GAP}
+        />
       )}
     </>
+  );
+}
+
+/** A node's labels, centred on `x`, and narrow enough to stay in the picture. */
+function Labels({ labels, term, x, top }: {
+  labels: readonly Label[];
+  term: number;
+  x: number;
+  top: number;
+}): VNode {
+  const maxWidth = 2 * Math.min(x, layout.value.width - x);
+  return (
+    <span
+      class="labels"
+      aria-hidden="true"
+      style={{ left: `${x}px`, top: `${top}px`, maxWidth: `${maxWidth}px` }}
+    >
+      {labels.map((label) => (
+        <LabelLine key={label.text} label={label} term={term} />
+      ))}
+    </span>
   );
 }
 

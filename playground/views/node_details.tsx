@@ -12,6 +12,10 @@ import { SendForm } from "./send_form.tsx";
 /** The maximum number of pending requests to list. */
 const MAX_LISTED = 6;
 
+/**
+ * Shows a node's state and pending requests, with forms that send it a request
+ * or set its clocks.
+ */
 export function NodeDetails(
   { node, frame }: { node: NodeView; frame: Frame },
 ): VNode {

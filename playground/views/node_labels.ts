@@ -28,6 +28,7 @@ const TERM_BORDER = 80;
 /** A picture that is narrower than this many px is taken to be on a phone. */
 const PHONE_WIDTH = 400;
 
+/** One line below a node. Its `kind` selects the style. */
 export interface Label {
   text: string;
   kind: "plain" | "term" | "bad" | "group";
@@ -43,6 +44,7 @@ export interface LabelContext {
   isWrong: boolean;
 }
 
+/** Returns a node's labels, from top to bottom. */
 export function nodeLabels(node: NodeView, context: LabelContext): Label[] {
   const { layout, group, isWrong } = context;
   const labels = [...stateLabels(node), ...roleLabels(node, context)];

@@ -30,6 +30,10 @@ const GAVE_UP: CountColumn = {
   explanation: "Requests that the node itself gave up",
 };
 
+/**
+ * Shows a row for each node, in which the user can select the node or move it
+ * to another group.
+ */
 export function NodeTable({ nodes }: { nodes: readonly NodeView[] }): VNode {
   const columns = countColumns(nodes);
   const hasGroups = nodes.length > 1;

@@ -6,7 +6,7 @@ import {
   type Selected,
   speed,
 } from "../page/model.ts";
-import { hasTouchPointer } from "../page/pointer.ts";
+import { hasTouchPointer } from "../page/device.ts";
 import { distanceFromLine, pairs, type Point } from "./geometry.ts";
 import { MAX_LINKED } from "./links.ts";
 import { messageAt } from "./message_place.ts";

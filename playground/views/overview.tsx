@@ -21,6 +21,10 @@ import { selectedNode } from "./selection.ts";
  */
 const MIN_CHARTED = 3;
 
+/**
+ * Shows the tab's sections. The introduction and the chart give way to a
+ * selected node.
+ */
 export function Overview({ frame }: { frame: Frame }): VNode {
   const node = frame.nodes.find(({ id }) => id === selectedNode());
   const chart = isReplicated(recipe.value) ? undefined : panels.value?.chart;

@@ -15,6 +15,7 @@ export type { Picture };
 /** Half the size of the cross at a lost message, in px. */
 const CROSS = 6;
 
+/** Replaces the contents of the canvas with a picture. */
 export function paint(ctx: Context, picture: Picture): void {
   clear(ctx, picture);
   const { behindNodes, inFront } = placeMessages(picture);

@@ -27,6 +27,7 @@ const TABS: readonly (readonly [PanelTab, string])[] = [
   ["code", "Code"],
 ];
 
+/** Shows the tabs that apply to the run, and the contents of the chosen tab. */
 export function Panel(): VNode {
   // Offer either "Raft logs" or "Log". Side by side, the two would be confused.
   const unused = isReplicated(recipe.value) ? "log" : "logs";

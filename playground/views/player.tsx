@@ -35,6 +35,9 @@ function describeSpeed(factor: number): string {
     : `${Math.round(1 / factor)} × slower`;
 }
 
+/**
+ * The bar at the bottom of the page with which the user moves through a run.
+ */
 export function Player(): VNode {
   return (
     <section class="player" aria-label="Time">
@@ -94,28 +97,37 @@ function Buttons(): VNode {
         {STEP}
       </button>
       {isReplicated(recipe.value) && (
-        <>
-          <button
-            type="button"
-            class="button decision previous"
-            title="Goes back to the last timeout, vote or change of a log (Shift+←)"
-            disabled={atStart}
-            onClick={backToDecision}
-          >
-            Previous decision
-          </button>
-          <button
-            type="button"
-            class="button decision"
-            title="Skips to the next timeout, vote or change of a log (Shift+→)"
-            disabled={atEnd}
-            onClick={stepToDecision}
-          >
-            Next decision
-          </button>
-        </>
+        <DecisionButtons atStart={atStart} atEnd={atEnd} />
       )}
     </div>
+  );
+}
+
+/** The buttons that jump to a Raft node's previous or next decision. */
+function DecisionButtons(
+  { atStart, atEnd }: { atStart: boolean; atEnd: boolean },
+): VNode {
+  return (
+    <>
+      <button
+        type="button"
+        class="button decision previous"
+        title="Goes back to the last timeout, vote or change of a log (Shift+←)"
+        disabled={atStart}
+        onClick={backToDecision}
+      >
+        Previous decision
+      </button>
+      <button
+        type="button"
+        class="button decision"
+        title="Skips to the next timeout, vote or change of a log (Shift+→)"
+        disabled={atEnd}
+        onClick={stepToDecision}
+      >
+        Next decision
+      </button>
+    </>
   );
 }
 

@@ -20,7 +20,7 @@ import {
   textFrame,
 } from "../page/model.ts";
 import { opening } from "../page/opening.ts";
-import { hasTouchPointer } from "../page/pointer.ts";
+import { hasTouchPointer } from "../page/device.ts";
 import { runToEnd } from "../page/run.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
 import { Do, NextLesson, nextLesson } from "./do.tsx";
@@ -37,6 +37,7 @@ const WORKLOADS_WITH_HUB = ["broadcast", "g-set", "g-counter", "pn-counter"];
 /** The time after which another node has usually replaced a hub, in ms. */
 const HUB_REPLACED_MS = 12_000;
 
+/** Shows the most relevant hint, or the commentary on a Raft run. */
 export function Prompt(): VNode {
   const situation = opening.value;
   const targetMs = soughtMs.value;

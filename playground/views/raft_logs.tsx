@@ -12,6 +12,10 @@ import { SendForm } from "./send_form.tsx";
 /** The number of entries that fit into a narrow panel. */
 const ENTRIES_IN_VIEW = 9;
 
+/**
+ * The "Raft logs" tab. It aligns the ends of all logs by index, so that
+ * differences stand out.
+ */
 export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
   const last = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
   if (last === 0) return <p class="empty">The logs are still empty.</p>;

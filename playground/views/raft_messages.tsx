@@ -11,6 +11,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   raft_request: "A node passes a client’s request on to the leader.",
 };
 
+/** A folded glossary of message types. Only Raft runs show it. */
 export function RaftMessages(): VNode | null {
   if (!isReplicated(recipe.value)) return null;
   return (

@@ -40,6 +40,7 @@ async function changeAndPlay(...actions: InterventionAction[]): Promise<void> {
   if (!playing.value && tab.value !== "logs") togglePlay();
 }
 
+/** Offers to crash a node. */
 export function Crash(
   { node, children }: { node: string; children: ComponentChildren },
 ): VNode {
@@ -54,6 +55,7 @@ export function Next(): VNode {
     : <NextLesson />;
 }
 
+/** Offers to end the partition. */
 export function Connect(): VNode {
   const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
   return (

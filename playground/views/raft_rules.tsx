@@ -6,6 +6,9 @@ import { begin, togglePlay } from "../page/run.ts";
 import { isReplicated } from "../runs.ts";
 import { repeatableChanges } from "./run_code.ts";
 
+/**
+ * A folded checkbox that repeats a Raft run without PreVote and CheckQuorum.
+ */
 export function RaftRules(): VNode | null {
   const { isCalm, hasPlainElections = false } = recipe.value;
   if (!isReplicated(recipe.value) || !isCalm) return null;

@@ -7,7 +7,7 @@ import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, NodeView } from "../frame.ts";
 import { changeInterventions } from "../page/intervene.ts";
-import { votesNeeded } from "../page/voters.ts";
+import { type Stuck, votesNeeded } from "../page/voters.ts";
 import { changesUntil, interventions, playing, recipe } from "../page/model.ts";
 import { firstLeader, type Opening } from "../page/opening.ts";
 import { Do, Play } from "./do.tsx";
@@ -30,6 +30,7 @@ import {
   votesInWords,
 } from "./raft_text.ts";
 
+/** Shows the commentary for the cluster's current situation. */
 export function RaftStory(
   { situation, frame }: { situation: Opening; frame: Frame },
 ): VNode {
@@ -43,7 +44,6 @@ export function RaftStory(
       </p>
     );
   }
-  const needed = votesInWords(votesNeeded(frame));
   switch (situation.step) {
     case "start":
       return <p>Five nodes elect a leader.</p>;
@@ -72,13 +72,22 @@ export function RaftStory(
       );
     case "restarted":
       return <Restarted {...situation} />;
+    default:
+      return <Obstacle stuck={situation} frame={frame} />;
+  }
+}
+
+/** Says why no leader can be elected, and offers to remove the obstacle. */
+function Obstacle({ stuck, frame }: { stuck: Stuck; frame: Frame }): VNode {
+  const needed = votesInWords(votesNeeded(frame));
+  switch (stuck.step) {
     case "too few":
-      return <TooFew left={situation.left} needed={needed} />;
+      return <TooFew left={stuck.left} needed={needed} />;
     case "stopped":
       return (
         <p>
           A leader needs {needed}, and too few nodes can vote.{" "}
-          <Mend lost={situation.nodes} />
+          <Mend lost={stuck.nodes} />
         </p>
       );
     case "split":

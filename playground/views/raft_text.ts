@@ -18,6 +18,7 @@ export function inWords(count: number): string {
   return NUMBERS[count] ?? String(count);
 }
 
+/** Writes a number of votes, such as "three votes". */
 export function votesInWords(count: number): string {
   return `${inWords(count)} ${count === 1 ? "vote" : "votes"}`;
 }
@@ -32,6 +33,10 @@ export function lastWriter(node: string, { nowMs }: Frame): string | undefined {
   return last.operation.f === "write" ? last.client : undefined;
 }
 
+/**
+ * Describes the furthest stage that an election has reached: votes, pre-votes,
+ * or silence.
+ */
 export function describeElection(
   { candidates, preCandidates, lost }: Step<"election">,
   frame: Frame,

@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import type { NodeView } from "../frame.ts";
 
+/** The rows for a replica's vote and log. Other nodes have none. */
 export function ReplicaFacts(
   { node: { id, term, replica } }: { node: NodeView },
 ): VNode | null {

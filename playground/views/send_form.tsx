@@ -30,6 +30,9 @@ const FREE_FORM = "JSON";
 /** The kind of request that the user chose last, for all nodes. */
 const lastChoice = signal<string | undefined>(undefined);
 
+/**
+ * Lets the user send `node` one of the workload's requests, or any JSON body.
+ */
 export function SendForm({ node }: { node: string }): VNode {
   const forms = requestsOf(recipe.value.workload);
   const form = chooseForm(forms);

@@ -35,6 +35,10 @@ import { FaultFields, LoadFields, TimingFields } from "./setup_fields.tsx";
  */
 const SEED_LIMIT = 1e6;
 
+/**
+ * The form with which the user chooses a workload, a node and options, and
+ * starts a run.
+ */
 export function SetupDrawer(): VNode {
   const workload = useSignal(settings.value.workload);
   const options = useSignal<LinkedOptions>(settings.value.options);
@@ -71,48 +75,80 @@ export function SetupDrawer(): VNode {
     >
       <h2 id="setup-title">New run</h2>
       <form class="setup" onSubmit={submitting(start)}>
-        <label class="stacked double">
-          Workload
-          <select
-            value={workload}
-            onChange={(event) => chooseWorkload(event.currentTarget.value)}
-          >
-            {WORKLOADS.map((name) => (
-              <option key={name} value={name}>{workloadTitle(name)}</option>
-            ))}
-          </select>
-        </label>
-        <label class="stacked double">
-          Node
-          <select
-            value={chosenFile?.id ?? ""}
-            onChange={(event) =>
-              fileId.value = event.currentTarget.value || undefined}
-          >
-            <option value="">Gyre’s own code</option>
-            {files.map(({ id, name }) => (
-              <option key={id} value={id}>{name}</option>
-            ))}
-          </select>
-        </label>
+        <WorkloadChoice workload={workload.value} choose={chooseWorkload} />
+        <NodeChoice
+          files={files}
+          chosen={chosenFile}
+          choose={(id) => fileId.value = id}
+        />
         <LoadFields options={options.value} change={change} />
         <TimingFields options={options.value} change={change} />
         <FaultFields options={options.value} change={change} />
-        <div class="row wide">
-          <button type="submit" class="button primary">Start</button>
-          <button type="button" class="button" onClick={startWithAnotherSeed}>
-            Start with another seed
-          </button>
-          <button
-            type="button"
-            class="button quiet"
-            onClick={() => drawer.value = undefined}
-          >
-            Close
-          </button>
-        </div>
+        <Actions startWithAnotherSeed={startWithAnotherSeed} />
       </form>
     </section>
+  );
+}
+
+function WorkloadChoice(
+  { workload, choose }: {
+    workload: string;
+    choose: (workload: string) => void;
+  },
+): VNode {
+  return (
+    <label class="stacked double">
+      Workload
+      <select
+        value={workload}
+        onChange={(event) => choose(event.currentTarget.value)}
+      >
+        {WORKLOADS.map((name) => (
+          <option key={name} value={name}>{workloadTitle(name)}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+/** Offers the user's files and Gyre's own node, for which `undefined` stands. */
+function NodeChoice({ files, chosen, choose }: {
+  files: readonly File[];
+  chosen: File | undefined;
+  choose: (fileId: string | undefined) => void;
+}): VNode {
+  return (
+    <label class="stacked double">
+      Node
+      <select
+        value={chosen?.id ?? ""}
+        onChange={(event) => choose(event.currentTarget.value || undefined)}
+      >
+        <option value="">Gyre’s own code</option>
+        {files.map(({ id, name }) => <option key={id} value={id}>{name}
+        </option>)}
+      </select>
+    </label>
+  );
+}
+
+function Actions(
+  { startWithAnotherSeed }: { startWithAnotherSeed: () => void },
+): VNode {
+  return (
+    <div class="row wide">
+      <button type="submit" class="button primary">Start</button>
+      <button type="button" class="button" onClick={startWithAnotherSeed}>
+        Start with another seed
+      </button>
+      <button
+        type="button"
+        class="button quiet"
+        onClick={() => drawer.value = undefined}
+      >
+        Close
+      </button>
+    </div>
   );
 }
 

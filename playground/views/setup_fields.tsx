@@ -137,6 +137,10 @@ export function TimingFields(
   );
 }
 
+/**
+ * A checkbox for each kind of random fault, and descriptions of the chosen
+ * kinds.
+ */
 export function FaultFields({ options, change }: FieldsProps): VNode {
   const chosen = faultKinds(options);
   const toggle = (toggled: FaultKind) => {

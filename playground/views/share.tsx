@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { file, isOwn, runState } from "../page/files.ts";
 import { writeAddress } from "../page/links.ts";
 import { address, interventions, notice, tab } from "../page/model.ts";
-import { hasTouchPointer } from "../page/pointer.ts";
+import { hasTouchPointer } from "../page/device.ts";
 import { SHARE } from "./icons.tsx";
 
 /**

@@ -12,7 +12,7 @@ import {
   shownMs,
   textFrame,
 } from "../page/model.ts";
-import { reducesMotion } from "../page/theme.ts";
+import { reducesMotion } from "../page/device.ts";
 import { clamp, type Point } from "./geometry.ts";
 import { groups, MAX_GROUPS } from "./groups.ts";
 import { interpolateLayout, type Layout, layOut } from "./layout.ts";

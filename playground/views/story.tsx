@@ -22,6 +22,10 @@ import { Do } from "./do.tsx";
 import { faultKinds } from "./faults.ts";
 import { Prompt } from "./prompt.tsx";
 
+/**
+ * Shows the current notice or prompt in a live region, which screen readers
+ * announce.
+ */
 export function Story(): VNode {
   const shown = notice.value;
   const tone = shown?.tone ?? (isStuck.value ? "plain" : "");

@@ -1,6 +1,9 @@
 /** Tabs that follow the ARIA practices: the arrow keys move between them. */
 import type { ComponentChildren, VNode } from "preact";
 
+/**
+ * A row of tabs, and a panel with `children`, the contents of the chosen tab.
+ */
 export function Tabs<T extends string>(
   { name, tabs, chosen, choose, children }: {
     /** The name of the group, for screen readers. */

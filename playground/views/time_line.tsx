@@ -14,6 +14,10 @@ const TICK_RANGE = { from: 8, to: 85 };
 /** The width of a mark's button, if its neighbours leave room, in px. */
 const BUTTON_WIDTH = 26;
 
+/**
+ * Shows the current time within the run, and seeks when the user moves the
+ * slider.
+ */
 export function TimeLine(): VNode {
   const shown = textFrame.value;
   const nowMs = shown?.nowMs ?? 0;

@@ -12,6 +12,10 @@ import { THEME } from "./icons.tsx";
 import { chooseTab } from "./selection.ts";
 import { Share } from "./share.tsx";
 
+/**
+ * Shows the title, the navigation, a summary of the run, and buttons for
+ * sharing and the theme.
+ */
 export function Top(): VNode {
   const toggle = (name: "lessons" | "setup") =>
     drawer.value = drawer.value === name ? undefined : name;

@@ -7,6 +7,7 @@ import type { VNode } from "preact";
 import { interventions, recipe } from "../page/model.ts";
 import { computeRunHash } from "../page/run.ts";
 
+/** Computes the hash on request, and shows it until the run changes. */
 export function TraceHash(): VNode {
   /** The last hash, and the run that it belongs to. */
   const computed = useSignal<

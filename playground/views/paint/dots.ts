@@ -50,6 +50,7 @@ export function placeMessages(
   return { behindNodes, inFront };
 }
 
+/** Paints a dot for each message, and a circle around the marked message. */
 export function paintMessages(
   ctx: Context,
   picture: Picture,

@@ -23,6 +23,10 @@ const BAR_HALF_LENGTH = 8;
  */
 const ONE_WAY_BAR = 0.72;
 
+/**
+ * Paints all lines of the picture. The selected link is highlighted, and cut
+ * links get a bar.
+ */
 export function paintLinks(ctx: Context, picture: Picture): void {
   const { frame, layout, palette, link: selected } = picture;
   if (selected !== undefined) {

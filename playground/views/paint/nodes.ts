@@ -48,6 +48,9 @@ interface Band {
   width: number;
 }
 
+/**
+ * Paints a node's disc, and around it either its timers or its pending RPCs.
+ */
 export function paintNode(
   ctx: Context,
   picture: Picture,

@@ -42,6 +42,7 @@ export interface Pen {
 /** The two ends of a straight line. */
 export type Line = readonly [Point, Point];
 
+/** Sets the style of the following strokes. */
 export function setPen(
   ctx: Context,
   { colour, width, dashes = [] }: Pen,
@@ -51,6 +52,7 @@ export function setPen(
   ctx.setLineDash(dashes);
 }
 
+/** Draws straight lines with one pen. */
 export function strokeLines(
   ctx: Context,
   lines: readonly Line[],
@@ -65,6 +67,7 @@ export function strokeLines(
   ctx.stroke();
 }
 
+/** Draws the outline of a circle. */
 export function strokeCircle(
   ctx: Context,
   { x, y }: Point,
@@ -77,6 +80,7 @@ export function strokeCircle(
   ctx.stroke();
 }
 
+/** Draws a filled circle. */
 export function fillCircle(
   ctx: Context,
   { x, y }: Point,

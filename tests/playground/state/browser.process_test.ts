@@ -101,7 +101,7 @@ test("storage: data that is missing, corrupt or blocked counts as none", async (
 test("storage: the view survives a reload that loses the history's state, but not a new address", async () => {
   using browser = new FakeBrowser();
   const { storeView, storedView, forgetView, isLeaving } = await importAgain(
-    "storage.ts",
+    "view_storage.ts",
   );
   storeView({ a: 1 });
   storeView({ a: 1 });

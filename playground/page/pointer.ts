@@ -1,4 +1,0 @@
-/** Whether the user's main pointing device is a touchscreen. */
-export function hasTouchPointer(): boolean {
-  return matchMedia("(pointer: coarse)").matches;
-}
