@@ -55,7 +55,7 @@ const RULES: Record<string, WrongRule> = {
     breaks: "figures",
     entry: "flood_never_remembers",
     file: "tools/runner/run.ts",
-    change: ["if (this.#isFlooded) return;", ""],
+    change: ["if (this.#isRecordClosed) return;", ""],
   },
   "all missing values were acknowledged": {
     breaks: "figures",
