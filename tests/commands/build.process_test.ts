@@ -21,11 +21,13 @@ import { createPreparer } from "../../lib/commands/shared/table/prepare_rows.ts"
 import type { Row } from "../../lib/commands/shared/table/row.ts";
 import type { BuildOrder, Source } from "../../lib/tools/languages/runtime.ts";
 import {
-  BuildFailure,
-  InterruptedBuild,
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
+} from "../../lib/tools/languages/shared/program_errors.ts";
+import {
+  BuildFailure,
+  InterruptedBuild,
 } from "../../lib/tools/languages/shared/toolchain.ts";
 import { NOT_RUN } from "../../lib/tools/report/terminal/command_result.ts";
 import { UsageError } from "../../lib/util/command_line.ts";

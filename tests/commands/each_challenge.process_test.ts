@@ -12,7 +12,7 @@ import {
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../../lib/tools/languages/shared/toolchain.ts";
+} from "../../lib/tools/languages/shared/program_errors.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";

@@ -10,7 +10,7 @@ import { needsBin } from "../../lib/commands/sim/arguments.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { isFile } from "../../lib/tools/languages/shared/folders.ts";
-import { NotOneProgram } from "../../lib/tools/languages/shared/toolchain.ts";
+import { NotOneProgram } from "../../lib/tools/languages/shared/program_errors.ts";
 import { plainResult } from "../../lib/tools/report/terminal/command_result.ts";
 import type { Flags } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";

@@ -2,7 +2,8 @@
 import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { runsPage } from "../../lib/tools/report/pages/runs_page.ts";
-import { readResults, storedRuns } from "../../lib/tools/report/store/store.ts";
+import { readResults } from "../../lib/tools/report/store/results.ts";
+import { storedRuns } from "../../lib/tools/report/store/store.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";

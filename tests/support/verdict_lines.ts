@@ -1,7 +1,7 @@
 /** The input of a diagnosis and the text of its verdict, for tests that run no command. */
 import type { TestResult } from "../../lib/tools/runner/result.ts";
 import type { TestOptions } from "../../lib/tools/runner/options.ts";
-import type { Grading } from "../../lib/tools/diagnosis/analysis/summary_of.ts";
+import type { Grading } from "../../lib/tools/diagnosis/analysis/summarize.ts";
 import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import { BRIEF, type Style } from "../../lib/tools/report/story/style.ts";
 import { verdictText } from "../../lib/tools/report/story/story.ts";

@@ -4,7 +4,7 @@ import {
   checkEnding,
   type Ending,
 } from "../../tools/diagnosis/analysis/ending.ts";
-import { nodeErrorOf } from "../../tools/diagnosis/analysis/node_error.ts";
+import { findNodeError } from "../../tools/diagnosis/analysis/node_error.ts";
 import { statementLines } from "../../tools/diagnosis/words/note.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { findLeaks } from "../../tools/leaks/find_leaks.ts";
@@ -14,10 +14,10 @@ import type { LeakResult, NoVerdict } from "../../tools/leaks/verdict.ts";
 import { progressText, verdictLines } from "../../tools/leaks/words.ts";
 import { openMachine } from "../../tools/process/open_machine.ts";
 import {
-  createStore,
   LEAK_GRADES,
   type StoredLeaks,
-} from "../../tools/report/store/store.ts";
+} from "../../tools/report/store/results.ts";
+import { createStore } from "../../tools/report/store/store.ts";
 import {
   type CheckResult,
   withStore,
@@ -65,7 +65,7 @@ export async function runExperiment(
     kind: "check",
     ending: isInterrupted ? checkEnding("interrupted", test) : ending,
     stored: undefined,
-    nodeError: stored.passed ? undefined : errors && nodeErrorOf(errors),
+    nodeError: stored.passed ? undefined : errors && findNodeError(errors),
     summary: stored.text[0] ?? "",
     lines,
     json: stored,

@@ -1,7 +1,7 @@
 /** Chooses the program of a replay: the run's own, or the one that `--bin` names. */
 import type { OpenRun } from "../../tools/debugging/stored_run.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
-import { ProgramError } from "../../tools/languages/shared/toolchain.ts";
+import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { UsageError } from "../../util/command_line.ts";

@@ -2,10 +2,12 @@
 import type { Source, Target } from "../../tools/languages/runtime.ts";
 import { keepProgram } from "../../tools/languages/shared/cache.ts";
 import {
-  BuildFailure,
-  InterruptedBuild,
   ProgramError,
   UnbuiltProgram,
+} from "../../tools/languages/shared/program_errors.ts";
+import {
+  BuildFailure,
+  InterruptedBuild,
 } from "../../tools/languages/shared/toolchain.ts";
 import { type Lack, lackOfNative } from "../../tools/process/native/open.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";

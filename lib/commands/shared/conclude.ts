@@ -8,7 +8,7 @@ import {
   examine,
   type Failed,
 } from "../../tools/diagnosis/examine.ts";
-import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { REPEAT_FILE } from "../../tools/report/store/messages_file.ts";
 import {

@@ -1,6 +1,6 @@
 /** Repeats a failed run to find the lines of the user's code, and shows the progress. */
 import type { EndedRun, Failed } from "../../tools/diagnosis/examine.ts";
-import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../tools/diagnosis/story/create_story.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";

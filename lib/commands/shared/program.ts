@@ -2,10 +2,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import {
-  executableFor,
-  staleExecutable,
-} from "../../tools/languages/executables.ts";
+import { executableFor } from "../../tools/languages/executables.ts";
+import { staleExecutable } from "../../tools/languages/stale_executable.ts";
 import type {
   Caveats,
   ImportRoot,
@@ -20,7 +18,7 @@ import {
   notInPath,
   ProgramError,
   shownPath,
-} from "../../tools/languages/shared/toolchain.ts";
+} from "../../tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import {
   findProgram,

@@ -1,6 +1,6 @@
 /** Checks a request of `gyre test`, and builds its program. */
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
-import { limitsOf } from "../../tools/diagnosis/analysis/summary_of.ts";
+import { findApplicableLimits } from "../../tools/diagnosis/analysis/summarize.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { lackOfNative } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
@@ -152,7 +152,7 @@ function shareOfMachine(
   challenge: TestCommand["challenge"],
 ): Needs {
   if (test.pace) return "core";
-  return limitsOf(challenge, test) ? "machine" : "cpu-time";
+  return findApplicableLimits(challenge, test) ? "machine" : "cpu-time";
 }
 
 /** Scripts expect a whole run. They use `-w`, `--json` or the name `maelstrom`. */

@@ -3,18 +3,15 @@ import { join } from "node:path";
 import process from "node:process";
 import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
 import {
+  findApplicableLimits,
   type Grading,
-  limitsOf,
-} from "../../tools/diagnosis/analysis/summary_of.ts";
+} from "../../tools/diagnosis/analysis/summarize.ts";
 import { staysFree } from "../../tools/process/capacity.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import { openMachine } from "../../tools/process/open_machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
-import {
-  createStore,
-  isDiskFull,
-  lastRun,
-} from "../../tools/report/store/store.ts";
+import { lastRun } from "../../tools/report/store/results.ts";
+import { createStore, isDiskFull } from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";
@@ -75,7 +72,8 @@ export async function runTest(
   const { test, grading, round } = graded;
   const start = performance.now();
   const options = { ...test, seed: test.seed ?? randomSeed() };
-  const hasLimits = limitsOf(grading.challenge, options) !== undefined;
+  const hasLimits =
+    findApplicableLimits(grading.challenge, options) !== undefined;
   // If the machine is busy before or after a run, that may explain a missed limit.
   const isFree = async () => hasLimits && !options.pace && await staysFree();
   const wasFreeBefore = await isFree();

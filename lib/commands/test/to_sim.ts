@@ -2,7 +2,7 @@
  * Suggests a `gyre sim` command that may reproduce a failed test in a short
  * run.
  */
-import { problemsOf } from "../../tools/diagnosis/analysis/problems.ts";
+import { listProblems } from "../../tools/diagnosis/analysis/problems.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { TestResult } from "../../tools/runner/result.ts";
 import { SAMPLES_CHECK } from "../../tools/runner/samples/workload_samples.ts";
@@ -55,7 +55,7 @@ export function canShrink(
   if (result.outcome === "valid" || result.history.length <= FEW_REQUESTS) {
     return false;
   }
-  const [problem] = problemsOf(result);
+  const [problem] = listProblems(result);
   if (problem?.check === SAMPLES_CHECK) return false;
   if (problem?.kind === "unavailable" && availability !== 1) return false;
   const demands = { strict: false, mustSucceed: problem?.type };

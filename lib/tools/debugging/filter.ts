@@ -12,7 +12,7 @@ import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Conditions } from "../../testing/explain/pointers.ts";
 import { canonical } from "../../util/canonical.ts";
 import { parseUnsafeInteger } from "../../util/exact_json.ts";
-import { logText } from "../diagnosis/words/event_words.ts";
+import { logText } from "../diagnosis/words/log_lines.ts";
 import type {
   StoredEvent,
   StoredMessage,

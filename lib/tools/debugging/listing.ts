@@ -8,14 +8,14 @@ import { formatPreciseSeconds } from "../../testing/explain/phrases.ts";
 import type { StoredMark } from "../../testing/explain/pointers.ts";
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import {
-  fateOf,
+  describeFate,
   faultText,
   gotText,
-  logText,
   plainText,
   rejectionText,
   sentText,
 } from "../diagnosis/words/event_words.ts";
+import { logText } from "../diagnosis/words/log_lines.ts";
 import type {
   RunHeader,
   StoredEvent,
@@ -165,7 +165,7 @@ export class Listing {
 function describeDelivery(
   { t, arrived, lost }: StoredMessage & { t: number },
 ): string {
-  const fate = fateOf({ lost, arrivals: arrived.length });
+  const fate = describeFate({ lost, arrivals: arrived.length });
   const fateText = fate ? `, ${fate}` : "";
   const [arrivedMs] = arrived;
   if (arrivedMs === undefined || arrivedMs - t < MIN_SHOWN_DELAY_MS) {

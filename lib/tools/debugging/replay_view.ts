@@ -14,11 +14,10 @@ import { isNonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import {
   gotText,
-  logText,
   plainText,
-  repeatsMessage,
   sentText,
 } from "../diagnosis/words/event_words.ts";
+import { logText, repeatsMessage } from "../diagnosis/words/log_lines.ts";
 import { exitText, type ProcessExit } from "../process/machine.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/parse_line.ts";

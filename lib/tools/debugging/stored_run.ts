@@ -23,7 +23,8 @@ import {
   type RunHeader,
   type StoredEvent,
 } from "../report/store/messages_file.ts";
-import { readResults, storedRuns } from "../report/store/store.ts";
+import { readResults } from "../report/store/results.ts";
+import { storedRuns } from "../report/store/store.ts";
 
 const STORE = "store";
 /**

@@ -17,8 +17,8 @@ import type {
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { exitOf } from "./analysis/node_error.ts";
-import { problemsOf } from "./analysis/problems.ts";
+import { findExit } from "./analysis/node_error.ts";
+import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { MAX_OPERATIONS } from "./selection.ts";
@@ -61,7 +61,7 @@ function findBlame(
 function blameFailure(run: Case): BlameWithFilter | undefined {
   const { result, main: cause } = run;
   const { rejections: [rejection], threadError, startUs = 0 } = result;
-  const exit = exitOf(result);
+  const exit = findExit(result);
   if (exit) {
     const symptom: ReplayCheck = { kind: "crash", text: exit.text };
     // The time of an exit is on the machine's clock, which starts before the first request.
@@ -147,7 +147,7 @@ function blameByLastMessage(result: TestResult): Blame | undefined {
   const { looping, stacks, messages, history } = result;
   const last = messages.at(-1);
   const setUpEnds = last && history.length === 0 ? [last.src, last.dest] : [];
-  const node = looping ?? problemsOf(result)[0]?.nodes?.[0] ??
+  const node = looping ?? listProblems(result)[0]?.nodes?.[0] ??
     stacks?.[0]?.node ?? setUpEnds.find((id) => !isClient(id));
   if (node === undefined) return undefined;
   return blameNode(node, last ? last.sentUs / 1000 : 0);

@@ -18,8 +18,8 @@ import type { Rejection } from "../runner/network.ts";
 import { parseLine } from "../runner/parse_line.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
-import { exitOf } from "./analysis/node_error.ts";
-import { problemsOf } from "./analysis/problems.ts";
+import { findExit } from "./analysis/node_error.ts";
+import { listProblems } from "./analysis/problems.ts";
 import { messageAt } from "./message_at.ts";
 import { findOwners, type Owners } from "./owners.ts";
 import { followTrail, NO_TRAIL, type Trail } from "./trail/trail.ts";
@@ -47,14 +47,15 @@ export interface Case extends Subject {
 }
 
 /** Analyses the messages of a run. */
-export function caseOf(result: TestResult): Case {
+export function buildCase(result: TestResult): Case {
   const { history, rejections: [rejection] } = result;
   const subject = toSubject(result);
-  const causes = causesOf(result, subject);
-  const isOutweighed = rejection !== undefined || exitOf(result) !== undefined;
+  const causes = listCauses(result, subject);
+  const isOutweighed = rejection !== undefined ||
+    findExit(result) !== undefined;
   const main = isOutweighed ? undefined : findMainCause(causes);
 
-  const firstProblem = rejection ?? problemsOf(result)[0] ?? result.hints[0];
+  const firstProblem = rejection ?? listProblems(result)[0] ?? result.hints[0];
   const problem: Case["problem"] = { check: "", ...firstProblem };
   const indices = problem.operations?.slice(0, MAX_FAILED);
   const operations = lookUpOperations(history, indices);
@@ -84,7 +85,7 @@ function findMainCause(causes: readonly AnyCause[]): AnyCause | undefined {
  * uses it to check that a smaller run still shows the same cause.
  */
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
-  return causesOf(result).find(isProven)?.kind;
+  return listCauses(result).find(isProven)?.kind;
 }
 
 /** Whether a cause explains the failure, rather than being a hint or an observation. */
@@ -104,14 +105,14 @@ export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
 
 function toSubject(result: TestResult): Subject {
   const isTruncated = result.messages.length < result.messageCount;
-  return createSubject(tableOf(result), problemsOf(result), { isTruncated });
+  return createSubject(tableOf(result), listProblems(result), { isTruncated });
 }
 
 /**
  * Returns the causes that a run's messages show. The result of a simulation
  * already lists its causes.
  */
-export function causesOf(
+export function listCauses(
   result: TestResult,
   subject: Subject = toSubject(result),
 ): AnyCause[] {

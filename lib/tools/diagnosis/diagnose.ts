@@ -8,7 +8,7 @@ import type {
   StoredMark,
 } from "../../testing/explain/pointers.ts";
 import type { TestResult } from "../runner/result.ts";
-import { type NodeError, ownErrorOf } from "./analysis/node_error.ts";
+import { findOwnError, type NodeError } from "./analysis/node_error.ts";
 import { gradeOf, type Summary } from "./analysis/summary.ts";
 import { type EndedRun, type Examination, examine } from "./examine.ts";
 import { storedMark } from "./marks.ts";
@@ -16,7 +16,7 @@ import { splitMarksByLine } from "./marks_by_line.ts";
 import { focusOn } from "./story/brief_body.ts";
 import { withoutHuge } from "./story/huge_values.ts";
 import type { Story } from "./story/story.ts";
-import { createStory, type FoundLines } from "./story/story_of.ts";
+import { createStory, type FoundLines } from "./story/create_story.ts";
 import type { Note } from "./words/note.ts";
 
 /** A run's summary with its diagnosis, as `results.json` stores them. */
@@ -106,7 +106,7 @@ export function diagnose(
       values: focusOn(run).values,
       blame: run.blame,
       filter: run.filter,
-      nodeError: summary.passed ? undefined : ownErrorOf(result),
+      nodeError: summary.passed ? undefined : findOwnError(result),
       needsLines: run.needsLines,
       story: createStory(ended, run, repeatLines),
     },

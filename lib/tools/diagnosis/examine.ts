@@ -13,16 +13,16 @@ import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Stacks } from "../runner/threads/stacks.ts";
 import {
+  listBuildWarnings,
+  listReservations,
   type Reservation,
-  reservationsOf,
-  warningsOf,
 } from "./analysis/reservations.ts";
-import { firstStuck } from "./analysis/stuck.ts";
+import { findTellingStacks } from "./analysis/stuck.ts";
 import type { Summary } from "./analysis/summary.ts";
-import { type Grading, summaryOf } from "./analysis/summary_of.ts";
+import { type Grading, summarizeTest } from "./analysis/summarize.ts";
 import { assignBlame } from "./blame.ts";
-import { type Case, caseOf } from "./case.ts";
-import { cautionsOf, mistakeHints, replicationNotes } from "./hints.ts";
+import { buildCase, type Case } from "./case.ts";
+import { listCautions, mistakeHints, replicationNotes } from "./hints.ts";
 import { markFailure, slowestMarks } from "./marks.ts";
 import { failureNotes } from "./notes.ts";
 import { type BlamedCase, MAX_OPERATIONS } from "./selection.ts";
@@ -30,7 +30,7 @@ import { STACK_RULES } from "./stacks/rules.ts";
 import type { RunProgram } from "./story/story.ts";
 import { findSymptoms, type Symptoms } from "./symptoms.ts";
 import { NO_TRAIL } from "./trail/trail.ts";
-import type { LogLine } from "./words/event_words.ts";
+import type { LogLine } from "./words/log_lines.ts";
 import type { Note, Statement } from "./words/note.ts";
 import { describeRun, type ProblemWords } from "./words/problem_words.ts";
 
@@ -101,7 +101,7 @@ export type Failed = Examination & { symptoms: Symptoms };
 /** Grades a run, and decides which node, messages and notes show its first problem. */
 export function examine(ended: EndedRun): Examination {
   const { result, options } = ended;
-  const run = caseOf(result);
+  const run = buildCase(result);
   const { summary, notes } = gradeWithNotes(run, ended);
   const { blame, filter } = assignBlame(run, summary);
   const symptoms = findSymptoms(run, summary);
@@ -115,7 +115,7 @@ export function examine(ended: EndedRun): Examination {
     : markFailure(focusOnStuckRequest(blamed, stuckRequest));
   const stacks = result.outcome === "valid"
     ? result.stacks?.find(({ node }) => node === stuckRequest?.node)
-    : firstStuck(result);
+    : findTellingStacks(result);
   const needsLines = symptoms !== undefined &&
     !STACK_RULES.some((rule) => rule.hasLines?.(run, symptoms));
   const problems = describeRun(result, summary, options);
@@ -141,9 +141,9 @@ function gradeWithNotes(
   const mistakes = isValid ? mistakeHints(run) : [];
   const hasMistake = mistakes.length > 0;
   const notes = isValid
-    ? [...mistakes, ...cautionsOf(result), ...replicationNotes(result)]
+    ? [...mistakes, ...listCautions(result), ...replicationNotes(result)]
     : failureNotes(run, options.bin);
-  const graded = summaryOf(result, options, grading, {
+  const graded = summarizeTest(result, options, grading, {
     durationMs,
     hasMistake,
   });
@@ -152,8 +152,13 @@ function gradeWithNotes(
     : [];
   const { staleBuild } = options;
   const ownReservations = graded.passed
-    ? reservationsOf({ ...graded, hints: hints.length, hasMistake, staleBuild })
-    : warningsOf(options);
+    ? listReservations({
+      ...graded,
+      hints: hints.length,
+      hasMistake,
+      staleBuild,
+    })
+    : listBuildWarnings(options);
   const reservations = search?.reservations ?? ownReservations;
   return { summary: { ...graded, hints, reservations }, notes };
 }

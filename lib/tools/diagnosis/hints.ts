@@ -40,7 +40,7 @@ export function mistakeHints({ result, causes }: Case): Note[] {
  * don't fail a test even with `--strict`. A stuck node does fail a strict test,
  * but the summary decides that separately.
  */
-export function cautionsOf(result: TestResult): Note[] {
+export function listCautions(result: TestResult): Note[] {
   return [
     ...mistakeNotes(result).flatMap(({ kind, text }) => hint(kind, [text])),
     ...hint("exit", exitHints(result.samples ?? [])),

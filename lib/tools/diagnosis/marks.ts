@@ -35,7 +35,7 @@ import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { messageAt } from "./message_at.ts";
 import { waitingMarks } from "./node_facts.ts";
-import { callsOf } from "./owners.ts";
+import { listOwnedCalls } from "./owners.ts";
 import {
   type BlamedCase,
   chooseMessages,
@@ -80,7 +80,7 @@ function markLeads(run: BlamedCase, evidence: readonly Mark[]): Mark[] {
     ? ALL_RULES[cause.kind].marks(cause, run)
     : markReplies(run);
   const serviceCalls = involved
-    .flatMap((operation) => callsOf(operation, owners))
+    .flatMap((operation) => listOwnedCalls(operation, owners))
     .filter(({ dest }) => table.roleOf(dest) === "service");
   // The latest call comes first, because it decided the operation's result.
   const callMarks = serviceCalls.reverse().flatMap((call) =>

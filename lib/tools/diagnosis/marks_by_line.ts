@@ -8,7 +8,7 @@
 import { isLost } from "../../testing/explain/messages/message.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { type Senders, senderStackOf } from "./analysis/source_lines.ts";
+import { lookUpSenderStack, type Senders } from "./analysis/source_lines.ts";
 import type { Examination } from "./examine.ts";
 import { LOST } from "./marks.ts";
 
@@ -25,7 +25,7 @@ export function splitMarksByLine<Run extends Examination>(
   senders: Senders,
 ): Run {
   const lineThatSent = (m: number) => {
-    const [call] = senderStackOf(m, senders);
+    const [call] = lookUpSenderStack(m, senders);
     return `${call?.file}:${call?.line}`;
   };
   const marked = new Set(run.marks.map(({ m }) => m));

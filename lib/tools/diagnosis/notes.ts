@@ -14,7 +14,7 @@ import { allAdvice } from "../languages/runtimes.ts";
 import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestResult } from "../runner/result.ts";
-import { deadThreadOf, exitOf, shortened } from "./analysis/node_error.ts";
+import { findDeadThread, findExit, shortened } from "./analysis/node_error.ts";
 import { findRemedy } from "./analysis/remedies.ts";
 import type { Case } from "./case.ts";
 import { nodeNotes } from "./node_facts.ts";
@@ -22,7 +22,7 @@ import { STACK_RULES } from "./stacks/rules.ts";
 import type { Losses } from "./trail/losses.ts";
 import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
-import { type Note, notesOf } from "./words/note.ts";
+import { createNotes, type Note } from "./words/note.ts";
 
 /** The advice for a program that has printed its usage. */
 export const HOW_TO_PASS =
@@ -46,7 +46,7 @@ export function failureNotes(run: Case, bin: string): Note[] {
   ].sort((a, b) => rankNote(a) - rankNote(b));
   // Suggest no fix after a thread has died: the node may have the right logic,
   // and only have lost the thread that runs it.
-  const hasDeadThread = deadThreadOf(result) !== undefined;
+  const hasDeadThread = findDeadThread(result) !== undefined;
   return hasDeadThread ? notes.filter(({ label }) => label !== "Fix") : notes;
 }
 
@@ -123,9 +123,9 @@ function languageNotes({ result, causes }: Case, bin: string): Note[] {
 
 /** Returns the fix for a mistake that the node's error or the problem itself names. */
 function adviceNotes(run: Case): Note[] {
-  const crash = exitOf(run.result)?.text ?? "";
+  const crash = findExit(run.result)?.text ?? "";
   if (run.history.length === 0 && USAGE.test(crash)) {
-    return notesOf("usage", HOW_TO_PASS);
+    return createNotes("usage", HOW_TO_PASS);
   }
   // A node that never answered "init" may have caught its error, and logged it.
   const error = run.problem.kind === "no-set-up" ? loggedText(run) : crash;

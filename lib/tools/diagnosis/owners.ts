@@ -63,6 +63,9 @@ function findOwner(
 }
 
 /** Returns the calls that certainly belong to an operation, in the order of their sending. */
-export function callsOf(entry: HistoryEntry, owners: Owners): TracedMessage[] {
+export function listOwnedCalls(
+  entry: HistoryEntry,
+  owners: Owners,
+): TracedMessage[] {
   return [...owners.keys()].filter((call) => owners.get(call) === entry);
 }

@@ -23,11 +23,11 @@ import type { Subject } from "../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Blame, Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { crashOf } from "./analysis/node_error.ts";
+import { findCrash } from "./analysis/node_error.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
 import { messageAt } from "./message_at.ts";
-import { callsOf } from "./owners.ts";
+import { listOwnedCalls } from "./owners.ts";
 
 /** The number of messages that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
@@ -144,7 +144,7 @@ function fitsOnScreen(
   table: MessageTable,
 ): boolean {
   const messages = [...numbers].map((m) => messageAt(table, m));
-  const lanes = endsOf(messages).filter((id) => !isClient(id));
+  const lanes = listParticipants(messages).filter((id) => !isClient(id));
   return messages.length <= MAX_MESSAGES && lanes.length <= MAX_LANES;
 }
 
@@ -208,7 +208,7 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   const losses = messages.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);
   const operationsWithCalls = history.slice(0, MAX_MESSAGES).map((entry) => [
     ...clientExchange(entry, table),
-    ...callsOf(entry, owners).flatMap(listExchange),
+    ...listOwnedCalls(entry, owners).flatMap(listExchange),
   ]);
   return [
     ...requestGroups,
@@ -237,7 +237,7 @@ export function hasLine(
 }
 
 /** Returns the senders and receivers of some messages. */
-export function endsOf(messages: readonly TracedMessage[]): string[] {
+export function listParticipants(messages: readonly TracedMessage[]): string[] {
   return [...new Set(messages.flatMap(({ src, dest }) => [src, dest]))];
 }
 
@@ -267,7 +267,7 @@ type Moment = Pick<Blame, "node" | "atMs">;
 /** Returns the moment of a crash, the blamed node's uncaught error, or a rejected output. */
 function findErrorMoment({ result, blame }: BlamedCase): Moment | undefined {
   const { rejections: [rejection], threadError } = result;
-  const crash = crashOf(result);
+  const crash = findCrash(result);
   if (crash) return crash;
   if (threadError && (!blame || blame.node === threadError.node)) {
     return threadError;

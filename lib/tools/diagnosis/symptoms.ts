@@ -9,8 +9,8 @@ import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
-import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
-import { firstStuck, lockWaitsOf } from "./analysis/stuck.ts";
+import { listProblems, silentNode, toFailureKey } from "./analysis/problems.ts";
+import { findLockWaits, findTellingStacks } from "./analysis/stuck.ts";
 import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 
@@ -64,11 +64,11 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   const { result, problem, main: cause } = run;
   const { outcome, rejections, looping } = result;
   const sourceToShow = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
-  const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
+  const isCutShort = outcome === "unknown" && listProblems(result).length === 0;
   const isFlood = sourceToShow === "frequent" ||
     (isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST);
   if (isFlood) return { key: "flood", isFlood, isOmission: true };
-  if (rejections.length > 0) return { key: natureOf(result) };
+  if (rejections.length > 0) return { key: toFailureKey(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };
 
   const silent = summary.stuck?.nodes[0] ?? silentNode(result);
@@ -106,7 +106,7 @@ function describeSilence(silent: string, result: TestResult): Symptoms {
     key: "silence",
     silent: looping ?? silent,
     isOmission: !looping,
-    waitsForLock: !looping && lockWaitsOf(result, silent) !== undefined,
+    waitsForLock: !looping && findLockWaits(result, silent) !== undefined,
   };
 }
 
@@ -114,7 +114,7 @@ function describeSilence(silent: string, result: TestResult): Symptoms {
 function createKeys(
   { result, problem, main: cause }: Case,
 ): Pick<Symptoms, "key" | "unexplainedKey"> {
-  const unexplainedKey = `${problem.kind} ${natureOf(result)}`;
+  const unexplainedKey = `${problem.kind} ${toFailureKey(result)}`;
   const isUnexplained = cause && ALL_RULES[cause.kind].label === undefined;
   const key = isUnexplained
     ? unexplainedKey
@@ -130,7 +130,7 @@ function findFinalSilence(
     entry.final && isNeverAnswered(entry)
   );
   if (request === undefined) return undefined;
-  const locked = lockWaitsOf(result, firstStuck(result)?.node);
+  const locked = findLockWaits(result, findTellingStacks(result)?.node);
   return {
     silent: (locked ?? request).node,
     waitsForLock: locked !== undefined,

@@ -1,6 +1,6 @@
 /**
  * Finds the executables that the user has built, in the languages that Gyre
- * doesn't build, and checks whether they are older than their source.
+ * doesn't build.
  */
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, relative } from "node:path";
@@ -13,10 +13,8 @@ import {
   hasMain,
   toolsFor,
 } from "./build_tools.ts";
-import type { StaleBuild } from "./runtime.ts";
 import { programFile, runtimeOf } from "./runtimes.ts";
 import {
-  changedMs,
   filesIn,
   isFile,
   lastChangedMs,
@@ -24,8 +22,11 @@ import {
   readFileStart,
   textOf,
 } from "./shared/folders.ts";
-import { isOlder, staleBuild } from "./shared/stale.ts";
-import { ProgramError, shownPath, UnreadyProgram } from "./shared/toolchain.ts";
+import {
+  ProgramError,
+  shownPath,
+  UnreadyProgram,
+} from "./shared/program_errors.ts";
 
 /**
  * Matches the names of folders with dependencies, tests, or a build tool's own
@@ -83,84 +84,6 @@ export function executablesIn(folder: string): Executable[] {
 }
 
 /**
- * Describes an executable that is older than its source. Returns `undefined` if
- * it is up to date.
- */
-export function staleExecutable(path: string): StaleBuild | undefined {
-  const { sources, command, root } = findSources(path);
-  if (!isOlder(path, sources, builtMs(path))) return undefined;
-  return staleBuild(path, command, root);
-}
-
-/** Returns the sources whose edits would outdate a program, and the command that would then build it. */
-function findSources(
-  path: string,
-): { sources: string[]; command?: string | undefined; root?: string } {
-  if (!isExecutable(path)) return { sources: listedSources(path) };
-  const { dir, name } = parse(path);
-  for (const tool of toolsFor(dir)) {
-    const edited = editedSince(path, tool);
-    if (edited.length === 0) continue;
-    const { command, root } = tool;
-    return { sources: keepAffecting(path, edited, root), command, root };
-  }
-  const source = pathsIn(dir).find((file) =>
-    FOREIGN.test(file) && parse(file).name === name
-  );
-  if (source === undefined) return { sources: [] };
-  return { sources: [source], command: compilerCommand(source), root: dir };
-}
-
-/** Returns the source files of a project that are newer than an executable. */
-function editedSince(
-  executable: string,
-  { root, sources }: BuildTool,
-): string[] {
-  const sinceMs = builtMs(executable);
-  // A build generates source in its output folders. Only bin/ may also hold the
-  // user's own source.
-  const isGenerated = (file: string) =>
-    withoutOutput(root, file) !== file && basename(dirname(file)) !== "bin";
-  return ownFiles(root).filter((file) =>
-    sources.test(file) && changedMs(file) > sinceMs && !isGenerated(file)
-  );
-}
-
-/**
- * Keeps the edited files that may affect an executable. A build skips the programs
- * that an edit doesn't affect, so a shared file counts only if no build has followed.
- */
-function keepAffecting(
-  executable: string,
-  edited: readonly string[],
-  root: string,
-): string[] {
-  const built = executablesIn(root).map(({ path }) => path);
-  const isShared = (file: string) =>
-    !built.some((program) => isSourceOf(file, program));
-  const lastBuildMs = built.map(builtMs).reduce(
-    (a, b) => Math.max(a, b),
-    -Infinity,
-  );
-  return edited.filter((file) =>
-    isSourceOf(file, executable) ||
-    (changedMs(file) > lastBuildMs && isShared(file))
-  );
-}
-
-/** Returns the source files that a compiler has listed in a binary, or beside it. */
-function listedSources(path: string): string[] {
-  try {
-    const file = programFile(path, () => readFileSync(path));
-    const isBinary = file.has("\0");
-    if (!isBinary) return [];
-    return runtimeOf(file)?.sourcesOf?.(path, file) ?? [];
-  } catch {
-    return []; // it is a folder, or can't be read
-  }
-}
-
-/**
  * Returns the executable for a source file or a project's folder; `undefined`
  * for any other path.
  *
@@ -194,7 +117,7 @@ export function executableFor(path: string): string | undefined {
 }
 
 /** Whether an executable is named after a source file, or after the folder of a main file. */
-function isSourceOf(source: string, executable: string): boolean {
+export function isSourceOf(source: string, executable: string): boolean {
   return programName(source) === programName(executable);
 }
 
@@ -214,7 +137,7 @@ function countMains({ root, sources }: BuildTool): number {
 }
 
 /** Lists the files below a folder, without dependencies and tests. */
-function ownFiles(folder: string): string[] {
+export function ownFiles(folder: string): string[] {
   return filesIn(
     folder,
     MAX_DEPTH,
@@ -227,7 +150,7 @@ function ownFiles(folder: string): string[] {
  * Removes the output folders from a path below `folder`, so that "build/echo"
  * becomes "echo".
  */
-function withoutOutput(folder: string, path: string): string {
+export function withoutOutput(folder: string, path: string): string {
   const inner = relative(folder, path).replaceAll("\\", "/");
   return join(folder, inner.replace(OUTPUT, ""));
 }
@@ -236,7 +159,7 @@ function withoutOutput(folder: string, path: string): string {
  * Whether a file is an executable for this system. Programs in Go and Rust
  * don't count, because Gyre builds them from their source.
  */
-function isExecutable(path: string): boolean {
+export function isExecutable(path: string): boolean {
   try {
     const mayRun = process.platform === "win32"
       ? path.endsWith(".exe")
@@ -253,7 +176,7 @@ function isExecutable(path: string): boolean {
 }
 
 /** Returns the time of a build. An executable of .NET only loads the libraries beside it, so those count, too. */
-function builtMs(path: string): number {
+export function builtMs(path: string): number {
   const libraries = pathsIn(dirname(path)).filter((file) =>
     file.endsWith(".dll")
   );

@@ -6,7 +6,7 @@
 import { extname, posix } from "node:path";
 import type { Launch, Runtime, ScriptFile } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
-import { notInPath, shownPath } from "./shared/toolchain.ts";
+import { notInPath, shownPath } from "./shared/program_errors.ts";
 
 /** The interpreter for each file extension. */
 const INTERPRETERS: Readonly<Record<string, string>> = {

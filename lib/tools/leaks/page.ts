@@ -18,7 +18,7 @@ import {
   uncheckedPane,
 } from "../report/pages/first_screen.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { leakEnding, type StoredLeaks } from "../report/store/store.ts";
+import { leakEnding, type StoredLeaks } from "../report/store/results.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { isForeign, readSources } from "../source/own_source.ts";
 import { MAX_SITES, siteRows } from "./by_line/words/sites.ts";

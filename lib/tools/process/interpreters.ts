@@ -5,7 +5,7 @@ import { parse, posix } from "node:path";
 import process from "node:process";
 import type { Launch, Scripts, Variables } from "../languages/runtime.ts";
 import { all } from "../languages/runtimes.ts";
-import { shownPath } from "../languages/shared/toolchain.ts";
+import { shownPath } from "../languages/shared/program_errors.ts";
 import { isWindows, system } from "../system/system.ts";
 import { findProgram } from "./find_program.ts";
 import {

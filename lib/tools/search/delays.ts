@@ -5,14 +5,14 @@
  */
 import type { FindingKind } from "../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
-import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import { findNodeError } from "../diagnosis/analysis/node_error.ts";
+import { listProblems } from "../diagnosis/analysis/problems.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { findDisruptions } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import { causesOf } from "../diagnosis/case.ts";
+import { listCauses } from "../diagnosis/case.ts";
 
 /**
  * The machine counts as busy if one of Gyre's own timers fires this late, in
@@ -64,7 +64,7 @@ function showsDelay(result: TestResult): boolean {
   if (longestLagMs >= LATE_TIMER_MS) return true;
   // Slow requests are no sign of a busy machine if the node has had an error,
   // or if they overlap a fault.
-  if (nodeErrorOf(result)) return false;
+  if (findNodeError(result)) return false;
   const disruptions = findDisruptions(result);
   const isDisrupted = ({ invokedAt: ms }: HistoryEntry) =>
     disruptions.some(({ fromMs, untilMs }) =>
@@ -95,12 +95,12 @@ function provesMistake(
   // A valid run fails only with --strict, for its hints. Its causes are hints,
   // too.
   const isValid = outcome === "valid";
-  const problems = isValid ? hints : problemsOf(result);
+  const problems = isValid ? hints : listProblems(result);
   if ([...problems, ...rejections].some(isCertain)) return true;
 
   const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
     !history.some(({ unanswered }) => unanswered);
-  return causesOf(result).some(({ kind, isUnrelated }) => {
+  return listCauses(result).some(({ kind, isUnrelated }) => {
     const { label, holdsDespiteDelays } = ALL_RULES[kind];
     if (isValid && label === "Hint") return true;
     if (holdsDespiteDelays === "always") return !isUnrelated;

@@ -7,8 +7,8 @@ import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import { onlyMissing } from "../diagnosis/analysis/missing_replies.ts";
 import {
+  listReservations,
   type PassFacts,
-  reservationsOf,
 } from "../diagnosis/analysis/reservations.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 import { replicationHints } from "../diagnosis/hints.ts";
@@ -59,7 +59,7 @@ export interface Pass
 export function describePass(search: PassedSearch): Pass {
   const hints = collectHints(search.seeds);
   const facts = collectFacts(search, hints.length);
-  const reservations = reservationsOf(facts);
+  const reservations = listReservations(facts);
   const blindSpots = listBlindSpots(search);
   const verdict = describeVerdict(search, reservations);
   const opening = [...listLimits(search, facts), ...hints];

@@ -9,8 +9,8 @@ import type {
 } from "../report/terminal/command_result.ts";
 import type { Grade } from "../diagnosis/analysis/ending.ts";
 import {
+  listBuildWarnings,
   type Reservation,
-  warningsOf,
 } from "../diagnosis/analysis/reservations.ts";
 import { hasBlindSpot } from "./blind_spots.ts";
 import { describePass, type Pass } from "./pass.ts";
@@ -244,7 +244,7 @@ export class Search {
     const step = this.#plan.offersRealTime
       ? [realTimeLine(this.#context.commandWith)]
       : [];
-    const reservations = warningsOf(run.options);
+    const reservations = listBuildWarnings(run.options);
     return { verdict: "unknown", lines: [summary, ...step], reservations };
   }
 
@@ -388,7 +388,7 @@ function withStatistics(
   { verdict, opening, reservations }: Pass,
   { options }: Played,
 ): EndWithText {
-  const warnings = warningsOf(options);
+  const warnings = listBuildWarnings(options);
   if (!passes) return { verdict: "invalid", lines, reservations: warnings };
   if (reservations.length === warnings.length) {
     return { verdict: "valid", lines, reservations };

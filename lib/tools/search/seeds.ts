@@ -7,16 +7,16 @@ import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { deferred } from "../../util/deferred.ts";
 import {
+  countErrorReplies,
   type ErrorReplies,
-  errorRepliesOf,
   joinErrorReplies,
 } from "../diagnosis/analysis/error_replies.ts";
 import {
+  countReplies,
   joinReplyCounts,
   type MissingReplies,
-  replyCountsOf,
 } from "../diagnosis/analysis/missing_replies.ts";
-import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
+import { checkHints, listCautions } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import { Exercised } from "../runner/exercised.ts";
@@ -256,7 +256,7 @@ export class Seeds {
     }
     const strict = checkHints(result, ". That fails only with --strict");
     this.hasMistake ||= strict.length > 0;
-    for (const note of [...strict, ...cautionsOf(result)]) {
+    for (const note of [...strict, ...listCautions(result)]) {
       keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
   }
@@ -268,11 +268,11 @@ export class Seeds {
     this.requests.ok += result.history.filter(isOk).length;
     this.errorReplies = joinErrorReplies([
       ...this.errorReplies,
-      ...errorRepliesOf(result),
+      ...countErrorReplies(result),
     ]);
     this.replyCounts = joinReplyCounts([
       ...this.replyCounts,
-      ...replyCountsOf(result),
+      ...countReplies(result),
     ]);
     this.splits.add(classifySplit(result, options));
   }

@@ -1,5 +1,5 @@
 /** Describes and compares the short runs that `gyre sim` plays. */
-import { natureOf } from "../diagnosis/analysis/problems.ts";
+import { toFailureKey } from "../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
 import { problemWords } from "../diagnosis/words/problem_words.ts";
@@ -7,8 +7,8 @@ import type { TestOptions } from "../runner/options.ts";
 import type { SentMessage } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
-import type { LogLine } from "../diagnosis/words/event_words.ts";
-import { causesOf, isFlood } from "../diagnosis/case.ts";
+import type { LogLine } from "../diagnosis/words/log_lines.ts";
+import { isFlood, listCauses } from "../diagnosis/case.ts";
 import { excerpt } from "../../util/shorten.ts";
 
 /** A run of `gyre sim`. */
@@ -35,12 +35,12 @@ export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
     result.endlessLoop !== undefined ||
     tableOf(result).messagesPerRequest >= STORM_PER_REQUEST ||
-    causesOf(result).some(isFlood);
+    listCauses(result).some(isFlood);
 }
 
 /** Returns a note if shrinking has changed the way in which the run fails. */
 export function changeLines(first: TestResult, small: TestResult): string[] {
-  if (natureOf(first) === natureOf(small)) return [];
+  if (toFailureKey(first) === toFailureKey(small)) return [];
   const problem = problemText(first);
   return [
     `Before shrinking, this seed failed in another way, which may be a second bug: ${problem}.`,

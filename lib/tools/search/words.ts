@@ -1,7 +1,7 @@
 /**
  * Writes the progress line of `gyre sim`, and its verdicts other than a pass.
  */
-import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import { listProblems } from "../diagnosis/analysis/problems.ts";
 import { changeLines, differenceLines } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey, withoutEchoes } from "../runner/threads/races.ts";
@@ -11,7 +11,7 @@ import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
-import { notesOf, onlyIn } from "../diagnosis/words/note.ts";
+import { createNotes, onlyIn } from "../diagnosis/words/note.ts";
 import { raceLines } from "../diagnosis/stacks/data_race.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 
@@ -71,7 +71,7 @@ export function noVerdictWords(
   { seed, notes = [] }: Played,
   hints: readonly string[] = [],
 ): SearchWords {
-  const remarks = onlyIn("terminal", notesOf("search", ...notes, ...hints));
+  const remarks = onlyIn("terminal", createNotes("search", ...notes, ...hints));
   return { verdict: `No verdict for seed ${seed}`, title: "The run", remarks };
 }
 
@@ -98,9 +98,12 @@ export function failureWords(
     opening: [...comparison, ...crowd, ...small.hangs ? remarks : []],
     title: small.hangs ? undefined : title,
     remarks: [
-      ...onlyIn("report", notesOf("search", ...comparison)),
-      ...onlyIn("terminal", notesOf("search", ...shown.notes ?? [], ...races)),
-      ...notesOf("search", ...remarks),
+      ...onlyIn("report", createNotes("search", ...comparison)),
+      ...onlyIn(
+        "terminal",
+        createNotes("search", ...shown.notes ?? [], ...races),
+      ),
+      ...createNotes("search", ...remarks),
     ],
   };
 }
@@ -141,7 +144,7 @@ function askedAgainLines(
 ): string[] {
   const { periodMs = 0, succeeded = [] } = seeds.warmUp ?? {};
   const seconds = Math.round(periodMs / 1000);
-  const isRefused = problemsOf(result)[0]?.kind === "none-succeeded" &&
+  const isRefused = listProblems(result)[0]?.kind === "none-succeeded" &&
     !succeeded.some((type) => type === mustSucceed);
   return isRefused && seconds > 0
     ? [

@@ -7,7 +7,7 @@ import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { shorten } from "../../util/shorten.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";
-import { shortName } from "../diagnosis/words/thread_lines.ts";
+import { shortName } from "../diagnosis/words/place_words.ts";
 import { all } from "../languages/runtimes.ts";
 import {
   ancestorsOf,

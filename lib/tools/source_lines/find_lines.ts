@@ -4,11 +4,15 @@
  * that takes at most two runs and one build.
  */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
-import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import type { FoundLines } from "../diagnosis/story/create_story.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
 import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
-import { lackOfObserver, needsBuild, runtimesOf } from "./observable.ts";
+import {
+  lackOfObserver,
+  listObservableRuntimes,
+  needsBuild,
+} from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { findPlaces, type Repeat } from "./places.ts";
 import {
@@ -74,7 +78,7 @@ async function chooseWayToRepeat(
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
   if (!source) return hasVirtualTime ? "same-program" : "real-time";
   const needsObserver = waitsForLock ||
-    runtimesOf(bin, source).some(needsBuild);
+    listObservableRuntimes(bin, source).some(needsBuild);
   return hasVirtualTime && !needsObserver ? "same-program" : "new-build";
 }
 

@@ -9,7 +9,7 @@ import {
 } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
-import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import type { FoundLines } from "../diagnosis/story/create_story.ts";
 import type { Places, Repeat } from "./places.ts";
 import { keepsProof, NoLines } from "./repeat.ts";
 import { matchMessages } from "./same_run.ts";

@@ -18,7 +18,7 @@ export async function lackOfObserver(
   bin: string,
   source: Source | undefined,
 ): Promise<Lack | undefined> {
-  const runtimes = runtimesOf(bin, source);
+  const runtimes = listObservableRuntimes(bin, source);
   if (runtimes.length === 0) return { kind: "language" };
   if (!source && runtimes.every(needsBuild)) return { kind: "source" };
   if (isWebAssembly(bin) || source?.compiler.wasmCommand) return undefined;
@@ -44,7 +44,10 @@ export function needsBuild({ compiler, observer }: Runtime): boolean {
  * Returns the runtimes with an observer that a program may have. A shell script
  * may start a program in any language.
  */
-export function runtimesOf(bin: string, source: Source | undefined): Runtime[] {
+export function listObservableRuntimes(
+  bin: string,
+  source: Source | undefined,
+): Runtime[] {
   const observable = RUNTIMES.filter(({ observer }) => observer);
   if (source) {
     return observable.filter(({ compiler }) => compiler === source.compiler);

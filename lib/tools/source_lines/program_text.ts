@@ -27,6 +27,7 @@ const REFERENCE = new RegExp(
 );
 /** Matches the first line of a method: `func (s *Server)`, `fn poll(&self` or `async poll(`. */
 const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
+/** Matches an arrow function or a lambda. */
 const CLOSURE = /=>|\blambda\b/;
 /** Matches a line that starts a thread, a task or a timer. */
 const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
@@ -209,7 +210,8 @@ export class ProgramText {
         const { file, text } = code;
         // `Functions` doesn't list Python's lambdas or the closures in a table,
         // so quote the code around such a handler.
-        if (CLOSURE.test(text)) return this.#functionAround(code);
+        const isInlineHandler = CLOSURE.test(text);
+        if (isInlineHandler) return this.#functionAround(code);
         return this.#findNamedIn(text.slice(text.indexOf(type)), file);
       });
   }

@@ -11,15 +11,13 @@ import { hadFlood } from "../diagnosis/case.ts";
 import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Source } from "../languages/runtime.ts";
-import {
-  InterruptedBuild,
-  UnbuiltProgram,
-} from "../languages/shared/toolchain.ts";
+import { UnbuiltProgram } from "../languages/shared/program_errors.ts";
+import { InterruptedBuild } from "../languages/shared/toolchain.ts";
 import type { Machine } from "../process/machine.ts";
 import { isHeavy } from "../runner/flood.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
-import { runtimesOf } from "./observable.ts";
+import { listObservableRuntimes } from "./observable.ts";
 import {
   type ObservedRun,
   observedRun,
@@ -139,7 +137,7 @@ export async function repeat(
   const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
   const observing = {
     source,
-    runtimes: runtimesOf(options.bin, source),
+    runtimes: listObservableRuntimes(options.bin, source),
     ...chooseObservations(failed, options),
     holdMs,
     onUnobserved: () => unobserved.abort(),

@@ -1,9 +1,9 @@
 /** Adds the code that never ran to the places of a failure. */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
-import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import type { FoundLines } from "../diagnosis/story/create_story.ts";
 import { inFailedRun } from "./in_failed_run.ts";
 import { neverRan } from "./never_ran.ts";
-import { runtimesOf } from "./observable.ts";
+import { listObservableRuntimes } from "./observable.ts";
 import { findPlaces, type Repeat } from "./places.ts";
 import { quoter } from "./quoter.ts";
 import { type FailedRun, NoLines } from "./repeat.ts";
@@ -40,6 +40,8 @@ function explainMissingCounts(
   const reason = processes[0]?.report?.needsTool;
   if (reason) return { kind: "tool", reason };
   const needsSource = !source &&
-    runtimesOf(options.bin, source).every(({ compiler }) => compiler);
+    listObservableRuntimes(options.bin, source).every(({ compiler }) =>
+      compiler
+    );
   return needsSource ? { kind: "source" } : undefined;
 }

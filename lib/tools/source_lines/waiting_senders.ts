@@ -13,7 +13,7 @@ import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";
-import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
+import { findStalledRequest } from "../diagnosis/stacks/mutual_wait.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
@@ -88,7 +88,7 @@ function findLastOfStuckNode(
   { result, table, symptoms: { silent } }: Failed,
 ): TracedMessage | undefined {
   if (silent === undefined) return undefined;
-  const last = lastRequestOf(result, silent);
+  const last = findStalledRequest(result, silent);
   if (last === undefined) return undefined;
   const reply = table.firstReplyTo(last);
   const hasArrived = reply !== undefined && reply.arrivals > 0;

@@ -1,7 +1,7 @@
 /** Stable latencies and counts, by the rules of Jepsen's `set-full`. */
 import { assertEquals } from "@std/assert";
 import { measurePropagation } from "../../../lib/testing/checkers/propagation.ts";
-import { figuresOfSet } from "../../../lib/tools/diagnosis/analysis/figures.ts";
+import { computeSetFigures } from "../../../lib/tools/diagnosis/analysis/figures.ts";
 import { historyOf, type Step } from "./history.ts";
 
 const add: Step = { f: "add", value: 0 };
@@ -53,7 +53,7 @@ for (const [name, [steps, latenciesMs, lost]] of Object.entries(CASES)) {
 }
 
 Deno.test("propagation: a value is stale from exactly 1 ms on", () => {
-  const { values } = figuresOfSet(historyOf([
+  const { values } = computeSetFigures(historyOf([
     { ...add, completedAt: 7.2 },
     { ...add, value: 1, completedAt: 7.201 },
     { ...add, value: 2 },

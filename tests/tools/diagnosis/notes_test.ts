@@ -2,9 +2,9 @@
 import { match } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
+import { buildCase } from "../../../lib/tools/diagnosis/case.ts";
 import {
-  cautionsOf,
+  listCautions,
   mistakeHints,
 } from "../../../lib/tools/diagnosis/hints.ts";
 import { waitingMarks } from "../../../lib/tools/diagnosis/node_facts.ts";
@@ -46,7 +46,7 @@ Deno.test("hints: reads that are all null count only beside a strict check's hin
     };
     return textsOf(
       "null-reads",
-      mistakeHints(caseOf(resultOf(script, { hints }))),
+      mistakeHints(buildCase(resultOf(script, { hints }))),
     );
   };
   assertEquals(nullReads([null, null]), [
@@ -84,10 +84,10 @@ Deno.test("hints: a message before init is a caution, and no mistake", () => {
   const heldBack = { src: "n0", dest: "n1", body: { type: "hi" } };
   const result = resultOf(nothing, { heldBack });
   match(
-    textsOf("held-back", cautionsOf(result)).join(),
+    textsOf("held-back", listCautions(result)).join(),
     /^n0 sent "hi" to n1 before n1 had answered "init"/,
   );
-  assertEquals(mistakeHints(caseOf(result)), []);
+  assertEquals(mistakeHints(buildCase(result)), []);
 });
 
 Deno.test("notes: a program that prints its usage gets advice only if it never served a request", () => {
@@ -146,7 +146,7 @@ Deno.test("notes: a failed set-up shows its request, and the node's last call af
     const findings = [
       finding({ kind: "no-set-up", nodes: ["n0"], operations: [] }),
     ];
-    const run = caseOf(resultOf(script, { findings }));
+    const run = buildCase(resultOf(script, { findings }));
     return nameMarks(waitingMarks(run), run.table);
   };
   const init: Script = (run) => run.ask("c0", "n0", { type: "init" });

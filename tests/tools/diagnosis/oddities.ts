@@ -11,7 +11,7 @@ import type {
   TracedBody,
   TraceEvent,
 } from "../../../lib/testing/trace/event.ts";
-import { problemsOf } from "../../../lib/tools/diagnosis/analysis/problems.ts";
+import { listProblems } from "../../../lib/tools/diagnosis/analysis/problems.ts";
 import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
@@ -132,5 +132,5 @@ export function assertSameCausesOfTest(result: TestResult): void {
   const trace = toTraceEvents(messages.slice(0, 2000), causedFaults).concat(
     pipeEvents,
   );
-  assertSameCauses({ findings: problemsOf(result), history, trace });
+  assertSameCauses({ findings: listProblems(result), history, trace });
 }

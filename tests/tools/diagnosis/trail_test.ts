@@ -3,7 +3,7 @@ import { doesNotMatch, match } from "node:assert";
 import { diagnosed } from "./diagnosed.ts";
 import { assertEquals } from "@std/assert";
 import type { Mark } from "../../../lib/testing/explain/pointers.ts";
-import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
+import { buildCase } from "../../../lib/tools/diagnosis/case.ts";
 import { containsUnderKey } from "../../../lib/testing/explain/messages/relevance.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
@@ -183,9 +183,9 @@ Deno.test("trail: the input with the wrong value comes first, although a later o
 
 Deno.test("trail: before the final reads, a lost message may still be sent again", async () => {
   const { result } = await testProgram(COUNTER, sendsDeltas(1));
-  assertEquals(caseOf(result).trail.losses?.isFinal, true);
+  assertEquals(buildCase(result).trail.losses?.isFinal, true);
   for (const entry of result.history) entry.final = false;
-  assertEquals(caseOf(result).trail.losses?.isFinal, false);
+  assertEquals(buildCase(result).trail.losses?.isFinal, false);
 });
 
 Deno.test("trail: a sum that is too large shows the write that it read", async () => {

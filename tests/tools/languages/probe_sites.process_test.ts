@@ -1,11 +1,11 @@
 /** The sites in the reports of JavaScript's probe. */
 import { assert, assertEquals } from "@std/assert";
-import { heapLineOf } from "../../../lib/tools/languages/javascript/probe_sites.ts";
+import { parseHeapLine } from "../../../lib/tools/languages/javascript/probe_sites.ts";
 import { ANONYMOUS, type Site } from "../../../lib/tools/languages/runtime.ts";
 import { test } from "../../support/permissions.ts";
 
 function siteOf(...calls: [url: string, line: number, name: string][]): Site {
-  const line = heapLineOf(`gyre-heap\t64\t${JSON.stringify(calls)}`);
+  const line = parseHeapLine(`gyre-heap\t64\t${JSON.stringify(calls)}`);
   assert(line && "site" in line);
   return line.site;
 }
@@ -36,5 +36,7 @@ test("JavaScript's probe: a site is the user's innermost function, with the depe
 });
 
 test("JavaScript's probe: a line into which the node has written is ignored", () => {
-  assertEquals(heapLineOf("gyre-heap\t64\t[[a log line]"), { ignored: true });
+  assertEquals(parseHeapLine("gyre-heap\t64\t[[a log line]"), {
+    ignored: true,
+  });
 });

@@ -8,13 +8,13 @@ import {
 import {
   executableFor,
   executablesIn,
-  staleExecutable,
 } from "../../../lib/tools/languages/executables.ts";
+import { staleExecutable } from "../../../lib/tools/languages/stale_executable.ts";
 import { programsIn } from "../../../lib/tools/languages/programs.ts";
 import {
   ProgramError,
   UnreadyProgram,
-} from "../../../lib/tools/languages/shared/toolchain.ts";
+} from "../../../lib/tools/languages/shared/program_errors.ts";
 import { GO, PYTHON } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { folderWith, posixTest, touch } from "./fakes.ts";

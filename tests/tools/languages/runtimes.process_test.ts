@@ -29,7 +29,7 @@ import { leakyLibrary } from "../../../lib/tools/languages/rust/leaky_library.ts
 import { rust } from "../../../lib/tools/languages/rust/rust.ts";
 import { pathsIn } from "../../../lib/tools/languages/shared/folders.ts";
 import { parseProbeLine } from "../../../lib/tools/languages/shared/probe.ts";
-import { ProgramError } from "../../../lib/tools/languages/shared/toolchain.ts";
+import { ProgramError } from "../../../lib/tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../../lib/tools/languages/source.ts";
 import { folderWith, posixTest, sourceIn } from "./fakes.ts";
 

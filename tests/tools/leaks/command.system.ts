@@ -3,10 +3,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { runsPage } from "../../../lib/tools/report/pages/runs_page.ts";
-import {
-  readResults,
-  storedRuns,
-} from "../../../lib/tools/report/store/store.ts";
+import { readResults } from "../../../lib/tools/report/store/results.ts";
+import { storedRuns } from "../../../lib/tools/report/store/store.ts";
 import { outcome } from "../../support/outcome.ts";
 import { Project } from "../../support/project.ts";
 import { echoInPython, GYRE } from "../../support/gyre.ts";

@@ -7,7 +7,7 @@ import type {
   ScriptFile,
   Scripts,
 } from "../../../lib/tools/languages/runtime.ts";
-import { shownPath } from "../../../lib/tools/languages/shared/toolchain.ts";
+import { shownPath } from "../../../lib/tools/languages/shared/program_errors.ts";
 import {
   findInterpreter,
   interpretOnWindows,

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../../lib/commands/shared/table/table.ts";
-import { stuckOf } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
+import { findStuckNodes } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
 import { gradeOf } from "../../../lib/tools/diagnosis/analysis/summary.ts";
 import { diagnosedResult } from "../../../lib/tools/report/terminal/result_text.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
@@ -55,7 +55,7 @@ Deno.test("a node is stuck after its last two requests without a reply, but not 
   const { result } = await testProgram(ECHO, hanging((count) => count > 3));
   const unanswered = result.history.filter((one) => one.unanswered);
   const after = (count: number) =>
-    stuckOf({
+    findStuckNodes({
       ...result,
       history: result.history.slice(0, unanswered[count]!.index),
     });
@@ -89,7 +89,7 @@ Deno.test("a deadlock also leads a run that isn't valid, if no final read succee
   const { result, stuck } = await testProgram("3a", () => () => NEVER);
   assertEquals([result.outcome, stuck], ["invalid", undefined]);
   const stacks = [{ node: "n0", waits: [{ isLock: true }] }] as never;
-  assertEquals(stuckOf({ ...result, stacks }), {
+  assertEquals(findStuckNodes({ ...result, stacks }), {
     nodes: ["n0"],
     waitsForLock: true,
   });

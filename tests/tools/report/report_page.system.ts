@@ -11,7 +11,7 @@ import { hasBrowser, launch } from "../../support/browser.ts";
 import { temporaryFolder } from "../../support/permissions.ts";
 import { lostValue, reportOf, SOURCE } from "./reports.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
-import { notesOf } from "../../../lib/tools/diagnosis/words/note.ts";
+import { createNotes } from "../../../lib/tools/diagnosis/words/note.ts";
 
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };
@@ -210,7 +210,7 @@ Deno.test({
           search: {
             verdict: HOSTILE,
             title: HOSTILE,
-            remarks: notesOf("search", HOSTILE),
+            remarks: createNotes("search", HOSTILE),
           },
           invocation: { gyre: HOSTILE, program: HOSTILE, startedMs: Infinity },
           commands: { [HOSTILE]: HOSTILE },

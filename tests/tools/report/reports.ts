@@ -12,7 +12,7 @@ import {
   diagnose,
   type Diagnosed,
 } from "../../../lib/tools/diagnosis/diagnose.ts";
-import type { FoundLines } from "../../../lib/tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../../lib/tools/diagnosis/story/create_story.ts";
 import type { EndedRun } from "../../../lib/tools/diagnosis/examine.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 

@@ -1,6 +1,6 @@
 /** The risks in the messages of a valid test. */
 import { assertEquals } from "@std/assert";
-import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
+import { buildCase } from "../../../lib/tools/diagnosis/case.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
 import { testOn } from "./test_on.ts";
 
@@ -18,7 +18,7 @@ function risksOf(messages: SentMessage[]): string[] {
     { f: "read", result: [0], final: true },
   ], { messages, messageCount: length, messagesBetweenNodes: length });
   assertEquals(result.outcome, "valid");
-  return caseOf(result).causes.map(({ kind }) => kind);
+  return buildCase(result).causes.map(({ kind }) => kind);
 }
 
 Deno.test("a valid test shows a reused id, but not a retry", () => {

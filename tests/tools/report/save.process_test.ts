@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import type { FoundLines } from "../../../lib/tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../../lib/tools/diagnosis/story/create_story.ts";
 import {
   resultsOf,
   saveLines,

@@ -1,21 +1,24 @@
 import { assertEquals } from "@std/assert";
-import { hiderOf } from "../../../lib/tools/report/pages/secrets.ts";
+import { createHider } from "../../../lib/tools/report/pages/secrets.ts";
 
 Deno.test("secrets: a value is hidden in a message, and in JSON that quotes the message", () => {
   const forms = (
     text: string,
   ) => [text, JSON.stringify(text), JSON.stringify(JSON.stringify(text))];
   const KEY = 'a"b\\cd';
-  assertEquals(forms(KEY).map(hiderOf({ env: { KEY } })!), forms("[hidden]"));
+  assertEquals(
+    forms(KEY).map(createHider({ env: { KEY } })!),
+    forms("[hidden]"),
+  );
 });
 
 Deno.test("secrets: empty values, and names that each report has, are not secret", () => {
   const env = { A: "", B: "broadcast", C: "lin-kv", D: "node.py" };
-  assertEquals(hiderOf({ env, program: "node.py" }), undefined);
+  assertEquals(createHider({ env, program: "node.py" }), undefined);
 });
 
 Deno.test("a secret is hidden in the JSON of Python and of Go", () => {
-  const hide = hiderOf({ env: { KEY: "pä&wort" } })!;
+  const hide = createHider({ env: { KEY: "pä&wort" } })!;
   for (const text of ["p\\u00e4&wort", "pä\\u0026wort"]) {
     assertEquals(hide(text), "[hidden]");
     assertEquals(hide(JSON.stringify(text)), '"[hidden]"');

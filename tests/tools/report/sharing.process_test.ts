@@ -1,6 +1,6 @@
 /** Control characters and secrets reach neither a terminal nor a report. */
 import { assertEquals, assertThrows } from "@std/assert";
-import { hiderOf } from "../../../lib/tools/report/pages/secrets.ts";
+import { createHider } from "../../../lib/tools/report/pages/secrets.ts";
 import {
   coloured,
   guardConsole,
@@ -36,7 +36,7 @@ test("a shortened value is hidden, but ordinary words stay", () => {
     N: "1",
     KIND: "broadcast",
   };
-  const hide = hiderOf({ env })!;
+  const hide = createHider({ env })!;
   assertEquals(
     hide("abcdefghijklmn… N=1, 1 broadcast"),
     "[hidden]… N=[hidden], 1 broadcast",

@@ -5,7 +5,7 @@ import { Writable } from "node:stream";
 import { assertEquals } from "@std/assert";
 import { answer } from "../../../lib/tools/report/pages/store_server.ts";
 import { readLogEnds } from "../../../lib/tools/report/store/log_ends.ts";
-import { readResults } from "../../../lib/tools/report/store/store.ts";
+import { readResults } from "../../../lib/tools/report/store/results.ts";
 import { readTable } from "../../../lib/tools/report/store/tables.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 

@@ -20,7 +20,7 @@ import {
   type Tested,
   withLines,
 } from "./reports.ts";
-import type { FoundLines } from "../../../lib/tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../../lib/tools/diagnosis/story/create_story.ts";
 
 function fileWith(source: string): string {
   const file = join(temporaryFolder("gyre-story-"), "node.py");

@@ -8,7 +8,7 @@ import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
 import {
   lastRun,
   writeResults,
-} from "../../../lib/tools/report/store/store.ts";
+} from "../../../lib/tools/report/store/results.ts";
 import {
   gradeOf,
   type Summary,

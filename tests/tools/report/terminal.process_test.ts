@@ -10,7 +10,7 @@ import {
 import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
 import { StatusLine } from "../../../lib/tools/report/terminal/status_line.ts";
 import { unexpectedText } from "../../../lib/tools/report/terminal/unexpected_error.ts";
-import { serviceFaultOf } from "../../../lib/tools/report/text/service_fault.ts";
+import { describeServiceFault } from "../../../lib/tools/report/text/service_fault.ts";
 import { test } from "../../support/permissions.ts";
 
 const CLEAR = "\r\x1b[K";
@@ -112,7 +112,7 @@ test("Maelstrom's last lines need a stored run and a verdict", () => {
 });
 
 Deno.test("each question of gyre leaks names its fault of a service", () => {
-  assertEquals(["late", "repeated", undefined].map(serviceFaultOf), [
+  assertEquals(["late", "repeated", undefined].map(describeServiceFault), [
     "answers late",
     "answers twice",
     "doesn't answer",

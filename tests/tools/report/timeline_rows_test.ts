@@ -1,7 +1,7 @@
 /** The events of a story, and their rows in the terminal. */
 import { assertEquals } from "@std/assert";
 import type { Story } from "../../../lib/tools/diagnosis/story/story.ts";
-import { timelineOf } from "../../../lib/tools/report/story/events.ts";
+import { buildTimeline } from "../../../lib/tools/report/story/events.ts";
 import {
   BRIEF,
   rowsOf,
@@ -14,7 +14,7 @@ import { mark } from "../source/sources.ts";
 import { arrow, TAGGED } from "./story_parts.ts";
 
 const eventsOf = (parts: Partial<Story>) =>
-  timelineOf({ arrows: [], periods: [], asides: [], ...parts });
+  buildTimeline({ arrows: [], periods: [], asides: [], ...parts });
 const rows = (parts: Partial<Story>, style = BRIEF) =>
   timelineRows(eventsOf(parts), style);
 const label = (kind: string, text: string) =>

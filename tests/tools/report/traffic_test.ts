@@ -3,7 +3,7 @@ import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { trafficOf } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
+import { analyseTraffic } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
 import { serviceLines } from "../../../lib/tools/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -234,7 +234,7 @@ Deno.test("the ends of ranges don't count as values", async () => {
 Deno.test("a run whose messages were cut off has figures for its start, and no routes", async () => {
   const { result } = await testProgram(SMALL, star(PLAIN));
   const messages = result.messages.filter(({ sentUs }) => sentUs < 1.5e6);
-  const traffic = trafficOf({ ...result, messages }, ["n0", "n1", "n2"], {
+  const traffic = analyseTraffic({ ...result, messages }, ["n0", "n1", "n2"], {
     isSet: true,
   });
   assertEquals(traffic.untilMs, messages.at(-1)!.sentUs / 1000);
@@ -303,6 +303,6 @@ Deno.test("errors from other nodes count as failed requests", async () => {
     { src: "n1", dest: "n0", body: { type: "error", in_reply_to: 1 } },
   ].map((one) => ({ ...one, sentUs: 0, line: JSON.stringify(one) }));
   const run = { ...result, messages, messageCount: 2 };
-  const { types } = trafficOf(run, options.nodeIds, { isSet: false });
+  const { types } = analyseTraffic(run, options.nodeIds, { isSet: false });
   assertEquals(types[0], { type: "tell", count: 1, failed: 1 });
 });

@@ -115,22 +115,23 @@ const HANDLERS: Record<string, (means: Means) => Handler> = {
   },
 };
 
-/** @param fateOf Returns the fate of a reply, if it isn't left to chance. */
+/** @param describeFate Returns the fate of a reply, if it isn't left to chance. */
 export function sloppyNode(
   workload: string,
   random: Random,
-  fateOf: () => Fate | undefined,
+  describeFate: () => Fate | undefined,
 ): FakeProgram {
   const carelessness = random.pick([0, 0.02, 0.1, 0.3]);
   return (node) => {
     const dawdle = () => node.sleep(random.pick([0, 0, 5, 30]));
-    const errs = () => fateOf() === undefined && random.chance(carelessness);
+    const errs = () =>
+      describeFate() === undefined && random.chance(carelessness);
     const handle = HANDLERS[workload]!({ node, errs });
     return async (body) => {
       await dawdle();
       const reply = await handle(body);
       await dawdle();
-      const fate = fateOf() ??
+      const fate = describeFate() ??
         (errs() ? random.pick(["refuse", "drop"]) : "send");
       if (fate === "drop") await new Promise(() => {});
       return fate === "send" ? reply : { type: "error", code: 11 };

@@ -1,6 +1,6 @@
 /** Race reports and stacks as text. `tests/tools/search/threads.system.ts` has real programs. */
 import { assertEquals } from "@std/assert";
-import { stuckNodes } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
+import { listStuckStacks } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
 import {
   stacksLines,
   waitLines,
@@ -158,7 +158,7 @@ Deno.test("after a fault, a silent node counts as stuck only if it misses a fina
     stacks,
   });
   const count = (final: boolean, faults: number) =>
-    stuckNodes({
+    listStuckStacks({
       ...result,
       history: [{ ...result.history[0]!, unanswered: "timeout", final }],
       findings: [],

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
-import type { StoredResults } from "../../../lib/tools/report/store/store.ts";
+import type { StoredResults } from "../../../lib/tools/report/store/results.ts";
 import { listOf, numberIn, oneOf } from "../../../lib/util/command_line.ts";
 import { plural } from "../../../lib/util/plural.ts";
 import { readTask } from "../../../scripts/options.ts";

@@ -8,7 +8,7 @@ import type {
   ProcessOptions,
 } from "../../../lib/tools/process/machine.ts";
 import type { TestOptions } from "../../../lib/tools/runner/options.ts";
-import { runtimesOf } from "../../../lib/tools/source_lines/observable.ts";
+import { listObservableRuntimes } from "../../../lib/tools/source_lines/observable.ts";
 import {
   Observation,
   type ObserverOptions,
@@ -172,7 +172,7 @@ test("observation: in real time, a node without an observer is noticed at its fi
 test("observers: a script's extension names its language, and a shell script may start any", () => {
   const names = (name: string, text: string) => {
     Deno.writeTextFileSync(join(root, name), text);
-    return runtimesOf(join(root, name), undefined).map((runtime) =>
+    return listObservableRuntimes(join(root, name), undefined).map((runtime) =>
       runtime.name
     );
   };

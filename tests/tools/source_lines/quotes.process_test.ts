@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { shortName } from "../../../lib/tools/diagnosis/words/thread_lines.ts";
+import { shortName } from "../../../lib/tools/diagnosis/words/place_words.ts";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { quoter } from "../../../lib/tools/source_lines/quoter.ts";
 import { matchMessages } from "../../../lib/tools/source_lines/same_run.ts";

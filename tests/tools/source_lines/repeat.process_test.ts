@@ -4,10 +4,8 @@ import { testOn } from "../report/test_on.ts";
 import { withLines } from "../report/reports.ts";
 import { endedRun } from "../../support/verdict_lines.ts";
 import { assertEquals } from "@std/assert";
-import {
-  InterruptedBuild,
-  UnbuiltProgram,
-} from "../../../lib/tools/languages/shared/toolchain.ts";
+import { UnbuiltProgram } from "../../../lib/tools/languages/shared/program_errors.ts";
+import { InterruptedBuild } from "../../../lib/tools/languages/shared/toolchain.ts";
 import {
   type FailedRun,
   lackAfter,

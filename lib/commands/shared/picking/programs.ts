@@ -5,7 +5,7 @@ import { programsIn } from "../../../tools/languages/programs.ts";
 import {
   NotOneProgram,
   ProgramError,
-} from "../../../tools/languages/shared/toolchain.ts";
+} from "../../../tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../../tools/languages/source.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";

@@ -1,6 +1,6 @@
 /** Words for the choice of a program. */
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
-import { ProgramError } from "../../../tools/languages/shared/toolchain.ts";
+import { ProgramError } from "../../../tools/languages/shared/program_errors.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Start } from "../challenges/arguments.ts";

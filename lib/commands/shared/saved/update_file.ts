@@ -7,7 +7,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
+import { shownPath } from "../../../tools/languages/shared/program_errors.ts";
 import { UsageError } from "../../../util/command_line.ts";
 import { errorCode, errorMessage } from "../../../util/describe_error.ts";
 import { orElse } from "../../../util/or_else.ts";

@@ -3,7 +3,7 @@ import {
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../../../tools/languages/shared/toolchain.ts";
+} from "../../../tools/languages/shared/program_errors.ts";
 import { plainResult } from "../../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
+import { shownPath } from "../../../tools/languages/shared/program_errors.ts";
 import {
   createRunFolder,
   removeRunFolder,

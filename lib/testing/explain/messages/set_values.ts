@@ -8,6 +8,10 @@
  * - A read can only return a value that has reached its node.
  *
  * A value's rank is its position in the order in which clients added values.
+ *
+ * A field is one position in the bodies of a type of message, and a cell is the
+ * content of that field in one message. A candidate is a field that may carry
+ * values. In its cells, `parts` has the ranks of those values.
  */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";

@@ -8,9 +8,9 @@
 import type { Caveats } from "../../languages/runtime.ts";
 import {
   byImportance,
+  listBuildWarnings,
+  listReservations,
   type Reservation,
-  reservationsOf,
-  warningsOf,
 } from "./reservations.ts";
 import { gradeOf, type Summary } from "./summary.ts";
 
@@ -51,7 +51,7 @@ export function endingOf(summary: Summary): Ending {
 function restoreReservations(summary: Summary): Reservation[] {
   if (!summary.passed) return [];
   const hints = summary.hints.length;
-  return reservationsOf({ ...summary, hints, hasMistake: true });
+  return listReservations({ ...summary, hints, hasMistake: true });
 }
 
 /**
@@ -66,7 +66,7 @@ export function checkEnding(
   program: Caveats,
   ifPassed: readonly Reservation[] = [],
 ): Ending {
-  const warnings = warningsOf(program);
+  const warnings = listBuildWarnings(program);
   const reservations = grade === "valid"
     ? [...warnings, ...ifPassed]
     : warnings;

@@ -14,7 +14,7 @@ export interface ErrorReplies {
 }
 
 /** Counts a run's error replies by type and code, and puts the most frequent first. */
-export function errorRepliesOf(
+export function countErrorReplies(
   { history, rejections }: TestResult,
 ): ErrorReplies[] {
   const malformed = new Set(
@@ -46,12 +46,12 @@ export function joinErrorReplies(all: readonly ErrorReplies[]): ErrorReplies[] {
   );
   const groups = groupBy(sorted, ({ type, code }) => `${type} ${code}`);
   return [...groups.values()]
-    .map((group) => ({ ...group[0], count: totalOf(group) }))
+    .map((group) => ({ ...group[0], count: sumCounts(group) }))
     .sort((a, b) => b.count - a.count);
 }
 
 /** Adds up the counts of some entries. */
-export function totalOf(counts: readonly { count: number }[]): number {
+export function sumCounts(counts: readonly { count: number }[]): number {
   return counts.reduce((sum, { count }) => sum + count, 0);
 }
 

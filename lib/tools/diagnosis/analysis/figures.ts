@@ -69,7 +69,7 @@ export function computeFigures(
     stableLatenciesMs: undefined,
   };
   if (!hasStableLatencies || !isComplete(history)) return figures;
-  return { ...figures, ...figuresOfSet(history) };
+  return { ...figures, ...computeSetFigures(history) };
 }
 
 /** Returns an operation's latency in ms, rounded to whole µs. */
@@ -78,7 +78,7 @@ function latencyOf({ invokedAt, completedAt }: HistoryEntry): number {
 }
 
 /** Computes the figures that describe how the values of a set spread. */
-export function figuresOfSet(
+export function computeSetFigures(
   history: readonly HistoryEntry[],
 ): Pick<Figures, "stableLatenciesMs" | "values"> {
   const { latenciesMs, lost } = measurePropagation(history);

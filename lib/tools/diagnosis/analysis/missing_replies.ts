@@ -15,7 +15,7 @@ export interface MissingReplies {
 }
 
 /** Returns an entry for each type of request, even if all of them were answered. */
-export function replyCountsOf({ history }: TestResult): MissingReplies[] {
+export function countReplies({ history }: TestResult): MissingReplies[] {
   return joinReplyCounts(
     history.map((operation) => ({
       type: requestTypeOf(operation),

@@ -21,7 +21,7 @@ export interface ExitEvent extends TraceEvent {
 const KEPT_LENGTH = 300;
 
 /** Returns the event in which the first process ended. */
-export function exitOf({ pipeEvents }: NodeErrors): ExitEvent | undefined {
+export function findExit({ pipeEvents }: NodeErrors): ExitEvent | undefined {
   return pipeEvents.find((event): event is ExitEvent => event.e === "exit");
 }
 
@@ -29,11 +29,11 @@ export function exitOf({ pipeEvents }: NodeErrors): ExitEvent | undefined {
  * Returns the error that ended a node's process, or else the error that ended a
  * thread.
  */
-export function nodeErrorOf(
+export function findNodeError(
   errors: NodeErrors,
 ): NodeError | undefined {
   const { threadError } = errors;
-  const crash = exitOf(errors)?.text;
+  const crash = findExit(errors)?.text;
   if (crash) return { text: crash, isCrash: true };
   return threadError && { text: shortened(threadError.text), isCrash: false };
 }
@@ -43,7 +43,7 @@ export function nodeErrorOf(
  * forever. It also refuses some system calls, and the outcome is then
  * "unknown".
  */
-export function crashOf(
+export function findCrash(
   { crash, looping, outcome }: TestResult,
 ): NodeCrash | undefined {
   return looping === undefined && outcome !== "unknown" ? crash : undefined;
@@ -53,16 +53,18 @@ export function crashOf(
  * Returns the error that ended a thread in a failed run of a search. The verdict
  * leads with that error, because the failed checks may be only its effect.
  */
-export function deadThreadOf(result: TestResult): ThreadError | undefined {
+export function findDeadThread(result: TestResult): ThreadError | undefined {
   const { threadError, isShort, outcome, rejections } = result;
   const isFirstProblem = isShort && outcome === "invalid" &&
     rejections.length === 0;
   return isFirstProblem && threadError?.endsThread ? threadError : undefined;
 }
 
-/** Like {@linkcode nodeErrorOf}, but ignores an exit that Gyre has caused. */
-export function ownErrorOf(result: TestResult): NodeError | undefined {
-  return nodeErrorOf(crashOf(result) ? result : { ...result, pipeEvents: [] });
+/** Like {@linkcode findNodeError}, but ignores an exit that Gyre has caused. */
+export function findOwnError(result: TestResult): NodeError | undefined {
+  return findNodeError(
+    findCrash(result) ? result : { ...result, pipeEvents: [] },
+  );
 }
 
 /**

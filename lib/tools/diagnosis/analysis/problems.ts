@@ -5,7 +5,7 @@
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { LoggedError } from "../../runner/log_errors.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { exitOf } from "./node_error.ts";
+import { findExit } from "./node_error.ts";
 
 /** Matches a decimal number, or an address such as "0xc000012345". */
 const NUMBER = /0x[\da-f]+|\d+/g;
@@ -14,7 +14,7 @@ const NUMBER = /0x[\da-f]+|\d+/g;
  * Returns the findings behind a test's outcome. The finding that no request
  * succeeded comes first, because it may explain the others.
  */
-export function problemsOf({ findings, outcome }: TestResult): Finding[] {
+export function listProblems({ findings, outcome }: TestResult): Finding[] {
   const wanted = outcome === "unknown" ? "unknown" : "fail";
   const rank = ({ kind }: Finding) => kind === "none-succeeded" ? 0 : 1;
   const problems = findings.filter((finding) => finding.outcome === wanted);
@@ -23,7 +23,7 @@ export function problemsOf({ findings, outcome }: TestResult): Finding[] {
 
 /** Returns the node whose missing reply is the first problem. */
 export function silentNode(result: TestResult): string | undefined {
-  const [problem] = problemsOf(result);
+  const [problem] = listProblems(result);
   if (problem === undefined) return undefined;
   const { kind, nodes = [], operations = [] } = problem;
   if (kind === "no-set-up") return nodes[0];
@@ -38,10 +38,10 @@ export function silentNode(result: TestResult): string | undefined {
  * Returns an error that a node caught and logged, if the run's first problem is
  * a missing reply. An error from the node that the problem names is preferred.
  */
-export function loggedErrorOf(
+export function findLoggedError(
   result: TestResult,
 ): LoggedError & { node: string } | undefined {
-  const [problem] = problemsOf(result);
+  const [problem] = listProblems(result);
   const lacksReply = problem?.kind === "no-final-read" ||
     silentNode(result) !== undefined;
   // An uncaught error explains a missing reply better.
@@ -57,11 +57,11 @@ export function loggedErrorOf(
  * Returns a key that identifies the kind of a failure, regardless of the
  * values, nodes and operations involved.
  */
-export function natureOf(result: TestResult): string {
+export function toFailureKey(result: TestResult): string {
   const [rejection] = result.rejections;
-  const [finding] = problemsOf(result);
+  const [finding] = listProblems(result);
   const { kind, type, keys, values = [] } = rejection ?? finding ?? {};
-  const crash = finding ? "" : exitOf(result)?.text ?? result.failure ?? "";
+  const crash = finding ? "" : findExit(result)?.text ?? result.failure ?? "";
   // Two malformed replies count as the same bug if they lack the same fields,
   // and their other values have the same types.
   const valueTypes = values.map((value) =>

@@ -11,7 +11,7 @@ import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { exitOf } from "./node_error.ts";
+import { findExit } from "./node_error.ts";
 
 /** Matches the error of Maelstrom's library for Go, and captures the type of the message. */
 const UNHANDLED_REPLY = /No handler for .*"type": ?"(\w+_ok)"/;
@@ -24,7 +24,7 @@ export function findRemedy(
   run: Subject & { result: TestResult },
 ): Remedy | undefined {
   const { result, history, table, operations: [failed] } = run;
-  const exit = exitOf(result);
+  const exit = findExit(result);
   if (exit) {
     if (MISSING_KEY.test(exit.text)) return remedyMissingKey(table, exit.node);
     const [, replyType] = UNHANDLED_REPLY.exec(exit.text) ?? [];

@@ -7,7 +7,7 @@ import { officialValue } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { Caveats, StaleBuild } from "../../languages/runtime.ts";
-import { commonCode, type ErrorReplies, totalOf } from "./error_replies.ts";
+import { commonCode, type ErrorReplies, sumCounts } from "./error_replies.ts";
 import { type MissingReplies, totalMissing } from "./missing_replies.ts";
 import type { Stuck } from "./stuck.ts";
 
@@ -98,17 +98,17 @@ export function byImportance(a: Reservation, b: Reservation): number {
 }
 
 /** Returns the reservations that apply to passes and failures alike. */
-export function warningsOf(
+export function listBuildWarnings(
   { staleBuild: build }: Pick<Caveats, "staleBuild">,
 ): Reservation[] {
   return build ? [{ kind: "old-build", build }] : [];
 }
 
 /** Returns the reservations of a pass, by importance. */
-export function reservationsOf(facts: PassFacts): Reservation[] {
+export function listReservations(facts: PassFacts): Reservation[] {
   const { stuck, gap, hints, hasMistake } = facts;
   const reservations = [
-    ...warningsOf(facts),
+    ...listBuildWarnings(facts),
     ...forMissingReplies(facts.missingReplies),
     ...forErrors(facts.workload, facts.errorReplies),
     ...forChallenge(facts),
@@ -154,7 +154,11 @@ function forErrors(
     code === undefined || !expectedErrors.includes(code)
   );
   if (errors.length === 0) return [];
-  return [{ kind: "errors", count: totalOf(errors), code: commonCode(errors) }];
+  return [{
+    kind: "errors",
+    count: sumCounts(errors),
+    code: commonCode(errors),
+  }];
 }
 
 /**

@@ -129,7 +129,7 @@ export interface Senders {
 }
 
 /** Returns the calls that sent the message with the number `m`, or none if they are unknown. */
-export function senderStackOf(
+export function lookUpSenderStack(
   m: number,
   { stacks, byMessage }: Senders,
 ): Stack {

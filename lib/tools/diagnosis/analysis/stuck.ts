@@ -7,7 +7,7 @@ import { isNeverAnswered } from "../../runner/resend.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import { findUnanswered } from "../../runner/unanswered.ts";
-import { problemsOf } from "./problems.ts";
+import { listProblems } from "./problems.ts";
 
 /** The nodes that have stopped answering. */
 export interface Stuck {
@@ -25,7 +25,7 @@ export function hasIgnoredNode({ rejections }: TestResult): boolean {
 }
 
 /** Returns the stacks of a node if one of its threads waits for a lock. */
-export function lockWaitsOf(
+export function findLockWaits(
   { stacks = [] }: TestResult,
   node: string | undefined,
 ): Stacks | undefined {
@@ -35,7 +35,7 @@ export function lockWaitsOf(
 }
 
 /** Returns the stuck nodes of a run, if its verdict should lead with them. */
-export function stuckOf(result: TestResult): Stuck | undefined {
+export function findStuckNodes(result: TestResult): Stuck | undefined {
   if (hasIgnoredNode(result)) return undefined;
   const finals = result.history.filter(({ final }) => final);
   const unansweredFinals = finals.filter(isNeverAnswered);
@@ -43,7 +43,7 @@ export function stuckOf(result: TestResult): Stuck | undefined {
   if (requests.length === 0) return undefined;
   const nodes = [...new Set(requests.map(({ node }) => node))]
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  const waitsForLock = nodes.some((node) => lockWaitsOf(result, node));
+  const waitsForLock = nodes.some((node) => findLockWaits(result, node));
   // Another failure matters more, unless a deadlock has left nothing to check.
   const isTotalDeadlock = waitsForLock && unansweredFinals.length > 0 &&
     !finals.some(({ status }) => status === "ok");
@@ -62,7 +62,7 @@ function findAbandonedRequests(result: TestResult): HistoryEntry[] {
     .flatMap(({ entries }) =>
       entries.length > 1
         ? entries
-        : entries.filter(({ node }) => lockWaitsOf(result, node))
+        : entries.filter(({ node }) => findLockWaits(result, node))
     );
 }
 
@@ -71,9 +71,9 @@ function findAbandonedRequests(result: TestResult): HistoryEntry[] {
  * in an endless loop, else of a node with blocked threads, else of any stuck
  * node.
  */
-export function firstStuck(result: TestResult): Stacks | undefined {
+export function findTellingStacks(result: TestResult): Stacks | undefined {
   if (hasIgnoredNode(result) && !result.looping) return undefined;
-  const stuck = stuckNodes(result);
+  const stuck = listStuckStacks(result);
   return stuck.find(({ node }) => node === result.looping) ??
     stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
 }
@@ -84,10 +84,10 @@ export function firstStuck(result: TestResult): Stacks | undefined {
  * nodes count only if they missed a final request, since they may just have
  * been waiting for a fault to end.
  */
-export function stuckNodes(result: TestResult): Stacks[] {
+export function listStuckStacks(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
   const timedOut = history.filter(({ unanswered }) => unanswered);
-  const [operation] = problemsOf(result)[0]?.operations ?? [];
+  const [operation] = listProblems(result)[0]?.operations ?? [];
   const firstNode = timedOut.find(({ index }) => index === operation)?.node;
   const isStuck = (id: string) =>
     causedFaults.length === 0 || failure !== undefined ||

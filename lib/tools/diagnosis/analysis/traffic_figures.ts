@@ -57,7 +57,7 @@ export interface TrafficFigures {
  *
  * @param options.isSet Whether the workload adds values to a set.
  */
-export function trafficOf(
+export function analyseTraffic(
   result: TestResult,
   nodes: readonly string[],
   { isSet }: { isSet: boolean },

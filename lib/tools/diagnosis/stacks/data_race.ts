@@ -10,12 +10,12 @@ import { all } from "../../languages/runtimes.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Race } from "../../runner/threads/races.ts";
-import { exitOf } from "../analysis/node_error.ts";
-import { problemsOf } from "../analysis/problems.ts";
+import { findExit } from "../analysis/node_error.ts";
+import { listProblems } from "../analysis/problems.ts";
 import type { SourceMark } from "../story/story.ts";
 import { hint, type Note } from "../words/note.ts";
 import { raceFixText } from "../words/race_fix.ts";
-import { fileAndLine, shortName } from "../words/thread_lines.ts";
+import { fileAndLine, shortName } from "../words/place_words.ts";
 import { MAX_PLACES, stackMarks, unblamed } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
@@ -56,7 +56,7 @@ export const DATA_RACE: StackRule = {
   mistakes: (result) => hint("data-race", raceLines(result, "")),
   places({ result }) {
     const { races = [] } = result;
-    const [problem] = problemsOf(result);
+    const [problem] = listProblems(result);
     const markRaces = (count: number) =>
       races.slice(0, count).flatMap((race, i) =>
         accessMarks(race, i + 1, races.length)
@@ -86,7 +86,7 @@ export const DATA_RACE: StackRule = {
  * writes to a map.
  */
 function hasCrashedOfRace(result: TestResult): boolean {
-  const exit = exitOf(result);
+  const exit = findExit(result);
   return exit !== undefined &&
     all("races").some(({ crash }) => crash?.test(exit.text));
 }

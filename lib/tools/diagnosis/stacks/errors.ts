@@ -9,15 +9,15 @@ import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import {
-  crashOf,
-  deadThreadOf,
-  exitOf,
+  findCrash,
+  findDeadThread,
+  findExit,
   shortened,
 } from "../analysis/node_error.ts";
-import { loggedErrorOf } from "../analysis/problems.ts";
+import { findLoggedError } from "../analysis/problems.ts";
 import type { Period, SourceMark } from "../story/story.ts";
-import { type Note, notesOf } from "../words/note.ts";
-import { fileAndLine } from "../words/thread_lines.ts";
+import { createNotes, type Note } from "../words/note.ts";
+import { fileAndLine } from "../words/place_words.ts";
 import { stackMarks, unblamed } from "./places.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
 
@@ -26,34 +26,34 @@ type UntimedError = Omit<ThreadError, "atMs">;
 /** A node's process has ended. */
 export const CRASH: StackRule = {
   periods: (run) =>
-    errorPeriods(crashOf(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
-  places: ({ result }) => crashMarks(crashOf(result)),
+    errorPeriods(findCrash(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
+  places: ({ result }) => crashMarks(findCrash(result)),
   caveats: ({ result }, places) =>
-    crashOf(result) && places.length === 0
-      ? notesOf(
+    findCrash(result) && places.length === 0
+      ? createNotes(
         "no-lines",
         "No lines of your code: Gyre found no stack with them in the node's log.",
       )
       : [],
   // The exit of a looping node is no crash, because Gyre killed the node.
   hasLines: ({ result }) =>
-    exitOf(result) !== undefined && result.looping === undefined,
+    findExit(result) !== undefined && result.looping === undefined,
 };
 
 /** An error has ended a thread or a task, but not its process. */
 export const UNCAUGHT_ERROR: StackRule = {
   // If a thread has died, the headline already says so.
-  notes: ({ result }) => deadThreadOf(result) ? [] : threadErrorNotes(result),
+  notes: ({ result }) => findDeadThread(result) ? [] : threadErrorNotes(result),
   cautions: ({ threadError: error }) =>
     error ? [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }] : [],
   periods: (result) =>
-    crashOf(result)
+    findCrash(result)
       ? []
       : errorPeriods(result.threadError, "has an uncaught error"),
   places: (run) =>
     isElsewhere(run)
       ? []
-      : errorMarks(errorWithLines(run), crashOf(run.result)),
+      : errorMarks(errorWithLines(run), findCrash(run.result)),
   hasLines: ({ result: { threadError: error } }, { silent }) =>
     error?.node === silent && hasStack(error),
 };
@@ -61,8 +61,8 @@ export const UNCAUGHT_ERROR: StackRule = {
 /** A node has caught and logged an error instead of replying. */
 export const LOGGED_ERROR: StackRule = {
   places({ result }) {
-    const error = loggedErrorOf(result);
-    if (!error?.stack || crashOf(result)) return [];
+    const error = findLoggedError(result);
+    if (!error?.stack || findCrash(result)) return [];
     return stackMarks(error.stack, {
       kind: "logged-error",
       label: `${error.node} logged an error from here`,

@@ -4,8 +4,8 @@
  * that the waiting lines may be correct.
  */
 import { RUNTIMES } from "../../languages/runtimes.ts";
-import { lockWaitsOf } from "../analysis/stuck.ts";
-import { notesOf } from "../words/note.ts";
+import { findLockWaits } from "../analysis/stuck.ts";
+import { createNotes } from "../words/note.ts";
 import { MAX_PLACES, repeatMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 
@@ -25,11 +25,11 @@ export const FORGOTTEN_LOCK: StackRule = {
       })
     ),
   caveats: ({ result, stacks, lines }) =>
-    lockWaitsOf(result, stacks?.node) && !lines?.unreleased?.length
-      ? notesOf("innocent-waits", WAITS_MAY_BE_INNOCENT)
+    findLockWaits(result, stacks?.node) && !lines?.unreleased?.length
+      ? createNotes("innocent-waits", WAITS_MAY_BE_INNOCENT)
       : [],
   hasLines({ result }, { silent, waitsForLock }) {
-    const locked = lockWaitsOf(result, silent);
+    const locked = findLockWaits(result, silent);
     if (!locked || silent === result.looping) return false;
     // A repeat is worthwhile only if it can find the line that took the lock.
     const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>

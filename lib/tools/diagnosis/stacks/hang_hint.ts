@@ -19,7 +19,7 @@ import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { findUnanswered, type Unanswered } from "../../runner/unanswered.ts";
-import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
+import { findLockWaits, hasIgnoredNode } from "../analysis/stuck.ts";
 import { stacksLines } from "../words/thread_lines.ts";
 
 /**
@@ -36,7 +36,7 @@ export function hangLines(result: TestResult): string[] {
     const [first] = unanswered.entries;
     if (first === undefined) continue;
     const staysLocked = hasRecovered &&
-      lockWaitsOf(result, first.node) !== undefined;
+      findLockWaits(result, first.node) !== undefined;
     if (unanswered.isExcused && !staysLocked) continue;
     const nodeStacks = stacks.find(({ node }) => node === first.node);
     const threadLines = nodeStacks

@@ -31,7 +31,7 @@ export const MUTUAL_WAIT: StackRule = {
  * Returns the request at which a node has stopped: its last message, if that is
  * a request and the node then stayed silent for long.
  */
-export function lastRequestOf(
+export function findStalledRequest(
   result: TestResult,
   node: string,
 ): TracedMessage | undefined {
@@ -73,7 +73,7 @@ function findCycle(
   const requests: TracedMessage[] = [];
   let node = firstNode;
   while (!requests.some(({ src }) => src === node)) {
-    const request = lastRequestOf(result, node);
+    const request = findStalledRequest(result, node);
     if (!request || !awaitsReply(request, result)) return undefined;
     requests.push(request);
     node = request.dest;

@@ -2,7 +2,7 @@
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import type { SourceMark } from "../story/story.ts";
-import { fileAndLine } from "../words/thread_lines.ts";
+import { fileAndLine } from "../words/place_words.ts";
 
 /** The largest number of calls of a stack that are shown. */
 export const MAX_CALLS = 3;

@@ -20,7 +20,7 @@ import {
   type StuckAt,
 } from "../analysis/source_lines.ts";
 import type { SourceMark } from "../story/story.ts";
-import { type Note, notesOf } from "../words/note.ts";
+import { createNotes, type Note } from "../words/note.ts";
 import {
   flagIfChanged,
   MAX_CALLS,
@@ -76,17 +76,17 @@ function lackNotes(
 ): Note[] {
   const reason = lines.lack && describeLack(lines.lack, lines);
   if (hasPlaces(lines)) {
-    return notesOf(
+    return createNotes(
       "no-counts",
       reason && `Not checked for code that never ran: ${reason}.`,
     );
   }
   if (places.some(({ line }) => line)) {
-    return notesOf("no-lines", reason && `No further lines: ${reason}.`);
+    return createNotes("no-lines", reason && `No further lines: ${reason}.`);
   }
   const why = reason ??
     "a repeat showed no handler or sender of these messages";
-  return notesOf("no-lines", `No lines of your code: ${why}.`);
+  return createNotes("no-lines", `No lines of your code: ${why}.`);
 }
 
 function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {

@@ -4,7 +4,7 @@ import { plural } from "../../../util/plural.ts";
 import type { Frame } from "../../languages/runtime.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
-import { firstStuck } from "../analysis/stuck.ts";
+import { findTellingStacks } from "../analysis/stuck.ts";
 import { type Case, hadFlood } from "../case.ts";
 import type { SourceMark } from "../story/story.ts";
 import { hint } from "../words/note.ts";
@@ -19,7 +19,7 @@ const GO_STATEMENT = /\.gowrap\d+$/;
 /** Shows where a stuck node's threads wait, or where its endless loop runs. */
 export const STUCK_THREADS: StackRule = {
   notes({ result, causes }) {
-    const stacks = firstStuck(result);
+    const stacks = findTellingStacks(result);
     if (stacks === undefined) return [];
     const evidence = stacksLines(stacks, result.looping);
     // Without a wait or a loop, the note only points to the log.

@@ -11,7 +11,7 @@ import type { TestResult } from "../../runner/result.ts";
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
 import type { Period } from "../story/story.ts";
 import type { Note } from "../words/note.ts";
-import { fileAndLine } from "../words/thread_lines.ts";
+import { fileAndLine } from "../words/place_words.ts";
 import { stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
 

@@ -19,11 +19,11 @@ import {
 import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { excerpt } from "../../../util/shorten.ts";
-import { type Senders, senderStackOf } from "../analysis/source_lines.ts";
+import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { repeatMarks } from "../stacks/places.ts";
-import { fateOf, plainText } from "../words/event_words.ts";
+import { describeFate, plainText } from "../words/event_words.ts";
 import { briefFields, briefValue, type Focus, focusOn } from "./brief_body.ts";
 import type { Arrow } from "./story.ts";
 
@@ -104,7 +104,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
   // operation that isn't the wrong one, and "may serve another request".
   const blames = ({ kind }: Label) =>
     kind === "operation" ? isOfWrongOperation : kind !== "node-call";
-  const stack = senders ? senderStackOf(m, senders) : [];
+  const stack = senders ? lookUpSenderStack(m, senders) : [];
   return {
     m,
     reply,
@@ -116,7 +116,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     fields: plainText(formatFields(message, focus, scene)),
     body: plainText(formatValue(body, MAX_BODY_LENGTH)),
     meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
-    fate: fateOf(message),
+    fate: describeFate(message),
     isReply: isReply(message),
     isLost: isLost(message),
     isFromService: table.roleOf(src) === "service",

@@ -11,7 +11,7 @@ import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
-import { isTrouble, type LogLine, logText } from "../words/event_words.ts";
+import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
 import { createArrows } from "./arrows.ts";
 import { selectPeriods } from "./periods.ts";
 import type { Aside, Story } from "./story.ts";

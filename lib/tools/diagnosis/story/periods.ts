@@ -12,7 +12,7 @@ import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { plainFaults } from "../../runner/trace.ts";
-import { endsOf } from "../selection.ts";
+import { listParticipants } from "../selection.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
 import { faultText, plainText, rejectionText } from "../words/event_words.ts";
 import type { Period } from "./story.ts";
@@ -28,7 +28,7 @@ export function selectPeriods(
   result: TestResult,
   messages: Messages,
 ): Period[] {
-  const lanes = endsOf(messages);
+  const lanes = listParticipants(messages);
   const faults = faultsAmong(plainFaults(result.causedFaults), messages)
     .flatMap((fault) => faultPeriod(fault, lanes) ?? []);
   const periods = [
@@ -58,7 +58,7 @@ function limitFaults(faults: Period[]): Period[] {
 
 /** Returns the faults of the shown nodes, and those of the network during a shown message. */
 function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
-  const lanes = endsOf(messages);
+  const lanes = listParticipants(messages);
   const firstMs = messages[0].sentMs;
   const lastMs = lastItem(messages).sentMs;
   // With latency, a partition can begin while a message is in flight.

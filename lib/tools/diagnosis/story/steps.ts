@@ -29,16 +29,14 @@ import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { waitText } from "../stacks/thread_switch.ts";
 import {
+  chooseVerb,
   contentText,
-  fateOf,
+  describeFate,
   faultText,
-  isTrouble,
-  type LogLine,
-  logText,
   rejectionText,
   sentText,
-  verbOf,
 } from "../words/event_words.ts";
+import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
 
 /** An event of a timeline. */
 export interface Step {
@@ -270,7 +268,7 @@ function operationStep(
 ): Step {
   const { node, request, result, error, status, code, final, probe } =
     operation;
-  const fate = fateOf(message);
+  const fate = describeFate(message);
   const prefix = phasePrefix(operation);
   const text = prefix + formatOperation(operation, formatPreciseSeconds);
   const shape = `${prefix}${request?.type} ${status} ${code} ${fate}`;
@@ -304,7 +302,7 @@ function messageStep(
   weight: Weight,
 ): Step {
   const { m, src, dest, body, sentMs } = message;
-  const fate = fateOf(message);
+  const fate = describeFate(message);
   const replyName = reply && isLost(reply) ? "lost reply" : "reply";
   const clauses = [sentText(message)];
   if (fate) clauses.push(fate);
@@ -312,7 +310,7 @@ function messageStep(
   const text = clauses.join(", ");
   const code = (reply ?? message).body["code"];
   const outcome = `${fate} ${replyName} ${reply?.body.type} ${code}`;
-  const shape = `${verbOf(message)} ${body.type} ${outcome}`;
+  const shape = `${chooseVerb(message)} ${body.type} ${outcome}`;
   return {
     atMs: sentMs,
     order: m,

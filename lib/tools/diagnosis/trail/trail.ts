@@ -10,7 +10,7 @@ import { replayStores } from "../../../testing/explain/detectors/stores/accesses
 import { findWriters } from "../../../testing/explain/messages/focus.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { Label, Mark } from "../../../testing/explain/pointers.ts";
-import { callsOf, type Owners } from "../owners.ts";
+import { listOwnedCalls, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";
 import { findLosses, type Losses } from "./losses.ts";
@@ -40,7 +40,7 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
 
   const accesses = replayStores(table);
   const markCalls = (entry: HistoryEntry) =>
-    callMarks(entry, callsOf(entry, owners), subject, accesses);
+    callMarks(entry, listOwnedCalls(entry, owners), subject, accesses);
   const writers = findWriters(subject).filter((writer) =>
     !operations.includes(writer)
   );

@@ -8,7 +8,7 @@ import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { plural } from "../../../util/plural.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { endingOf } from "../analysis/ending.ts";
-import { crashOf, shortened } from "../analysis/node_error.ts";
+import { findCrash, shortened } from "../analysis/node_error.ts";
 import { findReservation, type Reservation } from "../analysis/reservations.ts";
 import { gradeOf, type Summary } from "../analysis/summary.ts";
 import type { EndedRun, Examination, SearchWords } from "../examine.ts";
@@ -38,7 +38,7 @@ export function createHeadline(
     ? searchLine(search, summary, problem)
     : testLine(summary, claim ?? problem, nodeIds);
   // The error of a crash is too long for a heading.
-  const crash = isValid ? undefined : crashOf(result);
+  const crash = isValid ? undefined : findCrash(result);
   const text = crash && verdict === "failed"
     ? `${crash.node} ${crash.how}`
     : problem;

@@ -33,7 +33,7 @@ export interface Note {
 export type Statement = string | Note;
 
 /** Returns a note without a label for each text that is defined. */
-export function notesOf(
+export function createNotes(
   kind: ClaimKind,
   ...texts: (string | undefined)[]
 ): Note[] {

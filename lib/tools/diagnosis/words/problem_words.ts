@@ -18,8 +18,8 @@ import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { deadThreadOf, shortened } from "../analysis/node_error.ts";
-import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
+import { findDeadThread, shortened } from "../analysis/node_error.ts";
+import { findLoggedError, listProblems } from "../analysis/problems.ts";
 import type { Summary } from "../analysis/summary.ts";
 import { type Contrast, findContrast } from "../expected/contrast.ts";
 import { briefText } from "../story/huge_values.ts";
@@ -64,7 +64,7 @@ export function describeRun(
 
 /** Describes the problems of a run that is not valid. */
 export function problemWords(result: TestResult): ProblemWords {
-  const [first] = problemsOf(result);
+  const [first] = listProblems(result);
   const contrast = first && result.rejections.length === 0
     ? findContrast(first, result.history)
     : undefined;
@@ -81,7 +81,7 @@ export function problemWords(result: TestResult): ProblemWords {
     others: others.flat(),
     count: others.length,
   };
-  const dead = deadThreadOf(result);
+  const dead = findDeadThread(result);
   if (dead === undefined) return words;
   return {
     ...words,
@@ -96,7 +96,7 @@ export function problemWords(result: TestResult): ProblemWords {
  */
 function describeProblems(result: TestResult): string[][] {
   const { failure, rejections, history } = result;
-  const problems = problemsOf(result);
+  const problems = listProblems(result);
   const [first] = problems;
   const rejected = describeRejections(rejections);
   if (first === undefined) {
@@ -123,7 +123,7 @@ function repeatsRejection(
 /** Returns the lines about an early end, and about an error in a node's log. */
 function describeCircumstances(result: TestResult): string[] {
   const { outcome, failure, stoppedEarly } = result;
-  const [first] = problemsOf(result);
+  const [first] = listProblems(result);
   const lines: string[] = [];
   if (outcome === "invalid" && failure !== undefined) {
     lines.push(
@@ -136,7 +136,7 @@ function describeCircumstances(result: TestResult): string[] {
   ) {
     lines.push(`So far, ${first.text}.`);
   }
-  const logged = loggedErrorOf(result);
+  const logged = findLoggedError(result);
   if (logged) {
     const error = excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH);
     lines.push(`The log of ${logged.node}: ${error}`);

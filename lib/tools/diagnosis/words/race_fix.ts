@@ -1,6 +1,6 @@
 /** The advice on a data race. It is more specific if the source shows the locks of the two accesses. */
 import type { Race } from "../../runner/threads/races.ts";
-import { fileAndLine } from "./thread_lines.ts";
+import { fileAndLine } from "./place_words.ts";
 
 const ONE_MUTEX = "hold the same mutex at both accesses";
 

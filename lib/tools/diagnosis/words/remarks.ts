@@ -11,7 +11,7 @@ import { plural } from "../../../util/plural.ts";
 import {
   commonCode,
   type ErrorReplies,
-  totalOf,
+  sumCounts,
 } from "../analysis/error_replies.ts";
 import { type LateRun, TOLERATED } from "../analysis/lag.ts";
 import {
@@ -19,7 +19,7 @@ import {
   totalMissing,
 } from "../analysis/missing_replies.ts";
 import type { CheckedLimit, Summary } from "../analysis/summary.ts";
-import { type Note, notesOf } from "./note.ts";
+import { createNotes, type Note } from "./note.ts";
 
 /** The maximum number of kinds of errors that are named. */
 const MAX_KINDS = 3;
@@ -47,9 +47,9 @@ export function shortfallNotes(
 ): Note[] {
   const { errorReplies = [], missingReplies = [], lacksSplit } = facts;
   return [
-    ...notesOf("error-replies", errorsText(errorReplies)),
-    ...notesOf("missing-replies", missingText(missingReplies)),
-    ...notesOf("no-split", lacksSplit && noSplitText(isSearch)),
+    ...createNotes("error-replies", errorsText(errorReplies)),
+    ...createNotes("missing-replies", missingText(missingReplies)),
+    ...createNotes("no-split", lacksSplit && noSplitText(isSearch)),
   ];
 }
 
@@ -60,9 +60,9 @@ function errorsText(errors: readonly ErrorReplies[]): string | undefined {
     const intro = count > 1 ? "such as " : "";
     return `${count} "${type}" (${intro}${formatValue(example)})`;
   });
-  const rest = totalOf(errors.slice(MAX_KINDS));
+  const rest = sumCounts(errors.slice(MAX_KINDS));
   if (rest > 0) kinds.push(`and ${rest} more`);
-  const all = { count: totalOf(errors), code: commonCode(errors) };
+  const all = { count: sumCounts(errors), code: commonCode(errors) };
   return `${briefErrorsText(all)}: ${kinds.join(", ")}.`;
 }
 
@@ -82,7 +82,7 @@ export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
   if (inflated === undefined) return [];
   const { value = 0, limit } = inflated;
   const figure = `${value.toFixed(1)} messages per operation`;
-  return notesOf(
+  return createNotes(
     "inflated",
     `This run had ${figure}, but the limit of ${limit} doesn't apply. A shorter or slower test can inflate that figure, so check it with the official options.`,
   );
@@ -148,7 +148,9 @@ export function challengeLines(
 }
 
 /** Describes the cost of a test, such as "100 requests, 2.5 messages each, 10 s in 0.4 s." */
-export function costOf({ figures, durationMs, virtualMs }: Summary): string {
+export function describeCost(
+  { figures, durationMs, virtualMs }: Summary,
+): string {
   const requests = plural(figures.operations, "request");
   const messages = `${figures.messagesPerOperation.toFixed(1)} messages each`;
   const realTime = `${(durationMs / 1000).toFixed(1)} s`;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import type { Source } from "../runtime.ts";
-import { onlyProgram } from "../shared/toolchain.ts";
+import { onlyProgram } from "../shared/program_errors.ts";
 
 /** Matches the text of a file with which a program starts. */
 export const MAIN = /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m;

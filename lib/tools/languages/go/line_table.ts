@@ -70,7 +70,7 @@ const MIN_NAMED_SHARE = 0.8;
 const WASM_FUNCTION_SIZE = 1 << 16;
 
 /** Returns the tables of a program; `undefined` if their format is unknown. */
-export function lineTableOf(memory: Memory): LineTable | undefined {
+export function readLineTable(memory: Memory): LineTable | undefined {
   const { start } = memory;
   const image = readImage(memory);
   for (const at of findMarks(image, MAGIC)) {

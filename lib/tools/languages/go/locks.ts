@@ -13,7 +13,7 @@ import {
   targetOf,
 } from "../shared/machine_code.ts";
 import { MAELSTROM } from "./stacks.ts";
-import { buildInfoOf, functionsOf } from "./tables.ts";
+import { functionsOf, readBuildInfo } from "./tables.ts";
 
 /**
  * The lines of the build information that name a module on the user's disk: its
@@ -67,7 +67,7 @@ export function ownFunctions(elf: Elf): Span[] {
 
 /** Returns a test of whether a function belongs to the user's own packages. */
 function createOwnCodeTest(elf: Elf): (span: Span) => boolean {
-  const info = buildInfoOf(elf);
+  const info = readBuildInfo(elf);
   const modules = [...info.matchAll(OWN_MODULE)].flatMap((
     [, main, dependency],
   ) => main ?? dependency ?? []);

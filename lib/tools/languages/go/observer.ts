@@ -7,7 +7,7 @@ import { memoized } from "../../../util/memoized.ts";
 import type { Memory, MemoryReader, Writer } from "../shared/observer.ts";
 import type { Observer } from "../runtime.ts";
 import { readCounters } from "./counters.ts";
-import { lineTableOf } from "./line_table.ts";
+import { readLineTable } from "./line_table.ts";
 import { readUnreleased } from "./unreleased.ts";
 
 /** The largest number of frames that are read from a stack. */
@@ -27,7 +27,7 @@ export const observer: Observer = {
 };
 
 function reader(memory: Memory): MemoryReader | undefined {
-  const table = lineTableOf(memory);
+  const table = readLineTable(memory);
   if (table === undefined) return undefined;
   const frameSizeAt = memoized((address: number) => {
     const isOutermost = table.framesAt(address)[0]?.symbol === "runtime.goexit";

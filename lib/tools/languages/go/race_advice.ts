@@ -1,6 +1,7 @@
 /** Explains why Go's race detector is missing. Except on macOS, it needs cgo, which needs a C compiler. */
 import type { Source } from "../runtime.ts";
-import { ProgramError, runTool } from "../shared/toolchain.ts";
+import { ProgramError } from "../shared/program_errors.ts";
+import { runTool } from "../shared/toolchain.ts";
 
 const SETTINGS = ["CC", "CGO_ENABLED", "GOHOSTOS"] as const;
 

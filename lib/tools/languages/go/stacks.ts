@@ -7,7 +7,11 @@ import type {
   StackFormat,
   Wait,
 } from "../runtime.ts";
-import { borderOf, END_OF_STACKS, placesOf } from "../shared/stacks.ts";
+import {
+  END_OF_STACKS,
+  findInnermostOwnFrame,
+  placesOf,
+} from "../shared/stacks.ts";
 import { lockAround } from "./held_lock.ts";
 
 /** The package of Maelstrom's Go library. */
@@ -93,7 +97,7 @@ export const races: RaceFormat = {
   heading: "WARNING: DATA RACE",
   crash: /^fatal error: concurrent map /,
   libraryCall(lines) {
-    const [, callee] = borderOf(framesOf(lines));
+    const [, callee] = findInnermostOwnFrame(framesOf(lines));
     // The runtime performs the user's own operations on maps and slices.
     return callee && !/^(runtime\.|internal\/)/.test(callee.symbol)
       ? callee.name
@@ -197,7 +201,7 @@ function waitOf(
 ): Wait | undefined {
   const { id, state } = readHeading(lines);
   const frames = framesOf(lines);
-  const [frame, called] = borderOf(frames);
+  const [frame, called] = findInnermostOwnFrame(frames);
   if (frame === undefined || !WAITS.test(state)) return undefined;
   const name = called && nameLibraryCall(called);
   const isLock = name !== undefined && LOCK.test(name);

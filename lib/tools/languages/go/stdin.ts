@@ -6,7 +6,7 @@
  */
 import type { Elf, Section, Span } from "../shared/elf.ts";
 import { scan, startsOf, targetOf } from "../shared/machine_code.ts";
-import { buildInfoOf, functionsOf } from "./tables.ts";
+import { functionsOf, readBuildInfo } from "./tables.ts";
 
 /** Before Go 1.21, `os.Stdin.Fd()` made the descriptor block again. */
 const FIRST_MINOR_VERSION = 21;
@@ -43,7 +43,7 @@ const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
  */
 export function canPollInput(elf: Elf): boolean {
   const code = elf.section(".text");
-  const [, minor = 0] = /go1\.(\d+)/.exec(buildInfoOf(elf)) ?? [];
+  const [, minor = 0] = /go1\.(\d+)/.exec(readBuildInfo(elf)) ?? [];
   if (!code || Number(minor) < FIRST_MINOR_VERSION) return false;
   const functions = functionsOf(elf);
   if (!functions.some(({ name }) => name === READ_OF_FILE)) return false;

@@ -40,6 +40,6 @@ export function functionsOf(elf: Elf): Span[] {
 }
 
 /** Returns the text that lists the version of Go, the modules and the flags of the build. */
-export function buildInfoOf(elf: Elf): string {
+export function readBuildInfo(elf: Elf): string {
   return elf.section(".go.buildinfo")?.bytes.toString("latin1") ?? "";
 }

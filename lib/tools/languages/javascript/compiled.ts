@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
 import { ancestorsOf, isFile, nearestWith, textOf } from "../shared/folders.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
-import { needsOf } from "./needs.ts";
+import { findNeeds } from "./needs.ts";
 import { manifestAt, projectOf } from "./project.ts";
 import { mappedFiles } from "./source_map.ts";
 
@@ -53,7 +53,7 @@ function listSources(
   const hasOwnOutput = (module: string) =>
     isFile(join(file, relative(source, module)).replace(/ts$/, "js"));
   const bundled = mayBeBundle
-    ? needsOf(source).files.filter((module) => !hasOwnOutput(module))
+    ? findNeeds(source).files.filter((module) => !hasOwnOutput(module))
     : [];
   return [source, ...bundled, ...mappedFiles(file)];
 }

@@ -18,8 +18,8 @@ import {
   stepOf,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../shared/toolchain.ts";
-import { needsOf } from "./needs.ts";
+} from "../shared/program_errors.ts";
+import { findNeeds } from "./needs.ts";
 import { isNodeModule, servingNode, stdioOf } from "./node_module.ts";
 import { installed, type Project, projectOf } from "./project.ts";
 import { RUNNERS, settingsOf } from "./runners.ts";
@@ -52,7 +52,7 @@ export function launch(file: ScriptFile): Launch | undefined {
     ...file,
     isTypeScript: path.endsWith("ts"),
     project,
-    needs: needsOf(path),
+    needs: findNeeds(path),
     start: findStartCommand(file, project),
   };
   if (!isStartable && isNodeModule(path)) {

@@ -32,7 +32,7 @@ export interface Needs {
 }
 
 /** Reads a script and its own modules, and returns their requirements. */
-export function needsOf(script: string): Needs {
+export function findNeeds(script: string): Needs {
   const { files, texts, specifiers } = readModules(script);
   const imports = (pattern: RegExp) =>
     specifiers.some((name) => pattern.test(name));

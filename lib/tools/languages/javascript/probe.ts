@@ -9,7 +9,7 @@ import { EMBEDDED } from "../../../util/embedded.ts";
 import type { Probe } from "../runtime.ts";
 import { PROBE_FILE } from "../shared/probe.ts";
 import { installLoader, type Preload, wrapCommand } from "./preload.ts";
-import { heapLineOf } from "./probe_sites.ts";
+import { parseHeapLine } from "./probe_sites.ts";
 
 /**
  * These flags turn off V8's compilers. Compiled code appears late and would
@@ -35,7 +35,7 @@ const FILE = "gyre_probe.cjs";
  */
 export const probe: Probe = {
   condition: "in Node.js or Deno",
-  reader: () => heapLineOf,
+  reader: () => parseHeapLine,
   wrap: (folder, program) => wrapCommand(program, preloadIn(folder)),
   install(folder) {
     writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));

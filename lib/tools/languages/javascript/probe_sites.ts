@@ -32,7 +32,7 @@ type Call = [url: string, line: number, name: string];
  * Parses a line of a node's log. Returns `undefined` if the line is not from
  * the probe.
  */
-export function heapLineOf(text: string): ProbeLine | undefined {
+export function parseHeapLine(text: string): ProbeLine | undefined {
   const [, bytes, calls] = STACK_LINE.exec(text) ?? [];
   if (calls === undefined) return undefined;
   try {

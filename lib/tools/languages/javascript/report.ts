@@ -8,7 +8,7 @@ import type { Place } from "../shared/place.ts";
 import { textOf } from "../shared/folders.ts";
 import { asHandler, type Report, type Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";
-import { type Origin, originsOf, type Script } from "./source_map.ts";
+import { mapOrigins, type Origin, type Script } from "./source_map.ts";
 
 /** Matches the first line of a function, an arrow function or a method, such as "async read(key) {". */
 export const FUNCTION_START =
@@ -52,7 +52,7 @@ type MappedScript = Script & { origins: Origin[][] };
 /** Translates the positions in a raw report into lines of the user's source. */
 export function translate(raw: RawReport): Report {
   const scripts = raw.scripts
-    .map((script) => ({ ...script, origins: originsOf(script) }))
+    .map((script) => ({ ...script, origins: mapOrigins(script) }))
     .filter(({ origins }) => origins.flat().some(([, file]) => file));
   const counts = countsOf(scripts);
   const files = counts.map(({ file }) => file);

@@ -44,7 +44,7 @@ export interface Script {
 }
 
 /** Returns the origins of each line of the running code. Libraries and outdated files have none. */
-export function originsOf(script: Script): Origin[][] {
+export function mapOrigins(script: Script): Origin[][] {
   try {
     const lines = script.origins ??
       (script.mapUrl ? decodeSourceMap(script) : mapWithoutSourceMap(script));

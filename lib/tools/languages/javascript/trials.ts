@@ -15,7 +15,7 @@ import {
   shownPath,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../shared/toolchain.ts";
+} from "../shared/program_errors.ts";
 import type { Needs } from "./needs.ts";
 import { installed, type Project } from "./project.ts";
 import type { StartCommand } from "./start_script.ts";

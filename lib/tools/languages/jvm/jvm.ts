@@ -8,7 +8,11 @@ import type {
   Wait,
 } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
-import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
+import {
+  findExceptions,
+  findInnermostOwnFrame,
+  placesOf,
+} from "../shared/stacks.ts";
 import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
@@ -102,7 +106,7 @@ function framesOf(lines: readonly string[]): Frame[] {
 
 /** Describes the wait of a thread that is blocked on a monitor or a lock. */
 function waitOf(lines: readonly string[]): Wait | undefined {
-  const [frame, called] = borderOf(framesOf(lines));
+  const [frame, called] = findInnermostOwnFrame(framesOf(lines));
   if (frame === undefined) return undefined;
   const [, state] = STATE.exec(lines[0] ?? "") ?? [];
   if (state === "BLOCKED") return { frame, call: "synchronized", isLock: true };

@@ -17,7 +17,7 @@ import {
   ProgramError,
   shownPath,
   UnreadyProgram,
-} from "../shared/toolchain.ts";
+} from "../shared/program_errors.ts";
 import { type Jar, readJar } from "./jar.ts";
 
 const MANIFESTS = ["pom.xml", "build.gradle", "build.gradle.kts"];

@@ -15,7 +15,11 @@ import type {
 } from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
-import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
+import {
+  findExceptions,
+  findInnermostOwnFrame,
+  placesOf,
+} from "../shared/stacks.ts";
 import { removeStaleCaches } from "./bytecode.ts";
 import { interpreterOf } from "./environment.ts";
 import { importRootOf } from "./imports.ts";
@@ -139,7 +143,7 @@ function framesOf(lines: readonly string[]): Frame[] {
  * frames, so only the source line shows that a thread is taking one.
  */
 function waitOf(lines: readonly string[]): Wait | undefined {
-  const [frame, called] = borderOf(framesOf(lines));
+  const [frame, called] = findInnermostOwnFrame(framesOf(lines));
   if (frame === undefined) return undefined;
   // Only a semaphore has a frame called "acquire", and idle workers wait for
   // semaphores.

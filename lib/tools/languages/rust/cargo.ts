@@ -4,7 +4,8 @@
  */
 import { dirname, join, sep } from "node:path";
 import type { Source } from "../runtime.ts";
-import { BuildFailure, onlyProgram } from "../shared/toolchain.ts";
+import { onlyProgram } from "../shared/program_errors.ts";
+import { BuildFailure } from "../shared/toolchain.ts";
 
 /** Cargo's message about a program that it has built. Macros may print to stdout, too. */
 const ARTIFACT = /\{"reason":"compiler-artifact".*"executable":".*/g;

@@ -18,7 +18,8 @@ import { textOf } from "../shared/folders.ts";
 import { LIBRARY } from "../shared/native_frames.ts";
 import type { LineCounts } from "../shared/observer.ts";
 import type { Place } from "../shared/place.ts";
-import { BuildFailure, ProgramError, runTool } from "../shared/toolchain.ts";
+import { ProgramError } from "../shared/program_errors.ts";
+import { BuildFailure, runTool } from "../shared/toolchain.ts";
 import { FOREIGN } from "./stacks.ts";
 
 /** `llvm-cov` prints a negative count as a number above this. */

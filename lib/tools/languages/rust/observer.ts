@@ -12,11 +12,11 @@ import { framesAt } from "../shared/native_frames.ts";
 import type { Report, Stack } from "../shared/observer.ts";
 import { countsOf } from "./counts.ts";
 import {
+  findRunningStack,
+  findWaitingStacks,
   FUNCTION_START,
-  runningOf,
   senderOf,
   type Thread,
-  waitingOf,
 } from "./stacks.ts";
 
 /** The kinds of records, which are numbered from 1. */
@@ -68,7 +68,7 @@ async function translate(
   const framesOf = ({ addresses }: Entry) =>
     addresses.flatMap((address) => frames.get(address) ?? []);
   const threads = threadsIn(entries, framesOf);
-  const running = runningOf(threads);
+  const running = findRunningStack(threads);
   // A thread that computes may stand between two lines, which would hide its unfinished call.
   const profile = running
     ? undefined
@@ -84,7 +84,7 @@ async function translate(
     runtime: "Rust",
     builtMs: statSync(program.bin).mtimeMs,
     ...writesIn(entries, framesOf),
-    waiting: waitingOf(threads),
+    waiting: findWaitingStacks(threads),
     running,
     counts,
     needsTool: profile && !counts ? NEEDS_LLVM : undefined,

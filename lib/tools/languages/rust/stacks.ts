@@ -58,7 +58,7 @@ export function senderOf(frames: readonly Frame[]): Stack {
 }
 
 /** Returns the user's calls in each thread that is stuck. */
-export function waitingOf(threads: readonly Thread[]): Stack[] {
+export function findWaitingStacks(threads: readonly Thread[]): Stack[] {
   return threads.filter(isStuck).map(({ frames }) => ownCalls(frames));
 }
 
@@ -67,7 +67,9 @@ export function waitingOf(threads: readonly Thread[]): Stack[] {
  * in several functions, any of them may be the one that loops, so it returns
  * `undefined`.
  */
-export function runningOf(threads: readonly Thread[]): Stack | undefined {
+export function findRunningStack(
+  threads: readonly Thread[],
+): Stack | undefined {
   const stacks = threads
     .filter(({ frames, isBlocked }) =>
       !isBlocked && !IDLE.test(libraryCalls(frames))

@@ -9,7 +9,7 @@ export const END_OF_STACKS =
   "gyre: made a system call fail on purpose, to get the stacks above";
 
 /** Returns the user's innermost frame, and the frame that it has called. */
-export function borderOf<T extends Frame>(
+export function findInnermostOwnFrame<T extends Frame>(
   frames: readonly T[],
 ): [own: T | undefined, called: T | undefined] {
   const at = frames.findIndex(({ isOwn }) => isOwn);

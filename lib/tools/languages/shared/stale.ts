@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { dirname, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
 import { changedMs, nearestWith } from "./folders.ts";
-import { stepOf } from "./toolchain.ts";
+import { stepOf } from "./program_errors.ts";
 
 /** Files whose times are this close, in ms, were copied together. */
 const COPY_MS = 50;

@@ -1,5 +1,5 @@
 /** Opens the clusters that one leak check needs, and closes them together. */
-import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
+import { findNodeError } from "../../diagnosis/analysis/node_error.ts";
 import type { LeakOptions } from "../sample.ts";
 import type { LeakResult, NoVerdict } from "../verdict.ts";
 import { Cluster } from "./cluster.ts";
@@ -47,7 +47,9 @@ export class ClusterGroup {
     // If opening fails, the caller that asked for the cluster gets the error.
     await this.#opening?.catch(() => {});
     const log = this.#clusters[0]?.log ?? [];
-    const errors = this.#clusters.map(({ errors }) => errors).find(nodeErrorOf);
+    const errors = this.#clusters.map(({ errors }) => errors).find(
+      findNodeError,
+    );
     let stacks: Evidence["stacks"];
     for (const cluster of this.#clusters.toReversed()) {
       const ownStacks = await cluster.stopAndTakeStacks();

@@ -13,7 +13,7 @@ import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import type { Invocation } from "../invocation.ts";
 import { LOGO, page } from "./page.ts";
-import { hiderOf } from "./secrets.ts";
+import { createHider } from "./secrets.ts";
 
 /** A screen of 1366 × 768 px. */
 const LAPTOP = {
@@ -115,7 +115,7 @@ export function reportHtml(report: Report): string {
 ${sections}<script>${script}</script>`;
   const title = plainText(word ? `${word}: ${headline}` : headline);
   const css = EMBEDDED["pages/report.css"] + style;
-  const hide = hiderOf(invocation);
+  const hide = createHider(invocation);
   return hide
     ? page(hide(title), mapText(body.text, hide), css)
     : page(title, body.text, css);

@@ -7,8 +7,8 @@ import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { endsOf } from "../../diagnosis/selection.ts";
-import type { LogLine } from "../../diagnosis/words/event_words.ts";
+import { listParticipants } from "../../diagnosis/selection.ts";
+import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -82,7 +82,10 @@ export function focusOf(
     // A long test's last messages were not kept, so the failure may be after them.
     startMs: Math.min(firstMs, table.messages.at(-1)?.sentMs ?? Infinity),
     lanes: [
-      ...new Set([...entries.map(({ node }) => node), ...endsOf(marked)]),
+      ...new Set([
+        ...entries.map(({ node }) => node),
+        ...listParticipants(marked),
+      ]),
     ],
   };
 }

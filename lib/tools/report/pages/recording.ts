@@ -1,7 +1,7 @@
 /** Chooses the messages and log lines that a report's player shows. */
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import { excerpt } from "../../../util/shorten.ts";
-import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
+import { type LogLine, logText } from "../../diagnosis/words/log_lines.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Hide } from "./secrets.ts";

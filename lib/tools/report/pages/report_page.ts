@@ -16,7 +16,7 @@ import { PLAIN } from "../terminal/verdict_colour.ts";
 import { drawCharts } from "./charts.ts";
 import { folded, type Report, reportHtml } from "./first_screen.ts";
 import { playerPart } from "./player.ts";
-import { hiderOf } from "./secrets.ts";
+import { createHider } from "./secrets.ts";
 import { storyScreen } from "./story_screen.ts";
 import { trafficParts } from "./traffic_part.ts";
 
@@ -42,7 +42,7 @@ export async function reportPage(
   const { result, options, logs, invocation, commands, repeat } = context;
   const { diagnosis } = run;
   const screen = await storyScreen(run, invocation);
-  const hide = hiderOf(invocation);
+  const hide = createHider(invocation);
   const conflict = conflictPart(repeat ?? result, diagnosis.story);
   const playerTitle = repeat ? "All messages of the first run" : "All messages";
   const player = playerPart(

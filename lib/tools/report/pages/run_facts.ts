@@ -2,7 +2,7 @@
  * Describes a stored run for the list of `gyre serve`: its program, its command
  * and its challenge.
  */
-import type { StoredLeaks, StoredResults } from "../store/store.ts";
+import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
 /** The texts that identify a run in the list. */
 export interface RunFacts {

@@ -13,10 +13,10 @@ import {
   leakEnding,
   type StoredLeaks,
   type StoredResults,
-  type StoredRun,
-} from "../store/store.ts";
+} from "../store/results.ts";
+import type { StoredRun } from "../store/store.ts";
 import { FIGURES, figureText } from "../text/limits_table.ts";
-import { serviceFaultOf } from "../text/service_fault.ts";
+import { describeServiceFault } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
 import { describeRun } from "./run_facts.ts";
 
@@ -108,7 +108,7 @@ function leakWords(
   { verdict, needsSilentService, question }: StoredLeaks,
 ): string {
   return needsSilentService
-    ? `leak, but only if a service ${serviceFaultOf(question)}`
+    ? `leak, but only if a service ${describeServiceFault(question)}`
     : LEAK_WORDS[verdict];
 }
 

@@ -41,7 +41,7 @@ export function findSecrets(
 }
 
 /** Returns a function that hides the secrets, or `undefined` if there are none. */
-export function hiderOf(variables: Variables): Hide | undefined {
+export function createHider(variables: Variables): Hide | undefined {
   const secrets = findSecrets(variables);
   if (secrets.length === 0) return undefined;
   const parts = new Set(

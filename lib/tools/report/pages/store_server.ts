@@ -10,7 +10,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "../../../util/describe_error.ts";
-import { readResults, storedRuns } from "../store/store.ts";
+import { readResults } from "../store/results.ts";
+import { storedRuns } from "../store/store.ts";
 import { filesPage, runsPage } from "./runs_page.ts";
 
 const HTML = "text/html; charset=utf-8";

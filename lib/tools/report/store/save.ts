@@ -11,7 +11,7 @@ import { dirname, join, relative } from "node:path";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 import { storedMark } from "../../diagnosis/marks.ts";
-import type { FoundLines } from "../../diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../diagnosis/story/create_story.ts";
 import {
   type FileCounts,
   FILES_FOLDER,
@@ -26,7 +26,8 @@ import type { NextSteps } from "../terminal/command_result.ts";
 import { nextCommands } from "../terminal/details.ts";
 import { readLogEnds } from "./log_ends.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
-import { isDiskFull, type StoredResults, writeResults } from "./store.ts";
+import { type StoredResults, writeResults } from "./results.ts";
+import { isDiskFull } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 
 /** A run, with the facts that only its files need. */

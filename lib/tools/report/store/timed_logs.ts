@@ -5,7 +5,7 @@
 import {
   type LogLine,
   repeatsMessage,
-} from "../../diagnosis/words/event_words.ts";
+} from "../../diagnosis/words/log_lines.ts";
 import type { TestResult } from "../../runner/result.ts";
 
 /**

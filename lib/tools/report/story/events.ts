@@ -41,7 +41,7 @@ export interface TimelineEvent {
 }
 
 /** Returns the messages, periods and log lines of a story, in the order of time. */
-export function timelineOf(
+export function buildTimeline(
   { arrows, periods, asides }: Pick<Story, "arrows" | "periods" | "asides">,
 ): TimelineEvent[] {
   return [

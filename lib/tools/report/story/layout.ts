@@ -10,7 +10,7 @@ import { statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { essentialEvents, reservedRows } from "../evidence/timeline.ts";
 import { firstLines, shortTimeline } from "./fit.ts";
-import { openingOf } from "./opening.ts";
+import { listOpeningLines } from "./opening.ts";
 import { type Parts, renderParts, terminalLines } from "./parts.ts";
 import { rowsOf, SCREEN, sentenceRows, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
@@ -55,7 +55,7 @@ function hasOnlyCaveats({ isComplete, hasLookedForLines }: Story): boolean {
  */
 function fitEvidence(run: Diagnosed, parts: Parts, style: Style): Evidence {
   const { below = USUAL_END, rows: height = 0 } = style;
-  const opening = statementLines(openingOf(run));
+  const opening = statementLines(listOpeningLines(run));
   const roomForSource = (evidence: Omit<Evidence, "source">) => {
     // The one row of this empty source is left for the shell's prompt.
     const lines = joinParts(parts, { ...evidence, source: [""] });

@@ -9,7 +9,7 @@ import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Statement } from "../../diagnosis/words/note.ts";
 import {
   challengeLines,
-  costOf,
+  describeCost,
   inflatedNotes,
   lateLines,
   shortfallNotes,
@@ -21,7 +21,7 @@ const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
 
 /** Returns the opening lines of a run's verdict. */
-export function openingOf(run: Diagnosed): Statement[] {
+export function listOpeningLines(run: Diagnosed): Statement[] {
   const { headline: { line }, opening, isSearch } = run.diagnosis.story;
   if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
   const lines = run.passed ? passLines(run) : shortfallLines(run);
@@ -31,7 +31,7 @@ export function openingOf(run: Diagnosed): Statement[] {
 function passLines(run: Diagnosed): Statement[] {
   const { headline: { line }, opening } = run.diagnosis.story;
   return [
-    `${line}. ${costOf(run)}`,
+    `${line}. ${describeCost(run)}`,
     ...figureTable(run),
     ...lateLines(run),
     ...shortfallNotes(run, { isSearch: false }),
@@ -48,7 +48,7 @@ function shortfallLines(run: Diagnosed): Statement[] {
   const reasons = run.limits.every(({ met }) => met)
     ? [`${line}, but --strict allows no such hints:`, ...opening, ...table]
     : [`${line}, ${but}:`, ...table, ...opening];
-  return [...reasons, ...inflatedLines(run), costOf(run)];
+  return [...reasons, ...inflatedLines(run), describeCost(run)];
 }
 
 /**

@@ -15,7 +15,7 @@ import { chooseNotes } from "../evidence/notes.ts";
 import { withoutForeignCode } from "../evidence/shareable.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { contrastRows } from "./contrast_rows.ts";
-import { type TimelineEvent, timelineOf } from "./events.ts";
+import { buildTimeline, type TimelineEvent } from "./events.ts";
 import { type SourceRoom, sourceRows } from "./source_rows.ts";
 import { sentenceRows, type Style } from "./style.ts";
 
@@ -78,7 +78,7 @@ export function renderParts(
     details: isComplete ? [] : detailRows(story, style),
     cause: renderNotes(notes.cause),
     timelineHeading: title ? [`${title}: ${size}`] : [],
-    events: isComplete ? [] : timelineOf(story),
+    events: isComplete ? [] : buildTimeline(story),
     facts: renderNotes(notes.facts),
     uncaught: renderNotes(notes.uncaught),
     source: (room) => sourceRows(story, sources, room, style),

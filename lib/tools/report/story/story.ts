@@ -10,12 +10,12 @@ import { statementLines } from "../../diagnosis/words/note.ts";
 import { readSources } from "../../source/own_source.ts";
 import type { Sources } from "../../source/sources.ts";
 import { layOutStory, layOutWithin } from "./layout.ts";
-import { openingOf } from "./opening.ts";
+import { listOpeningLines } from "./opening.ts";
 import type { Style } from "./style.ts";
 
 /** Returns a run's whole verdict: its opening and its story. */
 export function verdictText(run: Diagnosed, style: Style): string[] {
-  const [first = "", ...rest] = statementLines(openingOf(run));
+  const [first = "", ...rest] = statementLines(listOpeningLines(run));
   return [
     withWarning(first, endingOf(run)),
     ...rest,

@@ -4,7 +4,7 @@ import { findReservation } from "../../diagnosis/analysis/reservations.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { statementLines } from "../../diagnosis/words/note.ts";
-import { openingOf } from "../story/opening.ts";
+import { listOpeningLines } from "../story/opening.ts";
 import { storyLines } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
 import {
@@ -26,7 +26,7 @@ export function diagnosedResult(json: Diagnosed): RunResult {
     kind: "run",
     ending: endingOf(json),
     summary: story.headline.row,
-    lines: openingOf(json),
+    lines: listOpeningLines(json),
     json,
     nodeError,
     isVerbose: false,

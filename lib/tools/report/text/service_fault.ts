@@ -9,7 +9,7 @@
  * @param question The fault that `gyre leaks` has tried: "late" replies,
  * "repeated" replies, or else lost replies.
  */
-export function serviceFaultOf(question: string | undefined): string {
+export function describeServiceFault(question: string | undefined): string {
   if (question === "late") return "answers late";
   return question === "repeated" ? "answers twice" : "doesn't answer";
 }

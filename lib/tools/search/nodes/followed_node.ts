@@ -4,7 +4,7 @@
  * which locates the hang when a stalled seed is run again.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
+import { fileAndLine } from "../../diagnosis/words/place_words.ts";
 import { idOf } from "../../../core/node/hooks.ts";
 import { type AnyNode, Node } from "../../../core/node/node.ts";
 import type {

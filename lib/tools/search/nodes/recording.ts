@@ -1,7 +1,7 @@
 /** Records the trace and the log of a running simulation. */
 import { LOG_LEVELS } from "../../../core/node/options.ts";
 import type { LogEntry, LogLevel } from "../../../testing/sim/mod.ts";
-import type { LogLine } from "../../diagnosis/words/event_words.ts";
+import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import { LoggedMistakes } from "../../runner/logged_mistakes.ts";
 import type { SimulationObserver } from "./observer.ts";

@@ -10,7 +10,7 @@ import { Supervisor } from "./supervisor.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { TestRun } from "../../runner/run.ts";
-import type { LogLine } from "../../diagnosis/words/event_words.ts";
+import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 
 /** The number of log lines that are kept for each node, at least. */
 const KEPT_LINES = 10_000;

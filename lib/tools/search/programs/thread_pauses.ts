@@ -21,7 +21,7 @@ import {
 } from "../../process/lock_experiment.ts";
 import type { Machine, ProcessOptions } from "../../process/machine.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { runtimesOf } from "../../source_lines/observable.ts";
+import { listObservableRuntimes } from "../../source_lines/observable.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { memoized } from "../../../util/memoized.ts";
 
@@ -53,7 +53,7 @@ type Loader = (env: Variables, plan: PausePlan) => Variables;
  * reading the program for each run would be too slow.
  */
 const mayBePython = memoized((bin: string) =>
-  runtimesOf(bin, undefined).includes(python)
+  listObservableRuntimes(bin, undefined).includes(python)
 );
 
 /** The pauses of one run. */

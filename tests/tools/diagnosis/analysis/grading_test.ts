@@ -9,7 +9,7 @@ import {
 import { isClearMiss } from "../../../../lib/tools/diagnosis/analysis/lag.ts";
 import type { Reservation } from "../../../../lib/tools/diagnosis/analysis/reservations.ts";
 import { gradeOf } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
-import { limitsOf } from "../../../../lib/tools/diagnosis/analysis/summary_of.ts";
+import { findApplicableLimits } from "../../../../lib/tools/diagnosis/analysis/summarize.ts";
 import { examine } from "../../../../lib/tools/diagnosis/examine.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
@@ -47,7 +47,10 @@ Deno.test("limits: a figure must be below its limit", () => {
 Deno.test("limits: they don't apply to a short or an invalid run, or with faults", () => {
   assertEquals(summarize({ isShort: true }).limits, []);
   assertEquals(summarize({ outcome: "invalid" }).limits, []);
-  assertEquals(limitsOf(challenge, { nemesis: ["partition"] }), undefined);
+  assertEquals(
+    findApplicableLimits(challenge, { nemesis: ["partition"] }),
+    undefined,
+  );
 });
 
 Deno.test("limits: fewer requests or a longer recovery inflate the messages per operation", () => {

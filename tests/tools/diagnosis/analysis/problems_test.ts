@@ -3,23 +3,23 @@ import { notEqual } from "node:assert";
 import { assertEquals } from "@std/assert";
 import type { Finding } from "../../../../lib/testing/checkers/history.ts";
 import {
-  deadThreadOf,
-  ownErrorOf,
+  findDeadThread,
+  findOwnError,
 } from "../../../../lib/tools/diagnosis/analysis/node_error.ts";
 import {
-  loggedErrorOf,
-  natureOf,
-  problemsOf,
+  findLoggedError,
+  listProblems,
   silentNode,
+  toFailureKey,
 } from "../../../../lib/tools/diagnosis/analysis/problems.ts";
 import { findRemedy } from "../../../../lib/tools/diagnosis/analysis/remedies.ts";
 import { findSilences } from "../../../../lib/tools/diagnosis/analysis/silences.ts";
 import {
-  firstStuck,
-  stuckNodes,
-  stuckOf,
+  findStuckNodes,
+  findTellingStacks,
+  listStuckStacks,
 } from "../../../../lib/tools/diagnosis/analysis/stuck.ts";
-import { caseOf } from "../../../../lib/tools/diagnosis/case.ts";
+import { buildCase } from "../../../../lib/tools/diagnosis/case.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { historyOf, type Step } from "../../../testing/checkers/history.ts";
 import {
@@ -47,7 +47,7 @@ Deno.test("problems: a type of request that never succeeded comes first", () => 
     finding({ kind: "none-succeeded" }),
   ];
   assertEquals(
-    problemsOf(resultOf(undefined, { findings })).map(({ kind }) => kind),
+    listProblems(resultOf(undefined, { findings })).map(({ kind }) => kind),
     ["none-succeeded", "wrong-value"],
   );
 });
@@ -81,7 +81,7 @@ Deno.test("problems: a logged error counts only if a reply is missing, and prefe
     facts: Partial<Finding>,
     changes: Partial<TestResult> = {},
   ) =>
-    loggedErrorOf(
+    findLoggedError(
       resultOf(undefined, { findings: [finding(facts)], warnings, ...changes }),
     );
   const kind = "no-final-read";
@@ -96,11 +96,11 @@ Deno.test("problems: a logged error counts only if a reply is missing, and prefe
 
 Deno.test("problems: the nature of a failure ignores numbers, but not the types in a malformed reply", () => {
   const ofCrash = (text: string) =>
-    natureOf(resultOf(undefined, crashed(text)));
+    toFailureKey(resultOf(undefined, crashed(text)));
   assertEquals(ofCrash("at 0xc0f, line 12"), ofCrash("at 0xab, line 3"));
   notEqual(ofCrash("nil map"), ofCrash("nil pointer"));
   const ofReply = (value: unknown) =>
-    natureOf(
+    toFailureKey(
       resultOf(undefined, {
         rejections: [rejection({ kind: "malformed-reply", values: [value] })],
       }),
@@ -116,7 +116,7 @@ Deno.test("problems: a dead thread leads only a failed run of a search without w
     endsThread: true,
   } as const;
   const deadWith = (changes: Partial<TestResult>) =>
-    deadThreadOf(
+    findDeadThread(
       resultOf(undefined, {
         outcome: "invalid",
         isShort: true,
@@ -134,7 +134,7 @@ Deno.test("problems: a dead thread leads only a failed run of a search without w
 
 Deno.test("problems: an exit that Gyre has caused is not the node's error", () => {
   const errorWith = (changes: Partial<TestResult>) =>
-    ownErrorOf(resultOf(undefined, { ...crashed("boom"), ...changes }));
+    findOwnError(resultOf(undefined, { ...crashed("boom"), ...changes }));
   assertEquals(errorWith({}), { text: "boom", isCrash: true });
   assertEquals([
     errorWith({ looping: "n0" }),
@@ -144,15 +144,24 @@ Deno.test("problems: an exit that Gyre has caused is not the node's error", () =
 
 Deno.test("stuck: a single unanswered request counts only if it is final, or a thread waits for a lock", () => {
   const stuck = { nodes: ["n0"], waitsForLock: false };
-  assertEquals(stuckOf(resultOf(hang)), undefined);
-  assertEquals(stuckOf(resultOf((run) => [hang(run), hang(run)])), stuck);
-  assertEquals(stuckOf(resultOf((run) => hang(run, { final: true }))), stuck);
-  assertEquals(stuckOf(resultOf(hang, { stacks: [lockedStacks("n0")] })), {
-    ...stuck,
-    waitsForLock: true,
-  });
+  assertEquals(findStuckNodes(resultOf(hang)), undefined);
   assertEquals(
-    stuckOf(resultOf(hang, { stacks: [lockedStacks("n1")] })),
+    findStuckNodes(resultOf((run) => [hang(run), hang(run)])),
+    stuck,
+  );
+  assertEquals(
+    findStuckNodes(resultOf((run) => hang(run, { final: true }))),
+    stuck,
+  );
+  assertEquals(
+    findStuckNodes(resultOf(hang, { stacks: [lockedStacks("n0")] })),
+    {
+      ...stuck,
+      waitsForLock: true,
+    },
+  );
+  assertEquals(
+    findStuckNodes(resultOf(hang, { stacks: [lockedStacks("n1")] })),
     undefined,
   );
 });
@@ -160,11 +169,11 @@ Deno.test("stuck: a single unanswered request counts only if it is final, or a t
 Deno.test("stuck: a fault or an ignored node excuses missing replies", () => {
   const twice: Script = (run) => [hang(run), hang(run)];
   assertEquals(
-    stuckOf(resultOf(twice, { causedFaults: [crashFault("n0", 0, 1)] })),
+    findStuckNodes(resultOf(twice, { causedFaults: [crashFault("n0", 0, 1)] })),
     undefined,
   );
   assertEquals(
-    stuckOf(resultOf(twice, { rejections: [rejection()] })),
+    findStuckNodes(resultOf(twice, { rejections: [rejection()] })),
     undefined,
   );
 });
@@ -173,10 +182,13 @@ Deno.test("stuck: in an invalid run, only a deadlock that left no final reply le
   const finals: Script = (run) =>
     ["n10", "n2"].map((node) => hang(run, { node, final: true }));
   const locked = { outcome: "invalid", stacks: [lockedStacks("n2")] } as const;
-  assertEquals(stuckOf(resultOf(finals, locked))?.nodes, ["n2", "n10"]);
-  assertEquals(stuckOf(resultOf(finals, { outcome: "invalid" })), undefined);
+  assertEquals(findStuckNodes(resultOf(finals, locked))?.nodes, ["n2", "n10"]);
   assertEquals(
-    stuckOf(
+    findStuckNodes(resultOf(finals, { outcome: "invalid" })),
+    undefined,
+  );
+  assertEquals(
+    findStuckNodes(
       resultOf(
         (run) => [finals(run), run.operation({ f: "read", final: true })],
         locked,
@@ -185,7 +197,7 @@ Deno.test("stuck: in an invalid run, only a deadlock that left no final reply le
     undefined,
   );
   assertEquals(
-    stuckOf(resultOf((run) => hang(run, { node: "n2" }), locked)),
+    findStuckNodes(resultOf((run) => hang(run, { node: "n2" }), locked)),
     undefined,
   );
 });
@@ -200,7 +212,9 @@ Deno.test("stuck: after faults, only the problem's node and those that missed a 
   ];
   const stacks = ["n0", "n1", "n2"].map((node) => lockedStacks(node));
   const nodesWith = (changes: Partial<TestResult>) =>
-    stuckNodes(resultOf(script, { findings: [finding()], stacks, ...changes }))
+    listStuckStacks(
+      resultOf(script, { findings: [finding()], stacks, ...changes }),
+    )
       .map(({ node }) => node);
   const causedFaults = [crashFault("n0", 0, 1)];
   assertEquals(nodesWith({}), ["n2", "n0", "n1"]);
@@ -219,7 +233,7 @@ Deno.test("stuck: the stacks of a loop say most, and then those of a wait", () =
     lockedStacks("n2"),
   ];
   const firstWith = (changes: Partial<TestResult>) =>
-    firstStuck(resultOf(undefined, { stacks, ...changes }))?.node;
+    findTellingStacks(resultOf(undefined, { stacks, ...changes }))?.node;
   const rejections = [rejection()];
   assertEquals([
     firstWith({}),
@@ -260,7 +274,7 @@ Deno.test("silences: the three longest are returned", () => {
 });
 
 const remedyIn = (script: Script, changes: Partial<TestResult>) =>
-  findRemedy(caseOf(resultOf(script, changes)))?.kind;
+  findRemedy(buildCase(resultOf(script, changes)))?.kind;
 
 Deno.test("remedies: error 20 needs an empty start after a read, and a new key after a cas", () => {
   const refused = (type: string): Script => (run) =>

@@ -1,12 +1,12 @@
 /** The facts that qualify a pass. */
 import { assertEquals } from "@std/assert";
 import {
+  listReservations,
   type PassFacts,
-  reservationsOf,
 } from "../../../../lib/tools/diagnosis/analysis/reservations.ts";
 
 const reservationsWith = (facts: Partial<PassFacts>) =>
-  reservationsOf({
+  listReservations({
     workload: "echo",
     challenge: undefined,
     hints: 0,

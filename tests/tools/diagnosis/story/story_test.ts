@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { diagnose } from "../../../../lib/tools/diagnosis/diagnose.ts";
 import type { EndedRun } from "../../../../lib/tools/diagnosis/examine.ts";
 import type { Arrow } from "../../../../lib/tools/diagnosis/story/story.ts";
-import type { FoundLines } from "../../../../lib/tools/diagnosis/story/story_of.ts";
+import type { FoundLines } from "../../../../lib/tools/diagnosis/story/create_story.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { testCommand } from "../../../support/test_command.ts";
 import { endedRun } from "../../../support/verdict_lines.ts";

@@ -8,7 +8,7 @@ import {
 import { selectPeriods } from "../../../../lib/tools/diagnosis/story/periods.ts";
 import { listUnchecked } from "../../../../lib/tools/diagnosis/story/unchecked.ts";
 import { wholeRunLines } from "../../../../lib/tools/diagnosis/story/whole_run.ts";
-import type { LogLine } from "../../../../lib/tools/diagnosis/words/event_words.ts";
+import type { LogLine } from "../../../../lib/tools/diagnosis/words/log_lines.ts";
 import type { TestResult } from "../../../../lib/tools/runner/result.ts";
 import { tableOf } from "../../../../lib/tools/runner/trace.ts";
 import { testCommand } from "../../../support/test_command.ts";

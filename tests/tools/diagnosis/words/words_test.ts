@@ -5,7 +5,7 @@ import type {
   Summary,
 } from "../../../../lib/tools/diagnosis/analysis/summary.ts";
 import { stuckText } from "../../../../lib/tools/diagnosis/words/ending_words.ts";
-import { repeatsMessage } from "../../../../lib/tools/diagnosis/words/event_words.ts";
+import { repeatsMessage } from "../../../../lib/tools/diagnosis/words/log_lines.ts";
 import { fixText } from "../../../../lib/tools/diagnosis/words/fix_words.ts";
 import {
   gapText,
@@ -19,7 +19,7 @@ import {
 import { problemWords } from "../../../../lib/tools/diagnosis/words/problem_words.ts";
 import {
   challengeLines,
-  costOf,
+  describeCost,
   lateLines,
   requestCount,
   shortfallNotes,
@@ -27,6 +27,8 @@ import {
 import {
   fileAndLine,
   shortName,
+} from "../../../../lib/tools/diagnosis/words/place_words.ts";
+import {
   stacksLines,
   waitLines,
 } from "../../../../lib/tools/diagnosis/words/thread_lines.ts";
@@ -298,11 +300,11 @@ Deno.test("remarks: only a valid run of a challenge with limits is exempt from t
 
 Deno.test("remarks: the cost has the virtual time, and the size only requests that can be removed", () => {
   assertEquals(
-    costOf({ ...summary, durationMs: 450, virtualMs: 9600 }),
+    describeCost({ ...summary, durationMs: 450, virtualMs: 9600 }),
     "0 requests, 0.0 messages each, 10 s in 0.5 s.",
   );
   assertEquals(
-    costOf({ ...summary, durationMs: 2000, virtualMs: undefined }),
+    describeCost({ ...summary, durationMs: 2000, virtualMs: undefined }),
     "0 requests, 0.0 messages each, 2.0 s.",
   );
   assertEquals(

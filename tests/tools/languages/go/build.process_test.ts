@@ -15,10 +15,8 @@ import {
   replaceableRoot,
 } from "../../../../lib/tools/languages/go/wasm_library.ts";
 import type { Target } from "../../../../lib/tools/languages/runtime.ts";
-import {
-  BuildFailure,
-  NotOneProgram,
-} from "../../../../lib/tools/languages/shared/toolchain.ts";
+import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
+import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
 import { GO } from "../../../commands/folder.ts";
 import { fakeTools, folderWith, posixTest, sourceIn } from "../fakes.ts";
 

@@ -3,7 +3,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import { readCounters } from "../../../../lib/tools/languages/go/counters.ts";
-import { lineTableOf } from "../../../../lib/tools/languages/go/line_table.ts";
+import { readLineTable } from "../../../../lib/tools/languages/go/line_table.ts";
 import { observer } from "../../../../lib/tools/languages/go/observer.ts";
 import {
   folderWith,
@@ -119,13 +119,13 @@ Deno.test("Go's tables: an address has its line, and inlined calls come first", 
 });
 
 Deno.test("Go's tables: a frame has a size only within the code and its table", () => {
-  const table = lineTableOf(memoryWith())!;
+  const table = readLineTable(memoryWith())!;
   assertEquals(
     [TEXT - 1, TEXT, SEND + 23, SEND + 24].map((at) => table.frameSizeAt(at)),
     [undefined, 8, 16, -1],
   );
   assertEquals(
-    lineTableOf(memoryWith({}, 1 << 16))!.frameSizeAt(TEXT + (64 << 16)),
+    readLineTable(memoryWith({}, 1 << 16))!.frameSizeAt(TEXT + (64 << 16)),
     16,
   );
 });
@@ -136,7 +136,7 @@ Deno.test("Go's tables: an unknown format gives no reader", () => {
     undefined,
   );
   assertThrows(
-    () => lineTableOf(memoryWith({ [AT.data]: ints(0, 2) })),
+    () => readLineTable(memoryWith({ [AT.data]: ints(0, 2) })),
     RangeError,
   );
 });

@@ -6,8 +6,8 @@ import {
   translate,
 } from "../../../../lib/tools/languages/javascript/report.ts";
 import {
+  mapOrigins,
   mappedFiles,
-  originsOf,
 } from "../../../../lib/tools/languages/javascript/source_map.ts";
 import { folderWith, posixTest, touch } from "../fakes.ts";
 
@@ -45,7 +45,7 @@ posixTest(
     const [file, source, newer] = ["a.js", "src/a.ts", "src/new.ts"].map((
       name,
     ) => join(folder, name)) as [string, string, string];
-    const origins = (mapUrl: string) => originsOf({ file, code: "", mapUrl });
+    const origins = (mapUrl: string) => mapOrigins({ file, code: "", mapUrl });
     touch(newer, 1);
     assertEquals(origins("a.map"), [
       [[0, source, 1], [16, source, 3], [17]],
@@ -70,11 +70,14 @@ posixTest(
   () => {
     const script = scriptWith("let a: T", "b");
     const { file } = script;
-    assertEquals(originsOf({ ...script, code: "let a   \nb//# sourceURL=x" }), [
-      [[0, file, 1], [4, file, 1]],
-      [[0, file, 2]],
-    ]);
-    assertEquals(originsOf({ ...script, code: "let a\n b" }), []);
+    assertEquals(
+      mapOrigins({ ...script, code: "let a   \nb//# sourceURL=x" }),
+      [
+        [[0, file, 1], [4, file, 1]],
+        [[0, file, 2]],
+      ],
+    );
+    assertEquals(mapOrigins({ ...script, code: "let a\n b" }), []);
   },
 );
 

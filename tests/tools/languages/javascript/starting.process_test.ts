@@ -3,7 +3,7 @@ import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join, relative } from "node:path";
 import { staleBuildOf } from "../../../../lib/tools/languages/javascript/compiled.ts";
 import { launch } from "../../../../lib/tools/languages/javascript/launch.ts";
-import { needsOf } from "../../../../lib/tools/languages/javascript/needs.ts";
+import { findNeeds } from "../../../../lib/tools/languages/javascript/needs.ts";
 import { observer } from "../../../../lib/tools/languages/javascript/observer.ts";
 import { probe } from "../../../../lib/tools/languages/javascript/probe.ts";
 import {
@@ -19,7 +19,7 @@ import { withPermissions } from "../../../../lib/tools/languages/javascript/wrap
 import {
   UnbuiltProgram,
   UnreadyProgram,
-} from "../../../../lib/tools/languages/shared/toolchain.ts";
+} from "../../../../lib/tools/languages/shared/program_errors.ts";
 import { folderWith, posixTest, touch, withVariables } from "../fakes.ts";
 
 const TSX = {
@@ -101,7 +101,7 @@ posixTest(
   "a script needs a runtime only if it uses that without a check",
   () => {
     const needs = (text: string) => {
-      const { deno, bun, commonJs } = needsOf(
+      const { deno, bun, commonJs } = findNeeds(
         join(
           folderWith({ "a.js": 'import "./b";', "b/index.js": text }),
           "a.js",
@@ -128,10 +128,13 @@ posixTest(
     );
     const text =
       'import "@s/a/x";\nconst b = require("b/y");\nimport "b";\nimport type T from "t";';
-    assertEquals(needsOf(join(folderWith({ "a.js": text }), "a.js")).packages, [
-      "@s/a",
-      "b",
-    ]);
+    assertEquals(
+      findNeeds(join(folderWith({ "a.js": text }), "a.js")).packages,
+      [
+        "@s/a",
+        "b",
+      ],
+    );
   },
 );
 

@@ -8,7 +8,7 @@ import { projects } from "../../../../lib/tools/languages/jvm/project.ts";
 import {
   ProgramError,
   UnreadyProgram,
-} from "../../../../lib/tools/languages/shared/toolchain.ts";
+} from "../../../../lib/tools/languages/shared/program_errors.ts";
 import {
   folderWith,
   ints,

@@ -5,10 +5,8 @@ import { join } from "node:path";
 import type { Target } from "../../../../lib/tools/languages/runtime.ts";
 import { compiler } from "../../../../lib/tools/languages/rust/build.ts";
 import { chooseProgram } from "../../../../lib/tools/languages/rust/cargo.ts";
-import {
-  BuildFailure,
-  NotOneProgram,
-} from "../../../../lib/tools/languages/shared/toolchain.ts";
+import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
+import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
 import {
   fakeTools,
   folderWith,

@@ -19,9 +19,9 @@ import {
   writesIn,
 } from "../../../../lib/tools/languages/rust/observer.ts";
 import {
-  runningOf,
+  findRunningStack,
+  findWaitingStacks,
   senderOf,
-  waitingOf,
 } from "../../../../lib/tools/languages/rust/stacks.ts";
 import { fakeTools, folderWith, ints, posixTest, sourceIn } from "../fakes.ts";
 
@@ -124,7 +124,7 @@ Deno.test("Rust: a loop is reported only if all busy threads are in one function
     isBlocked: true,
   }, thread(library("x"))];
   assertEquals(
-    runningOf([
+    findRunningStack([
       ...idle,
       thread(own("f", 3), library("park")),
       thread(own("f", 4)),
@@ -132,8 +132,8 @@ Deno.test("Rust: a loop is reported only if all busy threads are in one function
     3,
   );
   assertEquals([
-    runningOf(idle),
-    runningOf([thread(own("f")), thread(own("g"))]),
+    findRunningStack(idle),
+    findRunningStack([thread(own("f")), thread(own("g"))]),
   ], [undefined, undefined]);
 });
 
@@ -147,7 +147,7 @@ posixTest("Rust: a blocked thread is stuck unless it waits for work", () => {
     const line = source.split("\n").findIndex((text) =>
       text.includes("// here")
     ) + 1;
-    return waitingOf([{
+    return findWaitingStacks([{
       frames: [library(call), own(name, line, file)],
       isBlocked,
       readsInput,

@@ -20,12 +20,14 @@ import {
   staleBuild,
 } from "../../../../lib/tools/languages/shared/stale.ts";
 import {
-  BuildFailure,
   NotOneProgram,
   onlyProgram,
   ProgramError,
-  runTool,
   UnreadyProgram,
+} from "../../../../lib/tools/languages/shared/program_errors.ts";
+import {
+  BuildFailure,
+  runTool,
 } from "../../../../lib/tools/languages/shared/toolchain.ts";
 import { fakeProcesses } from "../../system/fake_processes.ts";
 import {

@@ -2,7 +2,7 @@
  * Writes the text of a leak that was found by probes, which report the memory
  * of each site (usually a source line).
  */
-import { serviceFaultOf } from "../../../report/text/service_fault.ts";
+import { describeServiceFault } from "../../../report/text/service_fault.ts";
 import { amount, counted, rounded } from "../../amounts.ts";
 import type { LeakStatement, LeakText } from "../../statement.ts";
 import type { ByLine, GrownSite, Leak } from "../../verdict.ts";
@@ -41,7 +41,9 @@ export function describeLeak(leak: Leak, run: ByLine, shown: Shown): LeakText {
   }
   let label = "Leak";
   if (leak.needsSilentService) {
-    label = `Leak, but only if a service ${serviceFaultOf(shown.question)}`;
+    label = `Leak, but only if a service ${
+      describeServiceFault(shown.question)
+    }`;
     const usually = isAboutReplies(shown.question)
       ? "In the challenges, services answer promptly and once"
       : "Maelstrom's services always answer";

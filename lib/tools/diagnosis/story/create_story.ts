@@ -12,10 +12,15 @@ import { repeatErrorNotes } from "../stacks/errors.ts";
 import type { StackedRun } from "../stacks/rule.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
 import { capitalized, createHeadline } from "../words/headline.ts";
-import { type Note, notesOf, onlyIn, type Statement } from "../words/note.ts";
+import {
+  createNotes,
+  type Note,
+  onlyIn,
+  type Statement,
+} from "../words/note.ts";
 import {
   challengeLines,
-  costOf,
+  describeCost,
   inflatedNotes,
   lateLines,
   requestCount,
@@ -146,9 +151,11 @@ function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
     ...inflatedNotes(summary.inflated),
     ...programNotes(options),
   ]);
-  const unofficial = notesOf("unofficial", ...challengeLines(summary));
+  const unofficial = createNotes("unofficial", ...challengeLines(summary));
   if (!search) {
-    const lag = summary.failure ? [] : notesOf("lag", ...lateLines(summary));
+    const lag = summary.failure
+      ? []
+      : createNotes("lag", ...lateLines(summary));
     return [...remarks, ...lag, ...unofficial];
   }
   remarks.push(...search.remarks ?? []);
@@ -180,5 +187,5 @@ function listExtras(run: Examination, { search, logs }: EndedRun): string[] {
   }
   return summary.failure || summary.verdict === "valid"
     ? []
-    : [costOf(summary)];
+    : [describeCost(summary)];
 }

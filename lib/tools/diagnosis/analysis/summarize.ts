@@ -10,22 +10,23 @@ import {
   RECOVERY_SECONDS,
 } from "../../../testing/maelstrom/challenges.ts";
 import { findGap } from "../../../testing/maelstrom/gaps.ts";
+import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { classifySplit } from "../../runner/splits.ts";
-import { errorRepliesOf } from "./error_replies.ts";
+import { countErrorReplies } from "./error_replies.ts";
 import { computeFigures, type Figures } from "./figures.ts";
 import { findLateRun, isClearMiss, type LateRun } from "./lag.ts";
-import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
-import { stuckOf } from "./stuck.ts";
+import { countReplies, onlyMissing } from "./missing_replies.ts";
+import { findStuckNodes } from "./stuck.ts";
 import {
   type CheckedLimit,
   type ChosenChallenge,
   limitedFigures,
   type Summary,
 } from "./summary.ts";
-import { trafficOf } from "./traffic_figures.ts";
+import { analyseTraffic } from "./traffic_figures.ts";
 
 /**
  * The settings that affect how a test is graded and reported, but not how it
@@ -63,7 +64,7 @@ interface Circumstances {
  * Grades a test. The summary has no `hints` and no `reservations` yet: the
  * caller adds those.
  */
-export function summaryOf(
+export function summarizeTest(
   result: TestResult,
   options: TestOptions,
   grading: Grading,
@@ -88,12 +89,11 @@ export function summaryOf(
     : NO_LIMITS;
   const missed = limits.filter(({ met }) => !met);
 
-  const stuck = stuckOf(result);
+  const stuck = findStuckNodes(result);
   const failsStrictly = strict && (hasMistake || stuck !== undefined);
   const passesChecks = isValid && !failsStrictly;
   const isUndecided = passesChecks && missed.length > 0 &&
     missed.every(({ doubtful }) => doubtful);
-  const lacksSplit = isValid && classifySplit(result, options) === "unsplit";
   return {
     command,
     seed,
@@ -110,21 +110,30 @@ export function summaryOf(
     threadSwitch: result.threadSwitch,
     rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
     hints: [],
-    gap: isValid && tested
-      ? findGap(tested, result.history, nodeIds)
-      : undefined,
-    errorReplies: isValid ? errorRepliesOf(result) : undefined,
-    missingReplies: isValid ? onlyMissing(replyCountsOf(result)) : undefined,
-    lacksSplit: lacksSplit || undefined,
+    ...(isValid ? findWeaknesses(result, options, tested) : {}),
     stuck,
     figures,
-    traffic: trafficOf(result, nodeIds, { isSet: hasStableLatencies }),
+    traffic: analyseTraffic(result, nodeIds, { isSet: hasStableLatencies }),
     limits,
     inflated,
     late,
     undecided: isUndecided || undefined,
     durationMs: Math.round(durationMs),
     virtualMs: options.pace && Math.round(result.elapsedMs),
+  };
+}
+
+/** Finds the facts that make a valid run prove less than it should. */
+function findWeaknesses(
+  result: TestResult,
+  options: TestOptions,
+  workload: TestWorkload | undefined,
+): Pick<Summary, "gap" | "errorReplies" | "missingReplies" | "lacksSplit"> {
+  return {
+    gap: workload && findGap(workload, result.history, options.nodeIds),
+    errorReplies: countErrorReplies(result),
+    missingReplies: onlyMissing(countReplies(result)),
+    lacksSplit: classifySplit(result, options) === "unsplit" || undefined,
   };
 }
 
@@ -138,7 +147,7 @@ function judgeLimits(
   options: TestOptions,
   late: LateRun | undefined,
 ): Pick<Summary, "limits" | "inflated"> {
-  const official = limitsOf(challenge, options);
+  const official = findApplicableLimits(challenge, options);
   if (!challenge || !official) return NO_LIMITS;
   const all = checkLimits(figures, official, late);
   const inflated = inflatesMessages(options, challenge)
@@ -148,7 +157,7 @@ function judgeLimits(
 }
 
 /** Returns the limits of a challenge, unless a test has faults. */
-export function limitsOf(
+export function findApplicableLimits(
   challenge: ChosenChallenge | undefined,
   { nemesis }: Pick<TestOptions, "nemesis">,
 ): Limits | undefined {

@@ -1,0 +1,102 @@
+/**
+ * Checks whether an executable that the user has built is older than its
+ * source, so that Gyre can warn that a test ran old code.
+ */
+import { readFileSync } from "node:fs";
+import { basename, dirname, parse } from "node:path";
+import {
+  type BuildTool,
+  compilerCommand,
+  FOREIGN,
+  toolsFor,
+} from "./build_tools.ts";
+import type { StaleBuild } from "./runtime.ts";
+import { programFile, runtimeOf } from "./runtimes.ts";
+import { changedMs, pathsIn } from "./shared/folders.ts";
+import { isOlder, staleBuild } from "./shared/stale.ts";
+import {
+  builtMs,
+  executablesIn,
+  isExecutable,
+  isSourceOf,
+  ownFiles,
+  withoutOutput,
+} from "./executables.ts";
+
+/**
+ * Describes an executable that is older than its source. Returns `undefined` if
+ * it is up to date.
+ */
+export function staleExecutable(path: string): StaleBuild | undefined {
+  const { sources, command, root } = findSources(path);
+  if (!isOlder(path, sources, builtMs(path))) return undefined;
+  return staleBuild(path, command, root);
+}
+
+/** Returns the sources whose edits would outdate a program, and the command that would then build it. */
+function findSources(
+  path: string,
+): { sources: string[]; command?: string | undefined; root?: string } {
+  if (!isExecutable(path)) return { sources: listedSources(path) };
+  const { dir, name } = parse(path);
+  for (const tool of toolsFor(dir)) {
+    const edited = editedSince(path, tool);
+    if (edited.length === 0) continue;
+    const { command, root } = tool;
+    return { sources: keepAffecting(path, edited, root), command, root };
+  }
+  const source = pathsIn(dir).find((file) =>
+    FOREIGN.test(file) && parse(file).name === name
+  );
+  if (source === undefined) return { sources: [] };
+  return { sources: [source], command: compilerCommand(source), root: dir };
+}
+
+/** Returns the source files of a project that are newer than an executable. */
+function editedSince(
+  executable: string,
+  { root, sources }: BuildTool,
+): string[] {
+  const sinceMs = builtMs(executable);
+  // A build generates source in its output folders. Only bin/ may also hold the
+  // user's own source.
+  const isGenerated = (file: string) =>
+    withoutOutput(root, file) !== file && basename(dirname(file)) !== "bin";
+  return ownFiles(root).filter((file) =>
+    sources.test(file) && changedMs(file) > sinceMs && !isGenerated(file)
+  );
+}
+
+/**
+ * Keeps the edited files that may affect an executable. A build skips the programs
+ * that an edit doesn't affect, so a shared file counts only if no build has followed.
+ */
+function keepAffecting(
+  executable: string,
+  edited: readonly string[],
+  root: string,
+): string[] {
+  const built = executablesIn(root).map(({ path }) => path);
+  const isShared = (file: string) =>
+    !built.some((program) => isSourceOf(file, program));
+  const lastBuildMs = built.map(builtMs).reduce(
+    (a, b) => Math.max(a, b),
+    -Infinity,
+  );
+  return edited.filter((file) =>
+    isSourceOf(file, executable) ||
+    (changedMs(file) > lastBuildMs && isShared(file))
+  );
+}
+
+/** Returns the source files that a compiler has listed in a binary, or beside it. */
+function listedSources(path: string): string[] {
+  try {
+    const file = programFile(path, () => readFileSync(path));
+    const isBinary = file.has("\0");
+    if (!isBinary) return [];
+    return runtimeOf(file)?.sourcesOf?.(path, file) ?? [];
+  } catch {
+    return []; // it is a folder, or can't be read
+  }
+}
