@@ -5,6 +5,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorCode } from "../../util/describe_error.ts";
 import { shorten } from "../../util/shorten.ts";
 import type { RunProgram } from "../diagnosis/story/story.ts";
 import { shortName } from "../diagnosis/words/place_words.ts";
@@ -39,6 +40,8 @@ const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
  * reorder the text.
  */
 const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+/** The error codes for a path that exists, but can't be read. */
+const UNREADABLE_CODES: readonly string[] = ["EACCES", "EPERM", "ELOOP", "EIO"];
 
 /** Reads and outlines the files of some places, each of them once. */
 export function readSources(
@@ -87,10 +90,10 @@ export function readOwnSource(
       lines: text.replace(/\r?\n$/, "").split(/\r?\n/).map(printableLine),
       mayDiffer: builtMs === undefined,
     };
-  } catch {
-    // Quotes are optional, so a file that can't be read for any reason counts
-    // as missing.
-    return "missing";
+  } catch (error) {
+    // Quotes are optional, so no error may end the report.
+    const code = errorCode(error) ?? "";
+    return UNREADABLE_CODES.includes(code) ? "unreadable" : "missing";
   }
 }
 

@@ -24,7 +24,12 @@ export interface OutlinedSource extends SourceFile {
 }
 
 /** The reason why a file is not quoted. The lines of a `changed` file may have moved. */
-export type NoSource = "missing" | "foreign" | "large" | "changed";
+export type NoSource =
+  | "missing"
+  | "unreadable"
+  | "foreign"
+  | "large"
+  | "changed";
 
 /** A larger file is not quoted. */
 export const MAX_BYTES = 1_000_000;

@@ -82,6 +82,17 @@ test({
   },
 });
 
+test({
+  name: "a file that can't be read is not called missing",
+  ignore: Deno.build.os === "windows",
+  fn() {
+    // Unlike a missing permission, a link to itself also stops the user root.
+    const loop = join(folder, "loop.py");
+    Deno.symlinkSync(loop, loop);
+    assertEquals(kindOf(loop), "unreadable");
+  },
+});
+
 test("a file is not quoted if it is newer than the program that ran", () => {
   const file = write("age/main.go", "package main\n", HOUR_MS);
   const started = (bin: string) => ({ bin, named: { bin, args: [] } });
