@@ -44,6 +44,7 @@ import {
 } from "./selection.ts";
 import { classifyCall } from "./trail/calls.ts";
 
+/** The label of a message that the network has lost. */
 export const LOST: Label = { kind: "lost", text: "lost" };
 const NODE_CALL: Label = {
   kind: "node-call",

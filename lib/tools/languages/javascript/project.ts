@@ -12,6 +12,7 @@ import {
 } from "../shared/folders.ts";
 import { parseCommand } from "./start_script.ts";
 
+/** The names of Deno's configuration file. */
 export const DENO_MANIFESTS: readonly string[] = ["deno.json", "deno.jsonc"];
 const MANIFESTS = [...DENO_MANIFESTS, "package.json"];
 /** The files that show each package manager. The default is npm. */

@@ -12,12 +12,15 @@
 import type { Buffer } from "node:buffer";
 import type { Place } from "./place.ts";
 
+/** This variable names the folder for an observer's report. */
 export const REPORTS_VARIABLE = "GYRE_REPORTS";
 /** This variable is "1" if the report needs line counts. Without them, an observer may save time. */
 export const COUNTS_VARIABLE = "GYRE_COUNTS";
 /** This variable is "1" in real time. */
 export const REAL_TIME_VARIABLE = "GYRE_REAL_TIME";
+/** The file with which an observer announces itself, in real time. */
 export const WATCHING_FILE = "watching";
+/** The file with which Gyre asks for the report, in real time. */
 export const END_FILE = "end";
 /** An observer records no more output than this, in characters. */
 export const MAX_RECORDED = 100_000_000;

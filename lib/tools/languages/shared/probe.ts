@@ -13,10 +13,13 @@
  */
 import type { ProbeLine, Site } from "../runtime.ts";
 
+/** The start of each line that a probe writes. */
 export const PROBE_MARK = "gyre-probe\t";
+/** This variable names the file that a probe watches. */
 export const PROBE_VARIABLE = "GYRE_PROBE";
 /** The name of the file whose growth asks for a report. It is in the folder of the probes. */
 export const PROBE_FILE = "requests";
+/** The time between a probe's checks of that file. */
 export const PROBE_POLL_MS = 500;
 
 /**
