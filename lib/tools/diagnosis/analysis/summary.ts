@@ -1,7 +1,7 @@
 /**
  * The result of a test as plain data: the contents of `results.json`.
  * `Diagnosed` in ../diagnose.ts and `StoredResults` in
- * ../../report/store/store.ts add the file's other fields. Texts and values of
+ * ../../report/store/results.ts add the file's other fields. Texts and values of
  * more than 2,000 characters are shortened, but `messages.jsonl` has the whole
  * messages.
  */
