@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
   NO_WORDS,
-  testCommandOf,
+  readTestCommand,
 } from "../lib/commands/shared/test_options/options.ts";
 import { writeMessages } from "../lib/tools/report/store/messages_file.ts";
 import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
@@ -36,7 +36,7 @@ const messages = Array.from(
   { length: MESSAGES },
   (_, m) => messageOf(m, length),
 );
-const { options } = testCommandOf({ "node-count": NODES }, NO_WORDS, {
+const { options } = readTestCommand({ "node-count": NODES }, NO_WORDS, {
   bin: "",
   args: [],
 });

@@ -6,7 +6,7 @@ import {
   malformedChallenges,
   misplacedChallenge,
   requestFor,
-  requestOf,
+  singleRequest,
   takesValue,
   unknownChallenge,
   withFlags,
@@ -27,7 +27,7 @@ import { refusal, words } from "./helpers.ts";
 
 const parse = (line: string) =>
   [parseWithoutHelp(TEST, words(line)), words(line)] as const;
-const request = (line: string) => requestOf(...parse(line), true);
+const request = (line: string) => singleRequest(...parse(line), true);
 
 Deno.test("arguments: a challenge may follow the options, unless Maelstrom would pass it on", () => {
   const challenges = {
@@ -45,7 +45,7 @@ Deno.test("arguments: a challenge may follow the options, unless Maelstrom would
   for (const [line, id] of Object.entries(challenges)) {
     assertEquals(request(line).challenge, id, line);
   }
-  assertEquals(requestOf(...parse("--bin x 4")).challenge, "4");
+  assertEquals(singleRequest(...parse("--bin x 4")).challenge, "4");
   assertEquals(request("3c a --bin x").parsed.positionals, ["a"]);
 });
 

@@ -14,8 +14,8 @@ import {
   unlessUnloadable,
 } from "../../lib/commands/shared/challenges/substitute.ts";
 import {
-  programOf,
-  sourceOrProgramOf,
+  resolveProgram,
+  resolveSourceOrProgram,
 } from "../../lib/commands/shared/program.ts";
 import { createPreparer } from "../../lib/commands/shared/table/prepare_rows.ts";
 import type { Row } from "../../lib/commands/shared/table/row.ts";
@@ -137,25 +137,25 @@ test("program: the folders of imports become absolute, and other variables stay"
     CLASSPATH: "d",
     OTHER: "e",
   };
-  assertEquals(programOf(Deno.execPath(), [], env).env, {
+  assertEquals(resolveProgram(Deno.execPath(), [], env).env, {
     PYTHONPATH: [resolve("a"), resolve("b")].join(delimiter),
     NODE_PATH: resolve("c"),
     CLASSPATH: resolve("d"),
     OTHER: "e",
   });
-  assertEquals(programOf(Deno.execPath(), [], { PYTHONPATH: "" }).env, {
+  assertEquals(resolveProgram(Deno.execPath(), [], { PYTHONPATH: "" }).env, {
     PYTHONPATH: "",
   });
-  assertEquals("env" in programOf(Deno.execPath(), []), false);
+  assertEquals("env" in resolveProgram(Deno.execPath(), []), false);
 });
 
 test("program: an empty name is refused, and a shell command gets advice", async () => {
-  match(await refusal(() => sourceOrProgramOf("", [])), /^--bin is empty/);
+  match(await refusal(() => resolveSourceOrProgram("", [])), /^--bin is empty/);
   using _ = replaced(process, {
     env: { ...process.env, PATH: dirname(Deno.execPath()) },
   });
   const advice = async (bin: string) =>
-    (await refusal(() => programOf(bin, []))).split(". To test")[1];
+    (await refusal(() => resolveProgram(bin, []))).split(". To test")[1];
   assertEquals(
     await advice("deno  ./node.ts"),
     " a script, name it instead of deno: --bin ./node.ts",
@@ -177,7 +177,7 @@ test("program: a script gets its interpreter, and the warning says what Maelstro
       const command = readArguments([...flags, "--bin", bin]);
       return command === "help" ? [] : command.warnings;
     };
-    assertEquals(programOf(bin, ["x"]).args.slice(-2), [
+    assertEquals(resolveProgram(bin, ["x"]).args.slice(-2), [
       realpathSync(bin),
       "x",
     ]);

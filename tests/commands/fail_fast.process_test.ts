@@ -1,6 +1,6 @@
 /** The command lines that stop early. */
 import { assert, assertEquals } from "@std/assert";
-import { requestOf } from "../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../lib/commands/shared/challenges/arguments.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
@@ -19,11 +19,14 @@ test("fail fast: it is on for a challenge and with --fail-fast, and off for the 
     const args = [...line.split(" "), "--bin", Deno.execPath()];
     const parsed = parseFlags(TEST, args);
     assert(parsed !== "help");
-    const { options } = await TEST_COMMAND.prepare(requestOf(parsed, args), {
-      gyre: "gyre",
-      warn() {},
-      build: () => Promise.reject(new Error("there is nothing to build")),
-    });
+    const { options } = await TEST_COMMAND.prepare(
+      singleRequest(parsed, args),
+      {
+        gyre: "gyre",
+        warn() {},
+        build: () => Promise.reject(new Error("there is nothing to build")),
+      },
+    );
     assertEquals(options.test.failFast, STOPPING.includes(line), line);
   }
 });

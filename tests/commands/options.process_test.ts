@@ -6,14 +6,14 @@ import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
 import {
-  requestOf,
+  singleRequest,
   withArguments,
 } from "../../lib/commands/shared/challenges/arguments.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
-import { nodeSearchOf } from "../../lib/commands/sim/node_options.ts";
-import { programSearchOf } from "../../lib/commands/sim/program_options.ts";
+import { readNodeSearch } from "../../lib/commands/sim/node_options.ts";
+import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
 import { FAULT_KINDS } from "../../lib/testing/trace/fault.ts";
 import { NOT_IN_REAL_TIME } from "../../lib/tools/search/real_time/engine.ts";
@@ -37,7 +37,11 @@ function requestFrom<T extends Flags>(
   bin?: string,
 ) {
   const all = bin ? withArguments(args, ["--bin", bin]) : args;
-  return requestOf(parseWithoutHelp(line, all), all, line.name === TEST.name);
+  return singleRequest(
+    parseWithoutHelp(line, all),
+    all,
+    line.name === TEST.name,
+  );
 }
 
 async function prepared(line: string, bin = DENO) {
@@ -262,7 +266,7 @@ test("test: --node takes a file in place of --bin, but leaves ids alone", () =>
   }));
 
 const programSearch = (line: string, lack?: typeof LACK) =>
-  programSearchOf(requestFrom(SIM, words(line), DENO), lack);
+  readProgramSearch(requestFrom(SIM, words(line), DENO), lack);
 
 test("sim: a program's search has default limits, which a seed or a count lifts", () => {
   const limits = (line: string) => {
@@ -397,7 +401,7 @@ test("sim: without a tracer, a native program runs in real time, and the user le
 });
 
 const nodeSearch = (line: string) =>
-  nodeSearchOf(requestFrom(SIM, words(line)));
+  readNodeSearch(requestFrom(SIM, words(line)));
 
 test("sim: Gyre's own nodes play 100 seeds to the end, but a challenge stops at a failure", async () => {
   const facts = async (line: string) => {

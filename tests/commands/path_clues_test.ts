@@ -83,7 +83,7 @@ Deno.test("clues: letters, series and the words of titles give the parts", () =>
 Deno.test("clues: a generic ending is dropped, but any other name may be a helper's", () => {
   const generic =
     "main.go index.js node.py app.py server.py service.py solution.py program.cs src/main.rs go rust python js cmd/x bin/x cmd maelstrom-node.py";
-  check(({ isSilent }) => isSilent, {
+  check(({ lacksClue }) => lacksClue, {
     ...forAll(generic.replace(/\S+/g, "3c/$&"), false),
     ...forAll("3c/tree.py 3c/mains.py 3c/cmd/x/y 3c/main/tree.py", true),
   });
@@ -118,7 +118,7 @@ Deno.test("clues: a plain name has only the usual words", () => {
 });
 
 Deno.test("clues: a number that contradicts the workload only counts the programs of its folder", () => {
-  check(({ onlyCounts }) => onlyCounts, {
+  check(({ isPositionOnly }) => isPositionOnly, {
     ...forAll("04-broadcast 07-x 99-x", true),
     ...forAll("03-broadcast 100-x 07-test 1-to-4-echo echo", false),
   });

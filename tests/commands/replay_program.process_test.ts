@@ -3,7 +3,7 @@ import { match } from "node:assert/strict";
 import { assertEquals } from "@std/assert";
 import { REPLAY } from "../../lib/commands/replay/flags.ts";
 import { main } from "../../lib/commands/replay/main.ts";
-import { programFor } from "../../lib/commands/replay/program.ts";
+import { prepareProgram } from "../../lib/commands/replay/program.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
@@ -13,7 +13,7 @@ const DENO = Deno.execPath();
 const STORED = { bin: DENO, args: ["stored"], env: { A: "1" } };
 
 async function start(args: string[], run = {}) {
-  const { args: passed, env } = await programFor(
+  const { args: passed, env } = await prepareProgram(
     { program: STORED, isOwn: true, ...run } as never,
     parseWithoutHelp(REPLAY, args),
   );

@@ -7,7 +7,7 @@ import {
   ROOT,
   UNKNOWN,
 } from "../../lib/commands/shared/picking/stated/line.ts";
-import { doubtsIn } from "../../lib/commands/shared/picking/stated/make.ts";
+import { findDoubts } from "../../lib/commands/shared/picking/stated/make.ts";
 import { splitLine } from "../../lib/commands/shared/picking/stated/shell_words.ts";
 import { stepReader } from "../../lib/commands/shared/picking/stated/steps.ts";
 import { readMaelstromTest } from "../../lib/commands/shared/picking/stated/test_command.ts";
@@ -160,7 +160,7 @@ Deno.test("recipes: just, Task and npm have their own forms", () => {
 
 Deno.test("make: any definition but a single plain one is doubtful", () => {
   const doubtsFor = (text: string) => {
-    const { variables, exported, lines } = doubtsIn(
+    const { variables, exported, lines } = findDoubts(
       text.split("\n").map((text, number) => ({ text, number })),
     );
     // Keywords such as "endif" count as variables, too, which does no harm.

@@ -3,14 +3,14 @@ import process from "node:process";
 import { assertEquals } from "@std/assert";
 import type { Task } from "../../lib/commands/shared/challenges/command.ts";
 import { describeProgram } from "../../lib/commands/shared/picking/words.ts";
-import { failurePrinter } from "../../lib/commands/shared/round/failures.ts";
+import { startPrintingFailures } from "../../lib/commands/shared/round/failures.ts";
 import { searchRows } from "../../lib/commands/shared/round/rows.ts";
 import {
+  measureScreen,
   rowsForVerdict,
-  screenOf,
   wrapConsole,
 } from "../../lib/commands/shared/round/screen.ts";
-import { sectionOf } from "../../lib/commands/shared/table/details.ts";
+import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
   type EndedRow,
   type Row,
@@ -24,7 +24,10 @@ import {
   choiceLines,
   createSaveCommand,
 } from "../../lib/commands/shared/table/saving_advice.ts";
-import { jsonOf, tableLines } from "../../lib/commands/shared/table/table.ts";
+import {
+  formatRowAsJson,
+  tableLines,
+} from "../../lib/commands/shared/table/table.ts";
 import { createView } from "../../lib/commands/shared/table/table_view.ts";
 import {
   NO_PROGRAM,
@@ -215,11 +218,11 @@ Deno.test("table: the details tell of errors, earlier runs and a busy machine", 
   const error = errorResult("failed", "no verdict", "the disk is full");
   const unconfirmed = resultWith("invalid", { stored: storedIn("run") });
   assertEquals(
-    sectionOf(row("1", "failed", [], { result: error }), "gyre"),
+    formatRowSection(row("1", "failed", [], { result: error }), "gyre"),
     "\n== 1\nthe disk is full",
   );
   assertEquals(
-    sectionOf(
+    formatRowSection(
       row("1", "valid", [], { unconfirmed, mayBeDelayed: true }),
       "gyre",
     ).replaceAll("\\", "/").split("\n"),
@@ -233,7 +236,7 @@ Deno.test("table: the details tell of errors, earlier runs and a busy machine", 
     ],
   );
   assertEquals(
-    sectionOf(row("1", "invalid", [], { mayBeDelayed: true }), "gyre"),
+    formatRowSection(row("1", "invalid", [], { mayBeDelayed: true }), "gyre"),
     "\n== 1\ninvalid",
   );
 });
@@ -265,7 +268,7 @@ Deno.test("table: JSON has the verdict of a row that never ran, and the reservat
     row("2", "failed", [], { result: error }),
     row("4", "valid", [], { unconfirmed }),
   ];
-  assertEquals(rows.map((row) => JSON.parse(jsonOf(row))), [{
+  assertEquals(rows.map((row) => JSON.parse(formatRowAsJson(row))), [{
     challenge: { id: "1" },
     program: "x",
     passed: false,
@@ -398,7 +401,11 @@ Deno.test("watch: a table prints the first row that can't start, and then one ne
     row("3a", "failed", [], unstarted),
     ...["3b", "3c", "3d", "3e"].map(open),
   ];
-  const print = failurePrinter(rows, { failed: ["3b"] } as never, "gyre");
+  const print = startPrintingFailures(
+    rows,
+    { failed: ["3b"] } as never,
+    "gyre",
+  );
   const result = resultWith("invalid");
   Object.assign(rows[4]!, { finding: result });
   for (const row of rows.slice(3)) {
@@ -459,7 +466,7 @@ Deno.test("watch: a verdict gets the rows that the table leaves, but at least tw
   }
   {
     using _ = onScreen({ isTTY: true });
-    assertEquals(screenOf(), { columns: 80, rows: 24 });
+    assertEquals(measureScreen(), { columns: 80, rows: 24 });
   }
   using _ = onScreen(terminal);
   assertEquals([rowsForVerdict(6), rowsForVerdict(30)], [30, 12]);

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { resolve } from "node:path";
-import { orderOf } from "../../lib/commands/shared/round/order.ts";
+import { orderRows } from "../../lib/commands/shared/round/order.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import {
   type CommandResult,
@@ -10,7 +10,7 @@ import {
 } from "../../lib/tools/report/terminal/command_result.ts";
 import { resultWith } from "../support/results.ts";
 import { endingOfProgram } from "../../lib/commands/shared/round/round.ts";
-import { wordRows } from "../../lib/commands/shared/round/screen.ts";
+import { wrapAtSpaces } from "../../lib/commands/shared/round/screen.ts";
 import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
 import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
 
@@ -24,7 +24,7 @@ Deno.test("watch: changed rows come first, and then those that failed", () => {
   ];
   const idsAfter = (...files: string[]) => {
     const changed = files.map((file) => resolve("/r", file));
-    const { first, ordered, searched } = orderOf(rows, {
+    const { first, ordered, searched } = orderRows(rows, {
       changed,
       failed: ["2"],
       passed: ["1", "4"],
@@ -43,7 +43,7 @@ Deno.test("watch: wrapping breaks no word and no command", () => {
   const command = `gyre show ${"a b ".repeat(20)}c`;
   fc.assert(fc.property(fc.array(word, { minLength: 1 }), (words) => {
     const line = `${words.join(" ")}: ${command}`;
-    const rows = wordRows(line, 40, "gyre");
+    const rows = wrapAtSpaces(line, 40, "gyre");
     assertEquals(rows.map((row) => row.trim()).join(" "), line);
     assertEquals(rows.pop(), `  ${command}`);
     assert(rows.every((row) => row.length <= 40 || !row.trim().includes(" ")));
@@ -104,7 +104,8 @@ Deno.test("watch: a row that may be unsolved runs first only once it has passed"
     mayBeUnsolved: true,
   }];
   const firstAfter = (...passed: string[]) =>
-    orderOf(rows, { changed: [resolve("/r/all.py")], failed: [], passed }).first
+    orderRows(rows, { changed: [resolve("/r/all.py")], failed: [], passed })
+      .first
       ?.id;
   assertEquals([firstAfter(), firstAfter("2")], [undefined, "2"]);
 });

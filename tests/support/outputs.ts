@@ -1,5 +1,5 @@
 /** Renders one stored result in the outputs that a single command doesn't print. */
-import { jsonOf, tableLines } from "../../lib/commands/shared/table/table.ts";
+import { formatRowAsJson, tableLines } from "../../lib/commands/shared/table/table.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import { runsPage } from "../../lib/tools/report/pages/runs_page.ts";
@@ -37,5 +37,5 @@ export function otherOutputs(run: Diagnosed & { text: readonly string[] }) {
     "watch of a table": painted(lastLine([step, other], paint)),
     "serve": { text: word!, shade: shade! },
   };
-  return { outputs, json: JSON.parse(jsonOf(row)) };
+  return { outputs, json: JSON.parse(formatRowAsJson(row)) };
 }

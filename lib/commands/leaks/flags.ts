@@ -11,20 +11,24 @@ import {
 } from "../../util/command_line.ts";
 import { COMMANDS } from "../shared/commands.ts";
 import { CHALLENGE_USAGE, TEST } from "../shared/test_options/flags.ts";
-import { NO_WORDS, testCommandOf } from "../shared/test_options/options.ts";
+import { NO_WORDS, readTestCommand } from "../shared/test_options/options.ts";
 
-/** The defaults of `--max-seconds`. */
+/** The defaults of `--max-seconds`, in virtual time and in real time. */
 export const MAX_SECONDS = { virtual: 120, real: 300 };
 
 /**
  * The workloads that can be checked for leaks. They need a request that adds no
  * data, so that growing memory proves a leak.
  */
-export const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
-  const program = { bin: "", args: [] };
-  const { options } = testCommandOf({ workload }, NO_WORDS, program);
-  return createWorkload(workload, { ...options, seed: 0 }).leakLoad;
-});
+export const CHECKABLE = WORKLOAD_NAMES.filter(hasLeakLoad);
+
+/** Creates a workload with the default options of `gyre test`, only to look at it. */
+function hasLeakLoad(workload: string): boolean {
+  const noProgram = { bin: "", args: [] };
+  const { options } = readTestCommand({ workload }, NO_WORDS, noProgram);
+  const { leakLoad } = createWorkload(workload, { ...options, seed: 0 });
+  return leakLoad !== undefined;
+}
 
 const { bin, topology, date } = TEST.flags;
 // This command has no default workload.

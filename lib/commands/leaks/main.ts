@@ -10,7 +10,7 @@ import { CHECKABLE, LEAKS } from "./flags.ts";
 import { type Experiment, prepareExperiment } from "./prepare.ts";
 import { runExperiment } from "./run.ts";
 
-/** The parts of `gyre leaks` that don't depend on the process, so that threads can run them. */
+/** The parts of `gyre leaks` that worker threads need too. {@linkcode main} adds the rest. */
 export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
   line: LEAKS,
   ids: [...CHALLENGES.keys()]

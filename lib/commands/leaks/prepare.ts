@@ -12,8 +12,8 @@ import { describeRealTime } from "../shared/build.ts";
 import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
 import {
   randomSeed,
+  readTestCommand,
   type TestCommand,
-  testCommandOf,
 } from "../shared/test_options/options.ts";
 import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
 
@@ -23,22 +23,29 @@ import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
  */
 const LOG_MS = 20_000;
 
-/** An experiment whose program is built. */
+/** The settings for one run of `gyre leaks`, with a program that is ready to start. */
 export interface Experiment {
   test: TestOptions & { date: string };
   /** The path of the program's source, as the user has typed it. */
   source: string | undefined;
   /** Whether the user has chosen the number of nodes. */
   hasFixedSize: boolean;
+  /** The time limit, in real ms. */
   maxMs: number;
+  /** The value of `--table-limit`. */
   tableLimit: number;
+  /** The value of `--strict`. */
   strict: boolean;
   challenge: ChosenChallenge | undefined;
+  /** The arguments that repeat this experiment. */
   args: readonly string[];
   invocation: Invocation;
 }
 
-/** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
+/**
+ * Reads the flags as `gyre test --virtual-time` does, and builds the program if it
+ * is source code. Falls back to real time if this machine lacks virtual time.
+ */
 export async function prepareExperiment(
   request: Request<typeof LEAKS.flags>,
   { warn, build, gyre }: Workshop,
@@ -46,7 +53,7 @@ export async function prepareExperiment(
   const { parsed, args } = request;
   const invocation = startInvocation(gyre, parsed.values.bin, parsed.values);
   const flags = { ...givenValues(parsed), "virtual-time": true };
-  const command = testCommandOf(flags, request);
+  const command = readTestCommand(flags, request);
   const { source, challenge, options, warnings } = command;
   for (const line of warnings) warn(line);
   checkWorkload(command);
@@ -59,6 +66,7 @@ export async function prepareExperiment(
     ? undefined
     : await lackOfNative();
   if (lack) warn(describeRealTime(lack));
+  // Only a run in virtual time has a pace.
   const pace = wantsRealTime || lack ? undefined : options.pace;
   const seconds = parsed.values["max-seconds"] ??
     MAX_SECONDS[pace ? "virtual" : "real"];

@@ -39,7 +39,8 @@ interface StoredExperiment extends StoredLeaks {
 
 /**
  * Runs an experiment, and judges and stores it. If it runs out of time, the
- * result offers a retry, because other rows may have slowed it.
+ * result offers a retry, because other challenges that ran at the same time may
+ * have slowed the experiment.
  */
 export async function runExperiment(
   experiment: Experiment,
@@ -55,9 +56,10 @@ export async function runExperiment(
   const { verdict, errors } = result;
 
   const store = createStore(workload);
-  const shown = context.isRow ? store.directory : store.shown();
+  // The next row of a table would replace the link `store/latest`.
+  const shownPath = context.isRow ? store.directory : store.shown();
   const ending = judge(verdict, experiment);
-  const lines = verdictLines(result, reportOptions, shown);
+  const lines = verdictLines(result, reportOptions, shownPath);
   const stored = toStored(experiment, result, ending, statementLines(lines));
   // A leak that was found before the interruption is still reported.
   const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
@@ -72,19 +74,22 @@ export async function runExperiment(
     repeat: describeRepeat(seed, date),
   };
   const outcome = await withStore(check, async () => {
-    const repeatCommand = `${invocation.gyre} leaks ${
-      withSeed(args, { seed, date })
-    }`;
+    const repeatArgs = withSeed(args, { seed, date });
     const path = store.directory;
     await saveLeaks(path, {
       stored,
       result,
       options: reportOptions,
       invocation,
-      shown,
-      repeat: repeatCommand,
+      shown: shownPath,
+      repeat: `${invocation.gyre} leaks ${repeatArgs}`,
     });
-    return { directory: shown, path, files: undefined, nextSteps: undefined };
+    return {
+      directory: shownPath,
+      path,
+      files: undefined,
+      nextSteps: undefined,
+    };
   });
   const isOutOfTime = "reason" in verdict && verdict.reason === "out-of-time";
   return isOutOfTime ? { ...outcome, retry: experiment } : outcome;
@@ -93,13 +98,13 @@ export async function runExperiment(
 /**
  * Creates the workload of an experiment.
  *
- * @throws {Error} It has no load for leaks, which `prepareExperiment` has ruled out.
+ * @throws {Error} The workload has no `leakLoad`. `prepareExperiment` refuses such workloads.
  */
 function createLoad(test: Experiment["test"]): LeakOptions["load"] {
   const workload = createWorkload(test.workload, test);
   const { leakLoad } = workload;
   if (!leakLoad) throw new Error(`${test.workload} has no load for leaks`);
-  // A copy would lose the getters of the workload.
+  // This only tells the compiler that `leakLoad` is there. A spread would lose the workload's getters.
   return Object.assign(workload, { leakLoad });
 }
 
@@ -134,7 +139,7 @@ function toStored(
     date: test.date,
     command: ["gyre", "leaks", ...args].map(quoted).join(" "),
     text,
-    // Its tables of live memory would be far longer than the rest.
+    // The sample's tables of live memory would be far longer than the rest.
     last: last && { ...last, live: undefined, control: undefined },
   };
 }

@@ -17,7 +17,9 @@ import {
 } from "./project.ts";
 
 /** The commands and notes to print after a project has been created. */
-const NEXT: Readonly<Record<Template, { steps: string[]; notes: string }>> = {
+const NEXT_STEPS: Readonly<
+  Record<Template, { steps: string[]; notes: string }>
+> = {
   deno: {
     steps: ["deno task test", "deno task sim"],
     notes:
@@ -37,7 +39,7 @@ export function main(args: readonly string[], self: Self): Promise<number> {
     const link = runtime === "deno" && !values.copy ? CHECKOUT : undefined;
     const createFiles = () =>
       link ? linkedProject(dir, link) : projectWithCopy(runtime, self.version);
-    const problem = create(dir, createFiles);
+    const problem = writeProject(dir, createFiles);
     if (problem !== undefined) {
       console.error(`gyre new: ${problem}`);
       return 1;
@@ -55,7 +57,7 @@ function onlyName(names: readonly string[]): string {
 }
 
 function describeNextSteps(dir: string, runtime: Template): string {
-  const { steps, notes } = NEXT[runtime];
+  const { steps, notes } = NEXT_STEPS[runtime];
   const path = relative(userDirectory(), dir) || ".";
   // The path is absolute only if it is on another Windows drive. In cmd.exe,
   // pushd changes the drive, but cd doesn't.
@@ -86,16 +88,19 @@ function userDirectory(): string {
   return isInRoot ? process.env["INIT_CWD"] ?? cwd : cwd;
 }
 
-/** Creates the project, or returns why it can't. */
-function create(dir: string, files: () => Files): string | undefined {
+/** Writes the project's files. Returns an error message if that fails. */
+function writeProject(
+  dir: string,
+  createFiles: () => Files,
+): string | undefined {
   if (CHECKOUT !== undefined && isInside(CHECKOUT, dir)) {
     return `${dir} is inside Gyre's clone: choose a directory beside it, such as ../my-node`;
   }
   try {
-    if (contents(dir).length > 0) {
+    if (listDirectory(dir).length > 0) {
       return `${dir} is not empty: choose another directory, or empty it first`;
     }
-    writeFiles(dir, files());
+    writeFiles(dir, createFiles());
     return undefined;
   } catch (error) {
     const code = errorCode(error);
@@ -106,7 +111,7 @@ function create(dir: string, files: () => Files): string | undefined {
 }
 
 /** Returns the names in a directory; none if it does not exist. */
-function contents(dir: string): string[] {
+function listDirectory(dir: string): string[] {
   try {
     return readdirSync(dir);
   } catch (error) {

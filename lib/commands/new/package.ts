@@ -19,7 +19,7 @@ const STEP_NAMES: Readonly<Record<Asset, string>> = {
   "package.json.gz": "Compiling the library and the commands",
 };
 
-/** Matches a link to a relative path, with its text and its path. */
+/** Matches a Markdown link to a relative path, and captures its text and its path. */
 const LINK = /\[([^[\]]*)\]\((?![a-z]+:)([^)#]+)[^)]*\)/g;
 
 /** Reads the package from its installation, or from a checkout that has built it. */
@@ -32,7 +32,7 @@ export function readPackage(root: string, version: string): Files {
   const fields = { name, version, ...others, files: PACKAGE_CONTENTS };
   const manifest = JSON.stringify(fields, null, 2);
   const files = readFiles(root, PACKAGE_CONTENTS);
-  unlinkMissing(files);
+  removeDeadLinks(files);
   return files.set("package.json", Buffer.from(`${manifest}\n`));
 }
 
@@ -40,10 +40,11 @@ export function readPackage(root: string, version: string): Files {
  * Replaces links in the docs with plain text if their targets are not in the
  * package.
  */
-function unlinkMissing(files: Files): void {
+function removeDeadLinks(files: Files): void {
   const paths = [...files.keys()];
   for (const page of paths.filter((path) => path.endsWith(".md"))) {
     const text = String(files.get(page)).replace(LINK, (link, label, to) => {
+      // With a slash at the end of both, one comparison finds a file or a folder.
       const target = posix.join(page, "..", to, "/");
       const exists = paths.some((path) => `${path}/`.startsWith(target));
       return exists ? link : label;

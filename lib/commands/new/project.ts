@@ -18,6 +18,8 @@ export const CHECKOUT: string | undefined = IS_SOURCE
 
 /** The path to Gyre in the templates. */
 const TEMPLATE_PATH = "../..";
+/** Matches a script below that path in a task's command, and captures the rest of the script's path. */
+const TEMPLATE_SCRIPT = /\.\.\/\.\.(\/\S+)/;
 /** The folder of a project's copy of the package. */
 const COPY = "gyre";
 
@@ -49,11 +51,15 @@ export function projectWithCopy(runtime: Template, version: string): Files {
   return files;
 }
 
-/** Picks a runtime's template from `files`, and inserts the path to Gyre. */
+/**
+ * Picks a runtime's template from `files`, and inserts the path to Gyre.
+ *
+ * @param adapt Inserts that path into `deno.json`, where replacing text isn't enough.
+ */
 function fill(
   files: Files,
   runtime: Template,
-  gyre: string,
+  gyrePath: string,
   adapt: (config: DenoConfig) => void,
 ): Files {
   const filled: Files = new Map();
@@ -65,7 +71,9 @@ function fill(
       const config = JSON.parse(text);
       adapt(config);
       text = `${JSON.stringify(config, null, 2)}\n`;
-    } else text = text.replaceAll(TEMPLATE_PATH, () => gyre);
+    } else {
+      text = text.replaceAll(TEMPLATE_PATH, () => gyrePath);
+    }
     // npm drops files named .gitignore from packages.
     filled.set(name === "gitignore" ? ".gitignore" : name, Buffer.from(text));
   }
@@ -85,7 +93,7 @@ function linkTo(checkout: string, config: DenoConfig): void {
   config.links = [checkout];
   for (const task of Object.values(config.tasks)) {
     task.command = task.command.replace(
-      /\.\.\/\.\.(\/\S+)/,
+      TEMPLATE_SCRIPT,
       (_, script) => quotedForSh(checkout + script),
     );
   }

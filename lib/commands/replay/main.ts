@@ -5,7 +5,7 @@ import { runCommand, UsageError } from "../../util/command_line.ts";
 import { unlessInterrupted } from "../shared/build.ts";
 import { EXIT_INTERRUPTED } from "../shared/commands.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";
-import { programFor } from "./program.ts";
+import { prepareProgram } from "./program.ts";
 import { Session } from "./session.ts";
 
 /** Runs `gyre replay`, and returns its exit code. */
@@ -15,7 +15,8 @@ export function main(args: readonly string[]): Promise<number> {
 
 async function replay(parsed: ReplayArguments): Promise<number> {
   const { positionals: [node, path, extra], values } = parsed;
-  if (node === undefined || extra !== undefined || /^n\d+$/.test(path ?? "")) {
+  const hasSecondNode = /^n\d+$/.test(path ?? "");
+  if (node === undefined || extra !== undefined || hasSecondNode) {
     throw new UsageError(
       "name one node, and then the run, as in gyre replay n1 store/latest. Arguments for the program follow after --",
     );
@@ -27,7 +28,7 @@ async function replay(parsed: ReplayArguments): Promise<number> {
     throw new UsageError(`${node} got no input in this run`);
   }
   if (run.title) console.error(run.title);
-  const program = await programFor(run, parsed);
+  const program = await prepareProgram(run, parsed);
   if (run.leftOut.messages > 0) {
     console.error("Only the start of this long run is stored.");
   }

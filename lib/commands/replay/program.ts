@@ -8,7 +8,7 @@ import { UsageError } from "../../util/command_line.ts";
 import { build } from "../shared/build.ts";
 import type { Start } from "../shared/challenges/arguments.ts";
 import { withProgramFor } from "../shared/picking/programs.ts";
-import { programOf } from "../shared/program.ts";
+import { resolveProgram } from "../shared/program.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";
 
 /**
@@ -16,7 +16,7 @@ import { REPLAY, type ReplayArguments } from "./flags.ts";
  *
  * @throws {UsageError} There is no program that Gyre may start.
  */
-export async function programFor(
+export async function prepareProgram(
   run: OpenRun,
   parsed: ReplayArguments,
 ): Promise<NodeCommand> {
@@ -49,7 +49,7 @@ function storedProgram({ program, isOwn }: OpenRun): NodeCommand {
  * Returns the command that starts a program, after building it if it is source.
  *
  * @param start The program's usual arguments and variables. Arguments after
- * `--` replace those.
+ * `--` replace the usual arguments.
  */
 async function prepare(
   path: string,
@@ -63,7 +63,7 @@ async function prepare(
     const purpose = wait ? "debugger" : "real-time";
     return { bin: await build(source, purpose, console.error), args, env };
   }
-  if (!isWebAssembly(path)) return programOf(path, args, env);
+  if (!isWebAssembly(path)) return resolveProgram(path, args, env);
   throw new ProgramError(
     "WebAssembly is no ordinary process: name the source, or a native build",
   );

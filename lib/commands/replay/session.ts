@@ -1,4 +1,4 @@
-/** One replay on the user's terminal: its prompts, its last wait, and Ctrl-C. */
+/** Connects a replay to the user's terminal. */
 import process from "node:process";
 import { createInterface, type Interface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,13 +13,12 @@ import { quoted } from "../../util/shell.ts";
 import { EXIT_INTERRUPTED } from "../shared/commands.ts";
 import type { ReplayArguments } from "./flags.ts";
 
-/**
- * How long to wait after the last input, in ms: briefly in case the node
- * crashes, and longer if a client's request is still unanswered.
- */
+/** The wait after the last input, in case that input makes the node crash, in ms. */
 const CRASH_MS = 100;
+/** The wait after the last input if a client's request is still unanswered, in ms. */
 const REPLY_MS = 1000;
 
+/** Runs one replay, prompts the user if `--wait` is given, and handles Ctrl-C. */
 export class Session {
   readonly #node: string;
   readonly #script: NodeScript;
@@ -50,8 +49,8 @@ export class Session {
     const seconds = timeout ?? (wait ? Infinity : undefined);
     this.#replay = new Replay(script, program, this.#view, {
       timeoutMs: seconds === undefined ? undefined : seconds * 1000,
-      started: (pid) => this.#started(pid),
-      finished: () => this.#finished(),
+      started: (pid) => this.#announceStart(pid),
+      finished: () => this.#waitAfterLastInput(),
     });
   }
 
@@ -72,7 +71,7 @@ export class Session {
     }
   }
 
-  async #started(pid: number | undefined): Promise<void> {
+  async #announceStart(pid: number | undefined): Promise<void> {
     const { bin, args } = this.#program;
     const command = [bin, ...args].map(quoted).join(" ");
     this.#view.note(`Started ${this.#node}: ${command}`);
@@ -83,7 +82,7 @@ export class Session {
   }
 
   /** Gives the node time to react to its last input. */
-  async #finished(): Promise<void> {
+  async #waitAfterLastInput(): Promise<void> {
     const fact = `${this.#node} has got all its input.`;
     if (this.#keyboard) {
       return await this.#prompt(`${fact} Press Enter to end it.`);
@@ -91,6 +90,7 @@ export class Session {
     if (!needsWatch(this.#script)) {
       return await sleep(this.#view.unanswered.size > 0 ? REPLY_MS : CRASH_MS);
     }
+    // In the stored run, the node failed some time after its last input.
     await sleep(CRASH_MS);
     if (this.#replay.isOver || this.#view.hasMisprinted) return;
     this.#view.note(`${fact} Watching it for ${WATCH_MS / 1000} s …`);

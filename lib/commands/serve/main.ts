@@ -12,8 +12,8 @@ import { SERVE } from "./flags.ts";
 export function main(args: readonly string[]): Promise<number> {
   return runCommand(SERVE, args, async ({ values: { port } }) => {
     const store = resolve("store");
-    const { length } = storedRuns(store);
-    if (length === 0) {
+    const runCount = storedRuns(store).length;
+    if (runCount === 0) {
       return fail(
         `there are no runs in ${store}. Run gyre test in this directory first: its report will be store/latest/index.html`,
       );
@@ -21,7 +21,7 @@ export function main(args: readonly string[]): Promise<number> {
     try {
       await serveLocally(
         port,
-        plural(length, "run"),
+        plural(runCount, "run"),
         (request, response) => answer(store, request, response),
       );
       return 0;
@@ -34,6 +34,7 @@ export function main(args: readonly string[]): Promise<number> {
   });
 }
 
+/** Prints an error, and returns the exit code. */
 function fail(reason: string): number {
   console.error(`gyre serve: ${reason}`);
   return 1;

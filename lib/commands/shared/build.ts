@@ -17,8 +17,9 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
 const LONG_BUILD_MS = 2000;
 
 /**
- * What a program is built for. Only searches get the race detector or thread
- * switches at locks, because both cost time and memory.
+ * The purpose of a build. Only searches get the race detector or thread switches
+ * at locks, because both cost time and memory. A build for "lines" reports the
+ * source line that sends each message.
  */
 export type Purpose =
   | "real-time"
@@ -54,9 +55,10 @@ export interface BuildOptions {
 /**
  * Builds a program, and says so on stderr.
  *
- * @returns Its absolute path. If virtual time needs WebAssembly and the source
- * doesn't allow that, the program is native, and must run in real time.
- * @throws {ProgramError} It can't be built.
+ * @returns The program's absolute path. If virtual time needs WebAssembly, but the
+ * source can't be compiled to WebAssembly, the program is native, and must run in
+ * real time.
+ * @throws {ProgramError} The program can't be built.
  */
 export type Build = (
   source: Source,
@@ -87,6 +89,7 @@ export async function build(
 ): Promise<string> {
   const { compiler } = source;
   const { native, wasm } = TARGETS[purpose];
+  // The reason why virtual time can't run native programs here, if WebAssembly could help.
   const lack = compiler.wasmCommand && wasm ? await lackOfNative() : undefined;
 
   async function buildFor(target: Target, reason = ""): Promise<string> {

@@ -10,7 +10,11 @@ import { checkToken, Subjects } from "../../protocols/nats/subjects.ts";
 import type { Flags, FlagValues } from "../../util/command_line.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 
-/** Parses a flag whose value must be valid as part of a NATS subject. */
+/**
+ * Parses a flag whose value must be a token, which is one part of a NATS subject.
+ *
+ * @throws {UsageError} The value has a character that a token can't have.
+ */
 export function token(text: string, label: string): string {
   checkToken(label, text);
   return text;

@@ -1,4 +1,8 @@
-/** The way from a finished run of `gyre test` or `gyre sim` to its verdict and its files. */
+/**
+ * Takes a finished run of `gyre test` or `gyre sim` to its verdict and its stored
+ * files. If the run has failed, Gyre repeats it under observation, to find the source
+ * lines that sent the messages of the failure. "Lines" always means source lines here.
+ */
 import { join, relative } from "node:path";
 import { nextStepsOf } from "../../tools/debugging/next_steps.ts";
 import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
@@ -36,21 +40,22 @@ import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 
 /** A run whose verdict a command shows, with the parts in which the commands differ. */
 export interface ShownRun extends StorableRun, Repeatable {
-  /** Returns its directory, which has the nodes' logs. */
+  /** Returns the run's directory, which has the nodes' logs. */
   openStore(): Store;
   /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
   args: string;
   /** The arguments with which `gyre sim` can look for a smaller run. */
   sim?: readonly string[] | undefined;
-  /** The flags to add for the same run, if the terminal shows those instead of the whole command. */
+  /** A short way to repeat the run, such as "add --seed 1". The terminal shows it instead of the whole command. */
   shortRepeat?: string;
   /** The search that has found the run. It decides the grade. */
   searched?: { facts: SearchFacts; grade: Grade };
 }
 
 /**
- * Returns the result, whose story the caller prints as a verdict, a row or JSON.
- * The run is stored before the search for lines, which the user may interrupt.
+ * Diagnoses and stores a run, and returns the result, which the caller prints as a
+ * verdict, a row or JSON. The run is stored before the search for lines, because the
+ * user may interrupt that search.
  *
  * @throws {LateError} The run can't be stored.
  */
@@ -70,6 +75,7 @@ export async function conclude(
   );
   context.stored?.(result);
 
+  // A repeat needs the user's program, or a module that the simulator can observe.
   const canRepeat = run.options.named ?? run.observe;
   const { needsLines } = firstResults.diagnosis;
   if (!needsLines || !hasSymptoms(examined) || !canRepeat || isInterrupted) {
@@ -112,6 +118,7 @@ function createResult(
   };
 }
 
+/** Writes the run's files, and returns their place. */
 async function store(
   run: ShownRun,
   results: Conclusion["results"],
@@ -144,7 +151,10 @@ function suggestSteps(
   return sim ? { ...steps, sim, run: path } : steps;
 }
 
-/** A row of a table only gets the command that looks for its lines. */
+/**
+ * Adds the command that looks for lines, unless Gyre can't observe the program.
+ * A row of a table has no room for the lines themselves.
+ */
 async function withCommandForLines(
   result: RunResult,
   { options: { bin, named }, args }: ShownRun,
@@ -154,8 +164,9 @@ async function withCommandForLines(
 }
 
 /**
- * Adds the found lines to a stored run, and returns the next steps that fit its
- * files. If the story now describes the repeat of the run, so do those steps.
+ * Adds the found lines to a stored run, and returns the commands to suggest next. If
+ * the repeat went differently from the run, the story describes the repeat, so the
+ * commands must refer to the repeat too.
  */
 async function storeAgain(
   run: ShownRun,

@@ -1,4 +1,4 @@
-/** The parts of `gyre` that are special to Deno: its binaries, its permissions, and the probe. */
+/** The parts of `gyre` that are specific to Deno: compiled binaries, permissions, and loading the probe of `gyre leaks`. */
 import type { Self } from "./commands.ts";
 import type { Host } from "./dispatcher.ts";
 
@@ -63,13 +63,18 @@ function refuse(lack: string): number {
   return 2;
 }
 
-/** Gives up all permissions: a node needs none, except for the files of `--journal`. */
+/**
+ * Loads the probe if `gyre leaks` asks for it, and then gives up all permissions. A node
+ * needs none, except for the files of `--journal`.
+ *
+ * @returns An exit code if the node can't run.
+ */
 async function beforeNode(
   args: readonly string[],
 ): Promise<number | undefined> {
-  const path = findJournal(args);
+  const journal = findJournal(args);
   if (Deno.build.standalone) {
-    if (path && !isGranted({ name: "write", path })) {
+    if (journal && !isGranted({ name: "write", path: journal })) {
       return refuse("may not write the files of --journal");
     }
     if (isGranted({ name: "env" }) && isGranted({ name: "read" })) {
@@ -77,7 +82,7 @@ async function beforeNode(
     }
   }
   for (const name of PERMISSIONS) {
-    if (path && (name === "read" || name === "write")) continue;
+    if (journal && (name === "read" || name === "write")) continue;
     Deno.permissions.revokeSync({ name });
   }
   return undefined;

@@ -28,6 +28,7 @@ export async function runCommandIn(
   args: readonly string[],
   host: Host,
 ): Promise<number | undefined> {
+  // "gyre help test" means "gyre test --help".
   const [name = "", ...rest] = args[0] === "help"
     ? [...args.slice(1, 2), "--help"]
     : args;

@@ -44,7 +44,8 @@ export async function lookForLines(
 ): Promise<FoundLines> {
   const { options, observe, play, holdMs, isWatched } = run;
   if (observe) return linesIn({ ended: run, first }, await observe(), signal);
-  const skip = isWatched ? "" : " (Ctrl-C skips this)";
+  const skipHint = isWatched ? "" : " (Ctrl-C skips this)";
+  // Each step replaces this function, which the timer calls for the progress line.
   let describeStep = () => "starting";
   const failedRun: FailedRun = {
     ended: run,
@@ -60,7 +61,7 @@ export async function lookForLines(
       const times = attempts > 1 ? `, up to ${attempts} times` : "";
       const seconds = Math.ceil(ms / 1000);
       note(
-        `To find your lines, Gyre repeats the run in real time: about ${seconds} s${times}${skip}.`,
+        `To find your lines, Gyre repeats the run in real time: about ${seconds} s${times}${skipHint}.`,
       );
     },
     play: (options, machine, stop) =>
@@ -71,7 +72,7 @@ export async function lookForLines(
       }),
   };
   const timer = setInterval(
-    () => progress(`Looking for your lines${skip}: ${describeStep()}`),
+    () => progress(`Looking for your lines${skipHint}: ${describeStep()}`),
     PROGRESS_MS,
   );
   try {

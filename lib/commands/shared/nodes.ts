@@ -74,7 +74,7 @@ async function withRaft(
     node.on("init", ({ id }) => {
       // Maelstrom numbers messages from the start of each run, so an `init`
       // with a low id means a new run. An existing journal then belongs to an
-      // earlier run, and must not be loaded.
+      // earlier run, and must not be loaded. `isRestarted` makes that comparison.
       const isNewRun = id !== undefined && !node.isRestarted;
       if (isNewRun || node.isJournalOutdated) {
         journal(node.nodeId).setAside();

@@ -55,7 +55,7 @@ export interface Program extends NodeCommand, Caveats {
 interface NamedProgram {
   /** The value of `--bin`. */
   bin: string;
-  /** Its real path. */
+  /** The absolute path of `bin`, without symbolic links. */
   path: string;
   args: readonly string[];
   /** The variables of `--env`. */
@@ -71,24 +71,25 @@ const SHELL_COMMAND = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/;
  *
  * @throws {UsageError} `bin` is not source, and can't be started either.
  */
-export function sourceOrProgramOf(
+export function resolveSourceOrProgram(
   bin: string,
   args: readonly string[],
   env?: Variables,
 ): Program {
   const source = bin ? sourceAt(bin) : undefined;
-  if (!source) return programOf(bin, args, env);
+  if (!source) return resolveProgram(bin, args, env);
   const program = { source, bin: source.folder, args };
   return env ? { ...program, env } : program;
 }
 
 /**
- * Returns the command that starts a program which needs no build.
+ * Returns the command that starts a program which needs no build. It also deletes the
+ * interpreter's outdated caches, so that the test runs the present source.
  *
  * @param givenEnv The variables of `--env`.
  * @throws {UsageError} The file can't be started.
  */
-export function programOf(
+export function resolveProgram(
   bin: string,
   args: readonly string[],
   givenEnv?: Variables,
@@ -134,6 +135,7 @@ function removeStaleCaches(files: readonly string[], env: Variables): void {
   }
 }
 
+/** Tries a project's build, then a build beside the path, then an interpreter, and then the file itself. */
 function findCommand(named: NamedProgram): Program {
   const { bin, path, args, env } = named;
   const ofProject = projectCommand(named);
@@ -142,7 +144,7 @@ function findCommand(named: NamedProgram): Program {
   const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
   const problem = problemWithProgram(shown);
   const built = problem && executableFor(path);
-  if (built) return { bin: built, args, ...announceBuild(built) };
+  if (built) return { bin: built, args, ...describeBuild(built) };
 
   const script = findInterpreter(path, env);
   if (script) {
@@ -150,7 +152,7 @@ function findCommand(named: NamedProgram): Program {
   }
   if (problem) throw new ProgramError(problem + adviseOnShellCommand(bin));
   return executableWithImportRoot(named) ??
-    { ...commandForProgram(path, args), ...warnIfStale(path) };
+    { ...commandForProgram(path, args), ...describeStaleBuild(path) };
 }
 
 /** Returns the command for the build of a project, if the path is a project's folder. */
@@ -168,7 +170,7 @@ function projectCommand(
   return {
     bin: found,
     args: [...command.args, ...args],
-    ...announceBuild(command.file),
+    ...describeBuild(command.file),
   };
 }
 
@@ -186,16 +188,16 @@ function scriptWithImportRoot(
   if (!root) return undefined;
   const start = root.args ?? [named.path];
   const args = [...options, ...start, ...named.args];
-  return { bin: script.bin, args, ...announceImportRoot(named.bin, root) };
+  return { bin: script.bin, args, ...describeImportRoot(named.bin, root) };
 }
 
-/** Does the same for a script that the system starts by its first line. */
+/** Like {@linkcode scriptWithImportRoot}, for an executable script with a `#!` line. */
 function executableWithImportRoot(named: NamedProgram): Program | undefined {
   const root = findImportRoot(named, undefined);
   // Gyre can't pass arguments to an interpreter that it doesn't start itself.
   if (!root || root.args) return undefined;
   const { bin, path, args } = named;
-  return { ...commandForProgram(path, args), ...announceImportRoot(bin, root) };
+  return { ...commandForProgram(path, args), ...describeImportRoot(bin, root) };
 }
 
 /**
@@ -216,7 +218,7 @@ function findImportRoot(
   );
 }
 
-function announceImportRoot(
+function describeImportRoot(
   bin: string,
   { env, args = [] }: ImportRoot,
 ): Pick<Program, "env" | "warning" | "forMaelstrom"> {
@@ -248,7 +250,7 @@ function scriptCommand(
     program.forMaelstrom = `Maelstrom needs more: ${forMaelstrom}`;
   }
   const runner = [interpreter, ...interpreterOptions(script)];
-  return { ...program, ...warnIfStale(named.path, runner) };
+  return { ...program, ...describeStaleBuild(named.path, runner) };
 }
 
 /** The last argument of an interpreter is the script itself. */
@@ -263,12 +265,18 @@ function adviseOnShellCommand(bin: string): string {
   return `. To test a script, name it instead of ${program}: --bin ./${file}`;
 }
 
-function announceBuild(file: string): Pick<Program, "warning" | "staleBuild"> {
-  return { warning: `starting ${shownPath(file)}`, ...warnIfStale(file) };
+function describeBuild(file: string): Pick<Program, "warning" | "staleBuild"> {
+  return {
+    warning: `starting ${shownPath(file)}`,
+    ...describeStaleBuild(file),
+  };
 }
 
-/** The warning replaces any other, because an old build makes the whole verdict doubtful. */
-function warnIfStale(
+/**
+ * Returns the warning for a build that is older than its source. This warning replaces
+ * any other, because an old build makes the whole verdict doubtful.
+ */
+function describeStaleBuild(
   file: string,
   runner?: readonly string[],
 ): Pick<Program, "warning" | "forMaelstrom" | "staleBuild"> | undefined {

@@ -77,17 +77,17 @@ function readConditions(
     types: values.type.flat(),
     value: values.value,
     key: values.key,
-    fromMs: toMs(from),
-    toMs: toMs(to),
+    fromMs: secondsToMs(from),
+    toMs: secondsToMs(to),
   };
 }
 
 /** Rounds to microseconds, as the stored times are, so that a printed time matches its event. */
-function toMs(seconds: number): number {
+function secondsToMs(seconds: number): number {
   return Math.round(seconds * 1e6) / 1000;
 }
 
-/** Stops reading the run as soon as no later event can match, or stdout is closed. */
+/** Prints the events that match. It stops reading the run as soon as no later event can match, or stdout is closed. */
 async function printEvents(
   run: OpenRun,
   filter: Filter,
@@ -144,7 +144,7 @@ function closingNotes({ leftOut, repeat }: OpenRun): string[] {
   return notes;
 }
 
-/** Tells the user which messages and log lines were not stored. */
+/** Returns a note on which messages and log lines were not stored. */
 function describeLeftOut(
   { messages, logs, echoes }: OpenRun["leftOut"],
 ): string[] {

@@ -19,7 +19,7 @@ export class BatchedOutput {
     this.#batch += `${line}\n`;
   }
 
-  /** Returns whether stdout is still open. */
+  /** Writes the collected lines, and waits until stdout has taken them. Returns whether stdout is still open. */
   async flush(): Promise<boolean> {
     const text = sanitizeForTerminal(this.#batch);
     this.#batch = "";

@@ -1,4 +1,4 @@
-/** Reads and rewrites the arguments of `gyre sim`, for both engines. */
+/** Reads the arguments that `gyre sim` treats alike for programs and for nodes in the simulator. */
 import { isFile } from "../../tools/languages/shared/folders.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
@@ -12,7 +12,10 @@ import {
   type Trait,
 } from "./flags.ts";
 
-/** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
+/**
+ * Whether a command line without `--bin` means the user's programs. Without a challenge,
+ * it means Gyre's own nodes, unless there is a `gyre.json`.
+ */
 export function needsBin({ given, positionals }: Parsed): boolean {
   if (given.includes("node")) return false;
   if (positionals.some(isChallengeWord)) return true;
@@ -21,8 +24,12 @@ export function needsBin({ given, positionals }: Parsed): boolean {
     isFile(locateSaved(".").path);
 }
 
-/** Returns the seeds that the flags ask for. */
-export function seedsOf(
+/**
+ * Returns the first seed, and the limits on the number of seeds and on the time.
+ *
+ * @throws {UsageError} The flags set both limits.
+ */
+export function readSeedRange(
   { values: { seed, seeds, minutes } }: Parsed,
 ): Pick<SearchPlan, "firstSeed" | "seeds" | "maxMs"> {
   if (minutes !== undefined && seeds !== undefined) {

@@ -18,9 +18,9 @@ import type {
 import { conclude } from "../shared/conclude.ts";
 import { needsBin } from "./arguments.ts";
 import { argumentsWith, SIM } from "./flags.ts";
-import { forNodes } from "./node_search.ts";
-import { forProgram, type Prepared } from "./program_search.ts";
-import { shownRunOf } from "./shown_run.ts";
+import { prepareNodeSearch } from "./node_search.ts";
+import { type Prepared, prepareProgramSearch } from "./program_search.ts";
+import { toShownRun } from "./shown_run.ts";
 
 /**
  * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
@@ -51,9 +51,9 @@ export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 /**
  * Creates the command that searches the seeds of a challenge for a failure.
  *
- * @param program The shell command that starts a search.
+ * @param simWords The shell command that starts a search, such as `gyre sim`.
  */
-export function simCommand(program: string, gyre?: string): SimCommand {
+export function simCommand(simWords: string, gyre?: string): SimCommand {
   return {
     line: SIM,
     gyre,
@@ -66,8 +66,8 @@ export function simCommand(program: string, gyre?: string): SimCommand {
         values,
       );
       const prepared = request.parsed.given.includes("bin")
-        ? await forProgram(request, workshop)
-        : await forNodes(request);
+        ? await prepareProgramSearch(request, workshop)
+        : await prepareNodeSearch(request);
       return {
         options: { ...prepared, args: request.args, invocation },
         test: prepared.test,
@@ -75,28 +75,28 @@ export function simCommand(program: string, gyre?: string): SimCommand {
         errorGrade: prepared.plan.noVerdictGrade,
       };
     },
-    run: (options, context) => search(options, program, context),
+    run: (options, context) => search(options, simWords, context),
   };
 }
 
 /** Runs a search, and diagnoses and stores the run that it finds. */
 async function search(
   options: SimOptions,
-  program: string,
+  simWords: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
   const { plan, workers, start, forRaces, args, invocation } = options;
   const { signal } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
-  const commandWith = (flags: FoundRun["flags"], start = program) =>
-    `${start} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
+  const commandWith = (flags: FoundRun["flags"], command = simWords) =>
+    `${command} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
     const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
       return errorResult("refused", "can't start", engine.refusal);
     }
     if (plan.playsAll && plan.seeds > 1 && !plan.json) {
-      console.log(describeSeeds(options, program));
+      console.log(describeSeeds(options, simWords));
     }
     const found = await new Search(plan, {
       engine,
@@ -108,11 +108,12 @@ async function search(
       signal,
       progress: createProgress(context),
     }).run();
+    // Without a run to show, as after a pass, the search has returned the whole result.
     if (!("played" in found)) return found;
     const observe = engine.observerOf?.(found.played);
     // Seeds that are still being played would slow the search for lines.
     if (observe === undefined) workers.end();
-    const run = shownRunOf(found, {
+    const run = toShownRun(found, {
       challenge: plan.challenge,
       commandWith,
       directory: process.cwd(),
@@ -141,13 +142,12 @@ function explainWorkerError(
   return error;
 }
 
-/** The first seed is random, so this says at once how to get the same ones again. */
-function describeSeeds({ plan, args }: SimOptions, program: string): string {
+/** Returns the command that plays the same seeds again. It is printed at once, because the first seed is random. */
+function describeSeeds({ plan, args }: SimOptions, simWords: string): string {
   const flags: Record<string, string> = { seed: String(plan.firstSeed) };
   if (plan.maxMs === Infinity) flags["seeds"] = String(plan.seeds);
-  return `Seeds from ${plan.firstSeed}: ${program} ${
-    argumentsWith(args, flags)
-  }`;
+  const command = `${simWords} ${argumentsWith(args, flags)}`;
+  return `Seeds from ${plan.firstSeed}: ${command}`;
 }
 
 /** Without a terminal, progress becomes a line of the log from time to time. */

@@ -1,4 +1,7 @@
-/** The flags of `gyre sim`, for both engines. */
+/**
+ * The flags of `gyre sim`. It has two engines: one runs the user's program (`--bin`),
+ * and the other runs nodes of Gyre's library inside the simulator.
+ */
 import { LOG_LEVELS } from "../../core/node/options.ts";
 import { FAULT_KINDS } from "../../testing/sim/mod.ts";
 import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
@@ -29,6 +32,7 @@ export const DEFAULT_SEEDS = 500;
 export const DEFAULT_SECONDS = 30;
 
 const TIME = numberIn({ min: 0, whole: false });
+/** Accepts a number of nodes for the simulator. */
 export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
 
 /** Accepts a comma-separated list, or "none" for the empty one. */
@@ -40,15 +44,16 @@ export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
 }
 
 /** Accepts a number, or a range such as 4-7. */
-function range(text: string, label: string): number[] {
+function parseRange(text: string, label: string): number[] {
   const [, from, to = from] = /^(\d{1,6})(?:-(\d{1,6}))?$/.exec(text) ?? [];
   const length = Number(to) - Number(from) + 1;
+  // The length is NaN if the text doesn't match.
   if (length > 0) return Array.from({ length }, (_, i) => Number(from) + i);
   throw new UsageError(`${label} must be like 1,4-7 or none, not '${text}'`);
 }
 
 /** Accepts a list of numbers and ranges, or "none". */
-export const NUMBERS: Parser<number[]> = listOrNone<number>(range);
+export const NUMBERS: Parser<number[]> = listOrNone<number>(parseRange);
 
 /** Tags that say when `gyre sim` accepts a flag. */
 export type Trait =
@@ -61,6 +66,7 @@ export type Trait =
 
 /** The traits of a flag that shows one run of the simulator. */
 const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
+/** The traits of a flag that adjusts the diagram. */
 const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
 /** The scenarios that run a workload against another of Gyre's nodes. */
@@ -290,6 +296,7 @@ const USABLE_TEST_FLAGS = flagList(
     .filter((name) => !flagsWithTrait(FLAGS, "only-test").includes(name)),
 );
 
+/** The parsed command line of `gyre sim`. */
 export type Parsed = Arguments<typeof FLAGS>;
 export type SimRequest = Request<typeof FLAGS>;
 
@@ -365,7 +372,11 @@ export const SIM: CommandLine<typeof FLAGS> = {
   allowsRepeats: true,
 };
 
-/** Returns arguments with other values for some flags, for a shell. `undefined` removes a flag, and "" adds one without a value. */
+/**
+ * Changes some flags of a command line, and joins its arguments for a shell.
+ *
+ * @param changes The new values. `undefined` removes a flag, and "" adds it without a value.
+ */
 export function argumentsWith(
   args: readonly string[],
   changes: Readonly<Record<string, string | undefined>>,

@@ -14,7 +14,7 @@ import {
 import { errorMessage } from "../../util/describe_error.ts";
 import { CHALLENGE } from "../shared/challenges/arguments.ts";
 import { NO_WORDS } from "../shared/test_options/options.ts";
-import { refuse, seedsOf } from "./arguments.ts";
+import { readSeedRange, refuse } from "./arguments.ts";
 import {
   listOrNone,
   NODE_COUNT,
@@ -23,8 +23,13 @@ import {
   type SimRequest,
   SIMULATOR_FAULTS,
 } from "./flags.ts";
-import { addedFaults, challengeOf, testOf } from "./shared_flags.ts";
+import {
+  addedFaults,
+  describeChallenge,
+  readTestFlags,
+} from "./shared_flags.ts";
 
+/** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 30;
 /** The number of seeds without a challenge, unless the user sets a limit. */
 const SEEDS = 100;
@@ -32,11 +37,12 @@ const WORKLOADS = Object.keys(SCENARIOS);
 const IDS = listOrNone<string>((id) => id);
 
 /**
- * Checks the flags that depend on each other or on files.
+ * Turns the flags into the plan of a search, and the settings of its simulator. It also
+ * creates the files of `--trace` and `--diagram`, to check that they can be written.
  *
  * @throws {UsageError} An argument is wrong.
  */
-export async function nodeSearchOf(
+export async function readNodeSearch(
   request: SimRequest,
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
   const { parsed } = request;
@@ -52,10 +58,10 @@ export async function nodeSearchOf(
   // Without a challenge, the flags describe a scenario, which `gyre test` may not know.
   const testFlags = id === undefined ? { ...parsed, given: [] } : parsed;
   const words = { ...NO_WORDS, challenge: id };
-  const command = testOf(testFlags, words, { bin: "", args: [] });
+  const command = readTestFlags(testFlags, words, { bin: "", args: [] });
   const { options: test } = command;
   const faults = addedFaults(parsed, SIMULATOR_FAULTS, FAULT_KINDS);
-  const challenge = challengeOf(command, faults ?? []);
+  const challenge = describeChallenge(command, faults ?? []);
   const clientsPerNode = given.includes("concurrency")
     ? challenge?.clientsPerNode
     : undefined;
@@ -91,7 +97,10 @@ export async function nodeSearchOf(
   };
 }
 
-/** These nodes take no arguments, so a challenge may also follow `-w`, and any other word is a mistake. */
+/**
+ * Returns the challenge, if any. Nodes in the simulator take no arguments, so a challenge
+ * may also follow `-w`, and any other word is a mistake.
+ */
 function readChallenge(
   { parsed, challenge, args }: SimRequest,
 ): string | undefined {
@@ -102,7 +111,7 @@ function readChallenge(
   if (extra !== undefined) {
     throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
   }
-  // Flags may repeat only where Maelstrom's rules apply. This throws otherwise.
+  // Flags may repeat only with a challenge, as in Maelstrom. Parsing again throws for a repeat.
   if (id === undefined) parseFlags({ ...SIM, allowsRepeats: false }, args);
   return id;
 }
@@ -118,7 +127,10 @@ function readNodeCount({ values, labels }: Parsed): number | undefined {
   return NODE_COUNT(text, labels["nodes"] ?? "--node-count");
 }
 
-/** A link has a cut of its own, so its run is not shrunk again either. */
+/**
+ * Returns the cut: the faults and requests that a smaller run keeps. A run with a cut is
+ * not shrunk again. The link of `--replay` contains its own cut, so it gets an empty one.
+ */
 function readCut({ values }: Parsed): SearchPlan["cut"] {
   const { "only-faults": faults, "only-ops": requests, replay } = values;
   const isCut = faults || requests || replay !== undefined;
@@ -139,13 +151,13 @@ function readOutputs(
   };
 }
 
-/** Without a challenge, the seeds start at a random one, so that each search tries new ones. */
+/** Chooses the seeds. Without a challenge, the first seed is random, so that each search tries new runs. */
 function seedsFor(
   parsed: Parsed,
   challenge: string | undefined,
-): ReturnType<typeof seedsOf> {
+): ReturnType<typeof readSeedRange> {
   const { seed, seeds, minutes, replay } = parsed.values;
-  const asked = seedsOf(parsed);
+  const asked = readSeedRange(parsed);
   if (challenge !== undefined || seed !== undefined) return asked;
   const [firstSeed = 0] = crypto.getRandomValues(new Uint32Array(1));
   const hasLimit = seeds !== undefined || minutes !== undefined;
@@ -158,9 +170,9 @@ function seedsFor(
 }
 
 interface Search {
-  /** Its challenge. */
+  /** The challenge. */
   id: string | undefined;
-  /** Whether it has only one seed. */
+  /** Whether the search has only one seed. */
   isSingle: boolean;
   nodes: number | undefined;
 }
@@ -175,13 +187,14 @@ function checkCombination(
   refuse(parsed, "needs-bin", "needs --bin");
   if (id === undefined) {
     refuse(parsed, "needs-challenge", "needs a challenge or --bin");
-  } else refuse(parsed, "not-with-challenge", "can't be used with a challenge");
+  } else {
+    refuse(parsed, "not-with-challenge", "can't be used with a challenge");
+  }
   const [inLink] = flagsWithTrait(SIM.flags, "in-link", given);
   if (replay !== undefined && inLink !== undefined) {
+    const flag = labels[inLink];
     throw new UsageError(
-      `--replay can't be combined with ${
-        labels[inLink]
-      }: the link defines the run`,
+      `--replay can't be combined with ${flag}: the link defines the run`,
     );
   }
   if (!isSingle) {

@@ -8,11 +8,18 @@ import { errorMessage } from "../../util/describe_error.ts";
 import type { RunContext } from "../shared/challenges/command.ts";
 import { staleBuildOf } from "../shared/program.ts";
 import type { SimRequest } from "./flags.ts";
-import { nodeSearchOf } from "./node_options.ts";
+import { readNodeSearch } from "./node_options.ts";
 import type { Prepared } from "./program_search.ts";
 
-export async function forNodes(request: SimRequest): Promise<Prepared> {
-  const { plan, settings } = await nodeSearchOf(request);
+/**
+ * Reads the flags, and returns a search whose `start` loads the nodes.
+ *
+ * @throws {UsageError} An argument is wrong.
+ */
+export async function prepareNodeSearch(
+  request: SimRequest,
+): Promise<Prepared> {
+  const { plan, settings } = await readNodeSearch(request);
   const { node, "stall-seconds": stallSeconds } = request.parsed.values;
   const staleBuild = node ? staleBuildOf(resolve(node)) : undefined;
   const test = { ...settings.test, staleBuild };

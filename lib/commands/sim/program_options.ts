@@ -22,18 +22,25 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { hasNoEffect } from "../shared/test_options/options.ts";
-import { refuse, seedsOf } from "./arguments.ts";
+import { describeIgnoredFlag } from "../shared/test_options/options.ts";
+import { readSeedRange, refuse } from "./arguments.ts";
 import { NUMBERS, type Parsed, SIM, type SimRequest } from "./flags.ts";
-import { addedFaults, challengeOf, testOf } from "./shared_flags.ts";
+import {
+  addedFaults,
+  describeChallenge,
+  readTestFlags,
+} from "./shared_flags.ts";
 
+/** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 45;
 const REQUESTS = numberIn({ min: 1, max: 100_000 });
 
 /** The search for a program. */
 export interface ProgramSearch {
   plan: SearchPlan;
+  /** The runs that the search may draw. */
   space: RunSpace;
+  /** The source that `--bin` names, if the program must be built. */
   source: Source | undefined;
   isRealTime: boolean;
   /** Lines for stderr. */
@@ -41,13 +48,13 @@ export interface ProgramSearch {
 }
 
 /**
- * Checks the flags that depend on each other or on files.
+ * Turns the flags into the plan of a search, and decides between virtual and real time.
  *
  * @param lack The reason why virtual time can't run native programs, if any.
  * @param built The program that was built from the source, once there is one.
  * @throws {UsageError} An argument is wrong.
  */
-export function programSearchOf(
+export function readProgramSearch(
   request: SimRequest,
   lack?: Lack,
   built?: string,
@@ -55,9 +62,9 @@ export function programSearchOf(
   const { parsed } = request;
   const { values, given } = parsed;
   refuseOtherFlags(parsed);
-  const seeds = seedsOf(parsed);
-  const cutBy = findCutFlag(parsed, seeds.seeds);
-  const command = testOf(parsed, request);
+  const seeds = readSeedRange(parsed);
+  const cutFlag = findCutFlag(parsed, seeds.seeds);
+  const command = readTestFlags(parsed, request);
   if (command.hasDefaultWorkload) {
     throw new UsageError(
       "name a challenge or a workload: gyre sim 3b --bin …, or gyre sim -w broadcast --bin …",
@@ -78,15 +85,15 @@ export function programSearchOf(
   const { space, added } = readFaults(parsed, command.options, { isRealTime });
 
   const ignored = flagsWithTrait(SIM.flags, "ignored-by-sim", given);
-  const warnings = [...command.warnings, ...ignored.map(hasNoEffect)];
-  if (isRealTime) warnings.push(warnOfRealTime(parsed, lack));
+  const warnings = [...command.warnings, ...ignored.map(describeIgnoredFlag)];
+  if (isRealTime) warnings.push(describeRealTimeSearch(parsed, lack));
   const plan: SearchPlan = {
     ...seeds,
     playsAll: false,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
-    cut: cutBy ? readCut(parsed, drawRun(space, seeds.firstSeed)) : undefined,
+    cut: cutFlag ? readCut(parsed, drawRun(space, seeds.firstSeed)) : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
-    challenge: challengeOf(command, added),
+    challenge: describeChallenge(command, added),
     forNative: lack?.step,
     offersRealTime: !isRealTime && !isWasmFile,
     noVerdictGrade: "unknown",
@@ -116,11 +123,11 @@ function findCutFlag(
   { values, given }: Parsed,
   seedCount: number,
 ): string | undefined {
-  const cutBy = Object.values(CUT_FLAGS).find((name) => given.includes(name));
-  if (cutBy && (values.seed === undefined || seedCount > 1)) {
-    throw new UsageError(`--${cutBy} needs one seed: add --seed N`);
+  const cutFlag = Object.values(CUT_FLAGS).find((name) => given.includes(name));
+  if (cutFlag && (values.seed === undefined || seedCount > 1)) {
+    throw new UsageError(`--${cutFlag} needs one seed: add --seed N`);
   }
-  return cutBy;
+  return cutFlag;
 }
 
 /**
@@ -146,11 +153,14 @@ function readFaults(
   return { space, added };
 }
 
-function warnOfRealTime({ values }: Parsed, lack: Lack | undefined): string {
+function describeRealTimeSearch(
+  { values }: Parsed,
+  lack: Lack | undefined,
+): string {
   const reason = values["real-time"] ? "" : `, as ${lack?.reason}`;
   const text =
     `running in real time${reason}. A seed repeats only the requests and faults.`;
-  // The user expects all faults only after asking for them, but pauses always.
+  // Mention the impossible faults if the user has asked for all, or if they include pauses, which every search has.
   const missesFaults = values.faults === "all" ||
     NOT_IN_REAL_TIME.includes("pause");
   if (!missesFaults) return text;
@@ -185,12 +195,12 @@ function createSpace(
   };
 }
 
-/** Reads the flags that make one run smaller. It has only the parts that are given. */
+/** Reads the flags that make one run smaller, such as `--only-ops`. The result has a field for each given flag. */
 function readCut({ values }: Parsed, run: ScriptedRun): Cut {
   const entries = Object.entries(CUT_FLAGS).flatMap(([part, flag]) => {
     const value = values[flag];
     if (value === undefined) return [];
-    // `--only-nodes` is still text, because the other engine reads it as ids.
+    // `--only-nodes` is still text, because without `--bin` it is a list of ids.
     const parsed = typeof value === "string"
       ? NUMBERS(value, `--${flag}`)
       : value;

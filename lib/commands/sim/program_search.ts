@@ -19,7 +19,7 @@ import { Workers } from "../../tools/search/workers.ts";
 import { build } from "../shared/build.ts";
 import type { RunContext, Workshop } from "../shared/challenges/command.ts";
 import type { SimRequest } from "./flags.ts";
-import { type ProgramSearch, programSearchOf } from "./program_options.ts";
+import { type ProgramSearch, readProgramSearch } from "./program_options.ts";
 
 /**
  * The wait before the final requests of a run that only looks for data races,
@@ -30,7 +30,7 @@ const RACE_RECOVERY_MS = 1000;
 /** A search, ready to start. */
 export interface Prepared {
   plan: SearchPlan;
-  /** The test that its runs are variants of, if it has a program. */
+  /** The test that the runs are short variants of. Only the search of a program has one. */
   test?: RunSpace["test"];
   workers: Pick<Workers<unknown>, "size" | "end">;
   /**
@@ -55,7 +55,7 @@ export interface Prepared {
  *
  * @throws {UsageError} An argument is wrong, or the program can't be built.
  */
-export async function forProgram(
+export async function prepareProgramSearch(
   request: SimRequest,
   workshop: Workshop,
 ): Promise<Prepared> {
@@ -75,7 +75,7 @@ export async function forProgram(
     return {
       ...prepared,
       workers: { size: MAX_RUNS, end() {} },
-      start: ({ signal }) => inRealTime(space, signal),
+      start: ({ signal }) => createRealTimeEngine(space, signal),
     };
   }
   const stallSeconds = request.parsed.values["stall-seconds"];
@@ -94,7 +94,7 @@ export async function forProgram(
       ),
     forRaces: async (context) =>
       source && hasSecondBuild
-        ? await raceEngine(source, space, context)
+        ? await createRaceEngine(source, space, context)
         : undefined,
   };
 }
@@ -105,17 +105,17 @@ async function readAndBuild(
   workshop: Workshop,
 ): Promise<ProgramSearch> {
   const lack = await lackOfNative();
-  const asked = programSearchOf(request, lack);
+  const asked = readProgramSearch(request, lack);
   if (!asked.source) return asked;
   const purpose = asked.isRealTime ? "real-time-search" : "search";
   const bin = await workshop.build(asked.source, purpose);
   // Only the build shows whether a source can run as WebAssembly, or needs real time.
-  const search = lack ? programSearchOf(request, lack, bin) : asked;
+  const search = lack ? readProgramSearch(request, lack, bin) : asked;
   const test = { ...search.space.test, bin };
   return { ...search, space: { ...search.space, test } };
 }
 
-/** If this build fails, the verdict names functions instead of lines. */
+/** Builds the program with debug information, if its stacks need that. If the build fails, the verdict names functions instead of lines. */
 async function buildForLines(
   source: Source | undefined,
   { note }: RunContext,
@@ -124,8 +124,8 @@ async function buildForLines(
   return await build(source, "debugger", note).catch(() => undefined);
 }
 
-/** If this build fails, the verdict lists data races under "Not checked". */
-async function raceEngine(
+/** Builds the program with the race detector, for real time. If the build fails, the verdict lists data races under "Not checked". */
+async function createRaceEngine(
   source: Source,
   space: RunSpace,
   { note, signal }: RunContext,
@@ -138,10 +138,10 @@ async function raceEngine(
   const faults = space.faults.filter((kind) =>
     !NOT_IN_REAL_TIME.includes(kind)
   );
-  return inRealTime({ ...space, test, faults }, signal);
+  return createRealTimeEngine({ ...space, test, faults }, signal);
 }
 
-function inRealTime(space: RunSpace, signal: AbortSignal): Engine {
+function createRealTimeEngine(space: RunSpace, signal: AbortSignal): Engine {
   const runs = new Runs(measureCapacity(), realMachine, signal);
   return new RealTimeEngine(space, runs);
 }

@@ -4,8 +4,8 @@ import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
 import { TEST, type TestValues } from "../shared/test_options/flags.ts";
 import {
+  readTestCommand,
   type TestCommand,
-  testCommandOf,
   type TestWords,
 } from "../shared/test_options/options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
@@ -16,7 +16,7 @@ import { listOrNone, type Parsed } from "./flags.ts";
  * @param program Replaces `--bin` and its arguments.
  * @throws {UsageError} An argument is wrong.
  */
-export function testOf(
+export function readTestFlags(
   parsed: Parsed,
   words: TestWords,
   program?: Pick<TestOptions, "bin" | "args">,
@@ -28,10 +28,10 @@ export function testOf(
     ...readWorkload(workload, label),
     ...readNodes(nodes),
   };
-  return testCommandOf(flags, words, program);
+  return readTestCommand(flags, words, program);
 }
 
-/** `gyre sim` parses this flag late, because its own nodes have further workloads. */
+/** Parses `--workload`. The flag has no parser of its own, because Gyre's own nodes have further workloads. */
 function readWorkload(
   text: string | undefined,
   label: string,
@@ -61,8 +61,12 @@ export function addedFaults<Kind extends string>(
   return faults === "all" ? all : listOrNone(oneOf(known))(faults, "--faults");
 }
 
-/** Returns the challenge that a command line names. */
-export function challengeOf(
+/**
+ * Returns the challenge that a command line names, as a search needs it.
+ *
+ * @param added The kinds in `--faults`.
+ */
+export function describeChallenge(
   { challenge, options: { concurrency, nodeIds, nemesis } }: TestCommand,
   added: readonly string[],
 ): SearchedChallenge | undefined {

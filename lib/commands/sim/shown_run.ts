@@ -13,21 +13,21 @@ import type { FoundRun } from "../../tools/search/search.ts";
 import type { ShownRun } from "../shared/conclude.ts";
 import { USUAL_PACE } from "../shared/test_options/options.ts";
 
-/** The facts of the command that has searched. */
+/** The facts about the `gyre sim` command that has found the run. */
 export interface SearchCommand
   extends Pick<ShownRun, "invocation" | "observe"> {
   challenge: ChosenChallenge | undefined;
-  /** Returns the user's command with other values for some flags, and optionally with another start. */
+  /** Returns the user's command with other values for some flags, and optionally with other words before its arguments. */
   commandWith(flags: FoundRun["flags"], start?: string): string;
   /** The directory that contains `store`. */
   directory: string;
 }
 
-export function shownRunOf(
-  { played, words, flags, elapsedMs, searched }: FoundRun,
-  { challenge: chosen, commandWith, directory, invocation, observe }:
-    SearchCommand,
-): ShownRun {
+/** Gives a found run the means to be stored and repeated. */
+export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
+  const { played, words, flags, elapsedMs, searched } = found;
+  const { commandWith, directory, invocation, observe } = search;
+  const chosen = search.challenge;
   const { seed, result, options, logs, demands } = played;
   const command = commandWith(flags);
   const challenge = chosen && { id: chosen.id, changed: chosen.changed };
@@ -62,7 +62,10 @@ export function shownRunOf(
   };
 }
 
-/** Each run of a program has a script. Runs of the simulator lack one, but they are repeated through `observe`. */
+/**
+ * Asserts that a run has a script, which lists its requests and faults. Each run of a
+ * program has one. Runs of the simulator don't, but they are repeated through `observe`.
+ */
 function withScript(options: TestOptions): ScriptedRun {
   return options as ScriptedRun;
 }

@@ -38,11 +38,12 @@ const OBSTACLES: Record<Exclude<VoterStatus, "able">, string> = {
     "is not the member that the others know: it has run with another journal, or with none",
 };
 
-/** From the largest to the smallest. */
-const TIME_UNITS = [["d", 86_400_000], ["h", 3_600_000], [
-  "min",
-  60_000,
-]] as const;
+/** The units above a second and their lengths in ms, from the largest to the smallest. */
+const TIME_UNITS = [
+  ["d", 86_400_000],
+  ["h", 3_600_000],
+  ["min", 60_000],
+] as const;
 
 /**
  * Describes the state of a cluster for the terminal.
@@ -79,7 +80,11 @@ function verdictLine({ canServe, clusters = [] }: ClusterStatus): string {
   return `the cluster ${canServe ? "can" : "can't"} serve requests`;
 }
 
-/** Lists the clusters unless all is well, and says why there is no leader. */
+/**
+ * Lists the Raft clusters unless all is well, and says why there is no leader. Nodes can
+ * belong to different Raft clusters under one name, if they were started with `--new`
+ * at different times.
+ */
 function explainClusters(
   { canServe, nodes, clusters = [], isRecovering }: ClusterStatus,
 ): string[] {
@@ -116,9 +121,8 @@ function explainSplit(nodes: readonly NodeStatus[]): string[] {
 
 function describeCluster({ id, nodes, entries, serves }: RaftCluster): string {
   const verb = serves ? "serves" : "is";
-  return `cluster ${id} ${verb} on ${
-    joinWithAnd(nodes)
-  }: last entry ${entries}`;
+  const members = joinWithAnd(nodes);
+  return `cluster ${id} ${verb} on ${members}: last entry ${entries}`;
 }
 
 /** Says why the only cluster, of `size` nodes, doesn't serve, and what to do. */

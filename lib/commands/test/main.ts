@@ -16,7 +16,7 @@ import { runSamples } from "./samples/command.ts";
 import { joinRound } from "./watch/join.ts";
 import { watch } from "./watch/watch.ts";
 
-/** The parts of `gyre test` that don't depend on the process, so that threads can run them. */
+/** The parts of `gyre test` that worker threads need too. {@linkcode main} adds the rest. */
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   line: TEST,
   // As in Maelstrom.
@@ -42,7 +42,7 @@ export async function main(
   self: Self,
 ): Promise<number> {
   if (process.env[ROUND_VARIABLE] === undefined) return testEach(args, self);
-  // Loading the search would slow the start of every other test.
+  // This process is a round of a watch. Only a round loads the search, which would slow the start of other tests.
   const { searchBriefly } = await import("./watch/search.ts");
   const round = await joinRound();
   if (!round) return 0; // the watch has ended before it needed this process

@@ -19,12 +19,12 @@ import type {
 import { record, type Round } from "../shared/round/round.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import {
+  readTestCommand,
   type TestCommand,
-  testCommandOf,
 } from "../shared/test_options/options.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import type { GradedTest } from "./run.ts";
-import { samplesOf } from "./samples/command.ts";
+import { readRequestedSamples } from "./samples/command.ts";
 import { simArguments } from "./to_sim.ts";
 import { programsAmong } from "./watch/source_files.ts";
 
@@ -46,7 +46,7 @@ export async function prepareTest(
   if (values["real-time"] && values["virtual-time"]) {
     throw new UsageError("use --real-time or --virtual-time, not both");
   }
-  const samples = samplesOf(typed);
+  const samples = readRequestedSamples(typed);
   const hasChosenTime = values["real-time"] || values["virtual-time"];
   const triesVirtualTime = round !== undefined && !hasChosenTime &&
     await announceVirtualTime(bin, workshop);
@@ -69,7 +69,7 @@ export async function prepareTest(
     failFast: failsFast(request),
     stopsIfMalformed: round !== undefined,
   };
-  checkPause(test);
+  checkPauseIsPossible(test);
   return {
     options: {
       test,
@@ -100,7 +100,7 @@ function readCommand(
   if (parsed.values.date !== undefined && !parsed.values["virtual-time"]) {
     throw new UsageError("--date needs --virtual-time");
   }
-  const command = testCommandOf(givenValues(parsed), request);
+  const command = readTestCommand(givenValues(parsed), request);
   for (const text of collectWarnings(command, args)) workshop.warn(text);
   for (const path of programsAmong(command.options.args)) {
     record(round, { kind: "program", path });
@@ -138,7 +138,9 @@ async function withBuiltProgram(
   return { ...options, bin, pace: undefined };
 }
 
-function checkPause({ nemesis, pace, bin }: TestCommand["options"]): void {
+function checkPauseIsPossible(
+  { nemesis, pace, bin }: TestCommand["options"],
+): void {
   if (!nemesis.includes("pause")) return;
   if (system.hasSignals || pace || isWebAssembly(bin)) return;
   throw new UsageError(
@@ -146,7 +148,7 @@ function checkPause({ nemesis, pace, bin }: TestCommand["options"]): void {
   );
 }
 
-/** In real time, other tests would raise the latencies that a challenge limits. */
+/** A challenge with limits needs the whole machine in real time, because other tests would raise its latencies. */
 function shareOfMachine(
   test: TestCommand["options"],
   challenge: TestCommand["challenge"],
@@ -155,7 +157,10 @@ function shareOfMachine(
   return findApplicableLimits(challenge, test) ? "machine" : "cpu-time";
 }
 
-/** Scripts expect a whole run. They use `-w`, `--json` or the name `maelstrom`. */
+/**
+ * Whether a test stops once its failure is certain. By default, it doesn't if a script
+ * has probably started it, with `-w`, `--json` or the name `maelstrom`.
+ */
 function failsFast(
   { challenge, parsed: { given, values } }: TestRequest,
 ): boolean {

@@ -46,7 +46,7 @@ const PROGRESS_MS = 200;
  */
 const MANY_MESSAGES = 50_000;
 
-/** A test whose program is built. */
+/** A test whose program is built, with the rules by which it is graded. */
 export interface GradedTest {
   test: TestCommand["options"];
   /** The samples of `--samples`, which replace the workload. */
@@ -75,8 +75,9 @@ export async function runTest(
   const hasLimits =
     findApplicableLimits(grading.challenge, options) !== undefined;
   // If the machine is busy before or after a run, that may explain a missed limit.
-  const isFree = async () => hasLimits && !options.pace && await staysFree();
-  const wasFreeBefore = await isFree();
+  const measureIsFree = async () =>
+    hasLimits && !options.pace && await staysFree();
+  const wasFreeBefore = await measureIsFree();
   recordFolders(round); // a row may have a thread of its own
   const machine = await openMachine({ ...options, core: context.core });
   const store = createStore(options.workload);
@@ -87,12 +88,12 @@ export async function runTest(
   // A watch removes a cancelled run anyway.
   if (round && context.signal.aborted) return NOT_RUN;
   if (graded.triesVirtualTime && result.needsRealTime) {
-    return await runTest(inRealTime(graded, context), context);
+    return await runTest(fallBackToRealTime(graded, context), context);
   }
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
-  countFrom(result, logs.lines);
+  countFrom(result, logs.lines); // makes all times count from the first request
   const durationMs = performance.now() - start;
-  const wasFree = wasFreeBefore && await isFree();
+  const wasFree = wasFreeBefore && await measureIsFree();
   const run: ShownRun = {
     ...waysToRepeat(graded, options, result),
     result,
@@ -112,7 +113,7 @@ export async function runTest(
   };
   const verdict = await conclude(
     run,
-    recordingStore(context, graded, directory),
+    withStoreRecorded(context, graded, directory),
   );
   if (!mayDependOnLoad(verdict.ending.grade, result, options)) return verdict;
   return { ...verdict, retry: { ...graded, test: options } };
@@ -123,7 +124,7 @@ function commandLineOf({ args }: GradedTest): string {
 }
 
 /** Returns a context that also tells a watch when the run is stored at `path`. */
-function recordingStore(
+function withStoreRecorded(
   context: RunContext,
   { test, grading, round }: GradedTest,
   path: string,
@@ -178,14 +179,14 @@ function waysToRepeat(
   };
 }
 
-/** Virtual time runs one thread at a time, so a test in it rarely shows a race. */
+/** Lists the bugs that a pass doesn't rule out. Virtual time runs one thread at a time, so it rarely shows a race. */
 function listBlindSpots(
   { test, blindSpots }: GradedTest,
   { coverage = [] }: TestResult,
 ): string[] {
   if (!test.pace) return [];
   if (blindSpots) return ["other seeds (use gyre sim)", ...blindSpots];
-  // A search is no help with the races that it can't find either.
+  // Suggest gyre sim only for the races that it can find in this language.
   return hasBlindSpot(joinCoverage(coverage), "thread-races")
     ? [
       "races around RPCs and sleeps (use gyre sim)",
@@ -194,8 +195,8 @@ function listBlindSpots(
     : ["races, which virtual time can hide (use gyre sim)"];
 }
 
-/** Returns the same test in real time, and says why. */
-export function inRealTime(
+/** Tells the user that virtual time has failed, and returns the same test in real time. */
+export function fallBackToRealTime(
   graded: GradedTest,
   { note }: RunContext,
 ): GradedTest {

@@ -30,11 +30,10 @@ export function simArguments(
   const { bin, args, env } = test.named ?? test;
   const words = challenge ? [challenge] : ["-w", test.workload];
   words.push("--bin", bin, ...envFlags(env));
-  if (parsed.given.includes("node-count")) {
+  const nodeFlags = flagsWithTrait(TEST.flags, "names-nodes", parsed.given);
+  if (nodeFlags.includes("node-count")) {
     words.push("--nodes", String(test.nodeIds.length));
-  } else if (
-    flagsWithTrait(TEST.flags, "names-nodes", parsed.given).length > 0
-  ) {
+  } else if (nodeFlags.length > 0) {
     words.push("--nodes", test.nodeIds.join());
   }
   for (const [name, value] of Object.entries(givenValues(parsed))) {

@@ -107,10 +107,10 @@ function summarize(
 }
 
 function checkOnly(only: readonly string[], nodeIds: readonly string[]): void {
-  const stranger = only.find((id) => !nodeIds.includes(id));
-  if (stranger !== undefined) {
+  const unknownId = only.find((id) => !nodeIds.includes(id));
+  if (unknownId !== undefined) {
     throw new UsageError(
-      `--only names ${stranger}, which is not one of the nodes ${nodeIds}: add it to --nodes`,
+      `--only names ${unknownId}, which is not one of the nodes ${nodeIds}: add it to --nodes`,
     );
   }
 }

@@ -39,7 +39,7 @@ export function chooseProgram(
   self: Self,
 ): NodeProgram {
   const [workload, extra] = positionals;
-  if (workload === undefined) return foreignProgram(rest);
+  if (workload === undefined) return usersProgram(rest);
   if (!Object.hasOwn(SUBCOMMANDS, workload)) {
     const similar = didYouMean(workload, Object.keys(SUBCOMMANDS));
     const example = `gyre up -- ${positionals.join(" ")}`;
@@ -66,6 +66,7 @@ function builtInProgram(
   const options = { journal: text, log: text, on: text };
   const { journal, ...values } =
     parseArgs({ args, options, strict: false }).values;
+  // The workload's name includes its implementation, as in "kafka --log raft", unless that is the default.
   const variants = Object.entries(values)
     .filter(([name, value]) =>
       Object.hasOwn(VARIANTS, name) && value !== VARIANTS[name]
@@ -80,7 +81,7 @@ function builtInProgram(
   };
 }
 
-function foreignProgram([program, ...args]: readonly string[]): NodeProgram {
+function usersProgram([program, ...args]: readonly string[]): NodeProgram {
   if (program === undefined) {
     throw new UsageError(
       "name a workload, such as gyre up lin-kv, or a program, such as gyre up -- ./node",

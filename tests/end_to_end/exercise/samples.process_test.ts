@@ -2,7 +2,7 @@
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { testCommandOf } from "../../../lib/commands/shared/test_options/options.ts";
+import { readTestCommand } from "../../../lib/commands/shared/test_options/options.ts";
 import { runSamples } from "../../../lib/commands/test/samples/command.ts";
 import { readSamples } from "../../../lib/commands/test/samples/files.ts";
 import { detectExerciseRole } from "../../../lib/tools/runner/exercise_role.ts";
@@ -99,8 +99,8 @@ Deno.test("samples: an argument for the program may be the name of a workload", 
     challenge: undefined,
     parsed: { positionals: [], rest: ["echo"] },
   };
-  testCommandOf({ samples: "task" }, words, program);
-  throws(() => testCommandOf({}, words, program), /did you mean -w echo/);
+  readTestCommand({ samples: "task" }, words, program);
+  throws(() => readTestCommand({}, words, program), /did you mean -w echo/);
 });
 
 Deno.test("exercise: only a program's replies decide whether it solves the exercise", async () => {

@@ -1,7 +1,7 @@
 /** The commands in the last lines of a failure. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { requestOf } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
 import { canShrink, simArguments } from "../../../lib/commands/test/to_sim.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
@@ -131,7 +131,7 @@ Deno.test("nextSteps: the search keeps the test's nodes and faults, and no flag 
     named: { bin: "x", args: ["y"] },
   };
   assertEquals(
-    simArguments(requestOf(parsed, args), options).join(" "),
+    simArguments(singleRequest(parsed, args), options).join(" "),
     "-w g-set --bin x --nodes a,b --nemesis kill,pause -- y",
   );
 });

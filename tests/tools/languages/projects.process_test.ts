@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { basename, join } from "node:path";
-import { programOf } from "../../../lib/commands/shared/program.ts";
+import { resolveProgram } from "../../../lib/commands/shared/program.ts";
 import { launch } from "../../../lib/tools/languages/javascript/launch.ts";
 import { stdioOf } from "../../../lib/tools/languages/javascript/node_module.ts";
 import { projectOf } from "../../../lib/tools/languages/javascript/project.ts";
@@ -175,7 +175,7 @@ test("a project for the JVM gets its start script, or the command that builds it
   const start = (files: Record<string, string>) =>
     described(
       files,
-      (folder) => basename(programOf(join(folder, "app"), []).bin),
+      (folder) => basename(resolveProgram(join(folder, "app"), []).bin),
     );
   match(await start({ "app/pom.xml": "" }), /app.?:\n {2}mvn package$/);
   match(

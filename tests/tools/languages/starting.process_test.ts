@@ -7,7 +7,7 @@ import {
   withProgramFor,
 } from "../../../lib/commands/shared/picking/programs.ts";
 import {
-  programOf,
+  resolveProgram,
   staleBuildOf,
 } from "../../../lib/commands/shared/program.ts";
 import { launch } from "../../../lib/tools/languages/javascript/launch.ts";
@@ -158,7 +158,7 @@ test("compiled JavaScript says if it is out of date, and gives way to its source
         for (const path of paths) Deno.utimeSync(path, 1, 1);
         assertEquals(staleBuildOf(paths[0]!), undefined);
         Deno.utimeSync(paths.at(-1)!, 2, 2);
-        match(programOf(paths[0]!, []).warning!, /older than its source/);
+        match(resolveProgram(paths[0]!, []).warning!, /older than its source/);
         const { picks } = await programsFor(["1"], ["all"], folder);
         const single = await withProgramFor(
           "1",
@@ -188,7 +188,7 @@ test("source that isn't built gets a command that can build it", async () => {
       files,
       (folder) =>
         throws(
-          () => programOf(join(folder, Object.keys(files)[0]!), []),
+          () => resolveProgram(join(folder, Object.keys(files)[0]!), []),
           expected,
         ),
     );
@@ -218,7 +218,7 @@ test("TypeScript is out of date if its runner loads old JavaScript", async () =>
       );
       assertEquals(runners, expected, text);
       assertEquals(
-        /whose import .*b\.js/.test(programOf(script, []).warning!),
+        /whose import .*b\.js/.test(resolveProgram(script, []).warning!),
         runners.includes("deno"),
       );
     });

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { assertEquals } from "@std/assert";
 import {
   NO_WORDS,
-  testCommandOf,
+  readTestCommand,
 } from "../../../lib/commands/shared/test_options/options.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import { HandleWatch } from "../../../lib/tools/leaks/by_size/handle_watch.ts";
@@ -49,7 +49,7 @@ const retrying = (onRpc: (host: Host) => void) =>
 
 async function runBySize(program: Program) {
   const bin = fileURLToPath(import.meta.url);
-  const { options: test } = testCommandOf(
+  const { options: test } = readTestCommand(
     { workload: "broadcast", "virtual-time": true },
     NO_WORDS,
     { bin, args: [] },

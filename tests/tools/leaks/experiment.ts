@@ -1,7 +1,7 @@
 /** Runs the whole experiment of `gyre leaks` on the fake machine. */
 import {
   NO_WORDS,
-  testCommandOf,
+  readTestCommand,
 } from "../../../lib/commands/shared/test_options/options.ts";
 import { THRESHOLDS } from "../../../lib/tools/leaks/by_line/thresholds.ts";
 import { findLeaks } from "../../../lib/tools/leaks/find_leaks.ts";
@@ -28,7 +28,7 @@ export interface Setting {
 
 export async function experiment(program: Program, setting: Setting = {}) {
   const { workload = "broadcast", nodes = 3, seed = 1, steps = 1e6 } = setting;
-  const { options: test } = testCommandOf(
+  const { options: test } = readTestCommand(
     { workload, "node-count": nodes, "virtual-time": !setting.isRealTime },
     NO_WORDS,
     { bin: "fake", args: [] },

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import {
   NO_WORDS,
-  testCommandOf,
+  readTestCommand,
 } from "../../../lib/commands/shared/test_options/options.ts";
 import {
   type EndedExperiment,
@@ -24,7 +24,10 @@ import { temporaryFolder, test } from "../../support/permissions.ts";
 
 function pageOf(bin: string, result: Omit<LeakResult, "samples" | "log">) {
   const program = { bin, args: [] };
-  const options = { ...testCommandOf({}, NO_WORDS, program).options, seed: 1 };
+  const options = {
+    ...readTestCommand({}, NO_WORDS, program).options,
+    seed: 1,
+  };
   const load = createWorkload("echo", options) as LeakOptions["load"];
   return leaksPage({
     stored: { text: [] } as unknown as EndedExperiment["stored"],

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   NO_WORDS,
-  testCommandOf,
+  readTestCommand,
 } from "../../../lib/commands/shared/test_options/options.ts";
 import { saveLeaks } from "../../../lib/tools/leaks/report.ts";
 import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
@@ -22,7 +22,7 @@ const SITE = {
 async function saved(result: Omit<LeakResult, "log">) {
   const folder = temporaryFolder();
   mkdirSync(join(folder, "node-logs"));
-  const { options } = testCommandOf({ workload: "echo" }, NO_WORDS, {
+  const { options } = readTestCommand({ workload: "echo" }, NO_WORDS, {
     bin: "fake",
     args: [],
   });

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import fc from "fast-check";
 import {
-  jsonOf,
+  formatRowAsJson,
   tableLines,
 } from "../../../lib/commands/shared/table/table.ts";
 import { lastLine } from "../../../lib/commands/test/watch/last_line.ts";
@@ -127,7 +127,7 @@ Deno.test("a row that passed only alone has that reservation in its total and it
     unconfirmed: resultWith("invalid"),
   };
   match(tableLines([row], { isTerminal: true }).at(-1)!, /repeated alone/);
-  assertEquals(kindsOf(JSON.parse(jsonOf(row))), ["unconfirmed"]);
+  assertEquals(kindsOf(JSON.parse(formatRowAsJson(row))), ["unconfirmed"]);
 });
 
 /** Gives some replies first, and then unique ids. */

@@ -2,10 +2,10 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { assert } from "@std/assert";
-import { requestOf } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { EXIT_CODES } from "../../../lib/commands/shared/challenges/command.ts";
 import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
-import { programSearchOf } from "../../../lib/commands/sim/program_options.ts";
+import { readProgramSearch } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
 import type { Lack } from "../../../lib/tools/process/native/open.ts";
 import { detailsLines } from "../../../lib/tools/report/terminal/details.ts";
@@ -22,7 +22,7 @@ import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { fixFirstSeed } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { conclude } from "../../../lib/commands/shared/conclude.ts";
-import { shownRunOf } from "../../../lib/commands/sim/shown_run.ts";
+import { toShownRun } from "../../../lib/commands/sim/shown_run.ts";
 import {
   resultJson,
   resultText,
@@ -71,7 +71,7 @@ export function read(line: string, lack?: Lack) {
   assert(parsed !== "help");
   const undo = fixFirstSeed();
   try {
-    return { args, ...programSearchOf(requestOf(parsed, args), lack) };
+    return { args, ...readProgramSearch(singleRequest(parsed, args), lack) };
   } finally {
     undo();
   }
@@ -136,7 +136,7 @@ export async function sim(
       started() {},
     };
     const result = "played" in searched
-      ? await conclude(shownRunOf(searched, command), context)
+      ? await conclude(toShownRun(searched, command), context)
       : searched;
     if (result.kind === "run" && result.stored) {
       result.stored.directory = relative(directory, result.stored.directory);

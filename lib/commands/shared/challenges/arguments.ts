@@ -38,7 +38,7 @@ export function isChallengeWord(word: string): boolean {
  * @param passesNumbersOn Whether a bare number after the options goes to the
  * program.
  */
-export function requestOf<T extends Flags>(
+export function singleRequest<T extends Flags>(
   parsed: Arguments<T>,
   args: readonly string[],
   passesNumbersOn = false,
@@ -49,6 +49,7 @@ export function requestOf<T extends Flags>(
   const isBareNumber = word.length === 1;
   let isChallenge: boolean;
   if (parsed.given.includes("workload")) {
+    // "3c -w broadcast" and "1 -w echo" name a challenge, but "1 -w kafka" doesn't.
     const fitsWorkload = workloadOf(id) === commonValues(parsed).workload;
     isChallenge = isFirst && CHALLENGES.has(id) &&
       (!isBareNumber || fitsWorkload);
@@ -76,9 +77,9 @@ export function misplacedChallenge<T extends Flags>(
   parsed: Arguments<T>,
   args: readonly string[],
 ): string | undefined {
-  const { length } = leadingChallenges(parsed, args);
+  const leadingCount = leadingChallenges(parsed, args).length;
   return parsed.positionals.find((word, index) => {
-    if (index < length || !selectsChallenges(parsed, word)) return false;
+    if (index < leadingCount || !selectsChallenges(parsed, word)) return false;
     // The first positional does run as a challenge, and a bare number is a likely argument.
     const isLateId = index > 0 && word.length > 1 && CHALLENGES.has(word);
     return word === "all" || isLateId;

@@ -33,7 +33,10 @@ export async function attempt<Options>(
   }
 }
 
-/** If only the storing has failed, the result keeps the verdict. */
+/**
+ * Turns an error into a result. If the error came after the verdict, while the run
+ * was being stored, the result keeps that verdict.
+ */
 export function resultOfError(
   { errorGrade }: Task<unknown>,
   thrown: unknown,

@@ -57,9 +57,12 @@ export interface RunContext {
    * `store/latest`, because other rows replace that link.
    */
   isRow: boolean;
-  /** Whether the verdict is printed with its story, which needs the lines of the user's code. */
+  /**
+   * Whether the verdict will be printed with its story: the timeline of the failure,
+   * and quotes of the user's code. Finding the source lines to quote takes a while.
+   */
   tellsStory?(verdict: CommandResult): boolean;
-  /** Prints the start of such a verdict, so that it doesn't wait for those lines. */
+  /** Prints the part of a verdict that precedes the story, while Gyre looks for source lines. */
   printOpening?(verdict: CommandResult): void;
   /** Gets the result as soon as its run is stored. A watch may kill the process after that. */
   stored?(result: CommandResult): void;
@@ -90,7 +93,7 @@ export interface Task<Options> {
   options: Options;
   /** The program and its workload, unless the nodes run in the simulator. */
   test?: Omit<TestOptions, "seed"> | undefined;
-  /** Its name in a watch: a challenge, a workload or "samples". */
+  /** The task's name in a watch: a challenge, a workload or "samples". */
   name?: string;
   needs: Needs;
   /**
@@ -135,9 +138,11 @@ export interface Output {
 /** A task after the short search of a watch. */
 export interface Searched<Options> {
   task: Task<Options>;
+  /** The failure that the search has found, if any. */
   finding?: CommandResult | undefined;
 }
 
+/** The usual exit code for each grade. */
 export const EXIT_CODES: Readonly<Record<Grade, number>> = {
   valid: 0,
   invalid: 1,
@@ -157,12 +162,14 @@ const RANKS: readonly Grade[] = [
   "interrupted",
 ];
 
+/** Returns the worst grade, or `undefined` if there are no grades. */
 export function worstOf(grades: readonly Grade[]): Grade | undefined {
   return RANKS.findLast((grade) => grades.includes(grade));
 }
 
 /** A command that takes challenges. */
 export interface ChallengeCommand<T extends Flags, Options> {
+  /** The command's syntax and help. */
   line: CommandLine<T>;
   /**
    * The shell command that starts Gyre, for suggesting next steps. It is
@@ -179,13 +186,13 @@ export interface ChallengeCommand<T extends Flags, Options> {
   passesNumbersOn?: boolean;
   /** Whether the command looks for the callback exercise if nothing else is named. */
   findsExercise?: boolean;
-  /** Whether a command line without `--bin` needs a program. By default, each does. */
+  /** Whether a command line without `--bin` needs a program (default: always). */
   needsBin?(parsed: Arguments<T>): boolean;
   /** Runs the command with `--watch`, until the user interrupts. */
   watch?(parsed: Arguments<T>, typed: readonly string[]): Promise<void>;
-  /** The round of a watch that this command runs. */
+  /** Is set if a watch has started the command. A round is the work after one change of the source. */
   round?: Round | undefined;
-  /** Runs the short search of that round, and prints its result. */
+  /** Runs the short search with which a round begins, and prints its result. */
   search?:
     | ((
       task: Task<Options>,
@@ -199,5 +206,6 @@ export interface ChallengeCommand<T extends Flags, Options> {
    * @throws {UsageError} An argument is wrong, or the program can't be built.
    */
   prepare(request: Request<T>, workshop: Workshop): Promise<Task<Options>>;
+  /** Runs a prepared task once. */
   run(options: Options, context: RunContext): Promise<TaskResult<Options>>;
 }

@@ -16,7 +16,10 @@ export interface CommonValues {
   watch?: boolean;
 }
 
-/** All commands give these flags the same types, which a generic table of flags can't express. */
+/**
+ * Returns the values of the common flags. The cast is safe because all commands give
+ * these flags the same types, which the generic type `Flags` can't express.
+ */
 export function commonValues<T extends Flags>(
   { values }: Arguments<T>,
 ): CommonValues {

@@ -15,7 +15,7 @@ import { commonValues } from "./common_values.ts";
 import { withExercise } from "./exercise.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
-import { type Selection, selectionOf } from "./selection.ts";
+import { readSelection, type Selection } from "./selection.ts";
 import { createWorkshop } from "./workshop.ts";
 
 /** Returns the exit code of the worst result. */
@@ -26,7 +26,7 @@ export function eachChallenge<T extends Flags, Options>(
   const { line, exitCodes = EXIT_CODES } = command;
   const running = runCommand(line, words, async (given) => {
     const typed = withNodeAsBin(given, words);
-    const selection = selectionOf(command, typed);
+    const selection = readSelection(command, typed);
     if (command.watch && commonValues(selection.parsed).watch) {
       await command.watch(selection.parsed, typed);
       return exitCodes.interrupted;
@@ -44,7 +44,7 @@ export function eachChallenge<T extends Flags, Options>(
   return unlessInterrupted(running, exitCodes.interrupted);
 }
 
-/** Warns of arguments for the program that the user probably meant as challenges. */
+/** Returns warnings about arguments for the program that the user probably meant as challenges. */
 function findTypos<T extends Flags>({ parsed, args }: Selection<T>): string[] {
   const warnings: string[] = [];
   const misplaced = misplacedChallenge(parsed, args);
@@ -62,7 +62,7 @@ function findTypos<T extends Flags>({ parsed, args }: Selection<T>): string[] {
   return warnings;
 }
 
-/** Returns the worst grade. There are no selections only if the user has interrupted. */
+/** Runs the selections, and returns the worst grade. An empty list means that the user has interrupted. */
 async function runInTurn<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selections: readonly Selection<T>[],

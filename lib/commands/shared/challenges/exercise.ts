@@ -1,4 +1,7 @@
-/** Lets `gyre test` choose the callback exercise if the user has named nothing to test. */
+/**
+ * Chooses the callback exercise (`-w callbacks`) if the user has named nothing to
+ * test, and the program answers the exercise's request "pending_count".
+ */
 import {
   detectExerciseRole,
   type ExerciseRole,
@@ -11,17 +14,22 @@ import {
   UsageError,
 } from "../../../util/command_line.ts";
 import { withProgramFor } from "../picking/programs.ts";
-import { requestOf, withArguments, withProgram } from "./arguments.ts";
+import { singleRequest, withArguments, withProgram } from "./arguments.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
 import { commonValues } from "./common_values.ts";
-import { type Selection, selectionOf } from "./selection.ts";
+import { readSelection, type Selection } from "./selection.ts";
 
 /** The wait for a reply after `init`, in ms. Each program that ignores unknown types costs this much. */
 const PATIENCE_MS = 1500;
 /** These flags say what to test. */
 const DECIDING_FLAGS: readonly string[] = ["workload", "samples", "save"];
 
-/** Returns the selections to run in turn: the usual one, the exercise, or both. After Ctrl-C, there are none. */
+/**
+ * Returns the selections to run in turn: the usual one, the exercise, or both.
+ * Returns an empty list after Ctrl-C.
+ *
+ * @param usual The challenges that would run without the exercise.
+ */
 export async function withExercise<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   usual: Selection<T>,
@@ -33,12 +41,12 @@ export async function withExercise<T extends Flags, Options>(
     given.some((name) => DECIDING_FLAGS.includes(name));
   if (isDecided) return [usual];
   const args = withArguments(typed, ["-w", "callbacks"]);
-  const exercise = selectionOf(command, args);
+  const exercise = readSelection(command, args);
   const role = await askProgram(command, exercise, workshop);
   if (role === "interrupted") return [];
   if (role === "none") return [usual];
   const fact = 'the program answers "pending_count"';
-  if (role === "only") {
+  if (role === "only") { // the program solves no challenge
     workshop.warn(
       `${fact}, so Gyre tests the callback exercise (-w callbacks), and no challenge.`,
     );
@@ -62,7 +70,7 @@ async function askProgram<T extends Flags, Options>(
 ): Promise<ExerciseRole | "interrupted"> {
   const quiet = { ...workshop, warn() {} };
   const prepare = (program: string) =>
-    command.prepare(withProgram(requestOf(parsed, args), program), quiet);
+    command.prepare(withProgram(singleRequest(parsed, args), program), quiet);
   const { bin = "" } = commonValues(parsed);
   // If there is no single program that starts, the usual test says why.
   try {

@@ -23,20 +23,20 @@ export function withNodeAsBin<T extends Flags>(
   // Only `gyre test` takes a list.
   if (typeof names !== "object") return args;
   const hasBin = parsed.given.includes("bin");
-  // Maelstrom requires --bin, so its ids can still be host names with dots.
+  // A command line for Maelstrom has --bin. There, a name with a dot is a host, not a file.
   const mayBeAnyPath = names.length === 1 && !hasBin;
   const [file, second] = names.filter((name) =>
     hasSourceName(name) || (mayBeAnyPath && looksLikePath(name))
   );
   if (file === undefined) return args;
-  const node = parsed.labels["node"];
+  const flag = parsed.labels["node"]; // as typed: -n or --node
   if (hasBin || second !== undefined) {
-    const other = hasBin ? "--bin" : `${node} ${second}`;
-    throw new UsageError(`use ${other} or ${node} ${file}, not both`);
+    const other = hasBin ? "--bin" : `${flag} ${second}`;
+    throw new UsageError(`use ${other} or ${flag} ${file}, not both`);
   }
   if (!existsSync(file)) {
     throw new UsageError(
-      `${node}: ${file} does not exist. If it is a node's id, use --nodes`,
+      `${flag}: ${file} does not exist. If it is a node's id, use --nodes`,
     );
   }
   return replaceFlag(args, file);
@@ -57,6 +57,7 @@ function looksLikePath(name: string): boolean {
   return /[./\\]/.test(name) || isFile(name);
 }
 
+/** Whether a name ends like a source file in one of the supported languages. */
 function hasSourceName(name: string): boolean {
   return [...all("compiler"), ...all("scripts")]
     .some(({ files }) => files.test(name));

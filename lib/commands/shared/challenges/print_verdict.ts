@@ -1,4 +1,8 @@
-/** Runs one task, and prints its verdict. */
+/**
+ * Runs one task, and prints its verdict in two parts. The opening says what failed.
+ * The rest has the story of the failure, which quotes the user's code, and the
+ * place of the stored run. Finding the source lines to quote takes a while.
+ */
 import process from "node:process";
 import { rowsOf, type Style } from "../../../tools/report/story/style.ts";
 import {
@@ -26,11 +30,11 @@ export interface Abridged extends Pick<Output, "rows"> {
 }
 
 /**
- * Prints the start of the verdict at once, and the story of a failure when the
- * lines of the user's code are found. The user can interrupt both steps.
+ * Prints the opening at once, and the rest when the source lines are found. The
+ * user can interrupt both the run and the search for source lines.
  *
  * @param abridge Returns `undefined` if the whole verdict is wanted.
- * @param onResult Is called once, before any search for lines.
+ * @param onResult Is called once, before any search for source lines.
  */
 export async function runWithVerdict<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
@@ -55,7 +59,7 @@ export async function runWithVerdict<T extends Flags, Options>(
       blocks: listening.stop,
       tellsStory: (verdict) => !abridge(verdict) && !mayNotLoad(verdict, task),
       printOpening(verdict) {
-        // Ctrl-C must only skip the lines, even if it comes right after the verdict.
+        // Ctrl-C must only skip the source lines, even if it comes right after the verdict.
         listening.resume();
         status.end();
         opening = printOpening(verdict, output);
@@ -90,7 +94,7 @@ function printWhole<T extends Flags, Options>(
   printRest(command, result, fitted, printOpening(result, fitted));
 }
 
-/** Prints the lines that don't wait for the lines of the user's code, and returns them. */
+/** Prints the opening, and returns its rows. JSON has no opening. */
 function printOpening(
   result: CommandResult,
   output: Output,

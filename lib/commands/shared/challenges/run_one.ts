@@ -8,10 +8,15 @@ import {
 import type { Arguments, Flags } from "../../../util/command_line.ts";
 import { withProgramFor } from "../picking/programs.ts";
 import { describeProgram } from "../picking/words.ts";
-import { recordResult, unsaid } from "../round/round.ts";
+import { recordResult, takeNewNotes } from "../round/round.ts";
 import { rowsForVerdict, VERDICT_ROWS } from "../round/screen.ts";
 import { save, savedFlags } from "../saved/requests.ts";
-import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
+import {
+  singleRequest,
+  type Start,
+  withFlags,
+  withProgram,
+} from "./arguments.ts";
 import type {
   ChallengeCommand,
   Output,
@@ -30,9 +35,9 @@ export async function runOne<T extends Flags, Options>(
   workshop: Workshop,
 ): Promise<Grade> {
   const task = await prepare(command, selection, workshop);
-  const output = outputOf(command, selection.parsed);
+  const output = chooseOutput(command, selection.parsed);
   const { result } = await runAndPrint(command, task, workshop, output);
-  for (const line of unsaid(command.round, storeSizeLines())) {
+  for (const line of takeNewNotes(command.round, storeSizeLines())) {
     console.error(line);
   }
   return result.ending.grade;
@@ -43,7 +48,7 @@ export async function runOne<T extends Flags, Options>(
  *
  * @param tableRows The height of the table that follows, if one does.
  */
-export function outputOf<T extends Flags, Options>(
+export function chooseOutput<T extends Flags, Options>(
   { round }: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,
   tableRows = 0,
@@ -116,20 +121,27 @@ async function prepare<T extends Flags, Options>(
   const { line, passesNumbersOn } = command;
   const { warn } = workshop;
   const { bin = "", save: isSaving } = commonValues(parsed);
-  const typed = requestOf(parsed, args, passesNumbersOn);
+  const typed = singleRequest(parsed, args, passesNumbersOn);
   const id = typed.challenge ?? "";
-  const options = savedFlags(line, parsed, saved.entries.get(id));
-  const request = withFlags(line, typed, options);
+  const savedOptions = savedFlags(line, parsed, saved.entries.get(id));
+  const request = withFlags(line, typed, savedOptions);
   const prepareWith = async (program: string, start?: Start) => {
     const complete = withProgram(request, program, start);
     const task = await command.prepare(complete, workshop);
-    if (isSaving) warn(save(saved, [complete], warn));
+    if (isSaving) {
+      const confirmation = save(saved, [complete], warn);
+      warn(confirmation);
+    }
     return task;
   };
   const entry = programs.get(id);
-  if (entry || options.length > 0) {
+  if (entry || savedOptions.length > 0) {
     const program = entry?.bin ?? bin;
-    const text = describeProgram({ program, saved: entry, options });
+    const text = describeProgram({
+      program,
+      saved: entry,
+      options: savedOptions,
+    });
     warn(`with ${saved.path}, challenge ${id} is ${text}`);
   }
   return entry

@@ -23,7 +23,7 @@ import {
   endOfOptions,
   isChallengeWord,
   leadingChallenges,
-  requestOf,
+  singleRequest,
   takesValue,
   unknownChallenge,
   withArguments,
@@ -35,12 +35,13 @@ import { commonValues } from "./common_values.ts";
 /** The challenges and programs that a command line asks for. */
 export interface Selection<T extends Flags> {
   parsed: Arguments<T>;
-  /** The complete arguments. They lack `--save`, so that no printed command has it. */
+  /** The complete arguments. They lack `--save`, which must not appear in the commands that Gyre suggests. */
   args: readonly string[];
   /** The rows, if the command prints a table. */
   table?: Table | undefined;
+  /** The contents of `gyre.json`. There are no entries if the file is missing. */
   saved: SavedFile;
-  /** A file that is ignored, although the user probably means it as `gyre.json`. */
+  /** A file that Gyre ignores, such as another user's `gyre.json`. The user gets a warning. */
   ignored: IgnoredFile | undefined;
   /** The entries of `gyre.json` whose programs the command line doesn't override. */
   programs: ReadonlyMap<string, Entry>;
@@ -65,7 +66,7 @@ const NO_FILE: SavedFile = { path: "", entries: new Map() };
  *
  * @throws {UsageError} A challenge is unknown, or `gyre.json` has a mistake.
  */
-export function selectionOf<T extends Flags, Options>(
+export function readSelection<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   typed: readonly string[],
 ): Selection<T> {
@@ -74,7 +75,7 @@ export function selectionOf<T extends Flags, Options>(
 
   const named = leadingChallenges(parsed, args);
   const isTable = named.length > 1 || named[0] === "all";
-  const { challenge } = requestOf(parsed, args, command.passesNumbersOn);
+  const { challenge } = singleRequest(parsed, args, command.passesNumbersOn);
   if (!isTable && challenge !== undefined && !CHALLENGES.has(challenge)) {
     throw unknownChallenge(challenge);
   }
@@ -99,7 +100,7 @@ export function selectionOf<T extends Flags, Options>(
   };
   if (!isTable) return selection;
 
-  // A parent's file doesn't list the challenges of a subfolder's own programs.
+  // If a parent folder's gyre.json names no program in this folder, it must not limit "all".
   const isForOthers = programs.size === 0 && saved.path.startsWith("..");
   const known = command.ids ?? [...CHALLENGES.keys()];
   const table = planTable(named, known, isForOthers ? NO_FILE : saved, folder);
@@ -132,14 +133,17 @@ function withDefaults<T extends Flags, Options>(
   let complete = args;
   if (!given.includes("bin")) {
     const stray = positionals.find((word) => !isChallengeWord(word));
-    if (stray !== undefined) throw strayWord(stray, hasSamples);
+    if (stray !== undefined) throw strayWordError(stray, hasSamples);
     complete = withArguments(args, ["--bin", "."]);
   }
   if (given.includes("workload") || hasSamples) return complete;
   return withChallengesFirst(command.line.flags, complete);
 }
 
-/** A command line with `--bin` means the same as in Maelstrom, unless it has a flag that Maelstrom lacks. */
+/**
+ * Whether Gyre's defaults apply. A command line with `--bin` keeps the meaning that it
+ * has in Maelstrom, unless it has `--save` or `--watch`, which Maelstrom lacks.
+ */
 function hasDefaults<T extends Flags, Options>(
   { needsBin = () => true }: ChallengeCommand<T, Options>,
   parsed: Arguments<T>,
@@ -162,8 +166,11 @@ function withChallengesFirst(flags: Flags, args: readonly string[]): string[] {
   return [...challenges, ...others];
 }
 
-/** With `--bin`, such a word goes to the program. Without it, the user has probably left out a flag. */
-function strayWord(word: string, hasSamples: boolean): UsageError {
+/**
+ * Creates the error for a word that is no challenge, on a command line without `--bin`.
+ * The user has probably left out a flag.
+ */
+function strayWordError(word: string, hasSamples: boolean): UsageError {
   const withAdvice = (advice: string) =>
     new UsageError(`'${word}' is no challenge: ${advice}`);
   if (WORKLOAD_NAMES.includes(word) && !hasSamples) {
@@ -198,6 +205,7 @@ function planTable(
   if (ids.length === 0) {
     throw new UsageError(`${path} has no challenge that this command checks`);
   }
+  // With gyre.json, "all" means the saved challenges, and each of them must have a program.
   if (entries.size === 0 || !named.includes("all")) {
     return { ids, named, unlisted: [], unsaved: [] };
   }

@@ -1,4 +1,8 @@
-/** Withdraws a verdict if Gyre has used a runner that isn't the project's, and that can't load the program. */
+/**
+ * If a project's own runner, such as tsx, is missing, Gyre starts the program with a
+ * substitute, such as Deno. A substitute that can't load the program makes the nodes
+ * crash through no fault of theirs, so this module withdraws that verdict.
+ */
 import { execFile } from "node:child_process";
 import process from "node:process";
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
@@ -18,6 +22,7 @@ import type { Task, TaskResult } from "./command.ts";
 
 /** A program that still waits for input after this time has loaded, in ms. */
 const LOAD_MS = 3000;
+/** The verdict quotes at most this many lines of the runner's error. */
 const MAX_ERROR_LINES = 8;
 
 /** Returns the result, or "no verdict" if the substitute runner is the reason for a crash. */
@@ -77,6 +82,7 @@ function findLoadError(command: NodeCommand): Promise<string | undefined> {
         killSignal: "SIGKILL",
       },
       (error, _, stderr) =>
+        // Only the timeout kills the program, which has loaded by then.
         resolve(error?.code && !error.killed ? stderr.trim() : undefined),
     )
   ).finally(() => removeRunFolder(folder));

@@ -1,4 +1,7 @@
-/** Lays out the opening of a verdict and the rest below it, within the rows that a watch allows. */
+/**
+ * Lays out a verdict. Its opening says what failed, and the rest has the story of the
+ * failure and the place of the stored run. In a watch, both must fit on the screen.
+ */
 import { shadeOf } from "../../../tools/diagnosis/analysis/ending.ts";
 import { withWarning } from "../../../tools/diagnosis/words/ending_words.ts";
 import {
@@ -21,7 +24,7 @@ import {
 import { placeLines } from "../../../tools/report/terminal/details.ts";
 import type { Output } from "./command.ts";
 
-/** A test is stored only after its opening is printed, which must leave room for this place. */
+/** A test is stored only after its opening is printed. Until then, this place reserves the rows for the real one. */
 const EXPECTED_PLACE = { directory: "store/latest", files: undefined };
 
 /** Returns the verdict and its evidence, which precede the story. */
@@ -82,9 +85,9 @@ export function restWithin(
 }
 
 /**
- * Returns the place of a run, and the way to repeat it. A test's command is left
- * out if it would take further rows. A search's command stays, because the watch
- * never prints it otherwise.
+ * Returns the place of a run, and the way to repeat it. If those don't fit on one row
+ * each, a test keeps only its place. A search also keeps the command that repeats it,
+ * because the watch never prints that command otherwise.
  */
 function shortDetails(result: CommandResult, style: Style): string[] {
   const expected = result.kind === "run" ? EXPECTED_PLACE : undefined;

@@ -1,15 +1,16 @@
 /** Shares builds and warnings between the tasks of one command. */
 import type { Flags } from "../../../util/command_line.ts";
 import { createBuilder } from "../build.ts";
-import { unsaid } from "../round/round.ts";
+import { takeNewNotes } from "../round/round.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
 
+/** Creates a workshop that builds each program once, and prints each warning once. */
 export function createWorkshop<T extends Flags, Options>(
   { line, gyre = "gyre", round }: ChallengeCommand<T, Options>,
 ): Workshop {
   const warnings = new Set<string>();
   const note = (text: string) => {
-    for (const fresh of unsaid(round, [text])) console.error(fresh);
+    for (const fresh of takeNewNotes(round, [text])) console.error(fresh);
   };
   return {
     build: createBuilder(note),

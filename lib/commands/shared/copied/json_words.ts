@@ -1,4 +1,4 @@
-/** Words for the mistakes in copied JSON. */
+/** Describes the mistakes in JSON that a user has typed, or copied from a page. */
 import { describeCharacter, oddCharacters } from "../../../util/characters.ts";
 import type { JsonError } from "./scan_json.ts";
 
@@ -13,7 +13,7 @@ const EXPECTED: Readonly<Record<JsonError["expected"], string>> = {
   "end": "nothing more",
 };
 
-/** Returns the number of the line that has an offset. It counts from 1. */
+/** Returns the number of the line in which an offset lies. The first line has number 1. */
 export function lineNumberAt(text: string, offset: number): number {
   return text.slice(0, offset).split("\n").length;
 }
@@ -38,7 +38,7 @@ export function describeJsonError(text: string, error: JsonError): string {
     : problem;
 }
 
-/** Returns the rule that an error breaks, if it is one that other formats lack. */
+/** Returns advice for a mistake that other formats would allow, such as a comment or a trailing comma. */
 export function brokenRule(text: string, error: JsonError): string | undefined {
   const rest = text.slice(error.offset);
   const followsComma = text.slice(0, error.offset).trimEnd().endsWith(",");

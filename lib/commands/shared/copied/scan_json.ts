@@ -18,12 +18,14 @@ type Place =
   | "colon"
   | "comma";
 
+/** The first mistake in a text. */
 export interface JsonError {
   /** The offset of the wrong character. It is the text's length if the text ends too early. */
   offset: number;
   expected: Place | "closing-quote" | "end";
 }
 
+/** The result of reading one JSON value. */
 export interface Scan {
   /** The repaired value, on one line. After an error, it is incomplete. */
   json: string;
@@ -34,6 +36,7 @@ export interface Scan {
   error?: JsonError;
 }
 
+/** Matches the space between two tokens, including unusual spaces and invisible characters. */
 const GAP = /[ \t\r\n\p{Z}\p{Cf}]*/uy;
 const SYMBOL_OR_LITERAL =
   /[{}[\]:,]|true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
@@ -42,6 +45,7 @@ const QUOTES = '"“”„‟';
 const STRAIGHT_CONTENT = contentUpTo('"');
 const CURLY_CONTENT = contentUpTo(QUOTES);
 
+/** Returns a pattern for the valid characters and escapes of a string, up to one of some quotes. */
 function contentUpTo(quotes: string): RegExp {
   const plain = String.raw`[^${quotes}\\\0-\x1f]*`;
   const escape = String.raw`\\(?:["\\/bfnrt]|u[\da-fA-F]{4})`;
@@ -55,7 +59,7 @@ export function scanJson(text: string, start: number): Scan {
   const closers: string[] = [];
   let place: Place = "value";
   do {
-    readGap(text, scan);
+    consumeGap(text, scan);
     const token = tokenAt(text, scan.end);
     const next: Place | undefined = advance(place, token.json, closers);
     if (next === undefined) return withError(scan, place);
@@ -72,7 +76,7 @@ export function scanJson(text: string, start: number): Scan {
 export function scanWholeJson(text: string): Scan {
   const scan = scanJson(text, 0);
   if (scan.error) return scan;
-  readGap(text, scan);
+  consumeGap(text, scan);
   return scan.end === text.length ? scan : withError(scan, "end");
 }
 
@@ -80,7 +84,8 @@ function withError(scan: Scan, expected: JsonError["expected"]): Scan {
   return { ...scan, error: { offset: scan.end, expected } };
 }
 
-function readGap(text: string, scan: Scan): void {
+/** Moves a scan past spaces. A gap with a line break is dropped, so that the value stays on one line. */
+function consumeGap(text: string, scan: Scan): void {
   const gap = matchAt(GAP, text, scan.end);
   for (const { kind } of oddCharacters(gap)) scan.repairs.add(kind);
   if (!gap.includes("\n")) scan.json += withPlainSpaces(gap);
@@ -141,6 +146,7 @@ function advance(
   }
 }
 
+/** Like {@linkcode advance}, for the first token of a value. */
 function startValue(token: string, closers: string[]): Place | undefined {
   if (token === "{") {
     closers.push("}");

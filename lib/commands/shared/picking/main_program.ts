@@ -1,4 +1,8 @@
-/** Finds the program that a folder stands for, whatever the names of its files are. */
+/**
+ * Finds the program that a folder stands for, whatever the names of its files are. The
+ * "main program" is the folder's only program, or the one that its manifest names. The
+ * "top program" is the folder itself, as with a Go package or a crate.
+ */
 import { programsIn } from "../../../tools/languages/programs.ts";
 import { isFile } from "../../../tools/languages/shared/folders.ts";
 import { sourceAt } from "../../../tools/languages/source.ts";
@@ -50,10 +54,12 @@ export function findTopProgram(
   return top?.isTool ? undefined : top;
 }
 
+/** Whether a file is certainly the start of a program, for example because it has a function `main`. */
 export function isProgram({ kind }: NamedFile): boolean {
   return kind === "program";
 }
 
+/** Whether a file is a program, or a script that may be one. */
 export function isRunnable({ kind }: NamedFile): boolean {
   return kind === "program" || kind === "script";
 }
@@ -69,8 +75,9 @@ export function isProgramFolder(bin: string): boolean {
 }
 
 /**
- * Returns the path of the only program of a module, which its compiler would pick.
- * Unlike the module's own path, that stays right when the module gets a second one.
+ * Resolves a module with a single program, such as `.`, to that program, such as
+ * `cmd/echo`. The result stays right when the module gets a second program. Any other
+ * path is returned unchanged.
  */
 export function exactProgram(bin: string): string {
   const compiler = sourceAt(bin)?.compiler;
@@ -87,6 +94,7 @@ export function exactProgram(bin: string): string {
 export function scriptIn(folder: string, id: string): string | undefined {
   if (sourceAt(folder)) return undefined;
   const files = namedFilesIn(folder);
+  // A file with an alias is the output of a build, and a program that is a folder needs one.
   const isBuilt = files.some(({ path, alias }) => alias || !isFile(path));
   return isBuilt ? undefined : pickNamed(id, files).program;
 }

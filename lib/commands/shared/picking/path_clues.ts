@@ -1,4 +1,8 @@
-/** Guesses from a program's path which challenges it solves. */
+/**
+ * Guesses from a program's path which challenges it solves. A challenge has a number,
+ * and may have parts: "3c" is a part of challenge 3. The patterns in this file apply
+ * to a path that is split into words, such as "cmd / 3c fault tolerant broadcast".
+ */
 import { relative } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 
@@ -51,7 +55,7 @@ const USUAL_WORD =
  * Matches trailing path segments that don't identify a challenge, such as
  * "main", "src / app" or "cmd / anything".
  */
-const GENERIC =
+const GENERIC_ENDING =
   /( \/ (maelstrom )?(main|index|node|app|server|service|solution|program|src|go|rust|python|js|(cmd|bin)( \/ [^/]+$)?))+$/;
 
 /** Matches a part's letter as the last word, as in "broadcast b". */
@@ -85,18 +89,20 @@ export interface PathClues {
    * Whether the number looks like a position in a sequence rather than a
    * challenge number, as in 04-broadcast or 07-x.
    */
-  onlyCounts: boolean;
+  isPositionOnly: boolean;
+  /** Whether the path names a workload, such as "broadcast". */
   hasWorkload: boolean;
   /**
    * Whether the last path segment neither hints at a challenge nor is generic
    * like "main". For example, 3d/tree.py is probably a helper module.
    */
-  isSilent: boolean;
+  lacksClue: boolean;
   /**
    * Whether the last path segment has only words that match `USUAL_WORD`. This
    * is true for broadcast.py, but not for broadcast_latency.py.
    */
   isPlain: boolean;
+  /** Whether the path suggests a helper tool or discarded code. */
   isTool: boolean;
   /** Whether the clues are too weak or contradictory to pick this program. */
   isDoubtful: boolean;
@@ -111,9 +117,12 @@ export function challengeNumber(id: string): string {
 export function readPathClues(path: string, folder: string): PathClues {
   const whole = splitIntoWords(relative(folder, path));
   // Drop a generic ending, unless it names a challenge, as in cmd/echo.
-  const text = hasClue(lastSegment(whole)) ? whole : whole.replace(GENERIC, "");
+  const text = hasClue(lastSegment(whole))
+    ? whole
+    : whole.replace(GENERIC_ENDING, "");
   const matches = findMatches(text);
   const { digits, numberedIn, workloads } = matches;
+  // A workload's name counts for more than a number, which may be a position, as in 04-broadcast.
   const number = workloads[0] ??
     Object.keys(WORKLOADS).find((known) => known === digits);
   const parts = namedParts(matches, number ?? "");
@@ -123,7 +132,7 @@ export function readPathClues(path: string, folder: string): PathClues {
     (number === undefined ? [] : [number, ...workloads]);
 
   const name = lastSegment(text);
-  const isSilent = !hasClue(name);
+  const lacksClue = !hasClue(name);
   const isTool = TOOL.test(whole);
   const hasOtherWorkload = OTHER_WORKLOAD.test(whole) ||
     workloads.some((own) => series ? !numbers.includes(own) : own !== number);
@@ -133,12 +142,12 @@ export function readPathClues(path: string, folder: string): PathClues {
     numbers,
     ids,
     numberedIn,
-    onlyCounts: isPosition && !series && !isTool,
+    isPositionOnly: isPosition && !series && !isTool,
     hasWorkload: workloads.length > 0,
-    isSilent,
+    lacksClue,
     isPlain: name.split(" ").every((word) => USUAL_WORD.test(word)),
     isTool,
-    isDoubtful: isSilent || isTool || hasOtherWorkload || hasUnknownParts,
+    isDoubtful: lacksClue || isTool || hasOtherWorkload || hasUnknownParts,
   };
 }
 
@@ -151,7 +160,7 @@ export function partsNamedIn(name: string, number: string): string[] {
   return partsOfChallenge(number, parts ?? []);
 }
 
-/** Letters count for more than the words of a title. */
+/** Returns the parts that the letters name, as in "3bc", or else those that fit a word of a title. */
 function namedParts(
   { letters, title }: Matches,
   number: string,
@@ -192,6 +201,7 @@ function hasClue(name: string): boolean {
   return workloads.length > 0 || SERIES.test(name);
 }
 
+/** The matches of this file's patterns in one path. */
 interface Matches {
   /** The last number that may name a challenge, and the letters of its parts. */
   digits: string | undefined;

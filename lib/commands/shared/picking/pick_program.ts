@@ -1,6 +1,7 @@
 /**
  * Picks the program for a challenge by its file name, or none if the choice is
- * unclear.
+ * unclear. A "part" is a challenge with a letter, such as 3c. A file with an `alias`
+ * is the output of a build, and the alias is the path that carries its clues.
  */
 import { basename, extname } from "node:path";
 import type { Found } from "../../../tools/languages/programs.ts";
@@ -22,10 +23,11 @@ export type NamedFile = Found & PathClues;
 export interface Picked {
   program: string | undefined;
   candidates: string[];
+  /** Is set if a command in the repository, for example in a Makefile, names the program. */
   stated?: Stated | undefined;
-  /** Whether nothing ties the program to this challenge, so that it may not solve it. */
+  /** Whether the program would be picked for any challenge, and so may not solve this one. */
   isForAll?: boolean;
-  /** Whether it may not even be a node. It runs only if it knows the workload. */
+  /** Whether the program may not even be a node. Gyre first asks it whether it knows the workload. */
   isGuess?: boolean;
 }
 
@@ -54,8 +56,8 @@ function addClues(file: Found, folder: string): NamedFile {
   return { ...file, ...clues, isDoubtful: clues.isDoubtful || mayBeHelper };
 }
 
-function isNamedAfterChallenge({ numbers, isSilent }: PathClues): boolean {
-  return numbers.length > 0 && !isSilent;
+function isNamedAfterChallenge({ numbers, lacksClue }: PathClues): boolean {
+  return numbers.length > 0 && !lacksClue;
 }
 
 /** Whether a file's name fits a challenge. */
@@ -64,7 +66,7 @@ export function fits({ numbers, ids }: PathClues, id: string): boolean {
   return numbers.includes(challengeNumber(id));
 }
 
-/** Whether a file's name can mean only this part of a challenge, provided that it fits. */
+/** Whether a name that fits a challenge also names the part, such as 3c. It needn't if the challenge has no parts. */
 export function namesPart({ ids }: PathClues, id: string): boolean {
   const hasParts = id !== challengeNumber(id);
   return !hasParts || ids.includes(id);
@@ -100,6 +102,7 @@ export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
   return { program: foreign[0], candidates: foreign };
 }
 
+/** Picks the one trusted file that fits best. Otherwise, it returns only candidates. */
 function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   const fitting = files.filter((file) => fits(file, id));
   const trusted = fitting.filter((file) =>
@@ -112,7 +115,7 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   const best = narrowDown(trusted, [
     isExact,
     ({ kind }) => kind === "program",
-    // That name more likely means a generator of code than the request of challenge 2.
+    // "generate" more likely means a generator of code than the request of challenge 2.
     ({ path }) => !/^generate(\.|$)/.test(basename(path)),
     winsTies,
     (file) => isOriginal(file, ofThisPart),
@@ -136,15 +139,15 @@ function undecided(files: readonly NamedFile[]): Picked {
  * in sequence, so a bare 04 doesn't mean challenge 4.
  */
 function isInSequence(file: PathClues, files: readonly PathClues[]): boolean {
-  return files.some(({ onlyCounts, numberedIn }) =>
-    onlyCounts && numberedIn === file.numberedIn
+  return files.some(({ isPositionOnly, numberedIn }) =>
+    isPositionOnly && numberedIn === file.numberedIn
   );
 }
 
 /**
  * Whether the other files for a part are variants of this one, as "counter-alt"
- * is of "counter". The part must be certain, because "kafka-v2" may solve a later
- * one than "kafka".
+ * is of "counter". All files must name the part, because "kafka-v2" may solve a later
+ * part than "kafka".
  */
 function isOriginal(file: NamedFile, ofPart: readonly NamedFile[]): boolean {
   const stem = file.path.replace(/\.\w+$/, "");
@@ -170,9 +173,9 @@ function findEarlierPart(
 }
 
 /**
- * Whether a file is preferred when several fit equally well. TypeScript files
- * and JVM projects lose such ties, for example to JavaScript compiled from
- * them.
+ * Whether a file is preferred when several fit equally well. Builds and TypeScript
+ * files lose such ties. Of the programs that a manifest declares, only those in
+ * JavaScript win, so a JVM project loses too.
  */
 export function winsTies({ path, isDeclared, alias }: Found): boolean {
   if (alias) return false;

@@ -1,4 +1,7 @@
-/** Picks programs by the names of their files, and corrects that with the repository's own commands. */
+/**
+ * Picks programs by the names of their files. It then corrects those picks with the
+ * `maelstrom test` commands in the repository's scripts, Makefiles and READMEs.
+ */
 import type { Found } from "../../../tools/languages/programs.ts";
 import { sourceAt } from "../../../tools/languages/source.ts";
 import { findMainProgram, findTopProgram, pickNamed } from "./main_program.ts";
@@ -10,12 +13,14 @@ import {
   pickProgram,
 } from "./pick_program.ts";
 import { pickStated, type StatedCommand } from "./stated/pick.ts";
-import { statementsIn } from "./stated/statements.ts";
+import { readStatedCommands } from "./stated/statements.ts";
 
 /** The folder of `--bin`, and its files. */
 export interface Folder {
   bin: string;
+  /** All programs, scripts and modules in the folder. */
   found: readonly Found[];
+  /** The programs, and the other files that are named after a challenge. */
   files: readonly NamedFile[];
 }
 
@@ -32,11 +37,13 @@ export async function pickAll(
 ): Promise<Map<string, Picked>> {
   const { bin, files } = folder;
   const byName = ids.map((id) => pickProgram(id, files));
+  // If no name fits any challenge, `--bin` itself may be the program.
   const usesBin = byName.every(({ candidates }) => candidates.length === 0) &&
     mayBeOneProgram(folder, named);
   const commands = await readCommands(folder, usesBin, warn);
-  const statements = commands.filter(({ isSkipped }) => !isSkipped);
-  const isBinForAll = usesBin && (files.length > 0 || statements.length === 0);
+  const usableCommands = commands.filter(({ isSkipped }) => !isSkipped);
+  const isBinForAll = usesBin &&
+    (files.length > 0 || usableCommands.length === 0);
   const hasMainForAll = isMainForAll(files, byName);
 
   function pickWithoutCommands(id: string): Picked {
@@ -52,7 +59,7 @@ export async function pickAll(
       .find((command) => command.isSkipped && command.ids.includes(id));
     const picked = correctGuess(id, pickWithoutCommands(id), {
       files,
-      statements,
+      usableCommands,
       skipped,
     });
     if (!picked.stated) firstSkipped ??= skipped;
@@ -60,7 +67,7 @@ export async function pickAll(
   }
   if (firstSkipped) warn(describeSkipped(firstSkipped));
   if (!usesBin && named.includes("all")) {
-    guessTopProgram(picks, named, files, statements);
+    addTopProgramAsGuess(picks, named, files, usableCommands);
   }
   return picks;
 }
@@ -69,7 +76,7 @@ export async function pickAll(
 interface Evidence {
   files: readonly NamedFile[];
   /** The repository's commands that Gyre can follow. */
-  statements: StatedCommand[];
+  usableCommands: StatedCommand[];
   /** A command for the challenge that Gyre can't follow. */
   skipped: StatedCommand | undefined;
 }
@@ -78,11 +85,11 @@ interface Evidence {
 function correctGuess(
   id: string,
   guess: Picked,
-  { files, statements, skipped }: Evidence,
+  { files, usableCommands, skipped }: Evidence,
 ): Picked {
   const isExact = files
     .some((file) => file.path === guess.program && namesPart(file, id));
-  const picked = pickStated(id, statements, guess, { isExact });
+  const picked = pickStated(id, usableCommands, guess, { isExact });
   // A skipped command still shows that the challenge has a solution.
   if (skipped && picked.candidates.length === 0) {
     return { program: undefined, candidates: guess.candidates };
@@ -99,14 +106,17 @@ function mayBeOneProgram(
   return sourceAt(bin) !== undefined && !named.includes("all");
 }
 
-/** If `--bin` is used as it is, the commands for the program at its top get that name, too. */
+/**
+ * Reads the repository's commands. If `--bin` itself is the program, the commands that
+ * start this program get the path of `--bin`, so that both spellings compare as equal.
+ */
 async function readCommands(
   { bin, found, files }: Folder,
   usesBin: boolean,
   warn: (text: string) => void,
 ): Promise<StatedCommand[]> {
   const top = usesBin ? findTopProgram(files) : undefined;
-  const commands = await statementsIn(bin, found, warn);
+  const commands = await readStatedCommands(bin, found, warn);
   return commands.map((command) =>
     command.program === top?.path ? { ...command, program: bin } : command
   );
@@ -133,18 +143,18 @@ function describeSkipped({ stated: { origin } }: StatedCommand): string {
 
 /**
  * Learners often solve the first challenges in the folder's own program, and add
- * other programs later. So that one gets the challenges that have no candidate in
- * any of their parts.
+ * other programs later. This function changes `picks`, so that the folder's own program
+ * is a guess for each challenge that has no candidate in any of its parts.
  */
-function guessTopProgram(
+function addTopProgramAsGuess(
   picks: Map<string, Picked>,
   named: readonly string[],
   files: readonly NamedFile[],
-  statements: readonly StatedCommand[],
+  usableCommands: readonly StatedCommand[],
 ): void {
   const top = findTopProgram(files);
   if (!top || top.numbers.length > 0) return;
-  if (statements.some(({ program }) => program === top.path)) return;
+  if (usableCommands.some(({ program }) => program === top.path)) return;
   const solved = [...picks]
     .filter(([, { candidates }]) => candidates.length > 0)
     .map(([id]) => challengeNumber(id));

@@ -10,7 +10,7 @@ import { sourceAt } from "../../../tools/languages/source.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
-import { programOf, staleBuildOf } from "../program.ts";
+import { resolveProgram, staleBuildOf } from "../program.ts";
 import {
   findMainProgram,
   findTopProgram,
@@ -57,7 +57,10 @@ export async function withProgramFor<Task>(
   const picked = (await pickAll([id], [id], folder, warn)).get(id);
   if (picked?.program && picked.stated) {
     warn(`the program for challenge ${id} is ${describeProgram(picked)}`);
-    return await prepare(newestFor(picked.program, bin, warn), picked.stated);
+    return await prepare(
+      preferNewerSource(picked.program, bin, warn),
+      picked.stated,
+    );
   }
   if (folder.files.length === 0) return await prepare(bin);
   return await withDefaultOrNamed(id, folder, prepare, warn);
@@ -93,7 +96,7 @@ async function withDefaultOrNamed<Task>(
     throw noProgramError(bin, [id], files);
   }
   if (program !== bin) warn(`the program for challenge ${id} is ${program}`);
-  return await prepare(newestFor(program, bin, warn));
+  return await prepare(preferNewerSource(program, bin, warn));
 }
 
 function readFolder(bin: string): Folder {
@@ -115,7 +118,7 @@ function mayHaveDefaultProgram(
 }
 
 /** Replaces an old build that Gyre has picked with its source, if Gyre can start that. */
-function newestFor(
+function preferNewerSource(
   program: string,
   bin: string,
   warn: (text: string) => void,
@@ -131,7 +134,7 @@ function newestFor(
 
 function canStart(path: string): boolean {
   try {
-    programOf(path, []);
+    resolveProgram(path, []);
     return true;
   } catch (error) {
     if (error instanceof ProgramError) return false;
@@ -141,7 +144,9 @@ function canStart(path: string): boolean {
 
 /**
  * Returns the folder's main program, or its only script. Without a challenge,
- * Gyre can't pick one by its name.
+ * Gyre can't pick a program by its name.
+ *
+ * @throws {ProgramError} The folder has several programs.
  */
 function pickWithoutChallenge(
   bin: string,
@@ -159,7 +164,7 @@ function pickWithoutChallenge(
     throw new ProgramError(`the program in ${bin} is unclear: ${advice}`);
   }
   if (program.path !== bin) warn(`the program is ${program.path}`);
-  return newestFor(program.path, bin, warn);
+  return preferNewerSource(program.path, bin, warn);
 }
 
 /** The programs chosen for several challenges. */
@@ -198,7 +203,9 @@ export async function programsFor(
     throw noProgramError(bin, ids, folder.files, command);
   }
   // Several challenges may share a program, which gets only one warning.
-  const newest = memoized((program: string) => newestFor(program, bin, warn));
+  const newest = memoized((program: string) =>
+    preferNewerSource(program, bin, warn)
+  );
   return {
     picks: [...picks.values()].map((picked) => ({
       ...picked,
@@ -208,6 +215,7 @@ export async function programsFor(
   };
 }
 
+/** Returns the files for {@linkcode Programs.others}. */
 function findUnused(
   picks: ReadonlyMap<string, Picked>,
   named: readonly string[],

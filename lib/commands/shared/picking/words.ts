@@ -1,4 +1,4 @@
-/** Words for the choice of a program. */
+/** The messages that tell the user which program Gyre has chosen, or why it can't choose one. */
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import { ProgramError } from "../../../tools/languages/shared/program_errors.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
@@ -10,10 +10,11 @@ import { fits, type NamedFile, type Stated } from "./pick_program.ts";
 /** A program, and the place from which Gyre has its settings. */
 export interface ChosenProgram {
   program: string | undefined;
+  /** The program's arguments and variables in one of the repository's own commands. */
   stated?: Stated | undefined;
-  /** Its arguments and variables in `gyre.json`. */
+  /** The program's arguments and variables in `gyre.json`. */
   saved?: Start | undefined;
-  /** The flags that it gets from that file. */
+  /** The flags of Gyre that `gyre.json` has for the challenge. */
   options?: readonly string[];
 }
 
@@ -39,6 +40,7 @@ export function adviceOn(candidates: readonly string[]): string {
     : `name ${paths} if you mean it`;
 }
 
+/** Creates the error for a challenge that several programs, or a doubtful one, may solve. */
 export function unclearProgramError(
   id: string,
   candidates: Readonly<NonEmpty<string>>,
@@ -76,6 +78,7 @@ export function noProgramError(
   return new ProgramError(`${problem}. For example:\n  ${example}`);
 }
 
+/** Whether a program suits the example in an error: it reads its input, and belongs to no other challenge. */
 function isLikelyNode(file: NamedFile): boolean {
   return isProgram(file) && !file.isTool && !file.ignoresInput &&
     file.numbers.length === 0;

@@ -1,5 +1,5 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
-import { sectionOf } from "../table/details.ts";
+import { formatRowSection } from "../table/details.ts";
 import { type EndedRow, hasEnded, type Row } from "../table/row.ts";
 import type { Round } from "./round.ts";
 
@@ -7,7 +7,7 @@ import type { Round } from "./round.ts";
  * Prints the first row whose program can't be built or started. Returns a
  * function that prints the first new failure of a test, once there is one.
  */
-export function failurePrinter(
+export function startPrintingFailures(
   rows: readonly Row[],
   round: Round,
   gyre: string | undefined,
@@ -15,9 +15,10 @@ export function failurePrinter(
   function print(row: EndedRow | undefined): void {
     if (!row) return;
     row.isPrinted = true;
-    console.log(`${sectionOf(row, gyre)}\n`);
+    console.log(`${formatRowSection(row, gyre)}\n`);
   }
 
+  // Only a row that ran no test has a `verdict` of its own, such as "not-started".
   const failedStarts = failedRows(rows).filter(({ verdict }) => verdict);
   print(failedStarts[0]);
   const unstarted = new Set<Row>(failedStarts);
@@ -25,7 +26,8 @@ export function failurePrinter(
     !unstarted.has(row) && !row.isPrinted && !round.failed.includes(row.id)
   );
   return () => {
-    if (mayBeNew.some(({ isPrinted }) => isPrinted)) return;
+    const hasPrintedOne = mayBeNew.some(({ isPrinted }) => isPrinted);
+    if (hasPrintedOne) return;
     // The finding of a search is on the screen already.
     print(failedRows(mayBeNew).find(({ finding }) => !finding));
   };

@@ -1,4 +1,4 @@
-/** Decides which rows of a table the user is waiting for. */
+/** Orders the rows of a watch's table, so that the challenge on which the user is working comes first. */
 import { resolve, sep } from "node:path";
 import type { Row } from "../table/row.ts";
 import type { Round } from "./round.ts";
@@ -10,13 +10,15 @@ export interface RowOrder {
   ordered: Row[];
   /** The row that runs alone before any other is built. */
   first: Row | undefined;
-  /** The rows that get a short search. */
+  /** The rows that get a short search for failures: all except those that have passed and are unchanged. */
   searched: Row[];
 }
 
-/** Rows whose source has changed come first. Within both groups, those that have failed do. */
-export function orderOf(rows: readonly Row[], past: Past): RowOrder {
-  const changed = new Set(past.changed.flatMap((file) => nearest(rows, file)));
+/** Rows whose source has changed come first. Within each group, rows that have failed come first. */
+export function orderRows(rows: readonly Row[], past: Past): RowOrder {
+  const changed = new Set(
+    past.changed.flatMap((file) => findNearestRows(rows, file)),
+  );
   const hasFailed = ({ id }: Row) => past.failed.includes(id);
   const hasPassed = ({ id }: Row) => past.passed.includes(id);
   const ordered = rows.toSorted((a, b) =>
@@ -37,7 +39,7 @@ export function orderOf(rows: readonly Row[], past: Past): RowOrder {
 }
 
 /** Returns the rows whose programs share the longest path with a file. A common library is equally near to all of them. */
-function nearest(rows: readonly Row[], file: string): Row[] {
+function findNearestRows(rows: readonly Row[], file: string): Row[] {
   const closeness = ({ program }: Row) =>
     program === undefined ? 0 : countSharedSegments(resolve(program), file);
   const best = Math.max(...rows.map(closeness));

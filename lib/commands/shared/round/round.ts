@@ -1,6 +1,7 @@
 /**
- * The link between a watch and one of its rounds. Each round is a process of its
- * own, so a watch can end it at any time, and inherits no state from it.
+ * The link between a watch (`gyre test --watch`) and its rounds. A round is the work
+ * after one change of the source. Each round is a process of its own, so the watch can
+ * end it at any time. The round reports to the watch by appending events to a journal.
  */
 import { appendFileSync } from "node:fs";
 import {
@@ -14,7 +15,7 @@ import type { CommandResult } from "../../../tools/report/terminal/command_resul
 /** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
 export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
 
-/** The order that a watch gives to a round, with the facts from earlier ones. */
+/** The instructions for a round, with the facts from earlier rounds. */
 export interface Round {
   /** The arguments of `gyre test`. */
   args: readonly string[];
@@ -29,21 +30,27 @@ export interface Round {
   said: readonly string[];
 }
 
+/** The end of a round's search or test. */
 export interface StepResult {
   kind: "result";
   step: "search" | "test";
   /** A challenge, a workload or "samples". */
   name: string;
-  /** It is missing if the program could not be started. */
+  /** The ending is missing if the program could not be started. */
   ending: Ending | undefined;
 }
 
+/** An entry of a round's journal. */
 export type RoundEvent =
+  /** The round tests this program, so the watch must watch its source. */
   | { kind: "program"; path: string }
+  /** The round has created this temporary folder. */
   | { kind: "folder"; path: string }
+  /** The round has begun to write a run into this directory. */
   | { kind: "began"; path: string }
-  /** It supersedes the run or table of the same name. A search that passes stores nothing. */
+  /** This run or table supersedes the earlier one of the same name. A search that passes has no path. */
   | { kind: "stored"; name: string; path: string | undefined }
+  /** The round has printed a note, which later rounds must not repeat. */
   | { kind: "said"; text: string }
   | StepResult;
 
@@ -73,7 +80,7 @@ export function recordResult(
   });
 }
 
-/** An error of Gyre or of the system says nothing about the program. */
+/** Returns the ending that the program has earned. An error of Gyre or of the system is not the program's failure. */
 export function endingOfProgram(result: CommandResult): Ending {
   if (result.kind !== "error") return result.ending;
   return result.verdict?.ending ?? plainEnding("unknown");
@@ -85,8 +92,8 @@ export function isFinding({ grade, failureKind }: Ending): boolean {
   return grade === "invalid" || grade === "failed";
 }
 
-/** Returns the notes that no earlier round has printed. The caller must print them. */
-export function unsaid(
+/** Returns the notes that no earlier round has printed, and records them as printed. The caller must print them. */
+export function takeNewNotes(
   round: Round | undefined,
   notes: readonly string[],
 ): string[] {

@@ -1,9 +1,12 @@
-/** Searches the rows of a watch's table, and reports their results to the watch. */
+/** Runs the short searches for the rows of a watch's table, and reports the rows' results to the watch. */
 import type { Searched, Task } from "../challenges/command.ts";
 import { endingOfTest, type Row } from "../table/row.ts";
 import { record, recordResult, type Round } from "./round.ts";
 
-/** Searches rows in turn. It stops at the first finding, because the screen has room for only one. */
+/**
+ * Searches for failures, row by row. It stops at the first failure that it finds, because
+ * the screen has room for only one. It sets that row's `finding`, and updates `tasks`.
+ */
 export async function searchRows<Options>(
   rows: readonly Row[],
   tasks: Map<Row, Task<Options>>,
@@ -31,7 +34,7 @@ export function recordRows(
     if (verdict === undefined) {
       const ending = endingOfTest({ ...row, result });
       recordResult(round, "test", name, { ...result, ending });
-    } else {
+    } else { // no test has run, for example because the program doesn't build
       record(round, { kind: "result", step: "test", name, ending: undefined });
     }
   }

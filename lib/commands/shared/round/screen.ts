@@ -7,15 +7,15 @@ interface Screen {
   rows: number;
 }
 
-/** The rows of a round's two last lines, and of the cursor. With a reservation, the last line may wrap. */
+/** The rows below a verdict: a round's two closing lines, one more in case the last of them wraps, and the cursor. */
 const END_ROWS = 4;
 /** A verdict gets this many rows, even above a long table. */
 const MIN_ROWS = 12;
-/** The rows that a finding of the search leaves for the verdict of the test. */
+/** If the search has found a failure, the verdict of the test that follows gets this many rows. */
 export const VERDICT_ROWS = 3;
 
 /** Returns the size of the terminal, if all output goes to one that can be cleared. */
-export function screenOf(): Screen | undefined {
+export function measureScreen(): Screen | undefined {
   const { stdout, stderr, env } = process;
   if (!stdout.isTTY || !stderr.isTTY || env["TERM"] === "dumb") {
     return undefined;
@@ -25,7 +25,7 @@ export function screenOf(): Screen | undefined {
 
 /** Returns the rows that a verdict may take, or `undefined` in a file or a pipe. */
 export function rowsForVerdict(tableRows: number): number | undefined {
-  const screen = screenOf();
+  const screen = measureScreen();
   return screen && Math.max(MIN_ROWS, screen.rows - END_ROWS - tableRows);
 }
 
@@ -37,21 +37,26 @@ export function clearScreen(): void {
 /**
  * Makes the console break long lines at spaces.
  *
- * @param gyre The start of the commands that lines may end with.
+ * @param gyre The shell command that starts Gyre. A line may end with such a command, which must stay whole.
  */
 export function wrapConsole(gyre: string): void {
   for (const name of ["log", "error"] as const) {
     const print = console[name];
     console[name] = (...values: unknown[]) => {
-      const columns = screenOf()?.columns ?? Infinity;
+      const columns = measureScreen()?.columns ?? Infinity;
       const lines = format(...values).split("\n");
-      print(lines.flatMap((line) => wordRows(line, columns, gyre)).join("\n"));
+      print(
+        lines.flatMap((line) => wrapAtSpaces(line, columns, gyre)).join("\n"),
+      );
     };
   }
 }
 
-/** Paths, commands and indented lines stay whole, so that the user can open or copy them. Coloured lines are laid out already. */
-export function wordRows(
+/**
+ * Breaks a line into rows. Paths, commands and indented lines stay whole, so that the
+ * user can open or copy them. Coloured lines are laid out already.
+ */
+export function wrapAtSpaces(
   line: string,
   columns: number,
   gyre: string,

@@ -5,7 +5,7 @@ import { isObject } from "../../../util/is_object.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { didYouMean } from "../../../util/suggest.ts";
 import { TEST } from "../test_options/flags.ts";
-import { concurrencyOf } from "../test_options/options.ts";
+import { parseConcurrency } from "../test_options/cluster.ts";
 
 /** The way to test one challenge. Only `bin` is required in the file. */
 export interface Entry {
@@ -20,8 +20,8 @@ const KEYS: readonly string[] = ["bin", "options", "env", "args"];
 const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
 
 /**
- * The flags that an entry may have. They say what is tested. Others, such as
- * `--seed` and `--virtual-time`, concern one run or one machine.
+ * The flags that an entry may have. They say what is tested. The "neutral" flags, such
+ * as `--seed` and `--virtual-time`, concern only one run or one machine.
  */
 export const SAVED_FLAGS: readonly string[] = Object.entries(FLAGS)
   .filter(([name, { traits = [] }]) =>
@@ -45,24 +45,29 @@ export class Mistake extends Error {
 /**
  * Returns the entries of a parsed file, by challenge.
  *
- * @throws {Mistake}
+ * @throws {Mistake} A key is unknown, or a value is wrong.
  */
-export function entriesIn(contents: unknown): Map<string, Entry> {
+export function readEntries(contents: unknown): Map<string, Entry> {
   const ids = [...CHALLENGES.keys()];
-  const top = objectAt([], contents, '{"challenges": {"1": {"bin": "echo"}}}');
+  const top = expectObject(
+    [],
+    contents,
+    '{"challenges": {"1": {"bin": "echo"}}}',
+  );
   const misplaced = ids.find((id) => id in top);
   if (misplaced !== undefined) {
     throw new Mistake([misplaced], 'must be inside "challenges"');
   }
   checkKeys([], top, ["challenges"]);
   const keys = ["challenges"];
-  const all = objectAt(keys, top["challenges"] ?? {}, '{"1": {"bin": "echo"}}');
-  checkKeys(keys, all, ids);
-  return new Map(
-    Object.entries(all).map((
-      [id, entry],
-    ) => [id, entryAt([...keys, id], entry)]),
-  );
+  const example = '{"1": {"bin": "echo"}}';
+  const challenges = expectObject(keys, top["challenges"] ?? {}, example);
+  checkKeys(keys, challenges, ids);
+  const entries = new Map<string, Entry>();
+  for (const [id, entry] of Object.entries(challenges)) {
+    entries.set(id, readEntry([...keys, id], entry));
+  }
+  return entries;
 }
 
 /**
@@ -70,9 +75,13 @@ export function entriesIn(contents: unknown): Map<string, Entry> {
  *
  * @param keys The path of the value in the file, for errors.
  */
-function entryAt(keys: readonly string[], value: unknown): Entry {
+function readEntry(keys: readonly string[], value: unknown): Entry {
   const example = typeof value === "string" ? value : "cmd/echo";
-  const entry = objectAt(keys, value, `{"bin": ${JSON.stringify(example)}}`);
+  const entry = expectObject(
+    keys,
+    value,
+    `{"bin": ${JSON.stringify(example)}}`,
+  );
   const misplaced = SAVED_FLAGS.find((name) => name in entry);
   if (misplaced !== undefined) {
     throw new Mistake([...keys, misplaced], 'must be inside "options"');
@@ -88,12 +97,12 @@ function entryAt(keys: readonly string[], value: unknown): Entry {
   }
   checkOptions([...keys, "options"], options);
   checkVariables([...keys, "env"], env);
-  // The entry keeps the order of its keys, so that saving another one doesn't change it.
+  // The entry keeps the order of its keys, so that saving another challenge doesn't change its text.
   return { ...entry, bin };
 }
 
 function checkOptions(keys: readonly string[], value: unknown): void {
-  const options = objectAt(keys, value, '{"topology": "tree4"}');
+  const options = expectObject(keys, value, '{"topology": "tree4"}');
   const other = Object.keys(options).find((name) =>
     Object.hasOwn(FLAGS, name) && !SAVED_FLAGS.includes(name)
   );
@@ -129,7 +138,7 @@ function checkOption(
     flag.parse?.(String(value), "the value");
     // This flag has no parser, because its meaning depends on the number of nodes.
     if (flag === TEST.flags.concurrency) {
-      concurrencyOf(String(value), 1, "the value");
+      parseConcurrency(String(value), 1, "the value");
     }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -138,7 +147,7 @@ function checkOption(
 }
 
 function checkVariables(keys: readonly string[], value: unknown): void {
-  const env = objectAt(keys, value, '{"MODE": "tree"}');
+  const env = expectObject(keys, value, '{"MODE": "tree"}');
   for (const [name, text] of Object.entries(env)) {
     if (!/^[a-z_]\w*$/i.test(name)) {
       throw new Mistake([...keys, name], "is not the name of a variable");
@@ -152,7 +161,7 @@ function isText(value: unknown): value is string {
   return typeof value === "string" && !value.includes("\0");
 }
 
-function objectAt(
+function expectObject(
   keys: readonly string[],
   value: unknown,
   example: string,

@@ -14,7 +14,7 @@ import { errorMessage } from "../../../util/describe_error.ts";
 import { JSON_STRING } from "../../../util/exact_json.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { decodeText } from "../copied/decode.ts";
-import { entriesIn, type Entry, Mistake } from "./entry.ts";
+import { type Entry, Mistake, readEntries } from "./entry.ts";
 import { repairJson } from "./repair.ts";
 import { updateFile } from "./update_file.ts";
 
@@ -23,12 +23,13 @@ const MAX_BYTES = 1_000_000;
 /** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
 const ROOT = "${root}";
 
-/** Captures a string, and the colon that makes it a key. */
+/** Matches a brace or a string. It captures the string, and the colon that makes the string a key. */
 const STRING_OR_BRACE = new RegExp(
   String.raw`(${JSON_STRING.source})(\s*:)?|[{}]`,
   "g",
 );
 
+/** The contents of `gyre.json`. */
 export interface SavedFile {
   /** The path, as the user would type it. The file need not exist. */
   path: string;
@@ -43,20 +44,31 @@ export interface SavedFile {
  */
 export function readSaved(path: string): SavedFile {
   const folder = dirname(path);
-  const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
-    const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
+  const entries = [...parse(path, readText(path))].map(([id, entry]) => {
+    const { bin, ...rest } = relocate(entry, ROOT, resolve(folder));
     const program = programPath(folder, bin);
-    checkUnseen(`${path}: challenges.${id}.bin`, entry.bin, program);
+    checkInvisibleCharacters(
+      `${path}: challenges.${id}.bin`,
+      entry.bin,
+      program,
+    );
     return [id, { bin: program, ...rest }] as const;
   });
   return { path, entries: new Map(entries) };
 }
 
-/** "node.py does not exist" would puzzle a user who can't see a character of that name. */
-function checkUnseen(place: string, bin: string, program: string): void {
-  const unseen = oddCharacters(bin).find(({ kind }) => kind !== "quote");
-  if (!unseen || orElse(() => existsSync(program), false)) return;
-  const name = describeCharacter(unseen.character);
+/**
+ * Refuses the path of a missing program if it has an invisible character. The usual
+ * error, "node.py does not exist", would puzzle the user.
+ */
+function checkInvisibleCharacters(
+  place: string,
+  bin: string,
+  program: string,
+): void {
+  const invisible = oddCharacters(bin).find(({ kind }) => kind !== "quote");
+  if (!invisible || orElse(() => existsSync(program), false)) return;
+  const name = describeCharacter(invisible.character);
   throw new UsageError(
     `${place} has ${name}, and no such program exists. Retype the path`,
   );
@@ -80,19 +92,23 @@ export function writeSaved(
   path: string,
   added: ReadonlyMap<string, Entry>,
 ): void {
-  updateFile(path, () => textWith(path, added));
+  updateFile(path, () => renderWithEntries(path, added));
 }
 
-function textWith(path: string, added: ReadonlyMap<string, Entry>): string {
-  const before = textAt(path);
+/** Returns the file's new text. The entries are in the order of the challenges, and the line endings stay. */
+function renderWithEntries(
+  path: string,
+  added: ReadonlyMap<string, Entry>,
+): string {
+  const before = readText(path);
   const entries = parse(path, before);
   const folder = resolve(dirname(path));
   // A shell's $PWD may reach the same folder through a link.
   const typed = resolve(process.env["PWD"] ?? "", dirname(path));
   const isAlias = orElse(() => realpathSync(typed), "") === folder;
   for (const [id, entry] of added) {
-    const named = isAlias ? relocated(entry, typed, folder) : entry;
-    entries.set(id, portable(named, folder));
+    const named = isAlias ? relocate(entry, typed, folder) : entry;
+    entries.set(id, makePortable(named, folder));
   }
   // An object would put the keys "1", "2" and "4" before "3a".
   const members = [...CHALLENGES.keys()].filter((id) => entries.has(id))
@@ -103,16 +119,16 @@ function textWith(path: string, added: ReadonlyMap<string, Entry>): string {
 }
 
 /** Makes an entry's paths independent of the place of its folder, and of the system. */
-function portable(entry: Entry, folder: string): Entry {
+function makePortable(entry: Entry, folder: string): Entry {
   const isElsewhere = isAbsolute(entry.bin) && !isInside(folder, entry.bin);
   const bin = isElsewhere
     ? entry.bin
     : relative(folder, entry.bin).replaceAll(sep, "/") || ".";
-  return { ...relocated(entry, folder, ROOT), bin };
+  return { ...relocate(entry, folder, ROOT), bin };
 }
 
 /** Replaces a folder in all paths of an entry. */
-function relocated(entry: Entry, from: string, to: string): Entry {
+function relocate(entry: Entry, from: string, to: string): Entry {
   const change = (text: string) => replaceFolder(text, from, to);
   const { bin, options = {}, env = {}, args = [] } = entry;
   const variables = Object.entries(env)
@@ -134,7 +150,7 @@ function replaceFolder(text: string, from: string, to: string): string {
 }
 
 /** Returns the text without its byte order mark, or `undefined` if there is no file. */
-function textAt(path: string): string | undefined {
+function readText(path: string): string | undefined {
   if (!orElse(() => existsSync(path), false)) return undefined;
   try {
     if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
@@ -148,14 +164,14 @@ function parse(path: string, text = ""): Map<string, Entry> {
   const json = text.trim() === "" ? "{}" : repairJson(path, text);
   try {
     checkRepeats(json);
-    return entriesIn(JSON.parse(json));
+    return readEntries(JSON.parse(json));
   } catch (error) {
     if (!(error instanceof Mistake)) throw error;
     throw new UsageError(`${path}: ${escapeInvisible(error.message)}`);
   }
 }
 
-/** `JSON.parse` keeps only the last value of a repeated key, so the next `--save` would lose the others. */
+/** Refuses a repeated key. `JSON.parse` keeps only its last value, so the next `--save` would lose the others. */
 function checkRepeats(json: string): void {
   /** For each open object: its keys so far, and the last of them. */
   const objects: { keys: Set<string>; lastKey: string }[] = [];

@@ -9,10 +9,12 @@ import {
 } from "../../../tools/languages/shared/folders.ts";
 import { orElse } from "../../../util/or_else.ts";
 
+/** The name of the file with the saved challenges. */
 export const FILE_NAME = "gyre.json";
 /** Matches the names that an editor or a user may give the file by mistake. */
 const SIMILAR_NAME = /^\.?gyre\.json[c5]?(\.txt|\.json)?$/i;
 
+/** The result of the search for `gyre.json`. */
 export interface Location {
   /** The path of the file, or else of a new one. */
   path: string;
@@ -20,8 +22,10 @@ export interface Location {
   ignored: IgnoredFile | undefined;
 }
 
+/** A file that the user may expect Gyre to read. */
 export interface IgnoredFile {
   path: string;
+  /** A "misnamed" file has a name such as `gyre.json.txt`. A "foreign" file belongs to another user. */
   reason: "misnamed" | "foreign";
 }
 
@@ -40,14 +44,18 @@ export function locateSaved(
   let ignored: IgnoredFile | undefined;
   for (const folder of [...named, ...parentFolders()]) {
     const path = join(folder, FILE_NAME);
-    if (!has(folder, FILE_NAME)) ignored ??= findMisnamed(folder);
-    else if (named.includes(folder) || isOwnedBy(getUserId(), path)) {
-      return { path, ignored };
-    } else ignored ??= { path, reason: "foreign" };
+    if (!has(folder, FILE_NAME)) {
+      ignored ??= findMisnamed(folder);
+      continue;
+    }
+    const isTrusted = named.includes(folder) || isOwnedBy(getUserId(), path);
+    if (isTrusted) return { path, ignored };
+    ignored ??= { path, reason: "foreign" };
   }
   return { path: FILE_NAME, ignored };
 }
 
+/** Returns the warning about an ignored file. */
 export function describeIgnored({ path, reason }: IgnoredFile): string {
   return reason === "misnamed"
     ? `${path} is ignored: to use it, rename it to ${FILE_NAME}`
@@ -68,7 +76,10 @@ function findMisnamed(folder: string): IgnoredFile | undefined {
   return path === undefined ? undefined : { path, reason: "misnamed" };
 }
 
-/** Another user's link may point to any file, and the paths in that would start at the link's folder. */
+/**
+ * Whether a user owns a file, and also the symbolic link to it, if the path is one. Another
+ * user could link to the user's own file, whose paths would then start at the link's folder.
+ */
 function isOwnedBy(userId: number | undefined, path: string): boolean {
   if (userId === undefined) return true;
   const ownsLinkAndFile = () =>

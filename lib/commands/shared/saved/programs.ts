@@ -11,7 +11,7 @@ import type { NamedFile } from "../picking/pick_program.ts";
 import type { Entry } from "./entry.ts";
 import type { SavedFile } from "./file.ts";
 
-/** Matches the path of a project's own program, relative to its folder. */
+/** Matches a file at the top of a project or of its `src/`, such as "src/main.rs". An entry for the project covers it. */
 const MAIN_FILE = /^(src[/\\])?[^/\\]+\.\w+$/;
 
 /**
@@ -41,8 +41,8 @@ export function savedPrograms(
 }
 
 /**
- * Returns the folder whose saved programs a command without `--bin` tests. In the
- * folder of an unsaved program, the user means that program.
+ * Returns the folder that a command without `--bin` tests. That is the folder of
+ * `gyre.json`, unless the user works in a subfolder whose programs are all unsaved.
  */
 export function defaultFolder(file: SavedFile): string {
   const folder = dirname(file.path);

@@ -25,7 +25,7 @@ export function repairJson(path: string, text: string): string {
       `${path} is not valid JSON in line ${line}: ${problem}${advice}`,
     );
   }
-  // Whatever changed the text between the strings may have changed the strings, too.
+  // An editor that has put curly quotes or odd spaces between the strings may have put them inside, too.
   const suspect = oddCharacters(json).find(({ kind }) =>
     kind === "undecodable" || repairs.has(kind)
   );

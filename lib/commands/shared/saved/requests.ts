@@ -19,6 +19,7 @@ import { type SavedFile, writeSaved } from "./file.ts";
 
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
 const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
+/** The flags that choose the nodes. If the user gives one of them, it overrides them all. */
 const NODE_FLAGS: readonly string[] = flagsWithTrait(TEST.flags, "names-nodes");
 
 /** Returns the flags for the options of an entry, except those that the user has given. */
@@ -44,8 +45,8 @@ function formatFlag(name: string, value: string | number | boolean): string[] {
 }
 
 /**
- * Whether `--save` records a row. A program that doesn't start keeps its row, unless
- * only asking it would tell whether it solves the challenge.
+ * Whether `--save` records a row of a table. A program that doesn't start is saved
+ * too, unless it may not be a solution of that challenge at all.
  */
 export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
   if (verdict === "not-started") return !mayBeUnsolved;
@@ -55,7 +56,7 @@ export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
 /**
  * Records the requests in the file, and returns the sentence that says so.
  *
- * @param warn Gets a warning before the file gets the value of a variable.
+ * @param warn Is called before a value that may be a secret is written to the file.
  */
 export function save<T extends Flags>(
   { path, entries: before }: SavedFile,
@@ -98,14 +99,16 @@ function findNewSecrets(
   return [...new Set(names)];
 }
 
+/** The file has a list as the user types it, separated by commas. */
+function toSavedValue(value: unknown): unknown {
+  return Array.isArray(value) ? value.join() : value;
+}
+
 function createEntry<T extends Flags>(parsed: Arguments<T>): Entry {
   const { bin = "", env = [] } = commonValues(parsed);
   const options = Object.entries(givenValues(parsed))
     .filter(([name]) => SAVED_FLAGS.includes(name))
-    // The file has a list as the user types it, separated by commas.
-    .map((
-      [name, value],
-    ) => [name, Array.isArray(value) ? value.join() : value]);
+    .map(([name, value]) => [name, toSavedValue(value)]);
   return {
     bin: exactProgram(bin),
     options: Object.fromEntries(options),

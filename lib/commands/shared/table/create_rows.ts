@@ -35,6 +35,7 @@ export async function createRows<T extends Flags>(
 }
 
 /**
+ * Creates the row for a program that Gyre has picked, or failed to pick.
  * A challenge without a program affects the exit code only if the user asked for
  * it by its id, or if Gyre found candidates but couldn't choose one.
  */

@@ -30,6 +30,7 @@ import {
 const KEPT_LINES = { first: 6, last: 10 };
 /** Leaving out fewer lines than this is not worth the line that says so. */
 const MIN_OMITTED_LINES = 3;
+/** The sections follow the outcomes of their rows in this order. An "open" row has no verdict. */
 const SECTION_ORDER = ["failed", "open", "passed"];
 
 export interface DetailsLayout {
@@ -37,13 +38,13 @@ export interface DetailsLayout {
   gyre?: string | undefined;
   /** The width of the terminal. */
   columns?: number | undefined;
-  /** Stores all details, and returns the command that prints them. Without a command, they follow the table. */
+  /** Stores all details, and returns the command that prints them. If there is no such command, all details are printed below the table. */
   storeDetails?: (() => string | undefined) | undefined;
 }
 
 export interface Details {
   lines: string[];
-  /** Whether they end with a command that prints whatever they leave out. */
+  /** Whether the lines are abridged. If they leave anything out, they end with the command that prints it. */
   isShort: boolean;
 }
 
@@ -53,7 +54,10 @@ interface Section {
   rows: Readonly<NonEmpty<EndedRow>>;
 }
 
-/** Returns the details of the failed rows, and then the notes of the rows that passed. */
+/**
+ * Returns the details of the failed rows, and then the notes of the rows that passed.
+ * With `storeDetails`, it returns only the first failure, and stores the rest.
+ */
 export function tableDetails(
   rows: readonly EndedRow[],
   { gyre, columns = Infinity, storeDetails }: DetailsLayout,
@@ -84,7 +88,10 @@ export function tableDetails(
 }
 
 /** Returns the details of one row, below its id. */
-export function sectionOf(row: EndedRow, gyre: string | undefined): string {
+export function formatRowSection(
+  row: EndedRow,
+  gyre: string | undefined,
+): string {
   return formatSection({
     text: describeRow(row, gyre).join("\n"),
     rows: [row],
@@ -105,8 +112,8 @@ function createSections(
 }
 
 /**
- * Keeps the first section that is not about a pass. The commands that programs
- * need before they can start stay too, because they are short.
+ * Keeps the first section that is not about a pass. It also keeps the sections that
+ * only name a command such as `npm install`, because they are short.
  */
 function chooseSections(sections: readonly Section[]): Section[] {
   const first = sections.find(({ rows }) => !hasPassed(rows[0]));
@@ -128,6 +135,7 @@ function formatSection({ text, rows }: Section): string {
   return `\n== ${ids}\n${text}`;
 }
 
+/** Shortens a long text to its first and last lines. */
 function omitMiddle(text: string): string {
   const countExtra = (lines: readonly string[]) =>
     lines.length - KEPT_LINES.first - KEPT_LINES.last;

@@ -17,22 +17,22 @@ import type { Row } from "./row.ts";
 import { NO_PROGRAM, untested } from "./unsolved.ts";
 
 /**
- * Returns a function that builds the programs of some rows. That precedes their
- * runs, because a compiler would slow those down. If a program can't be built or
+ * Returns a function that builds the programs of some rows. All builds precede the
+ * runs, because a compiler would slow the nodes down. If a program can't be built or
  * started, its row gets a result instead of a task.
  *
  * @param bin The value of `--bin`.
  */
 export function createPreparer<T extends Flags, Options>(
   command: Pick<ChallengeCommand<T, Options>, "prepare">,
-  requestOf: (row: Row) => Request<T>,
+  requestForRow: (row: Row) => Request<T>,
   bin: string,
   workshop: Workshop,
 ): (rows: readonly Row[]) => Promise<Map<Row, Task<Options>>> {
   /** The first row that needs each command, such as `npm install`. */
   const firstToNeed = new Map<string, Row>();
 
-  /** Any other error would be the same in each row, so it ends the whole command. */
+  /** Whether an error belongs in one row. Any other error would be the same in each row, so it ends the command. */
   function concernsOnly(row: Row, error: ProgramError): boolean {
     const hasOwnProgram = row.program !== bin || row.saved !== undefined;
     return hasOwnProgram || error instanceof UnbuiltProgram;
@@ -51,7 +51,7 @@ export function createPreparer<T extends Flags, Options>(
     const tasks = new Map<Row, Task<Options>>();
     for (const row of rows.filter(({ result }) => !result)) {
       try {
-        tasks.set(row, await command.prepare(requestOf(row), workshop));
+        tasks.set(row, await command.prepare(requestForRow(row), workshop));
       } catch (error) {
         const isOwn = error instanceof ProgramError && concernsOnly(row, error);
         if (!isOwn) throw error;

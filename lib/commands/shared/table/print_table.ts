@@ -11,7 +11,7 @@ import {
   commonValues,
 } from "../challenges/common_values.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
-import { record, type Round, unsaid } from "../round/round.ts";
+import { record, type Round, takeNewNotes } from "../round/round.ts";
 import type { EndedRow, Row } from "./row.ts";
 import {
   choiceLines,
@@ -22,8 +22,9 @@ import {
 import { type TableLayout, tableLines } from "./table.ts";
 
 /**
- * On a terminal, the remarks precede the table, so that it stays on the screen.
- * Otherwise they go to stderr.
+ * Prints the table with its details, and with remarks such as "Not run: …". On a
+ * terminal, the remarks precede the table, so that the table stays on the screen.
+ * Otherwise, they go to stderr.
  *
  * @param unused The programs that no row uses.
  */
@@ -39,7 +40,7 @@ export function printTable<T extends Flags, Options>(
   const values = commonValues(selection.parsed);
   const saveCommand = createSaveCommand(selection, gyre ?? "gyre");
   const notRun = unused.length > 0 ? [`Not run: ${unused.join(", ")}`] : [];
-  const remarks = unsaid(round, [
+  const remarks = takeNewNotes(round, [
     ...notRun,
     ...unsavedLines(table, rows, selection.saved.path, saveCommand),
     ...storeSizeLines(),
@@ -48,7 +49,7 @@ export function printTable<T extends Flags, Options>(
 
   const choices = suggestChoices(values, table, rows, saveCommand);
   // A watch repeats the commands only if one of them is new.
-  const commands = unsaid(round, choices).length > 0 ? choices : [];
+  const commands = takeNewNotes(round, choices).length > 0 ? choices : [];
   const layout: TableLayout = {
     gyre,
     paint: paintFor(stdout, env),
@@ -69,6 +70,7 @@ function printRemarks(remarks: readonly string[]): void {
   if (remarks.length > 0) console.error(["", ...remarks].join("\n"));
 }
 
+/** Returns the `--save` commands with which the user can choose or correct a row's program. */
 function suggestChoices(
   { bin, save }: CommonValues,
   { named }: Table,
@@ -77,7 +79,7 @@ function suggestChoices(
 ): string[] {
   if (bin === undefined) return [];
   // Once `gyre.json` exists, `all` means only its challenges. So the user must
-  // save the rows that ran before any single one.
+  // save the rows that ran before saving a single challenge.
   const hasUnsavedRows = named.includes("all") && !save &&
     rows.some(({ verdict }) => verdict === undefined);
   const saveAll = hasUnsavedRows ? saveCommand("all", bin) : undefined;

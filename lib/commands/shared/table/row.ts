@@ -1,4 +1,4 @@
-/** One row of a table, and its result in one line. */
+/** One row of a table of challenges: its state, its label, and the summary of its result. */
 import {
   type Ending,
   type Grade,
@@ -19,16 +19,19 @@ import { type ChosenProgram, describeProgram } from "../picking/words.ts";
 
 /** A long path may take this share of the width, so that it leaves room for the result. */
 const MAX_PROGRAM_SHARE = 0.6;
+/** The width of the column with the challenges' ids. */
 const ID_WIDTH = 4;
 
+/** The reservation of a pass that follows an unconfirmed failure. */
 const UNCONFIRMED = { kind: "unconfirmed" } as const;
 
 /** A challenge, and its result. */
 export interface Row extends ChosenProgram {
+  /** The challenge, such as "3c". */
   id: string;
-  /** Whether the user hasn't named the challenge, and its program is not its own. */
+  /** Whether the program is only the folder's general one, and the user hasn't named the challenge. */
   mayBeUnsolved?: boolean | undefined;
-  /** Whether its program may not even be a node. */
+  /** Whether the program may not even be a node. */
   isGuess?: boolean | undefined;
   /** Undefined until the row has finished. */
   result?: CommandResult | undefined;
@@ -49,22 +52,24 @@ export interface Row extends ChosenProgram {
    * error.
    */
   sameErrorAs?: EndedRow | undefined;
-  /** The `verdict` in the JSON output, for a row that never ran. */
+  /** Is set if the row gets no test. It becomes the `verdict` of the JSON output. */
   verdict?:
     | "no-program"
     | "ambiguous"
     | "not-started"
     | "not-implemented"
     | "no-reply";
+  /** The programs among which Gyre couldn't choose. */
   candidates?: readonly string[];
-  /** What the user must name before the row can start. */
+  /** The setting that the user must supply before the row can start. */
   lacks?: "arguments" | "program" | undefined;
-  /** Whether its details were printed when it ended. */
+  /** Whether the row's details were printed as soon as it ended. */
   isPrinted?: boolean;
   /** The failure that the short search of a watch has found. */
   finding?: CommandResult | undefined;
 }
 
+/** A row that has its result. */
 export type EndedRow = Row & { result: CommandResult };
 
 export function hasEnded(row: Row): row is EndedRow {
@@ -99,13 +104,16 @@ export function mergeEmptyRows<R extends Row>(rows: readonly R[]): R[] {
     const last = merged.at(-1);
     const isAlike = row.verdict === "no-program" &&
       last?.verdict === row.verdict && last.isOptional === row.isOptional;
-    if (!isAlike) merged.push(row);
-    else merged[merged.length - 1] = { ...row, id: `${last.id}, ${row.id}` };
+    if (isAlike) {
+      merged[merged.length - 1] = { ...row, id: `${last.id}, ${row.id}` };
+    } else {
+      merged.push(row);
+    }
   }
   return merged;
 }
 
-/** Returns the ending of a row's test, with the reservation that only its table knows of. */
+/** Returns the ending of a row's test. A pass gets a reservation if an earlier run has failed beside other rows. */
 export function endingOfTest(
   { result: { ending }, unconfirmed }: EndedRow,
 ): Ending {
@@ -114,15 +122,17 @@ export function endingOfTest(
   return { ...ending, reservations };
 }
 
-/** A finding of the short search outweighs the test. */
+/** Returns the ending of a whole row. A failure in the short search of a watch outweighs the test. */
 export function endingOfRow(row: EndedRow): Ending {
   return row.finding?.ending ?? endingOfTest(row);
 }
 
+/** Returns the grade whose colour the row gets. */
 export function shadeOfRow(row: EndedRow): Grade {
   return shadeOf(endingOfRow(row));
 }
 
+/** Returns the text after the row's label. */
 export function summaryOfRow(row: EndedRow): string {
   const { result, unconfirmed, finding } = row;
   const first = sameCrashAs(row);
@@ -147,7 +157,7 @@ export function sameCrashAs(
   return runOf(result)?.nodeError?.isCrash ? sameErrorAs : undefined;
 }
 
-/** Sorts the endings of rows into three kinds. Any pass counts as "passed". */
+/** Sorts rows into three kinds. An "open" row has no verdict, and a pass with reservations counts as "passed". */
 export function outcomeOfRow(row: EndedRow): "failed" | "open" | "passed" {
   const { grade } = endingOfRow(row);
   if (grade === "valid") return "passed";

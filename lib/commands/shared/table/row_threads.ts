@@ -28,7 +28,7 @@ interface PackedResult {
   json: string | undefined;
 }
 
-/** Prepares a result for the way to the main thread. It takes the JSON out of its run. */
+/** Prepares a result for the way to the main thread. It changes the result, by moving its run's JSON into text. */
 export function packResult(result: TaskResult<unknown>): PackedResult {
   const run = runOf(result);
   if (!run) return { result, json: undefined };
@@ -37,7 +37,7 @@ export function packResult(result: TaskResult<unknown>): PackedResult {
   return { result, json };
 }
 
-/** Reverses {@linkcode packResult}. Types don't cross threads, so the caller knows the options. */
+/** Reverses {@linkcode packResult}. Types don't cross threads, so the caller states the type of the options. */
 export function unpackResult<Options>(
   { result, json }: PackedResult,
 ): TaskResult<Options> {
@@ -102,6 +102,7 @@ export class RowThreads<Options> {
     return thread;
   }
 
+  /** Ends all threads. */
   end(): void {
     for (const thread of this.#threads.values()) thread.terminate();
     this.#threads.clear();

@@ -18,8 +18,9 @@ import type { RowThreads } from "./row_threads.ts";
 import { type Job, type Room, sideBySide } from "./side_by_side.ts";
 import type { TableView } from "./table_view.ts";
 
+/** The services that {@linkcode runRows} needs. */
 export interface RowsContext<Options> extends Pick<Room, "maxJobs" | "signal"> {
-  /** Measures the machine. That needs a permission, so it is called only if rows can share it. */
+  /** Measures the machine. That needs a permission, so it is called only if rows can run side by side. */
   machine(): Pick<Room, "capacity" | "cores">;
   command: Pick<ChallengeCommand<Flags, Options>, "run">;
   threads: Pick<RowThreads<Options>, "run" | "end">;
@@ -37,7 +38,7 @@ interface Work<Options> {
   /** The options of the next run, if it repeats a failure. */
   retry?: Options | undefined;
   /** The pass with the most important reservation so far. It stands for all runs of the row. */
-  weakest?: TaskResult<Options>;
+  weakestPass?: TaskResult<Options>;
   /** Whether another row ran at the same time. */
   hasShared?: boolean;
 }
@@ -77,7 +78,11 @@ export async function runRows<Options>(
   for (const work of works) {
     if (hasEnded(work.row) || signal.aborted) continue;
     work.hasShared = false;
-    await play(work, context, (task, own) => attempt(command, task, own));
+    await runRow(
+      work,
+      context,
+      (task, runContext) => attempt(command, task, runContext),
+    );
   }
 }
 
@@ -90,9 +95,9 @@ function createJob<Options>(
   if (needs === "machine") return undefined;
   function run(slot: number, started: () => void): Promise<void> {
     const core = needs === "core" ? slot : undefined;
-    const inThread: Run<Options> = (task, own) =>
-      context.threads.run(slot, task, { ...own, core, started });
-    return play(work, context, inThread);
+    const inThread: Run<Options> = (task, runContext) =>
+      context.threads.run(slot, task, { ...runContext, core, started });
+    return runRow(work, context, inThread);
   }
   return { work, needs, processes, run };
 }
@@ -101,7 +106,7 @@ function createJob<Options>(
  * Runs one row. If it fails while other rows are running, and a busy machine
  * could be the reason, its result stays unset so that it is repeated alone.
  */
-async function play<Options>(
+async function runRow<Options>(
   work: Work<Options>,
   { view, signal, onEnded, rows }: TableContext<Options>,
   run: Run<Options>,
@@ -136,9 +141,9 @@ async function runWhilePassing<Options>(
       return result;
     }
     work.retry = undefined;
-    work.weakest = weakerPass(work.weakest, result);
+    work.weakestPass = weakerPass(work.weakestPass, result);
     work.runsLeft--;
-    if (work.runsLeft <= 0 || context.signal.aborted) return work.weakest;
+    if (work.runsLeft <= 0 || context.signal.aborted) return work.weakestPass;
   }
 }
 
@@ -162,7 +167,7 @@ function findFirstWithError(
   });
 }
 
-/** A row without a verdict keeps its own reason, because Gyre may have ended its node. */
+/** Returns the node's error that rows may share. A row without a verdict shares none, because Gyre may have ended its node. */
 function comparableError(result: CommandResult): NodeError | undefined {
   if (result.ending.grade === "unknown") return undefined;
   return runOf(result)?.nodeError;

@@ -18,10 +18,10 @@ import {
   worstOf,
 } from "../challenges/command.ts";
 import { commonValues } from "../challenges/common_values.ts";
-import { outputOf, runAndPrint } from "../challenges/run_one.ts";
+import { chooseOutput, runAndPrint } from "../challenges/run_one.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
-import { failurePrinter } from "../round/failures.ts";
-import { orderOf } from "../round/order.ts";
+import { startPrintingFailures } from "../round/failures.ts";
+import { orderRows } from "../round/order.ts";
 import { recordRows, searchRows } from "../round/rows.ts";
 import { isWorthSaving, save } from "../saved/requests.ts";
 import { createRows } from "./create_rows.ts";
@@ -30,17 +30,17 @@ import { printTable } from "./print_table.ts";
 import { type EndedRow, hasEnded, mergeEmptyRows, type Row } from "./row.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./run_rows.ts";
-import { jsonOf } from "./table.ts";
+import { formatRowAsJson } from "./table.ts";
 import { createView, type TableView } from "./table_view.ts";
 import { dropUnsolved } from "./unsolved.ts";
 
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
 
-/** The rows around a table: blank lines, the totals, and two notes. */
-const FRAME_ROWS = 6;
+/** The lines on the screen around a table: blank lines, the totals, and two notes. */
+const FRAME_LINES = 6;
 
-/** Returns the worst grade. */
+/** Runs and prints a table. Returns the worst grade among the rows that count. */
 export async function runTable<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selection: Selection<T>,
@@ -84,8 +84,8 @@ class TableRun<T extends Flags, Options> {
     this.#selection = selection;
     this.#workshop = workshop;
     this.#rows = rows;
-    const height = mergeEmptyRows(rows).length + FRAME_ROWS;
-    this.#output = outputOf(command, selection.parsed, height);
+    const height = mergeEmptyRows(rows).length + FRAME_LINES;
+    this.#output = chooseOutput(command, selection.parsed, height);
   }
 
   /**
@@ -103,9 +103,9 @@ class TableRun<T extends Flags, Options> {
       this.#workshop,
     );
     const { ordered, first, searched } = round
-      ? orderOf(rows.filter((row) => !hasEnded(row)), round)
+      ? orderRows(rows.filter((row) => !hasEnded(row)), round)
       : { ordered: rows, first: undefined, searched: [] };
-    // The user waits for this verdict and its lines, so no other build comes first.
+    // In a watch, the user is waiting for this row, so it runs before any other is built.
     if (first && !this.#output.isJson) {
       await this.#runAlone(await prepare([first]));
     }
@@ -127,7 +127,7 @@ class TableRun<T extends Flags, Options> {
     return rows.filter(hasEnded);
   }
 
-  /** Only rows that have a program get a request. */
+  /** Returns the request for a row. Callers pass only rows that have a program. */
   #requestFor(
     { id, program = "", options = [], stated, saved }: Row,
   ): Request<T> {
@@ -153,8 +153,8 @@ class TableRun<T extends Flags, Options> {
   /** Returns the function that prints what can't wait for the end of the table. */
   #createPrinter(): () => void {
     const { round, gyre } = this.#command;
-    if (this.#output.isJson) return jsonPrinter(this.#rows);
-    return round ? failurePrinter(this.#rows, round, gyre) : () => {};
+    if (this.#output.isJson) return createJsonPrinter(this.#rows);
+    return round ? startPrintingFailures(this.#rows, round, gyre) : () => {};
   }
 
   #saveIfAsked(): void {
@@ -199,12 +199,12 @@ class TableRun<T extends Flags, Options> {
 }
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */
-function jsonPrinter(rows: readonly Row[]): () => void {
+function createJsonPrinter(rows: readonly Row[]): () => void {
   let printed = 0;
   return () => {
     for (const row of rows.slice(printed)) {
       if (!hasEnded(row)) return;
-      console.log(jsonOf(row));
+      console.log(formatRowAsJson(row));
       printed++;
     }
   };

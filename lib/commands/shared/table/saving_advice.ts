@@ -25,14 +25,14 @@ export type SaveCommand = (
   args?: readonly string[],
 ) => string;
 
-/** The commands keep the user's variables and arguments, because the programs may need them. */
+/** Creates a {@linkcode SaveCommand} that keeps the user's variables and arguments, because the programs may need them. */
 export function createSaveCommand<T extends Flags>(
   { parsed, args }: Pick<Selection<T>, "parsed" | "args">,
   gyre: string,
 ): SaveCommand {
   const { env = [] } = commonValues(parsed);
-  const { length } = leadingChallenges(parsed, args);
-  const ownArgs = [...parsed.positionals.slice(length), ...parsed.rest];
+  const challengeCount = leadingChallenges(parsed, args).length;
+  const ownArgs = [...parsed.positionals.slice(challengeCount), ...parsed.rest];
   return (challenge, bin, programArgs = ownArgs) => {
     const words = ["test", challenge];
     const isDefaultBin = challenge === "all" && bin === ".";
@@ -85,7 +85,8 @@ function exampleCommand(
 }
 
 /**
- * Returns the commands that decide the undecided rows, or correct any other.
+ * Returns advice on the rows whose program Gyre couldn't choose or start, and on
+ * correcting a wrong choice in any other row.
  *
  * @param saveAll The command that saves the rows that ran, if it must come first.
  */

@@ -2,8 +2,11 @@
 import { type Capacity, staysFree } from "../../../tools/process/capacity.ts";
 import { deferred } from "../../../util/deferred.ts";
 
+/** A piece of work that can share the machine with others. */
 export interface Job {
+  /** A job that mostly waits needs only "cpu-time". A job that computes needs a whole "core". */
   needs: "cpu-time" | "core";
+  /** The number of processes that the job starts. */
   processes: number;
   /**
    * Does the job's work, and resolves when its processes have ended.
@@ -14,6 +17,7 @@ export interface Job {
   run(slot: number, started: () => void): Promise<void>;
 }
 
+/** The limits on the jobs that run at once. */
 export interface Room {
   capacity: Capacity;
   cores: number;
@@ -40,16 +44,21 @@ export async function sideBySide<J extends Job>(
     return running.size < limit && allProcesses <= capacity.processes;
   }
 
-  /** A job always starts once no other is running. */
+  /**
+   * Waits until a job is within the limits. A job that needs CPU time also waits until the
+   * machine's load is low. A job always starts once no other is running.
+   */
   async function waitForRoom(job: J): Promise<void> {
     while (running.size > 0 && !signal.aborted) {
       if (!hasPlace(job)) {
         await Promise.race([...running.values()].map(({ ended }) => ended));
-      } else if (job.needs === "core" || await staysFree(capacity)) return;
+      } else if (job.needs === "core" || await staysFree(capacity)) {
+        return;
+      }
     }
   }
 
-  /** Resolves when the next job may measure the machine's load. */
+  /** Starts a job. Resolves when the next job may measure the machine's load. */
   async function start(job: J): Promise<void> {
     let slot = 0;
     while (running.has(slot)) slot++;

@@ -28,6 +28,7 @@ import {
   withLabels,
 } from "./row.ts";
 
+/** The options of {@linkcode tableLines}. */
 export interface TableLayout extends DetailsLayout {
   paint?: Paint;
   /** Further lines, which follow the details. */
@@ -36,7 +37,7 @@ export interface TableLayout extends DetailsLayout {
   isTerminal?: boolean | undefined;
 }
 
-/** The groups that a table's total counts, in its order. */
+/** The groups that the line of totals counts, in its order. A "reserved" pass comes with a warning. */
 const TOTALS = [
   "passed",
   "reserved",
@@ -79,7 +80,7 @@ function rowLines(
 }
 
 function totalsLine(rows: readonly EndedRow[]): string {
-  const groups = groupBy(rows, totalOf);
+  const groups = groupBy(rows, groupOf);
   const counts = TOTALS.flatMap((total) => {
     const group = groups.get(total);
     if (group === undefined) return [];
@@ -91,7 +92,7 @@ function totalsLine(rows: readonly EndedRow[]): string {
   return `${plural(rows.length, "challenge")}: ${counts.join(", ")}.`;
 }
 
-function totalOf(row: EndedRow): typeof TOTALS[number] {
+function groupOf(row: EndedRow): typeof TOTALS[number] {
   if (isReservedPass(endingOfRow(row))) return "reserved";
   const outcome = outcomeOfRow(row);
   if (outcome !== "open") return outcome;
@@ -109,7 +110,7 @@ function untestedLines(rows: readonly Row[]): string[] {
 }
 
 /** Returns the JSON of a row's run, with the fields that all rows have. */
-export function jsonOf(row: EndedRow): string {
+export function formatRowAsJson(row: EndedRow): string {
   const { id, program, result, unconfirmed, candidates } = row;
   const { grade, reservations } = endingOfTest(row);
   const errorLines = result.kind === "error" ? result.error.split("\n") : [];

@@ -18,6 +18,7 @@ import {
 /** The shortest time between two updates for progress, in ms. */
 const UPDATE_MS = 200;
 
+/** The display of a table while its rows are running. */
 export interface TableView {
   /**
    * Calls `write` to print permanent output, which progress updates won't
@@ -152,6 +153,7 @@ export class LiveTable implements TableView {
     return this.#texts.get(row) ?? (row.unconfirmed ? WILL_REPEAT : "waiting");
   }
 
+  /** Moves the cursor up to the first line of the table, and writes the new lines over the old ones. */
   #replace(lines: readonly string[]): void {
     const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
     // Overwrite line by line. If the screen were cleared first, some terminals
@@ -163,7 +165,8 @@ export class LiveTable implements TableView {
 }
 
 /**
- * Replaces control characters and wide characters, which would break the
+ * Replaces all but Latin, Greek and Cyrillic letters and their punctuation. That
+ * covers control characters and wide characters, which would break the
  * layout. They can occur because a summary may quote a node's output.
  */
 function printable(text: string): string {

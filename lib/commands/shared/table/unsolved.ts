@@ -1,4 +1,8 @@
-/** Ends the rows of a table that a program for all challenges doesn't solve yet. */
+/**
+ * A folder's only program is tried for all challenges, although it may solve only some.
+ * This module sends it one request of each workload, and ends the rows of the challenges
+ * that it doesn't solve yet, so that those don't count as failures.
+ */
 import { HOW_TO_PASS } from "../../../tools/diagnosis/notes.ts";
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import {
@@ -14,6 +18,7 @@ import { groupBy } from "../../../util/group_by.ts";
 import type { Task } from "../challenges/command.ts";
 import type { Row } from "./row.ts";
 
+/** A row quotes at most this many lines of a program's usage message. */
 const MAX_USAGE_LINES = 8;
 
 /** Returns the result of a row that has not run, but has not failed either. */
@@ -29,7 +34,7 @@ export const NO_PROGRAM = {
   result: untested("no program"),
 } as const satisfies Partial<Row>;
 
-/** A program that refuses every workload may be broken before it looks at the type, so its rows count. */
+/** The fields of a row whose program refuses every workload. That program may simply be broken, so its rows count. */
 const REFUSES_ALL = {
   isOptional: false,
   result: untested("not implemented", [
@@ -44,7 +49,7 @@ interface Doubtful {
   test: NonNullable<Task<unknown>["test"]>;
 }
 
-/** Asks each shared program what it solves. The other rows get their results, and lose their tasks. */
+/** Asks each doubtful program what it solves. Each unsolved row gets its result, and is removed from `tasks`. */
 export async function dropUnsolved(
   tasks: Map<Row, Task<unknown>>,
   signal: AbortSignal,
@@ -58,9 +63,9 @@ export async function dropUnsolved(
     await Promise.all(group.map(async ({ row, test }) => {
       // If the program can't be started, the row's own run says why.
       const knowledge = await examine(test.workload).catch(() => undefined);
-      const end = decide(row, knowledge, signal);
-      if (!end) return;
-      Object.assign(row, end);
+      const finalFields = decide(row, knowledge, signal);
+      if (!finalFields) return;
+      Object.assign(row, finalFields);
       tasks.delete(row);
     }));
   }
@@ -80,10 +85,10 @@ function decide(
 ): Partial<Row> | undefined {
   if (row.isGuess && knowledge?.kind !== "known") return NO_PROGRAM;
   if (!knowledge || signal.aborted) return undefined;
-  return endFor(knowledge);
+  return finalFieldsFor(knowledge);
 }
 
-function endFor(knowledge: Knowledge): Partial<Row> | undefined {
+function finalFieldsFor(knowledge: Knowledge): Partial<Row> | undefined {
   switch (knowledge.kind) {
     case "known":
     case "no-init":

@@ -16,7 +16,7 @@ const COMMANDS: readonly Command[] = [TEST_COMMAND, LEAKS_COMMAND];
 
 const interruption = new AbortController();
 
-const say = joinParent<Order, Report>(async (order) => {
+const report = joinParent<Order, Report>(async (order) => {
   if (order === "interrupt") return interruption.abort();
   const command = COMMANDS.find(({ line }) => line.name === order.command);
   if (!command) throw new Error(`${order.command} can't run in a thread`);
@@ -24,9 +24,9 @@ const say = joinParent<Order, Report>(async (order) => {
     signal: interruption.signal,
     isRow: true,
     core: order.core,
-    note: (note) => say({ note }),
-    progress: (progress) => say({ progress }),
-    started: () => say({ started: true }),
+    note: (note) => report({ note }),
+    progress: (progress) => report({ progress }),
+    started: () => report({ started: true }),
   });
-  say(packResult(result));
+  report(packResult(result));
 });

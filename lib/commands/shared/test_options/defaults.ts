@@ -41,7 +41,7 @@ export function withDefaults(
   );
 }
 
-/** Returns the flags whose values differ from those of a challenge. */
+/** Returns the given flags that make a test differ from the official challenge. */
 export function changedFlags(
   given: readonly string[],
   values: Record<string, unknown>,

@@ -40,9 +40,9 @@ export type TestTrait =
   | "neutral" // doesn't make a run differ from the official challenge
   | "ignored" // Maelstrom has it, but it has no meaning here
   | "names-nodes" // replaces the default number of nodes
-  | "only-test"
-  | "ignored-by-sim"
-  | "needs-bin"
+  | "only-test" // gyre sim refuses it
+  | "ignored-by-sim" // gyre sim accepts it, and says that it has no effect
+  | "needs-bin" // applies only to a program, not to nodes in the simulator
   | "needs-challenge" // needs a challenge or --bin
   | "in-link"; // conflicts with --replay, whose link sets this value
 
@@ -53,7 +53,7 @@ const TOPOLOGIES = TOPOLOGY_SHAPES.join(", ");
 /** An environment variable, as `--env` gives it. */
 export type Variable = readonly [name: string, value: string];
 
-function variable(text: string): Variable {
+function parseVariable(text: string): Variable {
   const [, name, value] = /^([a-z_]\w*)=(.*)$/is.exec(text) ?? [];
   if (name === undefined || value === undefined) {
     throw new UsageError(`--env must have the form NAME=VALUE, got '${text}'`);
@@ -66,7 +66,7 @@ function variable(text: string): Variable {
   return [name, value];
 }
 
-function pastDate(text: string, label: string): string {
+function parsePastDate(text: string, label: string): string {
   const date = new Date(text);
   const isSince1970 = date.getTime() >= 0; // false for an invalid date, too
   if (!isSince1970 || date.toISOString().split("T")[0] !== text) {
@@ -103,7 +103,7 @@ const FLAGS = {
   env: {
     value: "NAME=VALUE",
     help: "an environment variable for the program; can be repeated",
-    parse: variable,
+    parse: parseVariable,
     repeat: "all",
     traits: ["neutral", "needs-bin"],
   },
@@ -276,7 +276,7 @@ const FLAGS = {
     value: "YYYY-MM-DD",
     help:
       "the day on which virtual time starts, not in the future (default: the first of this month)",
-    parse: pastDate,
+    parse: parsePastDate,
     traits: ["neutral", "needs-bin"],
   },
   strict: {

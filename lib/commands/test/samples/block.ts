@@ -9,9 +9,10 @@ import {
   withoutBlankEnd,
 } from "./lines.ts";
 
+/** The input or the output of a sample. */
 export interface Block {
   lines: Line[];
-  /** The index of the line after it. */
+  /** The index of the line after the block. */
   end: number;
 }
 
@@ -37,7 +38,7 @@ export function readBlock(lines: readonly Line[], from: number): Block {
   };
 }
 
-/** A page may spread any single object over several lines, even one that is no message. */
+/** Joins the lines of a block that is one indented JSON object, even if that object is no message. */
 function joinIfSpread(block: Line[]): Line[] {
   const [first] = block;
   const texts = block.map(({ text }) => text.trim());
@@ -53,7 +54,7 @@ function endsPlainBlock(text: string, next: string): boolean {
   return isTitle || HEADING.test(text) || isLabel(text);
 }
 
-/** A damaged message must not end its block, because the sample would lose it unnoticed. */
+/** Whether a line is JSON, or starts like a message. If a damaged message ended its block, the sample would lose it unnoticed. */
 function isData(text: string): boolean {
   return opensObject(text) || isJson(text);
 }

@@ -1,4 +1,4 @@
-/** `gyre test --samples`: pipes a task's samples into a program. */
+/** `gyre test --samples`: pipes an exercise's samples into a program. */
 import { MachineError } from "../../../tools/process/machine.ts";
 import { openMachine } from "../../../tools/process/open_machine.ts";
 import {
@@ -17,12 +17,12 @@ import { UsageError } from "../../../util/command_line.ts";
 import type { Request, RunContext } from "../../shared/challenges/command.ts";
 import type { TEST } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
-import { type GradedTest, inRealTime } from "../run.ts";
+import { fallBackToRealTime, type GradedTest } from "../run.ts";
 import { readSamples } from "./files.ts";
 import type { SampleSet } from "./sample.ts";
 import { samplesVerdict } from "./verdict.ts";
 
-/** All other flags concern a cluster, or several challenges. */
+/** The flags that `--samples` allows. All others concern a cluster, or several challenges. */
 const ALLOWED_FLAGS: readonly string[] = [
   "samples",
   "bin",
@@ -42,7 +42,7 @@ const ALLOWED_FLAGS: readonly string[] = [
  *
  * @throws {UsageError} They can't be read, or the request asks for something else, too.
  */
-export function samplesOf(
+export function readRequestedSamples(
   { challenge, parsed: { given, labels, values } }: Request<typeof TEST.flags>,
 ): SampleSet | undefined {
   if (values.samples === undefined) return undefined;
@@ -54,7 +54,7 @@ export function samplesOf(
   return readSamples(values.samples);
 }
 
-/** After Ctrl-C, the verdict covers the samples that have run. */
+/** Runs the samples in turn, and returns their verdict. After Ctrl-C, the verdict covers those that have run. */
 export async function runSamples(
   set: SampleSet,
   graded: GradedTest,
@@ -63,7 +63,7 @@ export async function runSamples(
   const { signal, progress } = context;
   const { samples } = set;
   const test = { ...graded.test, seed: graded.test.seed ?? randomSeed() };
-  const pipe = pipeFor(test, signal);
+  const pipe = createPipe(test, signal);
   const { args } = test;
   const mode = test.pace ? "virtual-time" : "real-time";
   const results: SampleResult[] = [];
@@ -78,7 +78,11 @@ export async function runSamples(
     if (!signal.aborted) {
       const needsRealTime = error instanceof MachineError;
       if (!needsRealTime || !graded.triesVirtualTime) throw error;
-      return await runSamples(set, inRealTime(graded, context), context);
+      return await runSamples(
+        set,
+        fallBackToRealTime(graded, context),
+        context,
+      );
     }
     // A watch cancels a round only to start the next one, or to end.
     if (graded.round) return NOT_RUN;
@@ -87,8 +91,11 @@ export async function runSamples(
   return samplesVerdict(run, test, graded.invocation);
 }
 
-/** Each run gets a machine of its own, so that it finds no files of earlier runs. */
-function pipeFor(test: TestOptions, signal: AbortSignal): Pipe {
+/**
+ * Returns a function that runs the program once with some input. Each run gets the next
+ * seed, and a machine of its own, so that it finds no files of earlier runs.
+ */
+function createPipe(test: TestOptions, signal: AbortSignal): Pipe {
   const { bin: file, env } = test;
   let { seed } = test;
   return async (piping) => {

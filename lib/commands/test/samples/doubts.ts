@@ -23,6 +23,7 @@ import {
   placeOf,
 } from "./lines.ts";
 
+/** The way in which a line looks wrong. {@linkcode describeDoubt} has the words for each kind. */
 type Flaw =
   | { kind: "broken-json"; error: JsonError }
   | { kind: "text-among-messages" }
@@ -34,7 +35,7 @@ type Flaw =
 
 interface Place {
   line: Line;
-  /** Its number in the expected output, counted from 1. It is missing for other lines. */
+  /** The line's number in the expected output, counted from 1. Lines of the input have none. */
   outputLine?: number;
 }
 
@@ -47,7 +48,7 @@ export interface Doubt extends Place {
 
 /** Matches a message, even after a line number, a bullet or other markup. */
 const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
-/** Some exercises write this for a value that varies. */
+/** The end of a string that stands for any text. Some exercises write it for a value that varies. */
 const PATTERN = '.*"';
 
 /**
@@ -135,7 +136,11 @@ export function doubtAfterSample(line: Line): Doubt | undefined {
   return { line, flaw: { kind: "outside-sample" }, blamesFile: true };
 }
 
-/** Returns the doubt that may explain a difference. For a pass, returns a line in which Gyre may have missed a request or a reply. */
+/**
+ * Returns the doubt that may explain the difference between a program's output and the
+ * expected one. If there is no difference, it returns a doubt about a line in which Gyre
+ * may have missed a request or a reply.
+ */
 export function relevantDoubt(
   doubts: readonly Doubt[],
   difference: Difference | undefined,
@@ -152,6 +157,7 @@ export function relevantDoubt(
     );
 }
 
+/** Describes a doubt, starting with its file and line. */
 export function describeDoubt({ flaw, line }: Doubt): string {
   const place = placeOf(line);
   switch (flaw.kind) {

@@ -19,10 +19,14 @@ import {
 import { samplesOnPage } from "./page.ts";
 import { type CopiedSample, sampleFrom, type SampleSet } from "./sample.ts";
 
+/** The size of the largest file with samples. */
 const MAX_MIB = 4;
-/** The most skipped files that are named. */
+/** A list of files names at most this many. */
 const MAX_NAMED = 10;
-/** Matches a file of a pair. The two have the same `id`. Notepad appends ".txt" to any name. */
+/**
+ * Matches "input-1.jsonl" and "expected-1.txt". The two files of a sample have the same
+ * `id`. There may be two extensions, because Notepad appends ".txt" to any name.
+ */
 const PAIRED =
   /^(input|expected([-_ ]?output)?)[-_ ]*(?<id>([^.]|\.\d)*)(\.(jsonl?|txt))*$/i;
 const PAIR = "such as input-1.jsonl and expected-1.txt";
@@ -58,6 +62,7 @@ export function pairedFiles(folder: string): string[] {
   );
 }
 
+/** Joins the names of some files for a message, as in "a, b and 3 more". */
 export function listFiles(names: readonly string[]): string {
   const shown = names.slice(0, MAX_NAMED).map(escapeInvisible);
   const rest = names.length - shown.length;

@@ -1,4 +1,4 @@
-/** Recognises the labels around the samples of a page. */
+/** Recognises labels such as "Input" around the samples on an exercise's page, which the user has copied. */
 import { scanJson } from "../../shared/copied/scan_json.ts";
 import { asSeen, isBlank, isButton, isJson, type Line } from "./lines.ts";
 
@@ -6,12 +6,16 @@ import { asSeen, isBlank, isButton, isJson, type Line } from "./lines.ts";
 export const INPUT = /^(sample )?input( \d+)?( \(stdin\))?( ?copy)?$/i;
 export const OUTPUT =
   /^(expected|(expected |sample )?output)( \d+)?( \(stdout\))?( ?copy)?$/i;
+/** Matches a label that has the output on the same line. */
 export const INLINE_OUTPUT = /^expected output: *\S/i;
-/** Pasting joins this heading to the line before it, and a timeout to its title. */
+/** Matches the heading above the samples. Pasting may join it to the line before it. */
 export const FIRST_HEADING = /Sample Test Cases$|^(Sample )?[Tt]est [Cc]ases$/;
+/** Captures a sample's timeout. Pasting may join it to the sample's title. */
 export const TIMEOUT = /\(?Timeout: ?(\d+) ?ms\)?$/;
+/** Matches the headings that follow the last sample. */
 export const NEXT_HEADING = /^(Hints|Hint 1▾?|Resources|OVERVIEW)$/;
 
+/** Matches the start of any heading in Markdown. */
 export const HEADING = /^#+\s/;
 const QUOTING = /^(> ?)+/;
 /** Matches the place between a timeout and an "Input" that is joined to it. */
@@ -35,7 +39,7 @@ export function withoutMarkup(text: string): string {
     .replace(/:$/, "");
 }
 
-/** Returns a sample's title, without its number and its timeout. A rule of dashes has none. */
+/** Returns a sample's title, without its number and its timeout. For a line of dashes, it returns "". */
 export function titleIn(text: string): string {
   return text.replace(TIMEOUT, "").replace(/^\d+\. |^-+$/, "").trim();
 }

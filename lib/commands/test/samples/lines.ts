@@ -1,14 +1,15 @@
-/** The lines of a file with samples. */
+/** The lines of a file with samples, which the user has copied from an exercise's page. */
 import { readMessage } from "../../../tools/runner/samples/messages.ts";
 import { withPlainSpaces } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
 import { tryParseExact } from "../../../util/exact_json.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 
+/** A line, and its place for error messages. */
 export interface Line {
   text: string;
   path: string;
-  /** It counts from 1. Messages that the file has joined share a number. */
+  /** The first line has number 1. If Gyre splits a line, its parts share the number. */
   number: number;
 }
 
@@ -22,10 +23,12 @@ export function linesIn(text: string, path: string): Line[] {
     .map((text, index) => ({ text, path, number: index + 1 }));
 }
 
+/** Returns a line's place, such as "page.txt:12". */
 export function placeOf({ path, number }: Line): string {
   return `${sanitizeForTerminal(path)}:${number}`;
 }
 
+/** Creates an error that starts with a line's place. */
 export function mistakeIn(line: Line, problem: string): UsageError {
   return new UsageError(`${placeOf(line)}: ${problem}`);
 }
@@ -43,6 +46,7 @@ export function isFence(text: string): boolean {
   return FENCE.test(asSeen(text));
 }
 
+/** Whether a text is the label of a "Copy" button, which is often copied along with a sample. */
 export function isButton(text: string): boolean {
   return BUTTON.test(asSeen(text));
 }
@@ -63,7 +67,10 @@ export function withoutBlankEnd(lines: readonly Line[]): Line[] {
   return lines.slice(0, lines.findLastIndex(({ text }) => !isBlank(text)) + 1);
 }
 
-/** Removes the labels of "Copy" buttons. Unless one stands beside JSON, the word may belong to a sample of text. */
+/**
+ * Removes the labels of "Copy" buttons, provided that one of them is next to a JSON
+ * object. Otherwise, the word may be part of a sample that is plain text.
+ */
 export function withoutButtons(lines: readonly Line[]): readonly Line[] {
   const texts = lines.map(({ text }) => text)
     .filter((text) => !isBlank(text) && !isFence(text));

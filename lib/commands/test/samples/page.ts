@@ -22,6 +22,7 @@ import {
 import { isFence, type Line, mistakeIn, withoutButtons } from "./lines.ts";
 import { type CopiedSample, sampleFrom } from "./sample.ts";
 
+/** The longest timeout that a page may give a sample. */
 const MAX_TIMEOUT_MS = 600_000;
 
 /**
@@ -43,7 +44,7 @@ class PageReader {
   readonly #lines: readonly Line[];
   /** The index of the next line. */
   #position: number;
-  /** Whether a web clipper has dropped the labels, and has left only pairs of fences. */
+  /** Whether the page lacks the labels "Input" and "Output", and has only pairs of code fences. Web clippers save it like that. */
   readonly #isClipped: boolean;
   readonly #samples: CopiedSample[] = [];
   #title = NO_TITLE;
@@ -61,7 +62,7 @@ class PageReader {
   }
 
   read(): CopiedSample[] {
-    for (let line = this.#next(); line; line = this.#next()) {
+    for (let line = this.#peek(); line; line = this.#peek()) {
       const text = withoutMarkup(line.text);
       if (INLINE_OUTPUT.test(text)) {
         throw mistakeIn(
@@ -79,14 +80,14 @@ class PageReader {
   }
 
   /** Returns the line at the position, unless the samples end there. */
-  #next(): Line | undefined {
+  #peek(): Line | undefined {
     const line = this.#lines[this.#position];
     if (!line || !this.#isClipped) return line;
     // Without labels, the fences of the page's next part would look like samples.
     return NEXT_HEADING.test(withoutMarkup(line.text)) ? undefined : line;
   }
 
-  /** The first text names a sample, unless a heading or a line with a timeout follows. */
+  /** Reads a line between two samples. The first such line is the title, but a heading or a line with a timeout replaces it. */
   #readTitle(line: Line, text: string): void {
     const [, timeout] = TIMEOUT.exec(text) ?? [];
     const timeoutMs = timeout ? Number(timeout) : this.#title.timeoutMs;
@@ -98,11 +99,12 @@ class PageReader {
     }
     const { name } = this.#title;
     const isTitle = timeout || !name || HEADING.test(line.text);
-    this.#title = { name: (isTitle && titleIn(text)) || name, timeoutMs };
+    const newName = isTitle ? titleIn(text) : "";
+    this.#title = { name: newName || name, timeoutMs };
     this.#position++;
   }
 
-  /** On a page with labels, a fence without one holds some other code, and is skipped. */
+  /** Reads an input or an output. On a page with labels, a fence without a label holds other code, and is skipped. */
   #readBlock(line: Line, text: string): void {
     const hasLabel = !isFence(line.text);
     const block = readBlock(this.#lines, this.#position + (hasLabel ? 1 : 0));
@@ -111,7 +113,9 @@ class PageReader {
     if (isInput) {
       this.#refuseOpenInput();
       this.#input = { lines: block.lines, label: line };
-    } else if (this.#isClipped || hasLabel) this.#addSample(line, block.lines);
+    } else if (this.#isClipped || hasLabel) {
+      this.#addSample(line, block.lines);
+    }
   }
 
   #addSample(label: Line, output: readonly Line[]): void {

@@ -15,8 +15,10 @@ import {
 
 /** The most lines over which Gyre looks for the rest of a wrapped message. */
 const MAX_WRAPPED = 50;
+/** Matches the rest of a line if it has only spaces and invisible characters. */
 const LINE_END = /[\t\p{Z}\p{Cf}]*(\n|$)/uy;
 
+/** The lines of a block after the repair. */
 export interface Restored {
   lines: Line[];
   /** The kinds of character that were repaired. */
@@ -67,7 +69,10 @@ export function restoreMessages(block: readonly Line[]): Restored {
   }
 }
 
-/** Reads messages until one ends with its line. There are none if other text comes first. */
+/**
+ * Reads messages until one of them ends at the end of a line, and adds to `repairs`. If
+ * other text comes first, the result has no messages, and `end` is the place of that text.
+ */
 function readMessages(
   text: string,
   start: number,
@@ -90,7 +95,7 @@ function endsLine(text: string, offset: number): boolean {
 }
 
 /**
- * Refuses only what copying does. Other broken JSON may be meant, such as a
+ * Throws an error if copying has broken the JSON. Other broken JSON may be meant, such as a
  * pattern in an expected line.
  *
  * @param lines The lines from the start of the broken JSON.
@@ -101,7 +106,7 @@ function refuseDamage(lines: readonly Line[], line: Line): void {
   const joined = scanJson(texts.join(""), 0);
   const isWrapped = !joined.error && isMessage(joined.json) &&
     scanJson(texts.join("\n"), 0).error;
-  // A page may or may not drop a space where it wraps a line.
+  // Gyre can't join the lines, because the page may have dropped a space where it wrapped them.
   if (isWrapped) {
     throw mistakeIn(
       line,

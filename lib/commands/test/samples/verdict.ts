@@ -27,12 +27,14 @@ import {
   tableRow,
 } from "./words.ts";
 
+/** The samples, and the results of the program. */
 export interface SamplesRun extends SampleSet {
   /** The results of the samples, in their order. After an interruption, the last ones are missing. */
   results: readonly SampleResult[];
   isInterrupted: boolean;
 }
 
+/** Grades a run, and returns its lines and its JSON. */
 export function samplesVerdict(
   run: SamplesRun,
   options: TestOptions,
@@ -82,6 +84,7 @@ export function samplesVerdict(
   };
 }
 
+/** A sample whose output differs has failed, unless its file is probably at fault. It is then "unclear". */
 function judge({ samples, results }: SamplesRun): Judged[] {
   return results.map((result, index) => {
     const { difference } = result;

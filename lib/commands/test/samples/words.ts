@@ -27,13 +27,14 @@ const MAX_NAME_LENGTH = 60;
 
 /** The result of a sample, weighed against the doubts about its file. */
 export interface Judged extends SampleResult {
-  /** It counts from 1. */
+  /** The first sample has number 1. */
   number: number;
   /** An unclear sample has failed, but its file is probably at fault. */
   outcome: "passed" | "failed" | "unclear";
   doubt: Doubt | undefined;
 }
 
+/** Returns the cells of a sample's row: its number, its outcome and its name. */
 export function tableRow(result: Judged): string[] {
   const { number, outcome, sample } = result;
   const name = plainText(sample.name.slice(0, MAX_NAME_LENGTH));
@@ -41,17 +42,17 @@ export function tableRow(result: Judged): string[] {
   return [String(number), outcome + qualifier, name];
 }
 
-/** Returns the reservations about the replies that the samples don't list. */
+/** Returns the reservations of a pass: requests that got no reply or an error, where the samples don't list a reply. */
 export function replyReservations(results: readonly Judged[]): Reservation[] {
-  const { length: count } = results.flatMap(({ unanswered }) => unanswered);
+  const count = results.flatMap(({ unanswered }) => unanswered).length;
   const errors = results.flatMap(({ unhandled }) => unhandled);
-  const found: Reservation[] = [];
-  if (count > 0) found.push({ kind: "missing-replies", count, late: 0 });
+  const reservations: Reservation[] = [];
+  if (count > 0) reservations.push({ kind: "missing-replies", count, late: 0 });
   if (errors.length > 0) {
     const code = commonCode(errors);
-    found.push({ kind: "errors", count: errors.length, code });
+    reservations.push({ kind: "errors", count: errors.length, code });
   }
-  return found;
+  return reservations;
 }
 
 /** Returns the evidence of a failure, or the remarks on a pass. */
@@ -97,7 +98,7 @@ export function collectRemarks(
   isVerbose: boolean,
 ): string[] {
   const remarks: string[] = [];
-  const { length: count } = results.flatMap(({ uncompared }) => uncompared);
+  const count = results.flatMap(({ uncompared }) => uncompared).length;
   if (count > 0) {
     const [verb, them] = count === 1 ? ["was", "it"] : ["were", "them"];
     const messages = plural(count, "further message");

@@ -11,7 +11,10 @@ export function onEnter(listener: () => void): (() => void) | undefined {
   return () => void stdin.destroy();
 }
 
-/** The system stops a background job that reads from its terminal. Only Linux has this file. */
+/**
+ * Whether this process is a background job, which the system would stop for reading from
+ * its terminal. Only Linux has the file that tells. Elsewhere, the answer is `false`.
+ */
 function isInBackground(): boolean {
   const stat = textOf("/proc/self/stat");
   // The fields follow the program's name, which is in parentheses and may contain any character.

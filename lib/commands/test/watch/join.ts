@@ -13,7 +13,10 @@ import {
   ROUND_VARIABLE,
 } from "../../shared/round/round.ts";
 
-/** Waits for the round, unless the watch ends first. The round is cancelled when its input ends. */
+/**
+ * Reads the round's instructions from stdin. Returns `undefined` if the watch ends first.
+ * From then on, the end of stdin or Ctrl-C cancels the round, and silences its output.
+ */
 export async function joinRound(): Promise<Round | undefined> {
   // Nodes must get the same variables as without a watch, or a seed may give another run.
   delete process.env[ROUND_VARIABLE];

@@ -14,8 +14,8 @@ import type { Paint } from "../../../tools/report/terminal/verdict_colour.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isFinding, type StepResult } from "../../shared/round/round.ts";
 
-/** The words for the results that are no pass, from the worst to the best. */
-const OTHERS = {
+/** The words for the results that are no pass, from the worst to the best, with the grades that colour them. */
+const NO_PASS_WORDS = {
   "failed": "invalid",
   "found a mistake": "invalid",
   "not run": "unknown",
@@ -31,7 +31,7 @@ export function lastLine(results: readonly StepResult[], paint: Paint): string {
     );
     if (latest.length === 0) return paint("not run", "unknown");
     const parts = [
-      ...otherParts(latest, isTable),
+      ...noPassParts(latest, isTable),
       ...passParts(latest, isTable),
     ];
     return parts.map(([text, shade]) => paint(text, shade)).join(", ");
@@ -39,27 +39,28 @@ export function lastLine(results: readonly StepResult[], paint: Paint): string {
   return `Short search: ${describe("search")}. Test: ${describe("test")}.`;
 }
 
-/** A round may record a row several times. */
+/** Keeps the last result of each name, because a round may record a row several times. */
 function latestByName(results: readonly StepResult[]): StepResult[] {
   const byName = new Map(results.map((result) => [result.name, result]));
   return [...byName.values()];
 }
 
+/** A piece of the line, and the grade whose colour it gets. */
 type Part = [text: string, shade: Grade];
 
-function otherParts(results: readonly StepResult[], isTable: boolean): Part[] {
-  return Object.entries(OTHERS).flatMap(([words, shade]): Part[] => {
-    const { length } = results.filter(({ ending }) =>
-      otherWords(ending) === words
+function noPassParts(results: readonly StepResult[], isTable: boolean): Part[] {
+  return Object.entries(NO_PASS_WORDS).flatMap(([words, shade]): Part[] => {
+    const matching = results.filter(({ ending }) =>
+      describeNoPass(ending) === words
     );
-    if (length === 0) return [];
-    return [[isTable ? `${length} ${words}` : words, shade]];
+    if (matching.length === 0) return [];
+    return [[isTable ? `${matching.length} ${words}` : words, shade]];
   });
 }
 
-function otherWords(
+function describeNoPass(
   ending: Ending | undefined,
-): keyof typeof OTHERS | undefined {
+): keyof typeof NO_PASS_WORDS | undefined {
   if (ending === undefined) return "not run";
   if (ending.grade === "valid") return undefined;
   if (!isFinding(ending)) return "without a verdict";

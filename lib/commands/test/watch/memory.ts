@@ -15,13 +15,14 @@ export class Memory {
   readonly #tests = new Map<string, boolean>();
   /** The challenges whose latest search found a failure. */
   readonly #findings = new Set<string>();
-  /** The latest complete run of each name that this watch has stored. */
+  /** By name: the path of the latest complete run that this watch has stored. */
   readonly #kept = new Map<string, string>();
   /** The files that have changed since the last complete round. */
   readonly #changed = new Set<string>();
   /** The notes that complete rounds have printed. */
   readonly #said = new Set<string>();
 
+  /** The facts that the next round gets. */
   get facts(): Omit<Round, "args" | "journal"> {
     const names = [...new Set([...this.#tests.keys(), ...this.#findings])];
     const passed = names.filter((name) =>
@@ -46,6 +47,7 @@ export class Memory {
    */
   learn(events: readonly RoundEvent[], isWhole: boolean): void {
     if (isWhole) this.#changed.clear();
+    // Collect the paths of all runs, and then remove those that are no longer kept.
     const stored = new Set(this.#kept.values());
     for (const event of events) {
       switch (event.kind) {
@@ -77,7 +79,10 @@ export class Memory {
   }
 }
 
-/** A stuck node needs its seed again, as a failure does. Most other reservations would keep that seed forever. */
+/**
+ * Whether a test counts as passed, so that the next round may use a new seed. A pass with
+ * a stuck node doesn't. Other reservations are often permanent, and would keep a seed forever.
+ */
 function isSettled({ grade, reservations }: Ending): boolean {
   return grade === "valid" && !findReservation(reservations, "stuck");
 }

@@ -9,6 +9,7 @@ import { type Round, ROUND_VARIABLE } from "../../shared/round/round.ts";
 /** A cancelled round gets this long to end its nodes, in ms. Then it is killed, and they end with it. */
 const CANCEL_MS = 2000;
 
+/** A child process that runs `gyre test` once. It waits for its instructions on stdin. */
 export class RoundProcess {
   readonly #child: ChildProcessByStdio<Writable, null, null>;
   readonly #exit: Promise<unknown>;
@@ -18,6 +19,7 @@ export class RoundProcess {
       stdio: ["pipe", "inherit", "inherit"],
       env: { ...process.env, [ROUND_VARIABLE]: "1" },
     });
+    // Writing fails if the process has already ended, which `#exit` reports.
     this.#child.stdin.on("error", () => {});
     this.#exit = once(this.#child, "exit");
   }
@@ -33,6 +35,7 @@ export class RoundProcess {
     return isWhole;
   }
 
+  /** Cancels the round by closing its stdin, and waits for the process to end. */
   async end(): Promise<void> {
     this.#child.stdin.end();
     const timer = setTimeout(() => this.#child.kill("SIGKILL"), CANCEL_MS);

@@ -6,7 +6,10 @@ import {
   searchOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import { parseWithoutHelp, UsageError } from "../../../util/command_line.ts";
-import { requestOf, withArguments } from "../../shared/challenges/arguments.ts";
+import {
+  singleRequest,
+  withArguments,
+} from "../../shared/challenges/arguments.ts";
 import type {
   Output,
   Searched,
@@ -32,12 +35,15 @@ import {
 import { SIM } from "../../sim/flags.ts";
 import type { GradedTest } from "../run.ts";
 
-/** Four seeds in a row include each style of run. */
+/** The flags of the search. A seed selects one of four styles of run, so four seeds in a row cover them all. */
 const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
 /** No further seed starts after this time, so that a slow program gets its test, in ms. */
 const MAX_MS = 10_000;
 
-/** Searches, and prints a finding. In real time, there is no search, because it would take as long as the test. */
+/**
+ * Searches a few seeds, and prints the failure that it finds, or else one line. In real
+ * time, there is no search, because it would take as long as the test.
+ */
 export async function searchBriefly(
   task: Task<GradedTest>,
   workshop: Workshop,
@@ -58,13 +64,19 @@ export async function searchBriefly(
     record(round, { kind: "stored", name: `search of ${name}`, path });
     recordResult(round, "search", name, result);
   };
-  const space = {
+  const searchOutput = {
     ...output,
     isRow: true, // the test replaces store/latest
     rows: output.rows && output.rows - VERDICT_ROWS,
     label: `Short search of ${name}`,
   };
-  const result = await runWithVerdict(command, search, space, abridge, report);
+  const result = await runWithVerdict(
+    command,
+    search,
+    searchOutput,
+    abridge,
+    report,
+  );
   const hasFinding = isFinding(endingOfProgram(result));
   if (!hasFinding && result.ending.grade !== "valid") return { task };
   const { blindSpots = [] } = searchOf(result) ?? {};
@@ -75,8 +87,9 @@ export async function searchBriefly(
 }
 
 /**
- * Shortens a result without a finding. The test will probably have the same problem, and
- * explain it. But it may lack the search's hints, so the first of those stays.
+ * Shortens the result of a search that has found no failure. If the search had another
+ * problem, the test will probably have it too, and explain it. The test may lack the
+ * search's hints, though, so the first hint stays.
  */
 function shortenResult(result: CommandResult, isRow: boolean): CommandResult {
   const { ending, summary } = result;
@@ -89,6 +102,7 @@ function shortenResult(result: CommandResult, isRow: boolean): CommandResult {
   return { kind: "plain", ending, summary, lines };
 }
 
+/** Prepares `gyre sim` for the test's program and seed. Returns `undefined`, after a warning, if it refuses the flags. */
 async function prepare(
   command: SimCommand,
   { sim, test: { seed, date } }: GradedTest,
@@ -100,7 +114,7 @@ async function prepare(
   try {
     const parsed = parseWithoutHelp(SIM, args);
     // The test has given the same warnings.
-    const task = await command.prepare(requestOf(parsed, args), {
+    const task = await command.prepare(singleRequest(parsed, args), {
       ...workshop,
       warn() {},
     });

@@ -13,28 +13,29 @@ import {
 import { orElse } from "../../../util/or_else.ts";
 import { FILE_NAME } from "../../shared/saved/location.ts";
 
+/** A watch looks this many levels below a project's folder. */
 const MAX_DEPTH = 10;
 
 /** Folders with output or other people's code, and those of Gyre's runs. */
 const SKIPPED =
   /^(\..*|node_modules|vendor|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|gyre-run-.*|\d{8}T[\d.]+Z)$/;
-/** Unlike most lock files, `go.sum` is not written by a build, and can mend one. */
+/** Headers, shell scripts and `go.sum`. A build doesn't write `go.sum`, unlike most lock files, and a change there can fix a build. */
 const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
-/** Gyre starts these like scripts, but they are the output of a build. */
+/** The output of a build, although Gyre starts such files like scripts. */
 const BUILT = /\.(jar|dll)$/;
 
 const MANIFESTS = [...all("compiler"), ...all("projects")]
   .flatMap(({ manifests }) => manifests);
-const LANGUAGES = [
+const SOURCE_PATTERNS = [
   ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
   FOREIGN,
   OTHER_SOURCE,
 ];
 
-/** Returns those of an interpreter's arguments that are programs. Another file may be one that the node writes. */
+/** Returns the arguments that name source files. Other files are not watched, because the node may write to them. */
 export function programsAmong(args: readonly string[]): string[] {
   return args.filter((arg) =>
-    LANGUAGES.some((files) => files.test(arg)) && isFile(arg)
+    SOURCE_PATTERNS.some((files) => files.test(arg)) && isFile(arg)
   );
 }
 
@@ -47,7 +48,7 @@ export function listSources(folders: Iterable<string>): string[] {
 /**
  * Lists the source files in a folder and in `depth` levels below it.
  *
- * @param seen The real paths of the linked folders so far. This adds to it.
+ * @param seen The real paths of the linked folders so far. The function adds to this set.
  */
 function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
   const entries = orElse(
@@ -56,10 +57,12 @@ function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
   );
   return entries.flatMap((entry) => {
     const path = join(folder, entry.name);
-    const isLink = entry.isSymbolicLink() && !isFile(path);
-    if (!isLink && !entry.isDirectory()) return isSource(path) ? path : [];
+    const isFolderLink = entry.isSymbolicLink() && !isFile(path);
+    if (!isFolderLink && !entry.isDirectory()) {
+      return isSource(path) ? path : [];
+    }
     if (depth === 0 || SKIPPED.test(entry.name)) return [];
-    if (!isLink) return sourcesIn(path, depth - 1, seen);
+    if (!isFolderLink) return sourcesIn(path, depth - 1, seen);
     const target = orElse(() => realpathSync(path), folder);
     const isKnown = seen.has(target) || isInside(target, folder);
     if (isKnown || SKIPPED.test(basename(target))) return [];
@@ -72,7 +75,7 @@ function isSource(path: string): boolean {
   const name = basename(path);
   if (name.startsWith(".") || BUILT.test(name)) return false;
   return name === FILE_NAME || MANIFESTS.includes(name) ||
-    LANGUAGES.some((files) => files.test(name));
+    SOURCE_PATTERNS.some((files) => files.test(name));
 }
 
 /**

@@ -12,7 +12,7 @@ import { listSources, projectOf } from "./source_files.ts";
 
 /** The shortest time between two listings, in ms. */
 const INTERVAL_MS = 100;
-/** In a large project, the time between two listings is this many times that of one. */
+/** In a large project, the pause after a listing is this many times as long as the listing took. */
 const PAUSE_FACTOR = 10;
 
 /** By path: the time of a file's last change, in ms, and a text that differs after each change. */
@@ -21,9 +21,10 @@ type Listing = Map<string, { changedMs: number; stamp: string }>;
 /** The files that a watch looks at. */
 export class Sources {
   readonly #folders = new Set<string>();
-  /** Those that are files count whatever their names are. */
+  /** The programs, and `gyre.json`. A program that is a file is watched even if its name doesn't look like source. */
   readonly #programs = new Set([resolve(FILE_NAME)]);
   readonly #samples: string | undefined;
+  /** The state of the files at the last reported change. */
   #known: Listing;
 
   /**
@@ -36,6 +37,7 @@ export class Sources {
     this.#known = this.#list();
   }
 
+  /** The number of watched files. */
   get count(): number {
     return this.#known.size;
   }
@@ -43,7 +45,7 @@ export class Sources {
   /**
    * Watches a program, and the source of its project.
    *
-   * @param sinceMs If they were not watched yet, a change after this time still counts.
+   * @param sinceMs A file that was not watched before counts as changed if it is newer than this time.
    */
   add(program: string, sinceMs: number): void {
     const path = resolve(program);
@@ -59,7 +61,7 @@ export class Sources {
     }
   }
 
-  /** Waits until files have changed, and have stopped changing. Returns their paths, or none after the signal. */
+  /** Waits until files have changed, and have stopped changing. Returns their paths, or none if `signal` aborts. */
   async changes(signal: AbortSignal): Promise<string[]> {
     let last = this.#known;
     while (!signal.aborted) {

@@ -21,7 +21,7 @@ import {
 } from "../../shared/challenges/arguments.ts";
 import type { Self } from "../../shared/commands.ts";
 import { eventsIn, type StepResult } from "../../shared/round/round.ts";
-import { clearScreen, screenOf } from "../../shared/round/screen.ts";
+import { clearScreen, measureScreen } from "../../shared/round/screen.ts";
 import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
 import { onEnter } from "./enter.ts";
@@ -66,6 +66,7 @@ interface Terminal {
   hasKeyboard: boolean;
 }
 
+/** Runs one round for each change. A round searches and tests once, in a process of its own. */
 class Watch {
   readonly #self: Self;
   readonly #journal: string;
@@ -89,8 +90,8 @@ class Watch {
     args: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    this.#sources.add(bin, Infinity);
-    const ownsScreen = !json && screenOf() !== undefined;
+    this.#sources.add(bin, Infinity); // no file counts as changed yet
+    const ownsScreen = !json && measureScreen() !== undefined;
     const wake = () => this.#wakeUp.abort();
     const stopReading = ownsScreen ? onEnter(wake) : undefined;
     onAbort(signal, wake);

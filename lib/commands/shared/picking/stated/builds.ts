@@ -4,15 +4,18 @@ import { pathFrom } from "./shell.ts";
 import type { Step } from "./steps.ts";
 
 const BUILD = /^(go (build|install)|deno compile|bun build|rustc)\b/;
-/** Matches options that change the program, which Gyre's own build would lack. */
+/** Matches options that change the program. Gyre's own build would lack them, so the source counts as unknown. */
 const VARIANT = /-tags\b|-X |--cfg\b/;
 const OUTPUT_FLAG = /^(-o|--output|--outfile)$/;
 /** Matches the flags whose value is a path, but not that of the source. */
 const PATH_FLAG = /^(-[oC]|--out\w+)$/;
 
+/** A command such as `go build -o node .`, with resolved paths. */
 export interface BuildCommand {
+  /** The number of the command's line. */
   line: number;
   source: string;
+  /** The binary, if the command names it. */
   output: string | undefined;
 }
 

@@ -25,6 +25,7 @@ const FORMATS: readonly (readonly [RegExp, Format])[] = [
   [/\.(ba|z)?sh$|^(run|test)[^.]*$/, "shell"],
 ];
 
+/** A file that may contain `maelstrom test` commands. */
 export interface CommandFile {
   /** The path below the repository, with forward slashes. */
   name: string;
@@ -32,7 +33,7 @@ export interface CommandFile {
   text: string;
 }
 
-/** Returns the files that mention `--bin` and a workload, the topmost first. It follows no links. */
+/** Returns the files that mention `--bin` and a workload, the topmost first. The search follows no symbolic links. */
 export function commandFilesIn(folder: string): CommandFile[] {
   const files: CommandFile[] = [];
   const paths = pathsIn(folder).slice(0, MAX_PATHS);
@@ -56,13 +57,13 @@ function readCommandFile(
     [];
   if (format === undefined) return undefined;
   const name = nameIn(folder, path);
-  const text = smallText(folder, name);
+  const text = readSmallFile(folder, name);
   const mentionsTest = text.includes("--bin") && /-w(orkload)?\b/.test(text);
   return mentionsTest ? { name, format, text } : undefined;
 }
 
 /** Returns the text of a small, regular file inside the repository, or else "". */
-export function smallText(folder: string, name: string): string {
+export function readSmallFile(folder: string, name: string): string {
   const path = join(folder, name);
   const stats = statsOf(path);
   const isSmall = stats?.isFile() && stats.size <= MAX_BYTES;

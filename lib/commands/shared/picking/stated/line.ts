@@ -1,4 +1,7 @@
-/** A line for a shell, and the placeholders that it may contain. */
+/**
+ * A line that a shell would run, and the placeholders that it may contain. The
+ * placeholders are private-use characters, which no real command has.
+ */
 import { posix } from "node:path";
 import type { CommandFile } from "./files.ts";
 
@@ -9,8 +12,10 @@ export const ROOT = "/\ue001";
 /** The maximum length of a line or a value. */
 const MAX_LENGTH = 1000;
 
+/** A line of a script, a recipe or a README. */
 export interface Line {
   text: string;
+  /** The line's number in its file, from 1. */
   number: number;
   /** The target or heading above the line. */
   label: string;
@@ -23,7 +28,7 @@ export function folderOf({ name }: CommandFile): string {
   return posix.join(ROOT, name, "..");
 }
 
-/** Gives up on a long text, so that values which refer to each other can't grow without bounds. */
+/** Replaces a long text with {@linkcode UNKNOWN}, so that variables which refer to each other can't grow without bounds. */
 export function limited(text: string): string {
   return text.length > MAX_LENGTH ? UNKNOWN : text;
 }

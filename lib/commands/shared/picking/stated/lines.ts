@@ -19,9 +19,13 @@ const HEADING = /^[#=]+ (.*)/;
 /** Matches a heading such as "Usage", which doesn't end a challenge's section. */
 const GENERIC_HEADING = /^(run|test|build|usage)\D*$/i;
 const INLINE_COMMAND = /`([^`]*--bin [^`]*)`/;
+/** Matches a shell's prompt in front of a command. */
 const PROMPT = /^\s*[$>%❯] /;
 
-/** Returns the lines of a file, without the command substitutions that only running it could resolve. */
+/**
+ * Returns the lines of a file. Common command substitutions are resolved, and all
+ * others become {@linkcode UNKNOWN}.
+ */
 export function* linesOf(file: CommandFile): Generator<Line> {
   for (const line of readLines(file)) {
     const text = limited(line.text)

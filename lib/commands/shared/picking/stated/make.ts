@@ -1,4 +1,8 @@
-/** Finds the parts of a Makefile whose meaning the reader of recipes would get wrong. */
+/**
+ * Gyre understands only plain variables and recipes in a Makefile. This module finds
+ * the variables and lines that depend on other features, so that Gyre skips them
+ * instead of starting a program with wrong arguments.
+ */
 import { addToGroup } from "../../../../util/group_by.ts";
 import type { Line } from "./line.ts";
 
@@ -16,6 +20,7 @@ const RULE = /^([^\t#:=][^#:=]*)::?(?![:=])([^#;]*)/;
 /** Matches a recipe that runs Make again, which may override variables. */
 const SUB_MAKE = /^\t.*(\$[({]MAKE[)}]|\bmake\s)/;
 
+/** The parts of a Makefile that can't be taken at face value. */
 export interface Doubts {
   /** The variables that are set in any other way than by a single, plain definition. */
   variables: Set<string>;
@@ -27,13 +32,13 @@ export interface Doubts {
 
 type MakeLine = Pick<Line, "text" | "number">;
 
-/** A line that knows whether it is inside a condition or a long definition. */
 interface PlacedLine extends MakeLine {
+  /** Whether the line is inside a condition, or inside a definition with several lines. */
   isInBlock: boolean;
 }
 
 /** Finds the variables and the lines of a Makefile that can't be taken at face value. */
-export function doubtsIn(lines: readonly MakeLine[]): Doubts {
+export function findDoubts(lines: readonly MakeLine[]): Doubts {
   const placed = markBlocks(lines);
   return { ...findDoubtfulVariables(placed), lines: findDoubtfulLines(placed) };
 }
@@ -49,6 +54,7 @@ function markBlocks(lines: readonly MakeLine[]): PlacedLine[] {
   return placed;
 }
 
+/** A line is doubtful inside a block, and in the rule of a target that has variables of its own. */
 function findDoubtfulLines(lines: readonly PlacedLine[]): Set<number> {
   const texts = lines.map(({ text }) => text);
   const specialTargets = targetsWithVariables(texts);

@@ -1,4 +1,8 @@
-/** Weighs a repository's own commands against the names of its files. */
+/**
+ * Weighs the `maelstrom test` commands in a repository against the names of its files.
+ * A "part" is a challenge with a letter, such as 3c. A command is "bare" if it gives
+ * its program neither arguments nor variables.
+ */
 import { isSameList } from "../../../../util/is_same_list.ts";
 import {
   isNonEmpty,
@@ -16,12 +20,13 @@ import type { Picked, Stated } from "../pick_program.ts";
 /** A `maelstrom test` command whose program is in the repository. */
 export interface StatedCommand {
   program: string;
+  /** The clues in the program's path. */
   clues: PathClues;
-  /** The challenges that it may mean. They all have the same workload. */
+  /** The challenges that the command may mean. They all have the same workload. */
   ids: NonEmpty<string>;
-  /** Whether it is in a README, where it may be copied from the challenge's page. */
+  /** Whether the command is in a README, where it may be a copy from the challenge's page. */
   isProse: boolean;
-  /** Whether only running the file would tell its arguments or variables. */
+  /** Whether only running the file would tell the program's arguments or variables. */
   isSkipped: boolean;
   stated: Stated;
 }
@@ -35,23 +40,23 @@ export interface StatedCommand {
  */
 export function pickStated(
   id: string,
-  all: readonly StatedCommand[],
+  commands: readonly StatedCommand[],
   byName: Picked,
   { isExact }: { isExact: boolean },
 ): Picked {
-  const best = narrowDown(findCommandsFor(id, all, byName, { isExact }), [
+  const best = narrowDown(findCommandsFor(id, commands, byName, { isExact }), [
     (command) => agreesWithName(command, byName),
     ({ isProse }) => !isProse,
     ({ ids }) => ids.length === 1,
   ]);
-  if (!isNonEmpty(best)) return pickUnstated(all, byName);
+  if (!isNonEmpty(best)) return pickUnstated(commands, byName);
   const candidates = programsOf(best);
   if (candidates.length > 1) {
     return namesDecide(byName) ? byName : { program: undefined, candidates };
   }
   const chosen = best.find(isBare) ?? best[0];
   const { program, stated } = chosen;
-  const isForAll = isGeneralPurpose(chosen, all, byName);
+  const isForAll = isGeneralPurpose(chosen, commands, byName);
   return { program, candidates, stated, isForAll };
 }
 
@@ -67,12 +72,12 @@ function agreesWithName({ program }: StatedCommand, byName: Picked): boolean {
 /** Returns the commands for a part of a challenge, or else those for another of its parts. */
 function findCommandsFor(
   id: string,
-  all: readonly StatedCommand[],
+  commands: readonly StatedCommand[],
   byName: Picked,
   { isExact }: { isExact: boolean },
 ): StatedCommand[] {
   const agrees = (command: StatedCommand) => agreesWithName(command, byName);
-  const related = all.filter(({ ids }) =>
+  const related = commands.filter(({ ids }) =>
     challengeNumber(ids[0]) === challengeNumber(id)
   );
   const own = related.filter((command) =>
@@ -91,9 +96,9 @@ function mayOverruleName(
 ): boolean {
   // A README may only quote the challenge's page.
   if (isProse) return false;
-  // Against a program that is named after this part, it needs one with such a name, too.
+  // If `byName` has a program named after this part, the command's program must be named after it too.
   if (isExact) return ids.includes(id);
-  // Otherwise, its program must not be named after another challenge.
+  // Otherwise, the command's program must not be named after another challenge.
   return numbers.length === 0 || numbers.includes(challengeNumber(id));
 }
 
@@ -103,14 +108,14 @@ function mayOverruleName(
  */
 function isGeneralPurpose(
   command: StatedCommand,
-  all: readonly StatedCommand[],
+  commands: readonly StatedCommand[],
   { isForAll = false }: Picked,
 ): boolean {
   const { program, clues, ids, isProse } = command;
   const number = challengeNumber(ids[0]);
   // Arguments, variables or the program's name select this challenge.
   if (!isBare(command) || clues.numbers.includes(number)) return false;
-  const isShared = all.some((other) =>
+  const isShared = commands.some((other) =>
     other.program === program && challengeNumber(other.ids[0]) !== number
   );
   // A README's commands may be copied from the challenges' pages, so one sign is enough.
@@ -118,7 +123,11 @@ function isGeneralPurpose(
   return isShared && isForAll;
 }
 
-/** Tells 3d from 3e, and 5b from 5c, by the order of two different commands in one file. */
+/**
+ * Returns the parts that a command means. 3d and 3e have the same options, as do 5b
+ * and 5c. If a file has exactly two different commands for such a pair, the first
+ * command means the first part.
+ */
 function refineIds(
   command: StatedCommand,
   related: readonly StatedCommand[],
@@ -128,9 +137,9 @@ function refineIds(
   const twins = related.filter((other) =>
     isSameList(other.ids, ids) && other.stated.origin.file === origin.file
   );
-  const commands = [...new Set(twins.map(commandKey))];
-  if (commands.length !== 2) return ids;
-  const position = commands.indexOf(commandKey(command));
+  const keys = [...new Set(twins.map(commandKey))];
+  if (keys.length !== 2) return ids;
+  const position = keys.indexOf(commandKey(command));
   return ids.slice(position, position + 1);
 }
 
@@ -138,7 +147,11 @@ function commandKey({ program, stated }: StatedCommand): string {
   return JSON.stringify([program, stated.args, stated.env]);
 }
 
-/** Returns the commands of the next harder part, or else of the hardest one. */
+/**
+ * Returns the commands of the next harder part, or else of the hardest part, because a
+ * solution of 3c also solves 3b. Commands that are tied to their own part by an
+ * argument, a variable or the program's name are left out.
+ */
 function borrowFromOtherPart(
   id: string,
   related: readonly StatedCommand[],
@@ -157,16 +170,20 @@ function borrowFromOtherPart(
 }
 
 /** Returns the pick for a challenge that has no command. */
-function pickUnstated(all: readonly StatedCommand[], byName: Picked): Picked {
-  const uses = all.filter(({ program }) => program === byName.program);
+function pickUnstated(
+  commands: readonly StatedCommand[],
+  byName: Picked,
+): Picked {
+  const uses = commands.filter(({ program }) => program === byName.program);
   // A program that always gets arguments or variables probably needs some here, too.
   if (byName.isForAll && uses.length > 0 && !uses.some(isBare)) {
     return { program: undefined, candidates: [] };
   }
-  const program = onlyItem(programsOf(all));
+  // If all commands start one program, and its name fits any challenge, it may solve this one too.
+  const program = onlyItem(programsOf(commands));
   const isGeneral = (command: StatedCommand) =>
     isBare(command) && command.clues.numbers.length === 0;
-  if (program && byName.candidates.length === 0 && all.some(isGeneral)) {
+  if (program && byName.candidates.length === 0 && commands.some(isGeneral)) {
     return { program, candidates: [program], isForAll: true };
   }
   return byName;

@@ -1,7 +1,7 @@
 /** Reads the recipes of Make, just, Task or npm, and fills in the file's own variables. */
 import type { CommandFile } from "./files.ts";
 import { folderOf, limited, type Line, UNKNOWN } from "./line.ts";
-import { type Doubts, doubtsIn } from "./make.ts";
+import { type Doubts, findDoubts } from "./make.ts";
 
 /** Matches `export NAME := value`, and captures "export", the name, the operator's prefix and the value. */
 const DEFINITION = /^(export +)?([\w-]+) *([:?+!]*)= *(.*)/;
@@ -9,6 +9,7 @@ const DEFINITION = /^(export +)?([\w-]+) *([:?+!]*)= *(.*)/;
 const TARGET = /^@?([\w./%-]+)[^:]*:(.*)/;
 /** Matches the name of a task in a Taskfile. */
 const TASK = /^ {2}([\w:-]+):$/;
+/** Matches a Taskfile's settings that change the folder or the variables of a task. */
 const TASK_SETTING = /^\s+(dir|env):/;
 /** Matches `"name": "command"` in package.json. */
 const NPM_SCRIPT = /^\s*"([^"]+)": *"(.*)",?$/;
@@ -22,13 +23,14 @@ export function* readRecipes(
   lines: readonly Line[],
   file: CommandFile,
 ): Generator<Line> {
-  const doubts = doubtsIn(/makefile$/i.test(file.name) ? lines : []);
+  const doubts = findDoubts(/makefile$/i.test(file.name) ? lines : []);
   const variables = new Variables(file, doubts);
   let label = "";
   // A recipe that starts with `#!` runs in one shell. Otherwise, each line has its own.
   let isScript = false;
   for (const { text, number } of lines) {
-    if (variables.define(text)) continue;
+    const isDefinition = variables.applyDefinition(text);
+    if (isDefinition) continue;
     const [, target, prerequisites = ""] = TARGET.exec(text) ??
       TASK.exec(text) ?? [];
     if (target !== undefined) {
@@ -37,13 +39,13 @@ export function* readRecipes(
       isScript = false;
       continue;
     }
-    // Following those settings would need a parser for YAML.
+    // Following such a setting would need a parser for YAML, so give up on the rest of the file.
     if (TASK_SETTING.test(text)) return;
 
     const [, scriptName, json] = NPM_SCRIPT.exec(text) ?? [];
     const code = json?.replaceAll('\\"', '"') ??
       text.replace(COMMAND_PREFIX, "");
-    // An unknown variable makes Gyre skip the command.
+    // Gyre skips a command that has an unknown variable, so a doubtful line gets one.
     const doubt = doubts.lines.has(number) ? `export MAKE=${UNKNOWN};` : "";
     yield {
       text: doubt + variables.exports + variables.expand(code),
@@ -57,7 +59,7 @@ export function* readRecipes(
 
 /** The variables of a file with recipes, as far as it has been read. */
 class Variables {
-  /** The shell commands that export them. A later one overrides an earlier one. */
+  /** The shell commands that export variables. A later command overrides an earlier one. */
   exports = "";
   readonly #values: Map<string, string>;
 
@@ -74,7 +76,7 @@ class Variables {
   }
 
   /** Applies a line if it defines a variable, and returns whether it does. */
-  define(line: string): boolean {
+  applyDefinition(line: string): boolean {
     const [, isExported, name, operator, text = ""] = DEFINITION.exec(line) ??
       [];
     if (name === undefined) return false;
@@ -95,6 +97,7 @@ class Variables {
     this.#values.set("<", first);
   }
 
+  /** Replaces the references to variables in a text with their values. */
   expand(text: string): string {
     return limited(text.replace(REFERENCE, (match, make, automatic, just) => {
       if (match === "$$") return "$";

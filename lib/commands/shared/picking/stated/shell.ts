@@ -1,4 +1,7 @@
-/** A model of a shell's variables and working directory. */
+/**
+ * A model of a shell's variables and working directory. It tells with which arguments
+ * a script would start a program, without running the script.
+ */
 import { posix } from "node:path";
 import { isNonEmpty, lastItem } from "../../../../util/non_empty.ts";
 import type { CommandFile } from "./files.ts";
@@ -13,6 +16,7 @@ const WITH_DEFAULT = /^(\w+):?[-=]"?([^$"]*)"?$/;
 const BLOCK_START = /^(if|case|do|[({])$/;
 const BLOCK_END = /^(fi|esac|done|\})$/;
 const NEXT_BRANCH = /^(;;|else|elif)$/;
+/** Further variables are ignored, because each block copies all of them. */
 const MAX_VARIABLES = 100;
 
 /** A command that starts a program, with its variables filled in. */
@@ -26,13 +30,15 @@ type Assignment = [name: string, value: string];
 
 /** An open block or subshell. */
 interface Block {
+  /** The word that has opened the block, such as "if" or "(". */
   opener: string;
-  /** The variables at its start. */
+  /** The variables at the start of the block. */
   values: ReadonlyMap<string, string>;
+  /** The names of the variables that any branch has set. */
   changed: Set<string>;
 }
 
-/** Resolves a path. One that starts with `~` or an unknown value is outside the repository. */
+/** Resolves a path. A path that starts with `~` or an unknown value is outside the repository. */
 export function pathFrom(cwd: string, path: string): string {
   const isOutside = path.startsWith("~") || path.startsWith(UNKNOWN);
   return posix.resolve(isOutside ? "/" : cwd, limited(path));
@@ -64,14 +70,15 @@ export class Shell {
   /**
    * Applies a command's effect. Returns the command if it starts a program.
    *
-   * @param options.isGuarded Whether it follows a test, as in `[ -n "$1" ] && BIN=x`.
+   * @param options.isGuarded Whether the command follows a test, as in `[ -n "$1" ] && BIN=x`.
    */
   follow(
     command: readonly string[],
     { isGuarded }: { isGuarded: boolean },
   ): ProgramStart | undefined {
     const [firstWord = ""] = command;
-    if (this.#endBlock(firstWord)) return undefined;
+    const endsBlock = this.#endBlock(firstWord);
+    if (endsBlock) return undefined;
     this.#startBranch(firstWord);
 
     const { prefix, words } = splitAtProgram(command);
@@ -80,14 +87,14 @@ export class Shell {
     const effects = isExport
       ? words.map((name) => this.#currentValue(name))
       : this.#effectsOfBuiltIn(words);
-    if (!effects) {
+    if (!effects) { // the command starts a program
       const exported = [...this.#exported].map((name) =>
         this.#currentValue(name)
       );
       const env = Object.fromEntries([...exported, ...assignments]);
       return { words, cwd: this.valueOf("PWD"), env };
     }
-    // After `then`, the block around the command deals with the condition.
+    // A guarded command may not run. In a branch of `if`, the end of the block handles that.
     const isCertain = !isGuarded || firstWord === "then";
     for (const [name, value] of [...assignments, ...effects]) {
       const isFull = this.#values.size > MAX_VARIABLES;
@@ -128,7 +135,9 @@ export class Shell {
     if (BLOCK_START.test(word)) {
       const values = new Map(this.#values);
       this.#blocks.push({ opener: word, values, changed: new Set() });
-    } else if (block && NEXT_BRANCH.test(word)) this.#undo(block);
+    } else if (block && NEXT_BRANCH.test(word)) {
+      this.#undo(block);
+    }
   }
 
   /** Follows a word that ends a block or a subshell, and returns whether it does. */

@@ -26,13 +26,17 @@ export function splitLine(
   let words: string[] = [];
   let isRedirectionTarget = false;
   for (const token of tokens) {
-    if (isRedirectionTarget) isRedirectionTarget = false;
-    else if (typeof token === "string") words.push(token);
-    else if ("comment" in token) break;
-    else if (token.op === "glob") {
+    if (isRedirectionTarget) {
+      isRedirectionTarget = false;
+    } else if (typeof token === "string") {
+      words.push(token);
+    } else if ("comment" in token) {
+      break;
+    } else if (token.op === "glob") {
       words.push(token.pattern.replace(/[*?]/g, unknown));
-    } else if (/[<>]/.test(token.op)) isRedirectionTarget = true;
-    else {
+    } else if (/[<>]/.test(token.op)) {
+      isRedirectionTarget = true;
+    } else { // an operator that ends a command, such as && or ;
       commands.push(words);
       words = [];
       if (/[()]|;;/.test(token.op)) commands.push([token.op]);

@@ -1,9 +1,13 @@
-/** Maps the `--bin` of a command to one of the repository's programs. */
+/**
+ * Maps the `--bin` of a command, which usually names a binary such as
+ * `~/go/bin/maelstrom-echo`, to its source in the repository. Paths in commands start
+ * with the placeholder `ROOT`, and "real" paths are those on this machine.
+ */
 import { posix } from "node:path";
 import type { Found } from "../../../../tools/languages/programs.ts";
 import { onlyItem } from "../narrow_down.ts";
 import type { BuildCommand } from "./builds.ts";
-import { isReallyInside, nameIn, smallText } from "./files.ts";
+import { isReallyInside, nameIn, readSmallFile } from "./files.ts";
 import { folderOf, ROOT } from "./line.ts";
 import { pathFrom } from "./shell.ts";
 import type { Step } from "./steps.ts";
@@ -17,13 +21,13 @@ const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
 const MAIN_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
 
 interface Program {
-  /** Its path on this machine. */
+  /** The path on this machine. */
   realPath: string;
-  /** Its path below `ROOT`, which stands for the repository in commands. */
+  /** The path below `ROOT`. */
   path: string;
-  /** The path of its package or crate, if it is the main file of one; otherwise `path`. */
+  /** For the main file of a package or crate: the path of that package. Otherwise, the same as `path`. */
   packagePath: string;
-  /** The name of the binary that Go or Cargo builds from it. */
+  /** The name of the binary that Go or Cargo builds from the program. */
   binary: string | undefined;
 }
 
@@ -51,6 +55,8 @@ export class Sources {
 
   /**
    * Returns the real path of the program that a word of a command names, if that is clear.
+   * It tries a build that writes the binary, then a source at that path, and then the
+   * binary's name.
    *
    * @param builds The builds in the command's file.
    */
@@ -65,14 +71,15 @@ export class Sources {
     const build = ownBuilds.findLast(isEarlier) ?? ownBuilds[0];
     if (build) return this.#sourceOfBuild(build, step);
 
-    const direct = this.#at(path.replace(JVM_OUTPUT, "")) ??
-      this.#at(path.replace(TYPESCRIPT_OUTPUT, "/src/$2.ts"));
+    const direct = this.#programAt(path.replace(JVM_OUTPUT, "")) ??
+      this.#programAt(path.replace(TYPESCRIPT_OUTPUT, "/src/$2.ts"));
     if (direct) return direct;
     // One of Maelstrom's demos, or a script that exists, is none of the programs.
     if (path.includes("/demo/") || this.textAt(path)) return undefined;
 
+    const binaryFolder = dirname(path).replace(/\/target\/.*/, ""); // for Cargo: the crate
     return this.#findByName(path, [
-      dirname(path).replace(/\/target\/.*/, ""),
+      binaryFolder,
       builds.findLast(isEarlier)?.source,
       step.cwd,
       folderOf(step.file),
@@ -83,18 +90,22 @@ export class Sources {
   /** Returns the text of a file below `ROOT`, or "" for anything else. */
   textAt(path: string): string {
     if (!path.startsWith(`${ROOT}/`)) return "";
-    const text = smallText(this.#folder, path.slice(ROOT.length));
-    return text.includes("\0") ? "" : text;
+    const text = readSmallFile(this.#folder, path.slice(ROOT.length));
+    const isBinary = text.includes("\0");
+    return isBinary ? "" : text;
   }
 
   #sourceOfBuild({ source }: BuildCommand, { file }: Step): string | undefined {
     // A script in a subfolder may expect to run at the top.
     const atTop = source.replace(folderOf(file), ROOT);
-    return this.#at(source) ?? (atTop === ROOT ? undefined : this.#at(atTop));
+    const program = this.#programAt(source);
+    if (program !== undefined || atTop === ROOT) return program;
+    return this.#programAt(atTop);
   }
 
   /**
-   * Looks for a path that starts in another folder, or on the author's machine.
+   * Looks for a program by the end of a path, or by the name of its binary. The start of
+   * the path may be wrong, for example if it exists only on the author's machine.
    *
    * @param folders The first of them that has exactly one program of that name decides.
    */
@@ -117,8 +128,8 @@ export class Sources {
     return undefined;
   }
 
-  /** Returns the real path of the program at a path, or of the one in its package or crate. */
-  #at(path: string): string | undefined {
+  /** Returns the real path of the program at a path, or else of the only program in the same package or crate. */
+  #programAt(path: string): string | undefined {
     const packagePath = path.replace(MAIN_FILE, "");
     const exact = this.#programs.filter((program) => program.path === path);
     const nearby = this.#programs.filter((program) =>
@@ -127,6 +138,7 @@ export class Sources {
     return (onlyItem(exact) ?? onlyItem(nearby))?.realPath;
   }
 
+  /** Returns the name in Cargo.toml or go.mod, or else that of the folder or the Rust file. */
   #binaryName(packagePath: string): string | undefined {
     const declared = this.#nameInCargoToml(packagePath) ??
       /^module (\S+)/m.exec(this.textAt(`${packagePath}/go.mod`))?.[1];
@@ -143,9 +155,9 @@ export class Sources {
     const binTable = tables.find(({ header, text }) =>
       header === "[[bin]]" && text.includes(file)
     );
-    const packageTable = tables.find(({ header }) => header === "[package]");
-    return (binTable ?? (packagePath === crate ? packageTable : undefined))
-      ?.name;
+    if (binTable) return binTable.name;
+    if (packagePath !== crate) return undefined;
+    return tables.find(({ header }) => header === "[package]")?.name;
   }
 }
 

@@ -30,6 +30,7 @@ const LAUNCHER =
 const SHELL_SCRIPT = /^#!.*\b(ba|z)?sh\b/;
 /** Matches `$@` and `$*`. */
 const PASSES_ARGUMENTS = /\$\{?[@*]/;
+/** Further commands are ignored, which keeps the search short in any repository. */
 const MAX_COMMANDS = 500;
 
 type StepReader = (file: CommandFile) => Step[];
@@ -45,7 +46,7 @@ interface FoundTest extends MaelstromTest {
  *
  * @param found The programs in the repository `folder`.
  */
-export async function statementsIn(
+export async function readStatedCommands(
   folder: string,
   found: readonly Found[],
   warn: (text: string) => void,
@@ -105,11 +106,13 @@ function findStart(
     .filter(({ words: [program] }) => program !== "set" && program !== "exit");
   const wrapped = onlyItem(commands);
   if (!wrapped) return direct;
-  const first = wrapped.words.findIndex((word) => !LAUNCHER.test(word));
-  const passed = PASSES_ARGUMENTS.test(text) ? args : [];
-  return { ...wrapped, words: [...wrapped.words.slice(first), ...passed] };
+  const programIndex = wrapped.words.findIndex((word) => !LAUNCHER.test(word));
+  const ownWords = wrapped.words.slice(programIndex);
+  const passedOn = PASSES_ARGUMENTS.test(text) ? args : [];
+  return { ...wrapped, words: [...ownWords, ...passedOn] };
 }
 
+/** Returns `undefined` if the test's program is not in the repository. */
 function createStatedCommand(
   { ids, step, builds }: FoundTest,
   start: Step,

@@ -5,7 +5,7 @@ import { linesOf } from "./lines.ts";
 import { type ProgramStart, Shell } from "./shell.ts";
 import type { splitLine } from "./shell_words.ts";
 
-/** The number of characters that the reader of one repository parses. */
+/** A reader parses at most this many characters, in all files together. It ignores the rest. */
 const BUDGET = 1_000_000;
 /** Even an empty line costs as much as this many characters. */
 const LINE_COST = 20;
@@ -14,7 +14,7 @@ const LINE_COST = 20;
 export interface Step extends ProgramStart {
   file: CommandFile;
   line: number;
-  /** The target or heading above it. */
+  /** The target or heading above the command. */
   label: string;
 }
 
@@ -22,21 +22,21 @@ export interface Step extends ProgramStart {
 export function stepReader(
   split: typeof splitLine,
 ): (file: CommandFile) => Step[] {
-  let left = BUDGET;
+  let budgetLeft = BUDGET;
   return (file) => {
     const steps: Step[] = [];
     let shell = new Shell(file);
     const valueOf = (name: string) => {
       const value = shell.valueOf(name);
-      left -= value.length;
+      budgetLeft -= value.length;
       return value;
     };
     for (const { text, number: line, label, isFresh } of linesOf(file)) {
       if (isFresh) shell = new Shell(file);
       // A command may set variables for the next one, so split the line again for each.
       for (let index = 0;; index++) {
-        left -= text.length + LINE_COST;
-        if (left < 0) return steps;
+        budgetLeft -= text.length + LINE_COST;
+        if (budgetLeft < 0) return steps;
         const commands = split(text, valueOf, UNKNOWN);
         const isGuarded = isCondition(commands[index - 1] ?? []);
         const start = shell.follow(commands[index] ?? [], { isGuarded });
@@ -48,6 +48,7 @@ export function stepReader(
   };
 }
 
+/** Whether a command is `test`, `[` or `[[`. */
 function isCondition([program = ""]: readonly string[]): boolean {
   return /^(\[+|test)$/.test(program);
 }

@@ -12,7 +12,7 @@ import { challengeNumber, partsNamedIn } from "../path_clues.ts";
 import { UNKNOWN } from "./line.ts";
 import type { Step } from "./steps.ts";
 
-/** Matches the end of the words that start Maelstrom. An unknown value may stand for it. */
+/** Matches the end of the words that start Maelstrom. An unknown value may stand for Maelstrom too. */
 const MAELSTROM = RegExp(`(maelstrom[\\w.-]*|lein run|${UNKNOWN})$`, "i");
 const OPTIONS = toOptionsConfig(TEST.flags);
 /** Matches one plain word, or nothing. */
@@ -22,10 +22,12 @@ const DEFAULT_NODES = 5;
 /** Only the efficient broadcasts have this many nodes. */
 const MANY_NODES = 20;
 
+/** The meaning of a `maelstrom test` command. */
 export interface MaelstromTest {
   bin: string;
+  /** The arguments for the program. */
   args: string[];
-  /** The challenges that it may mean. They all have the same workload. */
+  /** The challenges that the command may mean. They all have the same workload. */
   ids: NonEmpty<string>;
 }
 
@@ -80,7 +82,12 @@ function partsForOptions(values: Record<string, unknown>): string[] {
   return [...broadcasts, "5b", "5c", isUncommitted ? "6b" : "6c"];
 }
 
-/** Narrows the parts down by the first name that mentions some of them. The label comes first. */
+/**
+ * Narrows the possible parts down to those that a name mentions, as "test-3c" does. The
+ * first name that mentions any of them decides.
+ *
+ * @param label The target or heading above the command. It is tried first.
+ */
 function narrowByNames(
   possible: NonEmpty<string>,
   label: string,
