@@ -125,7 +125,7 @@ test("test: wrong flags are refused with a fix", async () => {
     "the workload callbacks can't be checked with --nemesis: leave it out",
     "--concurrency must be a number of clients, such as 10, or 2n for two per node, not '0'",
     "--concurrency must be a number of clients, such as 10, or 2n for two per node, not '2nn'",
-    "--concurrency must be a number of clients, such as 10, or 2n for two per node, not '100001'",
+    "--concurrency must be at most 100000 clients, not 100001",
     "--env must have the form NAME=VALUE, got '1A=b'",
     "--env A: replace [hidden] with the value, which reports hide",
     "--samples runs only the samples: leave out the challenge",

@@ -61,7 +61,12 @@ export function parseConcurrency(
 ): number {
   const [, digits, suffix] = /^(\d+)(n?)$/.exec(text) ?? [];
   const clients = Number(digits) * (suffix === "n" ? nodeCount : 1);
-  if (clients >= 1 && clients <= MAX_CLIENTS) return clients;
+  if (clients > MAX_CLIENTS) {
+    throw new UsageError(
+      `${label} must be at most ${MAX_CLIENTS} clients, not ${clients}`,
+    );
+  }
+  if (clients >= 1) return clients;
   throw new UsageError(
     `${label} must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
   );
