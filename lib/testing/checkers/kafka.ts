@@ -64,16 +64,21 @@ import type { LogCheckName } from "./check_name.ts";
  *   - `committed`: `value` lists the logs, and `result` maps them to offsets.
  */
 export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
-  return checkLogsFrom(history, ({ requested }) => requested);
+  return checkLogsWith(history, { pollStart: ({ requested }) => requested });
 }
 
-/**
- * Like {@linkcode checkLogs}, but `pollStart` chooses the offset at which the
- * `skipped` check starts to look for gaps in a poll.
- */
-export function checkLogsFrom(
+/** The options of {@linkcode checkLogsWith}. */
+export interface LogCheckOptions {
+  /** Chooses the offset at which the `skipped` check starts to look for gaps in a poll. */
+  pollStart: PollStart;
+  /** The checks that don't run. */
+  without?: readonly LogCheckName[];
+}
+
+/** Like {@linkcode checkLogs}, but for a more lenient set of rules. */
+export function checkLogsWith(
   history: readonly HistoryEntry[],
-  pollStart: PollStart,
+  { pollStart, without = [] }: LogCheckOptions,
 ): Finding[] {
   const { ok: successful, malformed } = splitByShape(
     history,
@@ -84,18 +89,22 @@ export function checkLogsFrom(
   const sends = successful.filter(isSend);
   const logs = new ObservedLogs(history, successful);
   const passText = `${successful.length} operations`;
-  const report = (check: LogCheckName, problems: Iterable<Problem>) =>
-    toFindings(check, [...problems], passText);
+  const run = (check: LogCheckName, findProblems: () => Iterable<Problem>) =>
+    without.includes(check)
+      ? []
+      : toFindings(check, [...findProblems()], passText);
   return [
-    report("shape", malformed),
-    report("unrequested", findUnrequestedKeys(successful)),
-    report("offsets", logs.conflicts),
-    report("duplicates", logs.duplicates),
-    report("unsent", logs.findUnsent(batches)),
-    report("order", [...checkPollOrder(batches), ...checkSendOrder(sends)]),
-    report("skipped", logs.findSkipped(batches, pollStart)),
-    checkNothingLost(history, successful, passText),
-    report("committed", checkCommittedOffsets(history, successful)),
+    run("shape", () => malformed),
+    run("unrequested", () => findUnrequestedKeys(successful)),
+    run("offsets", () => logs.conflicts),
+    run("duplicates", () => logs.duplicates),
+    run("unsent", () => logs.findUnsent(batches)),
+    run("order", () => [...checkPollOrder(batches), ...checkSendOrder(sends)]),
+    run("skipped", () => logs.findSkipped(batches, pollStart)),
+    without.includes("lost")
+      ? []
+      : checkNothingLost(history, successful, passText),
+    run("committed", () => checkCommittedOffsets(history, successful)),
   ].flat();
 }
 

@@ -3,6 +3,7 @@
  * the time of a test. The guest runs in turns of a limited number of system
  * calls.
  */
+import { Buffer } from "node:buffer";
 import { deferred } from "../../util/deferred.ts";
 import { Random } from "../../util/random.ts";
 import { excerpt } from "../../util/shorten.ts";
@@ -54,7 +55,6 @@ const MAX_DUMP_BYTES = 400_000;
 /** The maximum length of an input in a failure. */
 const MAX_SHOWN = 200;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
-const encoder = new TextEncoder();
 
 /** The surroundings of a {@linkcode VirtualProcess}. */
 export interface VirtualContext {
@@ -298,7 +298,8 @@ export class VirtualProcess implements NodeProcess {
 
   #passInput(): void {
     if (!this.#watch.isOccupied) this.#lastInput = this.#input;
-    if (this.#input !== "") this.#guest.write(encoder.encode(this.#input));
+    // For short texts, `Buffer.from` is twice as fast as a `TextEncoder`.
+    if (this.#input !== "") this.#guest.write(Buffer.from(this.#input));
     if (this.#endsInput) this.#guest.endInput();
     this.#input = "";
     this.#inputUs = Infinity;

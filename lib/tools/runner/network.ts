@@ -271,10 +271,11 @@ export class TestNetwork {
     const message = { id: this.#nextId++, src, dest, body };
     const sentUs = time.nowUs();
     const line = stringifyExact(message);
-    // Keeping the body saves parsing the line later. Only a body that goes from
-    // one process to another is safe to share, because clients and services may
-    // change the bodies that they send or receive.
-    const isReusable = printed !== undefined && this.nodes.has(dest);
+    const mailbox = this.#mailboxes.get(dest);
+    // Keeping the body saves parsing the line later. Nodes and services have
+    // mailboxes, and never change a body. Clients may change the bodies that
+    // they send or receive.
+    const isReusable = mailbox !== undefined && this.#mailboxes.has(src);
     const kept = isReusable ? body : copyIfFlat(body);
     const sent: SentMessage = {
       sentUs,
@@ -285,7 +286,6 @@ export class TestNetwork {
       body: kept && parsesExactly(line) ? kept : undefined,
     };
     this.#options.onSend(sent);
-    const mailbox = this.#mailboxes.get(dest);
     if (mailbox === undefined) return this.#arrive({ sent, message });
     const latencyMs = isClient(src)
       ? 0

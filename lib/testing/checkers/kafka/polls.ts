@@ -2,6 +2,7 @@
  * Checks polls from the viewpoint of Maelstrom's Kafka clients, which treat a poll
  * and the subsequent commit as a single operation.
  */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import { keyProblem, type Problem, problem, toFindings } from "../finding.ts";
@@ -14,7 +15,6 @@ import {
   type Offset,
   type Poll,
   polledOffsets,
-  positionId,
   type Send,
   splitIntoBatches,
   trustSuccessful,
@@ -174,16 +174,18 @@ function findUnpolledSends(
   history: readonly HistoryEntry[],
   polls: readonly AnsweredPoll[],
 ): Send[] {
-  const polled = new Set<string>();
+  const offsetsByLog = new Map<string, Set<Offset>>();
   for (const { poll, failedCommit } of polls) {
     if (failedCommit) continue;
     for (const { key, records } of splitIntoBatches(poll)) {
-      for (const [offset] of records) polled.add(positionId(key, offset));
+      if (records.length === 0) continue;
+      const offsets = getOrInsert(offsetsByLog, key, () => new Set());
+      for (const [offset] of records) offsets.add(offset);
     }
   }
   const acknowledged = trustSuccessful(history).filter(isSend);
-  return acknowledged.filter((send) =>
-    !polled.has(positionId(send.key, send.result))
+  return acknowledged.filter(({ key, result: offset }) =>
+    !offsetsByLog.get(key)?.has(offset)
   );
 }
 

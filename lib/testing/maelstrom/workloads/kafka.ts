@@ -4,7 +4,7 @@
  */
 import {
   checkLogs,
-  checkLogsFrom,
+  checkLogsWith,
   measurePollLags,
 } from "../../checkers/kafka.ts";
 import type {
@@ -62,7 +62,7 @@ const LISTING_SHARE = 0.2;
  */
 const SAME_LOGS_SHARE = 0.6;
 /** The checks of `checkLogs` that Maelstrom doesn't have. */
-const STRICTER_CHECKS = ["committed", "unrequested", "lost"];
+const STRICTER_CHECKS = ["committed", "unrequested", "lost"] as const;
 
 const REPLIES: RepliesOf<KafkaProtocol> = {
   send: { offset: "integer" },
@@ -232,12 +232,9 @@ function checkLikeMaelstrom(history: readonly HistoryEntry[]): Finding[] {
   // Maelstrom doesn't notice if a client's first poll of a log skips the log's
   // first messages. A poll from offset 0 is therefore checked only from the first
   // offset that it returned.
-  const findings = checkLogsFrom(
-    history,
-    ({ requested, first }) => requested === 0 ? first : requested,
-  );
-  return [
-    ...findings.filter(({ check }) => !STRICTER_CHECKS.includes(check)),
-    ...checkPolls(history),
-  ];
+  const findings = checkLogsWith(history, {
+    pollStart: ({ requested, first }) => requested === 0 ? first : requested,
+    without: STRICTER_CHECKS,
+  });
+  return [...findings, ...checkPolls(history)];
 }
