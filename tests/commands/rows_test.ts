@@ -86,7 +86,7 @@ async function play(
     onEnded() {},
     signal: controller.signal,
     maxJobs,
-    machine: () => ({
+    measureMachine: () => ({
       cores: 2,
       capacity: {
         processes,

@@ -35,14 +35,14 @@ test("watch: only source files count, however they are saved", () =>
     ) {
       for (const other of ignored) save(join(cwd, other), name);
       save(join(cwd, name), "");
-      assertEquals(await sources.changes(never), [join(cwd, name)]);
+      assertEquals(await sources.waitForChanges(never), [join(cwd, name)]);
     }
     // A build counts once it is the program.
     sources.add(join(cwd, "node"), Infinity);
     save(join(cwd, "node"), "\0");
-    assertEquals(await sources.changes(never), [join(cwd, "node")]);
+    assertEquals(await sources.waitForChanges(never), [join(cwd, "node")]);
     Deno.removeSync(join(cwd, "b/c.py"));
-    assertEquals(await sources.changes(never), [join(cwd, "b/c.py")]);
+    assertEquals(await sources.waitForChanges(never), [join(cwd, "b/c.py")]);
   }));
 
 test({
@@ -83,7 +83,7 @@ test({
       assertEquals(sources.count, 2);
       const linked = Deno.realPathSync(join(cwd, "common/a.go"));
       save(linked, "changed");
-      assertEquals(await sources.changes(new AbortController().signal), [
+      assertEquals(await sources.waitForChanges(new AbortController().signal), [
         linked,
       ]);
     }),

@@ -18,7 +18,7 @@ test("watch: a round waits until files have stopped changing", () =>
     const sources = new Sources();
     sources.add(a, Infinity);
     Deno.writeTextFileSync(a, "changed");
-    const changes = sources.changes(new AbortController().signal);
+    const changes = sources.waitForChanges(new AbortController().signal);
     Deno.writeTextFileSync(b, "changed after the first listing");
     assertEquals(await changes, [a, b]);
   }));

@@ -32,11 +32,11 @@ function hasLeakLoad(workload: string): boolean {
 
 const { bin, topology, date } = TEST.flags;
 // This command has no default workload.
-const { default: _, ...workload } = TEST.flags.workload;
+const { default: _, ...workloadFlag } = TEST.flags.workload;
 
 const FLAGS = {
   workload: {
-    ...workload,
+    ...workloadFlag,
     help: `the workload, instead of a challenge: ${CHECKABLE.join(", ")}`,
   },
   bin,

@@ -62,9 +62,8 @@ export async function prepareExperiment(
   const bin = source
     ? await build(source, purpose, { isProbed: true })
     : options.bin;
-  const lack = wantsRealTime || isWebAssembly(bin)
-    ? undefined
-    : await lackOfNative();
+  const needsNativeVirtualTime = !wantsRealTime && !isWebAssembly(bin);
+  const lack = needsNativeVirtualTime ? await lackOfNative() : undefined;
   if (lack) warn(describeRealTime(lack));
   // Only a run in virtual time has a pace.
   const pace = wantsRealTime || lack ? undefined : options.pace;

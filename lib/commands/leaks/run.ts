@@ -63,11 +63,12 @@ export async function runExperiment(
   const stored = toStored(experiment, result, ending, statementLines(lines));
   // A leak that was found before the interruption is still reported.
   const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
+  const mayHaveNodeError = errors !== undefined && !stored.passed;
   const check: CheckResult = {
     kind: "check",
     ending: isInterrupted ? checkEnding("interrupted", test) : ending,
     stored: undefined,
-    nodeError: stored.passed ? undefined : errors && findNodeError(errors),
+    nodeError: mayHaveNodeError ? findNodeError(errors) : undefined,
     summary: stored.text[0] ?? "",
     lines,
     json: stored,
@@ -162,10 +163,10 @@ async function measure(
     load,
   };
   const abandoned = deferred<NoVerdict>();
-  const abandon = (reason: "out-of-time" | "interrupted") => () =>
+  const abandon = (reason: "out-of-time" | "interrupted") =>
     abandoned.resolve({ verdict: "unknown", reason });
-  const timer = setTimeout(abandon("out-of-time"), maxMs);
-  const stopListening = onAbort(signal, abandon("interrupted"));
+  const timer = setTimeout(() => abandon("out-of-time"), maxMs);
+  const stopListening = onAbort(signal, () => abandon("interrupted"));
   try {
     progress("Starting the nodes");
     return await findLeaks(options, hasFixedSize, abandoned);

@@ -13,12 +13,12 @@ import {
   CHECKOUT,
   linkedProject,
   projectWithCopy,
-  type Template,
+  type Runtime,
 } from "./project.ts";
 
 /** The commands and notes to print after a project has been created. */
 const NEXT_STEPS: Readonly<
-  Record<Template, { steps: string[]; notes: string }>
+  Record<Runtime, { steps: string[]; notes: string }>
 > = {
   deno: {
     steps: ["deno task test", "deno task sim"],
@@ -35,7 +35,8 @@ const NEXT_STEPS: Readonly<
 export function main(args: readonly string[], self: Self): Promise<number> {
   return runCommand(NEW, args, ({ values, positionals, rest }) => {
     const dir = resolve(userDirectory(), onlyName([...positionals, ...rest]));
-    const runtime = values.runtime ?? ("Deno" in globalThis ? "deno" : "node");
+    const ownRuntime = "Deno" in globalThis ? "deno" : "node";
+    const runtime = values.runtime ?? ownRuntime;
     const link = runtime === "deno" && !values.copy ? CHECKOUT : undefined;
     const createFiles = () =>
       link ? linkedProject(dir, link) : projectWithCopy(runtime, self.version);
@@ -44,7 +45,9 @@ export function main(args: readonly string[], self: Self): Promise<number> {
       console.error(`gyre new: ${problem}`);
       return 1;
     }
-    console.log(`${describeNextSteps(dir, runtime)}\n\n${describeKind(link)}`);
+    console.log(
+      `${describeNextSteps(dir, runtime)}\n\n${describeSourceOfGyre(link)}`,
+    );
     return 0;
   });
 }
@@ -56,7 +59,7 @@ function onlyName(names: readonly string[]): string {
   throw new UsageError(`expected one DIR, got '${names.join("' '")}'`);
 }
 
-function describeNextSteps(dir: string, runtime: Template): string {
+function describeNextSteps(dir: string, runtime: Runtime): string {
   const { steps, notes } = NEXT_STEPS[runtime];
   const path = relative(userDirectory(), dir) || ".";
   // The path is absolute only if it is on another Windows drive. In cmd.exe,
@@ -67,7 +70,7 @@ function describeNextSteps(dir: string, runtime: Template): string {
 }
 
 /** Says where a project takes Gyre from: a linked checkout, or else its copy. */
-function describeKind(link: string | undefined): string {
+function describeSourceOfGyre(link: string | undefined): string {
   if (link === undefined) {
     return `The project has its own copy of Gyre in gyre/.
 Commit that folder, and the project works wherever it is cloned.`;
@@ -85,7 +88,8 @@ For a project that works wherever it is cloned, create one with --copy.`;
 function userDirectory(): string {
   const cwd = process.cwd();
   const isInRoot = CHECKOUT !== undefined && relative(CHECKOUT, cwd) === "";
-  return isInRoot ? process.env["INIT_CWD"] ?? cwd : cwd;
+  if (!isInRoot) return cwd;
+  return process.env["INIT_CWD"] ?? cwd;
 }
 
 /** Writes the project's files. Returns an error message if that fails. */

@@ -9,7 +9,7 @@ import { ownPackage } from "./package.ts";
 
 /** The runtimes that have a template. */
 export const RUNTIMES = ["deno", "node"] as const;
-export type Template = typeof RUNTIMES[number];
+export type Runtime = typeof RUNTIMES[number];
 
 /** The path of the checkout; `undefined` in the binary and in the npm package. */
 export const CHECKOUT: string | undefined = IS_SOURCE
@@ -20,6 +20,8 @@ export const CHECKOUT: string | undefined = IS_SOURCE
 const TEMPLATE_PATH = "../..";
 /** Matches a script below that path in a task's command, and captures the rest of the script's path. */
 const TEMPLATE_SCRIPT = /\.\.\/\.\.(\/\S+)/;
+/** Matches the path of a template's file, and captures its runtime and its name. */
+const TEMPLATE_FILE = /^templates\/(\w+)\/([^/]+)$/;
 /** The folder of a project's copy of the package. */
 const COPY = "gyre";
 
@@ -38,15 +40,20 @@ interface Task {
 
 /** Returns the files of a project for Deno in `dir` that links to a checkout. */
 export function linkedProject(dir: string, checkout: string): Files {
-  const path = pathTo(checkout, dir);
+  const gyrePath = pathTo(checkout, dir);
   const templates = readFiles(checkout, ["templates"]);
-  return fill(templates, "deno", path, (config) => linkTo(path, config));
+  return fillTemplate(
+    templates,
+    "deno",
+    gyrePath,
+    (config) => linkTo(gyrePath, config),
+  );
 }
 
 /** Returns the files of a project with its own copy of the package. */
-export function projectWithCopy(runtime: Template, version: string): Files {
+export function projectWithCopy(runtime: Runtime, version: string): Files {
   const own = ownPackage(version);
-  const files = fill(own, runtime, COPY, useCopy);
+  const files = fillTemplate(own, runtime, COPY, useCopy);
   for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
   return files;
 }
@@ -56,16 +63,16 @@ export function projectWithCopy(runtime: Template, version: string): Files {
  *
  * @param adapt Inserts that path into `deno.json`, where replacing text isn't enough.
  */
-function fill(
+function fillTemplate(
   files: Files,
-  runtime: Template,
+  runtime: Runtime,
   gyrePath: string,
   adapt: (config: DenoConfig) => void,
 ): Files {
   const filled: Files = new Map();
   for (const [path, bytes] of files) {
-    const [, owner, name] = /^templates\/(\w+)\/([^/]+)$/.exec(path) ?? [];
-    if (owner !== runtime || name === undefined) continue;
+    const [, fileRuntime, name] = TEMPLATE_FILE.exec(path) ?? [];
+    if (fileRuntime !== runtime || name === undefined) continue;
     let text = bytes.toString();
     if (name === "deno.json") {
       const config = JSON.parse(text);
@@ -88,13 +95,17 @@ function pathTo(file: string, dir: string): string {
     : path.replaceAll(sep, "/");
 }
 
-/** Points the link, and the scripts of the tasks, to the checkout. */
-function linkTo(checkout: string, config: DenoConfig): void {
-  config.links = [checkout];
+/**
+ * Points the link, and the scripts of the tasks, to a checkout.
+ *
+ * @param gyrePath The checkout's path from the project, or its URL.
+ */
+function linkTo(gyrePath: string, config: DenoConfig): void {
+  config.links = [gyrePath];
   for (const task of Object.values(config.tasks)) {
     task.command = task.command.replace(
       TEMPLATE_SCRIPT,
-      (_, script) => quotedForSh(checkout + script),
+      (_, script) => quotedForSh(gyrePath + script),
     );
   }
 }
@@ -103,9 +114,11 @@ function linkTo(checkout: string, config: DenoConfig): void {
 function useCopy(config: DenoConfig): void {
   const { imports, tasks } = config;
   const built = `./${COPY}/dist/npm`;
-  // These paths must exist in every later copy.
+  // An upgrade replaces the folder gyre/ but keeps deno.json, so future versions
+  // of Gyre must keep these paths.
   for (const name of Object.keys(EXPORTS)) {
-    imports[`@gyre/node${name}`] = `${built}${name || "/mod"}.js`;
+    const module = name === "" ? "/mod" : name;
+    imports[`@gyre/node${name}`] = `${built}${module}.js`;
   }
   imports["@gyre/node/sim/cli"] = `${built}/lib/commands/sim/cli.js`;
   delete config.links;

@@ -34,7 +34,8 @@ export function main(args: readonly string[]): Promise<number> {
 
 function write(page: Uint8Array, output: string | undefined): void {
   const name = "playground.html";
-  const file = resolve(output ?? (IS_SOURCE ? assetPath(name) : name));
+  const defaultPath = IS_SOURCE ? assetPath(name) : name;
+  const file = resolve(output ?? defaultPath);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, page);
   console.log(`playground: ${file}`);

@@ -8,6 +8,8 @@ import { REPLAY, type ReplayArguments } from "./flags.ts";
 import { prepareProgram } from "./program.ts";
 import { Session } from "./session.ts";
 
+const NODE_ID = /^n\d+$/;
+
 /** Runs `gyre replay`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {
   return unlessInterrupted(runCommand(REPLAY, args, replay), EXIT_INTERRUPTED);
@@ -15,7 +17,7 @@ export function main(args: readonly string[]): Promise<number> {
 
 async function replay(parsed: ReplayArguments): Promise<number> {
   const { positionals: [node, path, extra], values } = parsed;
-  const hasSecondNode = /^n\d+$/.test(path ?? "");
+  const hasSecondNode = path !== undefined && NODE_ID.test(path);
   if (node === undefined || extra !== undefined || hasSecondNode) {
     throw new UsageError(
       "name one node, and then the run, as in gyre replay n1 store/latest. Arguments for the program follow after --",

@@ -56,7 +56,8 @@ async function prepare(
   start: Start | undefined,
   { values: { wait }, rest }: ReplayArguments,
 ): Promise<NodeCommand> {
-  const args = rest.length > 0 ? rest : start?.args ?? [];
+  const usualArgs = start?.args ?? [];
+  const args = rest.length > 0 ? rest : usualArgs;
   const env = start?.env;
   const source = sourceAt(path);
   if (source) {

@@ -18,6 +18,16 @@ const CRASH_MS = 100;
 /** The wait after the last input if a client's request is still unanswered, in ms. */
 const REPLY_MS = 1000;
 
+/** Returns the longest wait for a message, or `undefined` for the replay's default. */
+function chooseTimeoutMs(
+  givenSeconds: number | undefined,
+  hasDebugger: boolean,
+): number | undefined {
+  if (givenSeconds !== undefined) return givenSeconds * 1000;
+  // A debugger may stop the node for any time.
+  return hasDebugger ? Infinity : undefined;
+}
+
 /** Runs one replay, prompts the user if `--wait` is given, and handles Ctrl-C. */
 export class Session {
   readonly #node: string;
@@ -45,10 +55,8 @@ export class Session {
     this.#view = new ReplayView(script, print, { showsAll: all, paint });
     this.#keyboard = wait ? createInterface(process.stdin) : undefined;
     this.#typedLines = this.#keyboard?.[Symbol.asyncIterator]();
-    // A debugger may stop the node for any time.
-    const seconds = timeout ?? (wait ? Infinity : undefined);
     this.#replay = new Replay(script, program, this.#view, {
-      timeoutMs: seconds === undefined ? undefined : seconds * 1000,
+      timeoutMs: chooseTimeoutMs(timeout, wait),
       started: (pid) => this.#announceStart(pid),
       finished: () => this.#waitAfterLastInput(),
     });

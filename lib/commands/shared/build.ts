@@ -89,8 +89,9 @@ export async function build(
 ): Promise<string> {
   const { compiler } = source;
   const { native, wasm } = TARGETS[purpose];
-  // The reason why virtual time can't run native programs here, if WebAssembly could help.
-  const lack = compiler.wasmCommand && wasm ? await lackOfNative() : undefined;
+  const canUseWasm = wasm !== undefined && compiler.wasmCommand !== undefined;
+  // WebAssembly is used only if virtual time can't run native programs here.
+  const lack = canUseWasm ? await lackOfNative() : undefined;
 
   async function buildFor(target: Target, reason = ""): Promise<string> {
     let command = "";

@@ -76,7 +76,8 @@ export async function conclude(
   context.stored?.(result);
 
   // A repeat needs the user's program, or a module that the simulator can observe.
-  const canRepeat = run.options.named ?? run.observe;
+  const canRepeat = run.options.named !== undefined ||
+    run.observe !== undefined;
   const { needsLines } = firstResults.diagnosis;
   if (!needsLines || !hasSymptoms(examined) || !canRepeat || isInterrupted) {
     return result;
@@ -128,7 +129,8 @@ async function store(
   const { result, search } = run;
   const { directory: path, shown } = run.openStore();
   // An interrupted search has still found its failure.
-  const hasFailed = !results.passed && (search || grade !== "interrupted");
+  const isCutShort = grade === "interrupted" && !search;
+  const hasFailed = !results.passed && !isCutShort;
   const nextSteps = hasFailed ? suggestSteps(run, results, path) : undefined;
   await saveRun(path, run, { results, nextSteps });
   const files = result.files && saveNodeFiles(path, result.files);
@@ -159,8 +161,11 @@ async function withCommandForLines(
   result: RunResult,
   { options: { bin, named }, args }: ShownRun,
 ): Promise<RunResult> {
-  const lack = named && await lackOfObserver(bin, sourceAt(named.bin));
-  return lack ? result : { ...result, forLines: args };
+  if (named) {
+    const lack = await lackOfObserver(bin, sourceAt(named.bin));
+    if (lack) return result;
+  }
+  return { ...result, forLines: args };
 }
 
 /**
@@ -177,13 +182,14 @@ async function storeAgain(
 ): Promise<NextSteps | undefined> {
   if (signal.aborted) return earlier;
   const { other: repeat } = found;
-  const nextSteps = earlier && repeat
-    ? {
+  let nextSteps = earlier;
+  if (earlier && repeat) {
+    nextSteps = {
       ...earlier,
       ...nextStepsOf(repeat.result, run.options, repeat),
       run: relative("", join(path, REPEAT_FILE)),
-    }
-    : earlier;
+    };
+  }
   try {
     await saveLines(path, run, { results, nextSteps }, found);
     return nextSteps;

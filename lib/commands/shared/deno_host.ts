@@ -92,7 +92,8 @@ async function beforeNode(
 function findJournal(args: readonly string[]): string | undefined {
   for (const [index, arg] of args.entries()) {
     if (arg.split("=")[0] !== "--journal") continue;
-    return arg.slice("--journal=".length) || args[index + 1];
+    const attached = arg.slice("--journal=".length);
+    return attached === "" ? args[index + 1] : attached;
   }
   return undefined;
 }

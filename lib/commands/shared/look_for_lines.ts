@@ -64,9 +64,10 @@ export async function lookForLines(
         `To find your lines, Gyre repeats the run in real time: about ${seconds} s${times}${skipHint}.`,
       );
     },
-    play: (options, machine, stop) =>
-      play(options, machine, (repeat) => {
-        describeStep = () => progressText(repeat.progress, options.timeLimitMs);
+    play: (repeatOptions, machine, stop) =>
+      play(repeatOptions, machine, (repeat) => {
+        describeStep = () =>
+          progressText(repeat.progress, repeatOptions.timeLimitMs);
         stop.onabort = () => repeat.abandon("interrupted");
         if (stop.aborted) repeat.abandon("interrupted");
       }),

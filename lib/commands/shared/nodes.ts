@@ -68,16 +68,17 @@ async function withRaft(
     requestTimeoutMs: Number(values["request-timeout"]),
   };
   if (directory === undefined) return (node) => setUp(node, timeouts);
-  const journal = await openJournals(directory);
+  const journalOf = await openJournals(directory);
   return (node) => {
-    setUp(node, { ...timeouts, journal });
+    setUp(node, { ...timeouts, journal: journalOf });
     node.on("init", ({ id }) => {
       // Maelstrom numbers messages from the start of each run, so an `init`
       // with a low id means a new run. An existing journal then belongs to an
       // earlier run, and must not be loaded. `isRestarted` makes that comparison.
+      // An `init` without an id says nothing about the run, so it keeps the journal.
       const isNewRun = id !== undefined && !node.isRestarted;
       if (isNewRun || node.isJournalOutdated) {
-        journal(node.nodeId).setAside();
+        journalOf(node.nodeId).setAside();
       }
     });
   };
@@ -97,8 +98,8 @@ async function openJournals(
 }
 
 /** Refuses `--journal` for nodes that use gossip. */
-function refuseJournal(journal: string | undefined, option: string): void {
-  if (journal === undefined) return;
+function refuseJournal(directory: string | undefined, option: string): void {
+  if (directory === undefined) return;
   throw new UsageError(
     `--journal needs ${option}: with gossip, nodes store no state`,
   );

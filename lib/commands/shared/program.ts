@@ -99,7 +99,7 @@ export function resolveProgram(
       "--bin is empty: name the program that runs a node, or its source, such as --bin .",
     );
   }
-  const env = givenEnv && withAbsolutePaths(givenEnv);
+  const env = givenEnv ? withAbsolutePaths(givenEnv) : undefined;
   const program = findCommand({ bin, path: realPath(bin), args, env });
   removeStaleCaches([bin, ...args], { ...process.env, ...env, ...program.env });
   return env ? { ...program, env: { ...env, ...program.env } } : program;
@@ -143,7 +143,8 @@ function findCommand(named: NamedProgram): Program {
 
   const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
   const problem = problemWithProgram(shown);
-  const built = problem && executableFor(path);
+  // A file that can't be started may have a build beside it.
+  const built = problem ? executableFor(path) : undefined;
   if (built) return { bin: built, args, ...describeBuild(built) };
 
   const script = findInterpreter(path, env);
@@ -242,7 +243,7 @@ function scriptCommand(
     bin: script.bin,
     args: [...script.args, ...args],
     // The user's own variables take precedence over those of the project.
-    env: script.env && { ...script.env, ...named.env },
+    env: script.env ? { ...script.env, ...named.env } : undefined,
     substitute: script.substitute,
   };
   if (forMaelstrom) {

@@ -41,7 +41,8 @@ async function showRun(
   path: string | undefined,
   values: ShowArguments["values"],
 ): Promise<number> {
-  if (/^n\d+$/.test(path ?? "")) {
+  const isNodeId = path !== undefined && /^n\d+$/.test(path);
+  if (isNodeId) {
     throw new UsageError(`did you mean --node ${path}?`);
   }
   const conditions = readConditions(values);
@@ -99,14 +100,19 @@ async function printEvents(
   function add(event: StoredEvent, line: string): void {
     nowMs = event.t;
     if (!json) return listing.add(event);
-    if (filter.consume(event) && filter.overlaps(event.t, endOf(event))) {
+    const matches = filter.consume(event);
+    if (matches && filter.overlaps(event.t, endOf(event))) {
       // JSON permits tabs and carriage returns between its tokens.
       output.add(withSender(line, event, run).replace(/[\t\r]/g, " "));
     }
   }
-  const goesOn = async () => await output.flush() && !filter.isOver(nowMs);
+  /** Prints the events so far, and returns whether to read on. */
+  async function flushBatch(): Promise<boolean> {
+    const isOpen = await output.flush();
+    return isOpen && !filter.isOver(nowMs);
+  }
   try {
-    await eachEvent(run, add, goesOn);
+    await eachEvent(run, add, flushBatch);
     listing.flush(Infinity);
   } finally {
     await output.flush();
@@ -130,7 +136,8 @@ function withSender(
 /** Returns the time of a message's last arrival, or of a fault's end. */
 function endOf(event: StoredEvent): number {
   if (event.e === "fault") return event.until ?? Infinity;
-  return event.e === "send" ? event.arrived.at(-1) ?? event.t : event.t;
+  if (event.e === "send") return event.arrived.at(-1) ?? event.t;
+  return event.t;
 }
 
 function closingNotes({ leftOut, repeat }: OpenRun): string[] {

@@ -87,7 +87,8 @@ async function search(
 ): Promise<TaskResult<SimOptions>> {
   const { plan, workers, start, forRaces, args, invocation } = options;
   const { signal } = context;
-  const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
+  const stopListening = onAbort(signal, () => workers.end());
+  const cleanUps = [() => workers.end(), stopListening];
   const commandWith = (flags: FoundRun["flags"], command = simWords) =>
     `${command} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
@@ -101,7 +102,7 @@ async function search(
     const found = await new Search(plan, {
       engine,
       width: workers.size,
-      forRaces: forRaces && (() => forRaces(context)),
+      forRaces: forRaces ? () => forRaces(context) : undefined,
       adviseOnRaces: options.adviseOnRaces,
       commandWith,
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),

@@ -37,19 +37,23 @@ export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
 
 /** Accepts a comma-separated list, or "none" for the empty one. */
 export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
-  return (text, label) =>
-    text === "none"
-      ? []
-      : text.replace(/,$/, "").split(",").flatMap((item) => parse(item, label));
+  return (text, label) => {
+    if (text === "none") return [];
+    const withoutTrailingComma = text.replace(/,$/, "");
+    return withoutTrailingComma.split(",").flatMap((item) =>
+      parse(item, label)
+    );
+  };
 }
 
 /** Accepts a number, or a range such as 4-7. */
 function parseRange(text: string, label: string): number[] {
   const [, from, to = from] = /^(\d{1,6})(?:-(\d{1,6}))?$/.exec(text) ?? [];
+  if (from === undefined || Number(to) < Number(from)) {
+    throw new UsageError(`${label} must be like 1,4-7 or none, not '${text}'`);
+  }
   const length = Number(to) - Number(from) + 1;
-  // The length is NaN if the text doesn't match.
-  if (length > 0) return Array.from({ length }, (_, i) => Number(from) + i);
-  throw new UsageError(`${label} must be like 1,4-7 or none, not '${text}'`);
+  return Array.from({ length }, (_, i) => Number(from) + i);
 }
 
 /** Accepts a list of numbers and ranges, or "none". */

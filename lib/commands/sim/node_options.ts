@@ -34,7 +34,7 @@ const SHRINK_SECONDS = 30;
 /** The number of seeds without a challenge, unless the user sets a limit. */
 const SEEDS = 100;
 const WORKLOADS = Object.keys(SCENARIOS);
-const IDS = listOrNone<string>((id) => id);
+const parseIds = listOrNone<string>((id) => id);
 
 /**
  * Turns the flags into the plan of a search, and the settings of its simulator. It also
@@ -49,8 +49,8 @@ export async function readNodeSearch(
   const { values, given } = parsed;
   const id = readChallenge(request);
   const nodes = readNodeCount(parsed);
-  const seeds = seedsFor(parsed, id);
-  const isSingle = seeds.seeds === 1;
+  const seedRange = chooseSeeds(parsed, id);
+  const isSingle = seedRange.seeds === 1;
   checkCombination(parsed, { id, isSingle, nodes });
   await checkFilesAndLink(parsed);
   const workload = readWorkload(parsed);
@@ -68,7 +68,7 @@ export async function readNodeSearch(
   const { replay } = values;
   const node = replay === undefined ? values.node : undefined;
   const plan: SearchPlan = {
-    ...seeds,
+    ...seedRange,
     playsAll: !challenge,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
     cut: readCut(parsed),
@@ -80,7 +80,7 @@ export async function readNodeSearch(
   };
   const choices: NodeSettings["choices"] = {
     workload: challenge ? test.workload : workload,
-    challenge: challenge && { test, clientsPerNode },
+    challenge: challenge ? { test, clientsPerNode } : undefined,
     node,
     nodes,
     needs: values.needs,
@@ -133,7 +133,7 @@ function readNodeCount({ values, labels }: Parsed): number | undefined {
  */
 function readCut({ values }: Parsed): SearchPlan["cut"] {
   const { "only-faults": faults, "only-ops": requests, replay } = values;
-  const isCut = faults || requests || replay !== undefined;
+  const isCut = [faults, requests, replay].some((value) => value !== undefined);
   return isCut ? { faults, requests } : undefined;
 }
 
@@ -141,7 +141,7 @@ function readOutputs(
   { values }: Parsed,
 ): Omit<NodeSettings, "choices" | "test" | "isSingle"> {
   const ids = values["only-nodes"];
-  const lanes = ids === undefined ? undefined : IDS(ids, "--only-nodes");
+  const lanes = ids === undefined ? undefined : parseIds(ids, "--only-nodes");
   return {
     logLevel: values["log-level"],
     traceFile: values.trace,
@@ -152,7 +152,7 @@ function readOutputs(
 }
 
 /** Chooses the seeds. Without a challenge, the first seed is random, so that each search tries new runs. */
-function seedsFor(
+function chooseSeeds(
   parsed: Parsed,
   challenge: string | undefined,
 ): ReturnType<typeof readSeedRange> {

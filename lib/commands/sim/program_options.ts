@@ -62,8 +62,8 @@ export function readProgramSearch(
   const { parsed } = request;
   const { values, given } = parsed;
   refuseOtherFlags(parsed);
-  const seeds = readSeedRange(parsed);
-  const cutFlag = findCutFlag(parsed, seeds.seeds);
+  const seedRange = readSeedRange(parsed);
+  const cutFlag = findCutFlag(parsed, seedRange.seeds);
   const command = readTestFlags(parsed, request);
   if (command.hasDefaultWorkload) {
     throw new UsageError(
@@ -88,10 +88,12 @@ export function readProgramSearch(
   const warnings = [...command.warnings, ...ignored.map(describeIgnoredFlag)];
   if (isRealTime) warnings.push(describeRealTimeSearch(parsed, lack));
   const plan: SearchPlan = {
-    ...seeds,
+    ...seedRange,
     playsAll: false,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
-    cut: cutFlag ? readCut(parsed, drawRun(space, seeds.firstSeed)) : undefined,
+    cut: cutFlag
+      ? readCut(parsed, drawRun(space, seedRange.firstSeed))
+      : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge: describeChallenge(command, added),
     forNative: lack?.step,
@@ -157,7 +159,7 @@ function describeRealTimeSearch(
   { values }: Parsed,
   lack: Lack | undefined,
 ): string {
-  const reason = values["real-time"] ? "" : `, as ${lack?.reason}`;
+  const reason = lack && !values["real-time"] ? `, as ${lack.reason}` : "";
   const text =
     `running in real time${reason}. A seed repeats only the requests and faults.`;
   // Mention the impossible faults if the user has asked for all, or if they include pauses, which every search has.

@@ -66,10 +66,10 @@ export async function prepareProgramSearch(
   // WebAssembly has no race detector, so several seeds get a second, native build.
   const isWasm = isWebAssembly(test.bin);
   const hasSecondBuild = isWasm && plan.seeds > 1;
-  const advise = !isWasm || hasSecondBuild
-    ? source?.compiler.adviseOnRaces
+  const hasNativeBuild = !isWasm || hasSecondBuild;
+  const adviseOnRaces = source && hasNativeBuild
+    ? createRaceAdviser(source)
     : undefined;
-  const adviseOnRaces = source && advise && (() => advise(source));
   const prepared = { plan, test, adviseOnRaces };
   if (isRealTime) {
     return {
@@ -97,6 +97,12 @@ export async function prepareProgramSearch(
         ? await createRaceEngine(source, space, context)
         : undefined,
   };
+}
+
+/** Returns `undefined` if the source's compiler has no advice on its race detector. */
+function createRaceAdviser(source: Source): Prepared["adviseOnRaces"] {
+  const { adviseOnRaces } = source.compiler;
+  return adviseOnRaces ? () => adviseOnRaces(source) : undefined;
 }
 
 /** Returns the search, with the built program in place of its source. */

@@ -58,7 +58,9 @@ export function addedFaults<Kind extends string>(
   all: readonly Kind[],
 ): readonly Kind[] | undefined {
   if (faults === undefined) return undefined;
-  return faults === "all" ? all : listOrNone(oneOf(known))(faults, "--faults");
+  if (faults === "all") return all;
+  const parseKinds = listOrNone(oneOf(known));
+  return parseKinds(faults, "--faults");
 }
 
 /**
@@ -70,7 +72,8 @@ export function describeChallenge(
   { challenge, options: { concurrency, nodeIds, nemesis } }: TestCommand,
   added: readonly string[],
 ): SearchedChallenge | undefined {
-  return challenge && {
+  if (!challenge) return undefined;
+  return {
     ...challenge,
     clientsPerNode: Math.ceil(concurrency / nodeIds.length),
     addedFaults: added.filter((kind) => !nemesis.some((own) => own === kind)),

@@ -30,7 +30,9 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
   const chosen = search.challenge;
   const { seed, result, options, logs, demands } = played;
   const command = commandWith(flags);
-  const challenge = chosen && { id: chosen.id, changed: chosen.changed };
+  const challenge = chosen
+    ? { id: chosen.id, changed: chosen.changed }
+    : undefined;
   return {
     result,
     options,
@@ -44,10 +46,10 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
     args: commandWith(flags, "sim"),
     searched,
     observe,
-    holdMs: createInputDelays({ ...withScript(options), pace: USUAL_PACE }),
-    async play(options, machine, onStart) {
+    holdMs: createInputDelays({ ...asScripted(options), pace: USUAL_PACE }),
+    async play(repeatOptions, machine, onStart) {
       const repeat = await playRun(
-        withScript(options),
+        asScripted(repeatOptions),
         demands,
         machine,
         onStart,
@@ -66,7 +68,7 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
  * Asserts that a run has a script, which lists its requests and faults. Each run of a
  * program has one. Runs of the simulator don't, but they are repeated through `observe`.
  */
-function withScript(options: TestOptions): ScriptedRun {
+function asScripted(options: TestOptions): ScriptedRun {
   return options as ScriptedRun;
 }
 

@@ -93,9 +93,10 @@ function explainClusters(
   // "problem" already says how to finish, and the nodes would refuse a
   // different value.
   if (isRecovering) return clusters.map(describeCluster);
-  const [first, second] = clusters;
-  if (!second && canServe) return [];
-  if (!second && !first.serves) {
+  const [first] = clusters;
+  const isSplit = clusters.length > 1;
+  if (!isSplit && canServe) return [];
+  if (!isSplit && !first.serves) {
     const { size } = new Set(nodes.map(({ id }) => id));
     return [describeCluster(first), ...explainElection(first, size)];
   }

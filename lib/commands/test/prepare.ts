@@ -2,7 +2,7 @@
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { findApplicableLimits } from "../../tools/diagnosis/analysis/summarize.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
-import { lackOfNative } from "../../tools/process/native/open.ts";
+import { type Lack, lackOfNative } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { startInvocation } from "../../tools/report/invocation.ts";
 import { system } from "../../tools/system/system.ts";
@@ -48,8 +48,12 @@ export async function prepareTest(
   }
   const samples = readRequestedSamples(typed);
   const hasChosenTime = values["real-time"] || values["virtual-time"];
-  const triesVirtualTime = round !== undefined && !hasChosenTime &&
-    await announceVirtualTime(bin, workshop);
+  const prefersVirtualTime = round !== undefined && !hasChosenTime;
+  const lack = prefersVirtualTime
+    ? await findLackOfVirtualTime(bin)
+    : undefined;
+  if (prefersVirtualTime) workshop.warn(describeTimeOfWatch(lack));
+  const triesVirtualTime = prefersVirtualTime && lack === undefined;
   const request = triesVirtualTime
     ? withFlags(TEST, typed, ["--virtual-time"])
     : typed;
@@ -70,6 +74,7 @@ export async function prepareTest(
     stopsIfMalformed: round !== undefined,
   };
   checkPauseIsPossible(test);
+  const testName = challenge?.id ?? test.workload;
   return {
     options: {
       test,
@@ -82,7 +87,7 @@ export async function prepareTest(
       triesVirtualTime,
     },
     test,
-    name: samples ? "samples" : challenge?.id ?? test.workload,
+    name: samples ? "samples" : testName,
     needs: shareOfMachine(test, challenge),
     processes: test.nodeIds.length,
     count: command.testCount,
@@ -108,19 +113,17 @@ function readCommand(
   return command;
 }
 
-/** Tells the user whether virtual time can run a program on this system, and returns the answer. */
-async function announceVirtualTime(
-  bin: string,
-  { warn }: Workshop,
-): Promise<boolean> {
-  const isPortable = sourceAt(bin)?.compiler.wasmCommand || isWebAssembly(bin);
-  const lack = isPortable ? undefined : await lackOfNative();
-  warn(
-    lack
-      ? describeRealTime(lack)
-      : "running in virtual time. For real time, add --real-time",
-  );
-  return lack === undefined;
+/** Returns the reason why virtual time can't run a program on this system, if there is one. */
+async function findLackOfVirtualTime(bin: string): Promise<Lack | undefined> {
+  const compilesToWasm = sourceAt(bin)?.compiler.wasmCommand !== undefined;
+  if (compilesToWasm || isWebAssembly(bin)) return undefined;
+  return await lackOfNative();
+}
+
+function describeTimeOfWatch(lack: Lack | undefined): string {
+  return lack
+    ? describeRealTime(lack)
+    : "running in virtual time. For real time, add --real-time";
 }
 
 /** Builds the source, if there is one. If virtual time can't run the result, the test uses real time. */
@@ -192,12 +195,13 @@ function describeDefaultWorkload(
   { options: { workload, args: programArgs } }: TestCommand,
   args: readonly string[],
 ): string {
-  const id = programArgs.find((word) => CHALLENGES.has(word)) ?? "";
-  const index = id === "" ? -1 : args.lastIndexOf(id);
+  const usualAdvice =
+    `the workload is ${workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`;
+  const id = programArgs.find((word) => CHALLENGES.has(word));
+  if (id === undefined) return usualAdvice;
+  const index = args.lastIndexOf(id);
   const isBeforeDashes = index !== -1 && index < endOfOptions(args);
-  if (!isBeforeDashes) {
-    return `the workload is ${workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`;
-  }
+  if (!isBeforeDashes) return usualAdvice;
   const meant = [id, ...args.toSpliced(index, 1)].map(quoted).join(" ");
   return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${workload}. For challenge ${id}, run: gyre test ${meant}`;
 }

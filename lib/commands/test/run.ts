@@ -75,9 +75,8 @@ export async function runTest(
   const hasLimits =
     findApplicableLimits(grading.challenge, options) !== undefined;
   // If the machine is busy before or after a run, that may explain a missed limit.
-  const measureIsFree = async () =>
-    hasLimits && !options.pace && await staysFree();
-  const wasFreeBefore = await measureIsFree();
+  const measuresLoad = hasLimits && !options.pace;
+  const wasFreeBefore = measuresLoad && await staysFree();
   recordFolders(round); // a row may have a thread of its own
   const machine = await openMachine({ ...options, core: context.core });
   const store = createStore(options.workload);
@@ -93,7 +92,7 @@ export async function runTest(
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
   countFrom(result, logs.lines); // makes all times count from the first request
   const durationMs = performance.now() - start;
-  const wasFree = wasFreeBefore && await measureIsFree();
+  const wasFree = wasFreeBefore && await staysFree();
   const run: ShownRun = {
     ...waysToRepeat(graded, options, result),
     result,
@@ -160,7 +159,7 @@ function waysToRepeat(
   "args" | "repeat" | "shortRepeat" | "sim" | "isWatched" | "play"
 > {
   const { seed } = options;
-  const date = options.pace && options.date;
+  const date = options.pace ? options.date : undefined;
   const again = `test ${withSeed(args, { seed, date })}`;
   return {
     args: again,
@@ -168,9 +167,9 @@ function waysToRepeat(
     shortRepeat: describeRepeat(seed, date),
     sim: canShrink(result, options) ? sim : undefined,
     isWatched: round !== undefined,
-    play(options, machine, onStart) {
+    play(repeatOptions, machine, onStart) {
       const failFast = result.stoppedEarly ?? false;
-      const test = new TestRun({ ...options, failFast }, machine, {
+      const test = new TestRun({ ...repeatOptions, failFast }, machine, {
         print() {},
       });
       onStart(test);

@@ -30,6 +30,11 @@ export function isChallengeWord(word: string): boolean {
   return word === "all" || CHALLENGE.test(word);
 }
 
+/** Whether a word is a challenge id without a letter, such as "1". */
+function isBareNumber(word: string): boolean {
+  return /^\d$/.test(word);
+}
+
 /**
  * Reads a command line with at most one challenge, which may come before or
  * after the options. With `-w`, an ambiguous word goes to the program, as it
@@ -46,15 +51,14 @@ export function singleRequest<T extends Flags>(
   const [word = "", ...positionals] = parsed.positionals;
   const id = word.toLowerCase();
   const isFirst = args[0] === word;
-  const isBareNumber = word.length === 1;
   let isChallenge: boolean;
   if (parsed.given.includes("workload")) {
     // "3c -w broadcast" and "1 -w echo" name a challenge, but "1 -w kafka" doesn't.
     const fitsWorkload = workloadOf(id) === commonValues(parsed).workload;
     isChallenge = isFirst && CHALLENGES.has(id) &&
-      (!isBareNumber || fitsWorkload);
+      (!isBareNumber(word) || fitsWorkload);
   } else {
-    const goesToProgram = passesNumbersOn && isBareNumber && !isFirst;
+    const goesToProgram = passesNumbersOn && isBareNumber(word) && !isFirst;
     isChallenge = CHALLENGE.test(word) && !goesToProgram;
   }
   return isChallenge
@@ -80,9 +84,11 @@ export function misplacedChallenge<T extends Flags>(
   const leadingCount = leadingChallenges(parsed, args).length;
   return parsed.positionals.find((word, index) => {
     if (index < leadingCount || !selectsChallenges(parsed, word)) return false;
-    // The first positional does run as a challenge, and a bare number is a likely argument.
-    const isLateId = index > 0 && word.length > 1 && CHALLENGES.has(word);
-    return word === "all" || isLateId;
+    if (word === "all") return true;
+    // The first positional runs as a challenge, even after the options.
+    if (index === 0) return false;
+    // A bare number is probably meant for the program.
+    return !isBareNumber(word) && CHALLENGES.has(word);
   });
 }
 
@@ -107,9 +113,8 @@ function selectsChallenges<T extends Flags>(
   word: string,
 ): boolean {
   const hasWorkload = given.includes("workload");
-  return word === "all"
-    ? !hasWorkload
-    : CHALLENGE.test(word) && (word.length > 1 || !hasWorkload);
+  if (word === "all" || isBareNumber(word)) return !hasWorkload;
+  return CHALLENGE.test(word);
 }
 
 /** Returns the request for one of several challenges before the options. */
@@ -133,16 +138,16 @@ export type Start = Partial<Pick<NodeCommand, "args" | "env">>;
 export function withProgram<T extends Flags>(
   request: Request<T>,
   bin: string,
-  start: Start = {},
+  { args: usualArgs = [], env: usualEnv = {} }: Start = {},
 ): Request<T> {
   const { parsed, args } = request;
   if (!parsed.given.includes("bin")) return request;
   const { env: ownEnv = [] } = commonValues(parsed);
   const ownNames = new Set(ownEnv.map(([name]) => name));
-  const addedEnv = Object.entries(start.env ?? {})
+  const addedEnv = Object.entries(usualEnv)
     .filter(([name]) => !ownNames.has(name));
   const hasArguments = parsed.positionals.length + parsed.rest.length > 0;
-  const rest = hasArguments ? parsed.rest : [...start.args ?? []];
+  const rest = hasArguments ? parsed.rest : [...usualArgs];
   return {
     ...request,
     parsed: {
@@ -187,14 +192,16 @@ export function withFlags<T extends Flags>(
 
 /** Whether an argument is a flag whose value is the next argument. */
 export function takesValue(flags: Flags, arg: string | undefined): boolean {
-  return Object.entries(flags).some(([name, { value, short }]) =>
-    value !== undefined && (arg === `--${name}` || arg === `-${short}`)
-  );
+  return Object.entries(flags).some(([name, { value, short }]) => {
+    const isShortForm = short !== undefined && arg === `-${short}`;
+    return value !== undefined && (arg === `--${name}` || isShortForm);
+  });
 }
 
 /** Returns the position of `--`, or else the number of arguments. */
 export function endOfOptions(args: readonly string[]): number {
-  return [...args, "--"].indexOf("--");
+  const index = args.indexOf("--");
+  return index === -1 ? args.length : index;
 }
 
 /** Adds arguments before those for the program. */

@@ -23,10 +23,11 @@ export function withNodeAsBin<T extends Flags>(
   // Only `gyre test` takes a list.
   if (typeof names !== "object") return args;
   const hasBin = parsed.given.includes("bin");
-  // A command line for Maelstrom has --bin. There, a name with a dot is a host, not a file.
-  const mayBeAnyPath = names.length === 1 && !hasBin;
+  // With --bin or several names, the command line may be written for Maelstrom,
+  // where a name with a dot is a host. Then only a source file's name counts as a file.
+  const mayNameHosts = hasBin || names.length !== 1;
   const [file, second] = names.filter((name) =>
-    hasSourceName(name) || (mayBeAnyPath && looksLikePath(name))
+    hasSourceName(name) || (!mayNameHosts && looksLikePath(name))
   );
   if (file === undefined) return args;
   const flag = parsed.labels["node"]; // as typed: -n or --node

@@ -64,9 +64,9 @@ export async function runWithVerdict<T extends Flags, Options>(
         status.end();
         opening = printOpening(verdict, output);
       },
-      stored(result) {
+      stored(verdict) {
         // Until the opening is printed, `attempt` may still withdraw the verdict.
-        if (opening) report(result);
+        if (opening) report(verdict);
       },
     })
   ).finally(() => status.end());

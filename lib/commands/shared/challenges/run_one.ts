@@ -78,8 +78,9 @@ export async function runAndPrint<T extends Flags, Options>(
 ): Promise<
   { result: TaskResult<Options>; finding: CommandResult | undefined }
 > {
-  const { task = prepared, finding } =
-    await command.search?.(prepared, workshop, output) ?? {};
+  const searched = await command.search?.(prepared, workshop, output);
+  const task = searched?.task ?? prepared;
+  const finding = searched?.finding;
   const isScreenTaken = finding !== undefined && output.rows !== undefined;
   const abridge = (result: CommandResult) =>
     isScreenTaken ? abridgeBelow(finding, result) : undefined;
@@ -122,8 +123,9 @@ async function prepare<T extends Flags, Options>(
   const { warn } = workshop;
   const { bin = "", save: isSaving } = commonValues(parsed);
   const typed = singleRequest(parsed, args, passesNumbersOn);
-  const id = typed.challenge ?? "";
-  const savedOptions = savedFlags(line, parsed, saved.entries.get(id));
+  const id = typed.challenge;
+  const savedEntry = id === undefined ? undefined : saved.entries.get(id);
+  const savedOptions = savedFlags(line, parsed, savedEntry);
   const request = withFlags(line, typed, savedOptions);
   const prepareWith = async (program: string, start?: Start) => {
     const complete = withProgram(request, program, start);
@@ -134,17 +136,16 @@ async function prepare<T extends Flags, Options>(
     }
     return task;
   };
-  const entry = programs.get(id);
-  if (entry || savedOptions.length > 0) {
-    const program = entry?.bin ?? bin;
+  const savedProgram = id === undefined ? undefined : programs.get(id);
+  if (savedProgram || savedOptions.length > 0) {
     const text = describeProgram({
-      program,
-      saved: entry,
+      program: savedProgram?.bin ?? bin,
+      saved: savedProgram,
       options: savedOptions,
     });
     warn(`with ${saved.path}, challenge ${id} is ${text}`);
   }
-  return entry
-    ? await prepareWith(entry.bin, entry)
-    : await withProgramFor(typed.challenge, bin, prepareWith, warn);
+  return savedProgram
+    ? await prepareWith(savedProgram.bin, savedProgram)
+    : await withProgramFor(id, bin, prepareWith, warn);
 }

@@ -81,9 +81,11 @@ function findLoadError(command: NodeCommand): Promise<string | undefined> {
         timeout: LOAD_MS,
         killSignal: "SIGKILL",
       },
-      (error, _, stderr) =>
+      (error, _, stderr) => {
         // Only the timeout kills the program, which has loaded by then.
-        resolve(error?.code && !error.killed ? stderr.trim() : undefined),
+        const hasFailed = Boolean(error?.code) && !error?.killed;
+        resolve(hasFailed ? stderr.trim() : undefined);
+      },
     )
   ).finally(() => removeRunFolder(folder));
 }

@@ -24,7 +24,7 @@ import {
 import { placeLines } from "../../../tools/report/terminal/details.ts";
 import type { Output } from "./command.ts";
 
-/** A test is stored only after its opening is printed. Until then, this place reserves the rows for the real one. */
+/** A stand-in for the directory of a run that isn't stored yet, so that the opening leaves rows for it. */
 const EXPECTED_PLACE = { directory: "store/latest", files: undefined };
 
 /** Returns the verdict and its evidence, which precede the story. */
@@ -49,7 +49,7 @@ export function openingRows(
   const room = rows - rowsOf(shortDetails(result, style), style);
   if (rowsOf(whole, style) <= room) return whole;
 
-  // However many hints a pass has, it says what it did not check.
+  // Always keep the lines that say what Gyre did not check, and cut the others.
   const unchecked = layOut(statements.filter(isUnchecked));
   const others = layOut(statements.filter((line) => !isUnchecked(line)));
   const kept = firstLines(
@@ -91,7 +91,9 @@ export function restWithin(
  */
 function shortDetails(result: CommandResult, style: Style): string[] {
   const expected = result.kind === "run" ? EXPECTED_PLACE : undefined;
-  const { stored = expected, repeat } = runOf(result) ?? {};
+  const run = runOf(result);
+  const stored = run?.stored ?? expected;
+  const repeat = run?.repeat;
   const lines = placeLines(stored, repeat);
   const hasWrappedLine = rowsOf(lines, style) > lines.length;
   if (!hasWrappedLine || !stored) return lines;

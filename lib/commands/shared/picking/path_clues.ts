@@ -128,16 +128,18 @@ export function readPathClues(path: string, folder: string): PathClues {
   const parts = namedParts(matches, number ?? "");
   const series = findSeries(lastSegmentWithDigit(text));
   const ids = series ?? partsOfChallenge(number, [digits, ...parts ?? []]);
-  const numbers = series?.map(challengeNumber) ??
-    (number === undefined ? [] : [number, ...workloads]);
+  const ownNumbers = number === undefined ? [] : [number, ...workloads];
+  const numbers = series ? series.map(challengeNumber) : ownNumbers;
 
   const name = lastSegment(text);
   const lacksClue = !hasClue(name);
   const isTool = TOOL.test(whole);
+  const expectedWorkloads = series ? numbers : [number];
   const hasOtherWorkload = OTHER_WORKLOAD.test(whole) ||
-    workloads.some((own) => series ? !numbers.includes(own) : own !== number);
+    workloads.some((workload) => !expectedWorkloads.includes(workload));
   const hasUnknownParts = parts !== undefined && ids.length === 0;
-  const isPosition = Number(digits) <= MAX_POSITION && digits !== number;
+  const isPosition = digits !== undefined && digits !== number &&
+    Number(digits) <= MAX_POSITION;
   return {
     numbers,
     ids,
@@ -195,6 +197,12 @@ function lastSegmentWithDigit(text: string): string {
   return text.split(" / ").findLast((segment) => /\d/.test(segment)) ?? "";
 }
 
+/** Returns the segments before the one at `offset`, with their last slash. The first segment has the parent "". */
+function parentAt(text: string, offset: number): string {
+  const slash = text.lastIndexOf("/", offset);
+  return slash === -1 ? "" : text.slice(0, slash + 1);
+}
+
 function hasClue(name: string): boolean {
   const { digits, letters, title, workloads } = findMatches(name);
   if (digits || letters || title) return true;
@@ -217,15 +225,15 @@ function findMatches(text: string): Matches {
   const last = [...text.matchAll(NUMBER)].at(-1);
   const [, leadingDigits, leadingLetters, innerDigit, innerLetters] = last ??
     [];
-  const [, titled] = TITLES.find(([words]) => words.test(text)) ?? [];
+  const [, idsOfTitle] = TITLES.find(([words]) => words.test(text)) ?? [];
   return {
     digits: leadingDigits ?? innerDigit,
     letters: leadingLetters ?? innerLetters ?? LAST_LETTER.exec(text)?.[1],
-    numberedIn: last && text.slice(0, text.lastIndexOf("/", last.index) + 1),
+    numberedIn: last ? parentAt(text, last.index) : undefined,
     workloads: Object.entries(WORKLOADS)
       .filter(([, words]) => words.test(text))
       .map(([number]) => number),
-    title: titled?.split(" "),
+    title: idsOfTitle?.split(" "),
   };
 }
 

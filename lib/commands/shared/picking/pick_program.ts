@@ -120,11 +120,11 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
     winsTies,
     (file) => isOriginal(file, ofThisPart),
   ]);
-  const earlier = trusted.some(isExact)
+  const earlierPart = trusted.some(isExact)
     ? undefined
     : findEarlierPart(id, files);
-  if (earlier !== undefined) {
-    const ofEarlierPart = files.filter(({ ids }) => ids.includes(earlier));
+  if (earlierPart !== undefined) {
+    const ofEarlierPart = files.filter(({ ids }) => ids.includes(earlierPart));
     return undecided([...best, ...ofEarlierPart]);
   }
   return { ...undecided(best), program: onlyItem(best)?.path };
@@ -173,9 +173,9 @@ function findEarlierPart(
 }
 
 /**
- * Whether a file is preferred when several fit equally well. Builds and TypeScript
- * files lose such ties. Of the programs that a manifest declares, only those in
- * JavaScript win, so a JVM project loses too.
+ * Whether a file is preferred when several fit equally well. A build never is. A
+ * program that a manifest declares is preferred only if it is JavaScript. Any other
+ * file is preferred unless it is TypeScript.
  */
 export function winsTies({ path, isDeclared, alias }: Found): boolean {
   if (alias) return false;

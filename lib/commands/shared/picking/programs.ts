@@ -76,6 +76,7 @@ async function withDefaultOrNamed<Task>(
   const { bin, files } = folder;
   const { program, candidates } = pickNamed(id, files);
   const programCount = files.filter(isProgram).length;
+  const hasAlternatives = candidates.length > 0 || programCount > 0;
   if (mayHaveDefaultProgram(folder, candidates)) {
     try {
       const task = await prepare(bin);
@@ -87,8 +88,8 @@ async function withDefaultOrNamed<Task>(
       }
       return task;
     } catch (error) {
-      const hasChoice = candidates.length + programCount > 0;
-      if (!(error instanceof NotOneProgram && hasChoice)) throw error;
+      // If the folder has no default program, the files' names decide below.
+      if (!(error instanceof NotOneProgram && hasAlternatives)) throw error;
     }
   }
   if (program === undefined) {
@@ -157,7 +158,7 @@ function pickWithoutChallenge(
   const runnable = files.filter(isRunnable);
   if (runnable.length === 0) return bin;
   const only = onlyItem(runnable);
-  const isTrusted = only && !only.isTool && !only.isDoubtful;
+  const isTrusted = only !== undefined && !only.isTool && !only.isDoubtful;
   const program = isTrusted ? only : findMainProgram(files);
   if (!program) {
     const advice = adviceOn(runnable.map(({ path }) => path));
@@ -207,9 +208,9 @@ export async function programsFor(
     preferNewerSource(program, bin, warn)
   );
   return {
-    picks: [...picks.values()].map((picked) => ({
+    picks: [...picks.values()].map(({ program, ...picked }) => ({
       ...picked,
-      program: picked.program && newest(picked.program),
+      program: program ? newest(program) : program,
     })),
     others: findUnused(picks, named, folder),
   };

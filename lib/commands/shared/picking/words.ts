@@ -22,8 +22,9 @@ export interface ChosenProgram {
 export function describeProgram(
   { program = "", stated, saved, options = [] }: ChosenProgram,
 ): string {
-  const { args = [], env = {} } = stated ?? saved ?? {};
-  const variables = Object.entries(env)
+  const start = stated ?? saved;
+  const args = start?.args ?? [];
+  const variables = Object.entries(start?.env ?? {})
     .map(([name, value = ""]) => `${name}=${quoted(value)}`);
   const words = [...variables, program, ...args.map(quoted)];
   if (stated) words.push(`(${stated.origin.file}:${stated.origin.line})`);

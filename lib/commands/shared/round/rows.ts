@@ -16,7 +16,8 @@ export async function searchRows<Options>(
   for (const row of rows) {
     if (signal.aborted || rows.some(({ finding }) => finding)) return;
     const task = tasks.get(row);
-    const searched = task && await search(task);
+    if (task === undefined) continue;
+    const searched = await search(task);
     if (searched === undefined) continue;
     tasks.set(row, searched.task);
     row.finding = searched.finding;

@@ -26,7 +26,8 @@ export function measureScreen(): Screen | undefined {
 /** Returns the rows that a verdict may take, or `undefined` in a file or a pipe. */
 export function rowsForVerdict(tableRows: number): number | undefined {
   const screen = measureScreen();
-  return screen && Math.max(MIN_ROWS, screen.rows - END_ROWS - tableRows);
+  if (!screen) return undefined;
+  return Math.max(MIN_ROWS, screen.rows - END_ROWS - tableRows);
 }
 
 /** Clears the screen, but not the terminal's scrollback. */

@@ -21,7 +21,8 @@ const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
 
 /**
  * The flags that an entry may have. They say what is tested. The "neutral" flags, such
- * as `--seed` and `--virtual-time`, concern only one run or one machine.
+ * as `--seed` and `--virtual-time`, concern only one run or one machine. The exception
+ * is `--strict`, which decides what passes.
  */
 export const SAVED_FLAGS: readonly string[] = Object.entries(FLAGS)
   .filter(([name, { traits = [] }]) =>
@@ -92,8 +93,8 @@ function readEntry(keys: readonly string[], value: unknown): Entry {
     throw wrongType([...keys, "bin"], 'a path, such as "cmd/echo"', bin);
   }
   if (!Array.isArray(args) || !args.every(isText)) {
-    const kind = 'a list of strings, such as ["--mode", "2"]';
-    throw wrongType([...keys, "args"], kind, args);
+    const expected = 'a list of strings, such as ["--mode", "2"]';
+    throw wrongType([...keys, "args"], expected, args);
   }
   checkOptions([...keys, "options"], options);
   checkVariables([...keys, "env"], env);
@@ -115,9 +116,9 @@ function checkOptions(keys: readonly string[], value: unknown): void {
     );
   }
   checkKeys(keys, options, SAVED_FLAGS);
-  for (const [name, value] of Object.entries(options)) {
+  for (const [name, option] of Object.entries(options)) {
     const flag = FLAGS[name];
-    if (flag) checkOption([...keys, name], flag, value);
+    if (flag) checkOption([...keys, name], flag, option);
   }
 }
 
@@ -185,11 +186,11 @@ function checkKeys(
 
 function wrongType(
   keys: readonly string[],
-  kind: string,
+  expected: string,
   value: unknown,
 ): Mistake {
   const found = value === undefined
     ? "but is missing"
     : `not ${JSON.stringify(value).slice(0, MAX_QUOTED)}`;
-  return new Mistake(keys, `must be ${kind}, ${found}`);
+  return new Mistake(keys, `must be ${expected}, ${found}`);
 }

@@ -80,7 +80,9 @@ function programPath(folder: string, bin: string): string {
   // The file may come from Windows.
   const name = hasAny(folder, [bin]) ? bin : bin.replaceAll("\\", "/");
   const path = join(folder, name);
-  return path.startsWith("..") ? relative(".", path) || "." : path;
+  if (!path.startsWith("..")) return path;
+  // A path through a parent folder may lead back here, as ../solutions/echo does.
+  return relative(".", path) || ".";
 }
 
 /**
@@ -120,11 +122,16 @@ function renderWithEntries(
 
 /** Makes an entry's paths independent of the place of its folder, and of the system. */
 function makePortable(entry: Entry, folder: string): Entry {
-  const isElsewhere = isAbsolute(entry.bin) && !isInside(folder, entry.bin);
-  const bin = isElsewhere
-    ? entry.bin
-    : relative(folder, entry.bin).replaceAll(sep, "/") || ".";
-  return { ...relocate(entry, folder, ROOT), bin };
+  return {
+    ...relocate(entry, folder, ROOT),
+    bin: makeBinPortable(entry.bin, folder),
+  };
+}
+
+function makeBinPortable(bin: string, folder: string): string {
+  const isElsewhere = isAbsolute(bin) && !isInside(folder, bin);
+  if (isElsewhere) return bin;
+  return relative(folder, bin).replaceAll(sep, "/") || ".";
 }
 
 /** Replaces a folder in all paths of an entry. */

@@ -44,7 +44,7 @@ export function locateSaved(
   let ignored: IgnoredFile | undefined;
   for (const folder of [...named, ...parentFolders()]) {
     const path = join(folder, FILE_NAME);
-    if (!has(folder, FILE_NAME)) {
+    if (!hasEntry(folder, FILE_NAME)) {
       ignored ??= findMisnamed(folder);
       continue;
     }
@@ -65,13 +65,17 @@ export function describeIgnored({ path, reason }: IgnoredFile): string {
 /** Returns the folders above the working directory, up to the repository's root. Outside a repository, there are none. */
 function parentFolders(): string[] {
   const ancestors = orElse(() => ancestorsOf("."), []);
-  const root = ancestors.findIndex((folder) => has(folder, ".git"));
-  return ancestors.slice(1, root + 1).map((folder) => relative(".", folder));
+  const rootIndex = ancestors.findIndex((folder) => hasEntry(folder, ".git"));
+  if (rootIndex === -1) return [];
+  // The first ancestor is the working directory itself.
+  return ancestors.slice(1, rootIndex + 1).map((folder) =>
+    relative(".", folder)
+  );
 }
 
 function findMisnamed(folder: string): IgnoredFile | undefined {
-  const path = pathsIn(folder).find((path) =>
-    SIMILAR_NAME.test(basename(path))
+  const path = pathsIn(folder).find((file) =>
+    SIMILAR_NAME.test(basename(file))
   );
   return path === undefined ? undefined : { path, reason: "misnamed" };
 }
@@ -87,6 +91,6 @@ function isOwnedBy(userId: number | undefined, path: string): boolean {
   return orElse(ownsLinkAndFile, false);
 }
 
-function has(folder: string, name: string): boolean {
+function hasEntry(folder: string, name: string): boolean {
   return orElse(() => hasAny(folder, [name]), false);
 }

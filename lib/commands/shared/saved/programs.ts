@@ -12,7 +12,7 @@ import type { Entry } from "./entry.ts";
 import type { SavedFile } from "./file.ts";
 
 /** Matches a file at the top of a project or of its `src/`, such as "src/main.rs". An entry for the project covers it. */
-const MAIN_FILE = /^(src[/\\])?[^/\\]+\.\w+$/;
+const TOP_LEVEL_FILE = /^(src[/\\])?[^/\\]+\.\w+$/;
 
 /**
  * Returns the entries whose programs apply. `--bin` overrides an entry unless it
@@ -60,7 +60,7 @@ export function unsavedPrograms(
 ): NamedFile[] {
   const isSaved = (path: string) =>
     [...entries.values()].some(({ bin }) =>
-      isInside(path, bin) || MAIN_FILE.test(relative(bin, path))
+      isInside(path, bin) || TOP_LEVEL_FILE.test(relative(bin, path))
     );
   return namedFilesIn(folder).filter((file) =>
     isRunnable(file) && !file.isTool && !file.ignoresInput &&

@@ -7,7 +7,7 @@ import {
   describeJsonError,
   lineNumberAt,
 } from "../copied/json_words.ts";
-import { scanWholeJson } from "../copied/scan_json.ts";
+import { type JsonError, scanWholeJson } from "../copied/scan_json.ts";
 
 /**
  * Returns a text as valid JSON, after undoing the damage that is safe to undo.
@@ -16,23 +16,15 @@ import { scanWholeJson } from "../copied/scan_json.ts";
  */
 export function repairJson(path: string, text: string): string {
   const { json, repairs, error } = scanWholeJson(text);
-  if (error) {
-    const line = lineNumberAt(text, error.offset);
-    const problem = describeJsonError(text, error);
-    const rule = brokenRule(text, error);
-    const advice = rule ? `. ${rule}` : "";
-    throw new UsageError(
-      `${path} is not valid JSON in line ${line}: ${problem}${advice}`,
-    );
-  }
+  if (error) throw syntaxError(path, text, error);
   // An editor that has put curly quotes or odd spaces between the strings may have put them inside, too.
-  const suspect = oddCharacters(json).find(({ kind }) =>
-    kind === "undecodable" || repairs.has(kind)
+  const suspect = oddCharacters(json).find((odd) =>
+    odd.kind === "undecodable" || repairs.has(odd.kind)
   );
   if (suspect === undefined) return json;
   const { character, kind } = suspect;
   // The repair has removed the line breaks, but has left each string as it was.
-  const content = stringsIn(json).find((text) => text.includes(character));
+  const content = stringsIn(json).find((string) => string.includes(character));
   const line = lineNumberAt(text, text.indexOf(content ?? character));
   const name = describeCharacter(character);
   const advice = kind === "undecodable"
@@ -40,6 +32,16 @@ export function repairJson(path: string, text: string): string {
     : "The file has such characters between its strings, too. Retype those that you don't mean";
   throw new UsageError(
     `${path} has ${name} inside a string in line ${line}. ${advice}`,
+  );
+}
+
+function syntaxError(path: string, text: string, error: JsonError): UsageError {
+  const line = lineNumberAt(text, error.offset);
+  const problem = describeJsonError(text, error);
+  const rule = brokenRule(text, error);
+  const advice = rule ? `. ${rule}` : "";
+  return new UsageError(
+    `${path} is not valid JSON in line ${line}: ${problem}${advice}`,
   );
 }
 

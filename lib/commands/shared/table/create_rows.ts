@@ -24,9 +24,10 @@ export async function createRows<T extends Flags>(
     line.name,
     hasSaved,
   );
+  const picksById = new Map(unsaved.map((id, index) => [id, picks[index]]));
   const rows = ids.map((id): Row => {
     const options = savedFlags(line, parsed, file.entries.get(id));
-    const picked = picks[unsaved.indexOf(id)];
+    const picked = picksById.get(id);
     if (picked) return { ...createRow(id, picked, named), options };
     const saved = programs.get(id);
     return { id, program: saved?.bin, saved, options };

@@ -67,13 +67,7 @@ export function tableDetails(
   if (storeDetails === undefined) return complete;
 
   const shown = chooseSections(sections);
-  const shownInFull = shown.filter(({ text }) => omitMiddle(text) === text)
-    .flatMap((section) => section.rows);
-  const hidden = withLabels(rows, columns).filter(({ row, label }) => {
-    if (row.isPrinted || shownInFull.includes(row)) return false;
-    const isCut = label.length + summaryOfRow(row).length > columns;
-    return isCut || describeRow(row, gyre).length > 0;
-  }).map(({ row }) => row);
+  const hidden = findAbridgedRows(rows, shown, gyre, columns);
   const lines = shown.map((section) =>
     formatSection({ ...section, text: omitMiddle(section.text) })
   );
@@ -85,6 +79,22 @@ export function tableDetails(
     lines: [...lines, "", ...closingLines(hidden, command)],
     isShort: true,
   };
+}
+
+/** Returns the rows whose summary or details don't appear in full, if only the sections `shown` are printed. */
+function findAbridgedRows(
+  rows: readonly EndedRow[],
+  shown: readonly Section[],
+  gyre: string | undefined,
+  columns: number,
+): EndedRow[] {
+  const shownInFull = shown.filter(({ text }) => omitMiddle(text) === text)
+    .flatMap((section) => section.rows);
+  return withLabels(rows, columns).filter(({ row, label }) => {
+    if (row.isPrinted || shownInFull.includes(row)) return false;
+    const isCut = label.length + summaryOfRow(row).length > columns;
+    return isCut || describeRow(row, gyre).length > 0;
+  }).map(({ row }) => row);
 }
 
 /** Returns the details of one row, below its id. */
@@ -108,7 +118,7 @@ function createSections(
     .sort((a, b) => rank(a) - rank(b));
   const byText = groupBy(ordered, (row) => describeRow(row, gyre).join("\n"));
   byText.delete("");
-  return [...byText].map(([text, rows]) => ({ text, rows }));
+  return [...byText].map(([text, group]) => ({ text, rows: group }));
 }
 
 /**
@@ -137,8 +147,8 @@ function formatSection({ text, rows }: Section): string {
 
 /** Shortens a long text to its first and last lines. */
 function omitMiddle(text: string): string {
-  const countExtra = (lines: readonly string[]) =>
-    lines.length - KEPT_LINES.first - KEPT_LINES.last;
+  const countExtra = ({ length }: readonly string[]) =>
+    length - KEPT_LINES.first - KEPT_LINES.last;
   if (countExtra(text.split("\n")) < MIN_OMITTED_LINES) return text;
   // A failure's story often fits without the blank lines between its parts.
   const lines = text.split("\n").filter((line) => line !== "");

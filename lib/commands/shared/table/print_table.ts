@@ -49,7 +49,8 @@ export function printTable<T extends Flags, Options>(
 
   const choices = suggestChoices(values, table, rows, saveCommand);
   // A watch repeats the commands only if one of them is new.
-  const commands = takeNewNotes(round, choices).length > 0 ? choices : [];
+  const newChoices = takeNewNotes(round, choices);
+  const commands = newChoices.length > 0 ? choices : [];
   const layout: TableLayout = {
     gyre,
     paint: paintFor(stdout, env),
@@ -94,7 +95,9 @@ function storeDetails(
   rows: readonly EndedRow[],
   { gyre, round }: { gyre?: string | undefined; round?: Round | undefined },
 ): string | undefined {
-  const path = gyre && saveTable(tableLines(rows, { gyre }));
+  // Without the command that starts Gyre, the user can't be told how to print the file.
+  if (!gyre) return undefined;
+  const path = saveTable(tableLines(rows, { gyre }));
   if (!path) return undefined;
   record(round, { kind: "stored", name: "table", path });
   return `${gyre} show ${quoted(path)}`;

@@ -21,7 +21,7 @@ import type { TableView } from "./table_view.ts";
 /** The services that {@linkcode runRows} needs. */
 export interface RowsContext<Options> extends Pick<Room, "maxJobs" | "signal"> {
   /** Measures the machine. That needs a permission, so it is called only if rows can run side by side. */
-  machine(): Pick<Room, "capacity" | "cores">;
+  measureMachine(): Pick<Room, "capacity" | "cores">;
   command: Pick<ChallengeCommand<Flags, Options>, "run">;
   threads: Pick<RowThreads<Options>, "run" | "end">;
   view: Omit<TableView, "close">;
@@ -71,9 +71,11 @@ export async function runRows<Options>(
   ));
   const jobs = works.flatMap((work) => createJob(work, context) ?? []);
   if (maxJobs > 1 && jobs.length > 1) {
-    const room = { ...context.machine(), maxJobs, signal };
-    await sideBySide(jobs, room, ({ work }) => work.hasShared = true)
-      .finally(() => threads.end());
+    const room = { ...context.measureMachine(), maxJobs, signal };
+    const markShared = ({ work }: RowJob<Options>) => {
+      work.hasShared = true;
+    };
+    await sideBySide(jobs, room, markShared).finally(() => threads.end());
   }
   for (const work of works) {
     if (hasEnded(work.row) || signal.aborted) continue;
@@ -121,7 +123,8 @@ async function runRow<Options>(
     started() {},
   });
   row.mayBeDelayed = work.hasShared && result.retry !== undefined;
-  if (work.hasShared && work.retry) row.unconfirmed = result;
+  const needsRepeatAlone = work.hasShared && work.retry !== undefined;
+  if (needsRepeatAlone) row.unconfirmed = result;
   else settle(row, result, rows);
   view.ended(row);
   onEnded();
@@ -150,7 +153,7 @@ async function runWhilePassing<Options>(
 /** Gives a row its final result. */
 function settle(row: Row, result: CommandResult, rows: readonly Row[]): void {
   const error = comparableError(result);
-  row.sameErrorAs = error && findFirstWithError(error, rows);
+  row.sameErrorAs = error ? findFirstWithError(error, rows) : undefined;
   row.result = result;
   const { grade } = result.ending;
   const isConfirmed = grade !== "valid" && grade !== "interrupted";

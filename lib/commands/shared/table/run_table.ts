@@ -48,6 +48,7 @@ export async function runTable<T extends Flags, Options>(
   workshop: Workshop,
 ): Promise<Grade> {
   const { bin, node = "" } = commonValues(selection.parsed);
+  // `gyre sim` may name a module with `--node` in place of `--bin`.
   const program = bin ?? String(node);
   const { rows, others } = await createRows(
     command.line,
@@ -192,7 +193,10 @@ class TableRun<T extends Flags, Options> {
         view.print(printEnded);
       },
       threads: new RowThreads(command.line.name),
-      machine: () => ({ capacity: measureCapacity(), cores: usableCores() }),
+      measureMachine: () => ({
+        capacity: measureCapacity(),
+        cores: usableCores(),
+      }),
       maxJobs: commonValues(this.#selection.parsed).jobs ?? Infinity,
     });
   }

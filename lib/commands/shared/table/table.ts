@@ -114,17 +114,19 @@ export function formatRowAsJson(row: EndedRow): string {
   const { id, program, result, unconfirmed, candidates } = row;
   const { grade, reservations } = endingOfTest(row);
   const errorLines = result.kind === "error" ? result.error.split("\n") : [];
+  const outcome = resultJson(result) ?? {
+    verdict: row.verdict ?? "unknown",
+    candidates,
+    text: [result.summary, ...resultText(result), ...errorLines],
+  };
+  const unconfirmedRun = unconfirmed ? runOf(unconfirmed) : undefined;
   return stringifyExact({
     challenge: { id },
     program,
     stated: row.stated,
     passed: grade === "valid",
-    ...resultJson(result) ?? {
-      verdict: row.verdict ?? "unknown",
-      candidates,
-      text: [result.summary, ...resultText(result), ...errorLines],
-    },
+    ...outcome,
     reservations,
-    unconfirmed: unconfirmed && runOf(unconfirmed)?.stored?.directory,
+    unconfirmed: unconfirmedRun?.stored?.directory,
   });
 }

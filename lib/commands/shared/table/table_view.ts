@@ -136,7 +136,8 @@ export class LiveTable implements TableView {
       .map(({ row, label }) => this.#formatRow(row, label, width));
     // On a short screen, scroll down as far as the first row without a result.
     const firstOpen = rows.findIndex((row) => !hasEnded(row));
-    const start = Math.max(0, Math.min(firstOpen, lines.length - height));
+    const maxStart = Math.max(0, lines.length - height);
+    const start = firstOpen === -1 ? 0 : Math.min(firstOpen, maxStart);
     this.#replace(lines.slice(start, start + height));
     this.#drawnAt = performance.now();
   }
@@ -150,7 +151,8 @@ export class LiveTable implements TableView {
 
   #describeState(row: Row): string {
     if (hasEnded(row)) return summaryOfRow(row);
-    return this.#texts.get(row) ?? (row.unconfirmed ? WILL_REPEAT : "waiting");
+    const idleText = row.unconfirmed ? WILL_REPEAT : "waiting";
+    return this.#texts.get(row) ?? idleText;
   }
 
   /** Moves the cursor up to the first line of the table, and writes the new lines over the old ones. */

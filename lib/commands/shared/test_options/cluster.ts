@@ -60,14 +60,16 @@ export function parseConcurrency(
   label = "--concurrency",
 ): number {
   const [, digits, suffix] = /^(\d+)(n?)$/.exec(text) ?? [];
+  if (digits === undefined || Number(digits) === 0) {
+    throw new UsageError(
+      `${label} must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
+    );
+  }
   const clients = Number(digits) * (suffix === "n" ? nodeCount : 1);
   if (clients > MAX_CLIENTS) {
     throw new UsageError(
       `${label} must be at most ${MAX_CLIENTS} clients, not ${clients}`,
     );
   }
-  if (clients >= 1) return clients;
-  throw new UsageError(
-    `${label} must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
-  );
+  return clients;
 }

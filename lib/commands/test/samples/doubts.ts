@@ -84,8 +84,10 @@ function findDamage(
   for (const place of places) {
     const { text } = place.line;
     // An exercise could send bad input on purpose, but none that we know does.
-    const flaw = findSyntaxFlaw(text, hasMessages);
-    if (flaw) doubts.push({ ...place, flaw, blamesFile: true });
+    const syntaxFlaw = findSyntaxFlaw(text, hasMessages);
+    if (syntaxFlaw) {
+      doubts.push({ ...place, flaw: syntaxFlaw, blamesFile: true });
+    }
     for (const { character, kind } of oddCharacters(text)) {
       // Outside of JSON, nothing would show that copying has added a space.
       const isHidden = kind !== "quote" && !isJson(text);
@@ -126,7 +128,7 @@ function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
     return isStray ? { kind: "text-among-messages" } : undefined;
   }
   const { error } = scanWholeJson(text);
-  return error && { kind: "broken-json", error };
+  return error ? { kind: "broken-json", error } : undefined;
 }
 
 /** Returns a doubt if a line after a sample is a whole message. A page's footer may have cut it off. */

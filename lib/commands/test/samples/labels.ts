@@ -59,7 +59,7 @@ export function splitAtLabels(line: Line): Line[] {
   const parts = splitIntoParts(text) ?? [];
   const hasLabel = parts.some((part) => !part.startsWith("{"));
   const isJoined = hasLabel && parts.length > 1;
-  return isJoined ? parts.map((text) => ({ ...line, text })) : [line];
+  return isJoined ? parts.map((part) => ({ ...line, text: part })) : [line];
 }
 
 /** Returns the labels and JSON objects of a text, or `undefined` if it has anything else. */

@@ -18,8 +18,9 @@ const BUTTON =
   /^(json|text)? ?(copy( code| to clipboard)?|copied!?)( ?edit)?$/i;
 const FENCE = /^(```|~~~)[^`]*$/;
 
-export function linesIn(text: string, path: string): Line[] {
-  return text.split(/\r\n?|\n/)
+/** Splits the contents of the file at `path` into numbered lines. */
+export function linesIn(contents: string, path: string): Line[] {
+  return contents.split(/\r\n?|\n/)
     .map((text, index) => ({ text, path, number: index + 1 }));
 }
 
@@ -64,7 +65,8 @@ export function opensObject(text: string): boolean {
 }
 
 export function withoutBlankEnd(lines: readonly Line[]): Line[] {
-  return lines.slice(0, lines.findLastIndex(({ text }) => !isBlank(text)) + 1);
+  const lastFilled = lines.findLastIndex(({ text }) => !isBlank(text));
+  return lines.slice(0, lastFilled + 1);
 }
 
 /**

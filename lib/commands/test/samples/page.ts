@@ -55,10 +55,12 @@ class PageReader {
     this.#lines = lines;
     const texts = lines.map(({ text }) => withoutMarkup(text));
     const heading = texts.findIndex((text) => FIRST_HEADING.test(text));
-    this.#position = heading + 1;
+    const hasHeading = heading !== -1;
+    this.#position = hasHeading ? heading + 1 : 0;
     const firstLabel = texts.slice(this.#position)
       .find((text) => INPUT.test(text) || NEXT_HEADING.test(text));
-    this.#isClipped = heading !== -1 && !INPUT.test(firstLabel ?? "");
+    const hasLabels = firstLabel !== undefined && INPUT.test(firstLabel);
+    this.#isClipped = hasHeading && !hasLabels;
   }
 
   read(): CopiedSample[] {
@@ -98,7 +100,8 @@ class PageReader {
       );
     }
     const { name } = this.#title;
-    const isTitle = timeout || !name || HEADING.test(line.text);
+    const isTitle = timeout !== undefined || name === "" ||
+      HEADING.test(line.text);
     const newName = isTitle ? titleIn(text) : "";
     this.#title = { name: newName || name, timeoutMs };
     this.#position++;

@@ -40,7 +40,10 @@ export function restoreMessages(block: readonly Line[]): Restored {
   /** The lines before this index belong to messages that have been restored. */
   let nextIndex = 0;
   for (const [index, line] of block.entries()) {
-    if (index >= nextIndex) nextIndex = index + restoreAt(line, index);
+    if (index >= nextIndex) {
+      const lineCount = restoreAt(line, index);
+      nextIndex = index + lineCount;
+    }
     offset += line.text.length + 1;
   }
   return restored;
@@ -105,7 +108,7 @@ function refuseDamage(lines: readonly Line[], line: Line): void {
   const texts = lines.map(({ text }) => text);
   const joined = scanJson(texts.join(""), 0);
   const isWrapped = !joined.error && isMessage(joined.json) &&
-    scanJson(texts.join("\n"), 0).error;
+    scanJson(texts.join("\n"), 0).error !== undefined;
   // Gyre can't join the lines, because the page may have dropped a space where it wrapped them.
   if (isWrapped) {
     throw mistakeIn(

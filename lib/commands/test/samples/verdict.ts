@@ -71,7 +71,7 @@ export function samplesVerdict(
     skipped: run.skipped,
     hints,
   };
-  const repeat = pace && describeRepeat(seed, date);
+  const repeat = pace ? describeRepeat(seed, date) : undefined;
   return {
     kind: "check",
     ending,
@@ -134,7 +134,7 @@ function toJson(result: Judged): object {
     name: sample.name,
     passed: !facts.difference,
     ...facts,
-    doubt: doubt && describeDoubt(doubt),
+    doubt: doubt ? describeDoubt(doubt) : undefined,
     stdout: lines,
     stderr: log,
   };

@@ -59,10 +59,10 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 export function describeSample(result: Judged, isVerbose: boolean): string[] {
   const { number, difference, doubt, uncompared, unanswered, exit, log } =
     result;
-  const paragraph = (heading: string, lines: readonly string[]) => [
+  const paragraph = (heading: string, body: readonly string[]) => [
     "",
     `Sample ${number}: ${heading}`,
-    ...lines.map((line) => `  ${line}`),
+    ...body.map((line) => `  ${line}`),
   ];
   if (difference) {
     const evidence = evidenceLines(result);

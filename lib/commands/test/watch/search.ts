@@ -67,22 +67,22 @@ export async function searchBriefly(
   const searchOutput = {
     ...output,
     isRow: true, // the test replaces store/latest
-    rows: output.rows && output.rows - VERDICT_ROWS,
+    rows: output.rows ? output.rows - VERDICT_ROWS : undefined,
     label: `Short search of ${name}`,
   };
-  const result = await runWithVerdict(
+  const outcome = await runWithVerdict(
     command,
     search,
     searchOutput,
     abridge,
     report,
   );
-  const hasFinding = isFinding(endingOfProgram(result));
-  if (!hasFinding && result.ending.grade !== "valid") return { task };
-  const { blindSpots = [] } = searchOf(result) ?? {};
+  const hasFinding = isFinding(endingOfProgram(outcome));
+  if (!hasFinding && outcome.ending.grade !== "valid") return { task };
+  const blindSpots = searchOf(outcome)?.blindSpots ?? [];
   return {
     task: { ...task, options: { ...task.options, blindSpots } },
-    finding: hasFinding ? result : undefined,
+    finding: hasFinding ? outcome : undefined,
   };
 }
 

@@ -63,6 +63,7 @@ function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
     }
     if (depth === 0 || SKIPPED.test(entry.name)) return [];
     if (!isFolderLink) return sourcesIn(path, depth - 1, seen);
+    // A broken link resolves to `folder`, so it is skipped like a link to a parent.
     const target = orElse(() => realpathSync(path), folder);
     const isKnown = seen.has(target) || isInside(target, folder);
     if (isKnown || SKIPPED.test(basename(target))) return [];
@@ -80,7 +81,8 @@ function isSource(path: string): boolean {
 
 /**
  * Returns the folder from which a program may import: its repository, its module
- * or workspace, or else the working directory. An installed program has none.
+ * or workspace, or else the working directory. Outside the working directory, the last
+ * resort is the program's own folder. An installed program has none.
  */
 export function projectOf(program: string): string | undefined {
   const isOwn = isInside(".", program);
@@ -92,5 +94,6 @@ export function projectOf(program: string): string | undefined {
   const outermostModule = belowHome.findLast((folder) =>
     hasAny(folder, MANIFESTS)
   );
-  return repository ?? outermostModule ?? (isOwn ? resolve(".") : folders[0]);
+  const fallback = isOwn ? resolve(".") : folders[0];
+  return repository ?? outermostModule ?? fallback;
 }

@@ -33,7 +33,7 @@ export class Sources {
    * @param samples The page or the folder of `--samples`.
    */
   constructor(samples?: string) {
-    this.#samples = samples && resolve(samples);
+    this.#samples = samples ? resolve(samples) : undefined;
     this.#known = this.#list();
   }
 
@@ -62,7 +62,7 @@ export class Sources {
   }
 
   /** Waits until files have changed, and have stopped changing. Returns their paths, or none if `signal` aborts. */
-  async changes(signal: AbortSignal): Promise<string[]> {
+  async waitForChanges(signal: AbortSignal): Promise<string[]> {
     let last = this.#known;
     while (!signal.aborted) {
       const start = performance.now();

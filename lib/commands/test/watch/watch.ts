@@ -134,7 +134,7 @@ class Watch {
   /** Resolves with the changed files. After Enter or Ctrl-C, there are none. */
   #nextChange(): Promise<string[]> {
     this.#wakeUp = new AbortController();
-    return this.#sources.changes(this.#wakeUp.signal);
+    return this.#sources.waitForChanges(this.#wakeUp.signal);
   }
 
   /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */

@@ -32,7 +32,7 @@ export function readBuild(
   return {
     line,
     source: pathFrom(folder, source),
-    output: output && pathFrom(folder, output),
+    output: output ? pathFrom(folder, output) : undefined,
   };
 }
 

@@ -174,7 +174,7 @@ function pickUnstated(
   commands: readonly StatedCommand[],
   byName: Picked,
 ): Picked {
-  const uses = commands.filter(({ program }) => program === byName.program);
+  const uses = commands.filter((command) => command.program === byName.program);
   // A program that always gets arguments or variables probably needs some here, too.
   if (byName.isForAll && uses.length > 0 && !uses.some(isBare)) {
     return { program: undefined, candidates: [] };

@@ -42,9 +42,10 @@ export function* readRecipes(
     // Following such a setting would need a parser for YAML, so give up on the rest of the file.
     if (TASK_SETTING.test(text)) return;
 
-    const [, scriptName, json] = NPM_SCRIPT.exec(text) ?? [];
-    const code = json?.replaceAll('\\"', '"') ??
-      text.replace(COMMAND_PREFIX, "");
+    const [, scriptName, script] = NPM_SCRIPT.exec(text) ?? [];
+    const code = script === undefined
+      ? text.replace(COMMAND_PREFIX, "")
+      : script.replaceAll('\\"', '"');
     // Gyre skips a command that has an unknown variable, so a doubtful line gets one.
     const doubt = doubts.lines.has(number) ? `export MAKE=${UNKNOWN};` : "";
     yield {
@@ -77,7 +78,7 @@ class Variables {
 
   /** Applies a line if it defines a variable, and returns whether it does. */
   applyDefinition(line: string): boolean {
-    const [, isExported, name, operator, text = ""] = DEFINITION.exec(line) ??
+    const [, keyword, name, operator, text = ""] = DEFINITION.exec(line) ??
       [];
     if (name === undefined) return false;
     const withoutComment = text.replace(/ #.*/, "").trim();
@@ -86,6 +87,7 @@ class Variables {
     const isKnown = !this.#values.has(name) && operator !== "!";
     const value = isKnown ? this.expand(unquoted) : UNKNOWN;
     this.#values.set(name, value);
+    const isExported = keyword !== undefined;
     if (isExported) this.exports += `export ${name}="${value}";`;
     return true;
   }
@@ -99,11 +101,18 @@ class Variables {
 
   /** Replaces the references to variables in a text with their values. */
   expand(text: string): string {
-    return limited(text.replace(REFERENCE, (match, make, automatic, just) => {
-      if (match === "$$") return "$";
-      // Make takes a variable that the file doesn't define from the environment.
-      const fallback = make ? `\${${make}}` : UNKNOWN;
-      return this.#values.get(make ?? automatic ?? just.trim()) ?? fallback;
-    }));
+    const expanded = text.replace(
+      REFERENCE,
+      (match, makeName, automaticName, justName) => {
+        if (match === "$$") return "$";
+        if (makeName) {
+          // Make takes a variable that the file doesn't define from the environment.
+          return this.#values.get(makeName) ?? `\${${makeName}}`;
+        }
+        const name = automaticName ?? justName.trim();
+        return this.#values.get(name) ?? UNKNOWN;
+      },
+    );
+    return limited(expanded);
   }
 }

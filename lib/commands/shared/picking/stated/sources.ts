@@ -17,15 +17,15 @@ const { basename, dirname, join, parse } = posix;
 const JVM_OUTPUT = /\/(build\/(install|libs)\/.*|target\/[^/]*\.jar)$/;
 /** Matches JavaScript that is compiled from TypeScript in src/. */
 const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
-/** Matches the end of a path that stands for its whole crate or package. */
-const MAIN_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
+/** Matches the end of a path that stands for its whole crate or package: main.rs, or any Go file. */
+const PACKAGE_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
 
 interface Program {
   /** The path on this machine. */
   realPath: string;
   /** The path below `ROOT`. */
   path: string;
-  /** For the main file of a package or crate: the path of that package. Otherwise, the same as `path`. */
+  /** For a Go file or a crate's main.rs: the path of its package. Otherwise, the same as `path`. */
   packagePath: string;
   /** The name of the binary that Go or Cargo builds from the program. */
   binary: string | undefined;
@@ -43,7 +43,7 @@ export class Sources {
       .filter(({ path }) => isReallyInside(folder, path))
       .map(({ path: realPath }) => {
         const path = join(ROOT, nameIn(folder, realPath));
-        const packagePath = path.replace(MAIN_FILE, "");
+        const packagePath = path.replace(PACKAGE_FILE, "");
         return {
           realPath,
           path,
@@ -74,17 +74,20 @@ export class Sources {
     const direct = this.#programAt(path.replace(JVM_OUTPUT, "")) ??
       this.#programAt(path.replace(TYPESCRIPT_OUTPUT, "/src/$2.ts"));
     if (direct) return direct;
-    // One of Maelstrom's demos, or a script that exists, is none of the programs.
-    if (path.includes("/demo/") || this.textAt(path)) return undefined;
+    // Only a binary is looked up by its name. These files are not built from the repository's programs.
+    const isMaelstromDemo = path.includes("/demo/");
+    const isTextFile = this.textAt(path) !== "";
+    if (isMaelstromDemo || isTextFile) return undefined;
 
     const binaryFolder = dirname(path).replace(/\/target\/.*/, ""); // for Cargo: the crate
-    return this.#findByName(path, [
+    const folders = [
       binaryFolder,
       builds.findLast(isEarlier)?.source,
       step.cwd,
       folderOf(step.file),
       ROOT,
-    ]);
+    ].filter((folder) => folder !== undefined);
+    return this.#findByName(path, folders);
   }
 
   /** Returns the text of a file below `ROOT`, or "" for anything else. */
@@ -96,11 +99,13 @@ export class Sources {
   }
 
   #sourceOfBuild({ source }: BuildCommand, { file }: Step): string | undefined {
-    // A script in a subfolder may expect to run at the top.
-    const atTop = source.replace(folderOf(file), ROOT);
     const program = this.#programAt(source);
-    if (program !== undefined || atTop === ROOT) return program;
-    return this.#programAt(atTop);
+    if (program !== undefined) return program;
+    // A script in a subfolder may expect to run at the top of the repository.
+    const sourceFromTop = source.replace(folderOf(file), ROOT);
+    // A build of "." names no folder that could confirm this guess.
+    if (sourceFromTop === ROOT) return undefined;
+    return this.#programAt(sourceFromTop);
   }
 
   /**
@@ -111,7 +116,7 @@ export class Sources {
    */
   #findByName(
     path: string,
-    folders: readonly (string | undefined)[],
+    folders: readonly string[],
   ): string | undefined {
     const named = this.#programs.filter((program) => {
       const isEndOfPath = program.path !== ROOT &&
@@ -119,8 +124,8 @@ export class Sources {
       return isEndOfPath || program.binary === basename(path);
     });
     for (const folder of folders) {
-      const inside = named.filter(({ path }) =>
-        `${path}/`.startsWith(`${folder}/`)
+      const inside = named.filter((candidate) =>
+        `${candidate.path}/`.startsWith(`${folder}/`)
       );
       const program = onlyItem(inside);
       if (program) return program.realPath;
@@ -130,7 +135,7 @@ export class Sources {
 
   /** Returns the real path of the program at a path, or else of the only program in the same package or crate. */
   #programAt(path: string): string | undefined {
-    const packagePath = path.replace(MAIN_FILE, "");
+    const packagePath = path.replace(PACKAGE_FILE, "");
     const exact = this.#programs.filter((program) => program.path === path);
     const nearby = this.#programs.filter((program) =>
       program.packagePath === packagePath
@@ -150,13 +155,16 @@ export class Sources {
   /** Returns the name in the `[[bin]]` of a file, or that of the crate's package. */
   #nameInCargoToml(packagePath: string): string | undefined {
     const crate = packagePath.replace(/\/src\/.*/, "");
-    const file = packagePath.slice(crate.length + 1) || "src/main.rs";
+    const isWholeCrate = packagePath === crate;
+    const file = isWholeCrate
+      ? "src/main.rs"
+      : packagePath.slice(`${crate}/`.length);
     const tables = readCargoTables(this.textAt(`${crate}/Cargo.toml`));
     const binTable = tables.find(({ header, text }) =>
       header === "[[bin]]" && text.includes(file)
     );
     if (binTable) return binTable.name;
-    if (packagePath !== crate) return undefined;
+    if (!isWholeCrate) return undefined;
     return tables.find(({ header }) => header === "[package]")?.name;
   }
 }

@@ -101,15 +101,20 @@ function findStart(
   const text = sources.textAt(path);
   if (!SHELL_SCRIPT.test(text)) return direct;
 
-  const name = path.slice(ROOT.length + 1);
+  const name = path.slice(`${ROOT}/`.length);
   const commands = readSteps({ name, format: "shell", text })
     .filter(({ words: [program] }) => program !== "set" && program !== "exit");
   const wrapped = onlyItem(commands);
   if (!wrapped) return direct;
-  const programIndex = wrapped.words.findIndex((word) => !LAUNCHER.test(word));
-  const ownWords = wrapped.words.slice(programIndex);
+  const ownWords = dropLaunchers(wrapped.words);
   const passedOn = PASSES_ARGUMENTS.test(text) ? args : [];
   return { ...wrapped, words: [...ownWords, ...passedOn] };
+}
+
+/** Drops the words before a command's program. The last word stays, because a program may be called "node". */
+function dropLaunchers(words: readonly string[]): string[] {
+  const programIndex = words.findIndex((word) => !LAUNCHER.test(word));
+  return programIndex === -1 ? words.slice(-1) : words.slice(programIndex);
 }
 
 /** Returns `undefined` if the test's program is not in the repository. */

@@ -54,9 +54,10 @@ export function readMaelstromTest(
 
   const args = [...positionals, ...testArgs.slice(end + 1)];
   const fitting = partsForOptions(values);
-  const possible = parts.filter((id) =>
-    parts.length === 1 || fitting.includes(id)
-  );
+  // The options matter only if the workload has several parts.
+  const possible = parts.length === 1
+    ? parts
+    : parts.filter((id) => fitting.includes(id));
   if (!isNonEmpty(possible)) return undefined;
   const ids = narrowByNames(possible, label, [file.name, args.join(" "), bin]);
   return { bin, args, ids };
