@@ -72,7 +72,7 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
   const blame = cause ? blameCause(cause, run) : blameByLastMessage(result);
   // The cause's rule says whether the cause matters more than an uncaught
   // error: always, or only if the error was in another node.
-  const outranksError = cause && ALL_RULES[cause.kind].outranksError;
+  const outranksError = cause ? ALL_RULES[cause.kind].outranksError : undefined;
   if (!threadError || outranksError === "always") return blame;
   const { node, atMs } = threadError;
   if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };
@@ -147,8 +147,10 @@ function blameByLastMessage(result: TestResult): Blame | undefined {
   const { looping, stacks, messages, history } = result;
   const last = messages.at(-1);
   const setUpEnds = last && history.length === 0 ? [last.src, last.dest] : [];
-  const node = looping ?? listProblems(result)[0]?.nodes?.[0] ??
-    stacks?.[0]?.node ?? setUpEnds.find((id) => !isClient(id));
+  const nodeInSetUp = setUpEnds.find((id) => !isClient(id));
+  const nodeOfProblem = listProblems(result)[0]?.nodes?.[0];
+  const nodeWithStacks = stacks?.[0]?.node;
+  const node = looping ?? nodeOfProblem ?? nodeWithStacks ?? nodeInSetUp;
   if (node === undefined) return undefined;
   return blameNode(node, last ? last.sentUs / 1000 : 0);
 }
@@ -177,7 +179,8 @@ function filterByBlame(
  */
 function filterByLimits({ limits, traffic }: Summary): Conditions {
   const missed = limits.filter(({ met }) => !met).map(({ figure }) => figure);
-  const { slowest, typical, types: [frequent] = [] } = traffic ?? {};
+  if (traffic === undefined) return {};
+  const { slowest, typical, types: [frequent] } = traffic;
   if (slowest && missed.some((figure) => figure !== "messagesPerOperation")) {
     const { value, startMs, totalMs } = slowest;
     return { value: String(value), toMs: startMs + totalMs };

@@ -122,13 +122,14 @@ export function listCauses(
     const cause = explainRetryLoop(endlessLoop, subject.table);
     return cause ? [cause] : [];
   }
-  const { causes = findProgramCauses(result, subject) } = result;
+  const causes = result.causes ?? findProgramCauses(result, subject);
   // Shrinking removes requests but not background messages, so a short run can
   // look like a storm. Report a storm there only if the run has no verdict.
   const isRatioMeaningful = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
     const { weigh } = ALL_RULES[cause.kind];
-    return weigh ? weigh(cause, subject, { isRatioMeaningful }) ?? [] : cause;
+    if (!weigh) return cause;
+    return weigh(cause, subject, { isRatioMeaningful }) ?? [];
   });
 }
 

@@ -118,8 +118,8 @@ function findLabelled(
   notes: readonly Note[],
   label: Note["label"],
 ): Diagnosis["cause"] {
-  const note = notes.find((note) => note.label === label);
-  return note && { kind: note.kind, text: note.text };
+  const first = notes.find((note) => note.label === label);
+  return first ? { kind: first.kind, text: first.text } : undefined;
 }
 
 function toStoredNote(

@@ -106,7 +106,8 @@ function mergeMarks(
   const message = messageAt(run.table, m);
   const operation = run.table.operationOf(message) ?? run.owners.get(message);
   const labels = collectLabels(message, marks, run);
-  const alike = marks.find(({ alike }) => alike?.length)?.alike ??
+  const markWithAlike = marks.find((given) => given.alike?.length);
+  const alike = markWithAlike?.alike ??
     copiesOf(m).filter((copy) => copy !== m);
   return { m, role, labels, operation: operation?.index, alike };
 }
@@ -120,7 +121,7 @@ function collectLabels(
   marks: NonEmpty<Mark>,
   run: BlamedCase,
 ): Label[] {
-  const givenLabels = marks.flatMap(({ labels }) => labels);
+  const givenLabels = marks.flatMap((given) => given.labels);
   const byText = new Map(givenLabels.map((label) => [label.text, label]));
   const labels = [...labelDefect(message, run), ...byText.values()];
   if (isLost(message)) labels.push(LOST);
@@ -146,8 +147,9 @@ function mayServeOtherRequest(
 }
 
 /** Converts a mark to the form in `results.json`, which omits empty fields. */
-export function storedMark(mark: Mark): StoredMark {
-  const { m, role, labels, operation, alike = [] } = mark;
+export function storedMark(
+  { m, role, labels, operation, alike = [] }: Mark,
+): StoredMark {
   const label = labels.map(({ text }) => text).join(", ") || undefined;
   return { m, role, label, operation, more: alike.length || undefined };
 }
@@ -184,7 +186,7 @@ function labelDefect(message: TracedMessage, subject: BlamedCase): Label[] {
 /** Names the reply to one of the problem's operations. */
 function labelOperation(message: TracedMessage, subject: Subject): Label[] {
   const entry = subject.table.operationOf(message);
-  const isFailed = entry && message.src === entry.node &&
+  const isFailed = entry !== undefined && message.src === entry.node &&
     entry !== findMissingAddition(subject) &&
     subject.operations.includes(entry);
   return isFailed

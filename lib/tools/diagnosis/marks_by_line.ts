@@ -14,6 +14,8 @@ import { LOST } from "./marks.ts";
 
 /** The largest number of further lines that get a mark for their lost messages. */
 const MAX_OTHER_LINES = 2;
+/** The messages whose sender is unknown count as coming from one line. */
+const UNKNOWN_LINE = "unknown";
 
 /**
  * Restricts each mark to the messages from its own source line. Lost messages
@@ -26,7 +28,10 @@ export function splitMarksByLine<Run extends Examination>(
 ): Run {
   const lineThatSent = (m: number) => {
     const [call] = lookUpSenderStack(m, senders);
-    return `${call?.file}:${call?.line}`;
+    if (call?.file === undefined && call?.line === undefined) {
+      return UNKNOWN_LINE;
+    }
+    return `${call.file}:${call.line}`;
   };
   const marked = new Set(run.marks.map(({ m }) => m));
   const marks: Mark[] = [];

@@ -117,7 +117,8 @@ function describeLosses({ messages: [first], count, sum }: Losses): string {
 function languageNotes({ result, causes }: Case, bin: string): Note[] {
   const pitfall = result.rejections[0]?.pitfall ??
     causes.map(({ kind }) => ALL_RULES[kind].pitfall).find(Boolean);
-  const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
+  if (!pitfall) return [];
+  const text = runtimeAt(bin)?.advice?.[pitfall];
   return text ? [{ label: "Hint", kind: "pitfall", text }] : [];
 }
 
@@ -138,5 +139,6 @@ function adviceNotes(run: Case): Note[] {
 /** Returns the error in the log of the problem's node, or "" if there is none. */
 function loggedText({ problem, result }: Case): string {
   const node = problem.nodes?.[0];
-  return node === undefined ? "" : result.warnings[node]?.text ?? "";
+  if (node === undefined) return "";
+  return result.warnings[node]?.text ?? "";
 }

@@ -77,7 +77,7 @@ export function lostCopies(table: MessageTable): Copies {
     const isCopy = (other: TracedMessage) =>
       isLost(other) && other.src === message.src &&
       other.dest === message.dest && toExactContentKey(other) === content;
-    const copies = table.messages.filter(isCopy).map(({ m }) => m);
+    const copies = table.messages.filter(isCopy).map((copy) => copy.m);
     for (const copy of copies) cache.set(copy, copies);
     return copies;
   };
@@ -200,7 +200,8 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   const requestGroups = requests.length <= MAX_OPERATIONS
     ? requests.map((entry) => clientExchange(entry, table))
     : [];
-  const hasCause = cause && ALL_RULES[cause.kind].label === "Cause";
+  const hasCause = cause !== undefined &&
+    ALL_RULES[cause.kind].label === "Cause";
   if (hasCause && evidence.length > 0) return requestGroups;
 
   const messages = withoutSetUp(table.messages, table);
@@ -256,10 +257,12 @@ function racingOperations(
     )
   );
   const failed = served.filter((entry) => involved.includes(entry));
+  // A race takes two operations. Without such a group, those of the first wait must do.
+  const [servedDuringFirstWait = []] = servedDuringWaits;
   const racing = [failed, ...servedDuringWaits].find(({ length }) =>
     length > 1
   );
-  return (racing ?? servedDuringWaits[0] ?? []).slice(0, MAX_OPERATIONS);
+  return (racing ?? servedDuringFirstWait).slice(0, MAX_OPERATIONS);
 }
 
 type Moment = Pick<Blame, "node" | "atMs">;
@@ -288,8 +291,10 @@ function lastMessagesBefore(
   // If the trace ends before the moment, it lacks the node's last messages.
   const endOfTraceMs = table.messages.at(-1)?.sentMs ?? 0;
   if (isTruncated && untilMs > endOfTraceMs) return [];
-  const isEarlier = ({ src, dest, sentMs, arrivedMs }: TracedMessage) =>
-    dest === node ? arrivedMs <= untilMs : src === node && sentMs <= untilMs;
+  const isEarlier = ({ src, dest, sentMs, arrivedMs }: TracedMessage) => {
+    if (dest === node) return arrivedMs <= untilMs;
+    return src === node && sentMs <= untilMs;
+  };
   const earlier = withoutSetUp(table.messages.filter(isEarlier), table);
   const inputs = earlier.filter(({ dest }) => dest === node).sort(byArrival);
   const outputs = earlier.filter(({ src }) => src === node);

@@ -9,7 +9,11 @@ import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import type { TestResult } from "../runner/result.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
-import { listProblems, silentNode, toFailureKey } from "./analysis/problems.ts";
+import {
+  findSilentNode,
+  listProblems,
+  toFailureKey,
+} from "./analysis/problems.ts";
 import { findLockWaits, findTellingStacks } from "./analysis/stuck.ts";
 import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
@@ -71,7 +75,7 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   if (rejections.length > 0) return { key: toFailureKey(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };
 
-  const silent = summary.stuck?.nodes[0] ?? silentNode(result);
+  const silent = summary.stuck?.nodes[0] ?? findSilentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.
   if (silent && sourceToShow === "stuck") {
     return describeSilence(silent, result);
@@ -115,10 +119,12 @@ function createKeys(
   { result, problem, main: cause }: Case,
 ): Pick<Symptoms, "key" | "unexplainedKey"> {
   const unexplainedKey = `${problem.kind} ${toFailureKey(result)}`;
-  const isUnexplained = cause && ALL_RULES[cause.kind].label === undefined;
+  if (!cause) return { key: `no-cause ${unexplainedKey}`, unexplainedKey };
+  // A cause without a label only collects evidence, and explains nothing.
+  const isUnexplained = ALL_RULES[cause.kind].label === undefined;
   const key = isUnexplained
     ? unexplainedKey
-    : `${cause?.kind} ${unexplainedKey}`;
+    : `${cause.kind} ${unexplainedKey}`;
   return { key, unexplainedKey };
 }
 

@@ -51,6 +51,7 @@ export function endingOf(summary: Summary): Ending {
 function restoreReservations(summary: Summary): Reservation[] {
   if (!summary.passed) return [];
   const hints = summary.hints.length;
+  // Those versions did not store whether a hint shows a mistake, so assume the worse.
   return listReservations({ ...summary, hints, hasMistake: true });
 }
 

@@ -59,6 +59,6 @@ export function sumCounts(counts: readonly { count: number }[]): number {
 export function commonCode(
   errors: readonly Pick<ErrorReplies, "code">[],
 ): number | undefined {
-  const [code, ...others] = new Set(errors.map(({ code }) => code));
+  const [code, ...others] = new Set(errors.map((error) => error.code));
   return others.length === 0 ? code : undefined;
 }

@@ -35,7 +35,8 @@ export function findNodeError(
   const { threadError } = errors;
   const crash = findExit(errors)?.text;
   if (crash) return { text: crash, isCrash: true };
-  return threadError && { text: shortened(threadError.text), isCrash: false };
+  if (!threadError) return undefined;
+  return { text: shortened(threadError.text), isCrash: false };
 }
 
 /**
@@ -62,9 +63,9 @@ export function findDeadThread(result: TestResult): ThreadError | undefined {
 
 /** Like {@linkcode findNodeError}, but ignores an exit that Gyre has caused. */
 export function findOwnError(result: TestResult): NodeError | undefined {
-  return findNodeError(
-    findCrash(result) ? result : { ...result, pipeEvents: [] },
-  );
+  if (findCrash(result)) return findNodeError(result);
+  const withoutExits = { ...result, pipeEvents: [] };
+  return findNodeError(withoutExits);
 }
 
 /**

@@ -22,7 +22,7 @@ export function listProblems({ findings, outcome }: TestResult): Finding[] {
 }
 
 /** Returns the node whose missing reply is the first problem. */
-export function silentNode(result: TestResult): string | undefined {
+export function findSilentNode(result: TestResult): string | undefined {
   const [problem] = listProblems(result);
   if (problem === undefined) return undefined;
   const { kind, nodes = [], operations = [] } = problem;
@@ -43,7 +43,7 @@ export function findLoggedError(
 ): LoggedError & { node: string } | undefined {
   const [problem] = listProblems(result);
   const lacksReply = problem?.kind === "no-final-read" ||
-    silentNode(result) !== undefined;
+    findSilentNode(result) !== undefined;
   // An uncaught error explains a missing reply better.
   if (result.threadError || !lacksReply) return undefined;
   const errors = Object.entries(result.warnings).map(([node, error]) => ({
@@ -60,14 +60,34 @@ export function findLoggedError(
 export function toFailureKey(result: TestResult): string {
   const [rejection] = result.rejections;
   const [finding] = listProblems(result);
-  const { kind, type, keys, values = [] } = rejection ?? finding ?? {};
-  const crash = finding ? "" : findExit(result)?.text ?? result.failure ?? "";
-  // Two malformed replies count as the same bug if they lack the same fields,
-  // and their other values have the same types.
+  const problem = rejection ?? finding;
+  const earlyEnd = finding ? "" : describeEarlyEnd(result);
+  const parts = [earlyEnd, problem?.kind, summarizeMalformedReply(problem)];
+  // Numbers and addresses vary between runs, so no part of the key keeps them.
+  return JSON.stringify(parts).replace(NUMBER, "0");
+}
+
+/** Returns the text of a node's crash, or else the reason why the test ended early, or else "". */
+function describeEarlyEnd(result: TestResult): string {
+  const exit = findExit(result);
+  if (exit) return exit.text;
+  return result.failure ?? "";
+}
+
+/**
+ * Returns the facts that tell malformed replies apart, or none for another problem. Two
+ * replies show the same bug if they lack the same fields, and their other values have
+ * the same types.
+ */
+function summarizeMalformedReply(
+  problem:
+    | Pick<Finding, "type" | "keys" | "values"> & { kind?: string | undefined }
+    | undefined,
+): unknown[] {
+  if (problem?.kind !== "malformed-reply") return [];
+  const { type, keys, values = [] } = problem;
   const valueTypes = values.map((value) =>
     value === null ? null : typeof value
   );
-  const defect = kind === "malformed-reply" && [type, keys, valueTypes];
-  // Numbers and addresses in the text of a crash vary between runs.
-  return JSON.stringify([crash, kind, defect]).replace(NUMBER, "0");
+  return [type, keys, valueTypes];
 }

@@ -71,7 +71,10 @@ function remedyUnhandledReply(
  * lost. Other requests can't be answered early, because they need their result.
  */
 function waitedForPeer(result: TestResult, table: MessageTable): boolean {
-  const { goneClient, atUs: repliedUs = 0 } = result.rejections[0] ?? {};
+  const [rejection] = result.rejections;
+  // Only a reply that came after its client's timeout has a `goneClient`.
+  if (rejection?.goneClient === undefined) return false;
+  const { goneClient, atUs: repliedUs = 0 } = rejection;
   const add = result.history.findLast((entry) =>
     clientOf(entry) === goneClient
   );
@@ -91,13 +94,11 @@ function waitedForPeer(result: TestResult, table: MessageTable): boolean {
 function remedyMissingKey(
   table: MessageTable,
   node: string,
-  // A message that never arrived has the arrival time `Infinity`, which this
-  // default excludes.
-  untilMs: number = Number.MAX_VALUE,
+  untilMs = Infinity,
 ): Remedy | undefined {
   const error = table.messages.findLast((message) =>
     message.dest === node && table.roleOf(message.src) === "service" &&
-    message.arrivedMs <= untilMs &&
+    Number.isFinite(message.arrivedMs) && message.arrivedMs <= untilMs &&
     message.body["code"] === ErrorCode.keyDoesNotExist
   );
   const request = table.at(error?.request);

@@ -149,7 +149,7 @@ function forErrors(
   workload: string,
   replies: readonly ErrorReplies[] = [],
 ): Reservation[] {
-  const { expectedErrors = [] } = WORKLOADS[workload] ?? {};
+  const expectedErrors = WORKLOADS[workload]?.expectedErrors ?? [];
   const errors = replies.filter(({ code }) =>
     code === undefined || !expectedErrors.includes(code)
   );

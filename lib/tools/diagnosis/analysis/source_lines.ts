@@ -134,5 +134,6 @@ export function lookUpSenderStack(
   { stacks, byMessage }: Senders,
 ): Stack {
   const index = byMessage[m];
-  return index === undefined ? [] : stacks[index] ?? [];
+  if (index === undefined) return [];
+  return stacks[index] ?? [];
 }

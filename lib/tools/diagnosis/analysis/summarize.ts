@@ -78,9 +78,9 @@ export function summarizeTest(
   const figures = computeFigures(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
 
+  const showsLatencies = isValid && hasStableLatencies;
   // A short run has too few requests for meaningful figures, so neither limits
   // nor lag matter.
-  const showsLatencies = isValid && hasStableLatencies;
   const late = result.isShort || result.stoppedEarly
     ? undefined
     : findLateRun(result, options, { wasFree, showsLatencies });
@@ -97,7 +97,7 @@ export function summarizeTest(
   return {
     command,
     seed,
-    date: options.pace && options.date,
+    date: options.pace ? options.date : undefined,
     workload,
     challenge,
     nodeCount: nodeIds.length,
@@ -117,9 +117,9 @@ export function summarizeTest(
     limits,
     inflated,
     late,
-    undecided: isUndecided || undefined,
+    undecided: isUndecided ? true : undefined,
     durationMs: Math.round(durationMs),
-    virtualMs: options.pace && Math.round(result.elapsedMs),
+    virtualMs: options.pace ? Math.round(result.elapsedMs) : undefined,
   };
 }
 
@@ -129,11 +129,14 @@ function findWeaknesses(
   options: TestOptions,
   workload: TestWorkload | undefined,
 ): Pick<Summary, "gap" | "errorReplies" | "missingReplies" | "lacksSplit"> {
+  const isUnsplit = classifySplit(result, options) === "unsplit";
   return {
-    gap: workload && findGap(workload, result.history, options.nodeIds),
+    gap: workload
+      ? findGap(workload, result.history, options.nodeIds)
+      : undefined,
     errorReplies: countErrorReplies(result),
     missingReplies: onlyMissing(countReplies(result)),
-    lacksSplit: classifySplit(result, options) === "unsplit" || undefined,
+    lacksSplit: isUnsplit ? true : undefined,
   };
 }
 

@@ -67,7 +67,7 @@ export function analyseTraffic(
   const values = tracesValues && table.values.isTraceable
     ? table.values
     : undefined;
-  const routes = values && findRoutes(table, nodes);
+  const routes = values ? findRoutes(table, nodes) : undefined;
   const isNode = (id: string) => table.roleOf(id) === "node";
   const betweenNodes = table.internal.filter(({ src, dest }) =>
     isNode(src) && isNode(dest)
@@ -103,9 +103,8 @@ function measurePeriod(
   { messages, messageCount, history, isShort }: TestResult,
 ): Period {
   const isTruncated = messages.length < messageCount;
-  const untilMs = isTruncated
-    ? (messages.at(-1)?.sentUs ?? 0) / 1000
-    : Infinity;
+  const lastSentUs = messages.at(-1)?.sentUs ?? 0;
+  const untilMs = isTruncated ? lastSentUs / 1000 : Infinity;
   const period: Period = {};
   if (!isShort) {
     period.operations = countRequests(

@@ -50,8 +50,8 @@ function listPairs({ f, value, result }: HistoryEntry, key: unknown): Pair[] {
   return Object(result)[`${key}`] ?? [];
 }
 
-/** Returns the offset from which a poll asked for a log. */
-function requestedOffset(poll: HistoryEntry, key: unknown): number {
+/** Returns the offset from which a poll asked for a log, or `undefined` if it didn't ask for that log. */
+function requestedOffset(poll: HistoryEntry, key: unknown): number | undefined {
   return Object(poll.value)[`${key}`];
 }
 
@@ -64,8 +64,10 @@ function pairsWithMessage(
   return listPairs(entry, key).filter((pair) => canonical(pair[1]) === text);
 }
 
-function formatPair({ f }: HistoryEntry, pair: Pair): string {
-  return f === "send" ? `offset ${pair[0]}` : brief(pair);
+/** Returns a reply with the part of it that shows a pair. The reply to a send has only the offset. */
+function quotePair(reply: HistoryEntry, pair: Pair): [HistoryEntry, string] {
+  const [offset] = pair;
+  return [reply, reply.f === "send" ? `offset ${offset}` : brief(pair)];
 }
 
 function findNegativeOffset(send: HistoryEntry): Expectation | undefined {
@@ -99,7 +101,7 @@ function findEarlyStart(
   if (firstPair === undefined) return undefined;
   const [offset] = firstPair;
   const requested = requestedOffset(poll, key);
-  const startsEarly = offset < requested;
+  const startsEarly = requested !== undefined && offset < requested;
   if (!startsEarly) return undefined;
   return {
     headline: `a poll asked for offset ${requested}, but got offset ${offset}`,
@@ -161,10 +163,7 @@ function findSharedOffset(breach: Breach): Expectation | undefined {
     if (rival === undefined) continue;
     return {
       ...describeSharedOffset(breach, pair, rival),
-      found: [[other, formatPair(other, rival)], [
-        first,
-        formatPair(first, pair),
-      ]],
+      found: [quotePair(other, rival), quotePair(first, pair)],
     };
   }
   return undefined;
@@ -189,10 +188,7 @@ function findTwoOffsets(
     rule: "a message keeps the offset that its send_ok gave it",
     found: pairsInFirst.length > 1
       ? [[first, `${brief(earlier)} and ${brief(later)}`]]
-      : [[other, formatPair(other, earlier)], [
-        first,
-        formatPair(first, later),
-      ]],
+      : [quotePair(other, earlier), quotePair(first, later)],
   };
 }
 
@@ -215,7 +211,8 @@ function findMissingMessage(breach: Breach): Expectation | undefined {
   if (poll.f !== "poll" || !missing) return undefined;
   const [missingOffset] = missing;
   const pairs = listPairs(poll, key);
-  const wasRequested = requestedOffset(poll, key) <= missingOffset;
+  const requested = requestedOffset(poll, key);
+  const wasRequested = requested !== undefined && requested <= missingOffset;
   const hasOffset = pairs.some(([offset]) => offset === missingOffset);
   if (!wasRequested || hasOffset) return undefined;
 

@@ -94,9 +94,8 @@ export const REGISTER: Expectations = {
   "not-linearizable": ({ first, other }) => ({
     expected: "the latest value",
     rule: "each operation takes effect at one moment, for all nodes",
-    found: [...new Set([other, first])].map((
-      entry,
-    ) => [entry, describeOutcome(entry)]),
+    found: (other === first ? [first] : [other, first])
+      .map((entry) => [entry, describeOutcome(entry)]),
   }),
 };
 

@@ -28,13 +28,13 @@ export const CRASH: StackRule = {
   periods: (run) =>
     errorPeriods(findCrash(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
   places: ({ result }) => crashMarks(findCrash(result)),
-  caveats: ({ result }, places) =>
-    findCrash(result) && places.length === 0
-      ? createNotes(
-        "no-lines",
-        "No lines of your code: Gyre found no stack with them in the node's log.",
-      )
-      : [],
+  caveats({ result }, places) {
+    if (!findCrash(result) || places.length > 0) return [];
+    return createNotes(
+      "no-lines",
+      "No lines of your code: Gyre found no stack with them in the node's log.",
+    );
+  },
   // The exit of a looping node is no crash, because Gyre killed the node.
   hasLines: ({ result }) =>
     findExit(result) !== undefined && result.looping === undefined,
@@ -44,8 +44,10 @@ export const CRASH: StackRule = {
 export const UNCAUGHT_ERROR: StackRule = {
   // If a thread has died, the headline already says so.
   notes: ({ result }) => findDeadThread(result) ? [] : threadErrorNotes(result),
-  cautions: ({ threadError: error }) =>
-    error ? [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }] : [],
+  cautions({ threadError: error }) {
+    if (!error) return [];
+    return [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }];
+  },
   periods: (result) =>
     findCrash(result)
       ? []

@@ -24,10 +24,11 @@ export const FORGOTTEN_LOCK: StackRule = {
         looksAhead: true,
       })
     ),
-  caveats: ({ result, stacks, lines }) =>
-    findLockWaits(result, stacks?.node) && !lines?.unreleased?.length
-      ? createNotes("innocent-waits", WAITS_MAY_BE_INNOCENT)
-      : [],
+  caveats({ result, stacks, lines }) {
+    const knowsHolder = Boolean(lines?.unreleased?.length);
+    if (knowsHolder || !findLockWaits(result, stacks?.node)) return [];
+    return createNotes("innocent-waits", WAITS_MAY_BE_INNOCENT);
+  },
   hasLines({ result }, { silent, waitsForLock }) {
     const locked = findLockWaits(result, silent);
     if (!locked || silent === result.looping) return false;
@@ -35,6 +36,7 @@ export const FORGOTTEN_LOCK: StackRule = {
     const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>
       stacks?.unit === locked.unit && observer?.findsLocks
     );
-    return !(waitsForLock && mayFindHolder);
+    const needsRepeat = waitsForLock && mayFindHolder;
+    return !needsRepeat;
   },
 };

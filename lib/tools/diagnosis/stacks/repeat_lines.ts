@@ -74,15 +74,17 @@ function lackNotes(
   lines: SourceLines,
   places: readonly Place[],
 ): Note[] {
-  const reason = lines.lack && describeLack(lines.lack, lines);
+  const reason = lines.lack ? describeLack(lines.lack, lines) : undefined;
   if (hasPlaces(lines)) {
+    if (!reason) return [];
     return createNotes(
       "no-counts",
-      reason && `Not checked for code that never ran: ${reason}.`,
+      `Not checked for code that never ran: ${reason}.`,
     );
   }
   if (places.some(({ line }) => line)) {
-    return createNotes("no-lines", reason && `No further lines: ${reason}.`);
+    if (!reason) return [];
+    return createNotes("no-lines", `No further lines: ${reason}.`);
   }
   const why = reason ??
     "a repeat showed no handler or sender of these messages";
@@ -109,7 +111,8 @@ function blockMark(block: Block): SourceMark {
 }
 
 function listItems({ stuck, sent, frequent }: SourceLines): Item[] {
-  // If a cause names an access to a store, the other messages only accompany it.
+  // A cause may blame a request to a store, such as a stale read from seq-kv. The
+  // other messages, such as the wrong reply that follows, are then only minor.
   const leadsWithAccess = sent[0]?.role === "access";
   const sentItems = sent.map((message): Item => ({
     kind: "sent",

@@ -37,11 +37,12 @@ export const STUCK_THREADS: StackRule = {
     const waits = showsWaits(stacks, causes) ? waitMarks(stacks) : [];
     return [...loops, ...waits];
   },
-  hasLines: ({ result: { looping, stacks = [] } }, { silent }) =>
-    silent === looping &&
-    stacks.some(({ node, threads, running = threads }) =>
+  hasLines({ result: { looping, stacks = [] } }, { silent }) {
+    if (looping === undefined || looping !== silent) return false;
+    return stacks.some(({ node, threads, running = threads }) =>
       node === looping && running.length > 0
-    ),
+    );
+  },
 };
 
 /** Whether a node's waits are evidence. In a flood of retries, a thread waits for each reply only briefly, so only locks count. */

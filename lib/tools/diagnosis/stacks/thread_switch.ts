@@ -87,8 +87,8 @@ function switchNote(
 function evidenceLines(frames: Stack): string[] {
   const rows = frames.toReversed().map((frame) => {
     // Without a line, the first column already has the name.
-    const detail = frame.line ? frame.code ?? frame.name : undefined;
-    return [nameFrame(frame), detail ?? ""];
+    if (!frame.line) return [nameFrame(frame), ""];
+    return [nameFrame(frame), frame.code ?? frame.name ?? ""];
   });
   const lines = [
     ...indentedTable(rows),
@@ -108,16 +108,15 @@ function waitPeriods(
 ): Period[] {
   if (!threadSwitch?.place) return [];
   const { unit, place: { node, frames: [frame], waits } } = threadSwitch;
-  const where = frame?.line ? fileAndLine(frame) : frame?.name ?? "a lock";
+  const where = frame ? nameFrame(frame, "a lock") : "a lock";
   const times = messages.map(({ sentMs }) => sentMs);
   const countMessagesDuring = ({ fromMs, untilMs }: typeof waits[number]) =>
     times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
-  return waits.toSorted((a, b) =>
+  const busiestFirst = waits.toSorted((a, b) =>
     countMessagesDuring(b) - countMessagesDuring(a)
-  )
-    .filter((wait, i) =>
-      i === 0 || (i < MAX_WAITS && countMessagesDuring(wait) > 0)
-    )
+  );
+  return busiestFirst.slice(0, MAX_WAITS)
+    .filter((wait, i) => i === 0 || countMessagesDuring(wait) > 0)
     .map(({ fromMs, untilMs }) => {
       const ms = Number((untilMs - fromMs).toPrecision(2));
       const text = `a ${unit} waits ${ms} ms at ${where}`;
@@ -131,10 +130,14 @@ function waitPeriods(
 
 /** Describes where a thread was held up, for the timeline of a whole run. */
 export function waitText(unit: string, node: string, frames: Stack): string {
-  const calls = frames.toReversed().map(nameFrame).join(" → ");
+  const calls = frames.toReversed().map((frame) => nameFrame(frame)).join(
+    " → ",
+  );
   return `a ${unit} of ${node} was held up at ${calls || "a lock"}`;
 }
 
-function nameFrame(frame: Place): string {
-  return frame.line ? fileAndLine(frame) : frame.name ?? "?";
+/** Returns a frame's file and line, or else its function, or else `fallback`. */
+function nameFrame(frame: Place, fallback = "?"): string {
+  if (frame.line) return fileAndLine(frame);
+  return frame.name ?? fallback;
 }

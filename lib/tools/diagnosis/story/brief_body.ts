@@ -176,7 +176,7 @@ function selectPositions(
   // If another version of this list is longer, the count of items already shows
   // the difference.
   const isPrefix = isList &&
-    others.some(({ length }) => Number(length) > all.length);
+    others.some((other) => Array.isArray(other) && other.length > all.length);
   // If no entry stands out, show the first two and the last.
   if (kept.size === 0 && !isPrefix) return [0, 1, all.length - 1];
   // Also show a gap of one item, which is usually shorter than "<1 item>".

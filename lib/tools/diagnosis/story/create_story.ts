@@ -95,7 +95,7 @@ export function createStory(
     remarks: listRemarks(summary, ended),
     extras: listExtras(first, ended),
     unchecked: isValid ? listUnchecked(ended) : [],
-    last: last && { limits: last.limits, traffic: last.traffic },
+    last: last ? { limits: last.limits, traffic: last.traffic } : undefined,
     program: describeProgram(ended),
   };
 }
@@ -117,7 +117,7 @@ function describeProgram({ options, invocation }: EndedRun): RunProgram {
   const { bin, named, staleBuild } = options;
   return {
     bin,
-    named: named && { bin: named.bin, args: named.args },
+    named: named ? { bin: named.bin, args: named.args } : undefined,
     staleBuild,
     startedMs: invocation.startedMs,
   };

@@ -14,12 +14,13 @@ const DATA_FIELDS: readonly string[] = ["keys", "values"];
 
 /** Returns the text of a finding. Huge values keep the parts in which they differ. */
 export function briefText({ text, values = [] }: Finding): string {
+  let result = text;
   for (const value of values.filter(isHuge)) {
     const brief = briefDifference(value, values);
     // A function keeps `replaceAll` from interpreting "$" in the value.
-    text = text.replaceAll(canonical(value), () => brief);
+    result = result.replaceAll(canonical(value), () => brief);
   }
-  return shortenIfHuge(text);
+  return shortenIfHuge(result);
 }
 
 /** Returns a deep copy of plain data in which huge texts and values are shortened. */

@@ -90,8 +90,8 @@ function faultPeriod(
 ): Period | undefined {
   const { kind, at: fromMs, until } = fault;
   const node = "node" in fault ? fault.node : undefined;
-  const text = kind === "crash" ? `${node} restarts` : `the ${kind} ends`;
-  const end = until < Infinity ? { atMs: until, text } : undefined;
+  const endText = kind === "crash" ? `${node} restarts` : `the ${kind} ends`;
+  const end = until < Infinity ? { atMs: until, text: endText } : undefined;
   const period = { kind: "fault", fromMs, end, node } as const;
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };

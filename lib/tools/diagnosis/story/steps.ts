@@ -85,6 +85,8 @@ const MAX_UNFOLDED_WAITS = 6;
 const MAX_BURST_LINES = 8;
 /** A node's log lines form a burst if they are less than this far apart. */
 const BURST_GAP_MS = 0.5;
+/** The time of the log lines before the clock starts. A timeline shows any negative time as "set-up". */
+const SET_UP_MS = -1;
 /** Matches the parts of a log line that vary between its repeats: numbers, and anything in brackets or braces. */
 const VARYING_PART = /[[{].*[\]}]|\d+/g;
 
@@ -142,10 +144,10 @@ function logStep(
   // first request, or if it precedes the start of the clock.
   const isSetUp = (atMs < startMs && sent > 0) || atMs <= Math.min(0, startMs);
   if (!isSetUp) return step;
-  // All nodes log the same while they start. A negative time is shown as "set-up".
+  // All nodes log the same while they start, so those lines are folded.
   return {
     ...step,
-    atMs: atMs <= 0 ? -1 : atMs,
+    atMs: atMs <= 0 ? SET_UP_MS : atMs,
     keys: sameKeys(shape),
     maxUnfolded: 1,
   };
@@ -233,7 +235,8 @@ function trafficSteps(run: Examination): Step[] {
     const { type } = (table.at(message.reply) ?? message).body;
     return message.lost || type === "error" ? Weight.unusual : Weight.plain;
   };
-  return table.messages.slice(result.setUp?.length).flatMap((message) => {
+  const setUpCount = result.setUp?.length ?? 0;
+  return table.messages.slice(setUpCount).flatMap((message) => {
     const operation = table.operationOf(message);
     if (operation && message.request === undefined) {
       return operationStep(operation, message, involved);

@@ -10,7 +10,7 @@ import { type Note, uncheckedNote } from "../words/note.ts";
 export function listUnchecked(ended: EndedRun): string[] {
   const { options, blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
-  const { leakLoad } = WORKLOADS[options.workload]?.create(options) ?? {};
+  const leakLoad = WORKLOADS[options.workload]?.create(options).leakLoad;
   return [
     ...listUncheckedDuties(ended),
     "rare orders of messages, as a test tries only one (use gyre sim)",
@@ -40,7 +40,8 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
 
 /** Returns the requirements of the workload that the run has not checked. */
 function listUncheckedDuties({ result, options }: EndedRun): string[] {
-  const { unchecked = [] } = WORKLOADS[options.workload]?.create(options) ?? {};
+  const workload = WORKLOADS[options.workload]?.create(options);
+  const unchecked = workload?.unchecked ?? [];
   const added = addedArguments(result.samples ?? []);
   const asTyped = added
     ? [`the sample cases without ${added}, which Gyre added for them`]

@@ -145,8 +145,10 @@ function selectLatest(
   inputs: readonly TracedMessage[],
   table: MessageTable,
 ): TracedMessage[] {
-  const sourceOf = ({ src, request }: TracedMessage) =>
-    `${src} ${table.at(request)?.body["key"]}`;
+  const sourceOf = ({ src, request }: TracedMessage) => {
+    const key = table.at(request)?.body["key"];
+    return key === undefined ? src : `${src} ${key}`;
+  };
   const recent = [...groupBy(inputs, sourceOf).values()]
     .sort((a, b) => byArrival(lastItem(b), lastItem(a)))
     .slice(0, MAX_SOURCES);

@@ -53,13 +53,15 @@ export function findLosses(
     isBetweenNodes(message) && hasData(message)
   );
   const candidates = selectRelevant(fromPeers, subject)
-    .flatMap((
-      messages,
-    ) => [...groupBy(messages, ({ body }) => body.type).values()])
+    .flatMap(splitByType)
     .flatMap((ofOneType) =>
       findLossesAmong(ofOneType, operation, subject) ?? []
     );
   return candidates.find(({ isFinal }) => isFinal) ?? candidates[0];
+}
+
+function splitByType(messages: readonly TracedMessage[]): TracedMessage[][] {
+  return [...groupBy(messages, ({ body }) => body.type).values()];
 }
 
 /**
@@ -150,8 +152,8 @@ function compareWithLaterMessages(
   // A peer that keeps repeating one message sends its whole state.
   const isMadeUpFor = (message: TracedMessage) => {
     const [previous, last] = lastTwoAfter(message);
-    return previous && last &&
-      table.contentOf(previous) === table.contentOf(last);
+    if (!previous || !last) return false;
+    return table.contentOf(previous) === table.contentOf(last);
   };
   return {
     lasting: lost.filter((message) => lastTwoAfter(message).length === 0),
@@ -221,7 +223,12 @@ function passesOnAdditions(
 /** Returns the sum of each prefix of `values`, starting with the empty one. */
 function runningTotals(values: readonly unknown[]): number[] {
   let total = 0;
-  return [0, ...values.map((value) => total += sumNumbers(value))];
+  const totals = [total];
+  for (const value of values) {
+    total += sumNumbers(value);
+    totals.push(total);
+  }
+  return totals;
 }
 
 /**

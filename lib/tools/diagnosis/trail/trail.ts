@@ -35,8 +35,9 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
   // An earlier read that is too large is closer to the mistake than the failed one.
   const excess = findFirstExcess(subject);
   const wrong = excess?.read ?? operations[0];
-  const reply = wrong && table.replyTo(wrong);
-  if (!wrong || !reply) return NO_TRAIL;
+  if (!wrong) return NO_TRAIL;
+  const reply = table.replyTo(wrong);
+  if (!reply) return NO_TRAIL;
 
   const accesses = replayStores(table);
   const markCalls = (entry: HistoryEntry) =>
@@ -61,7 +62,9 @@ export function followTrail(subject: Subject, owners: Owners): Trail {
     ...finalLosses,
     ...inputs.withValue,
     ...calls.decisive,
-    ...mark(reply, "reply", { label: excess && labelExcess(excess) }),
+    ...mark(reply, "reply", {
+      label: excess ? labelExcess(excess) : undefined,
+    }),
     ...calls.reads.slice(0, 1),
     ...relatedCalls.flatMap(({ decisive }) => decisive),
     ...calls.reads.slice(1),

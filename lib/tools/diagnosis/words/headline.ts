@@ -45,7 +45,7 @@ export function createHeadline(
   return {
     line,
     row: search ? `${line}.` : testRow(summary, problem),
-    error: crash && shortened(crash.text),
+    error: crash ? shortened(crash.text) : undefined,
     ...createHeading(summary, text, nodeIds),
   };
 }
@@ -141,7 +141,7 @@ function testLine(
   const { challenge, verdict, passed, stuck } = summary;
   const { reservations } = endingOf(summary);
   const sentence = capitalized(text, nodeIds);
-  const title = challenge && CHALLENGES.get(challenge.id)?.title;
+  const title = challenge ? CHALLENGES.get(challenge.id)?.title : undefined;
   if (challenge && title) {
     const rest = leadsWithGap(summary)
       ? gapLine("passed", summary, text)

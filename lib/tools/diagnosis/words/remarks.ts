@@ -49,7 +49,7 @@ export function shortfallNotes(
   return [
     ...createNotes("error-replies", errorsText(errorReplies)),
     ...createNotes("missing-replies", missingText(missingReplies)),
-    ...createNotes("no-split", lacksSplit && noSplitText(isSearch)),
+    ...createNotes("no-split", lacksSplit ? noSplitText(isSearch) : undefined),
   ];
 }
 

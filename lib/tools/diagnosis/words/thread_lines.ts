@@ -45,32 +45,35 @@ export function stackLines(
   { node, unit, threads }: Stacks,
   heading = `The ${unit}s of ${node} were:`,
 ): string[] {
-  const stacks = new Map(threads.map((frames) => {
-    const rows = frames.slice(0, MAX_FRAMES).map((frame, i) => [
-      i === 0 ? "at" : "  from",
-      fileAndLine(frame),
-      shortName(frame),
-    ]);
-    return [rows.join(), rows];
-  }));
-  const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
+  const tables = threads.map(frameRows);
+  const distinct = new Map(tables.map((table) => [table.join(), table]));
+  const rows = [...distinct.values()].slice(0, MAX_PLACES).flat();
   if (rows.length === 0) return [];
   return [heading, ...indentedTable(rows)];
+}
+
+function frameRows(frames: Stacks["threads"][number]): string[][] {
+  return frames.slice(0, MAX_FRAMES).map((frame, i) => [
+    i === 0 ? "at" : "  from",
+    fileAndLine(frame),
+    shortName(frame),
+  ]);
+}
+
+function waitCells({ frame, call }: Wait): string[] {
+  return [fileAndLine(frame), shortName(frame), call];
 }
 
 /** Describes the places at which a node's threads are blocked. */
 export function waitLines(stacks: Stacks, indent = "  "): string[] {
   const { unit, waits } = stacks;
-  const toCells = (
-    { frame, call }: Wait,
-  ) => [fileAndLine(frame), shortName(frame), call];
   const places = [
-    ...groupBy(waits.toSorted(byPlace), (wait) => toCells(wait).join())
+    ...groupBy(waits.toSorted(byPlace), (wait) => waitCells(wait).join())
       .values(),
   ];
   const rows = places.slice(0, MAX_PLACES).map((group) => {
     const count = group.length > 1 ? `(${group.length} ${unit}s)` : "";
-    return [...toCells(group[0]), count];
+    return [...waitCells(group[0]), count];
   });
   const lines = [describeWaits(stacks), ...alignColumns(rows, { indent })];
   const omitted = places.length - rows.length;
@@ -88,9 +91,8 @@ function byPlace(a: Wait, b: Wait): number {
 /** Returns a heading such as "Two goroutines of n1 wait for locks:". */
 function describeWaits({ node, unit, waits, isPartial }: Stacks): string {
   const { length } = waits;
-  const count = isPartial
-    ? `At least ${length}`
-    : NUMBER_WORDS[length - 1] ?? length;
+  const exactCount = NUMBER_WORDS[length - 1] ?? String(length);
+  const count = isPartial ? `At least ${length}` : exactCount;
   const areLocks = waits.every(({ isLock }) => isLock);
   if (length === 1) {
     const state = areLocks ? "waits for a lock" : "is blocked";

@@ -8,8 +8,8 @@ import {
 } from "../../../../lib/tools/diagnosis/analysis/node_error.ts";
 import {
   findLoggedError,
+  findSilentNode,
   listProblems,
-  silentNode,
   toFailureKey,
 } from "../../../../lib/tools/diagnosis/analysis/problems.ts";
 import { findRemedy } from "../../../../lib/tools/diagnosis/analysis/remedies.ts";
@@ -54,7 +54,7 @@ Deno.test("problems: a type of request that never succeeded comes first", () => 
 
 Deno.test("problems: the silent node is that of the first problem", () => {
   const silentWith = (facts: Partial<Finding>) =>
-    silentNode(
+    findSilentNode(
       resultOf(
         (
           run,
