@@ -41,7 +41,7 @@ export function sequence(
       drawPeriod(period, lanes, edgeOf(period, row))
     );
     const time = formatEventTime(row.atMs);
-    const newTime = time !== previousTime && time;
+    const newTime = time === previousTime ? "" : time;
     previousTime = time;
     const start =
       markup`<time>${newTime}</time><span class="track">${background}`;
@@ -103,12 +103,12 @@ function drawPeriod(
   }
   const separates = (a: string, b: string) =>
     Object.entries(drops).some(([dest, from]) =>
-      dest === a && from.includes(b) || dest === b && from.includes(a)
+      (dest === a && from.includes(b)) || (dest === b && from.includes(a))
     );
   const walls = lanes.names.map((name, i) => {
     const left = lanes.names[i - 1];
-    return left !== undefined && separates(left, name) &&
-      markup`<i class="wall" style="left:${lanes.toPercent(i)}%"></i>`;
+    if (left === undefined || !separates(left, name)) return "";
+    return markup`<i class="wall" style="left:${lanes.toPercent(i)}%"></i>`;
   });
   return markup`<i class="band"></i>${walls}`;
 }
@@ -139,15 +139,17 @@ function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
   const remark = describeRole(arrow);
   const spoken = [`${src} to ${dest}: ${type} ${fields}`, remark]
     .filter(Boolean).join(", ");
-  const client = lanes.sharesClients && [src, dest].find(isClient);
-  const prefix = client && `${client}: `;
-  const emphasis = remark && markup`<em>${remark}</em>`;
+  // If all clients share a lane, only the caption can tell them apart.
+  const client = [src, dest].find(isClient);
+  const prefix = client && lanes.sharesClients ? `${client}: ` : "";
+  const emphasis = remark ? markup`<em>${remark}</em>` : "";
   const label = caption(
     (lanes.xOf(src) + lanes.xOf(dest)) / 2,
     markup`<span>${prefix}<b>${type}</b> ${fields}</span>${emphasis}`,
   );
   const shape = drawArrow(arrow, lanes);
-  return markup`<label class="step ${isBlamed && "blamed"}">
+  const tone = isBlamed ? "blamed" : "";
+  return markup`<label class="step ${tone}">
 <input type="radio" name="shown" value="${m}" aria-label="${spoken}">${start}${label}${shape}</span></label>\n`;
 }
 

@@ -59,12 +59,13 @@ export function* shorterTimelines(
 /**
  * Sorts events by importance: first the essential events, and then the others
  * by `RANKS`. Within a rank, the order goes back in time from the first blamed
- * event.
+ * event, or else from the first event.
  */
 export function rankEvents(events: readonly TimelineEvent[]): TimelineEvent[] {
   const firstBlamed = events.findIndex(({ isBlamed }) => isBlamed);
-  // Without a blamed event, this starts at the first event and wraps around to the last.
-  const afterAnchor = Math.max(0, firstBlamed) + 1;
+  const anchor = firstBlamed === -1 ? 0 : firstBlamed;
+  const afterAnchor = anchor + 1;
+  // Go back from the anchor to the start, and then from the end to the anchor.
   const ranked = [
     ...events.slice(0, afterAnchor).reverse(),
     ...events.slice(afterAnchor).reverse(),

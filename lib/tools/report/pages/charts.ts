@@ -1,9 +1,10 @@
 /**
  * Draws the SVG charts of a test's latencies and throughput, for its report.
  */
-import type {
-  HistoryEntry,
-  OperationStatus,
+import {
+  type HistoryEntry,
+  type OperationStatus,
+  requestTypeOf,
 } from "../../../testing/checkers/history.ts";
 import { escape, Html } from "../../../util/html.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
@@ -46,9 +47,10 @@ type Charted = Pick<TestResult, "history" | "loadMs" | "causedFaults">;
 export function drawCharts(result: Charted): Record<string, Html> {
   const requests = result.history.filter(({ final }) => !final);
   if (requests.length < MIN_POINTS) return {};
-  const Latency = new Html(`${LATENCY_KEY}\n${latencyChart(result, requests)}`);
-  if (result.loadMs < MIN_SECONDS * 1000) return { Latency };
-  return { Latency, Throughput: new Html(throughputChart(result, requests)) };
+  const latency = new Html(`${LATENCY_KEY}\n${latencyChart(result, requests)}`);
+  if (result.loadMs < MIN_SECONDS * 1000) return { "Latency": latency };
+  const throughput = new Html(throughputChart(result, requests));
+  return { "Latency": latency, "Throughput": throughput };
 }
 
 /**
@@ -60,15 +62,16 @@ function latencyChart(
 ): string {
   const step = Math.ceil(requests.length / MAX_POINTS);
   const points = requests.filter((_, i) => i % step === 0).map((entry) => {
-    const { invokedAt, completedAt, status, index, node, request } = entry;
+    const { invokedAt, completedAt, status, index, node, error = "no reply" } =
+      entry;
     const ms = completedAt === Infinity
       ? LATENCY_SCALE.most
       : completedAt - invokedAt;
     const outcome = status === "info"
-      ? shortened(entry.error ?? "no reply")
+      ? shortened(error)
       : `${ms.toFixed(1)} ms`;
     const title = escape(
-      `operation ${index}, ${request?.type}, ${node}: ${outcome}`,
+      `operation ${index}, ${requestTypeOf(entry)}, ${node}: ${outcome}`,
     );
     const [x, y] = [timeX(result, invokedAt), latencyY(ms)];
     const colour = COLOURS[status];

@@ -80,7 +80,7 @@ export class ExcerptRenderer {
     if (typeof source === "string") return missingSourceHtml(quote, source);
     const isDoubtful = source.mayDiffer && !quote.place.code;
     return [
-      isDoubtful && markup`<p class="doubt">${MAY_DIFFER}</p>`,
+      isDoubtful ? markup`<p class="doubt">${MAY_DIFFER}</p>` : "",
       linesHtml(quote, await this.#colourLines(source)),
     ];
   }
@@ -120,11 +120,12 @@ function captionHtml(name: string, { place, title }: Quote): Html {
 
 /** Shows the remarks of a place whose file can't be quoted, and the reason. */
 function missingSourceHtml({ place, marks }: Quote, lack: NoSource): Content {
-  const code = lack !== "foreign" && place.code;
+  // People share reports, so code from outside the project stays out.
+  const code = lack === "foreign" ? undefined : place.code;
   const reason = place.line ? NO_SOURCE[lack] : NO_LINE;
   return [
     marks.map(remarkHtml),
-    code && markup`<div class="line"><code>${code}</code></div>`,
+    code ? markup`<div class="line"><code>${code}</code></div>` : "",
     markup`<p class="soft">${reason}</p>`,
   ];
 }

@@ -22,10 +22,12 @@ type Measured = Pick<Summary, "figures" | "limits" | "traffic">;
 /** Returns the pane, with an explanation of each missed limit. */
 export function figuresPane(run: Measured): Html {
   const hasLimits = run.limits.length > 0;
-  const remark = !hasLimits &&
-    markup`<span class="soft">No limits apply to this run.</span>`;
-  const limitHeadings = hasLimits &&
-    markup`<th class="number">limit</th><th></th>`;
+  const remark = hasLimits
+    ? ""
+    : markup`<span class="soft">No limits apply to this run.</span>`;
+  const limitHeadings = hasLimits
+    ? markup`<th class="number">limit</th><th></th>`
+    : "";
   const rows = [figureRows(run), countRows(run)];
   const reasons = explainMisses(run);
   return pane(
@@ -36,21 +38,22 @@ export function figuresPane(run: Measured): Html {
 }
 
 function figureRows({ figures, limits, traffic }: Measured): Content {
+  const isShortRun = traffic !== undefined && traffic.operations === undefined;
   // The few requests of a short run make these figures meaningless.
-  if (traffic && traffic.operations === undefined) return [];
+  if (isShortRun) return [];
   const values = limitedFigures(figures);
   return FIGURES.map((figure) => {
     const limit = limits.find((checked) => checked.figure === figure);
-    if (!limit && values[figure] === undefined) return false;
+    if (!limit && values[figure] === undefined) return "";
     const name = FIGURE_NAMES[figure];
     const value = figureText(figure, values[figure]);
-    const cells = limit && limitCells(limit);
+    const cells = limit ? limitCells(limit) : "";
     return markup`<tr><td>${name}</td><td class="number"><b>${value}</b></td>${cells}</tr>`;
   });
 }
 
 function countRows({ figures, limits }: Measured): Html[] {
-  const filler = limits.length > 0 && markup`<td colspan="2"></td>`;
+  const filler = limits.length > 0 ? markup`<td colspan="2"></td>` : "";
   return Object.entries({
     "requests": figures.operations,
     "successful": figures.ok,

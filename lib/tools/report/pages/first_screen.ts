@@ -62,11 +62,11 @@ export function namesOf(
   workload: string,
   { program }: Invocation,
 ): (string | undefined)[] {
-  const official = challenge && CHALLENGES.get(challenge.id);
+  const title = challenge ? CHALLENGES.get(challenge.id)?.title : undefined;
   return [
-    official ? `Challenge ${challenge.id}, ${official.title}` : workload,
+    challenge && title ? `Challenge ${challenge.id}, ${title}` : workload,
     // A path such as "." would say nothing.
-    program && basename(resolve(program)),
+    program ? basename(resolve(program)) : undefined,
   ];
 }
 
@@ -103,7 +103,8 @@ export function folded(summary: string, text: string): Html {
 
 /** Returns lines that keep their layout, or nothing if there are none. */
 export function preformatted(lines: readonly string[]): Content {
-  return lines.length > 0 && markup`<pre>${lines.join("\n")}</pre>`;
+  if (lines.length === 0) return "";
+  return markup`<pre>${lines.join("\n")}</pre>`;
 }
 
 /** Returns a whole report as HTML, with its secrets hidden. */
@@ -123,14 +124,17 @@ ${sections}<script>${script}</script>`;
 
 function firstScreenHtml(report: Report): Html {
   const { shade, word, headline, notes, facts, panes, commands } = report;
-  const badge = word && markup`<span class="word">${word}</span> `;
+  const badge = word ? markup`<span class="word">${word}</span> ` : "";
+  const panesHtml = panes.some(Boolean)
+    ? markup`<div class="panes">${panes}</div>`
+    : "";
   return markup`<div class="first">
 <header class="top"><span class="brand">${new Html(LOGO)}Gyre</span>
 <p class="soft">${plainText(facts.filter(Boolean).join(" · "))}</p></header>
 <section class="card verdict ${shade}" tabindex="0">
 <h1>${badge}${plainText(headline)}</h1>
 ${notes.map(noteHtml)}</section>
-${panes.some(Boolean) && markup`<div class="panes">${panes}</div>`}
+${panesHtml}
 <div class="commands">${Object.entries(commands).map(commandHtml)}</div>
 </div>`;
 }
@@ -142,11 +146,11 @@ function noteHtml({ label, text, rows = [] }: PageNote): Html {
 }
 
 function commandHtml([label, command]: [string, string | undefined]): Content {
-  return command &&
-    markup`<div class="command"><span>${label}</span><code tabindex="0">${command}</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
+  if (!command) return "";
+  return markup`<div class="command"><span>${label}</span><code tabindex="0">${command}</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
 }
 
 function sectionHtml([title, content]: [string, Content]): Content {
-  return content &&
-    markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`;
+  if (!content) return "";
+  return markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`;
 }

@@ -27,7 +27,12 @@ let loaded: Promise<Formatter> | undefined;
  * in time, it resolves to a formatter for plain text.
  */
 export function loadFormatter(): Promise<Formatter> {
-  return loaded ??= new Promise((resolve) => {
+  loaded ??= importOrFallBack();
+  return loaded;
+}
+
+function importOrFallBack(): Promise<Formatter> {
+  return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(PLAIN), LOAD_MS);
     // With a literal specifier, Deno would download the packages for every
     // test.

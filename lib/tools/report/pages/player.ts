@@ -78,9 +78,10 @@ export function focusOf(
   ];
   const runStartMs = (result.messages[0]?.sentUs ?? 0) / 1000;
   const [firstMs = runStartMs] = times.sort((a, b) => a - b);
+  const lastKeptMs = table.messages.at(-1)?.sentMs ?? Infinity;
   return {
     // A long test's last messages were not kept, so the failure may be after them.
-    startMs: Math.min(firstMs, table.messages.at(-1)?.sentMs ?? Infinity),
+    startMs: Math.min(firstMs, lastKeptMs),
     lanes: [
       ...new Set([
         ...entries.map(({ node }) => node),
@@ -103,7 +104,8 @@ let playerPage: string | undefined;
  */
 function loadPlayerOrWarn(): string | undefined {
   try {
-    return playerPage ??= readAsset("player.txt").toString();
+    playerPage ??= readAsset("player.txt").toString();
+    return playerPage;
   } catch (error) {
     console.error(`The report has no player: ${errorMessage(error)}`);
     return undefined;

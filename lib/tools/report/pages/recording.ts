@@ -78,11 +78,15 @@ function selectMessages(
     messages.reduce((sum, { line }) => sum + line.length, 0) <= MAX_CHARACTERS;
   if (allFit) return messages;
   const first = messages.findIndex(({ sentUs }) => sentUs >= startUs - LEAD_US);
+  if (first === -1) return [];
+  const selected: SentMessage[] = [];
   let characters = 0;
-  return messages.slice(first, first + MAX_MESSAGES).filter(({ line }) => {
-    characters += line.length;
-    return characters <= MAX_CHARACTERS;
-  });
+  for (const message of messages.slice(first, first + MAX_MESSAGES)) {
+    characters += message.line.length;
+    if (characters > MAX_CHARACTERS) break;
+    selected.push(message);
+  }
+  return selected;
 }
 
 /**

@@ -81,7 +81,7 @@ function textPart(
   const logByNode = new Map(Object.entries(logEnds));
   const logs = options.nodeIds.map((node) => {
     const log = logByNode.get(node);
-    return log !== undefined && folded(`The log of ${node}`, log);
+    return log === undefined ? "" : folded(`The log of ${node}`, log);
   });
   return [folded(title, verdict.join("\n")), logs];
 }
@@ -89,8 +89,8 @@ function textPart(
 /** Draws the operations that are not linearizable. */
 function conflictPart({ history }: TestResult, story: Story): Content {
   const operations = lookUpOperations(history, story.drawnOperations);
-  return operations.length > 0 &&
-    markup`<p>Each operation must take effect at one moment between its request and its reply.
+  if (operations.length === 0) return "";
+  return markup`<p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>
 <div class="wide">${new Html(conflictChart(operations))}</div>`;
 }

@@ -29,7 +29,7 @@ const CHALLENGE_ID = /^\d[a-z]?$/i;
 export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
   const { kind, program, challenge, command } = results;
   // Earlier versions stored only the command line.
-  if (kind === undefined || kind === "leaks" && program === undefined) {
+  if (kind === undefined || (kind === "leaks" && program === undefined)) {
     const facts = parseCommand(String(command ?? ""));
     return { ...facts, challenge: challenge?.id ?? facts.challenge };
   }
@@ -45,14 +45,26 @@ export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
 function parseCommand(command: string): RunFacts {
   const words = splitOwnWords(command);
   const nameAt = words.findIndex((word) => COMMAND.test(word));
-  const name = words[nameAt]?.replace(/.*\/cli$/, "sim") ?? "";
-  const afterName = words[nameAt + 1] ?? "";
+  if (nameAt === -1) {
+    return {
+      program: findProgram(words) ?? "",
+      kind: "",
+      challenge: readChallenge(words[0]),
+    };
+  }
+  const [typedName = "", afterName] = words.slice(nameAt);
+  const name = typedName.endsWith("/sim/cli") ? "sim" : typedName;
   const isVirtual = name === "test" && words.includes("--virtual-time");
   return {
-    program: findProgram(words) ?? (name ? OWN_NODES : ""),
+    program: findProgram(words) ?? OWN_NODES,
     kind: isVirtual ? VIRTUAL_TEST : name,
-    challenge: CHALLENGE_ID.test(afterName) ? afterName : "",
+    challenge: readChallenge(afterName),
   };
+}
+
+/** Returns a word if it is the id of a challenge, and otherwise "". */
+function readChallenge(word = ""): string {
+  return CHALLENGE_ID.test(word) ? word : "";
 }
 
 /** Returns the words of a command line before `--`. Those after it belong to the node. */
@@ -68,5 +80,6 @@ function findProgram(words: readonly string[]): string | undefined {
   const flagAt = words.lastIndexOf(
     words.includes("--bin") ? "--bin" : "--node",
   );
-  return flagAt === -1 ? undefined : words[flagAt + 1] ?? "";
+  if (flagAt === -1) return undefined;
+  return words[flagAt + 1] ?? "";
 }

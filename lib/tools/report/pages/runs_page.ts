@@ -77,12 +77,13 @@ function safeRunRow(run: ListedRun): Html {
 
 function runRow({ workload, time, results }: ListedRun): Html {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
-  const facts = results && describeRun(results);
+  const facts = results ? describeRun(results) : undefined;
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
   const [word, shade] = results
     ? describeVerdict(results)
     : ["no results.json"];
-  const { command, text: [headline] = [] } = results ?? {};
+  const command = results?.command;
+  const headline = results?.text?.[0];
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
     markup`<td>${facts?.program}</td><td>${facts?.kind}</td>`,
@@ -113,8 +114,8 @@ function leakWords(
 }
 
 function numberCells(results: ListedRun["results"]): Content {
-  const test = results && results.kind !== "leaks" ? results : undefined;
-  const values = test && limitedFigures(test.figures);
+  const test = results?.kind === "leaks" ? undefined : results;
+  const values = test ? limitedFigures(test.figures) : undefined;
   const texts = [
     test?.figures.operations,
     ...FIGURES.map((figure) =>
@@ -126,7 +127,7 @@ function numberCells(results: ListedRun["results"]): Content {
     .filter(({ met, doubtful }) => !met && !doubtful)
     .map(({ figure }) => FIGURE_NAMES[figure]);
   return NUMBER_HEADINGS.map((name, i) => {
-    const shade = missed.includes(name) && "invalid";
+    const shade = missed.includes(name) ? "invalid" : "";
     const text = texts[i];
     return markup`<td class="number ${shade}" data-name="${name}">${text}</td>`;
   });

@@ -46,11 +46,12 @@ ${code}</div>`,
 
 function describeTimes({ atMs, arrivedMs, fate }: Arrow): string {
   if (atMs < 0) return "sent during the set-up";
-  return [
-    `sent at ${formatPreciseSeconds(atMs)}`,
-    arrivedMs !== undefined && `arrived at ${formatPreciseSeconds(arrivedMs)}`,
-    fate,
-  ].filter(Boolean).join(", ");
+  const parts = [`sent at ${formatPreciseSeconds(atMs)}`];
+  if (arrivedMs !== undefined) {
+    parts.push(`arrived at ${formatPreciseSeconds(arrivedMs)}`);
+  }
+  if (fate) parts.push(fate);
+  return parts.join(", ");
 }
 
 function explainMissingCode({ src, senders }: Arrow): string {

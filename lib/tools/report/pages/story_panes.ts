@@ -58,7 +58,9 @@ export async function layOutPanes(
     facts: listFacts(run, invocation),
     panes,
     style,
-    sections: { "The lines of the hints": isPass && places.length > 0 && code },
+    sections: {
+      "The lines of the hints": isPass && places.length > 0 ? code : "",
+    },
   };
 }
 
@@ -104,9 +106,9 @@ function describeVerdict(run: Diagnosed): Verdict {
   const ending = endingOf(run);
   return {
     shade: shadeOf(ending),
-    word: word && withWarning(word, ending),
+    word: word ? withWarning(word, ending) : undefined,
     headline: word ? heading : withWarning(heading, ending),
-    notes: notes.filter(({ text, rows }) => text !== "" || rows?.length),
+    notes: notes.filter((note) => note.text !== "" || note.rows?.length),
   };
 }
 
@@ -128,10 +130,12 @@ function codePane(
   views: readonly Html[],
   { functions }: Story,
 ): Html {
-  const warning = functions.length > 0 &&
-    markup`<span class="soft failure">The mistake need not be at a marked line.</span>`;
-  const backButton = views.length > 0 &&
-    markup`<label class="button small back" for="failure">Back to the failure</label>`;
+  const warning = functions.length > 0
+    ? markup`<span class="soft failure">The mistake need not be at a marked line.</span>`
+    : "";
+  const backButton = views.length > 0
+    ? markup`<label class="button small back" for="failure">Back to the failure</label>`
+    : "";
   const caveat = plainText(caveats.join(" "));
   return pane(
     "code",
@@ -143,7 +147,9 @@ function codePane(
 /** Returns the messages of a failure, or else the figures of a valid run that missed a limit. */
 function evidencePane(run: Diagnosed): Content {
   const { arrows, periods } = run.diagnosis.story;
-  if (!isNonEmpty(arrows)) return run.verdict === "valid" && figuresPane(run);
+  if (!isNonEmpty(arrows)) {
+    return run.verdict === "valid" ? figuresPane(run) : "";
+  }
   const hasCode = arrows.some(({ senders }) => senders.length > 0);
   const shown = hasCode ? "its code" : "all of it";
   return pane(

@@ -38,7 +38,7 @@ export function trafficParts(
 
 function routePart(traffic: TrafficFigures): Content {
   const { slowest } = traffic;
-  if (!slowest || slowest.hops.length === 0) return false;
+  if (!slowest || slowest.hops.length === 0) return "";
   return markup`<p>${figureLines("medianLatencyMs", traffic).join(" ")}</p>
 <p>${figureLines("maximumLatencyMs", traffic).join(" ")}</p>
 <p>Each row is a hop of the value ${String(slowest.value)}: first it

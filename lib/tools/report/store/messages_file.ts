@@ -26,7 +26,7 @@ export const REPEAT_FILE = "repeat.jsonl";
 /** The version of the format, which the header names. */
 export const FORMAT = 1;
 /** The number of characters in one write. Larger strings each need fresh pages of memory. */
-const BATCH_LENGTH = 1 << 15;
+const BATCH_LENGTH = 32_768;
 /** This encodes several times as fast as `writeFileSync` does in Deno. */
 const ENCODER = new TextEncoder();
 
@@ -145,7 +145,8 @@ export function writeMessages(
 function listPipeEvents({ pipeEvents }: TestResult): PipeEvent[] {
   return pipeEvents.filter(({ e }) => e !== "exit").map((event) => {
     const { t, e, node, text } = event;
-    return { t, e, node, text: text && shorten(text, MAX_QUOTED_LINE_LENGTH) };
+    const start = text ? shorten(text, MAX_QUOTED_LINE_LENGTH) : text;
+    return { t, e, node, text: start };
   });
 }
 
@@ -198,12 +199,12 @@ function* formatEvents(
     const t = message.sentUs / 1000;
     for (; next < others.length; next++) {
       const [event, sent] = others[next]!;
-      if (event.t > t || event.t === t && sent > m) break;
+      if (event.t > t || (event.t === t && sent > m)) break;
       yield JSON.stringify(event);
     }
     if (t < fromMs) continue;
     const request = isClient(message.src) ? table.at(m) : undefined;
-    const entry = request && table.operationOf(request);
+    const entry = request ? table.operationOf(request) : undefined;
     yield messageLine(message, m, entry?.index, senders?.byMessage[m]);
   }
   for (const [event] of others.slice(next)) yield JSON.stringify(event);
@@ -246,5 +247,7 @@ function messageLine(
   if (turn !== undefined) fields += `,"turn":${turn}`;
   if (lost !== undefined) fields += `,"lost":${JSON.stringify(lost)}`;
   if (stack !== undefined) fields += `,"stack":${stack}`;
-  return `{${fields},${line.slice(line.indexOf('"src"'))}`;
+  // The rest of the line has "src", "dest" and "body", and the closing brace.
+  const rest = line.slice(line.indexOf('"src"'));
+  return `{${fields},${rest}`;
 }

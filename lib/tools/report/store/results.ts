@@ -150,15 +150,18 @@ export function lastRun(
   hasLimits: boolean,
   store = "store",
 ): Summary | undefined {
-  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")
-    ?.showsServiceRequestCount;
+  const official = challenge ? CHALLENGES.get(challenge.id) : undefined;
+  const comparesRequests = official?.showsServiceRequestCount;
   if (!hasLimits && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
-    const last = run.workload === workload && readResults(store, run);
+    if (run.workload !== workload) continue;
+    const last = readResults(store, run);
     if (!last || last.kind === "leaks") continue;
     if (last.challenge?.id !== challenge?.id) continue;
+    const hasRequestCounts = last.verdict === "valid" &&
+      Boolean(last.traffic?.operations);
     const hasFigures = comparesRequests
-      ? last.verdict === "valid" && last.traffic?.operations
+      ? hasRequestCounts
       : last.limits.length > 0;
     if (hasFigures && !last.late) return last;
   }

@@ -3,7 +3,11 @@
  * Maelstrom's file, with the same nesting and line breaks. Unlike in Maelstrom,
  * `:net :all` doesn't count `init` and `topology`.
  */
-import { type Figures, POINTS } from "../../diagnosis/analysis/figures.ts";
+import {
+  type Figures,
+  type Percentiles,
+  POINTS,
+} from "../../diagnosis/analysis/figures.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
 
 /**
@@ -57,14 +61,19 @@ function workloadMap(
   { values, stableLatenciesMs }: Figures,
 ): EdnMap | undefined {
   if (!values) return undefined;
-  const quantiles = stableLatenciesMs &&
-    POINTS.map((point) => `${point} ${stableLatenciesMs[point]}`);
   return {
     "lost-count": values.lost,
     "stable-count": values.stable,
     "stale-count": values.stale,
-    "stable-latencies": quantiles && `{${quantiles.join(", ")}}`,
+    "stable-latencies": stableLatenciesMs
+      ? formatPercentiles(stableLatenciesMs)
+      : undefined,
   };
+}
+
+function formatPercentiles(percentiles: Percentiles): string {
+  const entries = POINTS.map((point) => `${point} ${percentiles[point]}`);
+  return `{${entries.join(", ")}}`;
 }
 
 /** Formats a number with a decimal point, and about the precision of Java's floats. */
@@ -75,12 +84,14 @@ function formatFloat(value: number): string {
 
 /** Formats a map that starts in `column`, with one key per line. */
 function formatMap(map: EdnMap, column: number): string {
+  const keyColumn = column + "{".length;
   const entries = Object.entries(map).flatMap(([key, value]) => {
     if (value === undefined) return [];
     const start = `:${key} `;
     return typeof value === "object"
-      ? start + formatMap(value, column + 1 + start.length)
+      ? start + formatMap(value, keyColumn + start.length)
       : start + value;
   });
-  return `{${entries.join(`,\n${" ".repeat(column + 1)}`)}}`;
+  const separator = `,\n${" ".repeat(keyColumn)}`;
+  return `{${entries.join(separator)}}`;
 }

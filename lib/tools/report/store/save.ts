@@ -64,11 +64,9 @@ export async function saveRun(
   writeResults(directory, results, result.history);
   const facts = { challenge: results.challenge?.id, ...results.diagnosis };
   writeMessages(directory, result, logs, options, facts);
-  // This encodes several times as fast as `writeFileSync` does in Deno.
-  const page = new TextEncoder().encode(
-    await renderReport(directory, run, conclusion),
-  );
-  writeFileSync(join(directory, "index.html"), page);
+  const page = await renderReport(directory, run, conclusion);
+  // `TextEncoder` encodes several times as fast as `writeFileSync` does in Deno.
+  writeFileSync(join(directory, "index.html"), new TextEncoder().encode(page));
 }
 
 /**
@@ -162,15 +160,16 @@ function renderReport(
     relative("", directory),
     run.invocation.gyre,
   );
+  const commands: Record<string, string | undefined> = {
+    "Repeat this run": run.repeat,
+    "Look for a short run": sim,
+    "List messages and logs": show,
+  };
+  if (nextSteps?.replay) commands[`Debug ${nextSteps.replay}`] = replay;
   return reportPage(results, {
     ...run,
     logEnds: readLogEnds(directory),
     repeat,
-    commands: {
-      "Repeat this run": run.repeat,
-      "Look for a short run": sim,
-      "List messages and logs": show,
-      [`Debug ${nextSteps?.replay}`]: replay,
-    },
+    commands,
   });
 }

@@ -101,7 +101,8 @@ function contentOf({ type, fields }: Arrow): string {
 
 function answerText(reply: Arrow): string {
   if (reply.meaning) return reply.meaning;
-  return reply.type.endsWith("_ok") ? reply.fields || "ok" : contentOf(reply);
+  if (!reply.type.endsWith("_ok")) return contentOf(reply);
+  return reply.fields || "ok";
 }
 
 /**
@@ -113,7 +114,7 @@ function asideEvent({ atMs, text, sent = Infinity }: Aside): TimelineEvent {
 }
 
 function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {
-  const isEnded = kind === "fault" && end && fromMs < end.atMs;
+  const isEnded = kind === "fault" && end !== undefined && fromMs < end.atMs;
   return {
     atMs: fromMs,
     // A fault affects the messages of its first moment, but a thread has to get one first.

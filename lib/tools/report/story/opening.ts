@@ -69,9 +69,8 @@ function figureTable(run: Diagnosed): string[] {
     const table = limitLines(limits, traffic, last?.limits ?? []);
     return gap ? [...table, PARTIAL_LATENCIES] : table;
   }
-  const { showsServiceRequestCount } = CHALLENGES.get(challenge?.id ?? "") ??
-    {};
-  if (traffic && showsServiceRequestCount) {
+  const official = challenge ? CHALLENGES.get(challenge.id) : undefined;
+  if (traffic && official?.showsServiceRequestCount) {
     return [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)];
   }
   return gap ? [] : latencyLines(figures);

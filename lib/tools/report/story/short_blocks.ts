@@ -64,7 +64,7 @@ function joinBlock(
     depthOf(text) <= depthOf(opener.text)
   );
   const body = end === -1 ? later : later.slice(0, end);
-  if (!isNonEmpty(body) || isBranch && body.length > 1) return undefined;
+  if (!isNonEmpty(body) || (isBranch && body.length > 1)) return undefined;
 
   const next = later[body.length];
   if (next && closes(opener, next.text)) {
@@ -93,7 +93,7 @@ function joinLines(
   lines: Readonly<NonEmpty<QuotedLine>>,
   closer?: string,
 ): JoinedBlock | undefined {
-  const pieces = lines.map(({ text }) => text.trim());
+  const pieces = lines.map((line) => line.text.trim());
   if (closer) pieces.push(closer.trim());
   const text = [opener.text, ...pieces].join(" ");
   const hasGap = lines.some(({ at }, i) => at !== opener.at + i + 1);

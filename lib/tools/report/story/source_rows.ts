@@ -58,7 +58,7 @@ export function sourceRows(
   const rows = shown.flatMap(render);
   if (shown.some(({ lines }) => lines.length > 0)) return rows;
   const first = shown[0]?.place ?? functions[0];
-  const reason = first && explainMissingSource(sources, first);
+  const reason = first ? explainMissingSource(sources, first) : undefined;
   return reason ? [...rows, style.paint(`  ${reason}`, "soft")] : rows;
 }
 
@@ -97,9 +97,9 @@ function leftOutRow(
     const rest = names.length - count;
     return rest > 0 ? `${row}, and ${rest} more` : row;
   };
-  let count = names.length;
-  while (count > 1 && rowWith(count).length > widthOf(style)) count--;
-  return [style.paint(rowWith(count), "soft")];
+  let fitting = names.length;
+  while (fitting > 1 && rowWith(fitting).length > widthOf(style)) fitting--;
+  return [style.paint(rowWith(fitting), "soft")];
 }
 
 /**

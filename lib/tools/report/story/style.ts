@@ -59,6 +59,7 @@ export function wrapped(text: string, width: number): string[] {
 
 /** Returns the length of a long text's first row. A break in the first half of the row would waste too much. */
 function findBreak(text: string, width: number): number {
+  // `BREAKABLE_SPACE` must see what follows a space at the very end of the row.
   const start = text.slice(0, width + " items>".length);
   const spaces = [...start.matchAll(BREAKABLE_SPACE)].map(({ index }) => index);
   const atSpace = spaces.findLast((index) => index <= width) ?? 0;

@@ -12,7 +12,7 @@ import { formatEventTime } from "../text/event_time.ts";
 import type { TimelineEvent } from "./events.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
 
-/** The largest number of rows for the text of one event. */
+/** The text of an event is abridged if it has more rows than this. */
 const MAX_ROWS = 3;
 /** The width of the column that marks blamed and unowned events. */
 const INDENT = 4;
@@ -100,8 +100,8 @@ function entryRows(entry: Entry, widths: Widths, style: Style): string[] {
   const margin = " ".repeat(INDENT + widths.time + GAP.length + endsWidth);
   const originTone = typeof event.origin === "string" ? "soft" : "place";
   return cells.map(({ text, remark }, row) => {
-    const contents = (isMessage ? text : paint(text, "unknown")) +
-      (remark && paint(remark, "invalid"));
+    let contents = isMessage ? text : paint(text, "unknown");
+    if (remark) contents += paint(remark, "invalid");
     if (row > 0) return margin + contents;
     if (!origin) return start + contents;
     const padding = Math.max(0, widths.contents - text.length - remark.length);
@@ -122,9 +122,9 @@ function widest(texts: readonly string[]): number {
 /** Breaks an event's text into rows. Its remark follows in the last one, if it fits there. */
 function splitIntoCells(event: TimelineEvent, width: number): Cell[] {
   const rows = wrapped(plainText(event.text), width);
-  // Keep the first row and the last rows, with "…" for those in between.
+  // Keep the first and the last row, with "…" for those in between.
   const texts = rows.length > MAX_ROWS
-    ? rows.toSpliced(1, rows.length - MAX_ROWS + 1, "…")
+    ? [...rows.slice(0, 1), "…", ...rows.slice(-1)]
     : rows;
   const cells = texts.map((text) => ({ text, remark: "" }));
   if (!event.remark) return cells;

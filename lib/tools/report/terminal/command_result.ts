@@ -155,7 +155,8 @@ export const NOT_RUN: PlainResult = plainResult(
 
 /** Returns the result to show: the given one, or the verdict that came before its error. */
 export function verdictOf(result: CommandResult): CommandResult {
-  return result.kind === "error" ? result.verdict ?? result : result;
+  if (result.kind !== "error") return result;
+  return result.verdict ?? result;
 }
 
 /** Returns the part of a result that describes a run, if it has one. */

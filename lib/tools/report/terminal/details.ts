@@ -26,9 +26,9 @@ export function nextCommands(
   const command = (...words: string[]) =>
     [gyre, ...words.map(quoted)].join(" ");
   return {
-    sim: sim && command("sim", ...sim),
+    sim: sim ? command("sim", ...sim) : undefined,
     show: command("show", ...run, ...show),
-    replay: replay && command("replay", replay, ...run),
+    replay: replay ? command("replay", replay, ...run) : undefined,
   };
 }
 
@@ -53,8 +53,8 @@ export function nextStepLines(
 
 /** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */
 export function detailsLines(result: CommandResult): string[] {
-  const { stored, repeat } = runOf(result) ?? {};
-  return placeLines(stored, repeat);
+  const run = runOf(result);
+  return run ? placeLines(run.stored, run.repeat) : [];
 }
 
 /** Like {@linkcode detailsLines}, but takes a run's directory and command. */

@@ -2,6 +2,7 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import type { Grade } from "../../diagnosis/analysis/ending.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import { type CommandResult, runOf } from "./command_result.ts";
 
 const UNKNOWN = "Errors occurred during analysis, but no anomalies found. ಠ~ಠ";
@@ -19,7 +20,7 @@ const LAST_LINES: Readonly<Partial<Record<Grade, string>>> = {
 };
 
 /** Returns the end of Maelstrom's `jepsen.log`: the text of `results.edn`, and the verdict. */
-export function jepsenLog(edn: string, verdict: Grade): string {
+export function jepsenLog(edn: string, verdict: Summary["verdict"]): string {
   const prefix = `${timeNow()}{GMT}\tINFO\t[jepsen test runner] jepsen.core:`;
   return `${prefix} ${edn}\n\n${LAST_LINES[verdict]}\n`;
 }

@@ -56,7 +56,7 @@ export function resultText(
       sameErrorAs,
     })
     : [];
-  const { preface = [] } = searchOf(shown) ?? {};
+  const preface = searchOf(shown)?.preface ?? [];
   return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];
 }
 
@@ -71,14 +71,15 @@ export function resultJson(result: CommandResult): object | undefined {
   const run = runOf(result);
   const search = searchOf(result);
   if (!search) {
-    return run && { ...run.json, text: resultText(result), ...common };
+    if (!run) return undefined;
+    return { ...run.json, text: resultText(result), ...common };
   }
   return {
     verdict: search.verdict,
     passed: grade === "valid",
     seeds: search.seeds,
     text: [...resultText(result), ...detailsLines(result)],
-    run: run?.stored && { ...run.json, directory: run.stored.path },
+    run: run?.stored ? { ...run.json, directory: run.stored.path } : undefined,
     ...common,
   };
 }

@@ -78,8 +78,8 @@ function alignFigures(
     ];
   });
   const heading = ["", "this run", hasLast ? "last run" : "", "limit"];
-  const { name, thisRun, lastRun, limit } = COLUMN_WIDTHS;
-  const widths = [name, thisRun, hasLast ? lastRun : 0, limit];
+  const { name, thisRun, lastRun } = COLUMN_WIDTHS;
+  const widths = [name, thisRun, hasLast ? lastRun : 0, COLUMN_WIDTHS.limit];
   return alignColumns([heading, ...rows], { ...FIGURE_LAYOUT, widths });
 }
 

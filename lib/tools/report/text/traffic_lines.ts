@@ -99,12 +99,15 @@ export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
 }
 
 function typeLines({ types, operations }: TrafficFigures): string[] {
-  const rows = alignColumns(
-    types.map((
-      type,
-    ) => [typeLabel(type), formatAmount(type.count, operations)]),
-    { gap: " ", widths: [undefined, 5], alignsRight: true },
-  );
+  const cells = types.map((type) => {
+    const amount = formatAmount(type.count, operations);
+    return [typeLabel(type), amount];
+  });
+  const rows = alignColumns(cells, {
+    gap: " ",
+    widths: [undefined, 5],
+    alignsRight: true,
+  });
   return types.map((type, i) => rows[i] + describeUse(type));
 }
 
@@ -164,8 +167,8 @@ export function serviceLines(
   const rows = [...new Set(labels)].flatMap((label) =>
     requestRows(label, runs)
   );
-  const betweenNodes = runs.map(({ betweenNodes, operations }) =>
-    formatAmount(betweenNodes, operations, 2)
+  const betweenNodes = runs.map((run) =>
+    formatAmount(run.betweenNodes, run.operations, 2)
   );
   const { name, thisRun, lastRun } = COLUMN_WIDTHS;
   return alignColumns(
@@ -212,7 +215,7 @@ function formatAmount(count: number, operations = 0, digits = 1): string {
 
 /** Formats a percentage, without ever rounding it to 0 % or 100 %. */
 function formatPercent(part: number, whole: number): string {
-  const share = Math.round(100 * part / whole) || 0;
+  const share = whole === 0 ? 0 : Math.round(100 * part / whole);
   if (share === 0 && part > 0) return "<1 %";
   return share === 100 && part < whole ? ">99 %" : `${share} %`;
 }
