@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import { testProgram } from "../runner/test_program.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { stackMarks } from "../../../lib/tools/diagnosis/stacks/places.ts";
 import type { StackedRun } from "../../../lib/tools/diagnosis/stacks/rule.ts";
 import { STACK_RULES } from "../../../lib/tools/diagnosis/stacks/rules.ts";
 
@@ -57,6 +58,12 @@ Deno.test("marks: an unreleased lock comes first, and then the deepest thread th
       "8 blamed: Waits here: 1 goroutine of n0, in select",
     ],
   );
+});
+
+Deno.test("marks: without lines, a caller leads to the name of its callee", () => {
+  const stack = [{ name: "store" }, { name: "handle" }];
+  const [, caller] = stackMarks(stack, { kind: "crash", label: "Crashed" });
+  assertEquals(caller?.brief, "Leads to store");
 });
 
 Deno.test("marks: a thread is said to run only if its node loops and its runtime can tell", async () => {

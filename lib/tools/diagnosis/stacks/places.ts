@@ -29,14 +29,15 @@ export function stackMarks(stack: Stack, remark: Remark): SourceMark[] {
 
 function callerMark(place: Place, callee: Place): SourceMark {
   const name = callee.line ? fileAndLine(callee) : callee.name;
-  const target = place.file === callee.file ? `line ${callee.line}` : name;
+  const isInSameFile = place.file === callee.file;
+  const target = callee.line && isInSameFile ? `line ${callee.line}` : name;
   return {
     ...place,
     kind: "caller",
     tone: "related",
     label: "Leads to",
     text: name,
-    brief: `Leads to ${target}`,
+    brief: `Leads to ${target ?? "?"}`,
   };
 }
 
