@@ -63,12 +63,17 @@ export function provenFailures(
   if (availability === 1) certain.push(checkAvailability(ended, availability));
   const proven = certain.filter(({ outcome }) => outcome === "fail");
   const firstRefused = proven.filter(({ kind }) => kind === "unavailable")
-    .map(({ operations }) => operations?.[0]);
+    .map(firstOperationOf);
   // If all requests of a refused request's type have failed too, report that as
   // well, because it says more than a single refusal.
   const refusals = checkEachTypeSucceeds(ended)
-    .filter(({ operations }) => firstRefused.includes(operations?.[0]));
+    .filter((finding) => firstRefused.includes(firstOperationOf(finding)));
   return [...proven, ...refusals];
+}
+
+/** Returns the index of the first operation that a finding blames, if any. */
+function firstOperationOf({ operations }: Finding): number | undefined {
+  return operations?.[0];
 }
 
 /**
@@ -81,8 +86,9 @@ export function isCertainFailure(
   history: readonly HistoryEntry[],
   availability: number | undefined,
 ): boolean {
-  const startsWithReply = ({ operations }: Finding) => {
-    const first = history.find(({ index }) => index === operations?.[0]);
+  const startsWithReply = (finding: Finding) => {
+    const firstIndex = firstOperationOf(finding);
+    const first = history.find(({ index }) => index === firstIndex);
     return first !== undefined && !first.unanswered;
   };
   return provenFailures(workload, history, availability).some(startsWithReply);
@@ -112,10 +118,10 @@ export function findHints(
 }
 
 function isOptional(
-  { type = "" }: Finding,
+  { type }: Finding,
   { optionalRequestTypes = [] }: TestWorkload,
 ): boolean {
-  return optionalRequestTypes.includes(type);
+  return type !== undefined && optionalRequestTypes.includes(type);
 }
 
 /** In Maelstrom, a test is invalid if no request of some type succeeded. */

@@ -44,13 +44,14 @@ export function disguise({ type, ...fields }: SendBody): SendBody {
  * print in any order.
  */
 function listTraits({ reply, exitCode, lines, sent }: Reaction): string[] {
-  const places = all("errors").flatMap(({ find }) => find(lines))
-    .flatMap(({ places }) => places).filter(({ isOwn }) => isOwn);
+  const errors = all("errors").flatMap(({ find }) => find(lines));
+  const ownPlaces = errors.flatMap(({ places }) => places)
+    .filter(({ isOwn }) => isOwn);
   return [
     `exit ${exitCode}`,
     `error ${reply?.["code"]}`,
     ...[...sent].map((type) => `sent ${comparableWords(type)}`),
-    ...places.map(({ file, line }) => `${file}:${line}`),
+    ...ownPlaces.map(({ file, line }) => `${file}:${line}`),
     ...listNumberedWords([stringifyExact(reply ?? {}), ...lines]),
   ];
 }
@@ -85,7 +86,8 @@ export function loggedWords({ lines }: Reaction): string[] {
  */
 export function comparableWords(text: string): string[] {
   const folded = foldRot13(text.replace(SUGGESTION, "").toLowerCase());
-  return folded.split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
+  const words = folded.match(/[\p{L}\d]+/gu) ?? [];
+  return words.filter((word) => !/\d/.test(word));
 }
 
 /** Maps n–z to a–m, which makes a text equal to its ROT13. */

@@ -27,17 +27,16 @@ export interface Disruption {
  */
 export function findDisruptions(run: FaultRecord): Disruption[] {
   const { causedFaults, messages, messageCount } = run;
+  // A long run doesn't keep all messages, and a missing one may have been cut.
   const mayHaveCut = messages.length < messageCount ||
     messages.some(({ lost }) => lost === "partition");
   const mayHaveEffect = ({ kind, fromUs, untilUs }: CausedFault) => {
     if (kind === "partition") return mayHaveCut;
     return kind !== "pause" || untilUs - fromUs >= MIN_PAUSE_US;
   };
-  return causedFaults.filter(mayHaveEffect).map((
-    { kind, fromUs, untilUs },
-  ) => ({
-    kind,
-    fromMs: fromUs / 1000,
-    untilMs: untilUs / 1000,
-  }));
+  return causedFaults.filter(mayHaveEffect).map(toDisruption);
+}
+
+function toDisruption({ kind, fromUs, untilUs }: CausedFault): Disruption {
+  return { kind, fromMs: fromUs / 1000, untilMs: untilUs / 1000 };
 }

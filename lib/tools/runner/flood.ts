@@ -93,9 +93,9 @@ export function findFlood(
     ? INTERVAL
     : THINNING * INTERVAL;
   const isDue = length % interval === 0;
-  const countsErrors = isDue ||
+  const isErrorCheckDue = isDue ||
     (length < INTERVAL && length % ERROR_INTERVAL === 0);
-  if (countsErrors && hasErrorLoop(messages)) return "errors";
+  if (isErrorCheckDue && hasErrorLoop(messages)) return "errors";
   return isDue && areTooMany(messages, requests) ? "too-many" : undefined;
 }
 
@@ -157,7 +157,9 @@ function areTooMany(
 
 /** Returns the number of internal messages per second. */
 function rateOf(messages: readonly SentMessage[]): number {
-  return messages.filter(isInternal).length / (durationUs(messages) + 1) * 1e6;
+  // The extra µs avoids a division by zero while time stands still.
+  const periodUs = durationUs(messages) + 1;
+  return messages.filter(isInternal).length / periodUs * 1e6;
 }
 
 /** Returns the time between the first and the last of some messages. */
@@ -234,7 +236,7 @@ function explodes(messages: readonly SentMessage[], requests: number): boolean {
 }
 
 /** Returns the reason why a flood has ended a test after `ms`. */
-export function tooManyText(
+export function describeFlood(
   messages: number,
   ms: number,
   flood: Flood = "too-many",

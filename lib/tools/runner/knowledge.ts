@@ -76,21 +76,23 @@ export function createExaminer(
     const first = await asker.askOnce(requests[0]);
     const { type, hasExited, lines } = first;
     if (hasSucceeded(first)) return { kind: "known" };
-    if (type === "init") {
+    const isUnansweredInit = type === "init";
+    if (isUnansweredInit) {
       return hasExited && lines.some((line) => USAGE.test(line))
         ? { kind: "usage", lines }
         : { kind: "no-init" };
     }
-    const areKnown = await Promise.all([
-      ...requests.map((request) => probeKnowledge(request, asker)),
-      workload === "g-counter" && readsCounter(asker),
-    ]);
+    const probes = requests.map((request) => probeKnowledge(request, asker));
+    if (workload === "g-counter") probes.push(readsCounter(asker));
+    const areKnown = await Promise.all(probes);
     if (areKnown.includes(true)) return { kind: "known" };
     if (!isUnanswered(first)) return { kind: "refused" };
     // Silence counts as a refusal if the program logs the types that it lacks.
-    const isRefused = lines.length > 0 &&
-      await (logsRefusal ??= logsUnknownTypes(asker));
-    return isRefused ? { kind: "refused" } : { kind: "silent", type };
+    if (lines.length > 0) {
+      logsRefusal ??= logsUnknownTypes(asker);
+      if (await logsRefusal) return { kind: "refused" };
+    }
+    return { kind: "silent", type };
   });
 }
 
@@ -114,8 +116,9 @@ async function probeKnowledge(
     if (hasSucceeded(real)) return true;
     // A failed start leaves nothing to compare, so the test must decide.
     if (pair.some(({ type }) => type === "init")) return true;
-    lasting = listDifferences(real, madeUp)
-      .filter((difference) => lasting?.includes(difference) ?? true);
+    const differences = listDifferences(real, madeUp);
+    const earlier: string[] = lasting ?? differences;
+    lasting = differences.filter((difference) => earlier.includes(difference));
     if (lasting.length === 0) return false;
     const maxTries = pair.some(isUnanswered) ? TRIES.unanswered : TRIES.usual;
     if (tries >= maxTries) return true;

@@ -61,7 +61,7 @@ interface Worker {
    * The failed request that has ended the client. The worker's next request
    * opens a new client.
    */
-  fatal?: HistoryEntry | undefined;
+  fatalEntry?: HistoryEntry | undefined;
 }
 
 /** The environment of {@linkcode Load}. */
@@ -114,7 +114,7 @@ export class Load {
    */
   #queued: { request: ScriptedRequest; untilUs: number }[] = [];
   #cancelScript: (() => void)[] = [];
-  /** The checks of the conditions that `#until` waits for. */
+  /** One callback for each pending `#until`, which tests its condition. */
   readonly #waiting = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
@@ -217,7 +217,7 @@ export class Load {
    */
   async #sendFollowUps(worker: Worker, untilUs: number): Promise<void> {
     const { time, random, workload } = this.#context;
-    while (worker.fatal === undefined) {
+    while (worker.fatalEntry === undefined) {
       const operation = workload.nextFinal?.(worker.client.id);
       if (operation === undefined) return;
       const dueUs = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
@@ -312,8 +312,8 @@ export class Load {
     if (script) return this.#sendQueued();
     while (this.#dueUs !== undefined) {
       const nowUs = time.nowUs();
-      const leavesUs = this.#dueUs - EARLY_US;
-      if (leavesUs > nowUs) return this.#setTimer(leavesUs);
+      const earliestUs = this.#dueUs - EARLY_US;
+      if (earliestUs > nowUs) return this.#setTimer(earliestUs);
       const worker = this.#takeNextWorker();
       // As in Maelstrom, a late request delays all further ones. The usual
       // delay of a timer doesn't count, because Maelstrom's timers have almost
@@ -390,7 +390,7 @@ export class Load {
     if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
       const id = clientOf(entry);
       const worker = this.#workers.find(({ client }) => client.id === id);
-      if (worker) worker.fatal = entry;
+      if (worker) worker.fatalEntry = entry;
     }
     if (Array.isArray(entry.result) && !entry.final) {
       this.#elementCount += entry.result.length;
@@ -409,16 +409,16 @@ export class Load {
    * Maelstrom, a failed client gets messages until it is replaced.
    */
   #renewClientIfFailed(worker: Worker): Client {
-    const { client, fatal } = worker;
-    if (fatal === undefined) return client;
-    const type = requestTypeOf(fatal);
+    const { client, fatalEntry } = worker;
+    if (fatalEntry === undefined) return client;
+    const type = requestTypeOf(fatalEntry);
     this.#context.network.disconnect(
       client.id,
-      fatal.unanswered
+      fatalEntry.unanswered
         ? `it waited ${this.#timeoutMs / 1000} s for the reply to "${type}"`
         : `its "${type}" had failed`,
     );
-    worker.fatal = undefined;
+    worker.fatalEntry = undefined;
     worker.client = this.#connect();
     return worker.client;
   }

@@ -80,8 +80,9 @@ export class LogErrors {
     const { last } = this.#entries;
     if (last && STACK_LINE.test(line)) {
       last.atMs = atMs;
+      last.lines.push(line);
       // Drop the middle third of a long stack.
-      if (last.lines.push(line) > 3 * KEPT_STACK_LINES) {
+      if (last.lines.length > 3 * KEPT_STACK_LINES) {
         last.lines.splice(KEPT_STACK_LINES, KEPT_STACK_LINES);
       }
       return false;
@@ -103,7 +104,8 @@ export class LogErrors {
 
   /** Whether the first uncaught error has certainly ended a thread. */
   get hasEndedThread(): boolean {
-    return ENDS_THREAD.test(this.#threadEntries?.[0]?.lines[0] ?? "");
+    const heading = this.#threadEntries?.[0]?.lines[0];
+    return heading !== undefined && ENDS_THREAD.test(heading);
   }
 
   /**
@@ -139,8 +141,10 @@ export class LogErrors {
     return entries.filter((entry, i) => {
       // An error's heading stays with its message, whose stack may take long to
       // print.
-      const message = IN_THREAD.test(entry.lines[0]) ? entries[i + 1] : entry;
-      return (message ?? entry).atMs + SURVIVED_MS > this.sentMs;
+      const next = entries[i + 1];
+      const hasMessage = next !== undefined && IN_THREAD.test(entry.lines[0]);
+      const endMs = hasMessage ? next.atMs : entry.atMs;
+      return endMs + SURVIVED_MS > this.sentMs;
     });
   }
 
@@ -157,7 +161,7 @@ export class LogErrors {
 
 /**
  * Returns the errors of all languages in order, each with its place in the
- * user's code if it has one.
+ * user's code if it has one. `at` is the index of an error's line.
  */
 function findErrors(
   lines: readonly string[],

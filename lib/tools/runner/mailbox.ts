@@ -19,7 +19,7 @@ export class Mailbox<T> {
   readonly #heap = new DeadlineHeap<HeapEntry & { item: T }>();
   readonly #time: Scheduler;
   readonly #receiver: Receiver<T>;
-  #count = 0;
+  #nextId = 0;
   #isBusy = false;
 
   constructor(time: Scheduler, receiver: Receiver<T>) {
@@ -28,8 +28,9 @@ export class Mailbox<T> {
   }
 
   /** Adds an item that is due at a time in µs. */
-  put(item: T, deadline: number): void {
-    this.#heap.push({ item, id: this.#count++, position: -1 }, deadline);
+  put(item: T, deadlineUs: number): void {
+    // The heap sets `position`.
+    this.#heap.push({ item, id: this.#nextId++, position: -1 }, deadlineUs);
     if (!this.#isBusy) this.#deliver();
   }
 
@@ -37,11 +38,11 @@ export class Mailbox<T> {
     this.#isBusy = true;
     for (let next = this.#heap.first; next; next = this.#heap.first) {
       const { item } = next;
-      const deadline = this.#heap.firstDeadline;
+      const deadlineUs = this.#heap.firstDeadline;
       this.#heap.remove(next);
       if (this.#receiver.loses(item)) continue;
       const nowUs = this.#time.nowUs();
-      const waitMs = Math.floor((deadline - nowUs) / 1000); // Maelstrom sleeps whole ms
+      const waitMs = Math.floor((deadlineUs - nowUs) / 1000); // Maelstrom sleeps whole ms
       if (waitMs > 0) {
         this.#time.schedule(nowUs + waitMs * 1000, () => {
           this.#receiver.receive(item);

@@ -28,7 +28,7 @@ export class MessageLog {
 
   /**
    * Counts a message, and keeps it if there is room. Returns whether it is
-   * kept.
+   * kept. In a large log, this also removes the message's parsed `body`.
    */
   add(message: SentMessage): boolean {
     this.count++;

@@ -54,16 +54,28 @@ export function drawPartition(
   nodes: readonly string[],
   random: Random,
 ): Record<string, string[]> {
+  const partitions = [
+    partitionDrops("single", nodes),
+    partitionDrops("halves", nodes),
+    partitionDrops("majorities-ring", nodes),
+    minorityThirdDrops(nodes),
+  ];
+  return random.pick(partitions.filter(cutsAnyLink));
+}
+
+/** Returns the partition that cuts off just under a third of the nodes. */
+function minorityThirdDrops(
+  nodes: readonly string[],
+): Record<string, string[]> {
   const third = nodes.slice(0, Math.floor((nodes.length - 1) / 3));
   const others = nodes.slice(third.length);
-  const minorityThird = Object.fromEntries(
+  return Object.fromEntries(
     nodes.map((node) => [node, third.includes(node) ? others : third]),
   );
-  const all = (["single", "halves", "majorities-ring"] as const)
-    .map((shape) => partitionDrops(shape, nodes)).concat(minorityThird);
-  return random.pick(
-    all.filter((drops) => Object.values(drops).flat().length > 0),
-  );
+}
+
+function cutsAnyLink(drops: CausedFault["drops"]): boolean {
+  return Object.values(drops).some((senders) => senders.length > 0);
 }
 
 /**
@@ -156,13 +168,11 @@ export class Nemesis {
       if (kind === "kill") this.#target.kill(node);
       else this.#target.pause(node);
     }
-    this.#after(
-      Math.min(this.#drawIntervalMs(), this.#longestMs(fault)),
-      () => {
-        this.#end(fault);
-        this.#after(this.#drawIntervalMs(), () => this.#begin(kind));
-      },
-    );
+    const durationMs = Math.min(this.#drawIntervalMs(), this.#longestMs(fault));
+    this.#after(durationMs, () => {
+      this.#end(fault);
+      this.#after(this.#drawIntervalMs(), () => this.#begin(kind));
+    });
   }
 
   /**

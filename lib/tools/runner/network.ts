@@ -180,7 +180,9 @@ export class TestNetwork {
   started(node: string, write: Write): void {
     this.nodes.set(node, write);
     this.#killed.delete(node);
-    if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
+    const wasIgnored = this.#ignored.delete(node);
+    // The promise has resolved for the old process, so the new one needs another.
+    if (wasIgnored) this.#whenIgnored.delete(node);
   }
 
   /**
@@ -237,9 +239,9 @@ export class TestNetwork {
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) {
-      const { problem } = parsed;
-      const effect = problem === TOO_DEEP_DESCRIPTION ? OWN_LIMIT : undefined;
-      return this.#reject(node, line, problem, {}, effect);
+      const isOwnLimit = parsed.problem === TOO_DEEP_DESCRIPTION;
+      const effect = isOwnLimit ? OWN_LIMIT : undefined;
+      return this.#reject(node, line, parsed.problem, {}, effect);
     }
     const { message, rest } = parsed;
     const problem = this.#findAddressProblem(message, node);

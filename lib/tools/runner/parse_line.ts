@@ -30,7 +30,9 @@ export function parseLine(line: string): ParsedLine {
   }
   const whole = tryParseExact(line);
   if (whole !== undefined) return toParsedLine(whole, "");
-  const start = firstObject(line) ?? "";
+  // Maelstrom reads the first object of a line, and ignores the rest.
+  const start = firstObject(line);
+  if (start === undefined) return { problem: describeInvalidJson(line) };
   const value = tryParseExact(start);
   if (value === undefined) return { problem: describeInvalidJson(line) };
   return toParsedLine(value, line.slice(start.length).trim());
@@ -79,7 +81,8 @@ function findFieldProblem(
 
 /** Maelstrom takes `null`, `""` and `[]` for an empty body. */
 function isEmptyBody(body: unknown): boolean {
-  return Array.isArray(body) ? body.length === 0 : (body ?? "") === "";
+  if (Array.isArray(body)) return body.length === 0;
+  return body === undefined || body === null || body === "";
 }
 
 function describeInvalidJson(line: string): string {

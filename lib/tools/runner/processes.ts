@@ -132,7 +132,10 @@ export class Processes {
     });
     if (!process) return;
     this.#processes.set(node, process);
-    if (this.#isOver) return void process.stop();
+    if (this.#isOver) {
+      void process.stop(); // the test has ended during the start
+      return;
+    }
     this.#starts.set(node, this.starts(node) + 1);
     network.started(node, (line, src) => {
       input.hasRequest ||= isClient(src);
@@ -186,12 +189,15 @@ export class Processes {
    */
   #followLog(node: string, errors: LogErrors): (line: string) => void {
     const { machine, onLog } = this.#context;
-    const read = this.threads.follow(node, () => this.#isUnderTest(node));
+    const readDump = this.threads.follow(node, () => this.#isUnderTest(node));
     return (line) => {
-      const isDump = read(line);
-      const atMs = machine.time.nowUs() / 1000;
-      if (!isDump && errors.add(line, atMs) && this.#isUnderTest(node)) {
-        this.#withThreadError ??= { node, atMs, errors };
+      const isDump = readDump(line);
+      if (!isDump) {
+        const atMs = machine.time.nowUs() / 1000;
+        const isThreadError = errors.add(line, atMs);
+        if (isThreadError && this.#isUnderTest(node)) {
+          this.#withThreadError ??= { node, atMs, errors };
+        }
       }
       this.mistakes.add(node, line);
       onLog?.(node, line, isDump);
@@ -307,11 +313,11 @@ export class Processes {
    * without a line break at the time `t`.
    */
   pipeEvents(t: number): TraceEvent[] {
-    return this.#events.concat(
-      [...this.#processes].flatMap(([node, { unfinished: text }]) =>
-        text === "" ? [] : { t, e: "unfinished", node, text }
-      ),
-    );
+    const events = [...this.#events];
+    for (const [node, { unfinished: text }] of this.#processes) {
+      if (text !== "") events.push({ t, e: "unfinished", node, text });
+    }
+    return events;
   }
 
   #processOf(node: string): NodeProcess {

@@ -78,11 +78,11 @@ export function createAsker(
 ): Ask {
   const starts: Promise<void>[] = [];
   return async (request, { lingers = false } = {}) => {
+    // This call takes the place of the one `MAX_STARTING` calls earlier, if any.
+    const earlierStart = starts.at(-MAX_STARTING);
     const started = deferred<void>();
     starts.push(started.promise);
-    // Wait for the start that began `MAX_STARTING` calls earlier, if there is
-    // one.
-    await starts.at(-1 - MAX_STARTING);
+    await earlierStart;
     try {
       signal.throwIfAborted();
       const options = { ...test, seed: 0, pace: undefined };
@@ -153,9 +153,12 @@ export class LoneNode {
     const stopListening = onAbort(signal, () => this.#ended.resolve(undefined));
     try {
       await this.#processes.start(NODE);
-      const toInit = await this.#ask({ request: INIT, timeoutMs: INIT_MS });
+      const initReaction = await this.#ask({
+        request: INIT,
+        timeoutMs: INIT_MS,
+      });
       onStarted();
-      if (!hasSucceeded(toInit) || this.#hasExited) return toInit;
+      if (!hasSucceeded(initReaction) || this.#hasExited) return initReaction;
       return await this.#ask(question);
     } finally {
       stopListening();

@@ -85,7 +85,8 @@ export class Resender {
   async findHang(history: readonly HistoryEntry[]): Promise<Hang | undefined> {
     const { time, network } = this.#context;
     const untilUs = time.nowUs() + BUDGET_MS * 1000;
-    const index = (history.at(-1)?.index ?? -1) + 1;
+    const last = history.at(-1);
+    const nextIndex = last ? last.index + 1 : 0;
     const answeredKeys = new Set<string>();
     network.replaceClients(() => this.#lateReplies++);
     for (const entry of history.filter(isNeverAnswered)) {
@@ -93,7 +94,7 @@ export class Resender {
       const requestKey = `${entry.node} ${canonical(entry.request)}`;
       const key = time.nowUs() > untilUs ? typeKey : requestKey;
       if (!answeredKeys.has(key)) {
-        const outcome = await this.#resend(entry, index);
+        const outcome = await this.#resend(entry, nextIndex);
         if (outcome === "undecided") break;
         if (outcome !== "answered") return this.#toHang(entry, outcome);
         answeredKeys.add(typeKey).add(requestKey);
@@ -115,14 +116,13 @@ export class Resender {
     const { time, network, workload } = this.#context;
     let onReply = () => {};
     const client = network.connect(() => onReply());
+    const takeValue = () => this.#nextValue++;
     let first: HistoryEntry | undefined;
     let quietAttempts = 0;
     for (let msg_id = 1; msg_id <= MAX_ATTEMPTS; msg_id++) {
       const operation = { f, key, value };
-      const renewed = workload.withNewValues?.(
-        operation,
-        () => this.#nextValue++,
-      ) ?? operation;
+      const renewed = workload.withNewValues?.(operation, takeValue) ??
+        operation;
       const request = workload.request(renewed);
       first ??= this.#unansweredProbe({
         ...renewed,
@@ -131,7 +131,7 @@ export class Resender {
         node,
         request,
       });
-      const lateReplies = this.#lateReplies;
+      const lateRepliesBefore = this.#lateReplies;
       const isAnswered = await new Promise<boolean>((resolve) => {
         const waitUs = Math.round(this.#patienceMs / ATTEMPTS * 1000);
         onReply = () => resolve(true);
@@ -139,7 +139,8 @@ export class Resender {
         network.send({ src: client, dest: node, body: { ...request, msg_id } });
       });
       if (isAnswered) return "answered";
-      quietAttempts = lateReplies === this.#lateReplies ? quietAttempts + 1 : 0;
+      const hasBacklog = this.#lateReplies > lateRepliesBefore;
+      quietAttempts = hasBacklog ? 0 : quietAttempts + 1;
       if (quietAttempts === ATTEMPTS) return first;
     }
     return "undecided";

@@ -52,13 +52,16 @@ interface Target {
    * The `from` values of the requests that have succeeded since the last sweep.
    */
   succeeded: Set<ValueId>;
-  /**
-   * The loops with any `from` values. Most targets have no loops, so both maps
-   * are created on demand.
-   */
-  looseLoops: LoopsByNode | undefined;
+  /** Most targets have no loops, so this is created at the first failure. */
+  loops: TargetLoops | undefined;
+}
+
+/** The loops of all nodes on one target. */
+interface TargetLoops {
+  /** The loops with any `from` values. */
+  loose: LoopsByNode;
   /** The loops that repeat one `from` value, by that value. */
-  exactLoops: Map<ValueId, LoopsByNode> | undefined;
+  exact: Map<ValueId, LoopsByNode>;
 }
 
 /** Follows the replies of the stores, and decides which ones to delay. */
@@ -85,38 +88,43 @@ export class RetryLoops {
   }
 
   /** Counts a client's request. */
-  requested(node: string): void {
+  countRequest(node: string): void {
     this.#requests.set(node, (this.#requests.get(node) ?? 0) + 1);
   }
 
   /**
    * Counts a store's reply, and returns the time for which it must wait, in µs.
    */
-  add(request: Message, reply: SendBody, nowUs: number): number {
+  delayReply(request: Message, reply: SendBody, nowUs: number): number {
     if (nowUs - this.#sweptUs > IDLE_US) this.#sweep(nowUs);
     const target = this.#getOrCreateTarget(request);
     const from = toValueId(request.body["from"]);
     if (reply.type !== "error") {
       target.succeeded.add(from);
-      target.looseLoops?.delete(request.src);
-      target.exactLoops?.delete(from);
+      target.loops?.loose.delete(request.src);
+      target.loops?.exact.delete(from);
       return 0;
     }
-    const looseLoops = target.looseLoops ??= new Map();
-    target.exactLoops ??= new Map();
-    const exactLoops = getOrInsert(target.exactLoops, from, () => new Map());
+    target.loops ??= { loose: new Map(), exact: new Map() };
+    const looseLoops = target.loops.loose;
+    const exactLoops = getOrInsert(target.loops.exact, from, () => new Map());
     // The node has only lost a race against an equal request.
     if (target.succeeded.has(from)) looseLoops.delete(request.src);
-    return Math.max(
-      this.#countFailure(
-        this.#continueOrStartLoop(exactLoops, "exact", request, nowUs),
-        nowUs,
-      ),
-      this.#countFailure(
-        this.#continueOrStartLoop(looseLoops, "loose", request, nowUs),
-        nowUs,
-      ),
+    const exact = this.#continueOrStartLoop(
+      exactLoops,
+      "exact",
+      request,
+      nowUs,
     );
+    const exactDelayUs = this.#countFailure(exact, nowUs);
+    const loose = this.#continueOrStartLoop(
+      looseLoops,
+      "loose",
+      request,
+      nowUs,
+    );
+    const looseDelayUs = this.#countFailure(loose, nowUs);
+    return Math.max(exactDelayUs, looseDelayUs);
   }
 
   #getOrCreateTarget({ dest, body }: Message): Target {
@@ -127,7 +135,9 @@ export class RetryLoops {
 
   /** Counts a failure, and returns the wait for its reply, in µs. */
   #countFailure(loop: RetryLoop, nowUs: number): number {
-    if (++loop.tries <= FREE_TRIES || nowUs - loop.lastUs >= PAUSE_US) {
+    loop.tries++;
+    const isPolling = nowUs - loop.lastUs >= PAUSE_US;
+    if (loop.tries <= FREE_TRIES || isPolling) {
       loop.lastUs = nowUs;
       return 0;
     }
@@ -150,10 +160,11 @@ export class RetryLoops {
     const { src: node, dest: store, body: { type } } = request;
     const requests = this.#requests.get(node) ?? 0;
     const current = loops.get(node);
-    const continues = current &&
-      (current.tries > FREE_TRIES ||
-        requests - current.requestsBefore <= MAX_REQUESTS);
-    if (continues) return current;
+    if (current) {
+      const hasUsedFreeTries = current.tries > FREE_TRIES;
+      const hasFewRequests = requests - current.requestsBefore <= MAX_REQUESTS;
+      if (hasUsedFreeTries || hasFewRequests) return current;
+    }
     const loop = {
       node,
       store,
@@ -180,7 +191,7 @@ export class RetryLoops {
 }
 
 function createTarget(): Target {
-  return { succeeded: new Set(), looseLoops: undefined, exactLoops: undefined };
+  return { succeeded: new Set(), loops: undefined };
 }
 
 /**
@@ -192,15 +203,16 @@ function keepActiveTargets(
   nowUs: number,
 ): Map<ValueId, Target> {
   const active = new Map<ValueId, Target>();
-  for (const [key, { looseLoops, exactLoops }] of targets) {
-    if (!looseLoops || !exactLoops) continue;
-    removeIdleLoops(looseLoops, nowUs);
-    for (const [from, loops] of exactLoops) {
-      removeIdleLoops(loops, nowUs);
-      if (loops.size === 0) exactLoops.delete(from);
+  for (const [key, { loops }] of targets) {
+    if (!loops) continue;
+    const { loose, exact } = loops;
+    removeIdleLoops(loose, nowUs);
+    for (const [from, byNode] of exact) {
+      removeIdleLoops(byNode, nowUs);
+      if (byNode.size === 0) exact.delete(from);
     }
-    if (looseLoops.size === 0 && exactLoops.size === 0) continue;
-    active.set(key, { succeeded: new Set(), looseLoops, exactLoops });
+    if (loose.size === 0 && exact.size === 0) continue;
+    active.set(key, { succeeded: new Set(), loops });
   }
   return active;
 }
@@ -242,11 +254,11 @@ export function beganDuring(
   loop: RetryLoop,
   { node, invokedAt }: Pick<HistoryEntry, "node" | "invokedAt">,
 ): boolean {
-  const us = loop.firstUs - 1000 * invokedAt;
-  return node === loop.node && us >= 0 && us < TIMEOUT_US;
+  const waitedUs = loop.firstUs - 1000 * invokedAt;
+  return node === loop.node && waitedUs >= 0 && waitedUs < TIMEOUT_US;
 }
 
 /** Returns the reason why a loop has ended a test. */
-export function endlessText({ node, type, store }: RetryLoop): string {
+export function describeEndlessLoop({ node, type, store }: RetryLoop): string {
   return `the same "${type}" from ${node} to ${store} failed again and again, until a client gave up`;
 }

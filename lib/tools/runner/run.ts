@@ -35,7 +35,7 @@ import {
   type EarlyChecks,
 } from "./fail_fast/early_checks.ts";
 import { findAlwaysMalformed } from "./fail_fast/malformed.ts";
-import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
+import { describeFlood, findFlood, findKnownFlood } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
@@ -45,7 +45,7 @@ import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
-import { endlessText, isEndless, RetryLoops } from "./retry_loops.ts";
+import { describeEndlessLoop, isEndless, RetryLoops } from "./retry_loops.ts";
 import type { SampleResult } from "./samples/check.ts";
 import {
   runWorkloadSamples,
@@ -54,7 +54,7 @@ import {
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
-import { findUnanswered, silentNodes } from "./unanswered.ts";
+import { findSilentNodes, findUnanswered } from "./unanswered.ts";
 
 /**
  * A test goes on for this long after its failure is certain, in ms, because a
@@ -209,13 +209,15 @@ export class TestRun {
       delaysUs: nemesis instanceof ScriptedNemesis
         ? ({ src, dest }) => nemesis.delaysUs(src, dest)
         : undefined,
-      holdsUs: this.#options.pace &&
-        ((request, reply) =>
-          this.#loops.add(request, reply, this.#time.nowUs())),
+      holdsUs: this.#options.pace
+        ? (request, reply) =>
+          this.#loops.delayReply(request, reply, this.#time.nowUs())
+        : undefined,
       onSend: (message) => {
         if (this.#isRecordClosed) return;
-        if (isClient(message.src)) this.#loops.requested(message.dest);
-        if (this.#messages.add(message)) this.#checkFlood();
+        if (isClient(message.src)) this.#loops.countRequest(message.dest);
+        const isKept = this.#messages.add(message);
+        if (isKept) this.#checkFlood();
         if (logNetSend) print(`sent ${message.line}`);
       },
       onArrive: ({ line }) => {
@@ -271,7 +273,7 @@ export class TestRun {
     const flood = find(kept, this.#load.history.length);
     if (!flood) return;
     this.#isRecordClosed = true;
-    this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
+    this.cutShort(describeFlood(betweenNodes, this.progress.nowMs, flood));
   }
 
   /**
@@ -283,7 +285,7 @@ export class TestRun {
     if (!isEndless(loop, this.#faultRecord())) return;
     this.#isRecordClosed = true;
     this.#endlessLoop = loop;
-    this.cutShort(endlessText(loop));
+    this.cutShort(describeEndlessLoop(loop));
   }
 
   #faultRecord(): FaultRecord {
@@ -545,9 +547,8 @@ export class TestRun {
   async #finish(): Promise<void> {
     const { nodeIds } = this.#options;
     const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
-    const ms = isHopeless
-      ? 0
-      : this.#workload.recoveryMs ?? this.#options.recoveryMs;
+    const recoveryMs = this.#workload.recoveryMs ?? this.#options.recoveryMs;
+    const ms = isHopeless ? 0 : recoveryMs;
     this.#recoveredUs = this.#time.nowUs() + ms * 1000;
     await this.#waitOrStopEarly(this.#time.sleep(ms));
     if (!this.#stoppedEarly) await this.#load.finish();
@@ -578,7 +579,7 @@ export class TestRun {
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
     ]);
-    this.#rejections.length = rejectionCount;
+    this.#rejections.splice(rejectionCount); // later rejections don't count
     const answeredAgain = [...resender.answered];
     return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
   }
@@ -604,7 +605,7 @@ export class TestRun {
       answeredAgain,
     });
     const open = history.filter(({ index }) => !answeredAgain?.includes(index));
-    const silent = silentNodes(open, this.#options.availability === 1);
+    const silent = findSilentNodes(open, this.#options.availability === 1);
     const dropping = unanswered.map(({ entries: [first] }) => first.node);
     return [...new Set([...silent, ...dropping])];
   }
@@ -618,7 +619,8 @@ export class TestRun {
     const { kept } = this.#messages;
     const asked = kept.findLastIndex(({ dest }) => dest === silent);
     const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
-    if (this.#startUs === 0) {
+    const isFirstSetUp = this.#startUs === 0; // and not that of a restart
+    if (isFirstSetUp) {
       const watching = this.#processes.watchSilence(silent, hasSent);
       // The set-up has already failed. A further failure only ends the search
       // for evidence.

@@ -32,6 +32,7 @@ export class ScriptedNemesis {
   readonly #script: readonly Fault[];
   readonly #time: Scheduler;
   readonly #target: ScriptTarget;
+  /** The simulator's network, which only draws losses, copies and delays. */
   readonly #network: Network;
   readonly #latencyUs: number;
   readonly #active = new Map<Fault, CausedFault>();
@@ -87,12 +88,10 @@ export class ScriptedNemesis {
     const network = this.#network;
     if (network.shouldInject("loss")) return [];
     const copies = network.shouldInject("duplication") ? 2 : 1;
-    return Array.from(
-      { length: copies },
-      () =>
-        network.drawLatencyUs(src, dest, "cluster", MAX_SLOW_US) -
-        this.#latencyUs,
-    );
+    return Array.from({ length: copies }, () => {
+      const totalUs = network.drawLatencyUs(src, dest, "cluster", MAX_SLOW_US);
+      return totalUs - this.#latencyUs;
+    });
   }
 
   #begin(fault: Fault): void {
@@ -104,7 +103,7 @@ export class ScriptedNemesis {
       fromUs: this.#time.nowUs(),
       untilUs: Infinity,
       nodes,
-      drops: fault.kind === "partition" ? fault.drops ?? {} : {},
+      drops: dropsOf(fault),
       scripted: fault,
     };
     this.faults.push(caused);
@@ -166,4 +165,10 @@ export class ScriptedNemesis {
     }
     this.#target.setClock(node, clock);
   }
+}
+
+/** Returns the links that a fault cuts; none unless it is a partition. */
+export function dropsOf(fault: Fault): CausedFault["drops"] {
+  if (fault.kind !== "partition") return {};
+  return fault.drops ?? {};
 }

@@ -24,9 +24,9 @@ const MSG_ID = 1;
  * The nodes' starts, and then their `init` requests, are spread over this many
  * ms per node. Maelstrom takes 50 to 320 ms to start 25 processes.
  */
-const STEP_MS = 10;
+const SPREAD_PER_NODE_MS = 10;
 /** The longest time over which they are spread, in ms. */
-const MAX_STEP_MS = 500;
+const MAX_SPREAD_MS = 500;
 
 /** A node has failed a request of the set-up. */
 export class SetUpFailure extends Error {
@@ -50,7 +50,7 @@ export async function startNodes(
   random: Random,
   steps: Record<"start" | "init", (node: string) => Promise<void>>,
 ): Promise<void> {
-  const spreadMs = Math.min(STEP_MS * nodeIds.length, MAX_STEP_MS);
+  const spreadMs = Math.min(SPREAD_PER_NODE_MS * nodeIds.length, MAX_SPREAD_MS);
   for (const step of [steps.start, steps.init]) {
     await Promise.all(nodeIds.map(async (node) => {
       await time.sleep(random.fraction() * spreadMs);
@@ -84,8 +84,8 @@ export async function askOnce(
       if (isInit) network.disconnect(client, 'it had got its reply to "init"');
       resolve(body);
     });
-    const body = { ...request, msg_id: MSG_ID };
-    network.send({ src: client, dest: node, body });
+    const numbered = { ...request, msg_id: MSG_ID };
+    network.send({ src: client, dest: node, body: numbered });
   });
   if (reply === undefined) {
     const limit = network.isIgnored(node)
@@ -116,6 +116,8 @@ function findReplyProblem(
   if (reply.type !== `${type}_ok`) {
     return `"${reply.type}" instead of "${type}_ok"`;
   }
-  const detail = schema && findSchemaErrors(reply, schema);
-  return detail && `a malformed "${type}_ok": ${detail}`;
+  if (schema === undefined) return undefined;
+  const detail = findSchemaErrors(reply, schema);
+  if (detail === undefined) return undefined;
+  return `a malformed "${type}_ok": ${detail}`;
 }

@@ -59,10 +59,13 @@ export function findUnanswered(run: FaultRecord): Unanswered[] {
       groups.push({ entries: dropped, isStuck: false, isExcused: false });
     }
   }
-  return groups.filter(({ entries: [first] }) => !first.final).sort((a, b) =>
-    Number(b.isStuck) - Number(a.isStuck) ||
-    a.entries[0].index - b.entries[0].index
-  );
+  return groups.filter(({ entries: [first] }) => !first.final)
+    .sort(byStuckThenEarliest);
+}
+
+function byStuckThenEarliest(a: Unanswered, b: Unanswered): number {
+  if (a.isStuck !== b.isStuck) return a.isStuck ? -1 : 1;
+  return a.entries[0].index - b.entries[0].index;
 }
 
 function firstSuccessMs(
@@ -81,7 +84,7 @@ function firstSuccessMs(
  *
  * @param countsAll Whether any request without a reply counts.
  */
-export function silentNodes(
+export function findSilentNodes(
   history: readonly HistoryEntry[],
   countsAll: boolean,
 ): string[] {

@@ -87,8 +87,8 @@ Deno.test("the checking thread gets an operation when it starts, and again when 
   const takeChanges = trackChanges(history);
   const take = () =>
     takeChanges().map((
-      { position, entry, result },
-    ) => [position, entry.index, result]);
+      { position, entry, resultJson },
+    ) => [position, entry.index, resultJson]);
   assertEquals(take(), [[0, 0, undefined], [1, 1, undefined]]);
   assertEquals(take(), []);
   Object.assign(open!, { completedAt: 2, result: [new WholeFloat(1)] });

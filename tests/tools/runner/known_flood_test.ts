@@ -1,9 +1,9 @@
 /** The early end of a repeat whose first run had a flood. */
 import { assertEquals } from "@std/assert";
 import {
+  describeFlood,
   findKnownFlood,
   isHeavy,
-  tooManyText,
 } from "../../../lib/tools/runner/flood.ts";
 import { STORM_PER_REQUEST } from "../../../lib/testing/explain/detectors/storm.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
@@ -20,11 +20,11 @@ Deno.test("flood: the repeat of a heavy run ends once it has many messages, in t
 
 Deno.test("flood: its duration has more digits below 100 ms", () => {
   assertEquals(
-    tooManyText(9, 99),
+    describeFlood(9, 99),
     "the nodes sent 9 messages in 0.099 s, too many to simulate",
   );
   assertEquals(
-    tooManyText(9, 100, "errors"),
+    describeFlood(9, 100, "errors"),
     "the nodes sent 9 messages in 0.10 s, in a flood of errors that would never end",
   );
 });

@@ -136,7 +136,11 @@ Deno.test("retries: polling, lost races and a lock that changes hands are not sl
     for (let turn = 0; turn < 3000; turn++) {
       const body = { type: "cas", key: "k", from: fromOf(turn) };
       const add = (src: string, type: string) =>
-        loops.add({ src, dest: "lin-kv", body }, { type }, turn * everyUs);
+        loops.delayReply(
+          { src, dest: "lin-kv", body },
+          { type },
+          turn * everyUs,
+        );
       if (hasWinner) add("n1", "cas_ok");
       add("n0", "error");
     }
@@ -150,10 +154,10 @@ Deno.test("retries: polling, lost races and a lock that changes hands are not sl
 
 Deno.test("retries: requests from before a loop don't excuse its failures", () => {
   const loops = new RetryLoops(() => {});
-  for (let i = 0; i < 500; i++) loops.requested("n0");
+  for (let i = 0; i < 500; i++) loops.countRequest("n0");
   const read = { src: "n0", dest: "lin-kv", body: { type: "read", key: "k" } };
   for (let turn = 0; turn < 2000; turn++) {
-    loops.add(read, { type: "error" }, turn * 100);
+    loops.delayReply(read, { type: "error" }, turn * 100);
   }
   assertEquals(loops.slowed?.node, "n0");
 });
@@ -169,7 +173,7 @@ function countingStore() {
     dest = "lin-kv",
   ) => {
     const body = { type: "cas", key: "k", from: 1, ...fields };
-    return loops.add({ src, dest, body }, { type }, store.nowUs);
+    return loops.delayReply({ src, dest, body }, { type }, store.nowUs);
   };
   const store = {
     loops,
@@ -220,7 +224,7 @@ Deno.test("retries: more than 100 requests restart the count, unless the loop is
   const waitAfter = (requests: number, isSlowed: boolean) => {
     const { loops, reply } = countingStore().useFreeTries();
     if (isSlowed) reply("error");
-    for (let i = 0; i < requests; i++) loops.requested("n0");
+    for (let i = 0; i < requests; i++) loops.countRequest("n0");
     return reply("error");
   };
   assertEquals([

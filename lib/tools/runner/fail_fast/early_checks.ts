@@ -48,10 +48,11 @@ export function createEarlyChecks(
   const { time, workload, history, rejections } = test;
   const checker = chooseChecker(options, test);
   if (!checker && !options.stopsIfMalformed) return undefined;
-  const isHopeless = () =>
-    options.stopsIfMalformed &&
-    findAlwaysMalformed(workload, history, rejections);
-  const mayStop = () => checker?.poll() || isHopeless();
+  const mayStop = (): boolean => {
+    if (checker?.poll()) return true;
+    if (!options.stopsIfMalformed) return false;
+    return findAlwaysMalformed(workload, history, rejections) !== undefined;
+  };
   return {
     async untilCertain() {
       do await time.sleep(INTERVAL_MS); while (!mayStop());
@@ -70,7 +71,8 @@ function chooseChecker(
   if (needsWholeRun) return undefined;
   // In real time, checks need another thread, or they would delay messages. But
   // a peer that the workload simulates keeps its records in this thread.
-  return options.pace || workload.peer
+  const isVirtual = options.pace !== undefined;
+  return isVirtual || workload.peer
     ? createLocalChecker(options, test)
     : startCheckerThread(options, history);
 }

@@ -26,7 +26,7 @@ export function findAlwaysMalformed(
 ): Finding | undefined {
   if (!isNonEmpty(history)) return undefined;
   const malformed = rejections.filter(({ kind }) => kind === "malformed-reply");
-  for (const [type, replies] of groupBy(malformed, ({ type }) => type)) {
+  for (const [type, replies] of groupBy(malformed, (reply) => reply.type)) {
     if (type === undefined || optionalRequestTypes.includes(type)) continue;
     if (replies.length < ENOUGH.replies) continue;
     const entries = history.filter(({ request }) => request?.type === type);

@@ -16,7 +16,7 @@ import type { TestOptions } from "../options.ts";
 interface Change {
   position: number;
   entry: HistoryEntry;
-  result: string | undefined;
+  resultJson: string | undefined;
 }
 
 /**
@@ -87,6 +87,6 @@ function toChange(
   position: number,
   { result, ...entry }: HistoryEntry,
 ): Change {
-  const text = result === undefined ? undefined : stringifyExact(result);
-  return { position, entry, result: text };
+  const resultJson = result === undefined ? undefined : stringifyExact(result);
+  return { position, entry, resultJson };
 }

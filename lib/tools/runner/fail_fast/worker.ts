@@ -17,8 +17,11 @@ let isChanged = false;
 let restsUntilMs = 0;
 
 const send = joinParent<Update, true>(({ options, changes }) => {
-  for (const { position, entry, result } of changes) {
-    history[position] = { ...entry, result: result && parseExact(result) };
+  for (const { position, entry, resultJson } of changes) {
+    const result = resultJson === undefined
+      ? undefined
+      : parseExact(resultJson);
+    history[position] = { ...entry, result };
     isChanged = true;
   }
   const startMs = performance.now();
@@ -26,6 +29,6 @@ const send = joinParent<Update, true>(({ options, changes }) => {
   isChanged = false;
   const workload = createWorkload(options.workload, options);
   if (isCertainFailure(workload, history, options.availability)) send(true);
-  restsUntilMs = performance.now() +
-    REST_FACTOR * (performance.now() - startMs);
+  const endMs = performance.now();
+  restsUntilMs = endMs + REST_FACTOR * (endMs - startMs);
 });

@@ -64,9 +64,10 @@ export async function checkSample(
   { mode, args }: SampleOptions,
 ): Promise<SampleResult> {
   const result = await runRepeatedly(sample, pipe, { mode, args });
-  const isChosen = args.some((arg) => arg.startsWith(FIRST_ID_FLAG));
-  const needsFlag = result.difference && startsWithRandomId(result.lines);
-  if (isChosen || !needsFlag) return result;
+  const hasFlag = args.some((arg) => arg.startsWith(FIRST_ID_FLAG));
+  const needsFlag = result.difference !== undefined &&
+    startsWithRandomId(result.lines);
+  if (hasFlag || !needsFlag) return result;
 
   const addedArgs = [FIRST_ID_FLAG, "0"];
   const fromZero = await runRepeatedly(sample, pipe, {
@@ -92,17 +93,21 @@ async function runRepeatedly(
     return { ...output, ...compare(sample, output.lines), sample, runs };
   };
   const first = await run(1);
+  // A process that doesn't exit can't race with the end of its input.
   if (first.difference || !first.exit) return first;
   // In virtual time, a write is so fast that a handler may always finish before
   // the main thread exits. So the repeats favour the main thread.
-  const isSlowed = mode === "virtual-time";
+  const isVirtual = mode === "virtual-time";
   const results = [first];
   let { ms } = first;
-  while (results.length < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
-    const result = await run(results.length + 1, { favoursMain: isSlowed });
+  while (results.length < RUNS[mode] && (isVirtual || ms < BUDGET_MS)) {
+    const result = await run(results.length + 1, { favoursMain: isVirtual });
     // Threads that are held up print in orders that a real machine rarely
     // shows, so only missing lines count in such a run.
-    if (isSlowed ? hasExitedEarly(result) : result.difference) return result;
+    const hasFailed = isVirtual
+      ? hasExitedEarly(result)
+      : result.difference !== undefined;
+    if (hasFailed) return result;
     results.push(result);
     ms += result.ms;
   }
@@ -139,17 +144,17 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   const timeoutMs = Math.min(piping.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
     const { lines, ms } = await pipe({ ...piping, timeoutMs, staysOpen: true });
-    if (listKinds(lines) !== listKinds(piping.expected)) return false;
+    if (toKindsKey(lines) !== toKindsKey(piping.expected)) return false;
     if (ms > BUDGET_MS) break;
   }
   return true;
 }
 
 /**
- * Lists the kinds of some lines, in a fixed order, because concurrent handlers
+ * Joins the kinds of some lines, in a fixed order, because concurrent handlers
  * print in any order.
  */
-function listKinds(lines: readonly string[]): string {
+function toKindsKey(lines: readonly string[]): string {
   return lines.map((line) => canonical(kindOf(line))).sort().join();
 }
 

@@ -47,10 +47,12 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
 
   const difference = findDifference(expected, lines, isPartial);
   if (difference) {
-    const withoutIds = (lines: readonly string[]) => lines.map(withoutId);
-    if (!findDifference(withoutIds(expected), withoutIds(lines), isPartial)) {
-      difference.isOnlyMsgId = true;
-    }
+    const differenceWithoutIds = findDifference(
+      expected.map(withoutId),
+      lines.map(withoutId),
+      isPartial,
+    );
+    if (!differenceWithoutIds) difference.isOnlyMsgId = true;
     return { difference, uncompared: [], unanswered: [], unhandled: [] };
   }
 
@@ -86,11 +88,14 @@ function findDifference(
   // A body without an envelope counts as a message only if the expected lines
   // have one too.
   const allowsBodies = expected.some((line) => !readMessage(line)?.envelope);
-  const index = lines.findIndex((line, index) => {
-    if (index < expected.length) return false;
+  const isMessage = (line: string) => {
     const message = readMessage(line);
-    return !(allowsBodies ? message : message?.envelope);
-  });
+    if (message === undefined) return false;
+    return allowsBodies || message.envelope !== undefined;
+  };
+  const index = lines.findIndex((line, i) =>
+    i >= expected.length && !isMessage(line)
+  );
   if (index === -1) return undefined;
   const found = lines[index];
   return { line: index + 1, expected: undefined, found, allowsMessages: true };

@@ -39,7 +39,8 @@ export function firstDifference(
  * Returns a line's JSON in canonical form, or `undefined` for text. Large
  * integers keep all their digits, and 1.0 becomes 1.
  */
-function canonicalJson(text = ""): string | undefined {
+function canonicalJson(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
   const value = readJson(text);
   return value === undefined ? undefined : canonical(value);
 }

@@ -32,8 +32,10 @@ function showBoth({ expected, found, allowsMessages }: Difference): string[] {
 }
 
 /** Shows a line without marks. */
-export function wholeLine(line = "(no more output)"): string {
-  return escapeInvisible(shorten(line, MAX_LINE)) || "(an empty line)";
+export function wholeLine(line?: string): string {
+  if (line === undefined) return "(no more output)";
+  if (line === "") return "(an empty line)";
+  return escapeInvisible(shorten(line, MAX_LINE));
 }
 
 function markDifference(expected: string, found: string): string[] {

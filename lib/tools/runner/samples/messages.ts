@@ -49,7 +49,9 @@ export function readMessage(line: string): SampleMessage | undefined {
 /** Returns the messages that ask for a reply. */
 export function requestsIn(input: readonly string[]): Request[] {
   return input.flatMap((text, index) => {
-    const { envelope, body = {} } = readMessage(text) ?? {};
+    const message = readMessage(text);
+    if (message === undefined) return [];
+    const { envelope, body } = message;
     const { type, msg_id: msgId, in_reply_to: repliesTo } = body;
     if (msgId === undefined || repliesTo !== undefined) return [];
     return { line: index + 1, type, src: envelope?.["src"], msgId };

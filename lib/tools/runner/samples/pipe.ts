@@ -64,8 +64,8 @@ export async function pipeSample(
   signal.throwIfAborted();
   const { time } = machine;
   const startUs = time.nowUs();
-  const maxLines = expected.length +
-    (staysOpen ? 0 : input.length + MAX_EXTRA_LINES);
+  const extraLines = staysOpen ? 0 : input.length + MAX_EXTRA_LINES;
+  const maxLines = expected.length + extraLines;
   const lines: string[] = [];
   const ended = deferred<Pick<Output, "exit" | "unsupported">>();
   const end = () => ended.resolve({});
@@ -137,5 +137,6 @@ function collectOutput(
 }
 
 function withoutBlankEnd(lines: readonly string[]): string[] {
-  return lines.slice(0, lines.findLastIndex((line) => line.trim() !== "") + 1);
+  const lastWithText = lines.findLastIndex((line) => line.trim() !== "");
+  return lines.slice(0, lastWithText + 1);
 }

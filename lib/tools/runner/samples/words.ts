@@ -26,14 +26,10 @@ export function failureText(result: SampleResult): string {
   return differenceText(result) + when;
 }
 
-function differenceText(
-  result: SampleResult,
-): string {
+function differenceText(result: SampleResult): string {
   const { sample, exit, lines } = result;
-  const { line, expected, found, allowsMessages, isOnlyMsgId } =
-    requireDifference(
-      result,
-    );
+  const difference = requireDifference(result);
+  const { line, expected, found, allowsMessages, isOnlyMsgId } = difference;
   if (isOnlyMsgId) {
     return `the output differs only in msg_id, first in line ${line}`;
   }

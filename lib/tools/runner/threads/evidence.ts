@@ -44,9 +44,8 @@ export class ThreadEvidence {
       if (dump === undefined) return reader.read(line);
       // A loop may log many lines before the first stack. If the buffer fills
       // up without one, start again.
-      if (dump.length === MAX_DUMP_LINES - 1 && !parseStacks(node, dump)) {
-        dump.length = 0;
-      }
+      const isLastFreeLine = dump.length === MAX_DUMP_LINES - 1;
+      if (isLastFreeLine && !parseStacks(node, dump)) dump.length = 0;
       if (dump.length < MAX_DUMP_LINES) dump.push(line);
       return true;
     };
@@ -62,7 +61,10 @@ export class ThreadEvidence {
    * run, if any.
    */
   deadlockOf(node: string): Runtime | undefined {
-    return findDeadlockReporter(this.#dumps.get(node)?.[0] ?? "");
+    const firstLine = this.#dumps.get(node)?.[0];
+    return firstLine === undefined
+      ? undefined
+      : findDeadlockReporter(firstLine);
   }
 }
 

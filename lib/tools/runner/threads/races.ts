@@ -33,7 +33,8 @@ export function raceKey({ accesses }: Pick<Race, "accesses">): string {
 }
 
 function placeKey({ frame }: Access): string {
-  return frame?.line ? `${frame.file}:${frame.line}` : frame?.name ?? "";
+  if (frame?.line) return `${frame.file}:${frame.line}`;
+  return frame?.name ?? "";
 }
 
 /**
@@ -55,11 +56,11 @@ export function withoutEchoes<T extends Pick<Race, "accesses">>(
       accesses.map(placeKey)
     ),
   );
-  const echoes = (write: Access, other: Access) =>
+  const isEcho = (write: Access, other: Access) =>
     write.isWrite && write.inside !== undefined &&
     directLines.has(placeKey(other));
   return races.filter(({ accesses: [earlier, later] }) =>
-    !echoes(earlier, later) && !echoes(later, earlier)
+    !isEcho(earlier, later) && !isEcho(later, earlier)
   );
 }
 
@@ -110,6 +111,7 @@ function parseReport(
   report: readonly string[],
   format: RaceFormat,
 ): Report | undefined {
+  // A report starts with the access that revealed the race.
   const [later, earlier] = report.flatMap((line, i) => {
     const verb = ACCESS.exec(line)?.[1];
     return verb ? [parseAccess(verb, report.slice(i + 1), format)] : [];

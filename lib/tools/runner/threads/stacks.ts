@@ -41,16 +41,20 @@ export function parseStacks(
     lines.slice(start, starts[i + 1])
   );
   const isDeadlocked = lines.some((line) => line === deadlock);
-  const ownFrames = (threads: string[][]) =>
-    threads.map((dump) => framesOf(dump).filter(({ isOwn }) => isOwn))
+  const running = format.running?.(threadDumps);
+  const parked = format.isParked
+    ? threadDumps.filter(format.isParked)
+    : undefined;
+  const ownFrames = (dumps: string[][]) =>
+    dumps.map((dump) => framesOf(dump).filter(({ isOwn }) => isOwn))
       .filter(({ length }) => length > 0);
   return {
     node,
     unit,
     waits: threadDumps.flatMap((dump) => waitOf(dump, isDeadlocked) ?? []),
     threads: ownFrames(threadDumps),
-    running: format.running && ownFrames(format.running(threadDumps)),
-    parked: format.isParked && ownFrames(threadDumps.filter(format.isParked)),
+    running: running ? ownFrames(running) : undefined,
+    parked: parked ? ownFrames(parked) : undefined,
     isPartial: isPartial?.(lines) ?? false,
   };
 }
