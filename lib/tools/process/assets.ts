@@ -62,11 +62,8 @@ export function assetPath(name: Asset): string {
 /** Whether a checkout has built an asset since its inputs last changed. */
 export function isCurrent(name: Asset): boolean {
   // The package's asset also stands for `dist/npm/`, which is built with it.
-  if (
-    name === "package.json.gz" && !existsSync(inCheckout("dist/npm/gyre.js"))
-  ) {
-    return false;
-  }
+  const isPackage = name === "package.json.gz";
+  if (isPackage && !existsSync(inCheckout("dist/npm/gyre.js"))) return false;
   const builtAt = changedAt(assetPath(name));
   return INPUTS[name].every((path) => changedAt(inCheckout(path)) <= builtAt);
 }
@@ -85,7 +82,7 @@ function changedAt(path: string): number {
     const { mtime, isDirectory } = Deno.statSync(path);
     const inside = isDirectory ? [...Deno.readDirSync(path)] : [];
     const times = inside.map(({ name }) => changedAt(`${path}/${name}`));
-    return Math.max(Number(mtime), ...times);
+    return Math.max(mtime?.getTime() ?? 0, ...times);
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return 0;
     throw error;

@@ -113,9 +113,11 @@ export function watchCores(
   const idleMs = () => {
     const all = idleTimes();
     // Some containers list only their own cores, and number them anew.
-    const isListed = cores && cores.length < all.length;
-    return all.filter((_, core) => !isListed || cores.includes(core))
-      .reduce((sum, ms) => sum + ms, 0);
+    const hasOtherCores = cores !== undefined && cores.length < all.length;
+    const own = hasOtherCores
+      ? all.filter((_, core) => cores.includes(core))
+      : all;
+    return own.reduce((sum, ms) => sum + ms, 0);
   };
   const usedBefore = quota?.usedMs() ?? 0;
   const idleBefore = idleMs();

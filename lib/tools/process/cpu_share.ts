@@ -23,26 +23,29 @@ export interface Quota {
   usedMs(): number;
 }
 
+/** Matches a line such as "Cpus_allowed_list: 0-3,6". */
+const ALLOWED_CORES = /^Cpus_allowed_list:\s*(\S+)/m;
+/** Matches the line of `cpu.stat` with a group's CPU time, in µs. */
+const USAGE_US = /^usage_usec (\d+)/m;
+
 let cached: CpuShare | undefined;
 
 /** Returns the limits of this process. They are read only once. */
 export function cpuShare(): CpuShare {
-  return cached ??= process.platform === "linux"
-    ? readCpuShare(readWithCat)
-    : {};
+  cached ??= process.platform === "linux" ? readCpuShare(readWithCat) : {};
+  return cached;
 }
 
 /** Reads the limits from `/proc` and `/sys`. */
 export function readCpuShare(read: Read): CpuShare {
-  const [, list] = /^Cpus_allowed_list:\s*(\S+)/m
-    .exec(read("/proc/self/status")) ?? [];
+  const list = ALLOWED_CORES.exec(read("/proc/self/status"))?.[1];
   const cores = list?.split(",").flatMap(expandRange);
   const quotas = findGroups("cpu", read).map(({ version, path }) =>
     version === 2 ? readQuotaV2(path, read) : readQuotaV1(path, read)
   );
-  const [quota] = quotas.filter(({ cores }) => cores > 0)
+  const [tightest] = quotas.filter((quota) => quota !== undefined)
     .sort((a, b) => a.cores - b.cores);
-  return { cores, quota };
+  return { cores, quota: tightest };
 }
 
 /** Lists the numbers in a range such as "2-5" or "7". */
@@ -52,23 +55,30 @@ function expandRange(range: string): number[] {
   return Array.from({ length }, (_, i) => Number(first) + i);
 }
 
-/** Reads the quota of a cgroup v2. Without a quota, `cores` is not positive. */
-function readQuotaV2(group: string, read: Read): Quota {
-  const file = (name: string) => read(posix.join(CGROUPS, group, name));
-  const [us, periodUs] = file("cpu.max").split(" ");
+/** Reads the quota of a cgroup v2, if it has one. */
+function readQuotaV2(group: string, read: Read): Quota | undefined {
+  const readFile = (name: string) => read(posix.join(CGROUPS, group, name));
+  const [quotaUs, periodUs] = readFile("cpu.max").split(" ");
+  // The file is missing, or it has "max" for no limit.
+  if (periodUs === undefined || quotaUs === "max") return undefined;
   return {
-    cores: Number(us) / Number(periodUs),
-    usedMs: () =>
-      Number(/^usage_usec (\d+)/m.exec(file("cpu.stat"))?.[1] ?? 0) / 1e3,
+    cores: Number(quotaUs) / Number(periodUs),
+    usedMs() {
+      const usedUs = USAGE_US.exec(readFile("cpu.stat"))?.[1];
+      return usedUs === undefined ? 0 : Number(usedUs) / 1e3;
+    },
   };
 }
 
-function readQuotaV1(group: string, read: Read): Quota {
-  const number = (controller: string, name: string) =>
+/** Reads the quota of a cgroup v1, if it has one. */
+function readQuotaV1(group: string, read: Read): Quota | undefined {
+  const readNumber = (controller: string, name: string) =>
     Number(read(posix.join(CGROUPS, controller, group, name)));
+  const quotaUs = readNumber("cpu", "cpu.cfs_quota_us");
+  // A missing file reads as 0, and -1 means no limit.
+  if (quotaUs <= 0) return undefined;
   return {
-    cores: number("cpu", "cpu.cfs_quota_us") /
-      number("cpu", "cpu.cfs_period_us"),
-    usedMs: () => number("cpuacct", "cpuacct.usage") / 1e6,
+    cores: quotaUs / readNumber("cpu", "cpu.cfs_period_us"),
+    usedMs: () => readNumber("cpuacct", "cpuacct.usage") / 1e6,
   };
 }

@@ -54,8 +54,9 @@ export function problemWithFormat(
 ): string | undefined {
   const { platform, arch, env } = process;
   const { system = platform, processor = arch } = readTarget(start);
-  const describe = (...ids: [theirs: string, ours: string]) => {
-    const [theirs, ours] = ids.map(platformName);
+  const describe = (neededId: string, ownId: string) => {
+    const theirs = platformName(neededId);
+    const ours = platformName(ownId);
     return `${path} is a program for ${theirs}, not for ${ours}: build it on this machine`;
   };
   const runsInWsl = system === "win32" && env["WSL_DISTRO_NAME"] !== undefined;
@@ -70,7 +71,9 @@ function readTarget(start: Buffer): Target {
   if (MACH_O.test(hex)) return { system: "darwin" };
   // A text may start with the same letters, but has no null byte.
   if (hex.startsWith(WINDOWS) && start.includes(0)) return { system: "win32" };
-  if (!hex.startsWith(ELF) || process.platform.endsWith("bsd")) return {};
+  if (!hex.startsWith(ELF)) return {};
+  // The rest assumes that ELF programs for other ABIs than Linux's can't run.
+  if (process.platform.endsWith("bsd")) return {};
   const isLinux = LINUX_ABIS.some((abi) => abi === start[ELF_HEADER.abi]);
   if (!isLinux) return { system: "another Unix" };
   const number = start[ELF_HEADER.processor];

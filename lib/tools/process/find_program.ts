@@ -11,8 +11,10 @@ import { system } from "../system/system.ts";
  * @param name The program's name, such as "python3".
  */
 export function findProgram(name: string): string | undefined {
-  return (process.env["PATH"] ?? "").split(delimiter)
-    .flatMap((directory) => listSpellings(join(directory, name))).find(isFile);
+  const directories = (process.env["PATH"] ?? "").split(delimiter);
+  return directories
+    .flatMap((directory) => listSpellings(join(directory, name)))
+    .find(isFile);
 }
 
 /**

@@ -24,6 +24,9 @@ const ON_WINDOWS = "a .cmd file that starts it";
  */
 const PART_OF_ENV = /(^|\/)env$|^-|=/;
 
+/** Matches a word that sets a variable, such as "A=1". */
+const VARIABLE = /^\w+=/;
+
 /** A script that Gyre starts with its interpreter. */
 export interface InterpretedScript
   extends Pick<Launch, "env" | "defaultArgs" | "substitute"> {
@@ -52,7 +55,7 @@ export function findInterpreter(
   const scripts = all("scripts").find(({ files }) => files.test(path));
   const named = splitFirstLine(firstLine(path));
   // Only `env` itself can apply the variables of a first line.
-  const setsVariables = !isWindows && named.some((word) => /^\w+=/.test(word));
+  const setsVariables = !isWindows && named.some((word) => VARIABLE.test(word));
   if (scripts?.launch && !setsVariables) {
     return launchAsProject(path, scripts.launch, named, env);
   }
@@ -86,8 +89,10 @@ function findProjectInterpreter(
   env: Variables,
 ): string | undefined {
   const bin = interpreterOf?.(path, { ...process.env, ...env });
+  if (!bin) return undefined;
   // A copy from another machine may not start.
-  return bin && askForPath(bin, printsPath ?? "") ? bin : undefined;
+  const canStart = Boolean(askForPath(bin, printsPath ?? ""));
+  return canStart ? bin : undefined;
 }
 
 /** Lets the script's language choose the interpreter. */
@@ -163,13 +168,13 @@ function interpretOnPosix(
     };
   }
   const line = toFirstLine(scripts.interpreter);
+  const adviceWithoutLine = scripts.forMaelstrom ??
+    `the first line ${line}, and ${chmod}`;
   return {
     interpreter,
     bin: locate(interpreter),
     args: [...args, path],
-    forMaelstrom: bin !== undefined
-      ? chmod
-      : scripts.forMaelstrom ?? `the first line ${line}, and ${chmod}`,
+    forMaelstrom: bin === undefined ? adviceWithoutLine : chmod,
   };
 }
 
@@ -183,11 +188,12 @@ export function interpretOnWindows(
   named: readonly string[],
 ): InterpretedScript | undefined {
   const own = withoutEnv(named);
-  const [program, ...args] = own.length > 0 ? own : scripts?.interpreter ?? [];
+  const usual = scripts?.interpreter ?? [];
+  const [program, ...args] = own.length > 0 ? own : usual;
   if (program === undefined) return undefined;
   const name = posix.basename(program);
   // Python has other names on Windows.
-  const { aliases = [name] } = findScriptsRunBy(name) ?? {};
+  const aliases = findScriptsRunBy(name)?.aliases ?? [name];
   const script = {
     args: [...args, path],
     forMaelstrom: ON_WINDOWS,
@@ -214,13 +220,15 @@ function findScriptsRunBy(name: string): Scripts | undefined {
  */
 function locate(name: string): string | undefined {
   const { execPath } = process;
-  const path = findProgram(name) ??
-    (parse(execPath).name === name ? execPath : undefined);
+  const ownPath = parse(execPath).name === name ? execPath : undefined;
+  const path = findProgram(name) ?? ownPath;
   const input = findScriptsRunBy(name)?.printsPath;
   if (path === undefined || input === undefined) return path;
+  const reported = askForPath(path, input);
+  if (reported) return reported;
   // Without Python, Windows has a program of that name that only points to the
   // Store.
-  return askForPath(path, input) || (isWindows ? undefined : path);
+  return isWindows ? undefined : path;
 }
 
 /** Asks an interpreter for its own path, by running `input` in it. */

@@ -139,6 +139,7 @@ export class LineProcess implements NodeProcess {
     });
     return await new Promise((resolve, reject) => {
       child.once("error", reject);
+      // Without a pid, the start has failed, and the "error" event follows.
       if (child.pid !== undefined) {
         resolve(new LineProcess(child, child.pid, streams, options));
       }
@@ -214,11 +215,13 @@ export class LineProcess implements NodeProcess {
   /** Makes the process's runtime print the stacks of its threads to its log. */
   async dumpStacks(): Promise<void> {
     if (this.#isOver) return;
-    const sent = this.#outputBytes;
+    const bytesBefore = this.#outputBytes;
     const busy = await findBusyPrinters(this.#tree);
-    if (this.#isOver || !signalRuntimes(this.#tree, "stacks", busy)) return;
+    if (this.#isOver) return; // the process has ended meanwhile
+    const isSignalled = signalRuntimes(this.#tree, "stacks", busy);
+    if (!isSignalled) return;
     // A node that still sends messages may only be working off a backlog.
-    if (busy.size > 0 && this.#outputBytes === sent) this.#onLoop?.();
+    if (busy.size > 0 && this.#outputBytes === bytesBefore) this.#onLoop?.();
     this.#output.divert();
     await waitAtMost(DUMP_MS, this.exited);
   }

@@ -116,12 +116,10 @@ export class LockExperiment {
     const { record } = this;
     const { sites, action, meanMs, place: onlyPlace, node: onlyNode } =
       this.#plan;
-    const onlyKey = onlyPlace && keyOfPlace(onlyPlace);
-    const holds = new Holds(
-      random,
-      meanMs,
-      onlyPlace ? 1 : HOLD_AT_LOCK_ONE_IN,
-    );
+    const onlyKey = onlyPlace ? keyOfPlace(onlyPlace) : undefined;
+    // With a single place, every visit is a chance that must not be missed.
+    const oneIn = onlyPlace ? 1 : HOLD_AT_LOCK_ONE_IN;
+    const holds = new Holds(random, meanMs, oneIn);
     return {
       sites,
       recordSiteCount(count) {

@@ -38,7 +38,7 @@ export class LogFile {
   readonly #path: string;
   readonly #onError: ((error: Error) => void) | undefined;
   readonly #batch: Uint8Array;
-  #length = 0;
+  #batchedBytes = 0;
   #fileBytes = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #file: number | undefined;
@@ -56,12 +56,12 @@ export class LogFile {
   }
 
   write(bytes: Uint8Array): void {
-    if (this.#length + bytes.length >= this.#batch.length) {
+    if (this.#batchedBytes + bytes.length >= this.#batch.length) {
       this.#flush();
       return this.#store(bytes);
     }
-    this.#batch.set(bytes, this.#length);
-    this.#length += bytes.length;
+    this.#batch.set(bytes, this.#batchedBytes);
+    this.#batchedBytes += bytes.length;
     this.#timer ??= setTimeout(() => this.#flush(), BATCH.ms);
   }
 
@@ -80,8 +80,8 @@ export class LogFile {
   #flush(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const bytes = this.#batch.subarray(0, this.#length);
-    this.#length = 0;
+    const bytes = this.#batch.subarray(0, this.#batchedBytes);
+    this.#batchedBytes = 0;
     this.#store(bytes);
   }
 
@@ -132,8 +132,13 @@ function withoutMiddle(log: Buffer): Buffer {
   const lineEnd = (at: number) => at + Math.max(0, textAt(at).indexOf("\n"));
   const from = lineEnd(KEPT_BYTES);
   const to = lineEnd(log.length - KEPT_BYTES) + 1;
-  const [oldNote = "", oldCount = 0] = CUT_NOTE.exec(textAt(from)) ?? [];
-  const count = to - from - oldNote.length + Number(oldCount);
+  let count = to - from;
+  const earlierCut = CUT_NOTE.exec(textAt(from));
+  if (earlierCut) {
+    // The earlier note isn't the program's output, but the bytes it counts are.
+    const [earlierNote, earlierCount] = earlierCut;
+    count += Number(earlierCount) - earlierNote.length;
+  }
   const note =
     `\n[Gyre cut ${count} bytes here, because the log was too long]\n`;
   return Buffer.concat([

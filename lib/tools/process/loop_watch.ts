@@ -121,8 +121,9 @@ export class LoopWatch {
    * sending.
    */
   get isSpinning(): boolean {
-    return this.#fellSilent ||
-      this.#hasWaitedAfterSetUp && this.#nowUs > this.#busySinceUs + SPIN_US;
+    if (this.#fellSilent) return true;
+    const isBusyForLong = this.#nowUs > this.#busySinceUs + SPIN_US;
+    return this.#hasWaitedAfterSetUp && isBusyForLong;
   }
 
   /**
@@ -130,8 +131,10 @@ export class LoopWatch {
    * waiting. A guest that polls by design goes on sending.
    */
   get #fellSilent(): boolean {
-    return this.#outputs > 0 && this.#outputUs < this.#busySinceUs + SPIN_US &&
-      this.#nowUs > Math.max(this.#outputUs, this.#busySinceUs) + SPIN_US;
+    if (this.#outputs === 0) return false;
+    const stoppedSendingEarly = this.#outputUs < this.#busySinceUs + SPIN_US;
+    const silentSinceUs = Math.max(this.#outputUs, this.#busySinceUs);
+    return stoppedSendingEarly && this.#nowUs > silentSinceUs + SPIN_US;
   }
 
   /** Notes that the guest has written to stderr. */

@@ -32,14 +32,15 @@ const FILES = {
   },
 };
 
-let cached: MemoryShare | undefined;
+let ownShare: MemoryShare | undefined;
 
 /** Returns the memory of this process's container, or else that of the host. */
 export function memoryShare(): MemoryShare {
   const host = { totalBytes: totalmem(), freeBytes: freemem };
-  return cached ??= process.platform === "linux"
+  ownShare ??= process.platform === "linux"
     ? readMemoryShare(readWithCat, host)
     : host;
+  return ownShare;
 }
 
 /** Applies the limits of this process's control groups to the host's memory. */
@@ -47,13 +48,16 @@ export function readMemoryShare(read: Read, host: MemoryShare): MemoryShare {
   const shares = [host];
   for (const { version, path } of findGroups("memory", read)) {
     const { folder, limit, usage, cached } = FILES[version];
-    const file = (name: string) =>
+    const readFile = (name: string) =>
       read(posix.join(CGROUPS, folder, path, name));
-    const totalBytes = Number(file(limit)) || Infinity; // missing, or "max"
+    const limitText = readFile(limit).trim();
+    if (limitText === "" || limitText === "max") continue; // no limit
+    const totalBytes = Number(limitText);
     const cachedBytes = () =>
-      [...file("memory.stat").matchAll(cached)]
+      [...readFile("memory.stat").matchAll(cached)]
         .reduce((sum, [, bytes]) => sum + Number(bytes), 0);
-    const freeBytes = () => totalBytes - Number(file(usage)) + cachedBytes();
+    const freeBytes = () =>
+      totalBytes - Number(readFile(usage)) + cachedBytes();
     if (totalBytes < host.totalBytes) shares.push({ totalBytes, freeBytes });
   }
   return {

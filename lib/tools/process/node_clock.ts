@@ -51,9 +51,10 @@ export class NodeClock {
     this.wallOffsetNs = wallOffset(startMs);
   }
 
-  /** Reads the monotonic clock. */
+  /** Reads the monotonic clock, which moves it by {@linkcode READING_NS}. */
   read(): number {
-    return this.ns += READING_NS;
+    this.ns += READING_NS;
+    return this.ns;
   }
 
   /** Reads the wall clock, in ns since 1970. */

@@ -43,7 +43,8 @@ export function readNodeFiles(folder: string): NodeFiles | undefined {
   for (const { path, size } of files.sort((a, b) => a.size - b.size)) {
     bytes += size;
     const fits = bytes <= FILE_LIMITS.bytes && kept.size < FILE_LIMITS.files;
-    const contents = fits && orElse(() => readFileSync(path), undefined);
+    if (!fits) break;
+    const contents = orElse(() => readFileSync(path), undefined);
     if (contents) kept.set(relative(folder, path), contents);
   }
   return { kept, dropped: files.length - kept.size };

@@ -81,7 +81,8 @@ async function openGuests(
     const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
     return openWasiGuests(bin, pace);
   }
-  return pace && await openNative(pace, core, folder);
+  if (pace === undefined) return undefined;
+  return await openNative(pace, core, folder);
 }
 
 /**
@@ -97,7 +98,7 @@ export function realMachine(holdMs?: () => number): Machine {
     : { cwd: tmpdir(), env: {} };
   return {
     time: new RealTime(),
-    cwd: folder && cwd,
+    cwd: folder ? cwd : undefined,
     start: (options) =>
       LineProcess.start({
         ...options,

@@ -102,10 +102,10 @@ function problemWithInterpreter(
   if (!line.startsWith("#!")) {
     // Maelstrom gives such a script to the shell, which helps only if it is a
     // shell script.
-    return isText(line) &&
-        (NON_SHELL_FILE.test(path) || NON_SHELL_LINE.test(line))
-      ? `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`
-      : undefined;
+    const isOtherLanguage = NON_SHELL_FILE.test(path) ||
+      NON_SHELL_LINE.test(line);
+    if (!isText(line) || !isOtherLanguage) return undefined;
+    return `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`;
   }
   if (line.endsWith("\r")) {
     const fix = `perl -pi -e 's/\\r$//' ${quoted(path)}`;

@@ -44,8 +44,9 @@ export class Recorder {
     if (runtime === undefined) return undefined;
     try {
       const reader = runtime.observer?.reader?.(memory);
-      return reader && new Recorder(reader, runtime.name, program);
+      return reader ? new Recorder(reader, runtime.name, program) : undefined;
     } catch (error) {
+      // A reader runs out of bounds if the program's tables are damaged.
       if (error instanceof RangeError) return undefined;
       throw error;
     }
@@ -56,7 +57,8 @@ export class Recorder {
     this.#characters += text.length;
     if (this.#characters > MAX_RECORDED) return;
     // A line break that only ends the previous write needs no stack.
-    const endsLine = text === "\n" && !this.#writes.at(-1)?.[1].endsWith("\n");
+    const previousText = this.#writes.at(-1)?.[1] ?? "";
+    const endsLine = text === "\n" && !previousText.endsWith("\n");
     const addresses = endsLine ? [] : this.#reader.unwind(writer);
     const index = getOrInsert(this.#indices, addresses.join(), () => {
       this.#stacks.push(addresses.flatMap(this.#reader.placesAt));

@@ -47,13 +47,18 @@ export function signalRuntimes(
   printers?: ReadonlyMap<number, number>,
 ): boolean {
   if (!system.hasSignals) return false;
-  const signalled = tree.programs().filter(([pid, path]) => {
+  let hasSignalled = false;
+  for (const [pid, path] of tree.programs()) {
     const signal = runtimeAt(path)?.[purpose]?.signal;
-    if (signal === undefined) return false;
-    const target = printers?.get(pid) ?? pid;
-    return orElse<boolean>(() => process.kill(target, signal), false); // it may have ended
-  });
-  return signalled.length > 0;
+    if (signal === undefined) continue;
+    try {
+      process.kill(printers?.get(pid) ?? pid, signal);
+      hasSignalled = true;
+    } catch {
+      // The process has ended meanwhile.
+    }
+  }
+  return hasSignalled;
 }
 
 /**
@@ -65,7 +70,8 @@ export async function findBusyPrinters(
   tree: ProcessTree,
 ): Promise<Map<number, number>> {
   const printers = new Map<number, number>();
-  for (const [pid, path] of system.hasSignals ? tree.programs() : []) {
+  if (!system.hasSignals) return printers;
+  for (const [pid, path] of tree.programs()) {
     if (!runtimeAt(path)?.stacks?.running) continue;
     const ids = await threadsIfBusy(pid);
     if (!isNonEmpty(ids)) continue;
@@ -83,7 +89,7 @@ export async function findBusyPrinters(
 export function findTreeCoverage(tree: ProcessTree): Coverage {
   const paths = tree.programs().map(([, path]) => path);
   const present = paths.map(runtimeAt);
-  const runtime = RUNTIMES.find((runtime) => present.includes(runtime));
+  const runtime = RUNTIMES.find((known) => present.includes(known));
   return {
     runtime: runtime?.name,
     machine: "real",
@@ -104,7 +110,9 @@ export function runtimeAt(path: string): Runtime | undefined {
  * program that was started through the PATH.
  */
 function openProgramFile(path: string): ProgramFile {
-  const read = () =>
-    readFileSync(isAbsolute(path) ? path : findProgram(path) ?? "");
+  const read = () => {
+    const file = isAbsolute(path) ? path : findProgram(path);
+    return file === undefined ? Buffer.of() : readFileSync(file);
+  };
   return programFile(path, () => orElse(read, Buffer.of()));
 }

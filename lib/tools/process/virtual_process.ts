@@ -81,9 +81,9 @@ export class VirtualProcess implements NodeProcess {
   readonly #time: TestTime;
   readonly #busyMs: number;
   /** Draws the delays of inputs. */
-  readonly #pace: Random;
+  readonly #delays: Random;
   /**
-   * Draws the clock's sub-µs steps. It is separate from `#pace`, because
+   * Draws the clock's sub-µs steps. It is separate from `#delays`, because
    * observing a guest changes how often it runs, which must not change the
    * delays.
    */
@@ -118,7 +118,7 @@ export class VirtualProcess implements NodeProcess {
     this.#time = time;
     this.#clock = new NodeClock(startMs);
     this.#busyMs = busyMs;
-    this.#pace = random("pace");
+    this.#delays = random("pace");
     this.#clockSteps = random("clock");
     this.#guest = guests.create(options, {
       clock: this.#clock,
@@ -145,7 +145,7 @@ export class VirtualProcess implements NodeProcess {
     });
     this.#watch = new LoopWatch(this.#guest, options);
     this.#output = new ProcessOutput(options, { batchesLog: true });
-    this.#runAt(time.nowUs() + this.#pace.int(MAX_START_US));
+    this.#runAt(time.nowUs() + this.#delays.int(MAX_START_US));
   }
 
   get log(): readonly string[] {
@@ -205,7 +205,9 @@ export class VirtualProcess implements NodeProcess {
    */
   dumpStacks(loops = false): void {
     try {
-      if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
+      if (this.#isOver) return;
+      const canPrint = this.#guest.askForStacks?.(loops);
+      if (!canPrint) return;
       if (!loops && this.#watch.isSpinning) this.#options.onLoop?.();
       this.#output.divert();
       this.#awaitStacks(loops);
@@ -241,7 +243,7 @@ export class VirtualProcess implements NodeProcess {
 
   #expectInput(): void {
     if (this.#inputUs !== Infinity) return;
-    const busyUs = this.#busyMs * 1000 * this.#pace.exponential();
+    const busyUs = this.#busyMs * 1000 * this.#delays.exponential();
     this.#inputUs = this.#time.nowUs() + Math.ceil(busyUs);
     this.#runAt(this.#inputUs);
   }
@@ -249,7 +251,8 @@ export class VirtualProcess implements NodeProcess {
   #runAt(earliestUs: number): void {
     // The guest is busy until the test has caught up with its clock.
     const us = Math.max(earliestUs, this.#clock.usAt(this.#clock.ns));
-    if (this.#isOver || us >= (this.#next?.us ?? Infinity)) return;
+    const scheduledUs = this.#next?.us ?? Infinity;
+    if (this.#isOver || us >= scheduledUs) return;
     this.#next?.cancel();
     this.#next = { us, cancel: this.#time.schedule(us, () => this.#run()) };
   }

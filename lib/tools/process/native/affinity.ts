@@ -19,6 +19,7 @@ const SET_SIZE = 128;
 export function pinToCore(index: number | undefined): () => void {
   const size = BigInt(SET_SIZE);
   const allowed = new Uint8Array(SET_SIZE);
+  // Pinning only saves time, so a system that refuses it is no error.
   if (libc.sched_getaffinity(0, size, allowed) !== 0) return () => {};
   const cores = listBits(allowed, 8 * SET_SIZE);
   const chosen = index === undefined ? undefined : cores[index % cores.length];

@@ -30,13 +30,17 @@ export class Breakpoints {
   hits = 0;
 
   /**
-   * @param sites Addresses in the file of a process that has just started its
-   * program.
+   * @param pid A process that has just started its program.
+   * @param fileAddresses The locks' addresses in the program's file.
    */
-  constructor(pid: number, executable: Executable, sites: readonly number[]) {
+  constructor(
+    pid: number,
+    executable: Executable,
+    fileAddresses: readonly number[],
+  ) {
     this.executable = executable;
     this.#offset = loadedEntry(pid) - executable.entry;
-    this.#addresses = sites.map((address) => address + this.#offset);
+    this.#addresses = fileAddresses.map((address) => address + this.#offset);
   }
 
   /**
@@ -46,7 +50,8 @@ export class Breakpoints {
    */
   update(thread: Tracee): void {
     if (this.hits >= MAX_HITS) {
-      if (this.#armed.delete(thread)) thread.setBreakpoints([]);
+      const wasArmed = this.#armed.delete(thread);
+      if (wasArmed) thread.setBreakpoints([]);
     } else if (!this.#armed.has(thread)) {
       this.#armed.add(thread);
       thread.setBreakpoints(this.#addresses);
@@ -72,8 +77,11 @@ export class Breakpoints {
   lockPlaceOf(thread: Tracee): LockPlace {
     const { path: file, lockSites } = this.executable;
     const stack = readStack(thread, this.executable, this.#offset);
-    const site = lockSites.flat().findIndex((address) => address === stack[0]);
-    return { file, site, stack };
+    const [lockAddress] = stack;
+    const index = lockSites.flat().findIndex((address) =>
+      address === lockAddress
+    );
+    return { file, site: index, stack };
   }
 }
 
@@ -81,11 +89,14 @@ export class Breakpoints {
  * Draws the address of one lock for each debug register, taking from each group
  * of locks in turn.
  */
-export function drawSites(lockSites: LockSites, random: Random): number[] {
+export function drawLockAddresses(
+  lockSites: LockSites,
+  random: Random,
+): number[] {
   const groups = lockSites.map((group) => random.shuffle(group));
-  const sites: number[] = [];
+  const addresses: number[] = [];
   for (let round = 0; round < DEBUG_REGISTERS.count; round++) {
-    sites.push(...groups.flatMap((group) => group[round] ?? []));
+    addresses.push(...groups.flatMap((group) => group[round] ?? []));
   }
-  return sites.slice(0, DEBUG_REGISTERS.count);
+  return addresses.slice(0, DEBUG_REGISTERS.count);
 }

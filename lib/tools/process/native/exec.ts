@@ -59,13 +59,13 @@ export function prepareProcess(
   thread.loadRegisters();
   if (!is64Bit(thread.registers)) throw new Unsupported("is a 32-bit program");
   const stack = thread.get(REGISTERS.stack);
-  const spare = stack - PAGE_SIZE; // unused memory for the arguments of the calls
+  const spareAddress = stack - PAGE_SIZE; // unused memory for the arguments of the calls
   const vdso = withInjectedCalls(thread, (inject) => {
-    const address = mapVdso(thread, inject, spare, vdsoPath);
-    if (filter !== undefined) addFilter(thread, inject, spare, filter);
+    const address = mapVdso(thread, inject, spareAddress, vdsoPath);
+    if (filter !== undefined) addFilter(thread, inject, spareAddress, filter);
     return address;
   });
-  thread.write(spare, new Uint8Array(PAGE_SIZE)); // the path differs between runs
+  thread.write(spareAddress, new Uint8Array(PAGE_SIZE)); // the path differs between runs
   replaceAuxiliaryValues(thread, stack, vdso);
   patchRandomInstructions(thread);
 }
@@ -73,11 +73,11 @@ export function prepareProcess(
 function mapVdso(
   thread: Thread,
   inject: Inject,
-  spare: number,
+  spareAddress: number,
   path: string,
 ): number {
-  thread.write(spare, cString(path));
-  const fd = inject("openat", AT_FDCWD, spare, OPEN.RDWR);
+  thread.write(spareAddress, cString(path));
+  const fd = inject("openat", AT_FDCWD, spareAddress, OPEN.RDWR);
   const access = PROT.READ | PROT.WRITE | PROT.EXEC;
   const address = inject("mmap", 0, VDSO_SIZE, access, MAP_SHARED, fd);
   inject("close", fd);
@@ -88,15 +88,18 @@ function mapVdso(
 function addFilter(
   thread: Thread,
   inject: Inject,
-  spare: number,
+  spareAddress: number,
   filter: Uint8Array,
 ): void {
-  const filterAt = spare + FILTER_HEADER_SIZE;
-  thread.write(spare, longs(filter.length / FILTER_INSTRUCTION_SIZE, filterAt));
-  thread.write(filterAt, filter);
+  const filterAddress = spareAddress + FILTER_HEADER_SIZE;
+  thread.write(
+    spareAddress,
+    longs(filter.length / FILTER_INSTRUCTION_SIZE, filterAddress),
+  );
+  thread.write(filterAddress, filter);
   inject("prctl", PR_SET_NO_NEW_PRIVS, 1);
   inject("prctl", ...TRAP_COUNTER);
-  inject("seccomp", ...ADD_FILTER, spare);
+  inject("seccomp", ...ADD_FILTER, spareAddress);
 }
 
 /**
@@ -113,13 +116,15 @@ function withInjectedCalls<T>(
   thread.patch(start, CALL_AND_TRAP);
   const result = makeCalls((call, ...args) => {
     thread.set(REGISTERS.instruction, start);
+    // The register for the result also takes the number of the call.
     thread.set(REGISTERS.result, SYSCALL[call]);
     REGISTERS.arguments.forEach((at, i) => thread.set(at, args[i] ?? 0));
     thread.storeRegisters();
     runToTrap(thread);
     thread.loadRegisters();
-    if (thread.get(REGISTERS.result) < 0) throw new Refused(call);
-    return thread.get(REGISTERS.result);
+    const returned = thread.get(REGISTERS.result);
+    if (returned < 0) throw new Refused(call);
+    return returned;
   });
   thread.patch(start, code);
   registers.set(saved);
@@ -155,11 +160,11 @@ function replaceAuxiliaryValues(
   while (thread.wordAt(at) !== 0) at += WORD_SIZE;
   for (at += WORD_SIZE; thread.wordAt(at) !== 0; at += 2 * WORD_SIZE) {
     const type = thread.wordAt(at);
-    const valueAt = at + WORD_SIZE;
-    if (type === AT_SYSINFO_EHDR) thread.write(valueAt, longs(vdso));
+    const valueAddress = at + WORD_SIZE;
+    if (type === AT_SYSINFO_EHDR) thread.write(valueAddress, longs(vdso));
     if (type === AT_RANDOM) {
       const bytes = randomBytes(thread.node, RANDOM_BYTES);
-      thread.write(thread.wordAt(valueAt), bytes);
+      thread.write(thread.wordAt(valueAddress), bytes);
     }
   }
 }

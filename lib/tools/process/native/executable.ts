@@ -47,7 +47,8 @@ const executablesByMapping = new Map<string, Executable>();
 
 /** Returns the facts about the executable that a process currently runs. */
 export function executableOf(pid: number): Executable {
-  const [, mapping = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
+  // A process that has ended has no mappings.
+  const mapping = CODE_MAPPING.exec(readProc(`${pid}/maps`))?.[1] ?? "";
   return getOrInsert(
     executablesByMapping,
     mapping,

@@ -9,7 +9,12 @@ import { type CallName, SYSCALL } from "./x86_64.ts";
  * An instruction of BPF: its code, the numbers of instructions to skip if true
  * and if false, and a constant.
  */
-type Instruction = readonly [number, number, number, number];
+type Instruction = readonly [
+  code: number,
+  ifTrue: number,
+  ifFalse: number,
+  constant: number,
+];
 
 // The codes of instructions, from linux/filter.h.
 const LOAD = 0x20;
@@ -21,11 +26,11 @@ const RETURN = 0x06;
 const ALLOW = 0x7fff0000;
 const STOP = 0x7ff00000;
 /** The offset of the call's arguments in `struct seccomp_data`. */
-const ARGUMENTS_AT = 16;
+const ARGUMENTS_OFFSET = 16;
 
 const LOAD_CALL: Instruction = [LOAD, 0, 0, 0];
 const loadArgument = (position: number): Instruction => {
-  return [LOAD, 0, 0, ARGUMENTS_AT + 8 * position];
+  return [LOAD, 0, 0, ARGUMENTS_OFFSET + 8 * position];
 };
 const result = (action: number): Instruction => [RETURN, 0, 0, action];
 

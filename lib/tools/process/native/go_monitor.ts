@@ -46,7 +46,7 @@ export class GoMonitor implements Monitor {
    * The number of times that the monitor must still wake to look at the thread
    * that has blocked last.
    */
-  #looks = 0;
+  #looksLeft = 0;
   /** The time by which those looks are due. */
   #dueNs = Infinity;
   /** The number of stops of other threads since the monitor last woke. */
@@ -60,6 +60,7 @@ export class GoMonitor implements Monitor {
   /** Returns a monitor if a program is in Go. */
   static of({ runtime }: Executable, env: Variables): GoMonitor | undefined {
     if (runtime?.name !== "Go") return undefined;
+    // A missing or invalid value counts as one processor.
     return new GoMonitor(Number(env["GOMAXPROCS"]) || 1);
   }
 
@@ -67,15 +68,16 @@ export class GoMonitor implements Monitor {
     if (ns === FIRST_SLEEP_NS) this.thread ??= thread;
     if (thread !== this.thread) return undefined;
     const latestNs = thread.node.clock.ns + MAX_SLEEP_NS;
-    const dueNs = () => this.#looks > 0 ? this.#dueNs : latestNs;
+    const dueNs = () => this.#looksLeft > 0 ? this.#dueNs : latestNs;
     return {
       get untilNs(): number {
         return dueNs();
       },
       isReady: () => this.#stops >= STOPS_PER_LOOK,
-      isReadyWhenIdle: () => this.#looks > 0 && this.#lacksProcessors(thread),
+      isReadyWhenIdle: () =>
+        this.#looksLeft > 0 && this.#lacksProcessors(thread),
       finish: () => {
-        this.#looks = Math.max(0, this.#looks - 1);
+        this.#looksLeft = Math.max(0, this.#looksLeft - 1);
         this.#stops = 0;
         return 0;
       },
@@ -88,7 +90,7 @@ export class GoMonitor implements Monitor {
     // The only processor waits for input, so there is no goroutine to preempt.
     if (this.#processors === 1 && awaitsInput(thread)) this.#stops = 0;
     if (!isBlocked(thread)) return;
-    this.#looks = LOOKS_AT_BLOCKED;
+    this.#looksLeft = LOOKS_AT_BLOCKED;
     this.#dueNs = thread.node.clock.ns + GRACE_NS;
   }
 

@@ -35,10 +35,10 @@ const offsetsByPart = new Map<string, readonly number[]>();
  */
 export function patchRandomInstructions(thread: Thread, start?: number): void {
   const maps = readProc(`${thread.tid}/maps`);
-  for (const [, first, last, part] of maps.matchAll(CODE_MAPPING)) {
-    const from = Number(`0x${first}`);
+  for (const [, fromHex, toHex, part] of maps.matchAll(CODE_MAPPING)) {
+    const from = Number(`0x${fromHex}`);
     if (start !== undefined && from !== start) continue;
-    const size = Number(`0x${last}`) - from;
+    const size = Number(`0x${toHex}`) - from;
     const offsets = getOrInsert(
       offsetsByPart,
       `${part} ${size}`,

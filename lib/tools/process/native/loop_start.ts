@@ -31,18 +31,20 @@ export function stepToLoopStart(thread: Thread, step: () => boolean): void {
   const offset = loadedEntry(pid) - executable.entry;
   // Stacks grow downwards, so the outermost function has the highest stack
   // pointer.
-  let outermost = { stack: 0, at: 0 };
-  for (let steps = 0; steps < MAX_STEPS && step(); steps++) {
+  let outermost = { stack: 0, address: 0 };
+  for (let steps = 0; steps < MAX_STEPS; steps++) {
+    if (!step()) return;
     thread.loadRegisters();
     const stack = thread.get(REGISTERS.stack);
-    const at = thread.get(REGISTERS.instruction) - offset;
+    const address = thread.get(REGISTERS.instruction) - offset;
     const isOwn = ownFunctions.some(({ start, end }) =>
-      start <= at && at < end
+      start <= address && address < end
     );
     if (!isOwn) continue;
     const isLoopStart = stack > outermost.stack ||
-      (stack === outermost.stack && at <= outermost.at);
-    if (isLoopStart) outermost = { stack, at };
-    if (steps >= (isLoopStart ? WATCHED_STEPS : PATIENT_STEPS)) return;
+      (stack === outermost.stack && address <= outermost.address);
+    if (isLoopStart) outermost = { stack, address };
+    const enoughSteps = isLoopStart ? WATCHED_STEPS : PATIENT_STEPS;
+    if (steps >= enoughSteps) return;
   }
 }

@@ -43,10 +43,8 @@ export class Observation {
     const { pid } = thread.process;
     const event = eventOf(status);
     if (event === EVENT.EXEC) this.#recorders.delete(pid);
-    if (
-      event === INTERRUPTED && awaitRoom(thread) && thread.int(0) === STDOUT
-    ) {
-      // The write was blocked, and the thread will repeat it.
+    if (event === INTERRUPTED && wasBlockedOnStdout(thread)) {
+      // The thread will repeat the write.
       this.#recorders.get(pid)?.undo();
     }
     if (event !== EVENT.SECCOMP) return false;
@@ -60,10 +58,10 @@ export class Observation {
       instruction: thread.get(REGISTERS.instruction),
       stack: thread.get(REGISTERS.stack),
     };
-    recorder?.add(
-      writer,
-      bytesAt(thread, thread.long(1), thread.long(2)).toString(),
-    );
+    if (recorder) {
+      const written = bytesAt(thread, thread.long(1), thread.long(2));
+      recorder.add(writer, written.toString());
+    }
     return true;
   }
 
@@ -78,6 +76,11 @@ export class Observation {
     this.#recorders.get(pid)?.save(join(this.#folder, `${pid}.json`));
     this.#recorders.delete(pid);
   }
+}
+
+/** Whether a thread was interrupted in a write to a full stdout. */
+function wasBlockedOnStdout(thread: Thread): boolean {
+  return awaitRoom(thread) !== undefined && thread.int(0) === STDOUT;
 }
 
 function openRecorder(pid: number): Recorder | undefined {

@@ -43,7 +43,7 @@ export async function openNative(
   core?: number,
   folder?: string,
 ): Promise<Guests> {
-  const loaded = await (tracer ??= loadTracer());
+  const loaded = await loadTracerOnce();
   if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core, folder);
   throw new MachineError(
     `${loaded.reason}: ${loaded.step}. Or use gyre test in real time, or a program compiled to WebAssembly, ${wasmExample()}`,
@@ -55,7 +55,7 @@ export async function openNative(
  * time, if there is one.
  */
 export async function lackOfNative(): Promise<Lack | undefined> {
-  const loaded = await (tracer ??= loadTracer());
+  const loaded = await loadTracerOnce();
   return "tracedGuests" in loaded ? undefined : loaded;
 }
 
@@ -111,6 +111,11 @@ export function tryTracer(
     step:
       "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined",
   };
+}
+
+function loadTracerOnce(): Promise<Tracer | Lack> {
+  tracer ??= loadTracer();
+  return tracer;
 }
 
 async function loadTracer(): Promise<Tracer | Lack> {

@@ -8,7 +8,7 @@ import type { LockSites } from "../../languages/runtime.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
 import type { NodeExperiment } from "../lock_experiment.ts";
 import type { Pace } from "../machine.ts";
-import { type Breakpoints, drawSites } from "./breakpoints.ts";
+import { type Breakpoints, drawLockAddresses } from "./breakpoints.ts";
 import { SIGNAL } from "./linux.ts";
 import { acceptSignal, isInterrupted } from "./signals.ts";
 import type { Thread, TracedNode } from "./tasks.ts";
@@ -71,9 +71,8 @@ export class Scheduler {
   /** Returns the program's main thread, if that can run. */
   readyMain(): Thread | undefined {
     const { tasks: { threads: [main] }, clock } = this.#node;
-    return main && !main.hasYielded && canRun(main, clock.ns)
-      ? main
-      : undefined;
+    if (main === undefined || main.hasYielded) return undefined;
+    return canRun(main, clock.ns) ? main : undefined;
   }
 
   #chooseAfter(last: Thread | undefined): Thread | undefined {
@@ -81,6 +80,7 @@ export class Scheduler {
     if (timers.size > 0) timers.fireDue(ns);
     if (last !== undefined && this.#decideToContinue(last)) return last;
     let ready = threads.filter((thread) => canRun(thread, ns));
+    // A thread that has yielded skips one choice, unless no other can run.
     if (ready.some(({ hasYielded }) => hasYielded)) {
       const others = ready.filter(({ hasYielded }) => !hasYielded);
       for (const thread of ready) thread.hasYielded = false;
@@ -94,9 +94,11 @@ export class Scheduler {
    * Returns the addresses of the locks at which the threads of a new program
    * stop.
    */
-  chooseSites(lockSites: LockSites): number[] {
+  chooseLockAddresses(lockSites: LockSites): number[] {
     if (!this.#pace.interleaves) return [];
-    if (!this.#experiment) return drawSites(lockSites, this.#node.order);
+    if (!this.#experiment) {
+      return drawLockAddresses(lockSites, this.#node.order);
+    }
     const all = lockSites.flat();
     this.#experiment.recordSiteCount(all.length);
     return this.#experiment.sites.flatMap((site) => all[site] ?? []);

@@ -2,7 +2,7 @@
  * Sends signals within a node, and finds the threads that they wake. The kernel
  * keeps and delivers them.
  */
-import process from "node:process";
+import gyreProcess from "node:process";
 import { Unsupported } from "../guest.ts";
 import { libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, PTRACE, SIGINFO, SIGNAL, viewOf } from "./linux.ts";
@@ -40,15 +40,15 @@ function readSignalState({ tid }: Thread): SignalState {
   const status = readProc(`${tid}/status`);
   // The lines look like "SigBlk:  0000000000010000". A thread that has ended
   // has none.
-  const setNamed = (name: string) => {
-    const [, hex = "0"] = RegExp(`^${name}:\\s*(\\w+)`, "m").exec(status) ?? [];
-    return BigInt(`0x${hex}`);
+  const readSet = (name: string) => {
+    const hex = RegExp(`^${name}:\\s*(\\w+)`, "m").exec(status)?.[1];
+    return hex === undefined ? 0n : BigInt(`0x${hex}`);
   };
-  const caught = setNamed("SigCgt");
+  const caught = readSet("SigCgt");
   return {
-    pending: setNamed("SigPnd") | setNamed("ShdPnd"),
-    blocked: setNamed("SigBlk"),
-    ignored: setNamed("SigIgn") | (HARMLESS & ~caught),
+    pending: readSet("SigPnd") | readSet("ShdPnd"),
+    blocked: readSet("SigBlk"),
+    ignored: readSet("SigIgn") | (HARMLESS & ~caught),
     caught,
   };
 }
@@ -151,8 +151,11 @@ export function hideRealValues(thread: Thread, info: Uint8Array): void {
   const view = viewOf(info);
   const pid = view.getInt32(SIGINFO.pid, true);
   const child = findChild(thread.process, pid);
-  const isOwn = pid === process.pid || pid === thread.process.pid;
-  if (child !== undefined) info.set(longs(0, 0), SIGINFO.childTimes);
-  const id = child?.id ?? (isOwn ? thread.process.id : pid);
-  view.setInt32(SIGINFO.pid, id, true);
+  if (child !== undefined) {
+    info.set(longs(0, 0), SIGINFO.childTimes);
+    view.setInt32(SIGINFO.pid, child.id, true);
+  } else if (pid === gyreProcess.pid || pid === thread.process.pid) {
+    // Gyre sends signals on behalf of the node, so they seem to be its own.
+    view.setInt32(SIGINFO.pid, thread.process.id, true);
+  }
 }

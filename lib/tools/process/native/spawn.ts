@@ -20,6 +20,7 @@ const OPTIONS = Object.values(EVENT)
 const SPAWN_FLAGS = 2 | 4 | 8;
 /** More than the size of glibc's structures for `posix_spawn`. */
 const STRUCT_SIZE = 512;
+const POINTER_SIZE = 8;
 const ADDR_NO_RANDOMIZE = 0x40000;
 /**
  * The shell's script: it prints a line to say that it is ready, and starts the
@@ -54,8 +55,9 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
     Object.entries(env).map((pair) => pair.join("=")),
   );
   const pid = new Uint8Array(4);
-  const before = libc.personality(ADDR_NO_RANDOMIZE);
-  if (before === -1) throw new Refused("personality");
+  // The child inherits this thread's personality, which is restored afterwards.
+  const oldPersonality = libc.personality(ADDR_NO_RANDOMIZE);
+  if (oldPersonality === -1) throw new Refused("personality");
   fds.forEach((fd, i) => libc.posix_spawn_file_actions_adddup2(actions, fd, i));
   libc.posix_spawn_file_actions_addchdir_np(actions, cString(cwd));
   libc.posix_spawnattr_setsigdefault(attributes, allSignals);
@@ -63,7 +65,7 @@ export function spawn({ argv, env, cwd, fds }: Command): number {
   const shell = cString("/bin/sh");
   const error = libc
     .posix_spawn(pid, shell, actions, attributes, words, variables);
-  libc.personality(before);
+  libc.personality(oldPersonality);
   libc.posix_spawn_file_actions_destroy(actions);
   if (error !== 0) throw new Error(`posix_spawn failed with error ${error}`);
   return viewOf(pid).getInt32(0, true);
@@ -87,13 +89,13 @@ export function seize(pid: number): void {
  */
 function encodeTextList(texts: readonly string[]): Uint8Array {
   const encoded = texts.map(cString);
-  let at = 8 * (texts.length + 1);
+  let at = POINTER_SIZE * (texts.length + 1);
   const size = encoded.reduce((sum, { length }) => sum + length, at);
   // With a buffer of its own, the engine never moves the array's bytes.
   const list = new Uint8Array(new ArrayBuffer(size));
   const base = libc.addressOf(list);
   encoded.forEach((text, i) => {
-    list.set(longs(base + at), 8 * i);
+    list.set(longs(base + at), POINTER_SIZE * i);
     list.set(text, at);
     at += text.length;
   });

@@ -16,6 +16,8 @@ const MAX_DEPTH = 16;
 const PROLOGUE = /^(f30f1efa)?554889e5/;
 /** A jump to a function of a shared library. */
 const JUMP = /^ff25/;
+/** Matches the name of a section with the program's code, or with such jumps. */
+const CODE_SECTION = /^\.(plt|text)/;
 
 /**
  * The place of an instruction's return address: on top of the stack, beside the
@@ -70,9 +72,7 @@ export function readStack(
 
 function createFinder(pid: number, { runtime }: Executable): ReturnPlaceFinder {
   const elf = new Elf(readProcBytes(`${pid}/exe`));
-  const sections = elf.sections.filter(({ name }) =>
-    /^\.(plt|text)/.test(name)
-  );
+  const sections = elf.sections.filter(({ name }) => CODE_SECTION.test(name));
   const functions = elf.functions();
   return (address) => {
     const contains = ({ start, end }: { start: number; end: number }) =>
@@ -80,9 +80,10 @@ function createFinder(pid: number, { runtime }: Executable): ReturnPlaceFinder {
     const section = sections.find(contains);
     if (section === undefined) return undefined;
     if (runtime?.hasFramePointers) return "frame";
-    const hex = (at: number) => hexAt(section.bytes, at - section.start, 8);
-    const start = functions.find(contains)?.start;
-    if (start === address || JUMP.test(hex(address))) return "top";
-    return start && PROLOGUE.test(hex(start)) ? "frame" : "unknown";
+    const codeAt = (at: number) => hexAt(section.bytes, at - section.start, 8);
+    const entry = functions.find(contains)?.start;
+    if (entry === address || JUMP.test(codeAt(address))) return "top";
+    if (!entry) return "unknown";
+    return PROLOGUE.test(codeAt(entry)) ? "frame" : "unknown";
   };
 }

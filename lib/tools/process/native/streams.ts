@@ -36,7 +36,7 @@ export class Streams {
    */
   awaitShell(): void {
     for (const fd of this.programEnds) libc.close(fd);
-    libc.fcntl(this.#stdout, FCNTL.SETFL, 0);
+    libc.fcntl(this.#stdout, FCNTL.SETFL, 0); // makes the next read block
     while (libc.read(this.#stdout, buffer, 1n) < 0 && errno() === ERRNO.EINTR) {
       // The watchdog's timer signal has interrupted the read.
     }
@@ -58,7 +58,10 @@ export class Streams {
     this.#endsInput = true;
   }
 
-  /** Writes as much input as fits. Returns whether there was any. */
+  /**
+   * Writes as much input as fits, and closes stdin after the end of the input.
+   * Returns whether it has done either.
+   */
   fillInput(): boolean {
     if (!this.#isStdinOpen) return false;
     let hasMoved = false;

@@ -192,7 +192,7 @@ export class Tasks {
 
   /** Adds a process with one thread. */
   addProcess(pid: number, node: TracedNode, parent?: Process): Thread {
-    const id = this.#lastId + 1;
+    const id = this.#lastId + 1; // a process has the id of its first thread
     const process: Process = {
       pid,
       id,
@@ -252,9 +252,14 @@ export class Tasks {
 function toExit(status: Status): ProcessExit {
   const signal = fatalSignalOf(status);
   if (signal === 0) return { code: exitCodeOf(status), signal: null };
-  const [name = `signal ${signal}`] =
-    Object.entries(SIGNAL).find(([, number]) => number === signal) ?? [];
-  return { code: null, signal: name };
+  return { code: null, signal: signalNameOf(signal) };
+}
+
+function signalNameOf(signal: number): string {
+  for (const [name, number] of Object.entries(SIGNAL)) {
+    if (number === signal) return name;
+  }
+  return `signal ${signal}`;
 }
 
 /** Returns the uncollected child that has an id in the kernel. */

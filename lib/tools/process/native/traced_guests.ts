@@ -44,13 +44,13 @@ export function tracedGuests(
 ): Guests {
   const outputs = new OutputPipes();
   const forks = new Forks();
-  const { cwd, env } = nodeWorkplaceIn(directory);
+  const { cwd, env: folderEnv } = nodeWorkplaceIn(directory);
   const settings = {
     pace,
     outputs,
     forks,
     cwd,
-    env: variablesFor({ ...process.env, ...env }, { ...pace, directory }),
+    env: variablesFor({ ...process.env, ...folderEnv }, { ...pace, directory }),
     realStartMs: Date.now(),
     onExec,
     hasBreakpoints: () => hasBreakpoints ??= tryBreakpoint(),
@@ -60,9 +60,9 @@ export function tracedGuests(
   return {
     cwd,
     create: (program, host) => {
-      const { file, args = [], env: added, probe, reports } = program;
-      const own = { ...settings.env, ...added };
-      const env = probe?.variables(own) ?? own;
+      const { file, args = [], probe, reports } = program;
+      const programEnv = { ...settings.env, ...program.env };
+      const env = probe?.variables(programEnv) ?? programEnv;
       const log = (bytes: Uint8Array) =>
         host.log(maskFolderName(bytes, directory));
       return new TracedProgram([file, ...args], { ...host, log }, {

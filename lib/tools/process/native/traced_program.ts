@@ -258,9 +258,11 @@ export class TracedProgram implements Guest {
     if (spinner && spinner === this.#preempted && !spinner.wait) {
       stepToLoopStart(spinner, () => this.#singleStep(spinner));
     }
-    const asked = tasks.processes
-      .filter((process) => this.#signalForStacks(process, spinner));
-    return asked.length > 0;
+    let hasAsked = false;
+    for (const process of tasks.processes) {
+      if (this.#signalForStacks(process, spinner)) hasAsked = true;
+    }
+    return hasAsked;
   }
 
   /**
@@ -271,15 +273,18 @@ export class TracedProgram implements Guest {
    */
   #signalForStacks(process: Process, spinner: Thread | undefined): boolean {
     const { tasks } = this.#node;
-    const { observer, stacks } = executableOf(process.pid).runtime ?? {};
+    const { runtime } = executableOf(process.pid);
+    if (runtime === undefined) return false;
+    const { observer, stacks } = runtime;
     const observerSignal = this.#observation ? observer?.signal : undefined;
     const name = observerSignal ?? stacks?.signal;
     if (name === undefined) return false;
     // A thread that never stops must print its own stack. A thread that stands
     // at a system call can't always do that, so a waiting thread does it.
-    const preferred = tasks.threadsOf(process).filter((thread) =>
-      spinner ? thread === spinner : this.#loops && thread.wait
-    );
+    const preferred = tasks.threadsOf(process).filter((thread) => {
+      if (spinner) return thread === spinner;
+      return this.#loops && thread.wait !== undefined;
+    });
     // The chosen thread may be Go's monitor. The signal's handler sleeps before
     // it prints, so the monitor's sleeps must no longer be stretched.
     if (this.#loops) process.goMonitor = undefined;
@@ -370,8 +375,10 @@ export class TracedProgram implements Guest {
    * because it is observed, so that the stop must stay hidden.
    */
   #observe(thread: Thread, status: Status): boolean {
-    return this.#observation?.recordStop(thread, status) === true &&
-      thread.long(2) <= PIPE_BUF && !this.#settings.pace.interleaves;
+    const writes = this.#observation?.recordStop(thread, status);
+    if (!writes) return false;
+    // Long writes, and all writes with interleaving, stop in any run.
+    return thread.long(2) <= PIPE_BUF && !this.#settings.pace.interleaves;
   }
 
   /**
@@ -380,7 +387,8 @@ export class TracedProgram implements Guest {
    */
   #awaitStop(thread: Thread): Status {
     const { tasks } = this.#node;
-    for (let watchdog: Watchdog | undefined;;) {
+    let watchdog: Watchdog | undefined;
+    for (;;) {
       const status = thread.tryWait();
       if (status !== undefined && this.#observe(thread, status)) {
         // The scheduler must not see this stop, or the run would differ.
@@ -401,7 +409,8 @@ export class TracedProgram implements Guest {
       for (const other of tasks.threadsOf(thread.process).slice(1)) {
         if (other !== thread && other.tryCollect()) tasks.remove(other);
       }
-      if (watchdog.tick() || this.#loops) thread.interrupt();
+      const waitsInWrite = watchdog.tick();
+      if (waitsInWrite || this.#loops) thread.interrupt();
     }
   }
 
@@ -471,9 +480,9 @@ export class TracedProgram implements Guest {
     const executable = executableOf(process.pid);
     if (executable.runtime?.observer?.install) this.#start.begin();
     process.goMonitor = GoMonitor.of(executable, env);
-    const sites = this.#scheduler.chooseSites(executable.lockSites);
-    process.breakpoints = sites.length > 0
-      ? new Breakpoints(process.pid, executable, sites)
+    const addresses = this.#scheduler.chooseLockAddresses(executable.lockSites);
+    process.breakpoints = addresses.length > 0
+      ? new Breakpoints(process.pid, executable, addresses)
       : undefined;
   }
 
@@ -521,6 +530,7 @@ function wakeReasonOf(
 ): Parameters<Wait["finish"]>[0] {
   const isDue = wait.untilNs <= node.clock.ns;
   // Polling takes time, so it is left out if there can be no other reason.
-  if (!isDue && !process.hasSignals || wait.isReady?.()) return "ready";
+  if (!isDue && !process.hasSignals) return "ready";
+  if (wait.isReady?.()) return "ready";
   return isDue ? "timeout" : "signal";
 }

@@ -30,7 +30,8 @@ export const exitCodeOf = (status: Status): number => status >> 8;
 /** The position of an argument of a system call. */
 export type Position = 0 | 1 | 2 | 3 | 4 | 5;
 
-const status = new Int32Array(new ArrayBuffer(4));
+/** The memory in which `waitpid` leaves its result. */
+const statusCell = new Int32Array(new ArrayBuffer(4));
 const scratchView = viewOf(scratch);
 
 /**
@@ -125,11 +126,12 @@ export class Tracee {
   setBreakpoints(addresses: readonly number[]): void {
     const set = (at: number, value: number) =>
       libc.ptrace(PTRACE.POKEUSER, this.tid, BigInt(at), BigInt(value));
+    let enabled = 0;
     for (const [i, address] of addresses.entries()) {
       set(DEBUG_REGISTERS.addresses + 8 * i, address);
+      enabled |= 1 << (2 * i); // bit 2i enables breakpoint i
     }
-    // Bit 2i enables breakpoint i. The modulo keeps two bits per address.
-    set(DEBUG_REGISTERS.control, 0b01010101 % 4 ** addresses.length);
+    set(DEBUG_REGISTERS.control, enabled);
   }
 
   /**
@@ -162,7 +164,7 @@ export class Tracee {
    * this process came first.
    */
   tryWait(): Status | undefined {
-    if (libc.waitpid(this.tid, status, ALL_TASKS) > 0) return lastStatus();
+    if (libc.waitpid(this.tid, statusCell, ALL_TASKS) > 0) return lastStatus();
     // The engine's own calls can overwrite EINTR before it is read. The only
     // other error is ECHILD.
     if (errno() !== ERRNO.ECHILD) return undefined;
@@ -181,11 +183,11 @@ export class Tracee {
 
   /** Collects the thread if it has ended, without waiting. */
   tryCollect(): boolean {
-    return libc.waitpid(this.tid, status, ALL_TASKS | NO_HANG) > 0 &&
+    return libc.waitpid(this.tid, statusCell, ALL_TASKS | NO_HANG) > 0 &&
       hasEnded(lastStatus());
   }
 }
 
 function lastStatus(): Status {
-  return status[0]!;
+  return statusCell[0]!;
 }

@@ -9,7 +9,7 @@ import { SYSCALL } from "./x86_64.ts";
 /** The lines of `/proc/PID/status` with memory that no file backs, in KiB. */
 const OWN_MEMORY = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;
 /** The position of an entry's length in `struct linux_dirent64`. */
-const LENGTH_AT = 16;
+const LENGTH_OFFSET = 16;
 const entries = Buffer.alloc(1 << 15);
 
 /** Adds up the memory, threads and open files of a node's processes. */
@@ -41,7 +41,7 @@ function countFiles(pid: number): number {
   for (;;) {
     const end = libc.syscallFilling(call, fd, entries, size);
     if (end <= 0) break;
-    for (let at = 0; at < end; at += entries.readUInt16LE(at + LENGTH_AT)) {
+    for (let at = 0; at < end; at += entries.readUInt16LE(at + LENGTH_OFFSET)) {
       count++;
     }
   }

@@ -113,10 +113,12 @@ export class Watchdog {
     const call = parseInt(readProc(`${this.#tid}/syscall`));
     if (this.#sleepingTicks < MAX_SLEEPING_TICKS) return call === SYSCALL.write;
     const launcher = findLauncher(readProc(`${this.#tid}/cmdline`).split("\0"));
+    const action =
+      `waits for something outside the node, in system call ${call}`;
+    if (launcher === undefined) throw new Unsupported(action);
     throw new Unsupported(
-      `waits for something outside the node, in system call ${call}`,
-      launcher &&
-        `The waiting process is ${launcher}: build the program first, and name it with --bin`,
+      action,
+      `The waiting process is ${launcher}: build the program first, and name it with --bin`,
     );
   }
 }
@@ -127,6 +129,9 @@ export class Watchdog {
 function findLauncher(
   [file = "", ...args]: readonly string[],
 ): string | undefined {
-  const command = `${basename(file)} ${args.find((arg) => /^\w/.test(arg))}`;
+  // Skip options, and toolchains such as "+nightly".
+  const subcommand = args.find((arg) => /^\w/.test(arg));
+  if (subcommand === undefined) return undefined;
+  const command = `${basename(file)} ${subcommand}`;
   return allAdvice("launcher").find((launcher) => launcher === command);
 }

@@ -226,7 +226,9 @@ function emulateRandom(
   const [instruction, shortPrefix, rexDigit = "0", registerDigit] = match;
   const rex = Number(`0x${rexDigit}`);
   const firstRegister = rex & REX.highRegister ? 8 : 0;
-  const target = NUMBERED[firstRegister + Number(`0x${registerDigit}`) % 8]!;
+  // The digit's low three bits name the register. Its high bit selects `rdseed`.
+  const registerNumber = firstRegister + Number(`0x${registerDigit}`) % 8;
+  const target = NUMBERED[registerNumber]!;
   const narrowBits = shortPrefix ? 16 : 32;
   const bits = rex & REX.wide ? 64 : narrowBits;
   registers.setBigUint64(target, BigInt.asUintN(bits, drawBits()), true);

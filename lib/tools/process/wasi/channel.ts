@@ -37,7 +37,7 @@ export const Turn = {
   waiting: 2,
   /** The program has used up its system calls. */
   busy: 3,
-  /** The program's stdout or stderr is full. */
+  /** The test must empty a pipe: a full stdout or stderr, or `dialled`. */
   full: 4,
   /**
    * No program runs. The previous one has left an `exitCode`, or a text in
@@ -96,9 +96,9 @@ export const TRAPPED = -1;
 
 const VALUE_COUNT = Object.keys(Value).length;
 // The memory starts with the turn. These are the offsets of its other parts.
-const WALL_OFFSET_AT = 8;
-const VALUES_AT = 16;
-const PIPES_AT = VALUES_AT + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
+const WALL_OFFSET_START = 8;
+const VALUES_START = 16;
+const PIPES_START = VALUES_START + VALUE_COUNT * Float64Array.BYTES_PER_ELEMENT;
 const PIPE_COUNT = 5;
 
 /**
@@ -120,14 +120,14 @@ export class Channel {
 
   constructor(
     buffer: SharedArrayBuffer = new SharedArrayBuffer(
-      PIPES_AT + PIPE_COUNT * Pipe.BYTES,
+      PIPES_START + PIPE_COUNT * Pipe.BYTES,
     ),
   ) {
-    const pipe = (n: number) => new Pipe(buffer, PIPES_AT + n * Pipe.BYTES);
+    const pipe = (n: number) => new Pipe(buffer, PIPES_START + n * Pipe.BYTES);
     this.buffer = buffer;
     this.#turn = new Int32Array(buffer, 0, 1);
     this.#view = new DataView(buffer);
-    this.#values = new Float64Array(buffer, VALUES_AT, VALUE_COUNT);
+    this.#values = new Float64Array(buffer, VALUES_START, VALUE_COUNT);
     this.stdin = pipe(0);
     this.stdout = pipe(1);
     this.stderr = pipe(2);
@@ -137,11 +137,11 @@ export class Channel {
 
   /** The wall clock minus the monotonic clock. */
   get wallOffsetNs(): bigint {
-    return this.#view.getBigInt64(WALL_OFFSET_AT, true);
+    return this.#view.getBigInt64(WALL_OFFSET_START, true);
   }
 
   set wallOffsetNs(ns: bigint) {
-    this.#view.setBigInt64(WALL_OFFSET_AT, ns, true);
+    this.#view.setBigInt64(WALL_OFFSET_START, ns, true);
   }
 
   get(value: Value): number {

@@ -33,11 +33,14 @@ export class Disk {
     // The library numbers files across disks, so a run would depend on earlier
     // ones.
     Object.assign(Inode, { next_ino: 1n });
-    const empty = (name: string): [string, Inode] => [name, new Directory([])];
+
     const entries = copiesHost
-      ? new HostEntries("", ["gyre-run", "proc", "sys"].map(empty))
-      : new Map([empty("tmp"), ["var", new Directory([empty("log")])]]);
-    if (!entries.get("tmp")) entries.set(...empty("tmp")); // Windows has none
+      ? new HostEntries("", ["gyre-run", "proc", "sys"].map(emptyFolder))
+      : new Map([emptyFolder("tmp"), [
+        "var",
+        new Directory([emptyFolder("log")]),
+      ]]);
+    if (!entries.get("tmp")) entries.set(...emptyFolder("tmp")); // Windows has none
     this.root = new PreopenDirectory("/", entries);
     const folder = copiesHost ? "/gyre-run" : "/tmp";
     this.env = { PWD: folder, TMPDIR: folder };
@@ -60,6 +63,8 @@ export class Disk {
     const added = size - data.length;
     if (added <= 0) return;
     if (this.#bytes + added > MAX_DISK_BYTES) {
+      // The bound still counts removed files, so measure before giving up. This
+      // file may be open although it has been removed.
       this.#bytes = Math.max(sizeOf(this.root.dir), data.length);
     }
     this.#bytes += added;
@@ -72,6 +77,11 @@ export class Disk {
     file.data = new Uint8Array(buffer, 0, size);
     if (!fits) file.data.set(data);
   }
+}
+
+/** Returns the entry of an empty directory. */
+function emptyFolder(name: string): [string, Inode] {
+  return [name, new Directory([])];
 }
 
 function sizeOf(inode: Inode): number {

@@ -39,10 +39,10 @@ export function hostCalls(
      * Returns the value's size, or -1. Variables come one by one, so that
      * unused ones can't change a run.
      */
-    getenv(nameAt, nameSize, valueAt, valueSize) {
-      const value = variables.get(bytes(nameAt, nameSize).toString());
+    getenv(nameAddress, nameSize, valueAddress, valueSize) {
+      const value = variables.get(bytes(nameAddress, nameSize).toString());
       if (value === undefined) return -1;
-      Buffer.from(value).copy(bytes(valueAt, valueSize));
+      Buffer.from(value).copy(bytes(valueAddress, valueSize));
       return Buffer.byteLength(value);
     },
     dial: (at, size) => scheduler.dial(bytes(at, size)),

@@ -60,6 +60,7 @@ export function devices(
   );
   const empty = new Device(() => new Uint8Array());
   const all = { stdin, stdout, stderr, urandom, random: urandom, null: empty };
+  // Opening such an entry returns its device, instead of a file.
   return new Directory(
     Object.entries(all).map(([name, fd]) => {
       const file = new File([]);

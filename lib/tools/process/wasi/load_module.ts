@@ -10,7 +10,7 @@ import { MachineError } from "../machine.ts";
 import { HOST_CALLS } from "./host_calls.ts";
 
 /** This byte of the header is 0 in a module, and 1 in a component. */
-const LAYER_AT = 6;
+const LAYER_OFFSET = 6;
 
 /**
  * Imports that Gyre doesn't provide, as "module.name". The first match counts.
@@ -57,7 +57,7 @@ export function loadModule(path: string): WebAssembly.Module {
 
 function compile(path: string): WebAssembly.Module {
   const bytes = readFileSync(path);
-  if (bytes[LAYER_AT] === 1) {
+  if (bytes[LAYER_OFFSET] === 1) {
     throw new MachineError(
       `${path} is a WebAssembly component: build it for WASI preview 1 (wasip1) instead`,
     );
@@ -72,7 +72,7 @@ function compile(path: string): WebAssembly.Module {
 
 function problemWith(module: WebAssembly.Module): string | undefined {
   const imports = WebAssembly.Module.imports(module)
-    .map(({ module, name }) => `${module}.${name}`);
+    .map((entry) => `${entry.module}.${entry.name}`);
   for (const { pattern, problem } of REFUSED_IMPORTS) {
     if (imports.some((name) => pattern.test(name))) return problem;
   }
@@ -87,6 +87,6 @@ function problemWith(module: WebAssembly.Module): string | undefined {
   }
   const exports = WebAssembly.Module.exports(module).map(({ name }) => name);
   const missing = ["_start", "memory"].find((name) => !exports.includes(name));
-  return missing &&
-    `doesn't export ${missing}: build it as a program for wasip1, not as a library`;
+  if (missing === undefined) return undefined;
+  return `doesn't export ${missing}: build it as a program for wasip1, not as a library`;
 }

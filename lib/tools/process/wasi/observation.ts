@@ -31,11 +31,12 @@ export function observe(
     return { memory, recorder: Recorder.of(runtime, path, memory) };
   };
   calls["fd_write"] = (...args: [number, number, number, number]) => {
-    const [fd, buffersAt, count] = args;
+    const [fd, buffersAddress, count] = args;
     if (fd !== STDOUT) return write(...args);
-    const { memory, recorder } = started ??= start();
+    started ??= start();
+    const { memory, recorder } = started;
     for (let i = 0; i < count; i++) {
-      const buffer = memory.read(buffersAt + IOVEC.bytes * i, IOVEC.bytes);
+      const buffer = memory.read(buffersAddress + IOVEC.bytes * i, IOVEC.bytes);
       const address = buffer.readUint32LE(IOVEC.address);
       const length = buffer.readUint32LE(IOVEC.length);
       recorder?.add({ args }, memory.read(address, length).toString());

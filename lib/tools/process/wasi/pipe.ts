@@ -2,8 +2,8 @@
 
 const CAPACITY = 64 * 1024;
 /** The header has the bounds of the unread bytes, at these offsets. */
-const START_AT = 0;
-const END_AT = 4;
+const START_OFFSET = 0;
+const END_OFFSET = 4;
 const HEADER_BYTES = 8;
 
 /** A pipe between two threads that never run at the same time. */
@@ -45,15 +45,15 @@ export class Pipe {
   }
 
   get #start(): number {
-    return this.#header.getInt32(START_AT, true);
+    return this.#header.getInt32(START_OFFSET, true);
   }
 
   get #end(): number {
-    return this.#header.getInt32(END_AT, true);
+    return this.#header.getInt32(END_OFFSET, true);
   }
 
   #setBounds(start: number, end: number): void {
-    this.#header.setInt32(START_AT, start, true);
-    this.#header.setInt32(END_AT, end, true);
+    this.#header.setInt32(START_OFFSET, start, true);
+    this.#header.setInt32(END_OFFSET, end, true);
   }
 }

@@ -27,8 +27,8 @@ interface Subscription {
 /** The arguments of the call. */
 export interface Poll {
   memory: DataView;
-  subscriptionsAt: number;
-  eventsAt: number;
+  subscriptionsAddress: number;
+  eventsAddress: number;
   count: number;
 }
 
@@ -37,14 +37,14 @@ export interface Poll {
  * their number. Returns 0 if the call must fail.
  */
 export function poll(
-  { memory, subscriptionsAt, eventsAt, count }: Poll,
+  { memory, subscriptionsAddress, eventsAddress, count }: Poll,
   scheduler: Scheduler,
   fds: readonly Fd[],
 ): number {
   const subscriptions: Subscription[] = [];
   let untilNs = Infinity;
   for (let i = 0; i < count; i++) {
-    const at = subscriptionsAt + i * SUBSCRIPTION.bytes;
+    const at = subscriptionsAddress + i * SUBSCRIPTION.bytes;
     const subscription = readSubscription(memory, at, scheduler, fds);
     subscriptions.push(subscription);
     untilNs = Math.min(untilNs, subscription.dueNs);
@@ -57,7 +57,7 @@ export function poll(
   }
   const ready = subscriptions.filter(isReady);
   ready.forEach(({ userdata, type, error, wantsInput }, i) => {
-    const at = eventsAt + i * EVENT.bytes;
+    const at = eventsAddress + i * EVENT.bytes;
     const available = wantsInput ? scheduler.channel.stdin.length : 0;
     new Uint8Array(memory.buffer, at, EVENT.bytes).fill(0);
     memory.setBigUint64(at, userdata, true);

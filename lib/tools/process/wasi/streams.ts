@@ -73,7 +73,9 @@ export class Input extends Stream {
    */
   countYield(): void {
     const mustPoll = this.flags & wasi.FDFLAGS_NONBLOCK;
-    if (mustPoll && this.#scheduler.hasInput && ++this.#yields > MAX_YIELDS) {
+    if (!mustPoll || !this.#scheduler.hasInput) return;
+    this.#yields++;
+    if (this.#yields > MAX_YIELDS) {
       throw new EndlessYield("yields forever instead of reading its input");
     }
   }

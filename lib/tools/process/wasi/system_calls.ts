@@ -35,18 +35,19 @@ const MAX_LATE_WRITES = 100;
 const IMPOSSIBLE_COUNT = 2 ** 31 - 1;
 const OK = wasi.ERRNO_SUCCESS;
 
+/** Replaces system calls. Its result is called when the program ends. */
+export type Observe = (calls: Calls, system: WASI) => () => void;
+
 /**
  * Runs a program to its end, and returns its exit code.
  *
- * @param observe Replaces system calls. Its result is called when the program
- * ends.
  * @throws {Unsupported | Killed} Any other error is a trap.
  */
 export function runProgram(
   launch: Launch,
   scheduler: Scheduler,
   disk: Disk,
-  observe?: (calls: Calls, system: WASI) => () => void,
+  observe?: Observe,
 ): number {
   const { module, args, pid, seed } = launch;
   const env = { ...disk.env, ...launch.env };
@@ -106,6 +107,7 @@ function holdCall(
   scheduler: Scheduler,
 ): (place: number) => number {
   if (asksAtLocks) {
+    // The program passes 0 first, and computes its place only if it is asked to.
     return (place) => place ? scheduler.askAtLock(place) : HOLD_IMPORT.askPlace;
   }
   if (!pace?.interleaves) return () => 0;
@@ -146,28 +148,32 @@ function memoryOf(system: WASI): DataView {
 
 function clockCalls(system: WASI, scheduler: Scheduler): Calls {
   return {
-    clock_res_get(_id: number, resultAt: number): number {
-      memoryOf(system).setBigUint64(resultAt, 1n, true);
+    clock_res_get(_id: number, resultAddress: number): number {
+      memoryOf(system).setBigUint64(resultAddress, 1n, true);
       return OK;
     },
-    clock_time_get(id: number, _precision: bigint, resultAt: number): number {
+    clock_time_get(
+      id: number,
+      _precision: bigint,
+      resultAddress: number,
+    ): number {
       if (scheduler.takeFailure()) return wasi.ERRNO_IO;
       let ns = BigInt(scheduler.readClock());
       if (id === wasi.CLOCKID_REALTIME) ns += scheduler.wallOffsetNs;
-      memoryOf(system).setBigUint64(resultAt, ns, true);
+      memoryOf(system).setBigUint64(resultAddress, ns, true);
       return OK;
     },
     poll_oneoff(
-      subscriptionsAt: number,
-      eventsAt: number,
+      subscriptionsAddress: number,
+      eventsAddress: number,
       count: number,
-      resultAt: number,
+      resultAddress: number,
     ): number {
       if (count <= 0) return wasi.ERRNO_INVAL;
       const memory = memoryOf(system);
-      const request = { memory, subscriptionsAt, eventsAt, count };
+      const request = { memory, subscriptionsAddress, eventsAddress, count };
       const events = poll(request, scheduler, system.fds);
-      memory.setUint32(resultAt, events, true);
+      memory.setUint32(resultAddress, events, true);
       return events > 0 ? OK : wasi.ERRNO_IO;
     },
   };
@@ -182,12 +188,16 @@ function writeCalls(system: WASI, scheduler: Scheduler): Calls {
   const write = callNamed(system.wasiImport, "fd_write");
   let lateWrites = 0;
   return {
-    fd_write(fd: number, at: number, count: number, resultAt: number): unknown {
+    fd_write(
+      fd: number,
+      at: number,
+      count: number,
+      resultAddress: number,
+    ): unknown {
       if (scheduler.channel.is(Value.failsCall)) lateWrites++;
-      if (lateWrites <= MAX_LATE_WRITES || !scheduler.takeFailure()) {
-        return write(fd, at, count, resultAt);
-      }
-      memoryOf(system).setUint32(resultAt, IMPOSSIBLE_COUNT, true);
+      const mustFail = lateWrites > MAX_LATE_WRITES && scheduler.takeFailure();
+      if (!mustFail) return write(fd, at, count, resultAddress);
+      memoryOf(system).setUint32(resultAddress, IMPOSSIBLE_COUNT, true);
       return wasi.ERRNO_IO;
     },
   };
@@ -196,13 +206,13 @@ function writeCalls(system: WASI, scheduler: Scheduler): Calls {
 type OpenArguments = [
   directory: number,
   lookupFlags: number,
-  pathAt: number,
+  pathAddress: number,
   pathBytes: number,
   openFlags: number,
   rights: bigint,
   inheritedRights: bigint,
   flags: number,
-  resultAt: number,
+  resultAddress: number,
 ];
 
 function descriptorCalls(system: WASI, disk: Disk): Calls {
@@ -215,15 +225,17 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
   return {
     fd_read(fd: number, ...rest: number[]): unknown {
       const source = fds[fd];
-      return source instanceof Input && !source.awaitInput()
-        ? wasi.ERRNO_AGAIN
-        : read(fd, ...rest);
+      if (source instanceof Input) {
+        const canRead = source.awaitInput();
+        if (!canRead) return wasi.ERRNO_AGAIN;
+      }
+      return read(fd, ...rest);
     },
     path_open(...args: OpenArguments): unknown {
       const error = open(...args);
       if (error !== OK) return error;
-      const { 7: flags, 8: resultAt } = args;
-      const fd = memoryOf(system).getUint32(resultAt, true);
+      const { 7: flags, 8: resultAddress } = args;
+      const fd = memoryOf(system).getUint32(resultAddress, true);
       const opened = fds[fd];
       if (opened !== undefined) fds[fd] = disk.adopt(opened, flags);
       return OK;
@@ -242,10 +254,10 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
 function processCalls(system: WASI, random: Random): Calls {
   // The library counts characters instead of bytes.
   const reportSizes =
-    (texts: string[]) => (countAt: number, bytesAt: number) => {
+    (texts: string[]) => (countAddress: number, bytesAddress: number) => {
       const bytes = Buffer.byteLength(texts.join("\0") + "\0");
-      memoryOf(system).setUint32(countAt, texts.length, true);
-      memoryOf(system).setUint32(bytesAt, bytes, true);
+      memoryOf(system).setUint32(countAddress, texts.length, true);
+      memoryOf(system).setUint32(bytesAddress, bytes, true);
       return OK;
     };
   return {

@@ -47,7 +47,7 @@ export class WasiGuest implements Guest {
   readonly #input: Uint8Array[] = [];
   #inputEnds = false;
   #wasHeld = false;
-  #printsStacks = false;
+  #wasAskedForStacks = false;
   /** The times at the last call of `cpuMs`, and its result, in ms. */
   #measured: { cpu: number; real: number; sum: number } | undefined;
 
@@ -146,7 +146,7 @@ export class WasiGuest implements Guest {
       return false;
     }
     this.#thread.channel.set(Value.failsCall, 1);
-    this.#printsStacks = true;
+    this.#wasAskedForStacks = true;
     return true;
   }
 
@@ -199,13 +199,13 @@ export class WasiGuest implements Guest {
     const { channel } = this.#thread;
     const action = new TextDecoder().decode(channel.unsupported.read().slice());
     const cause = this.#runtime?.advice?.yielding;
-    if (
-      channel.is(Value.keptYielding) && cause && this.#file.has(cause.symbol)
-    ) {
+    const keptYielding = channel.is(Value.keptYielding);
+    if (keptYielding && cause && this.#file.has(cause.symbol)) {
       throw new Unsupported(`${action}. ${cause.reason}`, WITHOUT_WASI);
     }
     if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
-    if (this.#printsStacks && !channel.is(Value.failsCall)) {
+    // The program clears the flag when its call fails, and then prints stacks.
+    if (this.#wasAskedForStacks && !channel.is(Value.failsCall)) {
       this.#host.log(new TextEncoder().encode(`${END_OF_STACKS}\n`));
     }
     const code = channel.get(Value.exitCode);

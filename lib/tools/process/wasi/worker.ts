@@ -10,7 +10,7 @@ import { Disk } from "./disk.ts";
 import { replacesNative } from "./host_calls.ts";
 import { Killed, Scheduler } from "./scheduler.ts";
 import { EndlessYield } from "./streams.ts";
-import { runProgram } from "./system_calls.ts";
+import { type Observe, runProgram } from "./system_calls.ts";
 
 /**
  * A frame of the program, such as "    at main
@@ -29,9 +29,9 @@ channel.pass(Turn.idle);
 parentPort.postMessage("ready");
 
 async function run(launch: Launch): Promise<void> {
-  // Loading the observers would slow down the start of every thread.
-  const observe = launch.observed &&
-    (await import("./observation.ts")).observe.bind(null, launch.observed);
+  const observe = launch.observed
+    ? await loadObserver(launch.observed)
+    : undefined;
   channel.waitWhile(Turn.idle);
   if (!channel.is(Value.keepsFiles)) {
     disk = new Disk({ copiesHost: replacesNative(launch.module) });
@@ -43,6 +43,14 @@ async function run(launch: Launch): Promise<void> {
     else if (!(error instanceof Killed)) reportTrap(error);
   }
   channel.pass(Turn.idle);
+}
+
+/** Loads the observers on demand, as they would slow down every thread's start. */
+async function loadObserver(
+  observed: NonNullable<Launch["observed"]>,
+): Promise<Observe> {
+  const { observe } = await import("./observation.ts");
+  return (calls, system) => observe(observed, calls, system);
 }
 
 function reportUnsupported(error: Unsupported): void {

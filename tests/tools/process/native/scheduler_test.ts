@@ -191,17 +191,17 @@ Deno.test("scheduler: the experiment or the seed chooses the locks, and each gro
   using node = new FakeNode();
   const sites = [[10], [20, 21, 22, 23, 24]];
   const seen: unknown[] = [];
-  assertEquals(new Scheduler(node.node, PLAIN).chooseSites(sites), []);
+  assertEquals(new Scheduler(node.node, PLAIN).chooseLockAddresses(sites), []);
   assertEquals(
     new Scheduler(node.node, INTERLEAVING, experimentWith(undefined, seen))
-      .chooseSites(sites),
+      .chooseLockAddresses(sites),
     [21, 10],
   );
   assertEquals(seen, [6]);
   node.node.order.shuffle = (items) => items.toReversed();
   const scheduler = new Scheduler(node.node, INTERLEAVING);
-  assertEquals(scheduler.chooseSites(sites), [10, 24, 23, 22]);
-  assert(scheduler.chooseSites(sites.slice(1)).includes(21));
+  assertEquals(scheduler.chooseLockAddresses(sites), [10, 24, 23, 22]);
+  assert(scheduler.chooseLockAddresses(sites.slice(1)).includes(21));
 });
 
 Deno.test("scheduler: the seed isn't asked if only one thread can run", () => {

@@ -17,14 +17,14 @@ import {
 /**
  * Makes a thread wait until a time, or until a signal interrupts it.
  *
- * @param leftAt The address for the time that is left after a signal, or 0.
+ * @param leftAddress The address for the time that is left after a signal, or 0.
  */
-function sleep(thread: Thread, untilNs: number, leftAt: number): Wait {
+function sleep(thread: Thread, untilNs: number, leftAddress: number): Wait {
   return {
     untilNs: Math.max(untilNs, thread.node.clock.ns + SLACK_NS),
     finish(reason) {
       if (reason === "timeout") return 0;
-      writeLeft(thread, leftAt, untilNs, TIMESPEC);
+      writeLeft(thread, leftAddress, untilNs, TIMESPEC);
       return -ERRNO.EINTR;
     },
   };
@@ -37,12 +37,12 @@ export const CLOCK_CALLS: Handlers = {
       sleep(thread, thread.node.clock.ns + ns, thread.long(1));
   },
   clock_nanosleep(thread) {
-    const timeoutAt = thread.long(2);
+    const timeoutAddress = thread.long(2);
     if (thread.int(1) & ABSOLUTE) {
       const isWall = isWallClock(thread.int(0));
-      return sleep(thread, readDeadline(thread, timeoutAt, isWall), 0);
+      return sleep(thread, readDeadline(thread, timeoutAddress, isWall), 0);
     }
-    return sleep(thread, readTimeout(thread, timeoutAt), thread.long(3));
+    return sleep(thread, readTimeout(thread, timeoutAddress), thread.long(3));
   },
   sched_yield(thread) {
     thread.hasYielded = true;
@@ -56,7 +56,7 @@ export const CLOCK_CALLS: Handlers = {
   },
   gettimeofday(thread) {
     writeNs(thread, thread.long(0), thread.node.clock.readWall(), TIMEVAL);
-    thread.write(thread.long(1), longs(0));
+    thread.write(thread.long(1), longs(0)); // the time zone: UTC
     return 0;
   },
   time(thread) {

@@ -1,7 +1,7 @@
 /** System calls that return the times of files, or map their code. */
 import { patchRandomInstructions } from "../instructions.ts";
 import { FILE_TYPE, longs } from "../linux.ts";
-import type { Handler, Handlers } from "../tasks.ts";
+import type { Handler, Handlers, Thread } from "../tasks.ts";
 import type { Position } from "../tracee.ts";
 import { STAT } from "../x86_64.ts";
 import { readNs, TIME_SIZE, TIMESPEC, writeNs } from "./time_values.ts";
@@ -23,32 +23,41 @@ const LAG_MS = 20;
 const DIRECTORY_TIME = longs(1, 0);
 
 /**
- * Gives a file that has changed during the test the node's present time.
- * Directories never change: other programs write to them, and runtimes then
- * search them again.
+ * Creates a handler that replaces the times in the result of a `stat` call:
+ *
+ * - A directory gets a fixed time. Other programs may write to it, and a
+ *   runtime that saw a new time would search it again.
+ * - A regular file that is older than the test keeps its time of modification.
+ * - Any other file, such as a new one or a pipe, gets the node's present time.
+ *
+ * A file's other times are set to its time of modification.
  *
  * @param position The position of the argument with the result's address.
  */
 function withVirtualTimes(position: Position, layout: Layout): Handler {
   return (thread) => (result) => {
     if (result !== 0) return result;
-    const { clock, realStartMs } = thread.node;
-    const at = thread.long(position);
-    const modified = at + layout.modified;
-    const mode = thread.peek(at + layout.mode, 2).getUint16(0, true);
+    const address = thread.long(position);
+    const timeAddress = address + layout.modified;
+    const mode = thread.peek(address + layout.mode, 2).getUint16(0, true);
     const type = mode & FILE_TYPE.MASK;
-    const modifiedMs = () => readNs(thread, modified, TIMESPEC) / 1e6;
     if (type === FILE_TYPE.DIRECTORY) {
-      thread.write(modified, DIRECTORY_TIME);
+      thread.write(timeAddress, DIRECTORY_TIME);
     } else if (
-      type !== FILE_TYPE.REGULAR || modifiedMs() > realStartMs - LAG_MS
+      type !== FILE_TYPE.REGULAR || isDuringTest(thread, timeAddress)
     ) {
-      writeNs(thread, modified, clock.readWall(), TIMESPEC);
+      writeNs(thread, timeAddress, thread.node.clock.readWall(), TIMESPEC);
     }
-    const time = thread.read(modified, TIME_SIZE);
-    for (const offset of layout.others) thread.write(at + offset, time);
+    const time = thread.read(timeAddress, TIME_SIZE);
+    for (const offset of layout.others) thread.write(address + offset, time);
     return result;
   };
+}
+
+/** Whether the real time at an address is after the start of the test. */
+function isDuringTest(thread: Thread, timeAddress: number): boolean {
+  const ms = readNs(thread, timeAddress, TIMESPEC) / 1e6;
+  return ms > thread.node.realStartMs - LAG_MS;
 }
 
 export const FILE_CALLS: Handlers = {

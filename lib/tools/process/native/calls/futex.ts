@@ -36,17 +36,19 @@ function wait(thread: Thread, untilNs: number, bits: number): Outcome {
   };
 }
 
-function wake(thread: Thread, most: number, bits: number): number {
+function wake(thread: Thread, maxCount: number, bits: number): number {
   const { tasks, order } = thread.node;
   const address = thread.long(0);
   const isPrivate = (thread.int(1) & PRIVATE) !== 0;
   // A shared futex has the same address in a forked child.
-  const waiting = tasks.threads.filter(({ wait, process }) =>
-    wait?.futex?.address === address && (wait.futex.bits & bits) !== 0 &&
-    (!isPrivate || process === thread.process)
-  );
-  const woken = waiting.length > most
-    ? order.shuffle(waiting).slice(0, Math.max(1, most))
+  const waiting = tasks.threads.filter((other) => {
+    const futex = other.wait?.futex;
+    if (futex?.address !== address || (futex.bits & bits) === 0) return false;
+    return !isPrivate || other.process === thread.process;
+  });
+  // Linux wakes one thread even if it is asked to wake none.
+  const woken = waiting.length > maxCount
+    ? order.shuffle(waiting).slice(0, Math.max(1, maxCount))
     : waiting;
   for (const waiter of woken) waiter.wait = WOKEN;
   return woken.length;
@@ -69,18 +71,15 @@ export function wakeJoiners({ node, process }: Thread): void {
 export const FUTEX_CALLS: Handlers = {
   futex(thread) {
     const flags = thread.int(1);
-    const timeout = thread.long(3);
+    const timeoutAddress = thread.long(3);
     const operation = flags & OPERATION_MASK;
     switch (operation) {
       case WAIT:
-        return wait(thread, readTimeout(thread, timeout), ALL_BITS);
+        return wait(thread, readTimeout(thread, timeoutAddress), ALL_BITS);
       case WAIT_BITSET: {
         const isWall = (flags & ON_WALL_CLOCK) !== 0;
-        return wait(
-          thread,
-          readDeadline(thread, timeout, isWall),
-          thread.int(5),
-        );
+        const untilNs = readDeadline(thread, timeoutAddress, isWall);
+        return wait(thread, untilNs, thread.int(5));
       }
       case WAKE:
         return wake(thread, thread.int(2), ALL_BITS);

@@ -21,12 +21,13 @@ const CALLS_TO_GO_ON = 50;
  */
 function hidden(name: CallName, { isProbe = false } = {}): [CallName, Handler] {
   return [name, ({ node }) => {
-    const { calls } = node;
+    const callsAtRefusal = node.calls;
     node.refused({
       kind: "call",
       name,
+      // A getter, because only the program's later calls show whether it goes on.
       get isProbe(): boolean {
-        return isProbe || node.calls > calls + CALLS_TO_GO_ON;
+        return isProbe || node.calls > callsAtRefusal + CALLS_TO_GO_ON;
       },
     });
     return -ERRNO.ENOSYS;

@@ -30,9 +30,9 @@ export const HOST_CALLS: Handlers = {
     throw new Unsupported("traces a process, as debuggers and sanitizers do");
   },
   sched_getaffinity(thread) {
-    const cores = longs(2 ** CORES - 1);
-    answer(thread, 2, cores);
-    return cores.length;
+    const mask = longs(2 ** CORES - 1); // one bit for each core
+    answer(thread, 2, mask);
+    return mask.length;
   },
   sched_setaffinity: () => 0,
   // The kernel doesn't know virtual thread ids. Every thread keeps the default

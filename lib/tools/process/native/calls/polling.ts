@@ -29,20 +29,21 @@ const SELECT_SETS = [[1, POLL.IN], [2, POLL.OUT], [3, POLL.PRI]] as const;
  * Makes a thread wait for an event on any of several descriptors.
  *
  * @param interests Copies of descriptors, each followed by its events.
- * @param maskAt The address of the signals that are blocked meanwhile, or 0.
+ * @param maskAddress The address of the signals that are blocked meanwhile, or 0.
  */
 function awaitAny(
   thread: Thread,
   interests: readonly number[],
   untilNs: number,
-  maskAt: number,
+  maskAddress: number,
   finish: Wait["finish"],
 ): Wait {
-  const isInvalid = interests.includes(-1); // the kernel reports that
+  // A copy of -1 means an invalid descriptor, which the kernel reports at once.
+  const isInvalid = interests.includes(-1);
   return {
     untilNs,
     isReady: () => isInvalid || isAnyReady(interests),
-    blocked: maskAt === 0 ? undefined : readSignalSet(thread, maskAt),
+    blocked: maskAddress === 0 ? undefined : readSignalSet(thread, maskAddress),
     finish,
     release: () => closeAll(thread, interests),
   };
@@ -55,11 +56,12 @@ function afterMs(thread: Thread, ms: number): number {
   return ms < 0 ? Infinity : thread.node.clock.ns + ms * 1e6;
 }
 
-function epollWait(thread: Thread, maskAt: number): Outcome {
-  if (thread.int(3) === 0) return REAL;
+function epollWait(thread: Thread, maskAddress: number): Outcome {
+  const timeoutMs = thread.int(3);
+  if (timeoutMs === 0) return REAL;
   const interests = [copyDescriptor(thread, thread.int(0)), POLL.IN];
-  const untilNs = afterMs(thread, thread.int(3));
-  return awaitAny(thread, interests, untilNs, maskAt, zeroOnTimeout);
+  const untilNs = afterMs(thread, timeoutMs);
+  return awaitAny(thread, interests, untilNs, maskAddress, zeroOnTimeout);
 }
 
 /**
@@ -67,8 +69,8 @@ function epollWait(thread: Thread, maskAt: number): Outcome {
  * its waits.
  */
 function awaitPoller(thread: Thread): Wait {
-  const copy = thread.process.poller ??= copyDescriptor(thread, thread.int(0));
-  const interests = [copy, POLL.IN];
+  thread.process.poller ??= copyDescriptor(thread, thread.int(0));
+  const interests = [thread.process.poller, POLL.IN];
   return {
     untilNs: afterMs(thread, thread.int(3)),
     isReady: () => isAnyReady(interests),
@@ -99,9 +101,8 @@ function copySelectInterests(thread: Thread): number[] {
   const count = Math.min(thread.int(0) >>> 0, MAX_FDS);
   return SELECT_SETS.flatMap(([position, event]) => {
     const set = thread.read(thread.long(position), Math.ceil(count / 8));
-    return listBits(set, count).flatMap((
-      fd,
-    ) => [copyDescriptor(thread, fd), event]);
+    const fds = listBits(set, count);
+    return fds.flatMap((fd) => [copyDescriptor(thread, fd), event]);
   });
 }
 
@@ -109,19 +110,19 @@ function copySelectInterests(thread: Thread): number[] {
  * Waits in a call whose timeout is in memory, where the kernel leaves the
  * remaining time.
  */
-function awaitWithTimeoutAt(
+function awaitWithTimeout(
   thread: Thread,
   interests: readonly number[],
-  [timeoutAt, unit]: readonly [number, number],
-  maskAt: number,
+  [timeoutAddress, unit]: readonly [address: number, unit: number],
+  maskAddress: number,
 ): Wait {
-  const untilNs = readTimeout(thread, timeoutAt, unit);
-  return awaitAny(thread, interests, untilNs, maskAt, (reason) => {
-    if (timeoutAt === 0) return REAL;
-    writeLeft(thread, timeoutAt, untilNs, unit);
+  const untilNs = readTimeout(thread, timeoutAddress, unit);
+  return awaitAny(thread, interests, untilNs, maskAddress, (reason) => {
+    if (timeoutAddress === 0) return REAL;
+    writeLeft(thread, timeoutAddress, untilNs, unit);
     if (reason === "timeout") return REAL; // with no time left
     return (result) => {
-      writeLeft(thread, timeoutAt, untilNs, unit);
+      writeLeft(thread, timeoutAddress, untilNs, unit);
       return result;
     };
   });
@@ -142,20 +143,20 @@ export const POLL_CALLS: Handlers = {
   ppoll(thread) {
     const timeout = [thread.long(2), TIMESPEC] as const;
     const interests = takePollInterests(thread);
-    return awaitWithTimeoutAt(thread, interests, timeout, thread.long(3));
+    return awaitWithTimeout(thread, interests, timeout, thread.long(3));
   },
   select(thread) {
     const timeout = [thread.long(4), TIMEVAL] as const;
-    return awaitWithTimeoutAt(thread, copySelectInterests(thread), timeout, 0);
+    return awaitWithTimeout(thread, copySelectInterests(thread), timeout, 0);
   },
   pselect6(thread) {
     const timeout = [thread.long(4), TIMESPEC] as const;
-    const maskAt = thread.wordAt(thread.long(5));
-    return awaitWithTimeoutAt(
+    const maskAddress = thread.wordAt(thread.long(5));
+    return awaitWithTimeout(
       thread,
       copySelectInterests(thread),
       timeout,
-      maskAt,
+      maskAddress,
     );
   },
 };

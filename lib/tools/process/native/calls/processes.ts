@@ -25,6 +25,8 @@ const CLONE_CHILD_SETTID = 0x1000000;
 const WNOHANG = 1;
 const WNOWAIT = 0x1000000;
 const P_PID = 1;
+/** The set of signals in which every bit is set. */
+const ALL_SIGNALS = -1n;
 
 /** Adds the thread or process that a thread has just started. */
 export function addStartedTask(parent: Thread, event: number): void {
@@ -55,7 +57,7 @@ function waitUntil(thread: Thread, isReady: () => boolean): Outcome {
   thread.wait = {
     untilNs: Infinity,
     isReady,
-    blocked: -1n,
+    blocked: ALL_SIGNALS,
     finish: () => REAL,
   };
   return thread.wait;
@@ -100,16 +102,22 @@ function awaitChild(
   flags: number,
   after: After,
 ): Outcome {
-  const wanted = () =>
-    [...thread.process.children].filter((child) => id <= 0 || child.id === id);
-  const perform = () => {
-    const pid = id <= 0 ? thread.int(position) : wanted()[0]?.pid ?? id;
-    return withArgument(thread, position, pid, after);
+  const wantsAny = id <= 0;
+  const listWanted = () =>
+    [...thread.process.children].filter((child) => wantsAny || child.id === id);
+  const findRealPid = () => {
+    if (wantsAny) return thread.int(position);
+    const [child] = listWanted();
+    return child?.pid ?? id; // the kernel reports an unknown child
   };
+  const perform = () => withArgument(thread, position, findRealPid(), after);
   if (flags & WNOHANG) return perform();
   return {
     untilNs: Infinity,
-    isReady: () => wanted().length === 0 || wanted().some(({ exit }) => exit),
+    isReady() {
+      const wanted = listWanted();
+      return wanted.length === 0 || wanted.some(({ exit }) => exit);
+    },
     finish: perform,
   };
 }
@@ -131,7 +139,10 @@ export const PROCESS_CALLS: Handlers = {
   getpgid: (thread) =>
     findProcess(thread, thread.int(0))?.group ?? -ERRNO.ESRCH,
   getsid: () => PARENT_ID,
-  setsid: ({ process }) => process.group = process.id,
+  setsid({ process }) {
+    process.group = process.id;
+    return process.group;
+  },
   setpgid(thread) {
     const process = findProcess(thread, thread.int(0));
     if (process === undefined) return -ERRNO.ESRCH;

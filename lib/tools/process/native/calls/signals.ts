@@ -20,6 +20,7 @@ function killThread({ node }: Thread, id: number, signal: number): number {
   const target = node.tasks.findThread(id);
   if (!isSignal(signal)) return -ERRNO.EINVAL;
   if (target === undefined) return -ERRNO.ESRCH;
+  // Signal 0 only tests whether the target exists.
   if (signal !== 0) signalThread(target, signal);
   return 0;
 }
@@ -31,6 +32,7 @@ export const SIGNAL_CALLS: Handlers = {
     const { process, node: { tasks } } = thread;
     const [id, signal] = [thread.int(0), thread.int(1)];
     if (!isSignal(signal)) return -ERRNO.EINVAL;
+    // A negative id names a process group, and 0 names the caller's own.
     const group = id === 0 ? process.group : -id;
     const targets = [...new Set([...tasks.processes, ...process.children])]
       .filter((target) => target.id === id || target.group === group);

@@ -35,6 +35,10 @@ function readAddress(thread: Thread, [at, length]: Place): Address | undefined {
   return { name: formatAddress(family, bytes), isUnix: family === AF_UNIX };
 }
 
+/**
+ * Formats a `struct sockaddr`. After the family's two bytes comes either a
+ * path, or a port and then the address.
+ */
 function formatAddress(family: number, bytes: Buffer): string {
   const port = bytes.readUint16BE(2);
   switch (family) {
@@ -46,7 +50,8 @@ function formatAddress(family: number, bytes: Buffer): string {
     case AF_INET:
       return `${bytes.subarray(4, 8).join(".")}:${port}`;
     case AF_INET6: {
-      const groups = bytes.toString("hex", 8, 24).replace(/....(?=.)/g, "$&:");
+      // Put a colon between the groups of four hex digits.
+      const groups = bytes.toString("hex", 8, 24).replace(/.{4}(?=.)/g, "$&:");
       const { host } = new URL(`http://[${groups}]`); // this shortens it
       return `${host}:${port}`;
     }
@@ -60,13 +65,12 @@ export function checkDestination(
   thread: Thread,
   place: Place,
 ): number | typeof REAL {
-  const address = place[0] === 0 ? undefined : readAddress(thread, place);
+  const [pointer] = place;
+  if (pointer === 0) return REAL; // the call names no destination
+  const address = readAddress(thread, place);
   if (address === undefined) return REAL;
-  return refuse(
-    thread,
-    address,
-    address.isUnix ? "ECONNREFUSED" : "ENETUNREACH",
-  );
+  const error = address.isUnix ? "ECONNREFUSED" : "ENETUNREACH";
+  return refuse(thread, address, error);
 }
 
 function refuse(

@@ -48,9 +48,10 @@ function createTimer(clock: ClockKind, fire: Timer["fire"]): Timer {
 }
 
 /**
- * Returns an interval timer of a process. Those that count CPU time never fire.
+ * Returns an interval timer of a process, and creates it at its first use.
+ * Those that count CPU time never fire.
  */
-function intervalTimer({ node, process }: Thread, kind: number): Timer {
+function ensureIntervalTimer({ node, process }: Thread, kind: number): Timer {
   const key = `interval ${process.id} ${kind}`;
   const fire = () => {
     if (kind === ITIMER_REAL) {
@@ -94,9 +95,9 @@ function reportSetting(
 
 /** The arguments of a call that sets a timer. */
 interface Change {
-  settingAt: number;
+  settingAddress: number;
   /** The address for the previous setting, or 0. */
-  previousAt: number;
+  previousAddress: number;
   unit: number;
   isAbsolute: boolean;
 }
@@ -104,16 +105,16 @@ interface Change {
 function changeSetting(
   thread: Thread,
   timer: Timer | undefined,
-  { settingAt, previousAt, unit, isAbsolute }: Change,
+  { settingAddress, previousAddress, unit, isAbsolute }: Change,
 ): number {
   if (timer === undefined) return -ERRNO.EINVAL;
-  const firstAt = settingAt + FIRST_EXPIRY;
-  const intervalNs = readNs(thread, settingAt, unit);
-  const stops = readNs(thread, firstAt, unit) === 0;
+  const expiryAddress = settingAddress + FIRST_EXPIRY;
+  const intervalNs = readNs(thread, settingAddress, unit);
+  const stops = readNs(thread, expiryAddress, unit) === 0;
   const dueNs = isAbsolute
-    ? readDeadline(thread, firstAt, timer.isWall)
-    : readTimeout(thread, firstAt, unit);
-  reportSetting(thread, timer, previousAt, unit);
+    ? readDeadline(thread, expiryAddress, timer.isWall)
+    : readTimeout(thread, expiryAddress, unit);
+  reportSetting(thread, timer, previousAddress, unit);
   timer.dueNs = stops ? Infinity : dueNs;
   timer.intervalNs = intervalNs;
   return 0;
@@ -124,8 +125,8 @@ function changeSetting(
  */
 function setTime(thread: Thread, timer: Timer | undefined): number {
   return changeSetting(thread, timer, {
-    settingAt: thread.long(2),
-    previousAt: thread.long(3),
+    settingAddress: thread.long(2),
+    previousAddress: thread.long(3),
     unit: TIMESPEC,
     isAbsolute: (thread.int(1) & ABSOLUTE) !== 0,
   });
@@ -134,24 +135,24 @@ function setTime(thread: Thread, timer: Timer | undefined): number {
 export const TIMER_CALLS: Handlers = {
   alarm(thread) {
     const { ns } = thread.node.clock;
-    const timer = intervalTimer(thread, ITIMER_REAL);
-    const leftS = Math.ceil((timer.dueNs - ns) / 1e9);
+    const timer = ensureIntervalTimer(thread, ITIMER_REAL);
+    const leftSeconds = Math.ceil((timer.dueNs - ns) / 1e9);
     const seconds = thread.int(0) >>> 0;
     timer.dueNs = seconds === 0 ? Infinity : ns + seconds * 1e9;
     timer.intervalNs = 0;
-    return leftS === Infinity ? 0 : leftS;
+    return leftSeconds === Infinity ? 0 : leftSeconds;
   },
   getitimer: (thread) =>
     reportSetting(
       thread,
-      intervalTimer(thread, thread.int(0)),
+      ensureIntervalTimer(thread, thread.int(0)),
       thread.long(1),
       TIMEVAL,
     ),
   setitimer: (thread) =>
-    changeSetting(thread, intervalTimer(thread, thread.int(0)), {
-      settingAt: thread.long(1),
-      previousAt: thread.long(2),
+    changeSetting(thread, ensureIntervalTimer(thread, thread.int(0)), {
+      settingAddress: thread.long(1),
+      previousAddress: thread.long(2),
       unit: TIMEVAL,
       isAbsolute: false,
     }),
@@ -160,6 +161,7 @@ export const TIMER_CALLS: Handlers = {
     const { node: { tasks, timers }, process } = thread;
     const event = thread.peek(thread.long(1), SIGEVENT.size);
     const value = getLong(event, SIGEVENT.value);
+    // Without an event, all fields read as 0, and the timer sends SIGALRM.
     const signal = event.getInt32(SIGEVENT.signal, true) || SIGNAL.SIGALRM;
     const kind = event.getInt32(SIGEVENT.kind, true);
     const targetId = event.getInt32(SIGEVENT.tid, true);
@@ -180,10 +182,10 @@ export const TIMER_CALLS: Handlers = {
     reportSetting(thread, posixTimer(thread), thread.long(1), TIMESPEC),
   timer_settime: (thread) => setTime(thread, posixTimer(thread)),
   timer_getoverrun: () => 0,
-  timer_delete: (thread) =>
-    thread.node.timers.delete(posixKey(thread, thread.int(0)))
-      ? 0
-      : -ERRNO.EINVAL,
+  timer_delete(thread) {
+    const existed = thread.node.timers.delete(posixKey(thread, thread.int(0)));
+    return existed ? 0 : -ERRNO.EINVAL;
+  },
 
   // An `eventfd` has the same flags, and reading it returns a count in the same
   // way.

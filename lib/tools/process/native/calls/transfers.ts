@@ -72,10 +72,9 @@ function whenReady(thread: Thread, copy: number, event: number): Outcome {
  */
 export function awaitRoom(thread: Thread): Wait | undefined {
   thread.loadRegisters();
-  if (
-    thread.get(REGISTERS.call) !== SYSCALL.write ||
-    thread.get(REGISTERS.result) !== -ERRNO.ERESTARTSYS
-  ) return undefined;
+  const wasBlockedInWrite = thread.get(REGISTERS.call) === SYSCALL.write &&
+    thread.get(REGISTERS.result) === -ERRNO.ERESTARTSYS;
+  if (!wasBlockedInWrite) return undefined;
   return {
     untilNs: thread.node.clock.ns + FULL_PIPE_NS,
     isImposed: true,
@@ -127,20 +126,23 @@ function write(thread: Thread, spans: readonly Span[]): Outcome {
 }
 
 /**
- * Performs a write that may not fit into its pipe, as the reader makes room.
+ * Performs a write that may not fit into its pipe. Each piece is written when
+ * the reader has made room for it.
  */
 function writeInPieces(thread: Thread, copy: number, bytes: Uint8Array): Wait {
   const interests = [copy, POLL.OUT];
   let written = 0;
+  // A call that has written nothing is left to the kernel, which reports why.
+  const endEarly = () => written > 0 ? written : REAL;
   const wait: Wait = {
     untilNs: Infinity,
     isReady: () => isAnyReady(interests),
     finish(reason) {
-      if (reason === "signal") return written || REAL;
+      if (reason === "signal") return endEarly();
       do {
         const piece = bytes.subarray(written, written + PIPE_BUF);
         const count = libc.write(copy, piece, BigInt(piece.length));
-        if (count < 0) return written || REAL; // the kernel reports the error
+        if (count < 0) return endEarly();
         written += count;
       } while (written < bytes.length && isAnyReady(interests));
       return written < bytes.length ? wait : written;
