@@ -73,8 +73,8 @@ export async function beyondChallenge(
   );
   const isCrowded = clients > clientsPerNode;
   if (!isCrowded && faults.length === 0) return {};
-  const { passes } = await searchWithin(run, 1, context);
-  if (passes === undefined) return {};
+  const within = await searchWithin(run, 1, context);
+  if (within.outcome !== "passed") return {};
   const inRun = faults.map((kind) => `the fault ${kind}`);
   const inChallenge = faults.map((kind) => `no ${kind}`);
   if (isCrowded) {
@@ -82,7 +82,9 @@ export async function beyondChallenge(
     inChallenge.unshift(`${plural(clientsPerNode, "client")} per node`);
   }
   const text = `This run has ${joinWithAnd(inRun)}. ` +
-    `Challenge ${id} has ${joinWithAnd(inChallenge)}, and ${passes} that way.`;
+    `Challenge ${id} has ${
+      joinWithAnd(inChallenge)
+    }, and ${within.summary} that way.`;
   if (faults.length === 0) return { remarks: [text] };
   const command = context.searchWith({ faults: undefined });
   return { opening: [text, `To search without added faults: ${command}`] };
@@ -98,14 +100,17 @@ export async function beyondPartitions(
 ): Promise<Beyond | undefined> {
   const kinds = listOtherFaultKinds(run);
   if (kinds.length === 0) return undefined;
-  const { passes, failing } = await searchWithin(run, run.seed, context);
-  if (failing !== undefined) {
-    const command = context.searchWith({ ...PARTITIONS, seed: `${failing}` });
+  const within = await searchWithin(run, run.seed, context);
+  if (within.outcome === "unknown") return undefined;
+  if (within.outcome === "failed") {
+    const command = context.searchWith({
+      ...PARTITIONS,
+      seed: `${within.seed}`,
+    });
     return {
       remarks: [`The node also fails with only partitions: ${command}`],
     };
   }
-  if (passes === undefined) return undefined;
   if (!await passesWithOnlyPartitions(run, context.engine)) return undefined;
   const faults = kinds.length === 1 ? "a fault" : "faults";
   const list = kinds.join(", ");
@@ -113,7 +118,9 @@ export async function beyondPartitions(
     condition:
       ` under ${faults} that Maelstrom's challenges don't have (${list})`,
     opening: [
-      `With only partitions, ${passes}: ${context.searchWith(PARTITIONS)}`,
+      `With only partitions, ${within.summary}: ${
+        context.searchWith(PARTITIONS)
+      }`,
     ],
   };
 }
@@ -147,8 +154,9 @@ async function passesWithOnlyPartitions(
   { seed, cut, demands, result: { causedFaults } }: Played,
   engine: Engine,
 ): Promise<boolean> {
-  const faults = (cut.faults ?? [...causedFaults.keys()])
-    .filter((_, i) => causedFaults[i]?.kind === "partition");
+  // The run has caused the faults that its cut keeps, in the same order.
+  const kept = cut.faults ?? [...causedFaults.keys()];
+  const faults = kept.filter((_, i) => causedFaults[i]?.kind === "partition");
   const { result } = await engine.play({
     seed,
     cut: { ...cut, faults },
@@ -157,17 +165,21 @@ async function passesWithOnlyPartitions(
   return failureKind(result) === undefined && result.failure === undefined;
 }
 
-/**
- * Plays seeds within the challenge. Returns `passes`, a phrase such as "60
- * seeds passed", if no seed broke a check, or else the `failing` seed. Returns
- * neither if a seed had no verdict or took too long.
- */
+/** The result of the seeds within a challenge. */
+type WithinResult =
+  /** No seed broke a check. `summary` is a phrase such as "60 seeds passed". */
+  | { outcome: "passed"; summary: string }
+  | { outcome: "failed"; seed: number }
+  /** A seed had no verdict or took too long, or the engine can't play any. */
+  | { outcome: "unknown" };
+
+/** Plays seeds that have only the clients and faults of the challenge. */
 async function searchWithin(
   { demands }: Played,
   firstSeed: number,
   { engine, width }: ComparisonContext,
-): Promise<{ passes?: string; failing?: number }> {
-  if (!engine.withinChallenge) return {};
+): Promise<WithinResult> {
+  if (!engine.withinChallenge) return { outcome: "unknown" };
   const limits = { firstSeed, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
@@ -175,13 +187,14 @@ async function searchWithin(
   const shown = await seeds.run(width, () => {}, timeout);
   const { passed, failed, onlyRaced } = seeds;
   if (failed.length > onlyRaced) {
-    return shown && failureKind(shown.result) ? { failing: shown.seed } : {};
+    if (!shown || !failureKind(shown.result)) return { outcome: "unknown" };
+    return { outcome: "failed", seed: shown.seed };
   }
-  if (timeout.aborted) return {};
-  const passes = onlyRaced > 0
+  if (timeout.aborted) return { outcome: "unknown" };
+  const summary = onlyRaced > 0
     ? `${onlyRaced} of ${plural(passed + onlyRaced, "seed")} had a data race`
     : `${plural(passed, "seed")} passed`;
-  return { passes };
+  return { outcome: "passed", summary };
 }
 
 /** Returns a remark if a run has more clients than its challenge. */

@@ -28,7 +28,7 @@ const SLOW_REQUEST_MS = 1000;
 const AMPLE_RECOVERY_MS = 10_000;
 
 /** The kinds of problems that no delay excuses. */
-const CERTAIN_KINDS: readonly (FindingKind | undefined)[] = [
+const CERTAIN_KINDS: readonly FindingKind[] = [
   "wrong-order",
   "data-race",
   "duplicate",
@@ -43,7 +43,7 @@ const CERTAIN_KINDS: readonly (FindingKind | undefined)[] = [
 /**
  * The checks that no delay excuses. "skipped" finds polls that skip a message.
  */
-const CERTAIN_CHECKS: readonly (string | undefined)[] = [
+const CERTAIN_CHECKS: readonly string[] = [
   "skipped",
   ...CERTAIN_KINDS,
 ];
@@ -77,8 +77,9 @@ function showsDelay(result: TestResult): boolean {
 function isSlow(
   { unanswered, code, invokedAt, completedAt }: HistoryEntry,
 ): boolean {
-  return unanswered !== undefined || code === ErrorCode.timeout ||
-    completedAt < Infinity && completedAt - invokedAt >= SLOW_REQUEST_MS;
+  if (unanswered !== undefined || code === ErrorCode.timeout) return true;
+  const hasCompleted = completedAt < Infinity;
+  return hasCompleted && completedAt - invokedAt >= SLOW_REQUEST_MS;
 }
 
 /** Whether a run has a problem, or a diagnosed cause, that no delay excuses. */
@@ -111,5 +112,6 @@ function provesMistake(
 function isCertain(
   { kind, check }: { kind?: FindingKind | undefined; check?: string },
 ): boolean {
-  return CERTAIN_KINDS.includes(kind) || CERTAIN_CHECKS.includes(check);
+  if (kind !== undefined && CERTAIN_KINDS.includes(kind)) return true;
+  return check !== undefined && CERTAIN_CHECKS.includes(check);
 }

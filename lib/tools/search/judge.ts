@@ -91,6 +91,7 @@ function appliesToShortRun(
  * harmless.
  */
 export function hasOnlyRaces({ findings }: TestResult): boolean {
+  // `judged` puts a race first, and adds one only if nothing else has failed.
   return findings[0]?.kind === "data-race";
 }
 
@@ -133,8 +134,8 @@ export function failureKind(result: TestResult): string | undefined {
   if (outcome === "valid" || outcome === "unknown") return undefined;
   const rejected = rejections.find(({ kind }) => kind === "invalid-output");
   if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
-  const finding = findings.find(({ outcome }) => outcome === "fail");
-  if (finding) return `${finding.check}/${finding.kind}`;
+  const failed = findings.find((finding) => finding.outcome === "fail");
+  if (failed) return `${failed.check}/${failed.kind}`;
   return history.length === 0 ? "set-up" : "crash";
 }
 

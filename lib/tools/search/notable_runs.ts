@@ -38,10 +38,11 @@ export class NotableRuns {
     return this.#broken ?? this.#raced ?? this.#last;
   }
 
+  /** Orders two broken runs. The one that should be shown comes first. */
   #compare(a: Played, b: Played): number {
+    if (!this.#playsAll) return a.seed - b.seed;
     // Among all seeds, a failure matters more than a missing verdict.
-    const rank = ({ result }: Played) =>
-      Number(this.#playsAll && result.outcome === "unknown");
+    const rank = ({ result }: Played) => result.outcome === "unknown" ? 1 : 0;
     return rank(a) - rank(b) || a.seed - b.seed;
   }
 }

@@ -136,7 +136,7 @@ function listBlindSpots(
   { last: { options }, seeds: { coverage }, plan, forDetector }: PassedSearch,
 ): string[] {
   if (coverage === undefined) return [];
-  const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
+  const unchecked = WORKLOADS[options.workload]?.create(options).unchecked;
   const advice = { forNative: plan.forNative, forDetector };
   return describeBlindSpots(coverage, advice, unchecked);
 }

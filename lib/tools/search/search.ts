@@ -205,7 +205,8 @@ export class Search {
   }
 
   async #describePass(last: Played): Promise<Pass> {
-    const [seeds, plan] = [this.#seeds, this.#plan];
+    const seeds = this.#seeds;
+    const plan = this.#plan;
     const elapsedMs = this.#elapsedMs();
     const forDetector = hasBlindSpot(seeds.coverage, "data-races")
       ? await this.#context.adviseOnRaces?.()
@@ -253,7 +254,8 @@ export class Search {
     const second = await this.#playAgain(chosen);
     const shrinks = this.#mayShrink(chosen, second);
     const smallest = shrinks ? await this.#shrink(chosen) : undefined;
-    const { small = chosen, isCutShort = false } = smallest ?? {};
+    const small = smallest?.small ?? chosen;
+    const isCutShort = smallest?.isCutShort ?? false;
 
     const again = small === chosen ? second : await this.#playAgain(small);
     const isRepeatable = again !== undefined && isSameRun(small.result, again);
@@ -334,8 +336,9 @@ export class Search {
   async #findSwitch(run: Played): Promise<Played | undefined> {
     const { engine, signal } = this.#context;
     const { races = [], crash } = run.result;
+    const hasCrashStack = (crash?.stack?.length ?? 0) > 0;
     const hasLines = hasOnlyRaces(run.result) ||
-      (races.length > 0 && crash?.stack?.length);
+      (races.length > 0 && hasCrashStack);
     if (!engine.findSwitch || hasLines) return undefined;
     this.#showStep(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,

@@ -37,7 +37,8 @@ export class SeedQueue {
     { firstSeed, seeds, maxMs, step = 1 }: SeedPlan,
     stop: AbortSignal | undefined,
   ) {
-    this.#firstSeed = this.#next = firstSeed;
+    this.#firstSeed = firstSeed;
+    this.#next = firstSeed;
     this.#step = step;
     this.#untilMs = performance.now() + maxMs;
     this.#stop = stop;

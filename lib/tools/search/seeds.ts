@@ -151,11 +151,11 @@ export class Seeds {
    */
   revoke(raced: readonly number[]): void {
     const { firstSeed } = this.#plan;
-    const { length } = raced.filter((seed) =>
+    const revoked = raced.filter((seed) =>
       seed >= firstSeed && seed < firstSeed + this.passed
     );
-    this.passed -= length;
-    this.onlyRaced += length;
+    this.passed -= revoked.length;
+    this.onlyRaced += revoked.length;
     this.failed.push(...raced);
   }
 
@@ -197,7 +197,8 @@ export class Seeds {
     const { result, cut, demands } = played;
     if (breaksCheck(result) || !needsSuccesses(this.#plan)) return played;
     const mustSucceed = await successes.findHopeless(played);
-    return mustSucceed === undefined ? played : this.#play(
+    if (mustSucceed === undefined) return played;
+    return this.#play(
       { seed, cut, demands: { ...demands, mustSucceed } },
       () => isWanted(true),
     );
@@ -208,16 +209,19 @@ export class Seeds {
    * again after a wait.
    */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
-    const { cut, demands, firstSeed } = this.#plan;
+    const { cut: fixedCut, demands, firstSeed } = this.#plan;
     const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
     const isFirst = seed === firstSeed;
     const testsStart = !isFirst && seed % EARLY_EVERY === 0;
-    if (cut || testsStart) return play(cut ?? {});
+    if (fixedCut) return play(fixedCut);
+    if (testsStart) return play({});
     if (this.#waitMs) return play({ waitMs: this.#waitMs });
     const played = await play({});
     const { outcome, history } = played.result;
     if (outcome !== "valid" || !mayBeTooEarly(history)) return played;
-    const { waitMs, failure } = await this.#warmUp() ?? {};
+    const warmUp = await this.#warmUp();
+    if (warmUp === undefined) return played;
+    const { waitMs, failure } = warmUp;
     if (failure !== undefined) {
       const text =
         `requests were refused, and a further run without faults then failed: ${failure}`;
@@ -283,7 +287,9 @@ export class Seeds {
     // no history.
     if (history.length === 0) return;
     const workload = WORKLOADS[options.workload]?.create(options);
-    const gap = workload && findGap(workload, history, options.nodeIds);
+    const gap = workload
+      ? findGap(workload, history, options.nodeIds)
+      : undefined;
     const isLowest = seed < (this.unread?.seed ?? Infinity);
     if (gap?.kind === "no-final-read" && isLowest) this.unread = { seed, gap };
     if (!needsSuccesses(this.#plan)) return;

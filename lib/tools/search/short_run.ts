@@ -52,17 +52,19 @@ export function changeLines(first: TestResult, small: TestResult): string[] {
  * times.
  */
 export function isSameRun(first: TestResult, second: TestResult): boolean {
-  return first.outcome === second.outcome && firstDifference(first, second) < 0;
+  return first.outcome === second.outcome &&
+    findFirstDifference(first, second) === undefined;
 }
 
-/** Returns the index of the first message that differs, or -1. */
-function firstDifference(
+/** Returns the index of the first message that differs, if any. */
+function findFirstDifference(
   { messages: a }: TestResult,
   { messages: b }: TestResult,
-): number {
-  return (a.length < b.length ? b : a).findIndex((_, i) =>
-    a[i]?.line !== b[i]?.line || a[i]?.sentUs !== b[i]?.sentUs
-  );
+): number | undefined {
+  for (let i = 0; i < Math.max(a.length, b.length); i++) {
+    if (a[i]?.line !== b[i]?.line || a[i]?.sentUs !== b[i]?.sentUs) return i;
+  }
+  return undefined;
 }
 
 /**
@@ -80,8 +82,8 @@ export function differenceLines(
   const lines = [
     `This run is not repeatable: a second run differed, and ${outcome}.`,
   ];
-  const index = firstDifference(first, second);
-  if (index >= 0 && second.messages.length > 0) {
+  const index = findFirstDifference(first, second);
+  if (index !== undefined && second.messages.length > 0) {
     lines.push(
       `Message ${index + 1} is the first that differs:`,
       `  first run:  ${quoteMessage(first.messages[index])}`,

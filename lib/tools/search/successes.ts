@@ -99,12 +99,16 @@ export class Successes {
     const length = Math.min(width, MAX_WIDTH);
     await Promise.all(Array.from({ length }, async () => {
       while (isUndecided() && nextSeed <= CONTROL.seeds) {
-        const { result } = await unlessDropped(play(nextSeed++, isUndecided)) ??
-          {};
+        const seed = nextSeed++;
+        const played = await unlessDropped(play(seed, isUndecided));
+        if (played === undefined) {
+          isCutShort = true;
+          return;
+        }
+        const { failure, history } = played.result;
         // After a crash, a loop or a flood, further runs would be slow and show
         // little.
-        isCutShort ||= result === undefined || result.failure !== undefined;
-        const history = result?.history ?? [];
+        if (failure !== undefined) isCutShort = true;
         this.#recordSuccesses(history);
         for (const entry of history) {
           if (requestTypeOf(entry) === type) sent.push(entry);

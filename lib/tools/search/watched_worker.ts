@@ -70,7 +70,8 @@ export class WatchedWorker<Task> {
     onProgress: (answer: Answer) => void = () => {},
     stallSeconds: number = this.stallSeconds,
   ): Promise<T> {
-    const worker = this.#worker ??= this.#start();
+    this.#worker ??= this.#start();
+    const worker = this.#worker;
     return new Promise<T>((resolve, reject) => {
       const finish = () => {
         clearTimeout(this.#timer);
@@ -116,7 +117,10 @@ export class WatchedWorker<Task> {
   #start(): Thread {
     const worker = startThread<Answer>(
       moduleUrl(this.#module),
-      (answer) => this.#worker === worker && this.#onAnswer?.(answer),
+      (answer) => {
+        // A worker that has been terminated may still have messages on their way.
+        if (this.#worker === worker) this.#onAnswer?.(answer);
+      },
       (text) => {
         if (this.#worker !== worker) return;
         this.end();

@@ -142,15 +142,15 @@ function askedAgainLines(
   { result, demands: { mustSucceed } }: Played,
   seeds: Seeds,
 ): string[] {
-  const { periodMs = 0, succeeded = [] } = seeds.warmUp ?? {};
+  if (seeds.warmUp === undefined) return [];
+  const { periodMs, succeeded } = seeds.warmUp;
   const seconds = Math.round(periodMs / 1000);
   const isRefused = listProblems(result)[0]?.kind === "none-succeeded" &&
     !succeeded.some((type) => type === mustSucceed);
-  return isRefused && seconds > 0
-    ? [
-      `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
-    ]
-    : [];
+  if (!isRefused || seconds <= 0) return [];
+  return [
+    `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
+  ];
 }
 
 /** Returns the data races that only other runs of the search had. */
@@ -158,9 +158,8 @@ function otherRaces(run: Played, seeds: Seeds): Race[] {
   const { races = [] } = run.result;
   const shownKeys = new Set(races.map(raceKey));
   return withoutEchoes([...seeds.races.values()], races)
-    .filter((race) => !shownKeys.has(raceKey(race))).sort((a, b) =>
-      a.seed - b.seed
-    );
+    .filter((race) => !shownKeys.has(raceKey(race)))
+    .sort((a, b) => a.seed - b.seed);
 }
 
 /** Returns the words after a count of seeds, such as " of 100". */

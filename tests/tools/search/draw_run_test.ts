@@ -17,7 +17,7 @@ import {
   withoutStaleNumbers,
 } from "../../../lib/tools/search/programs/engine.ts";
 import {
-  byDistance,
+  orderByDistance,
   type ProgramRun,
   shrinkRun,
 } from "../../../lib/tools/search/programs/shrink_run.ts";
@@ -149,7 +149,7 @@ Deno.test("suspects come first, and then the requests that are closest to one", 
     seed: 0,
   }));
   assertEquals(
-    byDistance({ ...WHOLE, script: { requests, faults: [] } }, [4, 1]),
+    orderByDistance({ ...WHOLE, script: { requests, faults: [] } }, [4, 1]),
     [1, 4, 2, 3, 0],
   );
 });

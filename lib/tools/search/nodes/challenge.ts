@@ -84,9 +84,9 @@ function withMaelstromChecks(test: TestOptions, demands: Demands): Workload {
     scenarioNamed(test.workload).workload;
   const hasFinal = createWorkload(test.workload, test).final !== undefined;
   const check = (history: readonly HistoryEntry[]): Finding[] => {
-    const workload = createWorkload(test.workload, test);
-    const findings = checkHistory(workload, history, test.availability);
-    const hints = demands.strict ? findHints(workload, history) : [];
+    const checker = createWorkload(test.workload, test);
+    const findings = checkHistory(checker, history, test.availability);
+    const hints = demands.strict ? findHints(checker, history) : [];
     return judgedFindings({ history, findings, hints }, demands);
   };
   const workload = { ...requests, repeatsFinal: true, check };

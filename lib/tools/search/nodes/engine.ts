@@ -92,7 +92,7 @@ export class NodeEngine implements Engine {
           diagnoseHang(worker, choices, error)
         ),
     );
-    if (typeof ran === "string") return this.#recordHangingRun(trial, ran);
+    if ("hang" in ran) return this.#recordHangingRun(trial, ran.hang);
 
     // A replayed link has its own seed, which replaces the trial's seed.
     const { seed, result, logs, notes, nodes, clientsPerNode, counted } = ran;
@@ -127,15 +127,18 @@ export class NodeEngine implements Engine {
     const { cut, isCutShort } = await this.#workers.use((worker) =>
       worker.ask<ShrinkResult>(
         { task: "shrink", choices, maxMs, cause },
-        (answer) => "left" in answer && onAttempt(answer.left),
+        (answer) => {
+          if ("left" in answer) onAttempt(answer.left);
+        },
       )
     ).catch((error): ShrinkResult => {
       // A smaller run that stalls is no reason to lose the failure.
       if (!isStall(error)) throw error;
       return { cut: undefined, isCutShort: false };
     });
-    const small = cut && await this.play({ ...failing, cut });
-    const fails = small !== undefined && small.result.outcome !== "valid";
+    if (cut === undefined) return { small: failing, isCutShort };
+    const small = await this.play({ ...failing, cut });
+    const fails = small.result.outcome !== "valid";
     return { small: fails ? small : failing, isCutShort };
   }
 
@@ -167,16 +170,17 @@ export class NodeEngine implements Engine {
       flags["nodes"] = String(nodes.length);
     }
     flags["only-nodes"] = undefined;
-    flags["only-faults"] = faults && rangesText(faults);
-    flags["only-ops"] = requests && rangesText(requests);
+    flags["only-faults"] = faults ? rangesText(faults) : undefined;
+    flags["only-ops"] = requests ? rangesText(requests) : undefined;
     return flags;
   }
 
   withinChallenge(): Engine {
     const { choices, test } = this.#settings;
     const clientsPerNode = Math.ceil(test.concurrency / test.nodeIds.length);
-    const challenge = choices.challenge &&
-      { ...choices.challenge, clientsPerNode };
+    const challenge = choices.challenge
+      ? { ...choices.challenge, clientsPerNode }
+      : undefined;
     const faults = challenge ? undefined : ["partition"] as const;
     return new NodeEngine({
       ...this.#settings,
@@ -269,7 +273,7 @@ async function diagnoseHang(
   worker: WatchedWorker<Task>,
   choices: Choices,
   error: unknown,
-): Promise<string> {
+): Promise<{ hang: string }> {
   if (!(error instanceof WorkerError)) throw error;
   if (error.kind === "forbidden") error.message = `the node ${error.message}`;
   if (error.kind !== "stalled") throw error;
@@ -284,5 +288,5 @@ async function diagnoseHang(
   } catch (secondError) {
     if (!isStall(secondError)) throw secondError;
   }
-  return `${error.message}. Last step: ${last}`;
+  return { hang: `${error.message}. Last step: ${last}` };
 }

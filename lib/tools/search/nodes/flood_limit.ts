@@ -4,7 +4,7 @@
  */
 import { SIMULATION_DEFAULTS } from "../../../testing/sim/options.ts";
 import type { Check } from "../../../testing/checkers/check.ts";
-import { endlessText } from "../../runner/retry_loops.ts";
+import { describeEndlessLoop } from "../../runner/retry_loops.ts";
 import type { SimulationOptions } from "../../../testing/sim/mod.ts";
 import type { TracedRetries } from "./traced_retries.ts";
 
@@ -33,24 +33,23 @@ export function withFloodLimit(
     operations = SIMULATION_DEFAULTS.operations,
     checks = [],
   } = options;
-  const maxSteps = Math.ceil(
-    share * nodes *
-      (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),
-  );
+  const stepsPerNode = MAX_STEPS.perSecond +
+    MAX_STEPS.perRequest * operations * nodes;
+  const maxSteps = Math.ceil(share * nodes * stepsPerNode);
   const createCheck = (): Check => {
     let steps = 0;
     let sinceMs = 0;
     return {
       name: FLOOD,
       check(_, nowMs) {
-        if (retries?.endless) return endlessText(retries.endless);
+        if (retries?.endless) return describeEndlessLoop(retries.endless);
         if (nowMs >= sinceMs + 1000) {
           steps = 0;
           sinceMs = nowMs;
         }
-        return ++steps > maxSteps
-          ? `the nodes handled more than ${maxSteps} messages and timers within a second, too many to simulate`
-          : undefined;
+        steps++;
+        if (steps <= maxSteps) return undefined;
+        return `the nodes handled more than ${maxSteps} messages and timers within a second, too many to simulate`;
       },
     };
   };

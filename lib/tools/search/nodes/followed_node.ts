@@ -17,6 +17,8 @@ import { ownCalls } from "./own_frames.ts";
 
 /** The number of messages and timers between two heartbeats. */
 const STEPS_PER_BEAT = 1000;
+/** Captures the `msg_id` that a line of JSON replies to. */
+const IN_REPLY_TO = /"in_reply_to":(\d+)/;
 
 /**
  * A node that logs nothing by default, for runs whose logs nobody reads, such
@@ -36,15 +38,19 @@ export function createBeatingClass(
   alive: () => void,
 ): new (options?: NodeOptions) => AnyNode {
   let steps = 0;
+  const countStep = () => {
+    steps++;
+    if (steps % STEPS_PER_BEAT === 0) alive();
+  };
   return class BeatingNode extends QuietNode {
     override receive(line: string, readableAt?: number): void {
-      if (++steps % STEPS_PER_BEAT === 0) alive();
+      countStep();
       super.receive(line, readableAt);
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       return super.after(ms, () => {
-        if (++steps % STEPS_PER_BEAT === 0) alive();
+        countStep();
         return fn();
       });
     }
@@ -75,11 +81,13 @@ export function createFollowedClass(
     }
 
     override receive(line: string, readableAt?: number): void {
-      const id = Number(/"in_reply_to":(\d+)/.exec(line)?.[1]);
-      const from = this.#origins.get(id);
+      const id = IN_REPLY_TO.exec(line)?.[1];
+      const cause = id === undefined
+        ? undefined
+        : this.#origins.get(Number(id));
       this.#step = `handling ${line}`;
-      this.#announce(this.#step, from);
-      origin.run(from ?? line, () => super.receive(line, readableAt));
+      this.#announce(this.#step, cause);
+      origin.run(cause ?? line, () => super.receive(line, readableAt));
     }
 
     override on<B = Body>(
@@ -109,12 +117,12 @@ export function createFollowedClass(
     }
 
     override after(ms: number, fn: () => unknown): () => void {
-      const from = origin.getStore();
+      const cause = origin.getStore();
       const place = describeCallSite();
       return super.after(ms, () => {
         this.#announce(
           `running a task scheduled ${ms} ms before${place}`,
-          from,
+          cause,
         );
         return fn();
       });

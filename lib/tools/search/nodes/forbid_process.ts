@@ -18,15 +18,17 @@ export async function forbidProcess(
     refused(
       `${tried}, which is impossible in a simulation: start the node under 'if (import.meta.main) { … }', or name the file that exports 'setUp'`,
     );
-  const reads = () => refuse("reads stdin");
+  const refuseRead = () => refuse("reads stdin");
   const { Deno: deno } = globalThis as { Deno?: { stdin: object } };
   const [name, runtime] = deno ? ["Deno", deno] : ["process", process];
   Object.assign(runtime, {
     exit: (code = 0) => refuse(`calls ${name}.exit(${code})`),
   });
-  if (!deno) Object.defineProperty(process, "stdin", { get: reads });
-  Object.defineProperties(deno?.stdin ?? (await currentProcess()).stdin, {
-    read: { value: reads },
-    readable: { get: reads },
+  if (!deno) Object.defineProperty(process, "stdin", { get: refuseRead });
+  // In Node.js, Gyre's library reads through its own wrapper of stdin.
+  const stdin = deno ? deno.stdin : (await currentProcess()).stdin;
+  Object.defineProperties(stdin, {
+    read: { value: refuseRead },
+    readable: { get: refuseRead },
   });
 }

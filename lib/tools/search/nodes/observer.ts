@@ -47,8 +47,11 @@ export class SimulationObserver implements Watcher<Stack> {
   recordSend(): void {
     const stack = ownCalls().concat(this.startedBy ?? []);
     const key = JSON.stringify(stack);
-    const addStack = () => this.#stacks.push(stack) - 1;
-    this.#senders.push(getOrInsert(this.#indices, key, addStack));
+    const index = getOrInsert(this.#indices, key, () => {
+      this.#stacks.push(stack);
+      return this.#stacks.length - 1;
+    });
+    this.#senders.push(index);
   }
 
   /** Converts a simulation to the form that reports use for real processes. */

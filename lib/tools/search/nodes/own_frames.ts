@@ -64,9 +64,9 @@ export function ownPlace(frame: string): Place | undefined {
 export function ownCalls(): Place[] {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = MAX_CALLS;
-  const { stack } = new Error();
+  const { stack = "" } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
-  return String(stack).split("\n").flatMap((frame) => ownPlace(frame) ?? []);
+  return stack.split("\n").flatMap((frame) => ownPlace(frame) ?? []);
 }
 
 /** Replaces the URL of a translated module with that of its original. */
@@ -74,6 +74,7 @@ function withOriginalUrl(frame: string): string {
   return frame.replace(IN_COPY, (_, path: string) => {
     // The path of a copy has no colon after the drive's letter.
     const isWindows = process.platform === "win32";
-    return `file://${isWindows ? path.replace(/^\/\w/, "$&:") : path}`;
+    const original = isWindows ? path.replace(/^\/\w/, "$&:") : path;
+    return `file://${original}`;
   });
 }

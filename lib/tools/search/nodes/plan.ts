@@ -157,7 +157,7 @@ function chooseScenario(
     );
   }
   try {
-    new Simulation({ seed: 0, setUp, workload });
+    new Simulation({ seed: 0, setUp, workload }); // checks the workload
   } catch (error) {
     throw new Error(`Invalid 'workload' export: ${errorMessage(error)}`);
   }
@@ -224,9 +224,9 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
     drawFaultKinds(outline, kinds);
   const bytes = drawByteLimits(outline);
   // With seven nodes, a seed with bytes would take as long as thirty others.
-  const asBytes =
-    random.chance(isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes) &&
-    nodes < 7;
+  const bytesChance = isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes;
+  const drewBytes = random.chance(bytesChance) && nodes < 7;
+  const usesBytes = choices.bytes ?? drewBytes;
   const topology = random.pick(TOPOLOGY_SHAPES);
 
   const linked = {
@@ -234,8 +234,9 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
     operations: choices.operations ?? operations,
     network: { latency },
   };
-  const { setUp, crashes } = node ??
-    (isReplicated ? seededReplicas(workload, linked) : scenarioNamed(workload));
+  const createOwnNodes = () =>
+    isReplicated ? seededReplicas(workload, linked) : scenarioNamed(workload);
+  const { setUp, crashes } = node ?? createOwnNodes();
   return {
     workload,
     faults,
@@ -247,7 +248,7 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
       ...(needs === undefined ? {} : { needs }),
       burst,
       ...(isCrowded ? { clients: CROWDED_CLIENTS } : {}),
-      bytes: (choices.bytes ?? asBytes) ? bytes : undefined,
+      bytes: usesBytes ? bytes : undefined,
       faults,
       crashes,
       checks: scenario.checks,
@@ -308,8 +309,9 @@ function drawMaxPending(
   { random, workload, isCrowded }: Outline,
   { node, faults }: Choices,
 ): number {
-  const isLow = (random.chance(CHANCES.lowLimit) && node === undefined) ||
-    faults?.includes(LOW_LIMIT);
+  const drewLow = random.chance(CHANCES.lowLimit);
+  const isAskedFor = faults?.includes(LOW_LIMIT) ?? false;
+  const isLow = isAskedFor || (drewLow && node === undefined);
   // Many requests at once that each need an RPC would all be refused.
   const mayBeFull = !isCrowded || workload === "callbacks";
   return isLow && mayBeFull ? LOW_MAX_PENDING : NODE_DEFAULTS.maxPending;
@@ -318,10 +320,9 @@ function drawMaxPending(
 function drawByteLimits(
   { random, workload, isCrowded }: Outline,
 ): BytesOptions {
+  const messageBytes = LONG_MESSAGES[workload] ?? USUAL_MESSAGE_BYTES;
   // There must be room for replies to all clients of a crowded run. Otherwise
   // some might never get one.
-  const messageBytes = LONG_MESSAGES[workload] ?? USUAL_MESSAGE_BYTES;
-
   const tight = isCrowded ? 40_000 : 2 * messageBytes;
   const maxOutputBytes = random.pick([tight, 524_288]);
   return { maxLineBytes: 70_000, maxOutputBytes };

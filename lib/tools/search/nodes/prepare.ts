@@ -56,7 +56,8 @@ async function translateIfNeeded(
   const { Deno: deno } = globalThis as {
     Deno?: { build: { standalone: boolean } };
   };
-  if (deno?.build.standalone === false) return url;
+  const loadsTypeScript = deno?.build.standalone === false;
+  if (loadsTypeScript) return url;
   // The specifier is computed, or Deno would download the package that strips
   // types although it never needs it.
   const { Translation }: typeof import("./translate.ts") = await import(

@@ -75,9 +75,9 @@ export class Recording {
 }
 
 function toThreadError(
-  { atMs, node, text, kind, place: frame = "" }: LogEntry,
+  { atMs, node, text, kind, place: frame }: LogEntry,
 ): ThreadError | undefined {
-  const place = ownPlace(frame);
+  const place = frame === undefined ? undefined : ownPlace(frame);
   if (place) return { atMs, node, text, stack: [place] };
   return kind === "rejection" ? { atMs, node, text, stack: [] } : undefined;
 }

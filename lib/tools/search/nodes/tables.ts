@@ -101,7 +101,7 @@ export function toSeedResult(
       ...faultLines(result, options),
     ],
     below: [
-      ...result.findings.filter(({ outcome }) => outcome === "pass")
+      ...result.findings.filter((finding) => finding.outcome === "pass")
         .map(({ check, text }) => `pass: ${check}: ${text}`),
       `${outcome}; ${events} events, hash ${hash}`,
     ],
@@ -120,7 +120,7 @@ function measureLatencies(
     ...entry,
     f: requestTypeOf(entry),
   }));
-  const custom = workload && resolveWorkload(workload).latencies?.(history);
+  const custom = workload ? resolveWorkload(workload).latencies?.(history) : {};
   return { ...collectLatencies(byType), ...custom };
 }
 
@@ -192,7 +192,8 @@ export class Tables {
   }
 
   describeOnlySeed(options: TableOptions): string[] {
-    const { above = [], below = [] } = this.#last ?? {};
+    if (this.#last === undefined) return [];
+    const { above, below } = this.#last;
     return [...above, ...this.#formatTables(options), ...below];
   }
 
@@ -263,8 +264,12 @@ export class Tables {
     return [
       [[...perOperation, "between nodes", "with services"], ...messages],
       [["latency in ms", "count", "median", "p99", "max"], ...latencies],
-    ].filter(({ length }) => length > 1).map(table).join("\n\n");
+    ].filter(hasRowsBelowHeading).map(table).join("\n\n");
   }
+}
+
+function hasRowsBelowHeading(rows: readonly unknown[]): boolean {
+  return rows.length > 1;
 }
 
 function createRow(): Row {
@@ -285,11 +290,10 @@ function countsTable(
   columns: readonly (keyof Row)[],
   rows: readonly (readonly [name: string, row: Row])[],
 ): string {
+  const cellsOf = (row: Row) => columns.map((column) => String(row[column]));
   return table([
     [title, ...columns.map((column) => TITLES[column] ?? column)],
-    ...rows.map((
-      [name, row],
-    ) => [name, ...columns.map((column) => String(row[column]))]),
+    ...rows.map(([name, row]) => [name, ...cellsOf(row)]),
   ]);
 }
 

@@ -6,6 +6,7 @@ import { isInternal } from "../../../testing/explain/messages/message.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { dropsOf } from "../../runner/scripted_nemesis.ts";
 import {
   explain,
   type SimulationOptions,
@@ -86,7 +87,7 @@ function toCausedFault(fault: Fault): CausedFault {
     fromUs: fault.at * 1000,
     untilUs: fault.until * 1000,
     nodes: "node" in fault ? [fault.node] : [],
-    drops: fault.kind === "partition" ? fault.drops ?? {} : {},
+    drops: dropsOf(fault),
     scripted: fault,
   };
 }

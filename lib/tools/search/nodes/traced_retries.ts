@@ -38,7 +38,7 @@ export class TracedRetries {
     // A partition counts only once it has cut a message.
     this.#isDisrupted = e === "lost" || (e === "fault" && kind !== "partition");
     if (e !== "send" || !body) return;
-    if (isClient(src)) this.#loops.requested(dest);
+    if (isClient(src)) this.#loops.countRequest(dest);
     if (isClient(src) || isStore(dest)) {
       this.#unanswered.set(`${src} ${body.msg_id}`, { t, src, dest, body });
       return;
@@ -46,7 +46,9 @@ export class TracedRetries {
     const id = `${dest} ${body.in_reply_to}`;
     const request = this.#unanswered.get(id);
     this.#unanswered.delete(id);
-    if (request && isStore(src)) this.#loops.add(request, body, 1000 * t);
+    if (request && isStore(src)) {
+      this.#loops.delayReply(request, body, 1000 * t);
+    }
   }
 
   #recordIfBlocking(loop: RetryLoop): void {

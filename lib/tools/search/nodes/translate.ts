@@ -32,6 +32,8 @@ const SCRIPT_FILE = /\.m?[jt]s$/;
  */
 const FILE_SPECIFIER = /^(\.{0,2}\/|file:)/;
 const SHEBANG = /^#!.*/;
+/** Matches the position that ends the parser's messages, such as " (3:14)". */
+const POSITION_AT_END = / \(\d+:\d+\)$/;
 
 /**
  * JavaScript copies of a module and of the files that it imports, in a
@@ -101,7 +103,7 @@ export class Translation {
     if (specifier.startsWith(PACKAGE)) {
       // The simulator's own copy, because it must share classes with the node.
       const path = EXPORTS[specifier.slice(PACKAGE.length)];
-      return path && moduleUrl(path);
+      return path === undefined ? undefined : moduleUrl(path);
     }
     if (!FILE_SPECIFIER.test(specifier)) return undefined;
     const url = new URL(specifier, parent);
@@ -122,9 +124,9 @@ function readAsJavaScript(file: string): string {
     const { message, loc } = error as Error & {
       loc?: { line: number; column: number };
     };
-    const place = `${pathToFileURL(file)}:${loc?.line}:${loc?.column}`;
-    throw new Error(
-      `SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, "")}\n    at ${place}`,
-    );
+    const position = loc ? `:${loc.line}:${loc.column}` : "";
+    const place = `${pathToFileURL(file)}${position}`;
+    const reason = message.replace(POSITION_AT_END, "");
+    throw new Error(`SyntaxError: ${reason}\n    at ${place}`);
   }
 }

@@ -15,7 +15,7 @@ const FLAGS: Readonly<Record<string, string>> = {
  * Describes an `OptionError` by its flag. Returns `undefined` for other errors.
  */
 export function usageText(error: unknown): string | undefined {
-  return error instanceof OptionError
-    ? `${FLAGS[error.option]} ${error.problem}`
-    : undefined;
+  if (!(error instanceof OptionError)) return undefined;
+  const flag = FLAGS[error.option];
+  return flag === undefined ? error.message : `${flag} ${error.problem}`;
 }

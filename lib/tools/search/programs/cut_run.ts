@@ -50,29 +50,40 @@ export function listKeptParts(
 export function cutRun(run: ScriptedRun, cut: Cut): ScriptedRun {
   const { nodes, requests, faults } = findRemains(run, cut);
   const { timing = 0 } = cut;
-  const count = run.nodeIds.length;
+
   const script = shortenWaits({
     requests: requests.map(({ item }) => item),
     faults: faults.map(({ item }) => item),
   }, cut);
   const ends = script.faults.map(({ until }) => until);
+  const lastRequestMs = script.requests.at(-1)?.atMs ?? 0;
   return {
-    ...run,
-    seed: timing > 0
-      ? new Random(run.seed, `timing ${timing}`).int(2 ** 32)
-      : run.seed,
-    // Slow nodes widen the window of a race.
-    pace: run.pace && timing % SLOW_EVERY === 1
-      ? { ...run.pace, busyMs: MAX_BUSY_MS }
-      : run.pace,
+    ...withTiming(run, timing),
     waitMs: cut.waitMs,
     nodeIds: run.nodeIds.slice(0, nodes.length),
-    concurrency: nodes.length === count
-      ? run.concurrency
-      : Math.ceil(run.concurrency / count) * nodes.length,
-    timeLimitMs: Math.max(script.requests.at(-1)?.atMs ?? 0, ...ends) + END_MS,
+    concurrency: countClients(run, nodes.length),
+    timeLimitMs: Math.max(lastRequestMs, ...ends) + END_MS,
     script,
   };
+}
+
+/** Returns a run with the seed and pace of a timing. Timing 0 is its own. */
+function withTiming(run: ScriptedRun, timing: number): ScriptedRun {
+  if (timing === 0) return run;
+  const seed = new Random(run.seed, `timing ${timing}`).int(2 ** 32);
+  // Slow nodes widen the window of a race.
+  const isSlow = timing % SLOW_EVERY === 1;
+  if (!isSlow || !run.pace) return { ...run, seed };
+  return { ...run, seed, pace: { ...run.pace, busyMs: MAX_BUSY_MS } };
+}
+
+/** Returns the number of clients that a run has with only some of its nodes. */
+function countClients(
+  { concurrency, nodeIds }: ScriptedRun,
+  nodeCount: number,
+): number {
+  if (nodeCount === nodeIds.length) return concurrency;
+  return Math.ceil(concurrency / nodeIds.length) * nodeCount;
 }
 
 /**

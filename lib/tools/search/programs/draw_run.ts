@@ -190,11 +190,9 @@ function drawRequests(
     const startMs = random.fraction() * periodMs;
     const spreadMs = random.pick(SPREADS) * pace.busyMs;
     const node = nodeOf(random.pick(all));
-    const clients = random.shuffle(
-      random.chance(0.5)
-        ? all
-        : all.filter((client) => nodeOf(client) === node),
-    );
+    const ofNode = all.filter((client) => nodeOf(client) === node);
+    const goesToAllNodes = random.chance(0.5);
+    const clients = random.shuffle(goesToAllNodes ? all : ofNode);
     const size = Math.min(1 + random.int(maxBurst), count - requests.length);
     for (let i = 0; i < size; i++) {
       requests.push({
@@ -217,13 +215,13 @@ function drawStalls(
   share: number,
 ): Fault[] {
   const random = new Random(seed, "stalls");
-  const upTo = (factor: number) => random.fraction() * factor * pace.busyMs;
+  const drawUpTo = (factor: number) => random.fraction() * factor * pace.busyMs;
   // A stall of the only node changes no order.
   if (nodeIds.length === 1) return [];
   return requests.filter(() => random.chance(share)).map(({ atMs, client }) => {
-    const at = atMs + upTo(STALL_START);
+    const at = atMs + drawUpTo(STALL_START);
     const node = inTurn(nodeIds, client);
-    return { kind: "pause", at, until: at + upTo(STALL_LENGTH), node };
+    return { kind: "pause", at, until: at + drawUpTo(STALL_LENGTH), node };
   });
 }
 
@@ -268,7 +266,7 @@ function drawPartitions(
   const random = new Random(options.seed, "partition");
   const longestMs = 2 * nemesisIntervalMs * share;
   const roundTripMs = 2 * (pace.busyMs + latency.meanMs);
-  const startAfter = (ms: number) => {
+  const drawStartAfter = (ms: number) => {
     const later = requests.filter(({ atMs }) => atMs > ms);
     if (later.length === 0) return Infinity;
     // An early start leaves more requests to disturb.
@@ -276,12 +274,12 @@ function drawPartitions(
     return atMs + random.fraction() * roundTripMs;
   };
   const faults: Fault[] = [];
-  let at = random.chance(AT_ONCE_CHANCE) ? 0 : startAfter(0);
+  let at = random.chance(AT_ONCE_CHANCE) ? 0 : drawStartAfter(0);
   while (at < timeLimitMs && faults.length < MAX_PARTITIONS) {
     const until = Math.min(at + 1 + random.fraction() * longestMs, timeLimitMs);
     const drops = drawPartition(random.shuffle(nodeIds), random);
     faults.push({ kind: "partition", at, until, shape: "links", drops });
-    at = startAfter(until);
+    at = drawStartAfter(until);
   }
   return faults;
 }

@@ -135,7 +135,6 @@ export class ProgramEngine implements Engine {
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
     const attempt = async (cut: Cut, options: { skipsStacks: boolean }) => {
-      // !options => X
       // The time limit drops attempts, but not the final run for the stacks.
       const isWanted = () => !options.skipsStacks || !isLate();
       const playing = this.#playTrial({ ...original, cut }, isWanted, options);
@@ -155,14 +154,13 @@ export class ProgramEngine implements Engine {
     });
     // Attempts skip the slow dump of stuck nodes' stacks, so play the smallest
     // run once more to get them.
-    const lacksStacks = best !== original && original.result.stacks?.length;
+    const { stacks = [] } = original.result;
+    const lacksStacks = best !== original && stacks.length > 0;
     const full = lacksStacks && !signal.aborted
       ? await attempt(best.cut, { skipsStacks: false })
       : undefined;
-    const small = {
-      ...full ?? best,
-      cut: withoutStaleNumbers(whole, best.cut),
-    };
+    const shown = full ?? best;
+    const small = { ...shown, cut: withoutStaleNumbers(whole, best.cut) };
     return { small, isCutShort: isLate() };
   }
 
@@ -234,7 +232,7 @@ export function withoutStaleNumbers(run: ScriptedRun, cut: Cut): Cut {
   const { requests, faults } = listKeptParts(run, cut);
   return {
     ...cut,
-    requests: cut.requests && requests,
-    faults: cut.faults && faults,
+    requests: cut.requests === undefined ? undefined : requests,
+    faults: cut.faults === undefined ? undefined : faults,
   };
 }

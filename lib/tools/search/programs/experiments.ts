@@ -163,13 +163,15 @@ export class Experiments {
     const { result, logs, record } = await this.#play({
       ...scripted,
       bin: this.bin,
-      pace: options.pace && { ...options.pace, interleaves: true },
+      pace: options.pace ? { ...options.pace, interleaves: true } : undefined,
       skipsStacks: !wantsStacks,
       experiment: { ...plan, meanMs },
     }, demands);
+    // Without a record, the program has no threads that Gyre can hold up.
     if (record === undefined) throw new NoSwitch();
     const fails = failureKind(result) === failureKind(original);
     const wasHeld = plan.action === "hold" && record.waits.length > 0;
+    // Printing a stack may end a node, so that failure proves nothing.
     if (fails && !wasHeld && plan.action !== "print") throw new NoSwitch();
     const passes = result.outcome === "valid" || hasOnlyRaces(result);
     const run = { ...this.#failing, options, result, logs };

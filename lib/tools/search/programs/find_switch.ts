@@ -158,10 +158,9 @@ async function surveyPlaces(experiments: Experiments): Promise<Survey> {
     .map(({ record }) => record);
   const places = records.flatMap((record) => [...record.places.values()]);
   if (places.length === 0) throw new NoSwitch();
-  const { stacks } =
-    RUNTIMES.find(({ name }) =>
-      records.some(({ runtime }) => runtime === name)
-    ) ?? {};
+  const runtimeNames = records.map(({ runtime }) => runtime);
+  const stacks = RUNTIMES.find(({ name }) => runtimeNames.includes(name))
+    ?.stacks;
   const frames = await resolveOwnFrames(stacks?.followsTrap ? [] : places);
   // A library's own threads take many locks. Without symbols, they can't be
   // told apart.
@@ -174,7 +173,7 @@ async function resolveOwnFrames(
 ): Promise<Survey["frames"]> {
   const own: Survey["frames"] = new Map();
   const compiled = places.filter(({ frame }) => frame === undefined);
-  for (const [file, group] of groupBy(compiled, ({ file }) => file)) {
+  for (const [file, group] of groupBy(compiled, (place) => place.file)) {
     const framesByAddress = await framesAt(
       file,
       group.flatMap(({ stack }) => stack),
@@ -270,7 +269,7 @@ async function narrowToOneNode(
   for (const { variant, record } of confirmed) {
     const control = await experiments.play({ ...variant, action: undefined });
     if (!control.passes) continue;
-    for (const node of new Set(record.waits.map(({ node }) => node))) {
+    for (const node of new Set(record.waits.map((wait) => wait.node))) {
       const held = await experiments.play({
         ...variant,
         node,
@@ -294,7 +293,9 @@ async function replayForFrames(
     ...variant,
     action: "print",
   });
-  const { node, fromMs } = record.waits[0] ?? { node: "", fromMs: 0 };
+  const [firstWait] = record.waits;
+  if (firstWait === undefined) return []; // no thread has reached the place
+  const { node, fromMs } = firstWait;
   // The log may have earlier stacks. A node's clock is at most 1 ms ahead of
   // its log.
   const sinceMs = fromMs - startMsOf(run) - 1;

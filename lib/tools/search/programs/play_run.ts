@@ -69,8 +69,9 @@ export async function playRun(
     onLog(node, text, isDump) {
       if (isDump) onProgress(test); // stacks are printed after time has stopped
       const line = { atMs: time.nowUs() / 1000, node, text, isDump };
+      logs.push(line);
       // Drop old lines in bulk, which is cheaper than one at a time.
-      if (logs.push(line) > 2 * kept) logs.splice(0, kept);
+      if (logs.length > 2 * kept) logs.splice(0, kept);
     },
   });
   supervisor.start(test);
@@ -95,10 +96,12 @@ export async function playRun(
  * missing value, this includes the operation that added it.
  */
 function namedOperations({ findings, history }: TestResult): number[] {
-  const { kind, operations = [], values = [] } =
-    findings.find(({ outcome }) => outcome === "fail") ?? {};
+  const failed = findings.find(({ outcome }) => outcome === "fail");
+  if (failed === undefined) return [];
+  const { kind, operations = [], values = [] } = failed;
+  if (kind !== "missing-values") return [...operations];
   const added = history.find(({ f, value }) =>
-    kind === "missing-values" && f === "add" && value === values[0]
+    f === "add" && value === values[0]
   );
   return added ? [...operations, added.index] : [...operations];
 }

@@ -121,20 +121,20 @@ class RunShrinker {
 
   /**
    * Keeps only the requests that the problem names, and those closest to them
-   * in time. Returns whether it could.
+   * in time. Makes up to `attempts` attempts, and returns whether one worked.
    */
-  async keepNearSuspects(count: number): Promise<boolean> {
+  async keepNearSuspects(attempts: number): Promise<boolean> {
     const { cut, suspects } = this.best;
     if (suspects.length === 0) return false;
     const left = this.listKept("requests");
-    const nearest = byDistance(cutRun(this.#run, cut), suspects);
-    const changes = Array.from({ length: count }, (_, i): Cut => {
+    const nearest = orderByDistance(cutRun(this.#run, cut), suspects);
+    const changes = Array.from({ length: attempts }, (_, i): Cut => {
       const size = suspects.length + inTurn(NEIGHBOURS, i);
       const kept = nearest.slice(0, size);
       const requests = left.filter((_, position) => kept.includes(position));
-      return i < NEIGHBOURS.length
-        ? { requests }
-        : { requests, timing: ++this.#timings };
+      // Each size is first tried with the present timing.
+      if (i < NEIGHBOURS.length) return { requests };
+      return { requests, timing: this.#nextTiming() };
     });
     return await this.tryInOrder(changes) >= 0;
   }
@@ -149,10 +149,10 @@ class RunShrinker {
       const failing = await Promise.all(
         changes.slice(start, start + WIDTH).map((change) => this.#try(change)),
       );
-      const i = failing.findIndex((run) => run !== undefined);
-      this.best = failing[i] ?? this.best;
+      const smaller = failing.find((run) => run !== undefined);
+      if (smaller) this.best = smaller;
       onAttempt(this.best.cut);
-      if (i >= 0) return start + i;
+      if (smaller) return start + failing.indexOf(smaller);
     }
     return -1;
   }
@@ -162,7 +162,7 @@ class RunShrinker {
    */
   async #try(change: Cut): Promise<ProgramRun | undefined> {
     const before = cutRun(this.#run, this.best.cut);
-    const timing = this.variesTiming ? { timing: ++this.#timings } : {};
+    const timing = this.variesTiming ? { timing: this.#nextTiming() } : {};
     const cut = { ...this.best.cut, ...timing, ...change };
     const run = cutRun(this.#run, cut);
     const key = JSON.stringify(run);
@@ -172,13 +172,20 @@ class RunShrinker {
     this.#tried.add(key);
     return await this.#context.run(cut);
   }
+
+  #nextTiming(): number {
+    return ++this.#timings;
+  }
 }
 
 /**
  * Returns the positions of a run's requests: the suspects, and then the others
  * by their distance in time.
  */
-export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
+export function orderByDistance(
+  run: ScriptedRun,
+  suspects: number[],
+): number[] {
   const times = run.script.requests.map(({ atMs }) => atMs);
   const suspectTimes = times.filter((_, position) =>
     suspects.includes(position)

@@ -1,6 +1,6 @@
 /** Watches a run of a search, and ends the run if it is not worth finishing. */
 import type { Machine } from "../../process/machine.ts";
-import { tooManyText } from "../../runner/flood.ts";
+import { describeFlood } from "../../runner/flood.ts";
 import type { TestRun } from "../../runner/run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { LIVE } from "./live_run.ts";
@@ -70,7 +70,7 @@ export class Supervisor {
     const { messages, requests } = test.progress;
     const seconds = this.#time.nowUs() / 1e6;
     if (messages > maxMessages(this.#run.nodeIds.length, requests, seconds)) {
-      return test.cutShort(tooManyText(messages, seconds * 1000));
+      return test.cutShort(describeFlood(messages, seconds * 1000));
     }
     this.#watch.update({ hasRequests: requests > 0 });
     if (this.#watch.isOverdue) {

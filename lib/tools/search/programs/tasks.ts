@@ -31,7 +31,9 @@ export function playIn(workers: Workers<Task>): Play {
       const task = { run, demands, core, folder, stallMs };
       const played = await worker.ask<PlayedRun>(task);
       return convertValuesInPlace(played, (text) => parseExact(String(text)));
-    }).finally(() => folder && removeRunFolder(folder));
+    }).finally(() => {
+      if (folder) removeRunFolder(folder);
+    });
   };
 }
 

@@ -105,7 +105,7 @@ export class ThreadPauses {
   describe(result: TestResult): TestResult {
     const pauses = this.#coverage;
     const coverage = result.coverage?.map((node) =>
-      node && { ...node, pauses }
+      node === undefined ? undefined : { ...node, pauses }
     );
     return { ...result, coverage, hasPauses: pauses !== "none" };
   }
@@ -121,8 +121,9 @@ export class ThreadPauses {
         variables: (env) => load(probe?.variables(env) ?? env, plan),
         takes: (line) => {
           const report = readReport(line);
-          if (report) this.#recordReport(report, node);
-          return report !== undefined || (probe?.takes(line) ?? false);
+          if (report === undefined) return probe?.takes(line) ?? false;
+          this.#recordReport(report, node);
+          return true;
         },
       },
     };

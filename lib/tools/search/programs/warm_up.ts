@@ -50,11 +50,11 @@ export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
     const { failure } = result;
     if (failure !== undefined) return { ...measure(history), failure };
     history = result.history.filter(({ final }) => !final);
+    // After wrong output, a node is ignored, so a longer run wouldn't help.
     const isIgnored = result.rejections.length > 0;
-    if (
-      isIgnored ||
-      groupByType(history).every((entries) => entries.some(isServed))
-    ) break;
+    const servesAllTypes = groupByType(history)
+      .every((entries) => entries.some(isServed));
+    if (isIgnored || servesAllTypes) break;
   }
   return measure(history);
 }
@@ -82,10 +82,7 @@ function toRun(
 }
 
 function measure(history: readonly HistoryEntry[]): WarmUp {
-  // A type whose first request was served needs no wait.
-  const times = groupByType(history).map((entries) =>
-    isServed(entries[0]) ? 0 : entries.find(isServed)?.invokedAt ?? 0
-  );
+  const times = groupByType(history).map(neededWaitMs);
   const succeeded = history.filter(({ status }) => status === "ok");
   return {
     // Round up to whole seconds.
@@ -93,6 +90,15 @@ function measure(history: readonly HistoryEntry[]): WarmUp {
     succeeded: [...new Set(succeeded.map(requestTypeOf))],
     periodMs: history.at(-1)?.invokedAt ?? 0,
   };
+}
+
+/**
+ * Returns the time at which a type of request was first served. A type that was
+ * served at once, or never, needs no wait.
+ */
+function neededWaitMs(entries: NonEmpty<HistoryEntry>): number {
+  if (isServed(entries[0])) return 0;
+  return entries.find(isServed)?.invokedAt ?? 0;
 }
 
 function groupByType(

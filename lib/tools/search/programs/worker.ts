@@ -15,7 +15,9 @@ let lastHeartbeatMs = 0;
 const send = joinParent<Task, Answer>(async (task) => {
   const { run, demands, core, folder, stallMs } = task;
   try {
-    const experiment = run.experiment && new LockExperiment(run.experiment);
+    const experiment = run.experiment
+      ? new LockExperiment(run.experiment)
+      : undefined;
     const machine = await openMachine({ ...run, core, folder, experiment });
     const played = await playRun(run, demands, machine, sendHeartbeat, stallMs);
     const record = played.record ?? experiment?.record;

@@ -85,10 +85,10 @@ export class RealTimeEngine implements Engine {
       // Another run disturbs this run by starting a new confirmation.
       const isUndisturbed = () => confirmation === this.#confirmation;
       try {
-        const run = await this.#play(
-          trial,
-          (isRunning) => isWanted(hasStarted ||= isRunning) && isUndisturbed(),
-        );
+        const run = await this.#play(trial, (isRunning) => {
+          hasStarted ||= isRunning; // a trial that starts again stays started
+          return isWanted(hasStarted) && isUndisturbed();
+        });
         if (!needsRepeat(run)) return run;
         if (!isUndisturbed()) continue;
         const confirmed = this.#confirm(run);
@@ -154,14 +154,16 @@ export class RealTimeEngine implements Engine {
       },
     });
     const isCutShort = isOver();
+    // Only the original run can have been repeated already.
     if (best.repeats) return { small: best, isCutShort };
     const small = { ...best, cut: withoutStaleNumbers(whole, best.cut) };
     const again = await unlessDropped(this.#repeat(small));
     const recurs = again?.some(failsLike(original));
     // The load of the other attempts may have made the small run fail.
     if (!recurs && needsRepeat(small)) return { small: original, isCutShort };
-    const shown = again && withRepeats(again.find(isAlike) ?? small, again);
-    return { small: shown ?? small, isCutShort };
+    if (again === undefined) return { small, isCutShort };
+    const shown = again.find(isAlike) ?? small;
+    return { small: withRepeats(shown, again), isCutShort };
   }
 
   /** In real time, Gyre can hold up only Python's threads. */

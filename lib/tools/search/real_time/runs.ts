@@ -108,8 +108,8 @@ export class Runs {
     shouldContinue: IsWanted,
     onSetUp: () => void,
   ): Promise<PlayedRun> {
-    const { length } = run.nodeIds;
-    this.#nodes += length;
+    const nodeCount = run.nodeIds.length;
+    this.#nodes += nodeCount;
     let isDropped = false;
     const played = await playRun(
       { ...run, pace: undefined },
@@ -120,7 +120,7 @@ export class Runs {
         isDropped ||= !shouldContinue(true);
         if (isDropped) test.abandon("it was dropped");
       },
-    ).finally(() => this.#nodes -= length);
+    ).finally(() => this.#nodes -= nodeCount);
     if (isDropped || !shouldContinue(true)) throw new Dropped();
     return played;
   }
@@ -132,8 +132,8 @@ export class Runs {
   async #hasRoom(nodes: number): Promise<boolean> {
     if (this.#nodes === 0) return true;
     const load = await this.#capacity.load();
-    return this.#nodes + nodes <= this.maxNodes && load !== "full" &&
-      (load === "free" || performance.now() >= this.#restsUntilMs);
+    if (this.#nodes + nodes > this.maxNodes || load === "full") return false;
+    return load === "free" || performance.now() >= this.#restsUntilMs;
   }
 }
 

@@ -8,8 +8,8 @@ import type { Cut, IsWanted } from "../engine.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
 import {
-  byDistance,
   MAX_GAPS_MS,
+  orderByDistance,
   type ProgramRun,
   type ShrinkContext,
   sizeOf,
@@ -81,7 +81,7 @@ function drawCut(run: ScriptedRun, best: ProgramRun, random: Random): Cut {
   const takeRandomPrefix = (list: number[]) =>
     list.slice(0, Math.floor((list.length + 1) ** random.fraction()))
       .sort((a, b) => a - b);
-  const nearest = byDistance(cutRun(run, best.cut), best.suspects);
+  const nearest = orderByDistance(cutRun(run, best.cut), best.suspects);
   const ordered = random.pick([
     requests,
     random.shuffle(requests),
