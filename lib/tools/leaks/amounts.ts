@@ -41,9 +41,8 @@ export function amount(resource: keyof Usage, value: number): string {
 
 /** Formats a span of virtual time, such as "4 virtual minutes". */
 export function duration(ms: number): string {
-  const { name, size } = LONGER_UNITS.findLast(({ from }) => ms >= from) ??
-    SECOND;
-  return counted(Math.round(ms / size), `virtual ${name}`);
+  const unit = LONGER_UNITS.findLast(({ from }) => ms >= from) ?? SECOND;
+  return counted(Math.round(ms / unit.size), `virtual ${unit.name}`);
 }
 
 /** Formats a rounded number with its noun, such as "1,230 rounds". */

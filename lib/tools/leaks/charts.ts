@@ -46,11 +46,15 @@ function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
   const x = chooseXAxis(leak?.per, samples);
   const yAxes = new Set([AXES[leak?.resource ?? "bytes"], AXES.bytes]);
   return [...yAxes].map((y) => {
-    const points = samples.map((
-      sample,
-    ): Point => [sample[x.field] / x.unit, sample[y.field] / y.unit]);
+    const points = samples.map((sample): Point => {
+      return [valueOn(x, sample), valueOn(y, sample)];
+    });
     return drawChart(y.title, x.title, [{ label: "", points }]);
   });
+}
+
+function valueOn({ field, unit }: Axis, sample: Sample): number {
+  return sample[field] / unit;
 }
 
 /**
@@ -106,8 +110,7 @@ function plot(
   question: string,
   bytesIn: (sample: LineSample) => number,
 ): Point[] {
-  return samples.filter((sample) =>
-    sample.question === question && !sample.isQuiet
-  )
+  return samples
+    .filter((sample) => sample.question === question && !sample.isQuiet)
     .map((sample) => [sample.rounds, Math.max(0, bytesIn(sample)) / 1000]);
 }

@@ -30,8 +30,8 @@ export async function findLeaks(
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
   const { nodeIds, pace, source } = options;
-  const createRun = (nodeIds: readonly string[]) =>
-    new LineRun({ ...options, nodeIds }, abandoned.promise);
+  const createRun = (ids: readonly string[]) =>
+    new LineRun({ ...options, nodeIds: ids }, abandoned.promise);
   const smallRun = createRun(nodeIds.slice(0, FEW_NODES));
   const fullRun = createRun(nodeIds);
   const byLine = hasFixedSize || nodeIds.length <= FEW_NODES

@@ -36,11 +36,11 @@ export function drawChart(
   curves: readonly Curve[],
 ): Html {
   const points = curves.flatMap((curve) => curve.points);
-  const x = createScale(points.map(([x]) => x), PLOT.left, PLOT.right);
-  const y = createScale(points.map(([, y]) => y), PLOT.bottom, PLOT.top);
+  const xScale = createScale(points.map(([x]) => x), PLOT.left, PLOT.right);
+  const yScale = createScale(points.map(([, y]) => y), PLOT.bottom, PLOT.top);
   const lines = curves.filter((curve) => curve.points.length > 0)
-    .map((curve, index) => drawCurve(curve, index, x, y));
-  const axes = drawGrid(y) + drawXAxis(x, xTitle);
+    .map((curve, index) => drawCurve(curve, index, xScale, yScale));
+  const axes = drawGrid(yScale) + drawXAxis(xScale, xTitle);
   return new Html(`<h3>${yTitle}</h3>
 <svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${yTitle} against ${xTitle}" font-size="13" text-anchor="middle">
 ${axes}
@@ -51,13 +51,13 @@ ${lines.join("\n")}</svg>`);
 function drawCurve(
   { label, points }: Curve,
   index: number,
-  x: Scale,
-  y: Scale,
+  xScale: Scale,
+  yScale: Scale,
 ): string {
   const colour = COLOURS[index];
-  const path = points.map(([a, b]) => `${x.pixelOf(a)},${y.pixelOf(b)}`).join(
-    " ",
-  );
+  const path = points
+    .map(([x, y]) => `${xScale.pixelOf(x)},${yScale.pixelOf(y)}`)
+    .join(" ");
   const left = PLOT.left + 12;
   const top = PLOT.top + LEGEND_ROW_HEIGHT * (index + 1);
   const text = escape(label);

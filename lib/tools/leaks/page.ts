@@ -72,10 +72,13 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     !isInDependency(site) && !isForeign(site, program);
   const text = statementLines(verdictLines(result, options, shown, isOwn));
   const code = await renderCode(parts.lists, result, program, roomBelow(top));
-  const codePane = code && pane("code", markup`<h2>Your code</h2>`, code);
+  const codePane = code
+    ? pane("code", markup`<h2>Your code</h2>`, code)
+    : undefined;
   const charts = growthCharts(result);
-  const growthPane = charts.length > 0 &&
-    pane("growth", markup`<h2>Growth</h2>`, charts);
+  const growthPane = charts.length > 0
+    ? pane("growth", markup`<h2>Growth</h2>`, charts)
+    : undefined;
   const isPass = verdict.verdict === "no-leak";
   return reportHtml({
     ...top,
@@ -90,8 +93,8 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
       : [codePane, growthPane],
     commands: { "Repeat this run": repeat },
     sections: {
-      "Memory that is no leak": isPass && code,
-      [FIX_TITLE]: library && await renderFix(library.details),
+      "Memory that is no leak": isPass ? code : undefined,
+      [FIX_TITLE]: library ? await renderFix(library.details) : undefined,
       "Text and logs": [
         folded("The verdict", text.join("\n")),
         folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
@@ -142,7 +145,7 @@ async function renderCode(
     new ExcerptRenderer(readSources(marks, program)).render(marks, rows, []);
   const parts: Html[] = [];
   for (const list of lists) {
-    const intro = list.intro && markup`<p>${list.intro}</p>`;
+    const intro = list.intro ? markup`<p>${list.intro}</p>` : undefined;
     const excerpt = await show(markSites(list, verdict), room / lists.length);
     parts.push(markup`${intro}${excerpt}`);
   }
@@ -153,7 +156,8 @@ async function renderCode(
     ...errorMarks(errors?.threadError, crash),
   ];
   if (marks.length > 0) parts.push(await show(marks, room));
-  return parts.length > 0 && markup`<div class="view failure">${parts}</div>`;
+  if (parts.length === 0) return undefined;
+  return markup`<div class="view failure">${parts}</div>`;
 }
 
 /**
@@ -180,7 +184,7 @@ function markSites(
  * user's own call into the dependency.
  */
 function isInDependency({ dependency, calls }: Site): boolean {
-  return !!dependency && !calls;
+  return Boolean(dependency) && !calls;
 }
 
 /**

@@ -78,9 +78,9 @@ export function effortLines(effort: Effort): string[] {
     { ms: ms.messages, text: `input: the cluster passed ${traffic}` },
     { ms: ms.reports, text: "the reports of the probes" },
   ];
-  const rows = items.sort((a, b) => b.ms - a.ms).flatMap(({ ms, text }) => {
-    const seconds = Math.round(ms / 1000);
-    return seconds > 0 ? [[`${seconds} s`, text]] : [];
+  const rows = items.sort((a, b) => b.ms - a.ms).flatMap((item) => {
+    const seconds = Math.round(item.ms / 1000);
+    return seconds > 0 ? [[`${seconds} s`, item.text]] : [];
   });
   if (rows.length === 0) return [];
   return ["The nodes spent their time on:", ...indentedTable(rows)];

@@ -36,6 +36,6 @@ function formatSample(sample: Sample | LineSample): string {
   return JSON.stringify({
     ...sample,
     live: Object.values(live),
-    control: control && Object.values(control),
+    control: control ? Object.values(control) : undefined,
   });
 }

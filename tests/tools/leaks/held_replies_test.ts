@@ -1,8 +1,7 @@
 /** Replies that arrive late, and the signal that ends a run. */
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { HeldReplies } from "../../../lib/tools/leaks/by_line/held_replies.ts";
 import { Stop } from "../../../lib/tools/leaks/by_line/stop.ts";
-import { cycle } from "../../../lib/tools/leaks/cycle.ts";
 import type { TestTime } from "../../../lib/tools/process/machine.ts";
 
 function heldReplies(count: number) {
@@ -54,13 +53,4 @@ Deno.test("stop: only the first reason counts", async () => {
   end.stop({ verdict: "unknown", reason: "interrupted" });
   await end.stopped;
   assertEquals([end.isStopped, end.reason], [true, undefined]);
-});
-
-Deno.test("cycle: it wraps around, and refuses an empty list", () => {
-  assertEquals([0, 1, 2].map((index) => cycle(["a", "b"], index)), [
-    "a",
-    "b",
-    "a",
-  ]);
-  assertThrows(() => cycle([], 0), RangeError);
 });

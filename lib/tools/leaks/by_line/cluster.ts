@@ -14,12 +14,12 @@ import { stringifyExact } from "../../../util/exact_json.ts";
 import { Random } from "../../../util/random.ts";
 import { PROBE_POLL_MS } from "../../languages/shared/probe.ts";
 import type { Machine } from "../../process/machine.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
-import { cycle } from "../cycle.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type NoVerdict } from "../verdict.ts";
 import { HeldReplies } from "./held_replies.ts";
@@ -114,7 +114,7 @@ export class Cluster {
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
     this.#serviceIds = Object.keys(services);
     this.#traffic = this.#createTraffic(ended);
-    const network = this.#network = new TestNetwork(nodeIds, {
+    const network = new TestNetwork(nodeIds, {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
@@ -127,11 +127,12 @@ export class Cluster {
         if (kind === "invalid-output") failed(text);
       },
     });
-    this.held = new HeldReplies(
-      machine.time,
-      (reply) =>
-        network.nodes.get(reply.dest)?.(stringifyExact(reply), reply.src),
-    );
+    this.#network = network;
+    // Held replies bypass the network, so that no fault hits them again.
+    this.held = new HeldReplies(machine.time, (reply) => {
+      const write = network.nodes.get(reply.dest);
+      write?.(stringifyExact(reply), reply.src);
+    });
     if (peer) {
       network.connect((message) => this.#answerAsPeer(message), peer.id);
     }
@@ -164,7 +165,8 @@ export class Cluster {
 
   /** The last lines of the first node's log. */
   get log(): readonly string[] {
-    const [first = ""] = this.#options.nodeIds;
+    const [first] = this.#options.nodeIds;
+    if (first === undefined) return [];
     return this.#processes.get(first)?.log ?? [];
   }
 
@@ -343,7 +345,7 @@ export class Cluster {
       const operation = leakLoad.createUpdate(this.#valuesWritten++);
       const targets = writesToAll
         ? this.#connections
-        : [cycle(this.#connections, i)];
+        : [inTurn(this.#connections, i)];
       for (const connection of targets) {
         this.#sendRequest(connection, operation);
       }
@@ -361,7 +363,7 @@ export class Cluster {
         await this.#machine.time.sleep(gapMs);
       }
       for (const connection of this.#connections) {
-        this.#sendRequest(connection, cycle(repeated, i));
+        this.#sendRequest(connection, inTurn(repeated, i));
       }
     }
   }
@@ -380,9 +382,9 @@ export class Cluster {
   #countHandles(): { threads: number; files: number } {
     const usages = this.#options.nodeIds
       .flatMap((node) => this.#processes.get(node)?.usage?.() ?? []);
-    const sum = (name: "threads" | "files") =>
+    const total = (name: "threads" | "files") =>
       usages.reduce((sum, usage) => sum + usage[name], 0);
-    return { threads: sum("threads"), files: sum("files") };
+    return { threads: total("threads"), files: total("files") };
   }
 
   #sendRequest({ node, client }: Connection, operation: Operation): void {
@@ -406,6 +408,7 @@ export class Cluster {
     const { src, dest, body } = message;
     if (this.#isLost(src, dest)) return [];
     const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
+    // A reply goes in the opposite direction of its call.
     if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
     this.#traffic.counts.answers++;
     const fate = this.#repliesLeft > 0 ? this.#replyFault : undefined;

@@ -47,9 +47,8 @@ export class ClusterGroup {
     // If opening fails, the caller that asked for the cluster gets the error.
     await this.#opening?.catch(() => {});
     const log = this.#clusters[0]?.log ?? [];
-    const errors = this.#clusters.map(({ errors }) => errors).find(
-      findNodeError,
-    );
+    const errors = this.#clusters.map((cluster) => cluster.errors)
+      .find(findNodeError);
     let stacks: Evidence["stacks"];
     for (const cluster of this.#clusters.toReversed()) {
       const ownStacks = await cluster.stopAndTakeStacks();

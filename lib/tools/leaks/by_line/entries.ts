@@ -21,8 +21,8 @@ export function isTable(id: string, sample: LineSample): boolean {
  * the items of a variable.
  */
 function countsEntries(id: string, sample: LineSample): boolean {
-  const { unit, variable } = siteOf(id, sample) ?? {};
-  return Boolean(unit ?? variable);
+  const site = siteOf(id, sample);
+  return Boolean(site?.unit ?? site?.variable);
 }
 
 /**
@@ -33,9 +33,7 @@ export function estimateEntries(
   ids: readonly string[],
   sample: LineSample,
 ): number {
-  // Nodes that are stuck lose few messages, but each request may add an entry.
-  const events = sample.released ||
-    Math.max(countEvents(sample), sample.writes);
+  const events = countEntryEvents(sample);
   const estimates = ids.map((id) => {
     if (isTable(id, sample)) return events;
     const objects = levelOf(id, sample, "objects");
@@ -44,4 +42,11 @@ export function estimateEntries(
   // The smallest estimate is the safe one: a larger table limit is not ruled
   // out.
   return Math.ceil(Math.min(...estimates) / sample.nodes);
+}
+
+/** Counts the events so far that could each have added an entry. */
+function countEntryEvents(sample: LineSample): number {
+  if (sample.released > 0) return sample.released;
+  // Nodes that are stuck lose few messages, but each request may add an entry.
+  return Math.max(countEvents(sample), sample.writes);
 }

@@ -35,11 +35,15 @@ export function grownSites(
   }).filter(({ bytes }) => bytes > 0);
   // List goroutines, tasks, threads and callbacks first: they are usually what
   // keeps the other memory alive.
-  const isWaiter = ({ unit, file }: Site) => Boolean(unit && file);
   return [
     ...sites.filter(isWaiter),
     ...sites.filter((site) => !isWaiter(site)),
   ];
+}
+
+/** Whether a site is a line with goroutines, tasks, threads or callbacks. */
+function isWaiter({ unit, file }: Site): boolean {
+  return Boolean(unit && file);
 }
 
 /**
@@ -70,12 +74,14 @@ export function dataSites(samples: readonly LineSample[]): GrownSite[] {
 export function stuckSites(samples: readonly LineSample[]): GrownSite[] {
   // The last sample of a leak follows rounds without requests, so compare the
   // two samples before it.
-  const [before, last] = lastThree(samples) ?? [];
-  if (!before || !last) return [];
-  return Object.entries(last.live).filter(([id, { site, objects }]) => {
-    const isWaiter = site.unit && site.file && !site.variable;
-    return isWaiter && !last.control?.[id] &&
-      objects === before.live[id]?.objects;
+  const latest = lastThree(samples);
+  if (!latest) return [];
+  const [before, busy] = latest;
+  return Object.entries(busy.live).filter(([id, { site, objects }]) => {
+    // A site with a variable holds callbacks, which block nothing.
+    if (!isWaiter(site) || site.variable) return false;
+    const isOnlyWithLoss = busy.control?.[id] === undefined;
+    return isOnlyWithLoss && objects === before.live[id]?.objects;
   }).map(([, { site, ...amounts }]) => ({ ...site, ...amounts }));
 }
 

@@ -5,7 +5,6 @@
  */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
-  countEvents,
   dataOf,
   gainOf,
   isInLeakyLibrary,
@@ -71,7 +70,7 @@ function findGrownSites(
   const floor = growthFloor(span);
   // For a leaky library, base the threshold on lost RPCs alone. Otherwise many
   // heartbeats would raise it, and hide the leaked callbacks.
-  const libraryFloor = growthFloor(span, to.rpcs || countEvents(to));
+  const libraryFloor = to.rpcs > 0 ? growthFloor(span, to.rpcs) : floor;
   return Object.keys(to.live).filter((id) => {
     const ownFloor = isInLeakyLibrary(id, to) ? libraryFloor : floor;
     const threshold = Math.max(ownFloor, noiseOf(id, to));

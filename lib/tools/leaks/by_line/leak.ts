@@ -18,7 +18,7 @@ import {
 import { THRESHOLDS } from "./thresholds.ts";
 
 /** Maps the unit of a site that counts threads or files to that resource. */
-const HANDLES: ReadonlyMap<string | undefined, keyof Usage> = new Map([
+const HANDLES: ReadonlyMap<string, keyof Usage> = new Map([
   ["thread", "threads"],
   ["open file", "files"],
 ]);
@@ -37,7 +37,7 @@ export function measureLeak(
   sites: readonly GrownSite[],
 ): Omit<Leak, "usesGoLibrary"> {
   const { from, to } = span;
-  const handles = sites.find(({ unit }) => HANDLES.has(unit));
+  const handles = sites.find((site) => resourceOf(site) !== "bytes");
   const grown = handles?.objects ?? totalBytes(sites);
   const hourly = grown / (to.ms - from.ms) * HOUR_MS;
   const messages = isAboutReplies(run.question)
@@ -51,11 +51,16 @@ export function measureLeak(
   };
   return {
     verdict: "leak",
-    resource: HANDLES.get(handles?.unit) ?? "bytes",
+    resource: handles ? resourceOf(handles) : "bytes",
     ...driver,
     each: rates[driver.per ?? "hour"],
     hourly,
   };
+}
+
+function resourceOf({ unit }: GrownSite): keyof Usage {
+  if (unit === undefined) return "bytes";
+  return HANDLES.get(unit) ?? "bytes";
 }
 
 /**
@@ -95,8 +100,9 @@ function findDriverWithLoss(
   [first]: readonly GrownSite[],
 ): Driver {
   if (first && growsWithoutLoss(first)) return { per: "request" };
-  const [from, to] = lastTwo(samples.filter(({ isQuiet }) => !isQuiet)) ?? [];
-  if (!from || !to) return { per: undefined };
+  const latestBusy = lastTwo(samples.filter(({ isQuiet }) => !isQuiet));
+  if (!latestBusy) return { per: undefined };
+  const [from, to] = latestBusy;
   if (countLost({ from, to }).count > 0) return { per: "message" };
   // No more messages are being lost, so the growth comes from requests. An
   // earlier loss may have blocked the nodes forever, so that they stopped

@@ -103,11 +103,13 @@ export async function findLingering(
   while (unfreed.length > 0 && cluster.sinceLossMs < patienceMs) {
     const fromMs = cluster.sinceLossMs;
     const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
-    for (const { excess, shareLeft } of await waitAndTakeFreed(1, pauseMs)) {
+    const freed = await waitAndTakeFreed(1, pauseMs);
+    for (const { excess, shareLeft } of freed) {
       sites.push(excess);
       // Entries expire at a constant rate, so extrapolate to the time when the
       // remaining ones will be gone.
-      stayMs = (fromMs + cluster.sinceLossMs) / 2 / (1 - shareLeft);
+      const middleOfWaitMs = (fromMs + cluster.sinceLossMs) / 2;
+      stayMs = middleOfWaitMs / (1 - shareLeft);
     }
   }
   sites.sort((a, b) => b.bytes - a.bytes);

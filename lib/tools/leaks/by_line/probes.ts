@@ -44,9 +44,8 @@ export interface Held {
 export type Live = Readonly<Record<string, Held>>;
 
 /** The libraries that are known to keep callbacks forever. */
-export const LEAKY_LIBRARIES: readonly LeakyLibrary[] = all("probe").flatMap((
-  probe,
-) => probe.leakyLibrary ?? []);
+export const LEAKY_LIBRARIES: readonly LeakyLibrary[] = all("probe")
+  .flatMap((probe) => probe.leakyLibrary ?? []);
 
 /** Returns the library whose leaking function a site has called, if any. */
 export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
@@ -135,13 +134,16 @@ export class Probes {
 
   /** Adds memory to a site of `live`. */
   add(reported: Site, objects: number, bytes: number): void {
-    if (!(bytes > 0)) return;
+    const holdsMemory = bytes > 0; // false for a garbled report's NaN, too
+    if (!holdsMemory) return;
     // Merge all allocations of a line into one site, except those inside a
     // dependency or a leaky library, which are kept apart by the called
     // function.
     const { calls: _, ...line } = reported;
     const site = line.dependency || leakyLibraryOf(reported) ? reported : line;
-    const held = this.live[idOf(site)] ??= { site, objects: 0, bytes: 0 };
+    const id = idOf(site);
+    const held = this.live[id] ?? { site, objects: 0, bytes: 0 };
+    this.live[id] = held;
     held.objects += objects;
     held.bytes += bytes;
   }

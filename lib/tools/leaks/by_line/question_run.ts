@@ -6,7 +6,7 @@
  * requests without the fault.
  */
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
-import { cycle } from "../cycle.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type Lingering, type NoVerdict } from "../verdict.ts";
 import type { Cluster, Measurement } from "./cluster.ts";
@@ -91,8 +91,8 @@ export class QuestionRun {
     const { load, pace, spent } = this.#options;
     this.#spentShares.push(spent());
     const cluster = await open();
-    const hasProbe = await cluster.use(() => cluster.measure());
-    if (!hasProbe) return withoutProbe(cluster.probeFailure);
+    const firstReport = await cluster.use(() => cluster.measure());
+    if (firstReport === undefined) return withoutProbe(cluster.probeFailure);
 
     const usual = roundOf(question, load.leakLoad);
     const controls: Cluster[] = [];
@@ -213,8 +213,9 @@ export class QuestionRun {
    */
   #hasGrownEnough(): boolean {
     const { sites } = this.judgement;
-    const [before, last] = lastTwo(this.samples) ?? [];
-    if (!before || !last) return false;
+    const latest = lastTwo(this.samples);
+    if (!latest) return false;
+    const [before, last] = latest;
     const hasNoLimit = sites.some((id) => isInLeakyLibrary(id, last));
     const { bytes, threads, files } = last;
     const doubled = {
@@ -241,10 +242,10 @@ export class QuestionRun {
     const [older, previous, now] = lastThree(this.#spentShares) ??
       [start, start, start];
     // The next doubling can cost more than twice as much as the last one, for
-    // example if the nodes send all their data in each message. The ratio is
-    // NaN if neither took measurable time.
+    // example if the nodes send all their data in each message.
     const lastCost = now - previous;
-    const nextCost = lastCost * Math.max(2, lastCost / (previous - older) || 0);
+    const rise = lastCost === 0 ? 0 : lastCost / (previous - older);
+    const nextCost = lastCost * Math.max(2, rise);
     return now + nextCost - start <= THRESHOLDS.timeShare * (1 - start);
   }
 }
@@ -257,7 +258,7 @@ async function measureAll(
 ): Promise<NonEmpty<Measurement> | NoVerdict> {
   const reports = await Promise.all(
     clusters.map((cluster, index) =>
-      cluster.use(() => cluster.measureAfter(count, cycle(rounds, index)))
+      cluster.use(() => cluster.measureAfter(count, inTurn(rounds, index)))
     ),
   );
   const silent = clusters.find((_, index) => reports[index] === undefined);
@@ -273,7 +274,8 @@ async function measureAll(
 
 /** Returns the reason why a running cluster could not be measured. */
 export function explainMissingReport({ probeFailure }: Cluster): NoVerdict {
-  return probeFailure ? withoutProbe(probeFailure) : failureOf(
+  if (probeFailure) return withoutProbe(probeFailure);
+  return failureOf(
     "a node's probe has stopped answering, as if the node were stuck",
   );
 }

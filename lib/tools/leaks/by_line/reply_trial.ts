@@ -96,7 +96,8 @@ export class ReplyTrial {
     let phasesLeft = this.#withLoss.at(-1)?.rounds ?? late.realTimePhases;
     do {
       await cluster.play([{ ...busy, replies: "late" }]);
-    } while (--phasesLeft > 0 && cluster.held.size < wanted);
+      phasesLeft--;
+    } while (phasesLeft > 0 && cluster.held.size < wanted);
   }
 
   /**

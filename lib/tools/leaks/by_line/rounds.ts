@@ -105,7 +105,7 @@ export function controlsOf(question: Question, round: Round): Round[] {
   // has the timeouts and retries too, so that only the reply's arrival makes
   // the difference.
   const unanswered = round.map((phase): Phase => (
-    { ...phase, replies: phase.replies && "lost" }
+    { ...phase, replies: phase.replies ? "lost" : undefined }
   ));
   return [withoutFaults(round), unanswered];
 }

@@ -47,7 +47,7 @@ export interface Span {
 export function spanOf(samples: readonly LineSample[]): Span | undefined {
   const [from] = samples;
   const to = samples.findLast(({ isQuiet }) => !isQuiet);
-  return from && to && { from, to };
+  return from && to ? { from, to } : undefined;
 }
 
 /** Returns the last two items in order, or `undefined` if there are fewer. */
@@ -153,7 +153,8 @@ export function countLost(
   { from, to }: { from: Counts; to: Counts },
 ): { count: number; areRpcs: boolean } {
   const rpcs = to.rpcs - from.rpcs;
-  return { count: rpcs || to.unanswered - from.unanswered, areRpcs: rpcs > 0 };
+  if (rpcs > 0) return { count: rpcs, areRpcs: true };
+  return { count: to.unanswered - from.unanswered, areRpcs: false };
 }
 
 /**
@@ -161,7 +162,8 @@ export function countLost(
  * only reads.
  */
 export function countRequests({ from, to }: Span): number {
-  return to.writes - from.writes || to.requests - from.requests;
+  const writes = to.writes - from.writes;
+  return writes > 0 ? writes : to.requests - from.requests;
 }
 
 export function hasLostMessages(samples: readonly LineSample[]): boolean {
@@ -174,5 +176,6 @@ export function hasLostMessages(samples: readonly LineSample[]): boolean {
  */
 export function countEvents(sample: LineSample): number {
   const { question, unanswered, released, requests } = sample;
-  return (question === "lost" ? unanswered : released) || requests;
+  const faults = question === "lost" ? unanswered : released;
+  return faults > 0 ? faults : requests;
 }

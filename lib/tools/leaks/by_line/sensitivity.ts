@@ -79,8 +79,9 @@ export function findShortfall(
   samples: readonly LineSample[],
 ): Shortfall | undefined {
   const [first] = samples;
-  const [previous, last] = lastTwo(samples) ?? [];
-  if (!first || !previous || !last) return undefined;
+  const latest = lastTwo(samples);
+  if (!first || !latest) return undefined;
+  const [previous, last] = latest;
   const lost = last.unanswered - first.unanswered;
   // Require a minimum only if the nodes send messages that can be lost. For the
   // question "lost", any message between nodes shows that. In an outage, only

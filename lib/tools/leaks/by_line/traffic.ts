@@ -58,7 +58,7 @@ export class Traffic {
     this.#round.add(message);
     const left = this.#limit - this.#round.count;
     if (left >= 0 && left < LAST_MESSAGES) this.#last.push(message);
-    if (left !== 0) return;
+    if (left !== 0) return; // only the message at the limit reports the storm
     this.#onStorm({
       messages: this.#limit,
       flows: groupIntoFlows(this.#last),
@@ -81,9 +81,16 @@ function groupIntoFlows(messages: readonly SentMessage[]): Flow[] {
   return types.map(([type, ofType]) => ({
     type,
     share: ofType.length / messages.length,
-    directions: largestGroupsFirst(ofType, ({ src, dest }) => `${src} ${dest}`)
-      .map(([, [{ src, dest }]]) => ({ src, dest })),
+    directions: listDirections(ofType),
   }));
+}
+
+function listDirections(messages: readonly SentMessage[]): Flow["directions"] {
+  const groups = largestGroupsFirst(
+    messages,
+    ({ src, dest }) => `${src} ${dest}`,
+  );
+  return groups.map(([, [first]]) => ({ src: first.src, dest: first.dest }));
 }
 
 function largestGroupsFirst(

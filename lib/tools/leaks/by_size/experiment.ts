@@ -10,11 +10,11 @@ import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { Random } from "../../../util/random.ts";
 import type { Machine } from "../../process/machine.ts";
+import { inTurn } from "../../runner/in_turn.ts";
 import { type SentMessage, TestNetwork } from "../../runner/network.ts";
 import { Processes } from "../../runner/processes.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { askOnce } from "../../runner/set_up.ts";
-import { cycle } from "../cycle.ts";
 import {
   asksForReply,
   type Counts,
@@ -85,7 +85,7 @@ export class Experiment {
     this.#node = nodeIds[0];
     this.#nodeIds = peer ? [...nodeIds, peer.id] : nodeIds;
     const services = maelstromServices(new Random(seed, "services"));
-    const network = this.#network = new TestNetwork(this.#nodeIds, {
+    const network = new TestNetwork(this.#nodeIds, {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
@@ -97,6 +97,7 @@ export class Experiment {
         if (kind === "invalid-output") failed(text);
       },
     });
+    this.#network = network;
     const context = { machine, network, failed, unsupported: failed };
     this.#processes = new Processes(options, context);
     this.#client = network.connect(() => this.#counts.replies++, "c9");
@@ -125,12 +126,12 @@ export class Experiment {
   async start({ keepsAsking }: { keepsAsking: boolean }): Promise<void> {
     const { load, topology: shape } = this.#options;
     const { time } = this.#machine;
-    const [node_id, node_ids] = [this.#node, this.#nodeIds];
-    await this.#processes.start(node_id);
-    const init = { type: "init", node_id, node_ids };
-    for (const body of [init, load.prepare?.(topology(shape, node_ids))]) {
-      if (body) await askOnce(this.#network, time, node_id, body);
-    }
+    const node = this.#node;
+    await this.#processes.start(node);
+    const init = { type: "init", node_id: node, node_ids: this.#nodeIds };
+    const preparation = load.prepare?.(topology(shape, this.#nodeIds));
+    await askOnce(this.#network, time, node, init);
+    if (preparation) await askOnce(this.#network, time, node, preparation);
     for (let i = 0; i < FIRST_REQUESTS; i++) {
       this.#sendRequest(load.leakLoad.createUpdate(i));
     }
@@ -187,7 +188,7 @@ export class Experiment {
     const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
       for (let i = 0; i < burst && !this.#isPaused; i++) {
-        this.#sendRequest(cycle(repeated, this.#counts.requests));
+        this.#sendRequest(inTurn(repeated, this.#counts.requests));
       }
       await time.sleep(burst * gapMs);
     }

@@ -49,7 +49,7 @@ export class HandleWatch {
       this.#pauseAt = 2 * before[resource];
       return undefined;
     }
-    const [, first, second] = this.#risingSamples;
+    const [first, second] = this.#risingSamples.slice(1); // without the baseline
     if (first && second) return [first, second, after];
     this.#risingSamples.push(after);
     this.#pauseAt = after[resource] + MORE_HANDLES;

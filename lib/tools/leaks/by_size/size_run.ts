@@ -139,8 +139,10 @@ export class SizeRun {
         await node.pause(PAUSE_MS);
         pausedAtMs = sample.ms;
         const after = await this.#step(node, AFTER_PAUSE_MS);
-        const growth = watch.addPause(sample, after);
-        if (growth) return { resource: watch.resource, growth };
+        const handleGrowth = watch.addPause(sample, after);
+        if (handleGrowth) {
+          return { resource: watch.resource, growth: handleGrowth };
+        }
       }
       // A correct node frees its pending callbacks after a pause, and then
       // accumulates new ones. That must not count as a leak, so the growth must

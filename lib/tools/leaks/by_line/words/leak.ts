@@ -41,9 +41,8 @@ export function describeLeak(leak: Leak, run: ByLine, shown: Shown): LeakText {
   }
   let label = "Leak";
   if (leak.needsSilentService) {
-    label = `Leak, but only if a service ${
-      describeServiceFault(shown.question)
-    }`;
+    const fault = describeServiceFault(shown.question);
+    label = `Leak, but only if a service ${fault}`;
     const usually = isAboutReplies(shown.question)
       ? "In the challenges, services answer promptly and once"
       : "Maelstrom's services always answer";

@@ -101,8 +101,9 @@ function describeSensitivity(
 function describeSilentServices(
   { withSilentServices }: ByLine,
 ): LeakStatement[] {
-  const { verdict, lost = 0, lingering } = withSilentServices ?? {};
-  if (verdict?.verdict !== "no-leak" || lost === 0) return [];
+  if (withSilentServices === undefined) return [];
+  const { verdict, lost, lingering } = withSilentServices;
+  if (verdict.verdict !== "no-leak" || lost === 0) return [];
   if (!lingering) {
     const requests = counted(lost, "request");
     return [
@@ -182,13 +183,13 @@ function describePeerBlindSpot(
 function listServiceBlindSpots(
   { withSilentServices: services }: ByLine,
 ): string[] {
-  const spot = (
-    reason: string,
-  ) => [`requests to services that get no reply (${reason})`];
-  if (services?.verdict.verdict === "unknown") {
-    return spot(describeExtraRunFailure(services.verdict));
+  if (services === undefined) return [];
+  const spot = "requests to services that get no reply";
+  if (services.verdict.verdict === "unknown") {
+    return [`${spot} (${describeExtraRunFailure(services.verdict)})`];
   }
-  return services?.lost === 0 ? spot("the nodes sent none in that run") : [];
+  if (services.lost === 0) return [`${spot} (the nodes sent none in that run)`];
+  return [];
 }
 
 function listReplyBlindSpots(

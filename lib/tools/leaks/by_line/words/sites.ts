@@ -119,7 +119,8 @@ function describeCode(site: Site, mayQuote: (site: Site) => boolean): string {
   const code = mayQuote(site) ? sourceLine(file, line) : "…";
   // An anonymous function is best identified by its first line.
   if (name === ANONYMOUS && code) return `in the function of ${code}`;
-  return name === undefined ? code ?? "" : `in function ${name}`;
+  if (name !== undefined) return `in function ${name}`;
+  return code ?? "";
 }
 
 /**
@@ -178,7 +179,7 @@ function describeGrowth({ objects, bytes, unit, variable }: GrownSite): string {
   if (variable && !unit && objects > 0) {
     return `${rounded(objects)} ${objects === 1 ? "entry" : "entries"}`;
   }
-  return unit || bytes < objects * MAX_OBJECT_BYTES
-    ? counted(objects, unit ?? "object")
-    : amount("bytes", bytes);
+  if (unit) return counted(objects, unit);
+  const hasSmallObjects = bytes < objects * MAX_OBJECT_BYTES;
+  return hasSmallObjects ? counted(objects, "object") : amount("bytes", bytes);
 }

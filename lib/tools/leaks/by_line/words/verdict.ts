@@ -70,7 +70,7 @@ function findShown(
   samples: readonly LineSample[],
 ): Shown | undefined {
   const span = spanOf(samples.filter((sample) => sample.question === question));
-  return question && span && { question, sites, span };
+  return question && span ? { question, sites, span } : undefined;
 }
 
 /**
