@@ -103,11 +103,15 @@ function readMap(
     ? Buffer.from(base64, "base64").toString()
     : textOf(fileURLToPath(base));
   const { sources, sourceRoot, mappings }: SourceMap = JSON.parse(json);
-  const prefix = sourceRoot ? `${sourceRoot}/` : "";
+  const prefix = sourceRoot ? withFinalSlash(sourceRoot) : "";
   const files = sources.map((name) =>
     fileURLToPath(new URL(prefix + name, base))
   );
   return { files, mappings };
+}
+
+function withFinalSlash(folder: string): string {
+  return folder.endsWith("/") ? folder : `${folder}/`;
 }
 
 function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {

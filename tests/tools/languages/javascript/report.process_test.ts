@@ -196,3 +196,13 @@ posixTest(
     assertEquals(parked!.map(([first]) => first!.line), [4, 7, 9, 10, 12]);
   },
 );
+
+posixTest("source maps: a root may end with a slash", () => {
+  const map = { sourceRoot: "src/", sources: ["../lib/a.ts"], mappings: "" };
+  const folder = folderWith({
+    "a.js": "//# sourceMappingURL=a.map",
+    "a.map": JSON.stringify(map),
+    "lib/a.ts": "",
+  });
+  assertEquals(mappedFiles(join(folder, "a.js")), [join(folder, "lib/a.ts")]);
+});
