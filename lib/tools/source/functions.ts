@@ -22,7 +22,7 @@ const NAMES = [DECLARED_NAME, ASSIGNED_NAME, METHOD_NAME];
  * and "data", which are events of streams in Node.js.
  */
 export const REGISTRATION =
-  /(?:\bon|handler?|register|route)\w*(?:<.*>)?\(["'`](?!line|data)([\w-]+)["'`]/i;
+  /(?:\bon|handler?|register|route)\w*(?:<.*>)?\(["'`](?!(?:line|data)["'`])([\w-]+)["'`]/i;
 
 /** A function, or a statement outside of all functions. */
 export interface Definition extends Span {

@@ -202,3 +202,13 @@ Deno.test("routine: a signature ends at its bracket, colon or arrow", () => {
   assertEquals(body("a.js", 'on("poll", () => (', "  b()))"), [2]);
   assertEquals(body("a.js", 'on("poll", () => b())'), [1]);
 });
+
+Deno.test("functions: the events of streams are no types, but longer words are", () => {
+  const handledType = (event: string) =>
+    functionsIn("a.js", `node.on("${event}", () => {`, "  x", "});")
+      .around(2).handles;
+  assertEquals(
+    ["line", "data", "linearize", "data_sync"].map(handledType),
+    [undefined, undefined, "linearize", "data_sync"],
+  );
+});
