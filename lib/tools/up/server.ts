@@ -41,8 +41,13 @@ export async function startServer(address: string): Promise<LineProcess> {
     args: ["--addr", host, "--port", port],
     logFile: devNull,
     onLine: () => {},
-    onLog: (line) => line.includes("Server is ready") && resolve(),
-    onExit: () => reject(new Error(`${file} ended: ${server.log.at(-1)}`)),
+    onLog(line) {
+      if (line.includes("Server is ready")) resolve();
+    },
+    onExit() {
+      const reason = server.log.at(-1) ?? "its log is empty";
+      reject(new Error(`${file} ended: ${reason}`));
+    },
   });
   const timer = setTimeout(
     () => reject(new Error(`${file} was not ready within ${START_MS} ms`)),

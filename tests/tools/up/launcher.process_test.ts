@@ -234,6 +234,10 @@ test("a server of Gyre's own must report that it is ready within 5 s", {
   const failed = await starting("port in use");
   children[1]!.end(1);
   assertEquals(await failed.outcome, `${PATH}/nats-server ended: port in use`);
+  const silent = startServer("host:1").catch((error) => error.message);
+  await settle();
+  children[2]!.end(1);
+  assertEquals(await silent, `${PATH}/nats-server ended: its log is empty`);
   const slow = await starting("Starting");
   await time.clock.advance(5000);
   assertEquals(
