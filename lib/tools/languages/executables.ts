@@ -35,6 +35,7 @@ import {
  */
 const SKIPPED =
   /^(\.(?!stack-work$|build$).*|node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?)$/;
+/** Matches a path with the word "test" or "spec". */
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
 /**
  * Matches the output folders in a path, such as "build/" or "bin/Debug/net8.0/".
@@ -103,8 +104,9 @@ export function executableFor(path: string): string | undefined {
   if (!tool && !isSource) return undefined;
   const root = tool?.root ?? folder;
   const built = executablesIn(root).map((executable) => executable.path);
-  const own = built.find((executable) => isSourceOf(path, executable));
-  if (own) return own;
+  const namesake = built.find((executable) => isSourceOf(path, executable));
+  if (namesake) return namesake;
+  // A project with one main function may give its program any name.
   if (tool && built.length === 1 && countMains(tool) <= 1) return built[0];
   if (built.length > 0 && !hasMain(path)) {
     const choices = built.map(shownPath).join(" or ");

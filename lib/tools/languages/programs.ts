@@ -64,8 +64,8 @@ export function programsIn(folder: string): Found[] {
     projects.flatMap((project) => project.programsOf(project.folder)),
   );
   const isPart = (path: string) =>
-    projects.some(({ folder, parts }) =>
-      isInside(folder, path) && parts?.test(relative(folder, path))
+    projects.some(({ folder: root, parts }) =>
+      isInside(root, path) && parts?.test(relative(root, path))
     );
   const files = paths.filter((path) => !isPart(path)).flatMap((path) =>
     readSourceFile(path) ?? []
@@ -143,7 +143,10 @@ function withExecutables(candidates: Found[], folder: string): Found[] {
     projectRootOf,
   );
   for (const [root, sources] of projects) {
+    // This spells the absolute root in the same way as `folder`.
     const path = join(folder, relative(folder, root ?? folder));
+    const isOnlyProject = root !== undefined && projects.size === 1 &&
+      isInside(folder, path);
     const built = executables.filter((executable) =>
       isInside(path, executable.path)
     );
@@ -151,9 +154,7 @@ function withExecutables(candidates: Found[], folder: string): Found[] {
       for (const source of builtSources(sources, built.length, folder)) {
         replaced.add(source);
       }
-    } else if (
-      root && isDeclared && projects.size === 1 && isInside(folder, path)
-    ) {
+    } else if (isOnlyProject && isDeclared) {
       // The whole project needs its build, whatever its files are called.
       const project: Found = { path, alias: path, kind: "program", isDeclared };
       return [...candidates.filter((file) => !isForeign(file)), project];

@@ -44,13 +44,15 @@ export const RUNTIMES: readonly Runtime[] = [
 
 /** The size of the pieces in which a program's bytes are searched. */
 const SEARCHED_BYTES = 1 << 16;
+/** Matches the folder in a path of any system. */
+const FOLDER = /.*[/\\]/;
 
 /** Describes an executable. It calls `read` for the file's bytes only when they are needed, and at most once. */
 export function programFile(path: string, read: () => Buffer): ProgramFile {
   let cached: Buffer | undefined;
   const bytes = () => cached ??= read();
   return {
-    name: path.replace(/.*[/\\]|\.exe$/g, ""),
+    name: path.replace(FOLDER, "").replace(/\.exe$/, ""),
     bytes,
     has: (text) => includes(bytes(), text),
   };
@@ -95,7 +97,8 @@ export function allAdvice<Key extends keyof Advice>(
 
 /** Returns the environment of a node. */
 export function variablesFor(user: Variables, virtual?: VirtualRun): Variables {
-  const env = all("variables").reduce((env, add) => add(env, virtual), user);
+  let env = user;
+  for (const addVariables of all("variables")) env = addVariables(env, virtual);
   return { ...env, NO_COLOR: "1" }; // the log is a file
 }
 

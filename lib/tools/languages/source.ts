@@ -38,7 +38,9 @@ export function sourceAt(typed: string): Source | undefined {
 /** Chooses the compiler for the names of some files. A manifest takes precedence over a source file. */
 function chooseCompiler(names: readonly string[]): Compiler | undefined {
   const compilers = all("compiler");
-  return compilers.find(({ manifests }) =>
-    names.some((name) => manifests.includes(name))
-  ) ?? compilers.find(({ files }) => names.some((name) => files.test(name)));
+  const hasManifest = ({ manifests }: Compiler) =>
+    names.some((name) => manifests.includes(name));
+  const hasSource = ({ files }: Compiler) =>
+    names.some((name) => files.test(name));
+  return compilers.find(hasManifest) ?? compilers.find(hasSource);
 }

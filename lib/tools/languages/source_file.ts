@@ -77,7 +77,10 @@ export function readSourceFile(path: string): SourceFile | undefined {
 
 /** Whether a file is source code that an interpreter runs. */
 export function isScript(path: string): boolean {
-  return all("scripts").some(({ files, main }) => main && files.test(path));
+  // Jars and the libraries of .NET are not text, so they have no pattern `main`.
+  return all("scripts").some(({ files, main }) =>
+    main !== undefined && files.test(path)
+  );
 }
 
 /** Whether a file is source code that Gyre builds. */
@@ -110,5 +113,6 @@ function readContents(
 
 function importedWords(text: string): Set<string> {
   const statements = text.match(IMPORT) ?? [];
+  // The prefix in "node:fs" must not look like an import of a library "node".
   return new Set(statements.flatMap((line) => line.split(/node:|[^\w-]+/)));
 }

@@ -79,10 +79,7 @@ function keepAffecting(
   const built = executablesIn(root).map(({ path }) => path);
   const isShared = (file: string) =>
     !built.some((program) => isSourceOf(file, program));
-  const lastBuildMs = built.map(builtMs).reduce(
-    (a, b) => Math.max(a, b),
-    -Infinity,
-  );
+  const lastBuildMs = Math.max(...built.map(builtMs));
   return edited.filter((file) =>
     isSourceOf(file, executable) ||
     (changedMs(file) > lastBuildMs && isShared(file))

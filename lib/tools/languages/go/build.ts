@@ -67,8 +67,9 @@ interface Job extends BuildOrder {
   env: Record<string, string>;
   /** The result of {@linkcode findInputs}. */
   choices: readonly Inputs[];
-  /** The GOROOT to build with, and the new texts of its files. */
+  /** The GOROOT to build with. */
   root: string;
+  /** The new texts of the standard library's files, by their paths. */
   library: ReadonlyMap<string, string>;
 }
 
@@ -94,8 +95,9 @@ async function build(order: BuildOrder): Promise<string> {
     return `${plain} but without a probe (adding it failed: ${reason})`;
   });
   const { target, output } = order;
-  const missing = target.startsWith("wasm") && missingFunction(output);
-  if (!missing) return command;
+  if (!target.startsWith("wasm")) return command;
+  const missing = missingFunction(output);
+  if (missing === undefined) return command;
   throw new BuildFailure(
     "go",
     `it uses ${missing}, which needs a native build`,
@@ -257,10 +259,8 @@ function listLibraryFolders({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
 }
 
 function probeSource(settings: Settings): string {
-  const list = listLibraryFolders(settings).map((folder) =>
-    JSON.stringify(folder)
-  )
-    .join();
+  const folders = listLibraryFolders(settings);
+  const list = folders.map((folder) => JSON.stringify(folder)).join();
   return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
 }
 
@@ -278,12 +278,12 @@ function isManifest(path: string): boolean {
  */
 async function withFirstThatBuilds(
   choices: readonly Inputs[],
-  build: (inputs: Inputs) => Promise<void>,
+  tryBuild: (inputs: Inputs) => Promise<void>,
 ): Promise<void> {
   let failure: unknown;
   for (const inputs of choices) {
     try {
-      return await build(inputs);
+      return await tryBuild(inputs);
     } catch (error) {
       if (error instanceof InterruptedBuild) throw error;
       failure ??= error;

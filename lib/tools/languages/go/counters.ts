@@ -53,6 +53,7 @@ export async function filesWithCounters(
     const path = join(...parts);
     // Go's stacks have forward slashes on all systems.
     const file = path.replaceAll(sep, "/");
+    // The package and the file decide who owns a frame, so it needs no function or line.
     if (!frameOf(`${importPath}.`, file, 0).isOwn) continue;
     // The counters of generated code have the lines of another file.
     if (/^\/\/line /m.test(textOf(path))) continue;
@@ -127,7 +128,8 @@ function countLines(file: string, counts: Buffer, ranges: Buffer): LineCounts {
     const last = range.readUint32LE(RANGE.lastLine);
     const hasRun = counts.readUint32LE(i * COUNTER_BYTES) > 0;
     const indentation = (texts[first - 1] ?? "").search(/\S/);
-    const startsLine = range.readUint16LE(RANGE.firstColumn) - 1 <= indentation;
+    const charactersBefore = range.readUint16LE(RANGE.firstColumn) - 1;
+    const startsLine = charactersBefore <= indentation;
     // The code before a missed block, such as its condition, may have run.
     const start = hasRun || startsLine ? first : first + 1;
     const lines = hasRun ? ran : missed;

@@ -19,15 +19,17 @@ export const go: Runtime = {
   blindSpots,
   compiler,
   sourcesOf,
-  variables: (env, virtual) =>
-    virtual === undefined ? env : {
+  variables(env, virtual) {
+    if (virtual === undefined) return env;
+    return {
       // Each further processor spins and sleeps, and the tracer must stop the
       // program at each of those system calls.
       GOMAXPROCS: virtual.interleaves ? "2" : "1",
       // A thread is stopped only at system calls, so a signal can't preempt it sooner.
       GODEBUG: "asyncpreemptoff=1",
       ...env,
-    },
+    };
+  },
   errors,
   stacks,
   races,

@@ -32,9 +32,9 @@ export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
   for (const [i, { file, line }] of own.entries()) {
     if (!file || !line) return undefined;
     const source = textOf(file).split("\n");
-    if (i > 0 && RUNS_LATER.test(source[line - 1]?.trim() ?? "")) {
-      return undefined;
-    }
+    const isCaller = i > 0;
+    const statement = source[line - 1]?.trim() ?? "";
+    if (isCaller && RUNS_LATER.test(statement)) return undefined;
     const lock = lockAbove(source, line, released);
     if (lock) return { ...lock, file };
   }
@@ -63,9 +63,11 @@ function lockAbove(
     if (HAS_NO_DEPTH.test(text)) continue;
     const hasRun = depthAt(lineNumber) <= depth;
     if (depthAt(lineNumber) < depth && FUNCTION_START.test(text)) {
+      if (held === undefined) return undefined;
       const [, receiver] = VALUE_RECEIVER.exec(text) ?? [];
-      const isCopied = receiver && held?.mutex.split(".")[0] === receiver;
-      return held && { ...held, copiedAt: isCopied ? lineNumber : undefined };
+      const [owner] = held.mutex.split(".");
+      const isCopied = receiver !== undefined && owner === receiver;
+      return { ...held, copiedAt: isCopied ? lineNumber : undefined };
     }
     depth = Math.min(depth, depthAt(lineNumber));
     const [, unlocked] = UNLOCK.exec(text) ?? [];

@@ -116,15 +116,17 @@ export class LineTable {
     this.#count = this.#word(MODULE.count) - 1;
     const codeSize = this.#word(MODULE.lastPc) - this.#word(MODULE.text);
     const lastOffset = this.#int(this.#entry(this.#count));
-    this.#scale = codeSize > 2 * lastOffset ? WASM_FUNCTION_SIZE : 1;
+    // If offsets count addresses, the last one is about the size of the code.
+    const countsFunctions = codeSize > 2 * lastOffset;
+    this.#scale = countsFunctions ? WASM_FUNCTION_SIZE : 1;
     this.#data = this.#findData();
   }
 
   /** Returns the distance from the stack pointer to the return address; `undefined` outside the code. */
   frameSizeAt(address: number): number | undefined {
     const located = this.#functionAt(address);
-    return located &&
-      this.#value(located.record + FUNCTION.frameSizes, located.offset);
+    if (located === undefined) return undefined;
+    return this.#value(located.record + FUNCTION.frameSizes, located.offset);
   }
 
   /** Returns the calls at an instruction, inlined ones first. */
@@ -153,9 +155,9 @@ export class LineTable {
    * their folders.
    */
   ownFiles(): string[] {
-    const frames = this.#records().filter((record) =>
-      this.#int(record + FUNCTION.files) !== 0
-    )
+    const hasFile = (record: number) =>
+      this.#int(record + FUNCTION.files) !== 0;
+    const frames = this.#records().filter(hasFile)
       .map((record) => this.#frame(record, 0, record + FUNCTION.name));
     const foreign = new Set(
       frames.flatMap(({ isOwn, file }) => isOwn ? [] : file),
@@ -170,11 +172,14 @@ export class LineTable {
   }
 
   #frame(record: number, offset: number, nameField: number): GoFrame {
-    const file = this.#int(record + FUNCTION.unit) +
+    const fileIndex = this.#int(record + FUNCTION.unit) +
       this.#value(record + FUNCTION.files, offset);
     return frameOf(
       this.#text(MODULE.names, nameField),
-      this.#text(MODULE.files, this.#table(MODULE.units) + INT_BYTES * file),
+      this.#text(
+        MODULE.files,
+        this.#table(MODULE.units) + INT_BYTES * fileIndex,
+      ),
       this.#value(record + FUNCTION.lines, offset),
     );
   }

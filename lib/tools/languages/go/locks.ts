@@ -44,6 +44,7 @@ export function lockSites(elf: Elf): LockSites {
   if (!code) return [];
   const functions = functionsOf(elf);
   const locks = startsOf(functions, LOCK);
+  // The relative address of a call follows its opcode of one byte.
   const callsLock = (at: number) =>
     locks.includes(code.start + targetOf(code.bytes, at + 1));
   const sites = functions.filter(createOwnCodeTest(elf)).flatMap((own) => [
@@ -68,9 +69,9 @@ export function ownFunctions(elf: Elf): Span[] {
 /** Returns a test of whether a function belongs to the user's own packages. */
 function createOwnCodeTest(elf: Elf): (span: Span) => boolean {
   const info = readBuildInfo(elf);
-  const modules = [...info.matchAll(OWN_MODULE)].flatMap((
-    [, main, dependency],
-  ) => main ?? dependency ?? []);
+  const modules = [...info.matchAll(OWN_MODULE)]
+    .map(([, main, dependency]) => main ?? dependency)
+    .filter((path) => path !== undefined);
   const prefixes = ["main", ...modules].flatMap((path) => {
     // Symbols escape the dots in the last part of a package's path.
     const escaped = path.replace(/\.(?=[^/]*$)/g, "%2e");

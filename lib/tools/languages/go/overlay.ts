@@ -20,15 +20,14 @@ export async function withOverlay<T>(
   if (files.size === 0) return await build([]);
   const folder = mkdtempSync(join(tmpdir(), "gyre-overlay-"));
   try {
-    const entries = [...files].map(([path, text], i) => {
-      writeFileSync(join(folder, `${i}.go`), text);
-      return [path, join(folder, `${i}.go`)];
-    });
+    const replacements: Record<string, string> = {};
+    for (const [i, [path, text]] of [...files].entries()) {
+      const replacement = join(folder, `${i}.go`);
+      writeFileSync(replacement, text);
+      replacements[path] = replacement;
+    }
     const index = join(folder, "overlay.json");
-    writeFileSync(
-      index,
-      JSON.stringify({ Replace: Object.fromEntries(entries) }),
-    );
+    writeFileSync(index, JSON.stringify({ Replace: replacements }));
     return await build(["-overlay", index]);
   } finally {
     rmSync(folder, { recursive: true });

@@ -16,6 +16,7 @@ export async function adviseOnRaces(source: Source): Promise<string> {
   const settings: Settings = JSON.parse(json);
   // The command may have arguments.
   const [compiler = ""] = settings.CC.split(" ");
+  // Only a `ProgramError` shows that the compiler is missing. It may just reject the flag.
   const hasCompiler = await runTool(source, [compiler, "--version"]).then(
     () => true,
     (error) => !(error instanceof ProgramError),

@@ -39,12 +39,14 @@ function keepOwn(
   module: string | undefined,
 ): string[] {
   // With -trimpath, the standard library has no folder, and the user's files start with their module.
-  const standard = names.find((name) => name.endsWith(IN_RUNTIME))
+  const standardFolder = names.find((name) => name.endsWith(IN_RUNTIME))
     ?.slice(0, -IN_RUNTIME.length);
-  return names.filter((name) =>
-    !DOWNLOADED.test(name) &&
-    (standard ? !name.startsWith(standard) : name.startsWith(`${module}/`))
-  );
+  const local = names.filter((name) => !DOWNLOADED.test(name));
+  if (standardFolder) {
+    return local.filter((name) => !name.startsWith(standardFolder));
+  }
+  if (module === undefined) return [];
+  return local.filter((name) => name.startsWith(`${module}/`));
 }
 
 /** Looks for the folder of a module above a program, and then above the working directory. */

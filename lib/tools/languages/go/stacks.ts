@@ -47,6 +47,7 @@ const PLACE = /^\s+(\S.*?):(\d+)( \+0x\w+)?( fp=.*)?$/;
 const DEADLOCK = "fatal error: all goroutines are asleep - deadlock!";
 /** Captures the id and the state in a heading such as "goroutine 7 [chan send, 2 minutes]:". */
 const GOROUTINE = /^goroutine (\d+) .*?\[([^,\]]+).*\]:$/;
+const MAIN_GOROUTINE = "1";
 /** Matches the registers, which follow the last goroutine. */
 const END_OF_DUMP = /^(rip|pc) +0x/;
 const LOCK = /^sync\.(RW)?Mutex\.R?Lock$/;
@@ -84,7 +85,7 @@ export const stacks: StackFormat = {
   framesOf,
   waitOf,
   isParked: (lines) => WAITS.test(readHeading(lines).state),
-  running,
+  running: selectRunning,
   isPartial: (dump) =>
     !dump.some((line) =>
       line === DEADLOCK || line === END_OF_STACKS || END_OF_DUMP.test(line)
@@ -171,7 +172,7 @@ function nameLibraryCall({ symbol }: GoFrame): string {
  * before it prints them, so "runnable" ones count too, unless one of the user's
  * goroutines is still "running".
  */
-function running(goroutines: readonly string[][]): string[][] {
+function selectRunning(goroutines: readonly string[][]): string[][] {
   const onCore = goroutines.filter((lines) =>
     readHeading(lines).state.startsWith("running") &&
     !lines.some((line) => line.startsWith("created by runtime."))
@@ -186,7 +187,8 @@ function canRun(lines: readonly string[]): boolean {
   const calls = (name: RegExp) =>
     frames.some(({ symbol }) => name.test(symbol));
   // A goroutine that has never run stands at the entry of its function, without an offset.
-  const isNew = state === "runnable" && !lines[2]?.includes(" +0x") &&
+  const [_heading, _call, innermostPlace = ""] = lines;
+  const isNew = state === "runnable" && !innermostPlace.includes(" +0x") &&
     frames.slice(1).every(({ name }) => name === "goexit");
   return !isNew && !IDLE.test(state) && (calls(ALLOCATES) || !calls(IDLE_CALL));
 }
@@ -211,7 +213,7 @@ function waitOf(
   );
   // In a deadlock, the main goroutine doesn't wait for input.
   const isBlocked = isLock || BLOCKED.test(state) || mustEnd ||
-    (isDeadlocked && id === "1");
+    (isDeadlocked && id === MAIN_GOROUTINE);
   // The state describes an operation on a channel better than the runtime's function does.
   const call = name === undefined || name.startsWith("runtime.") ? state : name;
   return isBlocked ? { frame, call, isLock } : undefined;

@@ -36,6 +36,7 @@ const DATA = /^\.(data|rodata|go\.func)/;
 const KNOWN_VALUE = /^runtime\.forcegchelper$/;
 /** The opcodes of `call` and `lea`, and the offsets of their relative addresses. */
 const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
+const WORD_BYTES = 8;
 
 /**
  * Whether a program certainly works with a non-blocking stdin. In case of doubt
@@ -55,8 +56,8 @@ export function canPollInput(elf: Elf): boolean {
     startsOf(functions, name)
   );
   const data = elf.sections.filter(({ name }) => DATA.test(name));
-  const sentinelValues = pointersTo(startsOf(functions, KNOWN_VALUE), data);
-  if (sentinelValues.length === 0) return false;
+  const knownValues = pointersTo(startsOf(functions, KNOWN_VALUE), data);
+  if (knownValues.length === 0) return false;
   const functionValues = pointersTo(riskyFunctions, data);
   const isInVariable = pointersTo(functionValues, data).length > 0;
   const targets = new Set([...riskyFunctions, ...functionValues]);
@@ -98,9 +99,10 @@ function pointersTo(
   const wanted = new Set(targets);
   const pointers: number[] = [];
   for (const { bytes, start } of sections) {
-    for (let at = 0; at + 8 <= bytes.length; at += 8) {
+    for (let at = 0; at + WORD_BYTES <= bytes.length; at += WORD_BYTES) {
       if (!wanted.has(bytes.readUint32LE(at))) continue;
-      if (bytes.readUint32LE(at + 4) === 0) pointers.push(start + at);
+      const upperHalf = bytes.readUint32LE(at + WORD_BYTES / 2);
+      if (upperHalf === 0) pointers.push(start + at);
     }
   }
   return pointers;

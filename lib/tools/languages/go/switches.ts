@@ -13,13 +13,16 @@ import { runTool } from "../shared/toolchain.ts";
 import { withOverlay } from "./overlay.ts";
 import { MAELSTROM } from "./stacks.ts";
 
+/** The variables that build for this system, and those that build the program. */
+type Platforms = Record<"host" | "target", Record<string, string>>;
+
 /**
- * The code that each mode adds: "hold" may delay a goroutine, and "held"
- * records locks.
+ * The Go file that each mode adds code from: "switch" may delay a goroutine,
+ * and "record" records the locks that stay held.
  */
-const CODE = {
-  hold: EMBEDDED["go/hold/hold.go"],
-  held: EMBEDDED["go/held/held.go"],
+const TEMPLATES = {
+  switch: EMBEDDED["go/hold/hold.go"],
+  record: EMBEDDED["go/held/held.go"],
 };
 const REWRITER = [
   EMBEDDED["go/rewriter/main.go"],
@@ -31,27 +34,38 @@ const REWRITER = [
  * else preempts them. The chance comes before the whole statement, so a race
  * within `n.Store(n.Load() + 1)` is missed. Downloaded modules get no switches.
  */
-export const filesWithSwitches = rewrite.bind(null, "hold");
+export function filesWithSwitches(
+  source: Source,
+  inputs: readonly string[],
+  env: Platforms,
+): Promise<Map<string, string>> {
+  return rewrite("switch", source, inputs, env);
+}
 /** Records the locks that calls leave held. */
-export const filesWithHeldLocks = rewrite.bind(null, "held");
+export function filesWithHeldLocks(
+  source: Source,
+  inputs: readonly string[],
+  env: Platforms,
+): Promise<Map<string, string>> {
+  return rewrite("record", source, inputs, env);
+}
 
 /**
  * Returns the new texts of the files that have locks, by their paths.
  *
  * @param inputs The arguments of `go build` that name the program.
- * @param env The variables for this system, and those for the system that the
- * program is built for.
  * @throws {BuildFailure}
  */
 async function rewrite(
-  mode: keyof typeof CODE,
+  mode: keyof typeof TEMPLATES,
   source: Source,
   inputs: readonly string[],
-  env: Record<"host" | "target", Record<string, string>>,
+  env: Platforms,
 ): Promise<Map<string, string>> {
   const tool = await buildRewriter(source, env.host);
-  // The code that is added to a package starts after the header of its file.
-  const code = CODE[mode].slice(CODE[mode].indexOf("\n//line "));
+  // The code joins the user's package, so it omits the template's own package clause.
+  const template = TEMPLATES[mode];
+  const code = template.slice(template.indexOf("\n//line "));
   const json = await runTool(source, [tool, mode, ...inputs], {
     ...env.target,
     GYRE_CODE: code,

@@ -32,8 +32,8 @@ const MAX_RECORDS = 10_000;
  * of waiters. An `RWMutex` starts with such a mutex, for its writers.
  */
 const WAITER_SHIFT = 3;
-/** The offset of `readerCount` in an `RWMutex`, and the amount that a writer subtracts from it. */
-const READERS = { offset: 16, writer: 2 ** 30 };
+/** The offset and the size of `readerCount` in an `RWMutex`, and the amount that a writer subtracts from it. */
+const READERS = { offset: 16, size: 4, writer: 2 ** 30 };
 
 /** Returns the places that left a mutex held for which a goroutine waits. */
 export function readUnreleased(memory: Memory): Place[] {
@@ -57,7 +57,10 @@ export function readUnreleased(memory: Memory): Place[] {
 
 /** Whether a goroutine waits for the mutex of a record. */
 function hasWaiters(memory: Memory, record: Buffer): boolean {
-  const mutex = memory.read(longAt(record, RECORD.mutex), READERS.offset + 4);
+  const mutex = memory.read(
+    longAt(record, RECORD.mutex),
+    READERS.offset + READERS.size,
+  );
   const waiters = mutex.readInt32LE(0) >> WAITER_SHIFT;
   if (waiters > 0) return true;
   if (!record[RECORD.isRW]) return false;

@@ -36,8 +36,9 @@ export function staleBuildOf(
   const { scripts, manager, folder, hasPackageJson } = projectOf(script);
   const run = hasPackageJson ? `${manager} run` : "deno task";
   const build = script.endsWith("js") ? script : stale;
+  const command = scripts["build"] ? `${run} build` : undefined;
   return {
-    ...staleBuild(build, scripts["build"] && `${run} build`, folder),
+    ...staleBuild(build, command, folder),
     source: findTypeScript(script),
   };
 }
@@ -65,7 +66,8 @@ function listOwnModules(script: string, runner: readonly string[]): string[] {
   for (const file of files) {
     const text = textOf(file).replace(TYPE_IMPORT, "");
     for (const [, name] of text.matchAll(IMPORT)) {
-      const imported = name && resolveImport(name, file, runner);
+      if (name === undefined) continue;
+      const imported = resolveImport(name, file, runner);
       if (imported) files.add(imported);
     }
   }
@@ -98,10 +100,13 @@ function resolveImport(
 /** Returns the TypeScript file that corresponds to a file of JavaScript, if there is one. */
 function findTypeScript(file: string): string | undefined {
   if (!file.endsWith("js")) return undefined;
+  // The source of "a.mjs" is "a.mts" or "a.ts".
+  const sourceNames = (path: string) => [
+    path.replace(/js$/, "ts"),
+    path.replace(/[cm]js$/, "ts"),
+  ];
   return inSourceFolders(file)
-    .flatMap((
-      path,
-    ) => [path.replace(/js$/, "ts"), path.replace(/[cm]js$/, "ts")])
+    .flatMap(sourceNames)
     .find((path) => path.endsWith("ts") && isFile(path));
 }
 

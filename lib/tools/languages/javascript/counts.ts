@@ -32,11 +32,11 @@ export interface CountedScript {
   }[];
 }
 
-/** A word of the user's code. */
+/** A word of the user's code, with the coverage of its first character. */
 interface Word {
   file: string;
   line: number;
-  state: number | undefined;
+  coverage: number | undefined;
 }
 
 /**
@@ -50,9 +50,11 @@ export function countsOf(scripts: readonly CountedScript[]): LineCounts[] {
 
 function countLines(file: string, words: readonly Word[]): LineCounts {
   const source = textOf(file).split("\n");
-  const linesIn = (state: number) =>
+  const linesIn = (coverage: number) =>
     new Set(
-      words.filter((word) => word.state === state).map(({ line }) => line),
+      words.filter((word) => word.coverage === coverage).map(({ line }) =>
+        line
+      ),
     );
   const ran = linesIn(RAN);
   const unknown = linesIn(UNKNOWN);
@@ -64,12 +66,14 @@ function countLines(file: string, words: readonly Word[]): LineCounts {
 
 function listWords(script: CountedScript): Word[] {
   const { code, origins } = script;
-  const states = characterStates(script);
+  const coverages = coverageByCharacter(script);
   return [...code.matchAll(LINE)].flatMap(({ index: lineStart }, row) =>
-    (origins[row] ?? []).flatMap(([column, file, line]) => {
+    (origins[row] ?? []).flatMap((origin) => {
+      if (origin.length === 1) return []; // the code is generated
+      const [column, file, line] = origin;
       const at = lineStart + column;
-      if (!file || line === undefined || !/\w/.test(code.charAt(at))) return [];
-      return { file, line, state: states[at] };
+      if (!/\w/.test(code.charAt(at))) return [];
+      return { file, line, coverage: coverages[at] };
     })
   );
 }
@@ -78,11 +82,13 @@ function listWords(script: CountedScript): Word[] {
  * Returns the coverage of each character. Inner ranges come later, so they
  * overwrite outer ranges.
  */
-function characterStates({ code, functions = [] }: CountedScript): Uint8Array {
-  const states = new Uint8Array(code.length).fill(UNKNOWN);
+function coverageByCharacter(
+  { code, functions = [] }: CountedScript,
+): Uint8Array {
+  const coverages = new Uint8Array(code.length).fill(UNKNOWN);
   for (const { ranges } of functions) {
     for (const { startOffset, endOffset, count } of ranges) {
-      states.fill(count > 0 ? RAN : MISSED, startOffset, endOffset);
+      coverages.fill(count > 0 ? RAN : MISSED, startOffset, endOffset);
     }
     const [whole] = ranges;
     if (whole?.count !== 0) continue;
@@ -91,7 +97,7 @@ function characterStates({ code, functions = [] }: CountedScript): Uint8Array {
     const signatureLength = code.slice(startOffset, endOffset).search(
       BODY_START,
     );
-    states.fill(UNKNOWN, startOffset, startOffset + signatureLength);
+    coverages.fill(UNKNOWN, startOffset, startOffset + signatureLength);
   }
-  return states;
+  return coverages;
 }

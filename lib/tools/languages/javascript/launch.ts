@@ -61,6 +61,7 @@ export function launch(file: ScriptFile): Launch | undefined {
   if (!followsFirstLine(script)) {
     return withStartOptions(script, launchAsProject(script));
   }
+  // This also checks the imports, so it runs even if the system starts the script.
   const launched = launchByFirstLine(script);
   return isStartable ? undefined : launched;
 }
@@ -263,7 +264,9 @@ function prefersDeno(
   const preloads = flags.some(([name, value = ""]) =>
     PRELOAD.test(name) && !RUNNER_NAME.test(value)
   );
-  return !preloads && !RUNNERS["tsx"]?.(project, []);
+  if (preloads) return false;
+  const hasOwnTsx = RUNNERS["tsx"]?.(project, []) !== undefined;
+  return !hasOwnTsx;
 }
 
 /** Starts JavaScript with Node.js, and TypeScript with tsx or else with ts-node. */
@@ -291,9 +294,9 @@ function chooseRunner(script: Script): string {
   if (project.packages.includes("tsx")) return "tsx";
   // A project that compiles with tsc may have ts-node only for its tests.
   const compiles = /\btsc\b/.test(Object.values(project.scripts).join());
-  return project.packages.includes("ts-node") && !compiles && !project.isModule
-    ? "ts-node"
-    : "";
+  const usesTsNode = project.packages.includes("ts-node") && !compiles &&
+    !project.isModule;
+  return usesTsNode ? "ts-node" : "";
 }
 
 function launchWithDeno(script: Script, flags: readonly Flag[]): Launch {
@@ -316,17 +319,13 @@ function launchWithRunner(
   given: readonly Flag[],
 ): Launch | undefined {
   const { project, locate, isTypeScript } = script;
-  const flags = given.map((flag) => resolvePreload(script, flag)).filter((
-    flag,
-  ) => flag !== undefined);
-  if (flags.length < given.length) return undefined;
+  const flags = given.map((flag) => resolvePreload(script, flag));
+  if (!flags.every((flag) => flag !== undefined)) return undefined;
   const hasLoader = given.some(([name, value = ""]) =>
     PRELOAD.test(name) && LOADER.test(name + value)
   );
-  if (
-    runner === "node" && isTypeScript && !hasLoader &&
-    !stripsTypes(script, flags)
-  ) return undefined;
+  const mustStripTypes = runner === "node" && isTypeScript && !hasLoader;
+  if (mustStripTypes && !stripsTypes(script, flags)) return undefined;
 
   const words = flags.flatMap(wordsOfFlag);
   const nodeArgs = runner === "node"
@@ -369,7 +368,10 @@ function resolvePreload(
   ], { cwd: project.folder });
   if (status === 0) return [name, stdout.trim()];
   if (RUNNER_NAME.test(value)) return undefined;
-  if (!project.packages.some((name) => value.startsWith(name))) return flag;
+  const isDependency = project.packages.some((dependency) =>
+    value.startsWith(dependency)
+  );
+  if (!isDependency) return flag;
   throw new UnreadyProgram(
     path,
     `the package ${value}`,

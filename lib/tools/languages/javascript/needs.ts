@@ -65,8 +65,9 @@ function readModules(
     const text = textOf(file).replace(COMMENT, "");
     texts.push(text);
     for (const [, name = ""] of text.matchAll(IMPORT)) {
-      const own = name.startsWith(".") &&
-        moduleAt(resolve(dirname(file), name));
+      const own = name.startsWith(".")
+        ? moduleAt(resolve(dirname(file), name))
+        : undefined;
       if (own) files.add(own);
       else specifiers.push(name);
     }

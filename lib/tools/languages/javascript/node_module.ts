@@ -38,7 +38,8 @@ export function stdioOf(project: Project): string | undefined {
   const manifests = DENO_MANIFESTS.map((name) => join(project.folder, name));
   if (manifests.some(providesGyre)) return STDIO;
   const path = installed(project, `${GYRE_PACKAGE}/dist/npm/stdio.js`);
-  return path && pathToFileURL(realpathSync(path)).href;
+  if (path === undefined) return undefined;
+  return pathToFileURL(realpathSync(path)).href;
 }
 
 /** Whether a `deno.json` names Gyre's package, or links to a checkout. */
@@ -72,6 +73,7 @@ globalThis.Deno ? addEventListener("load", serve) : await serve();`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(code)}`;
   return {
     ...launched,
+    // The last argument is the script, and the runtime's flags must precede it.
     args: launched.args.toSpliced(-1, 0, preload),
     firstLine: undefined,
   };

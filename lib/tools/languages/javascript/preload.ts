@@ -35,6 +35,7 @@ export function wrapCommand(
   { bin, args, source }: ProbedProgram,
   preload: Preload,
 ): NodeCommand | undefined {
+  // A program that Gyre has built is called "node", but is not Node.js.
   if (source) return undefined;
   if (/\\deno\.(exe|cmd)$/i.test(bin)) {
     return { bin, args: withPermissions(args, preload.access) };
@@ -47,16 +48,17 @@ export function wrapCommand(
 /** Writes the wrappers for the PATH. Returns a function that adds the variables which load the script. */
 export function installLoader(preload: Preload): (env: Variables) => Variables {
   const paths = (process.env["PATH"] ?? "").split(delimiter);
-  const wrappers = ["deno", "node"].flatMap((name) => {
+  const wrapperFolders = ["deno", "node"].flatMap((name) => {
     const path = paths.map((folder) => join(folder, name)).find(isFile);
-    const wrapper = path && writeWrapper(path, preload, name);
+    if (path === undefined) return [];
+    const wrapper = writeWrapper(path, preload, name);
     return wrapper ? dirname(wrapper) : [];
   });
   return (env) => {
     const NODE_OPTIONS = `${optionFor(preload)} ${env["NODE_OPTIONS"] ?? ""}`
       .trim();
-    if (wrappers.length === 0) return { ...env, NODE_OPTIONS };
-    const PATH = [...wrappers, env["PATH"]].join(delimiter);
+    if (wrapperFolders.length === 0) return { ...env, NODE_OPTIONS };
+    const PATH = [...wrapperFolders, env["PATH"]].join(delimiter);
     return { ...env, PATH, NODE_OPTIONS };
   };
 }

@@ -102,9 +102,7 @@ export function projectOf(script: string): Project {
     manifestAt(join(ancestor, "package.json"))
   );
   const workspaces = outer.filter((manifest) => manifest["workspaces"]);
-  const packages = [own, ...workspaces].flatMap((
-    { dependencies, devDependencies },
-  ) => Object.keys({ ...Object(dependencies), ...Object(devDependencies) }));
+  const packages = [own, ...workspaces].flatMap(listDependencies);
   const scripts = scriptsIn(folder);
   const namesBun = stringsIn([packages, scripts]).some((text) =>
     /\bbun\b/.test(text)
@@ -118,6 +116,11 @@ export function projectOf(script: string): Project {
     isModule: own["type"] === "module",
     scripts,
   };
+}
+
+function listDependencies(manifest: Record<string, unknown>): string[] {
+  const { dependencies, devDependencies } = manifest;
+  return Object.keys({ ...Object(dependencies), ...Object(devDependencies) });
 }
 
 /**
@@ -135,13 +138,15 @@ function findManager(folder: string): string | undefined {
 
 /** Returns the commands of a project by their names. Deno's tasks win over the scripts of `package.json`. */
 function scriptsIn(folder: string): Record<string, string> {
-  return Object.fromEntries(
-    MANIFESTS.toReversed().flatMap((name) => {
-      const { tasks, scripts } = manifestAt(join(folder, name));
-      return Object.entries(Object(tasks ?? scripts))
-        .map(([name, task]) => [name, String(Object(task).command ?? task)]);
-    }),
-  );
+  const commands: Record<string, string> = {};
+  for (const manifest of MANIFESTS.toReversed()) {
+    const { tasks, scripts } = manifestAt(join(folder, manifest));
+    for (const [name, task] of Object.entries(Object(tasks ?? scripts))) {
+      // A task of Deno may be an object with a command.
+      commands[name] = String(Object(task).command ?? task);
+    }
+  }
+  return commands;
 }
 
 /** Returns the path of a file in the `node_modules` of a project, or of its workspace. */
@@ -149,11 +154,9 @@ export function installed(
   { folder }: Project,
   path: string,
 ): string | undefined {
-  return ancestorsOf(folder).map((ancestor) =>
-    join(ancestor, "node_modules", path)
-  ).find(
-    isFile,
-  );
+  return ancestorsOf(folder)
+    .map((ancestor) => join(ancestor, "node_modules", path))
+    .find(isFile);
 }
 
 /**

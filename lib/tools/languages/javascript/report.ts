@@ -59,8 +59,11 @@ export function translate(raw: RawReport): Report {
   const stacks = translateStacks(raw, scripts, files);
   const stackAt = (index: number) => stacks[index] ?? [];
   const linesUpTo = createSourceReader();
-  const isAtAwait = ([innermost]: Stack) =>
-    innermost && AWAIT.test(linesUpTo(innermost)[0] ?? "");
+  const isAtAwait = ([innermost]: Stack) => {
+    if (innermost === undefined) return false;
+    const [text = ""] = linesUpTo(innermost);
+    return AWAIT.test(text);
+  };
   const waitsAmong = (indices: number[] = []) =>
     indices.map(stackAt).filter(isAtAwait);
   const isComplete = raw.isFinal &&
@@ -98,8 +101,8 @@ function translateStacks(
   });
 }
 
-function isAsync([, , , isAsync]: Call): boolean {
-  return isAsync;
+function isAsync([, , , onlyAwaits]: Call): boolean {
+  return onlyAwaits;
 }
 
 /** Maps a position in the running code to the user's line. */
@@ -111,8 +114,9 @@ function mapToSource(
   if (script === undefined) return undefined;
   // If a file was loaded with different code, a position may belong to either version.
   if (others.some(({ code }) => code !== script.code)) return undefined;
-  const [, file, line] =
-    script.origins[row - 1]?.findLast(([from]) => from < column) ?? [];
+  // The rows and columns of a call count from 1, and those of origins from 0.
+  const origins = script.origins[row - 1] ?? [];
+  const [, file, line] = origins.findLast(([from]) => from < column) ?? [];
   return file ? { file, line } : undefined;
 }
 
@@ -145,7 +149,8 @@ function isIdle(lines: readonly string[]): boolean {
     const indentation = text.search(/\S/);
     if (indentation < 0 || indentation >= depth) continue;
     if (OPEN_LOOP.test(text)) return true;
-    if (depth < Infinity && FUNCTION_START.test(text.trim())) break;
+    const isFirst = depth === Infinity;
+    if (!isFirst && FUNCTION_START.test(text.trim())) break;
     depth = indentation;
   }
   return false;

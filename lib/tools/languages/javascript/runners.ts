@@ -14,20 +14,22 @@ const TSCONFIG_FLAG = /^(--tsconfig|--project|-P)$/;
 /**
  * Returns the arguments of Node.js before the script, if the runner is installed.
  *
- * @param global The runner's command in the PATH.
+ * @param globalCommand The runner's command in the PATH.
  */
 type Runner = (
   project: Project,
   flags: readonly Flag[],
-  global?: string,
+  globalCommand?: string,
 ) => string[] | undefined;
 
 /** The supported runners, by the names of their packages. */
 export const RUNNERS: Readonly<Record<string, Runner>> = {
   // The command tsx opens a socket, which virtual time refuses, so only its loader is used.
-  "tsx"(project, flags, global) {
-    const loader = installed(project, "tsx/dist/loader.mjs") ??
-      (global && join(realpathSync(global), "../loader.mjs"));
+  "tsx"(project, flags, globalCommand) {
+    let loader = installed(project, "tsx/dist/loader.mjs");
+    if (globalCommand) {
+      loader ??= join(realpathSync(globalCommand), "../loader.mjs");
+    }
     if (!loader || !isFile(loader)) return undefined;
     const keptFlags = flags.filter(([name]) =>
       !/^--(tsconfig|no-cache)$/.test(name)
@@ -64,10 +66,10 @@ export function settingsOf(
   { folder }: Project,
   flags: readonly Flag[],
 ): Record<string, string> {
-  const config = flags.find(([name]) => TSCONFIG_FLAG.test(name))?.[1] ??
-    ancestorsOf(folder).map((ancestor) => join(ancestor, "tsconfig.json")).find(
-      isFile,
-    );
+  const [, chosen] = flags.find(([name]) => TSCONFIG_FLAG.test(name)) ?? [];
+  const candidates = ancestorsOf(folder)
+    .map((ancestor) => join(ancestor, "tsconfig.json"));
+  const config = chosen ?? candidates.find(isFile);
   const settings = {
     TS_NODE_TRANSPILE_ONLY: "true",
     DOTENV_CONFIG_PATH: join(folder, ".env"),

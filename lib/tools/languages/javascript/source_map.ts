@@ -17,13 +17,14 @@ const VLQ_NUMBER = /.*?[A-Za-f]/g;
  * as current. Copying a project gives its files slightly different times.
  */
 const COPY_MS = 1000;
+const BYTE_ORDER_MARK = /^\uFEFF/;
+/** The comment that Node.js appends to a script whose types it has removed. */
+const SOURCE_URL = /\/\/# sourceURL=.*\s*$/;
 
 /** A column of the running code, from 0, and its line in the source, from 1. Generated code has no file. */
-export type Origin = readonly [
-  column: number,
-  file?: string | undefined,
-  line?: number,
-];
+export type Origin =
+  | readonly [column: number]
+  | readonly [column: number, file: string, line: number];
 
 /** The fields of a source map that matter here. */
 interface SourceMap {
@@ -46,8 +47,8 @@ export interface Script {
 /** Returns the origins of each line of the running code. Libraries and outdated files have none. */
 export function mapOrigins(script: Script): Origin[][] {
   try {
-    const lines = script.origins ??
-      (script.mapUrl ? decodeSourceMap(script) : mapWithoutSourceMap(script));
+    const findOrigins = script.mapUrl ? decodeSourceMap : mapWithoutSourceMap;
+    const lines = script.origins ?? findOrigins(script);
     const latestMs = statSync(script.file).mtimeMs + COPY_MS;
     const isCurrent = (file: string) =>
       isOwn(file) && statSync(file).mtimeMs <= latestMs;
@@ -74,14 +75,16 @@ function isOwn(file: string): boolean {
  */
 function mapWithoutSourceMap({ file, code }: Script): Origin[][] {
   const source = textOf(file).split("\n");
-  const lines = code.replace(/^\uFEFF|\/\/# sourceURL=.*\s*$/g, "").split("\n")
+  const ownCode = code.replace(BYTE_ORDER_MARK, "").replace(SOURCE_URL, "");
+  const wordsByLine = ownCode.split("\n")
     .map((text) => [...text.matchAll(/\w+/g)]);
-  const isSame = lines.every((words, i) =>
+  const isSame = wordsByLine.every((words, i) =>
     words.every((word) => source[i]?.startsWith(word[0], word.index))
   );
-  return isSame
-    ? lines.map((words, i) => words.map(({ index }) => [index, file, i + 1]))
-    : [];
+  if (!isSame) return [];
+  return wordsByLine.map((words, i) =>
+    words.map(({ index }) => [index, file, i + 1])
+  );
 }
 
 /** Returns the user's files that the source map of a file names. */
@@ -129,7 +132,8 @@ function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {
       if (sourceStep === undefined || lineStep === undefined) return [column];
       source += sourceStep;
       line += lineStep;
-      return [column, files[source], line];
+      const sourceFile = files[source];
+      return sourceFile === undefined ? [column] : [column, sourceFile, line];
     });
   });
 }

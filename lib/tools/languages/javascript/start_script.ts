@@ -49,7 +49,8 @@ export function parseCommand(
   if (NEEDS_SHELL.test(lastStep)) return undefined;
   const words = splitWords(lastStep);
   const { NODE_OPTIONS = "", ...env } = takeVariables(words, folder);
-  const [, runner] = RUNNER.exec(posix.basename(words.shift() ?? "")) ?? [];
+  const program = words.shift() ?? "";
+  const [, runner] = RUNNER.exec(posix.basename(program)) ?? [];
   if (runner === undefined) return undefined;
   if (runner === "node" || runner === "tsx") {
     words.unshift(...splitWords(NODE_OPTIONS));
@@ -88,9 +89,11 @@ function takeFlags(words: string[], runner: string, folder: string): Flag[] {
     const [name, value] = takesValue
       ? [word, words.shift()]
       : splitAtEquals(word);
-    if (!DROPPED.test(name)) {
-      flags.push([name, value && resolveIfFile(value, folder)]);
-    }
+    if (DROPPED.test(name)) continue;
+    const resolved = value === undefined
+      ? undefined
+      : resolveIfFile(value, folder);
+    flags.push([name, resolved]);
   }
   return flags;
 }
@@ -119,6 +122,7 @@ function resolveIfFile(word: string, folder: string): string {
 /** Returns the arguments that pass a flag to a runner. */
 export function wordsOfFlag([name, value]: Flag): string[] {
   if (value === undefined) return [name];
+  // Deno takes the value of `--env-file` only after a "=".
   return TAKES_VALUE.test(name) && name !== "--env-file"
     ? [name, value]
     : [`${name}=${value}`];

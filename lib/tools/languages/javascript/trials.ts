@@ -74,7 +74,8 @@ export function checkPackages(script: Script, launched?: Launch): void {
  */
 export function cacheImports(script: Script, launched: Launch): void {
   const { path } = script;
-  const flags = flagsForCache(launched.args.slice(0, -1));
+  const argsBeforeScript = launched.args.slice(0, -1);
+  const flags = flagsForCache(argsBeforeScript);
   const { status, stderr } = run(launched.bin, ["cache", ...flags, path], {
     cwd: dirname(path),
   });
@@ -113,6 +114,7 @@ function trialFailsWith(
       timeout: LOAD_MS,
       killSignal: "SIGKILL",
     });
+    // A script that is killed at the timeout has no status, and has loaded.
     return status ? stderr : "";
   });
   return error.includes(text);

@@ -17,30 +17,12 @@ const STORED = 0;
 const CONSTANTS = { count: 8, first: 10 };
 /** The tags of some kinds of constants. */
 const TAG = { text: 1, long: 5, double: 6, class: 7 };
-/** The size of each kind of constant in a class file, by its tag. */
-const CONSTANT_SIZES = [
-  0,
-  3,
-  0,
-  5,
-  5,
-  9,
-  9,
-  3,
-  3,
-  5,
-  5,
-  5,
-  5,
-  0,
-  0,
-  4,
-  3,
-  5,
-  5,
-  3,
-  3,
-];
+/**
+ * The size in bytes of each kind of constant in a class file, by its tag. An
+ * unused tag has 0. See section 4.4 of the JVM's specification.
+ */
+// deno-fmt-ignore
+const CONSTANT_SIZES = [0, 3, 0, 5, 5, 9, 9, 3, 3, 5, 5, 5, 5, 0, 0, 4, 3, 5, 5, 3, 3];
 /** Arrays, and the classes of the JDK. */
 const BUILT_IN = /^(\[|(javax?|jdk|sun|com\/sun|org\/(w3c|xml))\/)/;
 
@@ -61,12 +43,10 @@ type ZipFiles = ReadonlyMap<string, () => Buffer>;
 export function readJar(path: string): Jar | undefined {
   try {
     const files = readZip(readFileSync(path));
+    const readManifest = files.get("META-INF/MANIFEST.MF");
+    if (readManifest === undefined) return undefined;
     // A long line continues in the next one, after a space.
-    const manifest = files.get("META-INF/MANIFEST.MF")?.().toString().replace(
-      /\r?\n /g,
-      "",
-    );
-    if (manifest === undefined) return undefined;
+    const manifest = readManifest().toString().replace(/\r?\n /g, "");
     const [, mainClass] = /^Main-Class: (\S+)/im.exec(manifest) ?? [];
     if (mainClass === undefined) return undefined;
     const hasAllClasses = neededClasses(mainClass, files)
@@ -106,11 +86,11 @@ function readZip(bytes: Buffer): ZipFiles {
   const files = new Map<string, () => Buffer>();
   // The directory is at the end, so its entries replace those of nested archives.
   for (const { index } of bytes.toString("latin1").matchAll(DIRECTORY_ENTRY)) {
-    const length = bytes.readUint16LE(index + ENTRY.nameLength);
-    const name = index + ENTRY.name;
-    files.set(bytes.toString("utf8", name, name + length), () => {
+    const nameLength = bytes.readUint16LE(index + ENTRY.nameLength);
+    const nameAt = index + ENTRY.name;
+    files.set(bytes.toString("utf8", nameAt, nameAt + nameLength), () => {
       const header = bytes.readUint32LE(index + ENTRY.header);
-      const start = header + HEADER.name + length +
+      const start = header + HEADER.name + nameLength +
         bytes.readUint16LE(header + HEADER.extraLength);
       const size = bytes.readUint32LE(index + ENTRY.size);
       const data = bytes.subarray(start, start + size);
@@ -128,6 +108,7 @@ function classesIn(bytes: Buffer): string[] {
   let at = CONSTANTS.first;
   for (let index = 1; index < bytes.readUint16BE(CONSTANTS.count); index++) {
     const tag = bytes.readUint8(at);
+    // This is the length of a text, or the index of a class's name.
     const value = bytes.readUint16BE(at + 1);
     const size = CONSTANT_SIZES[tag];
     if (size === undefined) throw new RangeError(`unknown constant ${tag}`);

@@ -30,6 +30,8 @@ const FILLER = /Filler|^\[I$/;
 const UNNAMED = /^(.+?)(\$\$Lambda.*|(?:\$\d+)+)$/;
 /** The separator before an inner class. That of a local class includes a number. */
 const INNER = /(?<=\w)\$\d*(?=[a-z_])/gi;
+/** These surround the class of an array's elements, as in "Ljava.lang.String;". */
+const CLASS_DELIMITERS = /^L|;$/g;
 /** The types of an array's elements, by their letter in the name of its class. */
 const PRIMITIVES: Readonly<Record<string, string>> = {
   B: "byte",
@@ -45,7 +47,9 @@ const PRIMITIVES: Readonly<Record<string, string>> = {
 /** The probe for Java. */
 export const probe: Probe = {
   install(folder, { bin, source }) {
-    const agent = isWindows && !source && buildAgent(folder, bin);
+    // A program that Gyre has built from source is not in Java.
+    const needsAgent = isWindows && !source;
+    const agent = needsAgent ? buildAgent(folder, bin) : undefined;
     const options = agent ? `${HISTOGRAM} "-javaagent:${agent}"` : HISTOGRAM;
     return (env) => ({
       ...env,
@@ -85,7 +89,7 @@ function toSourceName(name: string): string {
   if (name.startsWith("[")) {
     const element = name.slice(1);
     const type = PRIMITIVES[element] ??
-      toSourceName(element.replace(/^L|;$/g, ""));
+      toSourceName(element.replace(CLASS_DELIMITERS, ""));
     return `${type}[]`;
   }
   const [, outer, suffix] = UNNAMED.exec(name) ?? [];

@@ -21,7 +21,7 @@ import {
 import { type Jar, readJar } from "./jar.ts";
 
 const MANIFESTS = ["pom.xml", "build.gradle", "build.gradle.kts"];
-const SETTINGS = ["settings.gradle", "settings.gradle.kts"];
+const GRADLE_SETTINGS = ["settings.gradle", "settings.gradle.kts"];
 const SOURCE = /\.(java|kt|scala|groovy)$/;
 const MAIN = /\b(void|fun|def)\s+main\s*\(/;
 /** The parts of a file's name that differ between builds of one program, as in "echo-1.0-all.jar". */
@@ -83,9 +83,8 @@ function commandOf(folder: string): NodeCommand & { file: string } {
   const [build] = findBuilds(folder);
   const settings = readBuildSettings(folder);
   // A jar without its dependencies will do, unless Gradle can make a start script.
-  if (
-    !build || (!build.isComplete && settings.command.endsWith("installDist"))
-  ) {
+  const canMakeScript = settings.command.endsWith("installDist");
+  if (!build || (!build.isComplete && canMakeScript)) {
     throw explainMissingBuild(folder, settings);
   }
   const { file } = build;
@@ -183,9 +182,8 @@ function jarsIn(folder: string): string[] {
 }
 
 function sourcesIn(folder: string): string[] {
-  return pathsIn(join(folder, "src", "main"), { recursive: true }).filter((
-    path,
-  ) => SOURCE.test(path) && isFile(path));
+  const paths = pathsIn(join(folder, "src", "main"), { recursive: true });
+  return paths.filter((path) => SOURCE.test(path) && isFile(path));
 }
 
 function readBuildSettings(folder: string): BuildSettings {
@@ -193,7 +191,7 @@ function readBuildSettings(folder: string): BuildSettings {
   const isRoot = (ancestor: string) =>
     isMaven
       ? textOf(join(ancestor, "pom.xml")).includes("<modules>")
-      : hasAny(ancestor, SETTINGS);
+      : hasAny(ancestor, GRADLE_SETTINGS);
   const root = ancestorsOf(folder).find(isRoot) ?? folder;
   const text = [folder, root].map(readManifests).join();
   const command = isMaven

@@ -101,7 +101,8 @@ function bytecodeIn(root: string): Bytecode[] {
 function mayHideEdit({ file, sourceFolder }: Bytecode): boolean {
   const [module] = basename(file).split(".");
   const source = statSync(join(sourceFolder, `${module}.py`));
-  return source.ctimeMs > statSync(file).mtimeMs - COMPILE_MS &&
-    readFileSync(file).readUInt32LE(TIME_OFFSET) ===
-      Math.floor(source.mtimeMs / 1000);
+  const mayHaveChanged = source.ctimeMs > statSync(file).mtimeMs - COMPILE_MS;
+  if (!mayHaveChanged) return false;
+  const recordedSeconds = readFileSync(file).readUInt32LE(TIME_OFFSET);
+  return recordedSeconds === Math.floor(source.mtimeMs / 1000);
 }

@@ -30,6 +30,7 @@ export function importRootOf(
   python: string = process.platform === "win32" ? "python" : "python3",
 ): ImportRoot | undefined {
   const text = textOf(path);
+  // Such a script arranges its own imports.
   if (text.includes("sys.path")) return undefined;
   const scriptFolder = resolve(dirname(path));
   const ancestors = ancestorsOf(scriptFolder).slice(1);
@@ -55,14 +56,8 @@ export function importRootOf(
   );
   if (root === undefined) return undefined;
   // A file such as uuid.py must not hide the module that the script means.
-  const { status } = spawnSync(python, [
-    "-c",
-    FIND_MODULES,
-    ...importsOnlyIn(root),
-  ], {
-    cwd: tmpdir(),
-    env,
-  });
+  const args = ["-c", FIND_MODULES, ...importsOnlyIn(root)];
+  const { status } = spawnSync(python, args, { cwd: tmpdir(), env });
   return status === MODULE_MISSING
     ? { env: variablesFor(root, env) }
     : undefined;

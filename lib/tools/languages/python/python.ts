@@ -118,14 +118,14 @@ function blindSpots(search: Coverage): BlindSpot[] {
  */
 function findErrors(lines: readonly string[]): Crash[] {
   const log = lines.map((line) => line.replace(MARGIN, ""));
-  return findExceptions(
-    log,
-    (above) => placesOf(framesOf(above)),
+  const isException = (line: string, at: number) => {
+    const followsFrame = log[at - 1]?.startsWith(" ") ?? false;
     // Another thread may log between the last frame and the exception.
-    (line, at) =>
-      EXCEPTION.test(line) &&
-      (/^ /.test(log[at - 1] ?? "") || /^\S*(Error|Exception)\b/.test(line)),
-  ).filter(({ at, text }) =>
+    const hasUsualName = /^\S*(Error|Exception)\b/.test(line);
+    return EXCEPTION.test(line) && (followsFrame || hasUsualName);
+  };
+  const placesAbove = (above: string[]) => placesOf(framesOf(above));
+  return findExceptions(log, placesAbove, isException).filter(({ at, text }) =>
     !CHAINED.test(log[at + 1] ?? "") && !/^\w*ExceptionGroup:/.test(text)
   );
 }
@@ -163,6 +163,7 @@ function isRunning(lines: readonly string[]): boolean {
  * Reads the source line of a frame. Returns "" if there is no such file, as
  * with `python -c`.
  */
-function readSourceLine({ file = "", line = 0 }: Frame): string {
+function readSourceLine({ file, line }: Frame): string {
+  if (file === undefined || line === undefined) return "";
   return textOf(file).split("\n")[line - 1]?.trim() ?? "";
 }

@@ -57,6 +57,7 @@ async function build(order: BuildOrder): Promise<string> {
     return await compile(order, await probeAddition(source));
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
+    // An empty addition keeps the debug information and the probed build's cache.
     const command = await compile(order, { flags: [] });
     const reason = /^error.*?: (.*)/m.exec(error.output)?.[1] ?? error.output;
     return `${command} but without a probe (adding it failed: ${reason})`;

@@ -95,7 +95,9 @@ function namedBy({ folder, file }: Source, programs: Program[]): Program[] {
     return programs.filter((program) => program.file === join(folder, file));
   }
   const own = programs.filter(({ manifest }) => dirname(manifest) === folder);
-  const below = programs.filter(({ file }) => file.startsWith(folder + sep));
+  const below = programs.filter((program) =>
+    program.file.startsWith(folder + sep)
+  );
   const isBin = ({ kind }: Program) => kind === "bin";
   const preferred = [
     own.filter(({ isDefault }) => isDefault),

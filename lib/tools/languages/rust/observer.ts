@@ -64,22 +64,19 @@ async function translate(
   program: ProbedProgram,
 ): Promise<Report> {
   const entries = parseLog(readFileSync(`${path}.log`));
-  const frames = await lookUpFrames(program, entries);
+  const framesByAddress = await lookUpFrames(program, entries);
   const framesOf = ({ addresses }: Entry) =>
-    addresses.flatMap((address) => frames.get(address) ?? []);
+    addresses.flatMap((address) => framesByAddress.get(address) ?? []);
   const threads = threadsIn(entries, framesOf);
   const running = findRunningStack(threads);
   // A thread that computes may stand between two lines, which would hide its unfinished call.
   const profile = running
     ? undefined
     : entries.find(({ kind }) => kind === "profile");
-  const counts = profile &&
-    await countsOf(
-      program,
-      profile.data,
-      `${path}.profile`,
-      threads.flatMap(({ frames }) => frames),
-    );
+  const unfinished = threads.flatMap(({ frames }) => frames);
+  const counts = profile
+    ? await countsOf(program, profile.data, `${path}.profile`, unfinished)
+    : undefined;
   return {
     runtime: "Rust",
     builtMs: statSync(program.bin).mtimeMs,
@@ -100,9 +97,9 @@ async function lookUpFrames(
   entries: readonly Entry[],
 ): Promise<ReadonlyMap<number, Frame[]>> {
   const cache = getOrInsert(frameCaches, program, () => new Map());
-  const newAddresses = entries.flatMap(({ addresses }) => addresses).filter((
-    address,
-  ) => !cache.has(address));
+  const newAddresses = entries
+    .flatMap(({ addresses }) => addresses)
+    .filter((address) => !cache.has(address));
   if (newAddresses.length > 0) {
     for (const [address, frames] of await framesAt(program.bin, newAddresses)) {
       cache.set(address, frames);
@@ -159,13 +156,16 @@ export function writesIn(
   const stacks: Stack[] = [];
   const writes: [number, string][] = [];
   const indices = new Map<string, number>();
-  const parts: Buffer[] = [];
+  let parts: Buffer[] = [];
   for (const entry of outputIn(entries, framesOf)) {
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
-    const addStack = () => stacks.push(senderOf(framesOf(entry))) - 1;
-    const index = getOrInsert(indices, entry.addresses.join(), addStack);
-    writes.push([index, Buffer.concat(parts.splice(0)).toString()]);
+    const index = getOrInsert(indices, entry.addresses.join(), () => {
+      stacks.push(senderOf(framesOf(entry)));
+      return stacks.length - 1;
+    });
+    writes.push([index, Buffer.concat(parts).toString()]);
+    parts = [];
   }
   return { stacks, writes };
 }

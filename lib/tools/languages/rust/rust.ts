@@ -24,8 +24,10 @@ const LIBRARY_CRATE = /^(std|core|alloc|tokio|parking_lot(_core)?)(::|$)/;
  * Matches the library modules that contain none of the user's code. The user's
  * code may be inlined in any other module, such as Tokio's tasks.
  */
-const OWN_LOCKS =
+const PURE_LIBRARY_MODULE =
   /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)|^parking_lot(_core)?::|^tokio::(?!(.*::)?task)/;
+/** A word of a Make rule, in which a backslash escapes a space. */
+const MAKE_WORD = /(\\ |\S)+/g;
 const PANIC = /^thread '.*panicked at/;
 /** The end of a heading such as "thread 'main' panicked at src/main.rs:3:5:". */
 const PANIC_PLACE = /panicked at (.+\.rs):(\d+):\d+:$/;
@@ -70,7 +72,7 @@ export const rust: Runtime = {
  */
 function sourcesOf(path: string): string[] {
   const stem = path.replace(/\.(exe|wasm)$/, "");
-  const [_target, ...words] = textOf(`${stem}.d`).match(/(\\ |\S)+/g) ?? [];
+  const [_target, ...words] = textOf(`${stem}.d`).match(MAKE_WORD) ?? [];
   return [`${stem}.rs`, ...words.map((word) => word.replaceAll("\\ ", " "))];
 }
 
@@ -91,5 +93,6 @@ function findPanic(log: readonly string[]): Crash[] {
 /** Whether a function belongs to a library, and contains none of the user's code. */
 export function hasOwnLocks(symbol: string): boolean {
   const [path, trait] = pathsOf(symbol);
-  return OWN_LOCKS.test(path) && (!trait || LIBRARY_CRATE.test(trait));
+  return PURE_LIBRARY_MODULE.test(path) &&
+    (!trait || LIBRARY_CRATE.test(trait));
 }

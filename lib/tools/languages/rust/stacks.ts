@@ -48,13 +48,14 @@ interface OwnCall {
  * has overflowed, because it then writes earlier messages.
  */
 export function senderOf(frames: readonly Frame[]): Stack {
-  const overflow = frames.findLastIndex(({ name }) =>
+  // Stdout has a buffer of its own, so only an overflow further out is the user's.
+  const overflowAt = frames.findLastIndex(({ name }) =>
     /\bwrite(_all)?_cold\b/.test(name)
   );
-  const stdout = frames.findLastIndex(({ file }) =>
+  const stdoutAt = frames.findLastIndex(({ file }) =>
     file?.includes("/linewriter")
   );
-  return overflow > stdout ? [] : ownCalls(frames);
+  return overflowAt > stdoutAt ? [] : ownCalls(frames);
 }
 
 /** Returns the user's calls in each thread that is stuck. */
@@ -125,8 +126,8 @@ function awaitsReply(lines: readonly string[]): boolean {
 }
 
 function isOwn(frame: Frame): frame is Frame & { file: string } {
-  const { isOwn, file = "" } = frame;
-  return isOwn && file.endsWith(".rs") && !FOREIGN.test(file);
+  const { file = "" } = frame;
+  return frame.isOwn && file.endsWith(".rs") && !FOREIGN.test(file);
 }
 
 function ownCalls(frames: readonly Frame[]): OwnCall[] {
@@ -144,6 +145,7 @@ function ownCalls(frames: readonly Frame[]): OwnCall[] {
  * made, one on each line.
  */
 function libraryCalls(frames: readonly Frame[]): string {
-  const calls = frames.slice(0, frames.findIndex(isOwn));
-  return calls.map(({ name }) => name).join("\n");
+  const ownAt = frames.findIndex(isOwn);
+  if (ownAt === -1) return "";
+  return frames.slice(0, ownAt).map(({ name }) => name).join("\n");
 }

@@ -70,12 +70,12 @@ export async function keepProgram(
  * have long been unused are removed.
  */
 export function workFolder(tool: string, key: string): string {
-  const all = cacheFolder(tool);
-  const folder = join(all, hashOf(key));
+  const toolFolder = cacheFolder(tool);
+  const folder = join(toolFolder, hashOf(key));
   mkdirSync(folder, { recursive: true });
   utimesSync(folder, new Date(), new Date());
   removeFrom(
-    all,
+    toolFolder,
     (path) => Date.now() - statSync(path).mtimeMs > MAX_UNUSED_MS,
   );
   return folder;

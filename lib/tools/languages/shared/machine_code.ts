@@ -16,6 +16,7 @@ export const LOCK_PREFIX = 0xf0;
 const INDIRECT = /^ff[12]5/;
 const INDIRECT_PREFIX = 0xff;
 const INDIRECT_OPCODE_BYTES = 2;
+const RELATIVE_ADDRESS_BYTES = 4;
 const PTHREAD_LOCK = /^_*pthread_(mutex_lock|rwlock_(rd|wr)lock)$/;
 
 /** The locks of a language, besides those of the C library. */
@@ -93,8 +94,11 @@ export function hexAt(bytes: Buffer, at: number, length = 4): string {
 
 /**
  * Resolves the relative address in the last four bytes of an instruction to an
- * offset in `bytes`. The result is NaN if those bytes are cut off.
+ * offset in `bytes`. If those bytes are cut off, the result is NaN, which equals
+ * no address.
  */
 export function targetOf(bytes: Buffer, at: number): number {
-  return at + 4 > bytes.length ? NaN : at + 4 + bytes.readInt32LE(at);
+  const instructionEnd = at + RELATIVE_ADDRESS_BYTES;
+  if (instructionEnd > bytes.length) return NaN;
+  return instructionEnd + bytes.readInt32LE(at);
 }

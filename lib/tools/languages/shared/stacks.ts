@@ -13,6 +13,7 @@ export function findInnermostOwnFrame<T extends Frame>(
   frames: readonly T[],
 ): [own: T | undefined, called: T | undefined] {
   const at = frames.findIndex(({ isOwn }) => isOwn);
+  if (at === -1) return [undefined, undefined];
   return [frames[at], frames[at - 1]];
 }
 

@@ -58,12 +58,13 @@ export async function runTool(
         `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
       );
     });
+    // The tool hasn't started, so this throws the reason.
     if (child.pid === undefined) await exit;
     const tree = system.treeOf(child);
     onAbort(signal, () => tree.signal("SIGKILL"));
     streams.stdin.end();
     const outcome = await Promise.all([
-      exit.then(([code]) => code),
+      exit.then(([exitCode]) => exitCode),
       text(streams.stdout),
       text(streams.stderr),
     ]).finally(() => tree.release());

@@ -148,7 +148,7 @@ posixTest(
       "go build but without a probe (adding it failed: bad)",
     );
     assertEquals(
-      (await build("wasm-with-switches", { failsWith: /^hold$/m })).text,
+      (await build("wasm-with-switches", { failsWith: /^switch$/m })).text,
       "GOOS=wasip1 GOARCH=wasm go build but without switches at locks (adding them failed: bad)",
     );
     await assertRejects(
@@ -202,11 +202,11 @@ posixTest(
     const counted = "mu.Lock()";
     assertEquals(
       (await build("observed", { counted })).overlay["rewritten.go"],
-      "held",
+      "record",
     );
     assertEquals(
       Object.keys(
-        (await build("observed", { counted, failsWith: /^held$/m })).overlay,
+        (await build("observed", { counted, failsWith: /^record$/m })).overlay,
       ),
       ["main.go"],
     );
@@ -224,7 +224,7 @@ posixTest(
     assertEquals([env["GOOS"], env["GOARCH"], overlay["rewritten.go"]], [
       "wasip1",
       "wasm",
-      "hold",
+      "switch",
     ]);
     assertEquals(overlay["debug.go"], "func NumCPU() { return 4;\n}\n");
     const program = "\0os.Pipe\0";

@@ -1,7 +1,7 @@
 // The rewriter inserts code at the locks of a program, and prints the changed files as JSON.
 // It inserts no line breaks, so the user's lines keep their numbers.
 //
-// Its first argument is "hold" for a call of _gyreHold before each lock, or "held" for a record of
+// Its first argument is "switch" for a call of _gyreHold before each lock, or "record" to record
 // the locks that calls leave held. The others name the program, as for go build, and may start with
 // an overlay. The variable GYRE_CODE has the code that the insertions call, and GYRE_LIBRARY matches
 // the symbols of a library that stays as it is.
@@ -70,7 +70,7 @@ func read(path string) []byte {
 func main() {
 	log.SetFlags(0)
 	insertions, imports := holdInsertions, holdImports
-	if os.Args[1] == "held" {
+	if os.Args[1] == "record" {
 		insertions, imports = heldInsertions, heldImports
 	}
 	if os.Args[2] == "-overlay" {
