@@ -55,19 +55,7 @@ export class Functions {
     const candidates = linesOf({ from: 1, to: lines.length })
       .filter((line) => this.#opensFunction(line, functionStart))
       .map((line) => this.#definitionAt(line));
-    // The handlers after the current definition, with the nearest one last.
-    const laterHandlers = candidates.filter(({ handles }) => handles).reverse();
-    // A definition that starts at or before this line is only a closure.
-    let enclosedUntil = 0;
-    for (const definition of candidates) {
-      const { from, to, name } = definition;
-      if (laterHandlers.at(-1) === definition) laterHandlers.pop();
-      if (from <= enclosedUntil) continue;
-      this.#add(definition);
-      const nextHandler = laterHandlers.at(-1)?.from ?? Infinity;
-      const setsUp = name === "main" || nextHandler <= to;
-      if (!setsUp) enclosedUntil = to;
-    }
+    for (const definition of dropClosures(candidates)) this.#add(definition);
   }
 
   /** Whether a line is the first one of a function. */
@@ -116,6 +104,27 @@ export class Functions {
       handles: REGISTRATION.exec(isDecorated ? above : text)?.[1],
     };
   }
+}
+
+/**
+ * Drops the definitions inside other functions, except inside those that only
+ * set the node up. The candidates must be in the order of the file.
+ */
+function dropClosures(candidates: readonly Definition[]): Definition[] {
+  const handlerLines = new Set(
+    candidates.filter(({ handles }) => handles).map(({ from }) => from),
+  );
+  const registersHandlers = ({ from, to }: Definition) =>
+    linesOf({ from: from + 1, to }).some((line) => handlerLines.has(line));
+  const kept: Definition[] = [];
+  let enclosing: Definition | undefined;
+  for (const definition of candidates) {
+    if (enclosing && definition.from <= enclosing.to) continue;
+    kept.push(definition);
+    const setsUp = definition.name === "main" || registersHandlers(definition);
+    if (!setsUp) enclosing = definition;
+  }
+  return kept;
 }
 
 /** Returns the pattern for the first line of a function in a file's language. */

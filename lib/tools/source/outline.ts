@@ -60,6 +60,7 @@ export class Outline {
     // Turn the continuation lines of long strings and comments into line
     // comments.
     const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
+    // The empty line at index 0 makes each index a line number.
     this.#lines = ["", ...code.split("\n")].map(readLine);
     linkParents(this.#lines);
     linkEnds(this.#lines);
@@ -150,7 +151,8 @@ function linkParents(lines: readonly Line[]): void {
     line.parent = open[parentAt]?.number ?? 0;
     // A long condition or signature may end on a line of its own.
     if (hasCode && !text.startsWith(")")) {
-      open.splice(parentAt + 1, Infinity, { number, depth });
+      open.length = parentAt + 1;
+      open.push({ number, depth });
     }
   }
 }
@@ -168,7 +170,7 @@ function linkEnds(lines: readonly Line[]): void {
     if (text === "" || isCommentOrLabel(text)) continue;
     const continues = CONTINUES.test(text);
     const lastKept = open.findLastIndex((opener) =>
-      opener.depth < depth || opener.depth === depth && continues
+      opener.depth < depth || (opener.depth === depth && continues)
     );
     for (const ended of open.splice(lastKept + 1)) ended.end = previous;
     open.push(line);

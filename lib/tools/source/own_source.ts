@@ -142,7 +142,9 @@ function findBuildTime(
   if (staleBuild) return changedMs(staleBuild.file);
   const isCompiled = COMPILED.test(path) ||
     all("compiler").some(({ files }) => files.test(path));
-  if (!isCompiled || named && sourceAt(named.bin)) return Infinity;
+  if (!isCompiled) return Infinity;
+  const isBuiltByGyre = named && sourceAt(named.bin) !== undefined;
+  if (isBuiltByGyre) return Infinity;
   const file = named && isFile(named.bin) ? named.bin : bin;
   return firstLine(file).startsWith("#!") ? undefined : changedMs(file);
 }

@@ -42,6 +42,7 @@ export function markAt(
   marks: readonly SourceMark[],
   at: number,
 ): SourceMark | undefined {
+  // Lines count from 1, so a mark without a line covers none.
   return marks.find(({ line = 0, firstLine = line, lastLine = line }) =>
     firstLine <= at && at <= lastLine
   );

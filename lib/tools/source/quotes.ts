@@ -41,6 +41,7 @@ export function chooseQuotes(
     quotable.length === 0 || !isNamedElsewhere(mark)
   );
   for (const mark of leading) {
+    // `fill` skips a mark without source, so even a minor one must be pinned.
     if (!isMinor(mark) || !space.sourceAt(mark)) sheet.pin(mark);
   }
   for (const mark of leading) {
@@ -64,5 +65,5 @@ function isMinor({ kind, tone }: SourceMark): boolean {
  * Such a mark gets no quote of its own.
  */
 function isNamedElsewhere({ isInTimeline, kind, tone }: SourceMark): boolean {
-  return isInTimeline || kind === "thread-error" && tone === "related";
+  return isInTimeline || (kind === "thread-error" && tone === "related");
 }

@@ -44,13 +44,14 @@ export function essentialLines(
   blamed?: number,
 ): number[] {
   const { outline } = functions;
-  const passesOn = memoized((opener: number) =>
-    opener - 1 !== blamed && outline.text(opener).endsWith("err != nil {") &&
-    onlyPassesError(outline, opener)
-  );
+  const passesOn = memoized((opener: number) => {
+    const followsBlamed = opener - 1 === blamed;
+    const testsError = outline.text(opener).endsWith("err != nil {");
+    return !followsBlamed && testsError && onlyPassesError(outline, opener);
+  });
   const isRoutine = (line: number) =>
     isInert(outline, line) || passesOn(outline.parent(line)) ||
-    ERROR_TEST.test(outline.text(line)) && passesOn(line);
+    (ERROR_TEST.test(outline.text(line)) && passesOn(line));
   return bodyLines(functions, span).filter((line) => !isRoutine(line));
 }
 
@@ -62,7 +63,7 @@ function bodyLines(functions: Functions, span: Span): number[] {
   const signatureEnd = lines.findIndex((line) =>
     OPENS_BODY.test(functions.outline.text(line))
   );
-  return lines.slice(signatureEnd + 1);
+  return signatureEnd === -1 ? lines : lines.slice(signatureEnd + 1);
 }
 
 function isInert(outline: Outline, line: number): boolean {

@@ -100,8 +100,11 @@ export class Sheet {
     if (draft === firstDraft && draft.chosen.size < LEAST_LINES) {
       addLines(draft, least);
     }
-    return this.#addIfFitting(draft, least) &&
-      lines.slice(LEAST_LINES).every((at) => this.#addIfFitting(draft, [at]));
+    if (!this.#addIfFitting(draft, least)) return false;
+    for (const at of lines.slice(LEAST_LINES)) {
+      if (!this.#addIfFitting(draft, [at])) return false;
+    }
+    return true;
   }
 
   /** Adds the first line of each shown function, and then completes those that fit. */
@@ -153,6 +156,7 @@ export class Sheet {
       ...inside.map(({ line }) => line),
       ...essentialLines(source.functions, span, mainMark?.line),
     ]);
+    // Without a mark, the lines keep the order of the file.
     const [anchor = { line: 0 }] = inside;
     return [...lines].sort((a, b) =>
       distanceFrom(anchor, a) - distanceFrom(anchor, b)

@@ -8,7 +8,8 @@ const MAX_LENGTH = 59;
 const TRAILING_COMMA = /,(?=[)\]])/g;
 
 /** Returns the start of a file's line, without its indentation; `undefined` if it is missing. */
-export function sourceLine(file = "", line = 0): string | undefined {
+export function sourceLine(file?: string, line?: number): string | undefined {
+  if (file === undefined || line === undefined) return undefined;
   return quoteLines(textOf(file).split("\n"), line);
 }
 
