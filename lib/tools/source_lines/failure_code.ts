@@ -154,17 +154,17 @@ export class FailureCode {
       request.body.type === body.type && isClient(request.src) === isClient(src)
     );
     const replying = this.#findSenders(similarRequest?.reply);
-    const anyReply = this.#index.wholeOf(
-      (similarRequest ?? answered.at(-1))?.reply,
-    );
-    const nearFile = replying[0]?.file ?? anyReply.at(-1)?.file ?? "";
+    // Without a known sender, the outermost call of any reply shows the main file.
+    const example = similarRequest ?? answered.at(-1);
+    const outermostCall = this.#index.wholeOf(example?.reply).at(-1);
+    const nearFile = replying[0]?.file ?? outermostCall?.file ?? "";
     const named = this.#text.handlersOf(typeLabelOf(body), nearFile);
     // A stack is certain, so it wins if the text has several candidates.
     if (replying.length > 0 && named.length > 1) return replying;
     const handlers = [...named, ...replying];
-    const isAnsweredInLoop = handlers.length === 0 && similarRequest &&
-      table.operationOf(similarRequest);
-    return isAnsweredInLoop ? this.#findMainLoops() : handlers;
+    if (handlers.length > 0 || similarRequest === undefined) return handlers;
+    const isAnsweredInLoop = table.operationOf(similarRequest) !== undefined;
+    return isAnsweredInLoop ? this.#findMainLoops() : [];
   }
 
   #findMainLoops(): Part[] {

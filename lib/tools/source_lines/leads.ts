@@ -130,7 +130,7 @@ function handlerLeads(
   entry: HistoryEntry | undefined,
   { table }: Failed,
 ): Lead[] {
-  return leadTo("handled", entry && table.requestOf(entry));
+  return entry ? leadTo("handled", table.requestOf(entry)) : [];
 }
 
 function markLeads(mark: Mark, { table }: Failed): Lead[] {
@@ -194,7 +194,8 @@ function repeatsInput(
   const reply = table.replyTo(entry);
   if (entry.status !== "ok" || !reply || kind === "wrong-order") return false;
   if (isFromCheck(problem, "set")) return !marks.some(deliversValue);
-  const { request = Infinity } = reply;
+  const { request } = reply;
+  if (request === undefined) return false;
   const inputs = table.internal
     .filter(({ m, dest }) => request < m && m < reply.m && dest === entry.node)
     .map(({ body }) => dataOf(body));
@@ -204,6 +205,6 @@ function repeatsInput(
     return hasLists && !contains(inputs, wrongValue);
   }
   if (contains(inputs, wrongValue)) return true;
-  const sum = inputs.reduce((sum, { value = 0 }) => sum + Number(value), 0);
+  const sum = inputs.reduce((total, { value = 0 }) => total + Number(value), 0);
   return kind === "wrong-sum" && sum === wrongValue;
 }

@@ -89,13 +89,15 @@ function findBlamedSends(
     const [src] = rejection.nodes;
     return [{ role: "rejected", src, ...index.ofRejection(rejection) }];
   }
-  const setUp = run.problem.kind === "no-set-up" && findUnansweredRequest(run);
+  const setUpRequest = run.problem.kind === "no-set-up"
+    ? findUnansweredRequest(run)
+    : undefined;
   return run.marks.filter(hasLine).flatMap(({ m, role, operation }) => {
     const message = run.table.at(m);
     if (message === undefined) return [];
     const { src, dest, body } = message;
     // A handler that keeps sending has not returned from that call.
-    const call = setUp && code.callInHandler(setUp, m);
+    const call = setUpRequest && code.callInHandler(setUpRequest, m);
     const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
     return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
   });
@@ -151,7 +153,8 @@ function findSilentHandler(run: Repeat): StuckAt[] {
   for (const { src, dest: node, body, reply, arrivals } of marked) {
     if (!isClient(src) || arrivals === 0 || reply !== undefined) continue;
     const process = lastProcess(run, node);
-    const stack = process && handlerOf(process, body.type);
+    if (process === undefined) continue;
+    const stack = handlerOf(process, body.type);
     if (stack) return [{ node, isRunning: false, stack, handles: body.type }];
   }
   return [];

@@ -24,9 +24,12 @@ export function findPrintedStacks(
     const lastFirst = report ? joinWrites(report).reverse() : [];
     return groupBy(lastFirst, ({ text }) => text.replace(/\r?\n$/, ""));
   });
-  return printed.map(({ process, text }) =>
-    unmatchedLines(process).get(text)?.pop()?.stack
-  );
+  const stacks: (Stack | undefined)[] = [];
+  for (const { process, text } of printed) {
+    const earliest = unmatchedLines(process).get(text)?.pop();
+    stacks.push(earliest?.stack);
+  }
+  return stacks;
 }
 
 /** Joins writes into lines. A line gets the stack of the write that has started it. */

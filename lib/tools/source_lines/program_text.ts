@@ -90,8 +90,8 @@ export class ProgramText {
   }
 
   /** Returns the function around a place, unless that is outside the program's files. */
-  functionAt({ file = "", line = 0 }: Place): Part | undefined {
-    if (!this.#files.has(file)) return undefined;
+  functionAt({ file, line = 0 }: Place): Part | undefined {
+    if (file === undefined || !this.#files.has(file)) return undefined;
     return this.#functionAround({ file, line });
   }
 

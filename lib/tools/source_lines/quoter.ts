@@ -20,7 +20,8 @@ export function quoter(
     const { file, line } = place;
     if (!file || !line) return place;
     const quote = quoteStatement(files(file), line);
-    const isCurrent = quote.code && statSync(file).mtimeMs <= builtMs;
+    if (!quote.code) return place;
+    const isCurrent = statSync(file).mtimeMs <= builtMs;
     return isCurrent ? { ...place, ...quote } : place;
   };
 }

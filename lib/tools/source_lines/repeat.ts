@@ -107,14 +107,14 @@ export async function repeatInRealTime(
     expectsFlood: hadFlood(first) && isHeavy(first.result),
   };
   failed.announce?.(elapsedMs, attempts);
-  for (let left = attempts - 1;; left--) {
+  for (let attempt = 1;; attempt++) {
     try {
       const run = await repeat(failed, inRealTime, signal);
       if (keepsProof(first, run)) return run;
       throw new NoLines({ kind: "no-cause" });
     } catch (error) {
       const mayRecur = WORTH_RETRYING.includes(lackAfter(error).kind);
-      if (left === 0 || !mayRecur) throw error;
+      if (attempt === attempts || !mayRecur) throw error;
     }
   }
 }
@@ -165,7 +165,7 @@ export function chooseObservations(
   const isStuck = first.symptoms.silent !== undefined;
   return {
     // In real time, Python tells a loop by the number of lines that run.
-    needsCounts: wantsUnusedCode(failed) || isStuck && !pace,
+    needsCounts: wantsUnusedCode(failed) || (isStuck && !pace),
     isStuck,
     mayWait: isStuck || openRequests(first).length > 0,
   };
@@ -188,7 +188,7 @@ export function examineRepeat(
   }
   // In real time, a flood ends in all kinds of failures, but its repeat is stopped early.
   const isAlike = areAlike(symptoms, first.symptoms) ||
-    symptoms.isFlood && hadFlood(first);
+    (symptoms.isFlood && hadFlood(first));
   if (!isAlike) throw new NoLines({ kind: "other-failure" });
   if (!run.processes.some(({ report }) => report)) {
     throw new NoLines({ kind: "no-report" });

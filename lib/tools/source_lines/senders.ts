@@ -72,7 +72,7 @@ export class SenderIndex {
     const lines = this.#messages.flatMap((sent) => this.#lineOf(sent) ?? []);
     const rejected = rejection && this.#findRejectedLine(rejection);
     if (rejected) lines.push(rejected);
-    for (const [stack, group] of groupBy(lines, ({ stack }) => stack)) {
+    for (const [stack, group] of groupBy(lines, (line) => line.stack)) {
       if (stack) this.sites.add(stack, group.map(({ type }) => type));
     }
   }
@@ -101,9 +101,11 @@ export class SenderIndex {
     const firstCopy = this.#lines.find(({ process, text }) =>
       process === line.process && text === line.text
     );
-    return line.stack?.length || firstCopy === line
-      ? { stack: this.#trimmedStack(line) }
-      : { stack: this.#trimmedStack(firstCopy), isEarlierCopy: true };
+    const hasOwnStack = line.stack !== undefined && line.stack.length > 0;
+    if (hasOwnStack || firstCopy === line) {
+      return { stack: this.#trimmedStack(line) };
+    }
+    return { stack: this.#trimmedStack(firstCopy), isEarlierCopy: true };
   }
 
   /** Counts the messages between nodes, and to services, by line. The most frequent come first. */
@@ -135,11 +137,10 @@ export class SenderIndex {
     const byMessage = this.#messages.map((_, m) => {
       const stack = this.ofMessage(m);
       if (stack.length === 0) return undefined;
-      return getOrInsert(
-        indices,
-        keyOf(...stack),
-        () => stacks.push(stack) - 1,
-      );
+      return getOrInsert(indices, keyOf(...stack), () => {
+        stacks.push(stack);
+        return stacks.length - 1;
+      });
     });
     return { stacks, byMessage };
   }

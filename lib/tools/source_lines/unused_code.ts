@@ -25,9 +25,12 @@ export function withUnusedCode(
   const { functions = [] } = places.lines;
   const within = run.symptoms.keepsCallback ? "reaper" : functions;
   const blocks = neverRan(run, within, files);
-  const lack = blocks === undefined && explainMissingCounts(failed, run);
-  if (lack) throw new NoLines(lack);
-  if (!blocks?.length) return undefined;
+  if (blocks === undefined) {
+    const lack = explainMissingCounts(failed, run);
+    if (lack) throw new NoLines(lack);
+    return undefined;
+  }
+  if (blocks.length === 0) return undefined;
   const lines = { ...places.lines, neverRan: blocks.map(quoter(run, files)) };
   return inFailedRun(failed.first, run, { ...places, lines });
 }
@@ -39,9 +42,8 @@ function explainMissingCounts(
 ): Lack | undefined {
   const reason = processes[0]?.report?.needsTool;
   if (reason) return { kind: "tool", reason };
-  const needsSource = !source &&
-    listObservableRuntimes(options.bin, source).every(({ compiler }) =>
-      compiler
-    );
+  if (source) return undefined;
+  const needsSource = listObservableRuntimes(options.bin, source)
+    .every(({ compiler }) => compiler !== undefined);
   return needsSource ? { kind: "source" } : undefined;
 }

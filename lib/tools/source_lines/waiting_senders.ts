@@ -55,11 +55,13 @@ export function findWaitingSender(
 ): StuckAt | undefined {
   const { src: node, m, body } = request;
   const { report, stacks: dump } = lastProcess(run, node) ?? {};
-  const observer = report && observerOf(report);
-  if (!report || !observer) return undefined;
+  if (report === undefined) return undefined;
+  const observer = observerOf(report);
+  if (observer === undefined) return undefined;
   const acceptsTimed = request === findLastOfStuckNode(run);
   const { parked = [], sleeping = [] } = report;
-  const threads = dump?.parked ?? parked.concat(acceptsTimed ? sleeping : []);
+  const reported = acceptsTimed ? [...parked, ...sleeping] : parked;
+  const threads = dump?.parked ?? reported;
 
   for (const call of index.wholeOf(m)) {
     const sent = run.table.messages.filter((message) =>

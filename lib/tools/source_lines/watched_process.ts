@@ -95,7 +95,9 @@ export async function startWithStacks(
       if (askedBy) dump.push(line);
       if (askedBy !== "observer") options.onLog?.(line);
     },
-    onLoop: () => askedBy !== "observer" && options.onLoop?.(),
+    onLoop() {
+      if (askedBy !== "observer") options.onLoop?.();
+    },
   });
   const dumpStacks = process.dumpStacks?.bind(process);
   const stop = process.stop.bind(process);
