@@ -56,6 +56,7 @@ export class Filter {
    */
   readonly #linker = new Linker<StoredMessage>();
   readonly #table: MessageTable | undefined;
+  /** The end of the time range. The last reply to a selected operation lowers it. */
   #toMs: number;
 
   /**
@@ -144,7 +145,8 @@ export class Filter {
     const isOfOperation = [...this.#requests].some(({ dest }) =>
       concerns(event, dest)
     );
-    if (answered?.op !== undefined && this.#requests.delete(answered)) {
+    if (answered?.op !== undefined && this.#requests.has(answered)) {
+      this.#requests.delete(answered);
       this.#unanswered.delete(answered.op);
       if (this.#unanswered.size === 0) {
         this.#toMs = Math.min(this.#toMs, event.t);

@@ -109,6 +109,7 @@ function findInputsNearFailure(
       ? lastInputUntil(message.t)
       : inputs.findIndex((input) => input.message === message)
   );
+  // The position -1 stands for a moment before the first input.
   const inputsAround = (position: number) =>
     inputs.slice(
       Math.max(0, position - INPUTS_BEFORE),

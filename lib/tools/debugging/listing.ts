@@ -142,18 +142,18 @@ export class Listing {
       }
       if (!this.#filter.follows(src)) return;
     }
-    const text = sentText(linked) + describeDelivery(message);
-    this.#printEvent(t, linked.label + text + annotation);
+    const sending = sentText(linked) + describeDelivery(message);
+    this.#printEvent(t, linked.label + sending + annotation);
   }
 
   /** Returns the end of a message's line: the source line that sent it, and its part in the failure. */
   #annotate({ m, stack, lost }: StoredMessage): string {
     const place = stack === undefined ? undefined : this.#places[stack];
-    const mark = this.#marks.find((mark) => mark.m === m && mark.label);
+    const label = this.#marks.find((mark) => mark.m === m && mark.label)?.label;
     const placeText = place ? `  [${place}]` : "";
     // The line of a lost message already says that it was lost, so the label
     // would only repeat that.
-    return mark && !lost ? `${placeText}  <- ${mark.label}` : placeText;
+    return label && !lost ? `${placeText}  <- ${label}` : placeText;
   }
 
   #printEvent(t: number, text: string): void {

@@ -229,8 +229,11 @@ function selectAwaited(
     const role = roleOf(request);
     lastAnswered.set(role, Math.max(request.m, lastAnswered.get(role) ?? 0));
   }
+  const isAttemptOfAnswered = (output: TimedMessage) => {
+    const last = lastAnswered.get(roleOf(output));
+    return last !== undefined && output.m <= last;
+  };
   return outputs.filter((output) =>
-    marked.has(output) || isReply(output) ||
-    output.m <= (lastAnswered.get(roleOf(output)) ?? -1)
+    marked.has(output) || isReply(output) || isAttemptOfAnswered(output)
   );
 }

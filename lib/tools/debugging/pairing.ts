@@ -23,13 +23,11 @@ export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
   const hasSets = fields.type === "read_ok" || !isReply({ body: fields });
   const hasWrongId = fields.in_reply_to != null &&
     !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
-  return canonical([
-    hasWrongId,
-    Object.entries(fields).sort().map(([field, value]) => [
-      field,
-      hasSets && Array.isArray(value) ? value.map(canonical).sort() : value,
-    ]),
-  ]);
+  const normalize = (value: unknown) =>
+    hasSets && Array.isArray(value) ? value.map(canonical).sort() : value;
+  const entries = Object.entries(fields).sort()
+    .map(([field, value]) => [field, normalize(value)]);
+  return canonical([hasWrongId, entries]);
 }
 
 /** A message from the replay that is not paired yet. */

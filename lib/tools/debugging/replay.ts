@@ -153,10 +153,9 @@ export class Replay {
       const surplus = this.#unpairedRequests(0).find(({ dest }) =>
         SERVICES.has(dest)
       );
-      const early = missing && surplus &&
-        this.#script.awaited.find((stored) =>
-          stored.m > missing.m && identityOf(stored) === identityOf(surplus)
-        );
+      const early = missing && surplus
+        ? this.#findStoredAfter(missing, surplus)
+        : undefined;
       return {
         missing,
         early,
@@ -168,6 +167,16 @@ export class Replay {
       await this.#stop();
       if (this.#folder) removeRunFolder(this.#folder);
     }
+  }
+
+  /** Returns the awaited message that equals `sent`, and came after `earlier`. */
+  #findStoredAfter(
+    earlier: TimedMessage,
+    sent: AddressedBody,
+  ): TimedMessage | undefined {
+    return this.#script.awaited.find((stored) =>
+      stored.m > earlier.m && identityOf(stored) === identityOf(sent)
+    );
   }
 
   /** Gives the node all inputs. Returns the first stored message that it fails to send, if any. */
@@ -307,8 +316,12 @@ export class Replay {
       args,
       env: { ...place.env, ...env },
       cwd: place.cwd,
-      onLine: (line) => isCurrent() && this.#read(line),
-      onLog: (line) => isCurrent() && this.#listener.logged(line),
+      onLine: (line) => {
+        if (isCurrent()) this.#read(line);
+      },
+      onLog: (line) => {
+        if (isCurrent()) this.#listener.logged(line);
+      },
       onExit: (exit) => {
         if (!isCurrent()) return;
         this.#exit = exit;

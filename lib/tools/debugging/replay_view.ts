@@ -100,9 +100,14 @@ export class ReplayView implements ReplayListener {
     this.#expected = new Set(awaited.filter((output) => marked.has(output)));
     // The rejected line may be a valid reply that came after its client had
     // timed out. Compare with that reply too.
-    const parsed = parseLine(rejected ?? "");
-    const overdue = "message" in parsed ? [parsed.message] : [];
-    for (const message of [...overdue, ...awaited.toReversed()]) {
+    if (rejected !== undefined) {
+      const parsed = parseLine(rejected);
+      if ("message" in parsed) {
+        this.#stored.set(roleOf(parsed.message), parsed.message);
+      }
+    }
+    // In reverse order, the first message of each role overwrites the others.
+    for (const message of awaited.toReversed()) {
       this.#stored.set(roleOf(message), message);
     }
   }

@@ -93,12 +93,12 @@ export function describeDifference(
 ): string {
   if (stored === undefined) return "the stored run has no reply";
   const text = `the stored reply is ${contentText(stored)}`;
-  const before = findReadValues(stored);
-  const after = findReadValues(now);
-  if (!before || !after) return text;
+  const storedValues = findReadValues(stored);
+  const newValues = findReadValues(now);
+  if (!storedValues || !newValues) return text;
   // A long set is printed only in part, which may hide the difference.
-  const onlyThen = formatValue(subtract(before, after));
-  const onlyNow = formatValue(subtract(after, before));
+  const onlyThen = formatValue(subtract(storedValues, newValues));
+  const onlyNow = formatValue(subtract(newValues, storedValues));
   return `${text}; only then: ${onlyThen}, only now: ${onlyNow}`;
 }
 

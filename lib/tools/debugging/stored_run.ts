@@ -181,6 +181,7 @@ function withoutLinks(directory: string): string {
 
 function readResultsIn(directory: string): ReturnType<typeof readResults> {
   const path = realpathSync(directory);
+  // The directory may be anywhere, so its parent stands in for the store.
   return readResults(dirname(path), { workload: "", time: basename(path) });
 }
 
@@ -218,9 +219,8 @@ function explainMissingMessages(directory: string): string {
     return `${directory} is a run of gyre leaks, which stores no messages`;
   }
   const { command, seed } = results;
-  const flag = `${command} `.includes(` --seed ${seed} `)
-    ? ""
-    : ` with --seed ${seed}`;
+  const hasSeed = `${command} `.includes(` --seed ${seed} `);
+  const flag = hasSeed ? "" : ` with --seed ${seed}`;
   return plainText(
     `an earlier version of Gyre stored ${directory}, without ${MESSAGES_FILE} and the times of log lines. Its index.html still plays the messages. To store them, repeat the run${flag}: ${command}`,
   );
@@ -310,10 +310,11 @@ function isWellFormed(event: unknown): event is StoredEvent {
  */
 function parseLines(lines: readonly string[]): unknown[] {
   const text = `[${lines.join()}]`;
-  const all = parsesExactly(text) && orElse(() => JSON.parse(text), undefined);
-  return Array.isArray(all) && all.length === lines.length
-    ? all
-    : lines.map(tryParseExact);
+  if (parsesExactly(text)) {
+    const all = orElse(() => JSON.parse(text), undefined);
+    if (Array.isArray(all) && all.length === lines.length) return all;
+  }
+  return lines.map(tryParseExact);
 }
 
 function damagedLineError(file: string, line: number): UsageError {
