@@ -98,6 +98,7 @@ function pingNode(
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     endpoint.ping(dest).then(resolve, reject);
+    // A failure of this request proves nothing, because the ping may still succeed.
     client.request(subjects.presence(dest), "", { timeout: PING_MS })
       .then(() => resolve(), () => {});
   });

@@ -78,7 +78,9 @@ export class Host {
   async start(): Promise<void> {
     const { cluster, only, isNew, workload, journals } = this.#options;
     const subjects = new Subjects(cluster);
-    const connection = this.#connection = await this.#connect();
+    const connection = await this.#connect();
+    this.#connection = connection;
+    // The nodes inherit the environment, and must not get the login.
     forgetLogin(process.env);
     const admission = this.#createAdmission(connection, subjects);
     for (const id of only) {
@@ -120,7 +122,8 @@ export class Host {
         this.#node(own.id).spentValues?.observe(own, running),
       print: (text) => log("nats", text),
       onEvicted: (id, error) => {
-        if (--remaining === 0) return onFailure(error);
+        remaining--;
+        if (remaining === 0) return onFailure(error);
         log(id, `stops: ${error.message}`);
         this.#node(id).launcher.stop();
       },
@@ -145,8 +148,9 @@ export class Host {
     if (directory === undefined) return { launcher };
     const spentValues = new SpentValues({ id, source, directory, print });
     const running = () => admission.running;
-    const recovery = source &&
-      new Recovery({ id, source, directory, nodeIds, running, print });
+    const recovery = source
+      ? new Recovery({ id, source, directory, nodeIds, running, print })
+      : undefined;
     return { launcher, spentValues, recovery };
   }
 

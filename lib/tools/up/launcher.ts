@@ -61,11 +61,11 @@ export class Launcher {
   /** Whether the current process has answered `init`. */
   #isInitialized = false;
   #dropped = 0;
-  #dropLog: ReturnType<typeof setTimeout> | undefined;
+  #dropLogTimer: ReturnType<typeof setTimeout> | undefined;
   #startedAt = 0;
   #pauseMs = 0;
-  #restart: ReturnType<typeof setTimeout> | undefined;
-  #silence: ReturnType<typeof setTimeout> | undefined;
+  #restartTimer: ReturnType<typeof setTimeout> | undefined;
+  #silenceTimer: ReturnType<typeof setTimeout> | undefined;
   #isRestarted = false;
   #isStopping = false;
   #onReady: () => void = () => {};
@@ -125,7 +125,13 @@ export class Launcher {
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#endpoint.close();
-    for (const timer of [this.#restart, this.#silence, this.#dropLog]) {
+    for (
+      const timer of [
+        this.#restartTimer,
+        this.#silenceTimer,
+        this.#dropLogTimer,
+      ]
+    ) {
       clearTimeout(timer);
     }
     await this.#process?.stop();
@@ -150,8 +156,8 @@ export class Launcher {
       onExit: (exit) => this.#handleExit(exit),
     });
     this.#startedAt = performance.now();
-    clearTimeout(this.#silence);
-    this.#silence = setTimeout(
+    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer = setTimeout(
       () => print("has not replied to init yet: nodes reply with init_ok"),
       SILENT_MS,
     );
@@ -164,11 +170,12 @@ export class Launcher {
    * much unread input.
    */
   #write(line: string): void {
-    if ((this.#process?.unread ?? 0) <= MAX_UNREAD_MIB * 2 ** 20) {
-      return this.#process?.send(line);
+    if (this.#process === undefined) return;
+    if (this.#process.unread <= MAX_UNREAD_MIB * 2 ** 20) {
+      return this.#process.send(line);
     }
     this.#dropped++;
-    if (this.#dropLog === undefined) this.#logDrops();
+    if (this.#dropLogTimer === undefined) this.#logDrops();
   }
 
   /** Logs the number of dropped messages, and again later if it has grown. */
@@ -177,15 +184,15 @@ export class Launcher {
     this.#options.print(
       `has ${MAX_UNREAD_MIB} MiB of unread messages: further ones are dropped, ${logged} so far`,
     );
-    this.#dropLog = setTimeout(() => {
-      this.#dropLog = undefined;
+    this.#dropLogTimer = setTimeout(() => {
+      this.#dropLogTimer = undefined;
       if (this.#dropped > logged) this.#logDrops();
     }, DROP_LOG_MS);
   }
 
   /** Schedules a restart after a crash, with exponential backoff. */
   #handleExit({ code, signal }: ProcessExit): void {
-    clearTimeout(this.#silence);
+    clearTimeout(this.#silenceTimer);
     if (this.#isStopping) return;
     this.#process = undefined;
     this.#isInitialized = false;
@@ -196,7 +203,7 @@ export class Launcher {
     const { print } = this.#options;
     const cause = signal === null ? `with exit code ${code}` : `by ${signal}`;
     print(`ended ${cause}; it starts again in ${this.#pauseMs / 1000} s`);
-    this.#restart = setTimeout(() => {
+    this.#restartTimer = setTimeout(() => {
       this.#launch().catch((error) => print(error.message));
     }, this.#pauseMs);
   }
@@ -238,7 +245,7 @@ export class Launcher {
   }
 
   #handleInitReply({ body }: Message): void {
-    clearTimeout(this.#silence);
+    clearTimeout(this.#silenceTimer);
     if (body.type !== "init_ok") {
       return this.#options.print(`init failed: ${JSON.stringify(body)}`);
     }

@@ -58,9 +58,8 @@ export interface RecoveryOptions extends SpentValuesOptions {
 export function describeWait(
   { missing, awaited, strangers }: RecoveryWait,
 ): string {
-  const nodes = missing < awaited.length
-    ? `${missing} more of ${awaited}`
-    : awaited;
+  const ids = awaited.join();
+  const nodes = missing < awaited.length ? `${missing} more of ${ids}` : ids;
   const text = `waits for ${nodes} to start with the same --recover`;
   if (strangers.length === 0) return text;
   const others = joinWithAnd(strangers);
@@ -169,6 +168,7 @@ function findStrangers(
   { cluster }: RecoverValue,
   running: readonly Presence[],
 ): string[] {
+  // A node whose cluster is still unknown is no stranger.
   const isInOtherCluster = (node: Presence) =>
     (clusterOf(node) ?? cluster) !== cluster;
   return nodeIds.filter((id) => runsAs(running, id, isInOtherCluster));
@@ -200,7 +200,8 @@ export class Recovery {
    * @throws {Error} The source's journal can't be read.
    */
   constructor(options: RecoveryOptions) {
-    const { id, source } = this.#options = options;
+    this.#options = options;
+    const { id, source } = options;
     try {
       this.#stored = toRaftState(this.#read());
     } catch (error) {
@@ -319,8 +320,10 @@ export class Recovery {
     );
     this.state.journal = toRaftState(this.#read());
     const { lastIndex, lastTerm } = old.stored.log;
-    const [other = id] = newest?.split("@") ?? [];
-    const newer = other === id ? "" : `, although that of ${other} is newer`;
+    const newestNode = newest?.split("@")[0];
+    const newer = newestNode === undefined || newestNode === id
+      ? ""
+      : `, although that of ${newestNode} is newer`;
     print(
       `warning: the cluster continues from this journal, which ends at entry ${lastIndex} of term ${lastTerm}${newer}. Acknowledged writes that only other nodes had are missing, and writes that were never acknowledged may take effect`,
     );

@@ -54,7 +54,8 @@ export class SpentValues {
    * @throws {Error} The file can't be read, and the cluster might continue from this node.
    */
   constructor(options: SpentValuesOptions) {
-    const { id, directory, source } = this.#options = options;
+    this.#options = options;
+    const { id, directory, source } = options;
     this.#path = join(directory, `${id}.spent`);
     try {
       const [line = "{}"] = new FileJournal(this.#path).read();
@@ -121,7 +122,8 @@ function trustedNodes(
 ): readonly Presence[] {
   if (own.replica?.raft?.leader || own.source?.id === own.id) return running;
   // A node that is still starting may be in any cluster.
-  const isKnown = ({ replica, journal }: Presence) => replica ?? journal;
+  const isKnown = ({ replica, journal }: Presence) =>
+    Boolean(replica || journal);
   const cluster = own.journal ? own.source?.cluster : clusterOf(own);
   const hasSuccessor = cluster !== undefined &&
     running.some((node) => recoverySourceOf(node)?.cluster === cluster);
@@ -141,12 +143,11 @@ function seesServing(
   // second before the others announce theirs. A leader alone is not enough: a
   // successor serves only once a majority has joined.
   const { leader, log } = own.replica?.raft ?? {};
-  const size = log?.members.length ?? 0;
-  if (leader && 2 * size > own.nodeIds.length) {
-    if ([clusterOf(own), recoverySourceOf(own)?.cluster].includes(cluster)) {
-      return true;
-    }
-  }
+  const memberCount = log?.members.length ?? 0;
+  const hasMajority = 2 * memberCount > own.nodeIds.length;
+  const isInClusterOrSuccessor = () =>
+    clusterOf(own) === cluster || recoverySourceOf(own)?.cluster === cluster;
+  if (leader && hasMajority && isInClusterOrSuccessor()) return true;
   return examineClusters(running).some(({ id, serves }) =>
     serves && id === cluster
   );

@@ -135,12 +135,18 @@ function stateOf({ uptimeMs, replica }: Presence): NodeStatus["state"] {
   return (replica?.ageMs ?? 0) > FROZEN_MS ? "frozen" : "running";
 }
 
+function describeStartProblem(
+  { recovery, standoff }: Presence,
+): string | undefined {
+  if (standoff) return describeStandoff(standoff);
+  return recovery ? describeWait(recovery) : undefined;
+}
+
 function toNodeStatus(
   presence: Presence,
   all: readonly Presence[],
 ): NodeStatus {
   const { id, host, pid, uptimeMs, pendingRpcs, dropped, replica } = presence;
-  const { recovery, standoff } = presence;
   const state = stateOf(presence);
   const status: NodeStatus = {
     id,
@@ -150,9 +156,7 @@ function toNodeStatus(
     uptimeMs,
     pendingRpcs,
     dropped,
-    problem: standoff
-      ? describeStandoff(standoff)
-      : recovery && describeWait(recovery),
+    problem: describeStartProblem(presence),
   };
   if (replica === undefined || state !== "running") return status;
   const { raft, journalError, refusal, waiting } = replica;
@@ -161,7 +165,7 @@ function toNodeStatus(
   const { role, isMember, term, leader, commitIndex } = raft;
   const cluster = clusterOf(presence);
   const commitIndices = all.filter((node) => clusterOf(node) === cluster)
-    .flatMap(({ replica }) => replica?.raft?.commitIndex ?? []);
+    .flatMap((node) => node.replica?.raft?.commitIndex ?? []);
   const committed = Math.max(...commitIndices);
   return {
     ...status,
