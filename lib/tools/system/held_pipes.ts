@@ -13,15 +13,19 @@ import type { Spawn, Spawned, Streams } from "./interface.ts";
 /** Starts a child with pipes. Its stdout and stderr end no earlier than the child does. */
 export function withHeldPipes(spawn: Spawn): Spawned {
   const stdout = "Deno" in globalThis ? openPipe() : undefined;
-  const stderr = stdout && openPipe();
+  const stderr = stdout ? openPipe() : undefined;
   if (stdout === undefined || stderr === undefined) {
     stdout?.close();
     const child = spawn("pipe");
     return { child, streams: child as Streams };
   }
-  const close = () => [stdout, stderr].forEach((pipe) => pipe.close());
+  const close = () => {
+    stdout.close();
+    stderr.close();
+  };
   try {
     const child = spawn(["pipe", stdout.write, stderr.write]);
+    // A child that has failed to start emits no "exit".
     child.once(child.pid === undefined ? "error" : "exit", close);
     return {
       child,

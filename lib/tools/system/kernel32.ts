@@ -63,16 +63,16 @@ let loaded: { api: Kernel32 | undefined } | undefined;
  * or if Node.js can't load Koffi.
  */
 export function loadKernel32(): Kernel32 | undefined {
-  loaded ??= {
-    api: bindAll(
-      "Deno" in globalThis ? createDenoBinder() : createKoffiBinder(),
-    ),
-  };
+  if (loaded === undefined) {
+    const bind = "Deno" in globalThis
+      ? createDenoBinder()
+      : createKoffiBinder();
+    loaded = { api: bind ? bindAll(bind) : undefined };
+  }
   return loaded.api;
 }
 
-function bindAll(bind: Binder | undefined): Kernel32 | undefined {
-  if (bind === undefined) return undefined;
+function bindAll(bind: Binder): Kernel32 {
   const functions = Object.entries(SIGNATURES).map((
     [name, [result, ...parameters]],
   ) => [name, bind(name, result, parameters)]);

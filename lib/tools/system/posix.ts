@@ -28,7 +28,11 @@ export const posix: System = {
       spawn(file, args, { ...options, detached: true, stdio })
     ),
   treeOf,
-  maxOpenFiles: () => parseInt(shellOutput("ulimit -n")) || Infinity,
+  maxOpenFiles() {
+    // The output is no number if it is "unlimited", or if there is no shell.
+    const limit = parseInt(shellOutput("ulimit -n"));
+    return Number.isNaN(limit) ? Infinity : limit;
+  },
 };
 
 function treeOf(leader: ChildProcess): ProcessTree {

@@ -24,8 +24,8 @@ export const windows: System = {
   },
   treeOf(child) {
     const api = loadKernel32();
-    const job = api && assignToNewJob(api, pidOf(child));
-    return job ?? withTaskkill(child);
+    if (api === undefined) return withTaskkill(child);
+    return assignToNewJob(api, pidOf(child)) ?? withTaskkill(child);
   },
   maxOpenFiles: () => Infinity,
 };
