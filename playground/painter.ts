@@ -14,6 +14,7 @@ globalThis.onmessage = ({ data }: MessageEvent<PainterMessage>) => {
     return;
   }
   if (context === null) throw new Error("The canvas has no 2D context");
-  paint(context, Object.assign(picture, data));
+  Object.assign(picture, data);
+  paint(context, picture);
   postMessage("painted");
 };

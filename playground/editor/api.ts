@@ -45,10 +45,9 @@ type Explain = (name: string) => void;
  * a variable, returns the API's top-level names.
  */
 function listApiNames(variable: string | undefined): readonly ApiName[] {
-  const object = variable === undefined
-    ? ""
-    : OBJECTS.find(({ variables }) => variables.test(variable))?.object;
-  return gyreApi.filter(({ of }) => of === object);
+  if (variable === undefined) return gyreApi.filter(({ of }) => of === "");
+  const holder = OBJECTS.find(({ variables }) => variables.test(variable));
+  return holder ? gyreApi.filter(({ of }) => of === holder.object) : [];
 }
 
 function createCodeElement(text: string): HTMLElement {

@@ -21,7 +21,7 @@ import {
 import type { Failure } from "../failure.ts";
 import { apiHelp } from "./api.ts";
 import { differences, highlightChanges } from "./differences.ts";
-import { LOOK } from "./theme.ts";
+import { THEME } from "./theme.ts";
 
 /** A file to show in the editor. */
 export interface EditorFile {
@@ -120,7 +120,7 @@ function editorExtensions(callbacks: EditorCallbacks): Extension {
     bracketMatching(),
     lintGutter(),
     javascript({ typescript: true }),
-    LOOK,
+    THEME,
     EditorView.lineWrapping,
     apiHelp((name) => callbacks.explain(name)),
     differences,

@@ -73,8 +73,8 @@ function decorate(state: EditorState, before: string): DecorationSet {
       builder.add(from, from, Decoration.widget({ widget, side, block: true }));
     }
     for (let line = at + 1; line <= at + added; line++) {
-      const { from } = doc.line(line);
-      builder.add(from, from, Decoration.line({ class: "cm-added" }));
+      const start = doc.line(line).from;
+      builder.add(start, start, Decoration.line({ class: "cm-added" }));
     }
   }
   return builder.finish();

@@ -44,7 +44,6 @@ export function firstSyntaxError(code: string): Place | undefined {
     },
   });
   if (first === undefined) return undefined;
-  // The parser places a missing token after the white space that follows it.
   const place = placeAt(code, first.from);
   const message = describeMistake(first, code);
   return message === undefined ? place : { ...place, message };
@@ -117,8 +116,9 @@ function describeMissingBracket(
   code: string,
 ): string | undefined {
   const opening = error.parent?.firstChild;
-  const closing = CLOSING[opening?.name ?? ""];
-  if (!opening || closing === undefined) return undefined;
+  if (!opening) return undefined;
+  const closing = CLOSING[opening.name];
+  if (closing === undefined) return undefined;
   if (!mustClose(closing, error, code)) return undefined;
   const bracket = code.slice(opening.from, opening.to);
   const { line } = placeAt(code, opening.from);

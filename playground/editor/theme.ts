@@ -1,10 +1,10 @@
-/** The look of the editor. It uses the page's colours, which are readable on light and dark backgrounds. */
+/** The theme of the editor. It uses the page's colours, which are readable on light and dark backgrounds. */
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import type { Extension } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
-const STYLE = HighlightStyle.define([
+const SYNTAX_COLOURS = HighlightStyle.define([
   { tag: tags.comment, color: "var(--soft)", fontStyle: "italic" },
   { tag: [tags.keyword, tags.modifier], color: "var(--accent)" },
   { tag: [tags.string, tags.regexp], color: "var(--good)" },
@@ -12,7 +12,7 @@ const STYLE = HighlightStyle.define([
   { tag: tags.typeName, color: "var(--mark)" },
 ]);
 
-const THEME = EditorView.theme({
+const ELEMENT_STYLES = EditorView.theme({
   "&": { color: "var(--ink)", backgroundColor: "var(--sunk)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.5" },
@@ -57,4 +57,8 @@ const THEME = EditorView.theme({
   },
 });
 
-export const LOOK: Extension = [syntaxHighlighting(STYLE), THEME];
+/** The editor's theme: the colours of the syntax, and the styles of its elements. */
+export const THEME: Extension = [
+  syntaxHighlighting(SYNTAX_COLOURS),
+  ELEMENT_STYLES,
+];

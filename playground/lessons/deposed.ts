@@ -42,7 +42,8 @@ export const deposed: Lesson = {
       pauses: true,
       act: (frame) => {
         const leader = findSettledLeader(frame);
-        return leader && {
+        if (leader === undefined) return undefined;
+        return {
           kind: "partition",
           groups: isolate(leader.id, frame),
         };

@@ -28,6 +28,7 @@ export const election: Lesson = {
     {
       text: "Crash the leader",
       isOver: (frame) => {
+        // The crash has happened if a node is down and nobody leads, or if a new leader does.
         const term = findLeader(frame)?.term;
         return term === undefined
           ? frame.nodes.some(({ state }) => state === "down")
@@ -35,7 +36,8 @@ export const election: Lesson = {
       },
       act: (frame) => {
         const leader = findSettledLeader(frame);
-        return leader && { kind: "crash", node: leader.id };
+        if (leader === undefined) return undefined;
+        return { kind: "crash", node: leader.id };
       },
     },
     ", and watch the rings.",

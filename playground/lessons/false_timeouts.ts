@@ -48,6 +48,7 @@ export const falseTimeouts: Lesson = {
     },
     ", and watch the rings.",
   ],
+  // Several late replies show that the timeouts are no accident.
   isDone: (seen) => hasDone(seen, "slow") && sumCounter(seen, "late") > 2,
   answer:
     "Requests time out, although n1 answers each of them in the end. So after a timeout, the work may have been done. If the limit is too short, a busy node looks like a broken one.",

@@ -42,12 +42,14 @@ export const leak: Lesson = {
   isDone: ({ frame: { nodes: [leaky, ...others] } }) =>
     leaky !== undefined && leaky.pending > MANY_PENDING &&
     others.every(({ pending }) => pending < FEW_PENDING),
-  mistake: ({ nodes: [leaky] }) =>
-    leaky && {
+  mistake({ nodes: [leaky] }) {
+    if (leaky === undefined) return undefined;
+    return {
       nodes: [leaky.id],
       text:
         `n0 keeps ${leaky.pending} of its requests in memory, and the number only grows.`,
-    },
+    };
+  },
   answer:
     "n0 keeps all its requests for an hour. n1 and n2 remove theirs after 1.5 s, when the time is up. Gyre, the library that these nodes use, calls that reaping.",
 };

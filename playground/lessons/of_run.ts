@@ -41,10 +41,11 @@ const TIED_TO_CODE = [
 export function findLessonOfRun(run: LinkedRun): Lesson | undefined {
   const text = canonical(run);
   const releasedId = RELEASED_RUNS[shortHash(text)];
-  return LESSONS.find(({ id, run: own, better }) =>
-    id === releasedId || canonical(own) === text ||
-    better !== undefined && canonical({ ...own, source: better }) === text
-  );
+  return LESSONS.find(({ id, run: own, better }) => {
+    if (id === releasedId || canonical(own) === text) return true;
+    if (better === undefined) return false;
+    return canonical({ ...own, source: better }) === text;
+  });
 }
 
 /**

@@ -57,9 +57,10 @@ export function setUp(node: Node, { show }) {
  */
 function isGoodMomentToCut({ nodes, waitingClients, flying }: Frame): boolean {
   // A label such as "gave out 1, 2" ends with the latest number.
-  const hasHandedOutTwo = nodes.some(({ shown = "" }) =>
-    Number(/\d+$/.exec(shown)) > 1
-  );
+  const hasHandedOutTwo = nodes.some(({ shown = "" }) => {
+    const [latest] = /\d+$/.exec(shown) ?? [];
+    return latest !== undefined && Number(latest) > 1;
+  });
   return hasHandedOutTwo && waitingClients.length === 0 &&
     flying.every(({ src }) => src !== "n0");
 }

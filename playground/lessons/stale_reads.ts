@@ -52,8 +52,10 @@ export const staleReads: Lesson = {
   },
   task: ["Play, and watch the results below the nodes until the run stops."],
   isDone: hasFailedCheck,
-  mistake: ({ broken: [first] }) =>
-    first && { nodes: first.nodes.slice(0, 2), text: first.said },
+  mistake({ broken: [violation] }) {
+    if (violation === undefined) return undefined;
+    return { nodes: violation.nodes.slice(0, 2), text: violation.said };
+  },
   answer:
     "A client read a value that another one had replaced before. That is a stale read. The order was right, so seq-kv has kept its promise: it is sequentially consistent. Another store, lin-kv, is linearizable: each read sees the latest write. Better code uses it.",
   better: LIN,

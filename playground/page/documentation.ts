@@ -26,11 +26,14 @@ export function findExplanation(
   const member = name.slice(name.lastIndexOf(".") + 1);
   for (const text of [`${name}(`, name, `${member}(`]) {
     // A sentence about the name says more than an example that uses it.
-    const match = inlineCodes.find(({ textContent }) =>
+    const inSentence = inlineCodes.find(({ textContent }) =>
       textContent.startsWith(text)
-    ) ??
-      codes.find(({ textContent }) => textContent.includes(text));
-    if (match) return match;
+    );
+    if (inSentence) return inSentence;
+    const anywhere = codes.find(({ textContent }) =>
+      textContent.includes(text)
+    );
+    if (anywhere) return anywhere;
   }
   return undefined;
 }

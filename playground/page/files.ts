@@ -257,7 +257,8 @@ export function rename(name: string): void {
   const next = name.trim();
   if (next === "" || isNameTaken(next)) return;
   // Another tab may have changed the code.
-  file.value = { ...files.value[file.value.id] ?? file.value, name: next };
+  const latest = files.value[file.value.id] ?? file.value;
+  file.value = { ...latest, name: next };
   storeFiles([...otherFiles(), file.value]);
 }
 

@@ -68,8 +68,8 @@ function showIntervened({ frame: next, interventions: all }: Intervened): void {
   const { nowMs } = next;
   violations.value = violations.value.filter(({ atMs }) => atMs <= nowMs);
   reachedMs.value = nowMs;
-  const [previous, latest] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
-    .slice(-2);
+  const [latest, previous] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
+    .reverse();
   // Two partitions at the same time appear as one change in the list, so they
   // are undone together.
   const continuesChange = undoStack.value.length > 0 &&
@@ -126,5 +126,6 @@ export async function undo(): Promise<void> {
 function withoutLastChange(): Intervention[] {
   const all = interventions.value;
   const last = all.findLastIndex(({ atMs = 0 }) => atMs <= currentMs());
-  return withoutChange(all, last);
+  // If all interventions are still to come, the final one is removed.
+  return last === -1 ? all.slice(0, -1) : withoutChange(all, last);
 }

@@ -65,6 +65,7 @@ function onKeyUp(event: KeyboardEvent): void {
 }
 
 function closeMenus(): void {
+  // The selection of a message ends with its menu.
   if (menuOpen.value && selected.value?.kind === "message") select(undefined);
   menuOpen.value = false;
   drawer.value = undefined;

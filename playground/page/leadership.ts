@@ -198,8 +198,10 @@ function findAbsence(
     );
   }
   if (change.kind !== "mend" && !connectsAll(change)) return undefined;
-  return earlier.slice(earlier.findLastIndex(connectsAll) + 1)
-    .find(({ kind }) => kind === "partition" || kind === "cut");
+  const sinceConnected = earlier.slice(earlier.findLastIndex(connectsAll) + 1);
+  return sinceConnected.find(({ kind }) =>
+    kind === "partition" || kind === "cut"
+  );
 }
 
 function connectsAll(change: Intervention): boolean {

@@ -45,7 +45,8 @@ export const lessonsDone = signal<ReadonlySet<string>>(
 /** The mistake that the run of a lesson shows, once the lesson is done or closed. */
 export const mistake = computed((): Mistake | undefined => {
   const current = lessonWithMistake();
-  return current && textFrame.value && current.mistake?.(textFrame.value);
+  if (current === undefined || textFrame.value === undefined) return undefined;
+  return current.mistake?.(textFrame.value);
 });
 
 /**

@@ -70,6 +70,7 @@ export function formatLinkView(
   const flags = (view.isClosed ? FLAGS.isClosed : 0) +
     (view.hasClients ? FLAGS.hasClients : 0) +
     (view.isBroken ? FLAGS.isBroken : 0);
+  // The last step becomes a final zero, which is left out and read as `Infinity`.
   const step = view.step === Infinity ? 0 : view.step;
   const optional = [TABS.indexOf(view.tab), flags, step];
   while (optional.at(-1) === 0) optional.pop();

@@ -93,12 +93,10 @@ export function writeAddressSoon(changes: readonly Intervention[]): void {
 }
 
 function formatCurrentView(): string {
-  const { atMs, step = Infinity } = frame.value
-    ? pointOf(frame.value)
-    : { atMs: 0 };
+  const point = frame.value ? pointOf(frame.value) : undefined;
   return formatLinkView({
-    atMs,
-    step,
+    atMs: point?.atMs ?? 0,
+    step: point?.step ?? Infinity,
     speed: speed.value,
     tab: tab.value,
     isClosed: lesson.value === undefined && ownLesson.value !== undefined,

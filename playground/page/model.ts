@@ -131,9 +131,15 @@ export function formatMs(value: number): string {
 
 /** Returns the notice about a violation. */
 export function violationNotice(
-  { said, title, details, event }: Broken,
+  violation: Broken,
 ): Notice {
-  return { tone: "bad", text: said, title, details, violation: event };
+  return {
+    tone: "bad",
+    text: violation.said,
+    title: violation.title,
+    details: violation.details,
+    violation: violation.event,
+  };
 }
 
 /**

@@ -76,7 +76,10 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
   const { run, atMs, step } = link;
   const lessonOfRun = findLessonOfRun(withoutInterventions(run));
   restorePage(link, view, lessonOfRun);
-  if (link.isBroken && await openViolation(link)) return;
+  if (link.isBroken) {
+    const isFound = await openViolation(link);
+    if (isFound) return;
+  }
 
   const first = await begin(
     run,
@@ -131,8 +134,8 @@ async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
   if (await begin(run) === undefined) return false;
   notice.value = { tone: "plain", text: "Looking for the wrong answer…" };
   if (!await goToFirstViolation(LONG_SEARCH_MS)) return false;
-  const violation = violations.value.find((violation) =>
-    violation.atMs >= atMs - TOLERANCE_MS
+  const violation = violations.value.find((candidate) =>
+    candidate.atMs >= atMs - TOLERANCE_MS
   );
   if (violation === undefined) return false;
   if (atMs < violation.atMs - TOLERANCE_MS) {

@@ -48,8 +48,9 @@ export const isStuck = computed((): boolean => {
 
 /** The cluster's first leader, which the exercise asks the user to crash. */
 export const firstLeader = computed((): string | undefined => {
-  const leader = textFrame.value && findLeader(textFrame.value);
-  return isOpening.value && leader?.term === FIRST_TERM ? leader.id : undefined;
+  if (textFrame.value === undefined || !isOpening.value) return undefined;
+  const leader = findLeader(textFrame.value);
+  return leader?.term === FIRST_TERM ? leader.id : undefined;
 });
 
 /**

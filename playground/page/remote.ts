@@ -70,7 +70,7 @@ export class Remote {
     name: K,
     ...args: Parameters<Session[K]>
   ): ReturnType<Session[K]> {
-    const worker = this.#worker ??= this.#start();
+    this.#worker ??= this.#start();
     const id = this.#nextId++;
     const request: WorkerCall = { id, name, args };
     if (this.#calls.size === 0) {
@@ -80,7 +80,7 @@ export class Remote {
     const promise = new Promise((resolve, reject) =>
       this.#calls.set(id, { resolve, reject })
     );
-    worker.postMessage(request);
+    this.#worker.postMessage(request);
     this.#startWatching();
     return promise as ReturnType<Session[K]>;
   }

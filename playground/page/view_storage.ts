@@ -15,13 +15,15 @@ const VIEW_KEY = "gyre view";
  * plays. So the latest view is also kept in session storage.
  */
 export function storedView<T>(): T | undefined {
+  if (history.state) return history.state;
   const isReload = performance.getEntriesByType("navigation")
     .some((entry) => "type" in entry && entry.type === "reload");
+  if (!isReload) return undefined;
   try {
-    const latest = isReload ? sessionStorage.getItem(VIEW_KEY) : null;
-    return history.state ?? JSON.parse(latest ?? "null") ?? undefined;
+    const latest = sessionStorage.getItem(VIEW_KEY);
+    return latest === null ? undefined : JSON.parse(latest);
   } catch { // the storage is blocked, or the text is damaged
-    return history.state ?? undefined;
+    return undefined;
   }
 }
 

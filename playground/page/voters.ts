@@ -63,7 +63,7 @@ export function findLoss(node: string, frame: Frame): Loss | undefined {
 function reachesMajority(node: string, frame: Frame): boolean {
   const isCutFrom = (other: string) =>
     frame.cuts.some(({ src, dest }) =>
-      src === node && dest === other || src === other && dest === node
+      (src === node && dest === other) || (src === other && dest === node)
     );
   const reached = frame.nodes.filter(canVote).filter(({ id }) =>
     !isCutFrom(id)
@@ -91,7 +91,7 @@ export function findObstacle(
       : undefined;
   }
   const stopped = group.nodes.flatMap(({ id: node, state: how }): Loss[] =>
-    how === "paused" || how === "down" && hasDisks ? [{ node, how }] : []
+    how === "paused" || (how === "down" && hasDisks) ? [{ node, how }] : []
   );
   if (countVoters(group) + stopped.length >= needed) {
     return { step: "stopped", nodes: stopped };

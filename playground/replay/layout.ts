@@ -28,11 +28,12 @@ export function layOutRecording(
   things: Things,
 ): Layout {
   const { nodes, services, groups } = things;
-  const above = height - (services.length > 0 ? SERVICE_ROW_HEIGHT : 0);
+  const heightAbove = height - (services.length > 0 ? SERVICE_ROW_HEIGHT : 0);
   const withClients = (clients: readonly string[]) =>
-    layOut(width, above, { ...things, clients, services: [] });
+    layOut(width, heightAbove, { ...things, clients, services: [] });
   const full = withClients(things.clients);
-  const layout = full.areas.length < groups.length || isCrowded(full, things)
+  const hidesPartition = full.areas.length < groups.length;
+  const layout = hidesPartition || isCrowded(full, things)
     ? withClients([])
     : full;
   const places = new Map(layout.places);

@@ -44,14 +44,15 @@ effect(() => {
   // empty.
   if (recorded.value?.hasPeers === false) diagramClients.value = true;
 });
+// The log can't show a selected message.
 selected.subscribe((target) => {
   if (target?.kind === "message" && tab.peek() === "log") chooseTab("messages");
 });
 
-let last = performance.now();
+let lastFrameAt = performance.now();
 function animate(now: number): void {
-  tick(Math.min(MAX_TICK_MS, now - last));
-  last = now;
+  tick(Math.min(MAX_TICK_MS, now - lastFrameAt));
+  lastFrameAt = now;
   requestAnimationFrame(animate);
 }
 requestAnimationFrame(animate);

@@ -22,7 +22,7 @@ import { Legend } from "./legend.tsx";
 const MIN_LABELLED_RADIUS = 20;
 
 /** Returns the tabs that have something to show in this recording. */
-function tabs(): [PanelTab, string][] {
+function listTabs(): [PanelTab, string][] {
   const { hasPeers, hasLog } = recorded.value ?? {};
   const shown: [PanelTab, string][] = [["messages", "Messages"]];
   if (hasPeers || textFrame.value?.clients.length) {
@@ -69,7 +69,7 @@ export function Replay(): VNode {
         <section class="panel" aria-label="Details">
           <Tabs
             name="Details"
-            tabs={tabs()}
+            tabs={listTabs()}
             chosen={tab.value}
             choose={chooseTab}
           >

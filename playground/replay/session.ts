@@ -224,6 +224,7 @@ export class RecordedSession implements Session {
    */
   #lanes(): string[] {
     const { nodes, involved = [] } = this.#recording;
+    // A single lane couldn't show any message.
     if (nodes.length <= MAX_LANES || involved.length < 2) {
       return [...this.#clients, ...nodes, ...this.#services];
     }
@@ -249,8 +250,9 @@ export class RecordedSession implements Session {
     const lines = [...starts, ...last.lines];
     // Lanes must be far enough apart for their names. The last name doesn't
     // count, because it has free room on its right.
-    const letters = lanes.slice(0, -1).map(({ length }) => length);
-    const minGap = LETTER_WIDTH * (1 + Math.max(2, ...letters));
+    const nameLengths = lanes.slice(0, -1).map(({ length }) => length);
+    const longestName = Math.max("n0".length, ...nameLengths);
+    const minGap = LETTER_WIDTH * (longestName + 1);
     return drawDiagram({ ...last, lines }, types, lanes, width, minGap);
   }
 }

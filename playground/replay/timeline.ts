@@ -57,7 +57,8 @@ export class Timeline {
         term: termOf(body),
       };
     } else if (kind === "recv" && message) {
-      message.arrivesMs = message.untilMs = Math.max(t, message.arrivesMs);
+      message.arrivesMs = Math.max(t, message.arrivesMs);
+      message.untilMs = message.arrivesMs;
       const flightMs = message.arrivesMs - message.sentMs;
       this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
     } else if (kind === "lost" && message) {

@@ -60,9 +60,8 @@ function sidePanel(): VNode | undefined {
   if (tab.value === "code" && explained.value !== undefined) {
     return <Documentation name={explained.value} />;
   }
-  return lesson.value && (
-    <LessonPanel lesson={lesson.value} key={attempt.value} />
-  );
+  if (lesson.value === undefined) return undefined;
+  return <LessonPanel lesson={lesson.value} key={attempt.value} />;
 }
 
 /**

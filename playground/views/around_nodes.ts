@@ -123,7 +123,7 @@ function placeNodesAndTheirClients(
   const central = centralClient(things);
   const outside = things.clients.filter((id) => id !== central);
   const beside = outside.length > MAX_BESIDE * nodes.length ? [] : outside;
-  const minRise = nodes.length <= MAX_LABELLED ? MIN_RISE : -1;
+  const minRise = nodes.length <= MAX_LABELLED ? MIN_RISE : -Infinity;
   const places = new Map<string, Point>();
   for (const circle of circles) {
     for (const [index, { id, place }] of circle.nodes.entries()) {

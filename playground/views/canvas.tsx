@@ -83,10 +83,10 @@ function keepPainting(canvas: HTMLCanvasElement): () => void {
   };
 }
 
-function createPicture(frame: Frame, flashes: Flashes, now: number): Picture {
+function createPicture(shown: Frame, flashes: Flashes, now: number): Picture {
   const chosen = selected.value;
   return {
-    frame,
+    frame: shown,
     shownMs: pictureMs(),
     layout: layout.value,
     scale: Math.min(MAX_SCALE, devicePixelRatio || 1),

@@ -42,10 +42,10 @@ export function describeChange(
         : `slow ${change.node}: ${change.messageMs} ms per message`;
     case "clock":
       return describeClocks(change);
-    case "send":
-      return `${change.src} sends ${change.dest} ${
-        JSON.stringify(change.body)
-      }`;
+    case "send": {
+      const body = JSON.stringify(change.body);
+      return `${change.src} sends ${change.dest} ${body}`;
+    }
     case "ask": {
       const request = describeOperation(change.operation);
       return `${change.client} asks ${change.node}: ${request}`;

@@ -87,8 +87,10 @@ function describeLatest({ points, node = "all nodes" }: Curve): string {
 
 /**
  * Returns a colour that depends only on the node's number, so that a node has
- * the same colour in each run.
+ * the same colour in each run. The sum over all nodes has the first colour.
  */
-function curveColour({ node = "n0" }: Curve): string {
-  return termColours(Number(node.slice(1)) + 1, palette.value).strong;
+function curveColour({ node }: Curve): string {
+  const nodeNumber = node === undefined ? 0 : Number(node.slice("n".length));
+  // Nodes count from 0, and terms from 1.
+  return termColours(nodeNumber + 1, palette.value).strong;
 }

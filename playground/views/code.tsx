@@ -126,6 +126,7 @@ function Toolbar({ isLoading }: { isLoading: boolean }): VNode {
 }
 
 function FileChoice(): VNode {
+  const baseWorkloads = WORKLOADS.filter((name) => baseWorkload(name) === name);
   const open = (value: string) => {
     const existing = allFiles.value.find(({ id }) => id === value);
     openFile(existing ?? newFile(value.slice(NEW_FILE.length)));
@@ -142,9 +143,7 @@ function FileChoice(): VNode {
           <option key={id} value={id}>{name}</option>
         ))}
         <optgroup label="New node for">
-          {WORKLOADS.filter((name) => baseWorkload(name) === name).map((
-            name,
-          ) => (
+          {baseWorkloads.map((name) => (
             <option key={name} value={NEW_FILE + name}>
               {workloadTitle(name)}
             </option>

@@ -44,8 +44,8 @@ export function NextLesson(
 ): VNode | null {
   const next = nextLesson.value;
   if (next === undefined) return null;
-  const number = LESSONS.indexOf(next);
-  const name = number === 0 ? "the first lesson" : `lesson ${number + 1}`;
+  const index = LESSONS.indexOf(next);
+  const name = index === 0 ? "the first lesson" : `lesson ${index + 1}`;
   const verb = next === ownLesson.value ? "Open" : "Take";
   return (
     <Do act={() => beginLesson(next)}>

@@ -81,18 +81,21 @@ export class Flashes {
    */
   fade(now: number): boolean {
     for (const [node, flash] of this.#ended) {
-      if (this.#leftOfEnd(flash, now) === 0) this.#ended.delete(node);
+      if (this.#remainingOfEnd(flash, now) === 0) this.#ended.delete(node);
     }
-    this.#lost = this.#lost.filter((flash) => this.#leftOfLoss(flash, now) > 0);
+    this.#lost = this.#lost.filter((flash) =>
+      this.#remainingOfLoss(flash, now) > 0
+    );
+    // Exactly 1 means that a flash stays. Above 1, a dropped message has yet to fade.
     return this.ended(now).some(({ left }) => left < 1) ||
-      this.#lost.some((flash) => this.#leftOfLoss(flash, now) !== 1);
+      this.#lost.some((flash) => this.#remainingOfLoss(flash, now) !== 1);
   }
 
   /** Returns the ended callbacks, each with its remaining part. */
   ended(now: number): Picture["flashes"] {
     return Array.from(this.#ended.values(), (flash) => ({
       ended: flash.event,
-      left: this.#leftOfEnd(flash, now),
+      left: this.#remainingOfEnd(flash, now),
     }));
   }
 
@@ -108,7 +111,7 @@ export class Flashes {
         ? borderOn(from, to, layout.areas)
         : undefined;
       const at = onTheWay(from, to, border ?? Math.min(MAX_LOSS_PART, part));
-      return [{ at, left: this.#leftOfLoss(flash, now) }];
+      return [{ at, left: this.#remainingOfLoss(flash, now) }];
     });
   }
 
@@ -116,7 +119,7 @@ export class Flashes {
    * Returns the remaining part of an ended callback. A timeout doesn't fade
    * while the run is paused just after it.
    */
-  #leftOfEnd({ event, since }: Flash<Ended>, now: number): number {
+  #remainingOfEnd({ event, since }: Flash<Ended>, now: number): number {
     const ageMs = this.#frameMs - event.atMs;
     const isRecent = 0 <= ageMs && ageMs < RECENT_MS;
     const stays = !this.#isPlaying() && event.how === "reaped" && isRecent;
@@ -127,7 +130,7 @@ export class Flashes {
    * Returns the remaining part of a lost message. It doesn't fade while the run
    * is paused at the moment of the loss.
    */
-  #leftOfLoss({ event, since }: Flash<Lost>, now: number): number {
+  #remainingOfLoss({ event, since }: Flash<Lost>, now: number): number {
     const stays = !this.#isPlaying() && event.atMs === this.#frameMs;
     return stays ? 1 : remainingPart(since, now);
   }

@@ -111,12 +111,15 @@ function placeCircles(
     left = area.x + area.width + GROUP_GAP;
     // Prefer a circle. A single group in a low picture is widened instead, to
     // make space for the labels.
-    const wanted = Math.max(
-      form.y,
-      groups.length > 1 ? 0 : PREFERRED_HALF_WIDTH,
-    );
-    const widest = form.x + (area.width - form.width) / 2;
-    const halfAxes = { x: clamp(wanted, form.x, widest), y: form.y };
+    const wantedHalfWidth = groups.length > 1
+      ? form.y
+      : Math.max(form.y, PREFERRED_HALF_WIDTH);
+    const maxHalfWidth = form.x + (area.width - form.width) / 2;
+    const halfAxes = {
+      x: clamp(wantedHalfWidth, form.x, maxHalfWidth),
+      y: form.y,
+    };
+    // An odd number of nodes has none at the very bottom, so the centre moves down.
     const belowCentre = form.y * (spanOf(ids.length) - 1);
     const centre = {
       x: area.x + area.width / 2,

@@ -22,9 +22,10 @@ const MAX_TYPES = 5;
  * entries in the legend, which would be hard to read if they came and went.
  */
 function useSeen(holds: boolean): boolean {
-  const run = useRef<unknown>(undefined);
-  if (holds && !busy.value) run.current = recipe.value;
-  return run.current === recipe.value;
+  const seenInRun = useRef<unknown>(undefined);
+  // While a run loads, the frame still belongs to the previous run.
+  if (holds && !busy.value) seenInRun.current = recipe.value;
+  return seenInRun.current === recipe.value;
 }
 
 /** The symbol of a message, or of a node. */

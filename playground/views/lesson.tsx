@@ -101,11 +101,12 @@ function isActionDue({ task }: Lesson): boolean {
   const controls = task.filter((part) => typeof part !== "string");
   // The task's buttons are due up to the first one that doesn't pause the run.
   // Each pressed button adds one intervention.
-  const starter = controls.findIndex(({ pauses }) => !pauses);
-  if (interventions.value.length <= starter) return true;
+  const dueCount = controls.findIndex(({ pauses }) => !pauses) + 1;
+  if (interventions.value.length < dueCount) return true;
   const frame = textFrame.value;
+  if (frame === undefined) return false;
   return controls.some(({ isAwaited, act }) =>
-    isAwaited && frame && act(frame)
+    isAwaited && act(frame) !== undefined
   );
 }
 

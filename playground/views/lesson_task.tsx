@@ -39,10 +39,13 @@ export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
           return unbroken(part.replace(LEADING_MARK, ""));
         }
         const next = task[index + 1];
+        const mark = typeof next === "string"
+          ? LEADING_MARK.exec(next)?.[0]
+          : undefined;
         return (
           <span class="kept" key={`${id} ${index}`}>
             <ControlButton control={part} isFirst={index === firstControl} />
-            {typeof next === "string" && LEADING_MARK.exec(next)?.[0]}
+            {mark}
           </span>
         );
       })}
@@ -64,14 +67,14 @@ type ControlState = "ready" | "waits" | "acts" | "done";
 function ControlButton(
   { control, isFirst }: { control: Control; isFirst: boolean },
 ): VNode {
-  const now = frame.value;
-  const action = now && control.act(now);
-  const { state, wasPossible } = useControl(control, now, action);
+  const shown = frame.value;
+  const action = shown ? control.act(shown) : undefined;
+  const { state, wasPossible } = useControl(control, shown, action);
   const isDisabled = (): boolean => {
-    if (now && control.isOver?.(now)) return true;
+    if (shown && control.isOver?.(shown)) return true;
     if (state.value === "waits" || state.value === "acts") return false;
     if (isDone.value) return true;
-    if (now && action && isInEffect(action, now)) return true;
+    if (shown && action && isInEffect(action, shown)) return true;
     if (isFirst) return false;
     return state.value === "ready" ? !wasPossible : action === undefined;
   };
@@ -79,7 +82,7 @@ function ControlButton(
     if (detail === 2) return; // a double click
     // If the user has gone back in time, remove the later changes. The action
     // would otherwise happen twice.
-    const past = changesUntil(now?.nowMs ?? 0);
+    const past = changesUntil(shown?.nowMs ?? 0);
     if (past.length < interventions.value.length) {
       state.value = "acts";
       await changeInterventions(past);
@@ -98,10 +101,10 @@ function ControlButton(
   );
 }
 
-/** Moves a control through its states. `action` is what it would do in the frame `now`. */
+/** Moves a control through its states. `action` is what it would do in the frame `shown`. */
 function useControl(
   control: Control,
-  now: Frame | undefined,
+  shown: Frame | undefined,
   action: InterventionAction | undefined,
 ): { state: Signal<ControlState>; wasPossible: boolean } {
   const state = useSignal<ControlState>("ready");
@@ -114,14 +117,15 @@ function useControl(
       pause();
     }
   }, [wasPossible.current]);
+  // When the lesson is repeated with other code, the control acts by itself.
   useEffect(() => {
     if (repeated.value > 0) state.value = "waits";
   }, [repeated.value]);
   useEffect(() => {
-    if (state.value !== "waits" || now === undefined) return;
-    if (action === undefined) playUntilPossible(now);
+    if (state.value !== "waits" || shown === undefined) return;
+    if (action === undefined) playUntilPossible(shown);
     else perform(action, control, state);
-  }, [now, state.value]);
+  }, [shown, state.value]);
   return { state, wasPossible: wasPossible.current };
 }
 

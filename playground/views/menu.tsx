@@ -59,7 +59,7 @@ function NodeMenu({ id, frame }: { id: string; frame: Frame }): VNode | null {
   if (node === undefined) return null;
   const listLinks = () => {
     listsLinks.value = true;
-    menuOpen.value = true;
+    menuOpen.value = true; // choosing an entry has closed the menu
   };
   const entries = listsLinks.value ? linkChoices(id, frame) : [
     ...nodeEntries(node, frame),
@@ -123,8 +123,8 @@ function MessageMenu({ m, frame }: { m: number; frame: Frame }): VNode | null {
 function revealDetails(): void {
   refreshPanels();
   requestAnimationFrame(() => {
-    const details = document.querySelector("#node-title, .panel form") ??
+    const element = document.querySelector("#node-title, .panel form") ??
       document.querySelector(".panel");
-    details?.scrollIntoView();
+    element?.scrollIntoView();
   });
 }

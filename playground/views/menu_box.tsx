@@ -116,12 +116,15 @@ function locate(
       return { centre: places.get(target.id), radius: nodeRadius };
     case "message": {
       const flying = textFrame.value?.flying.find(({ m }) => m === target.m);
-      const centre = flying && messagePosition(flying, pictureMs(), picture);
+      const centre = flying
+        ? messagePosition(flying, pictureMs(), picture)
+        : undefined;
       return { centre, radius: MESSAGE_RADIUS };
     }
     case "link": {
       const [from, to] = [places.get(target.src), places.get(target.dest)];
-      return { centre: from && to && along(from, to, 0.5), radius: 0 };
+      const centre = from && to ? along(from, to, 0.5) : undefined;
+      return { centre, radius: 0 };
     }
   }
 }

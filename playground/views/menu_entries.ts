@@ -76,6 +76,7 @@ function groupEntries(id: string, { nodes }: Frame): MenuEntry[] {
     });
   }
   if (!isAlone && nodes.length > 1) {
+    // Without a partition, `all` is empty, although all nodes form group 0.
     const newGroup = Math.max(1, all.length);
     entries.push({ name: "Cut off", action: () => regroup(id, newGroup) });
   }
@@ -88,11 +89,12 @@ function groupEntries(id: string, { nodes }: Frame): MenuEntry[] {
  */
 function timeoutEntries({ id, rate, role }: NodeView): MenuEntry[] {
   if (!isReplicated(recipe.value)) return [];
-  const setRate = (name: string, rate: number): MenuEntry[] => [
-    { name, action: { kind: "clock", node: id, rate } },
-  ];
-  if (rate !== 1) return setRate("Normal timeouts", 1);
-  return role === "leader" ? [] : setRate("Make it time out first", HASTY_RATE);
+  const rateEntry = (name: string, newRate: number): MenuEntry => (
+    { name, action: { kind: "clock", node: id, rate: newRate } }
+  );
+  if (rate !== 1) return [rateEntry("Normal timeouts", 1)];
+  if (role === "leader") return [];
+  return [rateEntry("Make it time out first", HASTY_RATE)];
 }
 
 /** Returns entries that open the menus of a node's links. */

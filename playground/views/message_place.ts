@@ -15,6 +15,7 @@ import type { Layout } from "./layout.ts";
 export const DOT_RADIUS = 5.5;
 /** Half the size of a client or service, in px. */
 const BOX_RADIUS = 11;
+const NODE_ID = /^n\d/;
 /**
  * When looking for a message at the pointer, its earlier places are tried at
  * these fractions of the look-back time.
@@ -35,7 +36,7 @@ export function messagePosition(
   if (sender === undefined || receiver === undefined) return undefined;
   // The message travels from edge to edge, so that it doesn't cover any name.
   const radius = (id: string) =>
-    (/^n\d/.test(id) ? nodeRadius : BOX_RADIUS) + DOT_RADIUS;
+    (NODE_ID.test(id) ? nodeRadius : BOX_RADIUS) + DOT_RADIUS;
   const from = src === dest ? sender : towards(sender, receiver, radius(src));
   const to = src === dest ? from : towards(receiver, sender, radius(dest));
   // A delayed message goes on from where it was.
@@ -44,8 +45,8 @@ export function messagePosition(
   const elapsed = durationMs <= 0 ? 1 : (shownMs - start.atMs) / durationMs;
   const covered = mix(start.part, 1, clamp(elapsed, 0, 1));
   // A message that will be lost gets no farther than the border of its group.
-  const farthest = isCut ? borderOn(from, to, areas) ?? 1 : 1;
-  return onTheWay(from, to, covered * farthest);
+  const border = isCut ? borderOn(from, to, areas) : undefined;
+  return onTheWay(from, to, covered * (border ?? 1));
 }
 
 /**
@@ -85,8 +86,12 @@ export function messageAt(
   for (const message of frame.flying) {
     for (const part of agoMs > 0 ? LOOKS_BACK : [0]) {
       const position = messagePosition(message, shownMs - part * agoMs, layout);
-      const away = position ? distanceBetween(position, place) : Infinity;
-      if (away < nearestDistance) [nearest, nearestDistance] = [message, away];
+      if (position === undefined) continue;
+      const distance = distanceBetween(position, place);
+      if (distance < nearestDistance) {
+        nearest = message;
+        nearestDistance = distance;
+      }
     }
   }
   return nearest;

@@ -38,7 +38,8 @@ const FLAT_ARRAY = /\[[^[\]{}]*\]/g;
  */
 export function Messages(): VNode {
   const messages = panels.value?.messages;
-  const example = recorded.value ? types.value[0] ?? "init" : "n1 lost";
+  const [firstType = "init"] = types.value;
+  const example = recorded.value ? firstType : "n1 lost";
   return (
     <div class="fill">
       <RaftMessages />

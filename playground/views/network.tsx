@@ -155,7 +155,9 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
   // A client that the user has made send a request shows at once that it waits.
   const isWatched = interventions.value
     .some((change) => change.kind === "ask" && change.client === id);
-  const request = shown && findLongWait(id, shown, isWatched ? 0 : undefined);
+  const minWaitMs = isWatched ? 0 : undefined;
+  const request = shown ? findLongWait(id, shown, minWaitMs) : undefined;
+  const name = recorded.value?.senders[id] ?? id;
   const gaveUp = shown?.unanswered.includes(id) === true;
   return (
     <span
@@ -168,7 +170,7 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
       })}
       style={{ left: `${place.x}px`, top: `${place.y}px` }}
     >
-      {isOnlyClient ? `client ${id}` : recorded.value?.senders[id] ?? id}
+      {isOnlyClient ? `client ${id}` : name}
       {shown?.stored?.store === id && (
         <small>
           {shown.stored.key} = <b>{shown.stored.value}</b>

@@ -59,9 +59,11 @@ export function NodeDetails(
       {/* Last, because its length changes while time runs. */}
       <dl class="facts">
         <Followers node={node} />
-        {waiting.slice(0, MAX_LISTED).flatMap(({ id, dest, untilMs }) => [
-          <dt key={`to ${id}`}>Request to {dest}</dt>,
-          <dd key={id}>
+        {waiting.slice(0, MAX_LISTED).flatMap((
+          { id: msgId, dest, untilMs },
+        ) => [
+          <dt key={`to ${msgId}`}>Request to {dest}</dt>,
+          <dd key={msgId}>
             times out in {formatMs(Math.max(0, untilMs - frame.nowMs))}
           </dd>,
         ])}

@@ -9,6 +9,7 @@ import { dragged } from "./stage.ts";
 
 /** The pointer must move this many px before a press counts as a drag. */
 const MIN_DRAG = 8;
+const MAIN_BUTTON = 0;
 
 interface Handlers {
   onClick(): void;
@@ -27,7 +28,7 @@ export function useDrag(id: string, place: Point): Handlers {
     },
     onPointerDown(press) {
       wasDragged.current = false;
-      if (press.button !== 0) return;
+      if (press.button !== MAIN_BUTTON) return;
       const move = ({ clientX, clientY }: PointerEvent) => {
         const [dx, dy] = [clientX - press.clientX, clientY - press.clientY];
         if (!wasDragged.current && Math.hypot(dx, dy) < MIN_DRAG) return;
@@ -37,7 +38,7 @@ export function useDrag(id: string, place: Point): Handlers {
       };
       const end = ({ type }: PointerEvent) => {
         listening.abort();
-        const group = dragged.value && areaAt(dragged.value.at);
+        const group = dragged.value ? areaAt(dragged.value.at) : undefined;
         dragged.value = undefined;
         if (type === "pointerup" && group !== undefined) regroup(id, group);
       };

@@ -155,7 +155,7 @@ function SpeedChoice(): VNode {
  * slowly enough to be readable.
  */
 function Clock(): VNode {
-  const { nowMs = 0, step = 0 } = textFrame.value ?? {};
+  const { nowMs = 0, step: stepCount = 0 } = textFrame.value ?? {};
   const isBusy = (busy.value && frame.value !== undefined) ||
     soughtMs.value !== undefined;
   return (
@@ -167,7 +167,7 @@ function Clock(): VNode {
           ? undefined
           : "One step skips those in which nothing can be seen"}
       >
-        step {step.toLocaleString("en")}
+        step {stepCount.toLocaleString("en")}
         {isBusy ? " …" : ""}
       </span>
     </div>

@@ -99,7 +99,8 @@ function isHubUnreachable(): boolean {
     return false;
   }
   const { nodes = [], nowMs = 0 } = textFrame.value ?? {};
-  const changedMs = changesUntil(nowMs).at(-1)?.atMs ?? -Infinity;
+  const changedMs = changesUntil(nowMs).at(-1)?.atMs;
+  if (changedMs === undefined) return false;
   // Two nodes need no hub.
   if (nodes.length <= 2 || nowMs - changedMs >= HUB_REPLACED_MS) return false;
   return nodes[0]?.state === "down" || groups.value.length > 1;

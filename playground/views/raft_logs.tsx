@@ -26,6 +26,7 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
   );
   const hasSnapshot = logs.some(({ snapshotIndex }) => snapshotIndex > 0);
   const node = selectedNode();
+  // After the form below is sent, the table must be in view to show the new entry.
   return (
     <div
       class="stack"
@@ -187,23 +188,28 @@ function Entries(
           </tr>
         </thead>
         <tbody>
-          {entries.map((
-            { index, term, text, isAgain, isCommitted, nodes, conflicts },
-          ) => (
-            <tr key={`${index} ${term}`}>
-              <td class="number">{index}</td>
-              <td>
-                <Entry term={term} isCommitted={isCommitted} />
-              </td>
-              <td class="body">
-                {text}
-                {conflicts && <small>in the log of {joinWithAnd(nodes)}</small>}
-                {isAgain && <small>sent again, and counts only once</small>}
-              </td>
-            </tr>
+          {entries.map((entry) => (
+            <EntryRow key={`${entry.index} ${entry.term}`} entry={entry} />
           ))}
         </tbody>
       </table>
     </div>
+  );
+}
+
+function EntryRow({ entry }: { entry: SharedEntry }): VNode {
+  const { index, term, text, isAgain, isCommitted, nodes, conflicts } = entry;
+  return (
+    <tr>
+      <td class="number">{index}</td>
+      <td>
+        <Entry term={term} isCommitted={isCommitted} />
+      </td>
+      <td class="body">
+        {text}
+        {conflicts && <small>in the log of {joinWithAnd(nodes)}</small>}
+        {isAgain && <small>sent again, and counts only once</small>}
+      </td>
+    </tr>
   );
 }

@@ -11,6 +11,7 @@ import { repeatableChanges } from "./run_code.ts";
  */
 export function RaftRules(): VNode | null {
   const { isCalm, hasPlainElections = false } = recipe.value;
+  // Only a run without random disturbances can change its rules.
   if (!isReplicated(recipe.value) || !isCalm) return null;
   return (
     <details

@@ -182,7 +182,9 @@ function Elected(
   let next = <Next />;
   if (old && lost?.how === "cut off") {
     next = <CutOffLeader node={old} frame={frame} />;
-  } else if (lost) next = <AfterElection lost={lost} />;
+  } else if (lost) {
+    next = <AfterElection lost={lost} />;
+  }
   return (
     <p>
       {leader} got {inWords(votesNeeded(frame))} of{" "}
@@ -198,11 +200,12 @@ function CutOffLeader(
   const believesItLeads = role === "leader";
   const writer = lastWriter(id, frame);
   if (writer !== undefined) {
+    const belief = believesItLeads
+      ? "still believes that it leads"
+      : "has stopped leading";
     return (
       <>
-        {id} {believesItLeads
-          ? "still believes that it leads"
-          : "has stopped leading"}. Most nodes haven’t got the write of{" "}
+        {id} {belief}. Most nodes haven’t got the write of{" "}
         {writer}, so it isn’t committed. <Connect />
       </>
     );

@@ -43,18 +43,17 @@ export function describeElection(
 ): string {
   if (candidates.length > 0) {
     const needed = inWords(votesNeeded(frame));
-    const text = `${
-      nodesAsk(candidates)
-    } the others for their votes. A leader needs ${needed}.`;
+    const start = nodesAsk(candidates);
+    const text =
+      `${start} the others for their votes. A leader needs ${needed}.`;
     return candidates.length > 1
       ? `${text} If the votes are split, they try again.`
       : text;
   }
   if (preCandidates.length > 0) {
     const whom = preCandidates.length === 1 ? "it" : "them";
-    return `${
-      nodesAsk(preCandidates)
-    } whether the others would vote for ${whom}.`;
+    const start = nodesAsk(preCandidates);
+    return `${start} whether the others would vote for ${whom}.`;
   }
   return describeSilence(lost, frame);
 }
@@ -79,8 +78,8 @@ function describeSilence(lost: Loss | undefined, frame: Frame): string {
 
 /** Whether the user's last change is so recent that nodes may still be catching up. */
 export function isCatchingUp({ nowMs }: Frame): boolean {
-  const changedMs = changesUntil(nowMs).at(-1)?.atMs ?? -Infinity;
-  return nowMs - changedMs < CATCH_UP_MS;
+  const changedMs = changesUntil(nowMs).at(-1)?.atMs;
+  return changedMs !== undefined && nowMs - changedMs < CATCH_UP_MS;
 }
 
 /** Describes the time after all nodes were connected again. */

@@ -28,20 +28,20 @@ export interface RequestForm {
   operation(values: Readonly<Record<string, string>>): Operation;
 }
 
-const number = (name: string, value: number): Field => ({
+const numberField = (name: string, value: number): Field => ({
   name,
   kind: "number",
   value: String(value),
 });
-const unique = (name: string): Field => ({
+const uniqueField = (name: string): Field => ({
   name,
   kind: "number",
   value: undefined,
 });
 /** A key that the clients don't use by themselves, so that nobody overwrites the user's value. */
 const FREE_KEY = 100;
-const key = (name: string) => number(name, FREE_KEY);
-const text = (name: string, value: string): Field => ({
+const keyField = (name: string) => numberField(name, FREE_KEY);
+const textField = (name: string, value: string): Field => ({
   name,
   kind: "text",
   value,
@@ -49,7 +49,7 @@ const text = (name: string, value: string): Field => ({
 
 const ECHO: RequestForm = {
   f: "echo",
-  fields: [text("echo", "hello")],
+  fields: [textField("echo", "hello")],
   operation: ({ echo }) => ({ f: "echo", value: echo }),
 };
 const READ: RequestForm = {
@@ -57,7 +57,7 @@ const READ: RequestForm = {
   fields: [],
   operation: () => ({ f: "read" }),
 };
-const add = (field: Field): RequestForm => ({
+const addForm = (field: Field): RequestForm => ({
   f: "add",
   fields: [field],
   operation: (values) => ({ f: "add", value: Number(values[field.name]) }),
@@ -102,7 +102,7 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
       f: "fire",
       fields: [
         { name: "target", kind: "node", value: "n1" },
-        text("type", "echo"),
+        textField("type", "echo"),
       ],
       operation: ({ target, type }) => ({
         f: "fire",
@@ -122,19 +122,19 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
     fields: [],
     operation: () => ({ f: "generate" }),
   }],
-  broadcast: [add(unique("message")), READ],
-  "g-set": [add(unique("element")), READ],
-  "g-counter": [add(number("delta", 1)), READ],
-  "pn-counter": [add(number("delta", 1)), READ],
+  broadcast: [addForm(uniqueField("message")), READ],
+  "g-set": [addForm(uniqueField("element")), READ],
+  "g-counter": [addForm(numberField("delta", 1)), READ],
+  "pn-counter": [addForm(numberField("delta", 1)), READ],
   "lin-kv": [
     {
       f: "read",
-      fields: [key("key")],
+      fields: [keyField("key")],
       operation: ({ key }) => ({ f: "read", key: Number(key) }),
     },
     {
       f: "write",
-      fields: [key("key"), unique("value")],
+      fields: [keyField("key"), uniqueField("value")],
       operation: ({ key, value }) => ({
         f: "write",
         key: Number(key),
@@ -143,7 +143,7 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
     },
     {
       f: "cas",
-      fields: [key("key"), number("from", 1), number("to", 2)],
+      fields: [keyField("key"), numberField("from", 1), numberField("to", 2)],
       operation: ({ key, from, to }) => ({
         f: "cas",
         key: Number(key),
@@ -153,7 +153,7 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
   ],
   "txn-rw-register": [{
     f: "txn",
-    fields: [key("read"), key("write"), unique("value")],
+    fields: [keyField("read"), keyField("write"), uniqueField("value")],
     operation: ({ read, write, value }) => ({
       f: "txn",
       value: [
@@ -165,9 +165,9 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
   "txn-list-append": [{
     f: "txn",
     fields: [
-      key("read"),
-      key("append to"),
-      unique("value"),
+      keyField("read"),
+      keyField("append to"),
+      uniqueField("value"),
     ],
     operation: ({ read, "append to": key, value }) => ({
       f: "txn",
@@ -180,12 +180,12 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
   kafka: [
     {
       f: "send",
-      fields: [text("key", "mine"), unique("msg")],
+      fields: [textField("key", "mine"), uniqueField("msg")],
       operation: ({ key, msg }) => ({ f: "send", key, value: Number(msg) }),
     },
     {
       f: "poll",
-      fields: [text("key", "mine"), number("from", 0)],
+      fields: [textField("key", "mine"), numberField("from", 0)],
       operation: ({ key = "", from }) => ({
         f: "poll",
         value: { [key]: Number(from) },
@@ -193,7 +193,7 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
     },
     {
       f: "commit",
-      fields: [text("key", "mine"), number("offset", 0)],
+      fields: [textField("key", "mine"), numberField("offset", 0)],
       operation: ({ key = "", offset }) => ({
         f: "commit",
         value: { [key]: Number(offset) },
@@ -201,7 +201,7 @@ const REQUESTS: Readonly<Record<string, readonly RequestForm[]>> = {
     },
     {
       f: "committed",
-      fields: [text("key", "mine")],
+      fields: [textField("key", "mine")],
       operation: ({ key }) => ({ f: "committed", value: [key] }),
     },
   ],

@@ -115,7 +115,8 @@ function describeWarnings(frame: Frame): string {
   const alerts = nodes.filter(({ alert }) => alert).map(({ id, shown }) =>
     `${id}: ${shown}`
   );
-  warnings.push(...mistake.value ? [mistake.value.text] : alerts);
+  if (mistake.value) warnings.push(mistake.value.text);
+  else warnings.push(...alerts);
   const named = warnings.slice(0, MAX_WARNINGS).join("; ");
   return warnings.length > MAX_WARNINGS ? `${named}; …` : named;
 }
@@ -128,10 +129,10 @@ function withoutRepeats(verdicts: readonly Verdict[]): Verdict[] {
   return verdicts.filter((verdict) => {
     const { name, outcome } = verdict;
     if (outcome === "broken" || !REQUIREMENTS.has(name)) return true;
-    return verdict ===
-      verdicts.find((other) =>
-        other.name === name && other.outcome === outcome
-      );
+    const first = verdicts.find((other) =>
+      other.name === name && other.outcome === outcome
+    );
+    return verdict === first;
   });
 }
 
@@ -159,6 +160,14 @@ const REQUIREMENTS = new Map([
   ["echo", "each reply repeats its request"],
 ]);
 
+/** Returns the details of a failed check, and otherwise what the check requires. */
+function describeVerdict(
+  { name, outcome, text }: Pick<Verdict, "name" | "outcome" | "text">,
+): string {
+  if (outcome === "broken") return text;
+  return REQUIREMENTS.get(name) ?? text;
+}
+
 function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }): VNode {
   return (
     <ul class="verdicts">
@@ -168,8 +177,7 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }): VNode {
             {SIGNS[outcome]}
           </span>
           <span>
-            <b>{name}</b>:{" "}
-            {outcome === "broken" ? text : REQUIREMENTS.get(name) ?? text}
+            <b>{name}</b>: {describeVerdict({ name, outcome, text })}
             {outcome === "unknown" && (
               <span class="soft">: not decided at this time</span>
             )}

@@ -43,11 +43,9 @@ async function loadCode(): Promise<boolean> {
   const { workload, code, lesson: lessonId } = file.value;
   isRepeating.value = false;
   const lessonWorkload = lesson.value?.run.workload;
-  if (
-    lessonWorkload && baseWorkload(lessonWorkload) !== baseWorkload(workload)
-  ) {
-    showLesson(undefined);
-  }
+  const leavesLesson = lessonWorkload !== undefined &&
+    baseWorkload(lessonWorkload) !== baseWorkload(workload);
+  if (leavesLesson) showLesson(undefined);
   const previous = settingsFor(workload, lessonId);
   const { options, leavesOut } = previous ?? ownRun(workload);
   const run: LinkedRun = { workload, options, source: code };

@@ -47,9 +47,7 @@ export function SetupDrawer(): VNode {
   /** The id of the chosen file; `undefined` for Gyre's own node. */
   const fileId = useSignal(runsOwnFile ? file.value.id : undefined);
   const files = offeredFiles(workload.value);
-  const chosenFile = fileId.value === undefined
-    ? undefined
-    : files.find(({ id }) => id === fileId.value) ?? files[0];
+  const chosenFile = chooseFile(files, fileId.value);
 
   const change = (changes: Partial<LinkedOptions>) =>
     options.value = { ...options.value, ...changes };
@@ -88,6 +86,18 @@ export function SetupDrawer(): VNode {
       </form>
     </section>
   );
+}
+
+/**
+ * Returns the file with an id. After a change of the workload, that file may no
+ * longer be on offer, and the first one takes its place.
+ */
+function chooseFile(
+  files: readonly File[],
+  fileId: string | undefined,
+): File | undefined {
+  if (fileId === undefined) return undefined;
+  return files.find(({ id }) => id === fileId) ?? files[0];
 }
 
 function WorkloadChoice(
@@ -169,24 +179,24 @@ function offeredFiles(workload: string): File[] {
 }
 
 /**
- * Closes the drawer, and plays a run with the file `code`, or with Gyre's own
+ * Closes the drawer, and plays a run with a file's code, or with Gyre's own
  * node if there is no file.
  */
 async function startRun(
   chosen: LinkedRun,
-  code: File | undefined,
+  nodeFile: File | undefined,
 ): Promise<void> {
   addHistoryEntry();
   drawer.value = undefined;
   showLesson(undefined);
   let run: LinkedRun;
-  if (code === undefined) {
+  if (nodeFile === undefined) {
     openFile(fittingFile(chosen.workload));
     run = { ...chosen, ...TEXTBOOK };
   } else {
-    openFor(code, chosen.workload);
-    if (!isStored(code.id)) tab.value = "code"; // the user has yet to write it
-    run = { ...chosen, source: code.code };
+    openFor(nodeFile, chosen.workload);
+    if (!isStored(nodeFile.id)) tab.value = "code"; // the user has yet to write it
+    run = { ...chosen, source: nodeFile.code };
   }
   const keepsRules = isReplicated(run) && settings.value.hasPlainElections;
   await begin(keepsRules ? { ...run, hasPlainElections: true } : run);

@@ -54,27 +54,27 @@ export function LoadFields({ options, change }: FieldsProps): VNode {
         label="Nodes"
         value={nodes}
         max={25}
-        change={(nodes) => change({ nodes })}
+        change={(value) => change({ nodes: value })}
       />
       <NumberField
         label="Seed"
         value={seed}
         min={0}
         max={Number.MAX_SAFE_INTEGER}
-        change={(seed) => change({ seed })}
+        change={(value) => change({ seed: value })}
       />
       <NumberField
         label="Clients"
         value={clients}
         max={50}
-        change={(clients) => change({ clients })}
+        change={(value) => change({ clients: value })}
       />
       <NumberField
         label="Number of requests"
         value={operations}
         min={0}
         max={20_000}
-        change={(operations) => change({ operations })}
+        change={(value) => change({ operations: value })}
       />
       <NumberField
         label="Seconds of requests"

@@ -59,7 +59,9 @@ function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
   const { clients: workloadClients = nodes.length } = recipe.value.options;
   const homes: Record<string, string> = {};
   const add = (client: string, node: string) => {
-    if (Number(client.slice(1)) > workloadClients) homes[client] ??= node;
+    // The workload's own clients are c1, c2 and so on.
+    const isAdded = Number(client.slice(1)) > workloadClients;
+    if (isAdded) homes[client] ??= node;
   };
   for (const change of interventions.value) {
     if (change.kind === "ask") add(change.client, change.node);
@@ -85,7 +87,8 @@ let destination = moving.value;
 effect(() => {
   const { width, height } = size.value;
   const from = moving.peek();
-  const to = destination = arrange.value(width, height, things.value);
+  const to = arrange.value(width, height, things.value);
+  destination = to;
   const isResized = from.width !== width || from.height !== height;
   const hasNewThings = [...to.places.keys()].some((id) => !from.places.has(id));
   if (isResized || hasNewThings || reducesMotion()) moving.value = to;

@@ -28,13 +28,15 @@ import { Prompt } from "./prompt.tsx";
  */
 export function Story(): VNode {
   const shown = notice.value;
-  const tone = shown?.tone ?? (isStuck.value ? "plain" : "");
+  const promptTone = isStuck.value ? "plain" : "";
+  const tone = shown?.tone ?? promptTone;
   // A lesson gives its own instructions, so it needs no prompt unless the run
   // is stuck.
   const hasPrompt = lesson.value === undefined || isStuck.value;
   return (
     <div class={`story ${tone}`} role={tone === "bad" ? "alert" : "status"}>
-      {shown ? <NoticeText shown={shown} /> : hasPrompt && <Prompt />}
+      {shown && <NoticeText shown={shown} />}
+      {!shown && hasPrompt && <Prompt />}
     </div>
   );
 }
@@ -42,8 +44,9 @@ export function Story(): VNode {
 function NoticeText({ shown }: { shown: Notice }): VNode {
   const { text, tone, violation, ended } = shown;
   const hasPassed = ended && tone === "good";
-  const remark = hasPassed && panels.value?.remark;
-  const details = shown.details ?? (remark ? [remark] : []);
+  const remark = hasPassed ? panels.value?.remark : undefined;
+  const remarks = remark ? [remark] : [];
+  const details = shown.details ?? remarks;
   return (
     <>
       <p>

@@ -40,5 +40,6 @@ export function homeOf(
   nodes: readonly string[],
   homes: Readonly<Record<string, string>>,
 ): string | undefined {
-  return homes[client] ?? nodes[(Number(client.slice(1)) - 1) % nodes.length];
+  const clientIndex = Number(client.slice("c".length)) - 1;
+  return homes[client] ?? nodes[clientIndex % nodes.length];
 }

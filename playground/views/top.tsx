@@ -90,7 +90,9 @@ function Running(): VNode {
   const faults = faultKinds(options);
   if (faults.length > MAX_FAULTS) {
     facts.push(`${faults.length} kinds of faults`);
-  } else facts.push(...faults);
+  } else {
+    facts.push(...faults);
+  }
   if (hasPlainElections) facts.push("the paper’s elections");
   const codeName = source === undefined
     ? "Gyre’s own code"

@@ -65,7 +65,8 @@ function adviceOnLostValue(
 }
 
 function adviceOnUnsentValue({ operations, crash }: Cause): Linked[] {
-  if (operations?.[0]?.code !== undefined) {
+  const endedInError = operations?.[0]?.code !== undefined;
+  if (endedInError) {
     return [
       "The handler stopped at this error, so its later lines didn't run. Catch the error, and try again",
     ];

@@ -21,8 +21,8 @@ export function listUserRequests(
   const matched = new Set<HistoryEntry>();
 
   function claimOutcome(ask: Ask): Outcome {
-    const entry = history.find((entry) =>
-      !matched.has(entry) && isEntryFor(ask, entry)
+    const entry = history.find((candidate) =>
+      !matched.has(candidate) && isEntryFor(ask, candidate)
     );
     if (entry === undefined) {
       const text = `sent as soon as ${ask.client} has its previous answer`;
@@ -34,14 +34,16 @@ export function listUserRequests(
       : describeOutcome(entry);
   }
 
-  return interventions.flatMap(({ intervention, outcome }, number) => {
-    if (intervention.kind !== "ask" || outcome !== "done") return [];
+  const requests: AskedByHand[] = [];
+  for (const [number, { intervention, outcome }] of interventions.entries()) {
+    if (intervention.kind !== "ask" || outcome !== "done") continue;
     const { client, node, operation: { f }, atMs: askedMs = 0 } = intervention;
     const isPassedOn = f === "write" &&
       isReplicatedByOther(intervention, trace.slice(0, events));
     const request = { number, client, node, f, askedMs, isPassedOn };
-    return [{ ...request, ...claimOutcome(intervention) }];
-  });
+    requests.push({ ...request, ...claimOutcome(intervention) });
+  }
+  return requests;
 }
 
 function isEntryFor(

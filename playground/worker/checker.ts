@@ -22,10 +22,10 @@ export class Checker {
   readonly #run: ShownRun;
   #findings: Finding[] = [];
   /**
-   * The simulated time for which the findings were computed, in ms, or -1 if
-   * they are out of date.
+   * The simulated time for which the findings were computed, in ms, or
+   * `undefined` if they are out of date.
    */
-  #checkedMs = -1;
+  #checkedMs: number | undefined;
   /** The latest time at which the checker is known to have passed. */
   #passedMs = 0;
   #isDue = false;
@@ -75,7 +75,8 @@ export class Checker {
     const { simulation } = this.#run.playback;
     const { history, result, nowMs } = simulation;
     const isLong = history.length > LONG_HISTORY && result === undefined;
-    if (isLong && nowMs <= this.#checkedMs) return;
+    const isChecked = this.#checkedMs !== undefined && nowMs <= this.#checkedMs;
+    if (isLong && isChecked) return;
     this.#isDue = isLong && !mayBeLong;
     if (this.#isDue) return;
     this.#checkedMs = nowMs;
@@ -121,7 +122,7 @@ export class Checker {
   forgetLater(): void {
     const { steps, nowMs } = this.#run.playback.simulation;
     this.#passedMs = Math.min(this.#passedMs, nowMs);
-    this.#checkedMs = -1;
+    this.#checkedMs = undefined;
     if (this.#firstBreak && this.#firstBreak.step <= steps) return;
     this.#firstBreak = undefined;
     this.#hasSearched = false;

@@ -71,8 +71,9 @@ export function findCodeError(evidence: Evidence): Failure | undefined {
   const { lastError, rejection, problems, forwardingLoop } = evidence;
   // A misspelt member of `node` is only a guess, so it is reported only if
   // something has gone wrong.
-  const trouble = lastError || rejection || problems[0] || forwardingLoop;
-  const wrongMember = trouble && findWrongMember(script);
+  const hasTrouble = problems.length > 0 ||
+    Boolean(lastError || rejection || forwardingLoop);
+  const wrongMember = hasTrouble ? findWrongMember(script) : undefined;
   if (wrongMember) return wrongMember;
   if (lastError) return explainLoggedError(lastError, evidence);
   return rejection ??
@@ -94,7 +95,9 @@ function explainLoggedError(
   { script, fields, trace }: Evidence,
 ): Failure {
   const error = addHandlerLine(logged, script);
-  const cause = mentionsMissingValue(error) && findWrongField(fields, script);
+  const cause = mentionsMissingValue(error)
+    ? findWrongField(fields, script)
+    : undefined;
   if (!cause) return explainSet(error, trace);
   const place = cause.line === error.line ? "" : `In line ${cause.line}, `;
   return { ...error, message: `${error.message}. ${place}${cause.message}` };
@@ -132,7 +135,7 @@ export function explainRejection(
   script: string,
 ): Failure {
   const isTimeout = isRpcError(reason) && reason.code === ErrorCode.timeout;
-  const cause = isTimeout && explainTimeout(log, nowMs, script);
+  const cause = isTimeout ? explainTimeout(log, nowMs, script) : undefined;
   if (cause) return cause;
   const { message, ...place } = locateError(reason);
   return {

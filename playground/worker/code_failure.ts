@@ -31,7 +31,7 @@ export function locateError(error: unknown): Failure {
   const { stack, name, message }: Partial<Error> = Object(error);
   if (typeof stack !== "string") return parseStack(String(error));
   // In some engines, the stack doesn't start with the error's message.
-  const hasMessage = stack.startsWith(`${name}`);
+  const hasMessage = name !== undefined && stack.startsWith(name);
   return parseStack(hasMessage ? stack : `${name}: ${message}\n${stack}`);
 }
 

@@ -80,9 +80,11 @@ async function simulateUntilCrash(
   atMs: number,
   alive: () => void,
 ): Promise<ReplicaSnapshot | undefined> {
-  const processes: { id: () => string | undefined; show: () => unknown }[] = [];
+  const processes: { getId: () => string | undefined; show: () => unknown }[] =
+    [];
   const setUp = withShow(options.setUp, (show, node) => {
-    processes.push({ id: () => idOf(node), show });
+    // A node learns its id only later, from `init`.
+    processes.push({ getId: () => idOf(node), show });
     return show;
   });
   const simulation = new Simulation({ ...options, setUp });
@@ -92,6 +94,6 @@ async function simulateUntilCrash(
     });
     alive();
   }
-  const last = processes.findLast((process) => process.id() === id);
+  const last = processes.findLast((process) => process.getId() === id);
   return replicaOf({ shown: last?.show() });
 }

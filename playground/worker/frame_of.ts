@@ -173,12 +173,12 @@ function findLastDelay(
   { message, sentAtMs, arrivesAtMs }: MessageInFlight,
   interventions: readonly InterventionOutcome[],
 ): Flying["delayed"] {
-  const delays = interventions.flatMap(({ intervention, outcome }) =>
-    intervention.kind === "delay" && intervention.message === message &&
-      outcome === "done"
-      ? [{ atMs: intervention.atMs ?? sentAtMs, ms: intervention.ms ?? 0 }]
-      : []
-  );
+  const delays = interventions.flatMap(({ intervention, outcome }) => {
+    if (intervention.kind !== "delay" || outcome !== "done") return [];
+    if (intervention.message !== message) return [];
+    const { atMs = sentAtMs, ms = 0 } = intervention;
+    return [{ atMs, ms }];
+  });
   // Start from the arrival without any delay, and apply the delays in order.
   let untilMs = delays.reduce((atMs, { ms }) => atMs - ms, arrivesAtMs);
   let last: Flying["delayed"];
@@ -216,7 +216,8 @@ function toNodeView(
   const shown = readShown(node, snapshot.nowMs, context);
   const lacksTerm = context.isReplicated && shown.term === undefined;
   const isReady = snapshot.ready && node.ready !== false && !lacksTerm;
-  const isStarting = node.incarnation === 0 || node.state === "up" && !isReady;
+  const hasNeverRun = node.incarnation === 0;
+  const isStarting = hasNeverRun || (node.state === "up" && !isReady);
   return {
     id: node.id,
     state: isStarting ? startingState(node, context) : node.state,

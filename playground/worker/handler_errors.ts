@@ -169,7 +169,7 @@ export function findUnhandledMessage(
   const handled = listHandlers(script).map(({ type }) => type);
   const hasComputedTypes = handled.length < findCalls("on", script).length;
   if (hasComputedTypes) return undefined;
-  const type = oneWayTypes.find((type) => !handled.includes(type));
+  const type = oneWayTypes.find((sent) => !handled.includes(sent));
   if (type === undefined) return undefined;
   return {
     message:

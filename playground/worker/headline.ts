@@ -66,7 +66,8 @@ export function findOperation(
   { operations }: Facts,
   history: readonly HistoryEntry[],
 ): HistoryEntry | undefined {
-  return operations && history.findLast(({ index }) => index === operations[0]);
+  if (operations === undefined) return undefined;
+  return history.findLast(({ index }) => index === operations[0]);
 }
 
 /**
@@ -123,7 +124,7 @@ function headlineForRegister(
 ): Headline | undefined {
   if (operation?.status !== "ok") return undefined;
   const key = formatValue(keys[0]);
-  const [value, ...written] = values.map((value) => formatValue(value));
+  const [value, ...written] = values.map((item) => formatValue(item));
   if (operation.f === "cas") {
     return {
       title: "Wrong cas",

@@ -162,13 +162,12 @@ function listShownClients(
   { clients, nodes, interventions }: Snapshot,
   options: SimulationOptions,
 ): string[] {
-  const workloadClients = options.operations === 0
-    ? 0
-    : options.clients ?? nodes.length;
+  const { operations, clients: clientCount = nodes.length } = options;
+  const workloadClients = operations === 0 ? 0 : clientCount;
   const isUsedByHand = (id: string) =>
     interventions.some(({ intervention }) =>
-      "client" in intervention && intervention.client === id ||
-      "src" in intervention && intervention.src === id
+      ("client" in intervention && intervention.client === id) ||
+      ("src" in intervention && intervention.src === id)
     );
   return clients.map(({ id }) => id)
     .filter((id, i) => i < workloadClients || isUsedByHand(id));

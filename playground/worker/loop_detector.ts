@@ -36,7 +36,8 @@ export class LoopDetector {
 
   #read(line: string): Failure | undefined {
     const sent = this.#table.add(line);
-    const loop = sent && this.#finder.findLoopEndingIn(sent);
+    if (!sent) return undefined;
+    const loop = this.#finder.findLoopEndingIn(sent);
     if (!loop) return undefined;
     const cause = describeCause(loop);
     return {

@@ -45,7 +45,8 @@ export function guardLoop(line: number): void {
       "This loop waits for 0 ms again and again. Wait for 1 ms or more",
     );
   }
-  if (++iterations % ITERATIONS_PER_CHECK !== 0) return;
+  iterations++;
+  if (iterations % ITERATIONS_PER_CHECK !== 0) return;
   if (performance.now() - startedAt < LIMIT_MS) return;
   throwAtLine(line, "This loop doesn't end. It was stopped after 1 s");
 }

@@ -139,9 +139,7 @@ export class MessageIndex {
         const endLine = lastEnding(sent, lineCount)?.line ?? Infinity;
         return endLine >= from || alsoSentIn.has(sent.line);
       })
-      .flatMap((
-        { line, endings },
-      ) => [line, ...endings.map(({ line }) => line)]);
+      .flatMap((sent) => [sent.line, ...sent.endings.map(({ line }) => line)]);
   }
 }
 
@@ -172,9 +170,9 @@ function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
 function lastEnding({ endings }: Sent, lineCount: number): Ending | undefined {
   const last = endings.findLast(({ line }) => line < lineCount);
   if (last === undefined || endings.length === 1) return last;
-  const arrivals =
-    endings.filter(({ line, fate }) => line < lineCount && fate === "arrived")
-      .length;
+  const arrivals = endings
+    .filter(({ line, fate }) => line < lineCount && fate === "arrived")
+    .length;
   if (arrivals <= 1) return last;
   return { ...last, why: arrivals === 2 ? "twice" : `${arrivals} times` };
 }

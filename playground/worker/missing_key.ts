@@ -41,7 +41,7 @@ export function findMissingKey(
     !isSharedStore(src) && isClient(dest)
   );
   const isStuck = byStores.length >= MANY_REFUSALS ||
-    !clientsChooseKeys && passedOn.length >= MANY_PASSED_ON;
+    (!clientsChooseKeys && passedOn.length >= MANY_PASSED_ON);
   const store = byStores.at(-1)?.src;
   if (!isStuck || store === undefined) return undefined;
 

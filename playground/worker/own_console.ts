@@ -73,8 +73,8 @@ export class OwnConsole {
     if (now.step <= this.#completeStep) return;
     if (this.#lines.length > MAX_LINES) return;
     if (this.#lines.length === MAX_LINES) {
-      const text = `The first ${MAX_LINES} lines are shown, no later ones`;
-      this.#lines.push({ node, ...now, level: "warn", text });
+      const warning = `The first ${MAX_LINES} lines are shown, no later ones`;
+      this.#lines.push({ node, ...now, level: "warn", text: warning });
       return;
     }
     const text = values.map((value) => formatLogged(value, MAX_LINE_LENGTH))

@@ -34,7 +34,8 @@ export function createGlobals(
 ): Record<string, unknown> {
   class ProcessDate extends Date {
     constructor(...time: [] | [number]) {
-      super(...time.length === 0 ? [ProcessDate.now()] as const : time);
+      const args: [number] = time.length === 0 ? [ProcessDate.now()] : time;
+      super(...args);
     }
     static override now = () => START_DATE_MS + Math.floor(wallNow());
   }
@@ -44,7 +45,9 @@ export function createGlobals(
     console,
     ...timers,
   };
-  globals["self"] = globals["globalThis"] = overlayGlobalObject(globals);
+  const globalObject = overlayGlobalObject(globals);
+  globals["self"] = globalObject;
+  globals["globalThis"] = globalObject;
   return globals;
 }
 

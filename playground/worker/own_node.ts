@@ -59,7 +59,10 @@ export function loadCode(
     const ownProcess = new SetUpProcess({ random, wallNow, journal, show });
     const console = output.createConsole(getId);
     const globals = createGlobals(process, console, createTimers(node));
-    locatingErrors(() => evaluate(code, globals)(node, ownProcess));
+    locatingErrors(() => {
+      const setUp = evaluate(code, globals);
+      return setUp(node, ownProcess);
+    });
   };
 }
 

@@ -95,5 +95,6 @@ function describeChangedMessage(
 ): string | undefined {
   if (!("message" in intervention)) return undefined;
   const message = recorder.message(Infinity, intervention.message);
-  return message && `${message.type} ${message.src} → ${message.dest}`;
+  if (message === undefined) return undefined;
+  return `${message.type} ${message.src} → ${message.dest}`;
 }

@@ -68,7 +68,7 @@ export function describeRaftStep(
   const events = lines.map(parseEvent);
   const sends = events.filter((event) => event.e === "send");
   const arrival = events.find((event) => event.e === "recv");
-  const message = arrival && getMessage(arrival.m);
+  const message = arrival ? getMessage(arrival.m) : undefined;
   const sender = to.nodes.find(({ id }) => id === message?.src);
 
   const sentences: (string | undefined)[] = [];
@@ -92,9 +92,9 @@ export function describeRaftStep(
 }
 
 function describeDecision(step: Step): string | undefined {
-  return step.received?.type === "requestVote"
-    ? describeVote(step, step.received)
-    : describeRoleChange(step) ?? describeProgress(step);
+  const { received } = step;
+  if (received?.type === "requestVote") return describeVote(step, received);
+  return describeRoleChange(step) ?? describeProgress(step);
 }
 
 /** Describes the answer to a request for a vote. */
@@ -126,7 +126,7 @@ function describeRefusedVote(step: Step, request: VoteRequest): string {
     return `The request of ${src} is late: term ${ownLastTerm} has a leader already.`;
   }
   const hasOlderLog = lastLogTerm < ownLastTerm ||
-    lastLogTerm === ownLastTerm && lastLogIndex < before.lastIndex;
+    (lastLogTerm === ownLastTerm && lastLogIndex < before.lastIndex);
   const reason = hasOlderLog
     ? `the log of ${src} is older`
     : explainTakenTerm(step, request);
@@ -147,7 +147,7 @@ function explainTakenTerm(
   { node, after }: Step,
   { term, preVote }: VoteRequest,
 ): string {
-  const hasBegun = after.term > term || preVote && after.term === term;
+  const hasBegun = after.term > term || (preVote && after.term === term);
   if (hasBegun) return `term ${after.term} has already begun`;
   if (after.votedFor === undefined) return `term ${term} has a leader already`;
   const choice = after.votedFor === node ? "itself" : after.votedFor;

@@ -79,7 +79,7 @@ function describeLostAdditions(
   read: number,
   deltas: readonly number[],
 ): string | undefined {
-  const sum = deltas.reduce((sum, delta) => sum + delta, 0);
+  const sum = deltas.reduce((total, delta) => total + delta, 0);
   // If some deltas are negative, a low sum proves nothing: an unconfirmed
   // negative delta may have been applied.
   const onlyGrows = deltas.every((delta) => delta >= 0);

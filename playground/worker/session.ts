@@ -91,8 +91,12 @@ export class SimulatedSession implements Session {
 
   step(isDecision = false): Promise<Frame> {
     return this.#withRun(async (run) => {
-      if (isDecision) run.skipTo(await stepToDecision(run.shown));
-      else await stepToEvent(run.shown);
+      if (isDecision) {
+        const beforeDecision = await stepToDecision(run.shown);
+        run.skipTo(beforeDecision);
+      } else {
+        await stepToEvent(run.shown);
+      }
       return run.nextStepFrame();
     });
   }
@@ -143,8 +147,8 @@ export class SimulatedSession implements Session {
         await shown.advance({ atMs: Infinity, step: Infinity });
         this.#host.alive();
       }
-      const isBroken = await checker.goToFirstBreak() ||
-        shown.state.violations.length > 0;
+      const checkerFails = await checker.goToFirstBreak();
+      const isBroken = checkerFails || shown.state.violations.length > 0;
       if (!isBroken) await shown.goTo({ step: 0 });
       return run.nextFrame();
     });
@@ -164,8 +168,8 @@ export class SimulatedSession implements Session {
         ? checker.firstBreak.finding
         : violations.find((violation) => violation.event === event);
       const { history } = shown.playback.simulation;
-      const operation = problem && findOperation(problem, history);
-      const reply = operation && recorder.replyTo(operation);
+      const operation = problem ? findOperation(problem, history) : undefined;
+      const reply = operation ? recorder.replyTo(operation) : undefined;
       const m = reply ?? recorder.messageAt(event);
       return m === undefined ? undefined : recorder.message(events, m);
     });

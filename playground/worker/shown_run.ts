@@ -176,7 +176,10 @@ export class ShownRun {
     do {
       isPaused = false;
       const shouldPause = this.#createPauseCheck(to);
-      const when = () => isPaused = shouldPause();
+      const when = () => {
+        isPaused = shouldPause();
+        return isPaused;
+      };
       await this.#runSlice(() => this.playback.goTo({ ...to, when }));
       this.#alive();
       await nextMacrotask();
@@ -218,13 +221,16 @@ export class ShownRun {
     return () => {
       const { simulation } = this.playback;
       restartLoopTimer(simulation.nowMs); // the time limit for loops applies per step
-      if (!isLate && ++calls % STEPS_PER_CHECK === 0) {
+      calls++;
+      if (!isLate && calls % STEPS_PER_CHECK === 0) {
         isLate = performance.now() >= deadline;
       }
       const isNear = simulation.steps >= step - KEPT_STEPS ||
         simulation.nowMs >= nearMs;
       if (isLate || isNear) this.#states.add(simulation.snapshot());
-      return isLate && stepsLeft-- <= 0;
+      if (!isLate) return false;
+      stepsLeft--;
+      return stepsLeft < 0;
     };
   }
 }

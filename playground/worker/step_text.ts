@@ -21,9 +21,10 @@ export function describeStep(
 ): string {
   const events = lines.map(parseEvent);
   const listMessages = (kind: "send" | "lost") =>
-    events.flatMap((event) =>
-      event.e === kind ? getMessage(event.m) ?? [] : []
-    );
+    events.flatMap((event) => {
+      if (event.e !== kind) return [];
+      return getMessage(event.m) ?? [];
+    });
   const sent = listMessages("send");
 
   for (const event of events) {
@@ -69,7 +70,8 @@ function describeLoss(message: Message): string {
  */
 function describeType({ type, body }: Message): string {
   const granted = /"voteGranted":(true|false)/.exec(body)?.[1];
-  return granted ? `${type} (${granted === "true" ? "yes" : "no"})` : type;
+  if (granted === undefined) return type;
+  return `${type} (${granted === "true" ? "yes" : "no"})`;
 }
 
 /** Describes a message that arrives, and those that are sent in the same step. */

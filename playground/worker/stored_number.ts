@@ -22,10 +22,11 @@ export class StoredNumber {
     const isWrite = isSharedStore(dest) && (type === "write" || type === "cas");
     const request = this.#writes.add(message, isWrite ? message : undefined);
     if (request === undefined || type === "error") return;
+    // A write has the new number in `value`, and a compare-and-set in `to`.
     const { key, to, value = to } = request.body;
     if (typeof value !== "number" || typeof key !== "string") return;
     const isCas = type === "cas_ok";
-    if (this.#main === undefined || isCas && !this.#main.isCas) {
+    if (this.#main === undefined || (isCas && !this.#main.isCas)) {
       this.#main = { store, key, isCas };
     }
     if (this.#main.store === store && this.#main.key === key) {

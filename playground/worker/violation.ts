@@ -43,7 +43,9 @@ export function describeViolation(
   const sentences = isNonEmpty(causes)
     ? explainByCauses(violation, causes)
     : [explainByFacts(violation, operation, outage)];
-  if (warning && causes.every(({ kind }) => kind === "operations")) {
+  // A cause of this kind only lists operations, and explains nothing.
+  const isUnexplained = causes.every(({ kind }) => kind === "operations");
+  if (warning && isUnexplained) {
     sentences.push([`The log warns: ${warning}`]);
   }
   const said = summarizeProblem(violation, history);

@@ -18,8 +18,8 @@ const PROTOCOL_FIELDS = ["type", "msg_id", "in_reply_to"];
  * as `null`, or leaves it out.
  */
 export function lacksValue({ kind, keys = [], values = [] }: Facts): boolean {
-  return kind === "malformed-reply" && keys.length > 0 ||
-    values.flat(2).some((value) => value == null);
+  const lacksField = kind === "malformed-reply" && keys.length > 0;
+  return lacksField || values.flat(2).some((value) => value == null);
 }
 
 /** Whether an error's message mentions `null`, `undefined` or `NaN`. */

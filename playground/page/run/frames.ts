@@ -89,7 +89,9 @@ export async function showFailure(error: unknown): Promise<void> {
   const { message, line, column, printed } = error;
   if (recipe.value.source === undefined) {
     notice.value = { tone: "bad", text: message };
-  } else showCodeError({ message, line, column, printed });
+  } else {
+    showCodeError({ message, line, column, printed });
+  }
 }
 
 /**
@@ -98,11 +100,10 @@ export async function showFailure(error: unknown): Promise<void> {
  */
 async function recover(): Promise<void> {
   const last = frame.value;
-  const text = last === undefined
-    ? "The code doesn't end. Is there an endless loop?"
-    : `The run got stuck after ${
-      formatMs(last.nowMs)
-    }. Is there an endless loop?`;
+  const problem = last === undefined
+    ? "The code doesn't end"
+    : `The run got stuck after ${formatMs(last.nowMs)}`;
+  const text = `${problem}. Is there an endless loop?`;
   if (last !== undefined) await load({ step: last.step });
   codeError.value = { message: text };
   notice.value = { tone: "bad", text };

@@ -37,6 +37,7 @@ async function move(
   direction: "step" | "back",
   goal: "event" | "decision",
 ): Promise<void> {
+  // Only Gyre's Raft reports decisions, so other runs move by events.
   const isDecision = goal === "decision" && isReplicated(recipe.value);
   isHeld.value = false;
   if (!await waitUntilLoaded()) return;

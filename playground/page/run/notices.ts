@@ -34,7 +34,8 @@ export function showCodeError(error: Failure): void {
 
 /** Shows the violation at the current time, unless there is a notice already. */
 export function showViolationHere(): void {
-  const { broken = [], nowMs } = frame.value ?? {};
+  if (frame.value === undefined) return;
+  const { broken, nowMs } = frame.value;
   const violation = broken.find(({ atMs }) => atMs === nowMs);
   if (violation !== undefined) notice.value ??= violationNotice(violation);
 }

@@ -102,7 +102,7 @@ export class PanelUpdater {
   async #show(next: Panels): Promise<void> {
     panels.value = next;
     const error = next.codeError;
-    const errorKey = error && `${error.line} ${error.message}`;
+    const errorKey = error ? `${error.line} ${error.message}` : undefined;
     const isNewError = errorKey !== this.#lastErrorKey;
     this.#lastErrorKey = errorKey;
     if (error && isNewError) await this.#stopAt(error);

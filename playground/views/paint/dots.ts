@@ -43,7 +43,8 @@ export function placeMessages(
     const passesNode = frame.nodes.some(({ id }) => {
       if (id === message.src || id === message.dest) return false;
       const node = layout.places.get(id);
-      return node && distanceBetween(node, at) < layout.nodeRadius + DOT_RADIUS;
+      if (node === undefined) return false;
+      return distanceBetween(node, at) < layout.nodeRadius + DOT_RADIUS;
     });
     (passesNode ? behindNodes : inFront).push({ message, at });
   }
@@ -129,7 +130,9 @@ function drawDot(
   ctx.beginPath();
   // The square is centred, and 2 px narrower than the circle so that both look
   // equally large.
-  if (isSquare) ctx.rect(3, 3, 2 * DOT_RADIUS - 2, 2 * DOT_RADIUS - 2);
+  const side = 2 * DOT_RADIUS - 2;
+  const inset = IMAGE_RADIUS - side / 2;
+  if (isSquare) ctx.rect(inset, inset, side, side);
   else ctx.arc(IMAGE_RADIUS, IMAGE_RADIUS, DOT_RADIUS, 0, FULL_TURN);
   ctx.fillStyle = inside ?? colour;
   ctx.fill();

@@ -77,7 +77,8 @@ function linesBetweenNodes(
   for (const { a, b, cut } of linksOf(frame, layout.areas.length > 0)) {
     const [there, back] = cut;
     const lines = lineBetween(a, b, layout);
-    (there && back ? broken : solid).push(...lines);
+    if (there && back) broken.push(...lines);
+    else solid.push(...lines);
     if (there || back) bars.push(...lines.map((line) => barAcross(line, cut)));
   }
   return { solid, broken, bars };
