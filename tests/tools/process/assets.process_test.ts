@@ -24,7 +24,7 @@ function checkoutWith(times: Record<string, number>) {
       const isDirectory = below(path).length > 0;
       const mtime = isDirectory ? 1 : times[pathOf(path)];
       if (mtime === undefined) throw new Deno.errors.NotFound();
-      return { mtime, isDirectory };
+      return { mtime: new Date(mtime), isDirectory };
     },
     readDirSync: (path: string) =>
       below(path).map((file) => ({

@@ -125,7 +125,7 @@ Deno.test("traffic: a section needs messages, and the chart a route", () => {
     } as unknown as TrafficFigures,
   );
   assertEquals(Object.keys(short), ["Messages by type", "The paths of values"]);
-  assertEquals(short["The paths of values"], false);
+  assertEquals(short["The paths of values"], "");
 });
 
 const FIGURES = {

@@ -248,9 +248,10 @@ async function findSmaller(
   // then keeps its size.
   const small = await shrink(options, limits).catch(() => undefined);
   if (!small) return { cut: undefined, isCutShort: false };
-  const { nodes, onlyFaults, onlyOperations } = small.options;
+  const { nodes = SIMULATION_DEFAULTS.nodes, onlyFaults, onlyOperations } =
+    small.options;
   const cut = {
-    nodes: [...Array(nodes).keys()],
+    nodes: Array.from({ length: nodes }, (_, index) => index),
     faults: onlyFaults,
     requests: onlyOperations,
   };
