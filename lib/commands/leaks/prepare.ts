@@ -1,6 +1,5 @@
 /** Checks a request of `gyre leaks`, and builds its program with a probe. */
 import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
-import { lackOfNative } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import {
   type Invocation,
@@ -10,6 +9,7 @@ import type { TestOptions } from "../../tools/runner/options.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
 import { describeRealTime } from "../shared/build.ts";
 import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import {
   randomSeed,
   readTestCommand,
@@ -63,7 +63,9 @@ export async function prepareExperiment(
     ? await build(source, purpose, { isProbed: true })
     : options.bin;
   const needsNativeVirtualTime = !wantsRealTime && !isWebAssembly(bin);
-  const lack = needsNativeVirtualTime ? await lackOfNative() : undefined;
+  const lack = needsNativeVirtualTime
+    ? await computer.lackOfNative()
+    : undefined;
   if (lack) warn(describeRealTime(lack));
   // Only a run in virtual time has a pace.
   const pace = wantsRealTime || lack ? undefined : options.pace;

@@ -12,12 +12,10 @@ import { saveLeaks } from "../../tools/leaks/report.ts";
 import type { LeakOptions } from "../../tools/leaks/sample.ts";
 import type { LeakResult, NoVerdict } from "../../tools/leaks/verdict.ts";
 import { progressText, verdictLines } from "../../tools/leaks/words.ts";
-import { openMachine } from "../../tools/process/open_machine.ts";
 import {
   LEAK_GRADES,
   type StoredLeaks,
 } from "../../tools/report/store/results.ts";
-import { createStore } from "../../tools/report/store/store.ts";
 import {
   type CheckResult,
   withStore,
@@ -27,6 +25,7 @@ import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
 import { describeRepeat, withSeed } from "../shared/challenges/arguments.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import type { Experiment } from "./prepare.ts";
 
 /** The contents of `results.json`, which `--json` prints, too. */
@@ -45,6 +44,7 @@ interface StoredExperiment extends StoredLeaks {
 export async function runExperiment(
   experiment: Experiment,
   context: RunContext,
+  find: typeof findLeaks = findLeaks,
 ): Promise<TaskResult<Experiment>> {
   const { test, args, invocation } = experiment;
   const { workload, seed } = test;
@@ -52,10 +52,10 @@ export async function runExperiment(
   const date = test.pace ? test.date : undefined;
   const load = createLoad(test);
   const reportOptions = { ...test, load };
-  const result = await measure(experiment, load, context);
+  const result = await measure(experiment, load, context, find);
   const { verdict, errors } = result;
 
-  const store = createStore(workload);
+  const store = computer.createStore(workload);
   // The next row of a table would replace the link `store/latest`.
   const shownPath = context.isRow ? store.directory : store.shown();
   const ending = judge(verdict, experiment);
@@ -150,6 +150,7 @@ async function measure(
   { test, source, hasFixedSize, maxMs, tableLimit }: Experiment,
   load: LeakOptions["load"],
   { signal, progress, core }: RunContext,
+  find: typeof findLeaks,
 ): Promise<LeakResult> {
   const startMs = performance.now();
   const options: LeakOptions = {
@@ -157,7 +158,7 @@ async function measure(
     core,
     tableLimit,
     spent: () => (performance.now() - startMs) / maxMs,
-    openMachine,
+    openMachine: computer.openMachine,
     onSample: (sample) => progress(progressText(sample)),
     source: source === undefined ? undefined : sourceAt(source),
     load,
@@ -169,7 +170,7 @@ async function measure(
   const stopListening = onAbort(signal, () => abandon("interrupted"));
   try {
     progress("Starting the nodes");
-    return await findLeaks(options, hasFixedSize, abandoned);
+    return await find(options, hasFixedSize, abandoned);
   } finally {
     clearTimeout(timer);
     stopListening();

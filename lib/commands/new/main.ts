@@ -9,6 +9,7 @@ import { errorCode, errorMessage } from "../../util/describe_error.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Self } from "../shared/commands.ts";
 import { NEW } from "./flags.ts";
+import { ownPackage } from "./package.ts";
 import {
   CHECKOUT,
   linkedProject,
@@ -32,14 +33,20 @@ const NEXT_STEPS: Readonly<
 };
 
 /** Runs `gyre new`, and returns its exit code. */
-export function main(args: readonly string[], self: Self): Promise<number> {
+export function main(
+  args: readonly string[],
+  self: Self,
+  readOwn: (version: string) => Files = ownPackage,
+): Promise<number> {
   return runCommand(NEW, args, ({ values, positionals, rest }) => {
     const dir = resolve(userDirectory(), onlyName([...positionals, ...rest]));
     const ownRuntime = "Deno" in globalThis ? "deno" : "node";
     const runtime = values.runtime ?? ownRuntime;
     const link = runtime === "deno" && !values.copy ? CHECKOUT : undefined;
     const createFiles = () =>
-      link ? linkedProject(dir, link) : projectWithCopy(runtime, self.version);
+      link
+        ? linkedProject(dir, link)
+        : projectWithCopy(runtime, readOwn(self.version));
     const problem = writeProject(dir, createFiles);
     if (problem !== undefined) {
       console.error(`gyre new: ${problem}`);

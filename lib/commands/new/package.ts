@@ -54,10 +54,13 @@ function removeDeadLinks(files: Files): void {
 }
 
 /** Returns the package of the running Gyre. */
-export function ownPackage(version: string): Files {
+export function ownPackage(
+  version: string,
+  read: typeof readAsset = readAsset,
+): Files {
   return IS_PACKAGE
     ? readPackage(fileURLToPath(new URL("../../../", LIB_URL)), version)
-    : unpack(readAsset("package.json.gz", printProgress));
+    : unpack(read("package.json.gz", printProgress));
 }
 
 /** Prints whole lines, which suit both a terminal and a log. */

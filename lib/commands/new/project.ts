@@ -5,7 +5,6 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Files, readFiles } from "../../tools/process/files.ts";
 import { EXPORTS, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
 import { quotedForSh } from "../../util/shell.ts";
-import { ownPackage } from "./package.ts";
 
 /** The runtimes that have a template. */
 export const RUNTIMES = ["deno", "node"] as const;
@@ -51,8 +50,7 @@ export function linkedProject(dir: string, checkout: string): Files {
 }
 
 /** Returns the files of a project with its own copy of the package. */
-export function projectWithCopy(runtime: Runtime, version: string): Files {
-  const own = ownPackage(version);
+export function projectWithCopy(runtime: Runtime, own: Files): Files {
   const files = fillTemplate(own, runtime, COPY, useCopy);
   for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
   return files;

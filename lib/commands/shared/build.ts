@@ -9,9 +9,10 @@ import {
   BuildFailure,
   InterruptedBuild,
 } from "../../tools/languages/shared/toolchain.ts";
-import { type Lack, lackOfNative } from "../../tools/process/native/open.ts";
+import type { Lack } from "../../tools/process/native/open.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
+import { computer } from "./computer.ts";
 
 /** If a build takes longer than this, in ms, Gyre prints "Building …". */
 const LONG_BUILD_MS = 2000;
@@ -91,7 +92,7 @@ export async function build(
   const { native, wasm } = TARGETS[purpose];
   const canUseWasm = wasm !== undefined && compiler.wasmCommand !== undefined;
   // WebAssembly is used only if virtual time can't run native programs here.
-  const lack = canUseWasm ? await lackOfNative() : undefined;
+  const lack = canUseWasm ? await computer.lackOfNative() : undefined;
 
   async function buildFor(target: Target, reason = ""): Promise<string> {
     let command = "";

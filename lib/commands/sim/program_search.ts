@@ -1,7 +1,6 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
 import type { Source } from "../../tools/languages/runtime.ts";
-import { measureCapacity } from "../../tools/process/capacity.ts";
-import { lackOfNative } from "../../tools/process/native/open.ts";
+
 import { realMachine } from "../../tools/process/open_machine.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import type { Engine } from "../../tools/search/engine.ts";
@@ -18,6 +17,7 @@ import { Runs } from "../../tools/search/real_time/runs.ts";
 import { Workers } from "../../tools/search/workers.ts";
 import { build } from "../shared/build.ts";
 import type { RunContext, Workshop } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import type { SimRequest } from "./flags.ts";
 import { type ProgramSearch, readProgramSearch } from "./program_options.ts";
 
@@ -110,7 +110,7 @@ async function readAndBuild(
   request: SimRequest,
   workshop: Workshop,
 ): Promise<ProgramSearch> {
-  const lack = await lackOfNative();
+  const lack = await computer.lackOfNative();
   const asked = readProgramSearch(request, lack);
   if (!asked.source) return asked;
   const purpose = asked.isRealTime ? "real-time-search" : "search";
@@ -148,6 +148,6 @@ async function createRaceEngine(
 }
 
 function createRealTimeEngine(space: RunSpace, signal: AbortSignal): Engine {
-  const runs = new Runs(measureCapacity(), realMachine, signal);
+  const runs = new Runs(computer.measureCapacity(), realMachine, signal);
   return new RealTimeEngine(space, runs);
 }

@@ -2,7 +2,7 @@
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { findApplicableLimits } from "../../tools/diagnosis/analysis/summarize.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
-import { type Lack, lackOfNative } from "../../tools/process/native/open.ts";
+import type { Lack } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { startInvocation } from "../../tools/report/invocation.ts";
 import { system } from "../../tools/system/system.ts";
@@ -16,6 +16,7 @@ import type {
   Task,
   Workshop,
 } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import { record, type Round } from "../shared/round/round.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import {
@@ -117,7 +118,7 @@ function readCommand(
 async function findLackOfVirtualTime(bin: string): Promise<Lack | undefined> {
   const compilesToWasm = sourceAt(bin)?.compiler.wasmCommand !== undefined;
   if (compilesToWasm || isWebAssembly(bin)) return undefined;
-  return await lackOfNative();
+  return await computer.lackOfNative();
 }
 
 function describeTimeOfWatch(lack: Lack | undefined): string {
@@ -135,7 +136,7 @@ async function withBuiltProgram(
   const bin = await build(source, options.pace ? "virtual-time" : "real-time");
   const mayHaveFallenBack = options.pace && source.compiler.wasmCommand &&
     !isWebAssembly(bin);
-  const lack = mayHaveFallenBack ? await lackOfNative() : undefined;
+  const lack = mayHaveFallenBack ? await computer.lackOfNative() : undefined;
   if (!lack) return { ...options, bin };
   warn(describeRealTime(lack));
   return { ...options, bin, pace: undefined };

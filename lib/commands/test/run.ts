@@ -1,17 +1,14 @@
 /** Runs one test of `gyre test`. */
-import { join } from "node:path";
-import process from "node:process";
+import { resolve } from "node:path";
 import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
 import {
   findApplicableLimits,
   type Grading,
 } from "../../tools/diagnosis/analysis/summarize.ts";
-import { staysFree } from "../../tools/process/capacity.ts";
 import type { Machine } from "../../tools/process/machine.ts";
-import { openMachine } from "../../tools/process/open_machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
 import { lastRun } from "../../tools/report/store/results.ts";
-import { createStore, isDiskFull } from "../../tools/report/store/store.ts";
+import { isDiskFull } from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";
@@ -28,6 +25,7 @@ import {
   withSeed,
 } from "../shared/challenges/arguments.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import { conclude, type ShownRun } from "../shared/conclude.ts";
 import { record, recordFolders, type Round } from "../shared/round/round.ts";
 import { TEST } from "../shared/test_options/flags.ts";
@@ -76,10 +74,13 @@ export async function runTest(
     findApplicableLimits(grading.challenge, options) !== undefined;
   // If the machine is busy before or after a run, that may explain a missed limit.
   const measuresLoad = hasLimits && !options.pace;
-  const wasFreeBefore = measuresLoad && await staysFree();
+  const wasFreeBefore = measuresLoad && await computer.staysFree();
   recordFolders(round); // a row may have a thread of its own
-  const machine = await openMachine({ ...options, core: context.core });
-  const store = createStore(options.workload);
+  const machine = await computer.openMachine({
+    ...options,
+    core: context.core,
+  });
+  const store = computer.createStore(options.workload);
   const { directory } = store;
   record(round, { kind: "began", path: directory });
   const logs = new TimedLogs();
@@ -92,7 +93,7 @@ export async function runTest(
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
   countFrom(result, logs.lines); // makes all times count from the first request
   const durationMs = performance.now() - start;
-  const wasFree = wasFreeBefore && await staysFree();
+  const wasFree = wasFreeBefore && await computer.staysFree();
   const run: ShownRun = {
     ...waysToRepeat(graded, options, result),
     result,
@@ -219,7 +220,7 @@ async function play(
   { note, progress, started, signal }: RunContext,
 ): Promise<TestResult> {
   const test = new TestRun(options, machine, {
-    logDirectory: join(process.cwd(), directory, "node-logs"),
+    logDirectory: resolve(directory, "node-logs"),
     print: note,
     onLogError(node, error) {
       const reason = isDiskFull(error) ? "the disk is full" : error.message;

@@ -1,6 +1,5 @@
 /** `gyre test --samples`: pipes an exercise's samples into a program. */
 import { MachineError } from "../../../tools/process/machine.ts";
-import { openMachine } from "../../../tools/process/open_machine.ts";
 import {
   type CommandResult,
   NOT_RUN,
@@ -15,6 +14,7 @@ import {
 import { pipeSample } from "../../../tools/runner/samples/pipe.ts";
 import { UsageError } from "../../../util/command_line.ts";
 import type { Request, RunContext } from "../../shared/challenges/command.ts";
+import { computer } from "../../shared/computer.ts";
 import type { TEST } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
 import { fallBackToRealTime, type GradedTest } from "../run.ts";
@@ -99,7 +99,7 @@ function createPipe(test: TestOptions, signal: AbortSignal): Pipe {
   const { bin: file, env } = test;
   let { seed } = test;
   return async (piping) => {
-    const machine = await openMachine({ ...test, seed: seed++ });
+    const machine = await computer.openMachine({ ...test, seed: seed++ });
     try {
       const output = await pipeSample(
         piping,

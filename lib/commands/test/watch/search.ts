@@ -48,11 +48,12 @@ export async function searchBriefly(
   task: Task<GradedTest>,
   workshop: Workshop,
   output: Output,
+  createCommand: typeof simCommand = simCommand,
 ): Promise<Searched<GradedTest>> {
   const { test, samples, round } = task.options;
   const { name = "" } = task;
   if (samples || !test.pace || output.isJson) return { task };
-  const command = simCommand(`${workshop.gyre} sim`, workshop.gyre);
+  const command = createCommand(`${workshop.gyre} sim`, workshop.gyre);
   const search = await prepare(command, task.options, workshop);
   if (search === undefined) return { task };
   const abridge = (result: CommandResult): Abridged | undefined =>

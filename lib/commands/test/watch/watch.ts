@@ -30,6 +30,17 @@ import { Memory } from "./memory.ts";
 import { RoundProcess } from "./round_process.ts";
 import { Sources } from "./sources.ts";
 
+/** The processes and the keyboard of a watch. */
+export interface Surroundings {
+  startRound(self: Self): Pick<RoundProcess, "play" | "end">;
+  onEnter: typeof onEnter;
+}
+
+const REAL: Surroundings = {
+  startRound: (self) => new RoundProcess(self),
+  onEnter,
+};
+
 /**
  * Runs rounds until the user interrupts.
  *
@@ -39,6 +50,7 @@ export async function watch(
   self: Self,
   values: TestValues,
   args: readonly string[],
+  surroundings: Surroundings = REAL,
 ): Promise<void> {
   const { samples, save } = values;
   if (save) {
@@ -51,6 +63,7 @@ export async function watch(
       self,
       join(folder, "journal"),
       new Sources(samples),
+      surroundings,
     );
     const roundArgs = withoutSwitch(args, "--watch");
     await interruptibly((signal) => rounds.run(values, roundArgs, signal));
@@ -71,16 +84,23 @@ class Watch {
   readonly #self: Self;
   readonly #journal: string;
   readonly #sources: Sources;
+  readonly #surroundings: Surroundings;
   readonly #memory = new Memory();
   /** The process of the next round, which has started ahead of time. */
-  #next: RoundProcess;
+  #next: ReturnType<Surroundings["startRound"]>;
   /** Ends the current wait for a change. */
   #wakeUp = new AbortController();
 
-  constructor(self: Self, journal: string, sources: Sources) {
+  constructor(
+    self: Self,
+    journal: string,
+    sources: Sources,
+    surroundings: Surroundings,
+  ) {
+    this.#surroundings = surroundings;
     this.#sources = sources;
     this.#self = self;
-    this.#next = new RoundProcess(self);
+    this.#next = surroundings.startRound(self);
     this.#journal = journal;
   }
 
@@ -93,7 +113,9 @@ class Watch {
     this.#sources.add(bin, Infinity); // no file counts as changed yet
     const ownsScreen = !json && measureScreen() !== undefined;
     const wake = () => this.#wakeUp.abort();
-    const stopReading = ownsScreen ? onEnter(wake) : undefined;
+    const stopReading = ownsScreen
+      ? this.#surroundings.onEnter(wake)
+      : undefined;
     onAbort(signal, wake);
     if (ownsScreen) clearScreen();
     const terminal = { ownsScreen, hasKeyboard: stopReading !== undefined };
@@ -115,7 +137,7 @@ class Watch {
       const change = this.#nextChange();
       const results = await this.#play(withArguments(args, added), change);
       if (signal.aborted) break;
-      this.#next = new RoundProcess(this.#self);
+      this.#next = this.#surroundings.startRound(this.#self);
       if (results) this.#printEnd(results, { hasKeyboard });
 
       const files = await change;

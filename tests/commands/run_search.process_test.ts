@@ -1,0 +1,226 @@
+/** One run of `gyre leaks` or `gyre sim`, with a made-up experiment or engine. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { assertEquals, assertRejects } from "@std/assert";
+import { LEAKS } from "../../lib/commands/leaks/flags.ts";
+import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
+import { runExperiment } from "../../lib/commands/leaks/run.ts";
+import { describeRepeat } from "../../lib/commands/shared/challenges/arguments.ts";
+import type { RunContext } from "../../lib/commands/shared/challenges/command.ts";
+import { simCommand, type SimOptions } from "../../lib/commands/sim/command.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
+import { sim } from "../../lib/commands/sim/main.ts";
+import type { findLeaks } from "../../lib/tools/leaks/find_leaks.ts";
+import { noCounts } from "../../lib/tools/leaks/sample.ts";
+import type { Leak, Verdict } from "../../lib/tools/leaks/verdict.ts";
+import {
+  errorResult,
+  runOf,
+} from "../../lib/tools/report/terminal/command_result.ts";
+import { WorkerError } from "../../lib/tools/search/watched_worker.ts";
+import { realTimeLine } from "../../lib/tools/search/words.ts";
+import { UsageError } from "../../lib/util/command_line.ts";
+import { quoted } from "../../lib/util/shell.ts";
+import { runMain } from "../support/run_script.ts";
+import { stopClock } from "../support/stopped_clock.ts";
+import { posixTest } from "../tools/languages/fakes.ts";
+import { fakeComputer, heldTimers, requestOf } from "./fake_computer.ts";
+import { fakeWorkshop, quietContext } from "./helpers.ts";
+
+const LEAK: Leak = {
+  verdict: "leak",
+  resource: "bytes",
+  per: "request",
+  each: 100,
+  hourly: 1000,
+  usesGoLibrary: false,
+};
+const NO_LEAK: Verdict = {
+  verdict: "no-leak",
+  messages: 10,
+  bytes: 1000,
+  smallestLeak: 1,
+};
+
+const SAMPLE = { ...noCounts(), ms: 1000, bytes: 1000, threads: 1, files: 3 };
+
+const finding = (verdict: Verdict) => () =>
+  Promise.resolve({ verdict, samples: [SAMPLE], log: [] });
+
+async function experiment(
+  flags: string,
+  find: typeof findLeaks,
+  context: Partial<RunContext> = {},
+) {
+  using computer = fakeComputer();
+  const { options } = await prepareExperiment(
+    requestOf(LEAKS, `3c --seed 2 ${flags}`),
+    fakeWorkshop().workshop,
+  );
+  const result = await runExperiment(options, quietContext(context), find);
+  return { ...runOf(result)!, retry: result.retry, options, ...computer };
+}
+
+posixTest(
+  "leaks: a leak outlasts Ctrl-C, and one that needs a silent service fails only with --strict",
+  async () => {
+    const silent: Leak = { ...LEAK, needsSilentService: true };
+    const signal = AbortSignal.abort();
+    const cases: [Verdict, string, Partial<RunContext>, string][] = [
+      [NO_LEAK, "", {}, "valid"],
+      [NO_LEAK, "", { signal }, "interrupted"],
+      [LEAK, "", { signal }, "invalid"],
+      [silent, "", {}, "valid service-leak"],
+      [silent, "--strict", {}, "invalid"],
+      [{ verdict: "unknown", reason: "too-few" }, "", {}, "unknown"],
+    ];
+    for (const [verdict, flags, context, expected] of cases) {
+      const { ending, retry } = await experiment(
+        flags,
+        finding(verdict),
+        context,
+      );
+      const kinds = ending.reservations.map(({ kind }) => kind);
+      assertEquals([[ending.grade, ...kinds].join(" "), retry], [
+        expected,
+        undefined,
+      ]);
+    }
+  },
+);
+
+posixTest(
+  "leaks: a row names its own folder, and only virtual time repeats with a date",
+  async () => {
+    const find = finding(NO_LEAK);
+    const single = await experiment("--date 2026-01-02", find);
+    const row = await experiment("--real-time", find, { isRow: true });
+    assertEquals([single.stored?.directory, row.stored?.directory], [
+      join(single.folder, "store/latest"),
+      row.stored?.path,
+    ]);
+    assertEquals(existsSync(join(row.stored!.path, "results.json")), true);
+    assertEquals([single.repeat, row.repeat], [
+      describeRepeat(2, "2026-01-02"),
+      describeRepeat(2, undefined),
+    ]);
+  },
+);
+
+posixTest(
+  "leaks: an experiment ends with its time, and then offers a retry",
+  async () => {
+    using clock = stopClock();
+    using timers = heldTimers();
+    const facts: unknown[] = [];
+    const { options, retry, ending } = await experiment(
+      "--max-seconds 8 --table-limit 9 --node-count 2",
+      async ({ spent, core, tableLimit, source }, hasFixedSize, abandoned) => {
+        clock.skip(2000);
+        facts.push(spent(), core, tableLimit, source, hasFixedSize);
+        facts.push(timers.delays());
+        timers.fire();
+        return finding(await abandoned.promise)();
+      },
+      { core: 1, progress: (text) => facts.push(text) },
+    );
+    assertEquals(facts, ["Starting the nodes", 0.25, 1, 9, undefined, true, [
+      8000,
+    ]]);
+    assertEquals([ending.grade, retry, timers.delays()], [
+      "unknown",
+      options,
+      [],
+    ]);
+  },
+);
+
+posixTest("leaks: Ctrl-C abandons the experiment", async () => {
+  const interrupt = new AbortController();
+  let reason: unknown;
+  await experiment("", async (_options, _isFixed, abandoned) => {
+    interrupt.abort();
+    return finding(reason = await abandoned.promise)();
+  }, { signal: interrupt.signal });
+  assertEquals(reason, { verdict: "unknown", reason: "interrupted" });
+});
+
+/** Runs a search whose engine is started by `start`. */
+async function search(
+  flags: string,
+  start: SimOptions["start"],
+  context = quietContext(),
+  end = () => {},
+) {
+  using _ = fakeComputer();
+  const command = simCommand("gyre sim");
+  const { options, needs } = await command.prepare(
+    requestOf(SIM, `3b ${flags}`),
+    fakeWorkshop().workshop,
+  );
+  assertEquals(needs, "machine");
+  const workers = { size: 1, end };
+  return await command.run({ ...options, start, workers }, context);
+}
+
+posixTest(
+  "sim: a search ends its workers at Ctrl-C, and cleans up even after a refusal",
+  async () => {
+    const events: string[] = [];
+    const interrupt = new AbortController();
+    const result = await search(
+      "",
+      (_, cleanUps) => {
+        cleanUps.push(() => events.push("clean-up"));
+        interrupt.abort();
+        events.push("refusal");
+        return Promise.resolve({ refusal: "no node" });
+      },
+      quietContext({ signal: interrupt.signal }),
+      () => events.push("end"),
+    );
+    assertEquals(result, errorResult("refused", "can't start", "no node"));
+    assertEquals(events, ["end", "refusal", "end", "clean-up"]);
+  },
+);
+
+posixTest(
+  "sim: a worker's stall gets advice only if real time is left to try",
+  async () => {
+    const advice = realTimeLine(() =>
+      `gyre sim 3b --bin ${quoted(Deno.execPath())} --real-time`
+    );
+    const cases = [
+      ["", new WorkerError("usage", "a"), UsageError, "a"],
+      ["", new WorkerError("error", "a"), WorkerError, "a"],
+      [
+        "--seeds 9",
+        new WorkerError("stalled", "a"),
+        WorkerError,
+        `a\n${advice}`,
+      ],
+      ["--real-time", new WorkerError("stalled", "a"), WorkerError, "a"],
+      [
+        "",
+        Object.assign(new RangeError("a"), { kind: "usage" }),
+        RangeError,
+        "a",
+      ],
+    ] as const;
+    for (const [flags, thrown, type, message] of cases) {
+      const error = await assertRejects(() =>
+        search(flags, () => Promise.reject(thrown))
+      ) as Error;
+      assertEquals<unknown>([error.constructor, error.message], [
+        type,
+        message,
+      ]);
+    }
+  },
+);
+
+posixTest("sim: --help after --bin is no program", async () => {
+  const run = (...args: string[]) =>
+    runMain((args) => sim(args, ["s"]), ...args);
+  assertEquals(await run("--bin", "--help"), await run("--help"));
+});
