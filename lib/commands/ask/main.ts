@@ -1,8 +1,8 @@
 /** `gyre ask`: sends a request to a node of `gyre up`. */
 import { checkToken } from "../../protocols/nats/subjects.ts";
-import { ask, readRequest, showReply } from "../../tools/up/ask.ts";
+import { readRequest, showReply } from "../../tools/up/ask.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
-import { withCluster } from "../shared/cluster_flags.ts";
+import { network, withCluster } from "../shared/cluster_flags.ts";
 import { ASK } from "./flags.ts";
 
 /** Runs `gyre ask`, and returns the exit code. */
@@ -17,7 +17,7 @@ export function main(args: readonly string[]): Promise<number> {
     checkToken("the node", node);
     const body = readRequest(type, fields);
     return withCluster(ASK.name, values, async (connection, subjects) => {
-      const reply = await ask(connection, subjects, node, body);
+      const reply = await network.ask(connection, subjects, node, body);
       console.log(showReply(reply));
       return reply.type !== "error";
     });

@@ -5,11 +5,16 @@ import { assetPath, readAsset } from "../../tools/process/assets.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { errorCode, errorMessage } from "../../util/describe_error.ts";
 import { IS_SOURCE } from "../../util/installation.ts";
+import type { Self } from "../shared/commands.ts";
 import { serveLocally } from "../shared/local_server.ts";
 import { PLAYGROUND } from "./flags.ts";
 
 /** Runs `gyre playground`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
+export function main(
+  args: readonly string[],
+  _self?: Self,
+  read: typeof readAsset = readAsset,
+): Promise<number> {
   return runCommand(PLAYGROUND, args, async ({ values, given }) => {
     const { build, port, output } = values;
     if (build && given.includes("port")) {
@@ -18,7 +23,7 @@ export function main(args: readonly string[]): Promise<number> {
       );
     }
     try {
-      const page = readAsset("playground.html");
+      const page = read("playground.html");
       if (build || output !== undefined) write(page, output);
       if (!build) await serve(page, port);
       return 0;

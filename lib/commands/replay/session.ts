@@ -28,13 +28,24 @@ function chooseTimeoutMs(
   return hasDebugger ? Infinity : undefined;
 }
 
+/** The parts of a session that take real time. */
+export interface Means {
+  createReplay(
+    ...args: ConstructorParameters<typeof Replay>
+  ): Pick<Replay, "cancel" | "isOver" | "run">;
+  sleep(ms: number): Promise<void>;
+}
+
+const REAL: Means = { createReplay: (...args) => new Replay(...args), sleep };
+
 /** Runs one replay, prompts the user if `--wait` is given, and handles Ctrl-C. */
 export class Session {
   readonly #node: string;
   readonly #script: NodeScript;
   readonly #program: NodeCommand;
   readonly #view: ReplayView;
-  readonly #replay: Replay;
+  readonly #replay: ReturnType<Means["createReplay"]>;
+  readonly #sleep: Means["sleep"];
   /** With `--wait`: the user's keyboard, and the lines from it. */
   readonly #keyboard: Interface | undefined;
   readonly #typedLines: AsyncIterator<string> | undefined;
@@ -46,7 +57,9 @@ export class Session {
     script: NodeScript,
     program: NodeCommand,
     { all, wait, timeout }: ReplayArguments["values"],
+    means: Means = REAL,
   ) {
+    this.#sleep = means.sleep;
     this.#node = node;
     this.#script = script;
     this.#program = program;
@@ -55,7 +68,7 @@ export class Session {
     this.#view = new ReplayView(script, print, { showsAll: all, paint });
     this.#keyboard = wait ? createInterface(process.stdin) : undefined;
     this.#typedLines = this.#keyboard?.[Symbol.asyncIterator]();
-    this.#replay = new Replay(script, program, this.#view, {
+    this.#replay = means.createReplay(script, program, this.#view, {
       timeoutMs: chooseTimeoutMs(timeout, wait),
       started: (pid) => this.#announceStart(pid),
       finished: () => this.#waitAfterLastInput(),
@@ -96,13 +109,15 @@ export class Session {
       return await this.#prompt(`${fact} Press Enter to end it.`);
     }
     if (!needsWatch(this.#script)) {
-      return await sleep(this.#view.unanswered.size > 0 ? REPLY_MS : CRASH_MS);
+      return await this.#sleep(
+        this.#view.unanswered.size > 0 ? REPLY_MS : CRASH_MS,
+      );
     }
     // In the stored run, the node failed some time after its last input.
-    await sleep(CRASH_MS);
+    await this.#sleep(CRASH_MS);
     if (this.#replay.isOver || this.#view.hasMisprinted) return;
     this.#view.note(`${fact} Watching it for ${WATCH_MS / 1000} s …`);
-    await sleep(WATCH_MS);
+    await this.#sleep(WATCH_MS);
     this.#wasWatched = !this.#replay.isOver;
   }
 

@@ -8,7 +8,12 @@ import {
 import { DEFAULT_SERVER, readLogin } from "../../protocols/nats/login.ts";
 import { checkToken, Subjects } from "../../protocols/nats/subjects.ts";
 import type { Flags, FlagValues } from "../../util/command_line.ts";
+import { ask } from "../../tools/up/ask.ts";
+import { fetchStatus } from "../../tools/up/status.ts";
 import { errorMessage } from "../../util/describe_error.ts";
+
+/** The calls that reach a cluster. They are in one object, so that tests can replace them. */
+export const network = { ask, connectTo, fetchStatus };
 
 /**
  * Parses a flag whose value must be a token, which is one part of a NATS subject.
@@ -58,7 +63,10 @@ export async function withCluster(
   const print = (text: string) => console.error(`${command}: ${text}`);
   let connection: Connection | undefined;
   try {
-    connection = await connectTo(login, { print, waitsForServer: false });
+    connection = await network.connectTo(login, {
+      print,
+      waitsForServer: false,
+    });
     return await use(connection, new Subjects(cluster)) ? 0 : 1;
   } catch (error) {
     const isUnreachable = error instanceof ConnectionFailure &&

@@ -41,6 +41,7 @@ export async function lookForLines(
   run: EndedRun & Repeatable,
   first: Failed,
   { signal, progress, note }: RunContext,
+  find: typeof findLines = findLines,
 ): Promise<FoundLines> {
   const { options, observe, play, holdMs, isWatched } = run;
   if (observe) return linesIn({ ended: run, first }, await observe(), signal);
@@ -77,7 +78,7 @@ export async function lookForLines(
     PROGRESS_MS,
   );
   try {
-    return await findLines(failedRun, signal);
+    return await find(failedRun, signal);
   } finally {
     clearInterval(timer);
   }

@@ -1,7 +1,6 @@
 /** `gyre status`: shows the nodes of `gyre up`. */
-import { fetchStatus } from "../../tools/up/status.ts";
 import { runCommand } from "../../util/command_line.ts";
-import { withCluster } from "../shared/cluster_flags.ts";
+import { network, withCluster } from "../shared/cluster_flags.ts";
 import { STATUS } from "./flags.ts";
 import { describeStatus } from "./words.ts";
 
@@ -12,7 +11,7 @@ export function main(args: readonly string[]): Promise<number> {
     args,
     ({ values }) =>
       withCluster(STATUS.name, values, async (connection, subjects) => {
-        const status = await fetchStatus(connection, subjects);
+        const status = await network.fetchStatus(connection, subjects);
         const { json, cluster } = values;
         console.log(
           json ? JSON.stringify(status) : describeStatus(status, cluster),

@@ -5,7 +5,7 @@ import {
   readLogin,
 } from "../../protocols/nats/login.ts";
 import { onInterrupt } from "../../tools/system/interrupt.ts";
-import { Host } from "../../tools/up/host.ts";
+import { Host, type HostOptions } from "../../tools/up/host.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { deferred } from "../../util/deferred.ts";
 import { errorMessage } from "../../util/describe_error.ts";
@@ -14,15 +14,25 @@ import type { Self } from "../shared/commands.ts";
 import { UP, type UpArguments } from "./flags.ts";
 import { chooseProgram } from "./program.ts";
 
+type CreateHost = (options: HostOptions) => Pick<Host, "start" | "stop">;
+
 /** Runs `gyre up` until a signal ends it, and returns the exit code. */
-export function main(args: readonly string[], self: Self): Promise<number> {
-  return runCommand(UP, args, (parsed) => up(parsed, self));
+export function main(
+  args: readonly string[],
+  self: Self,
+  createHost: CreateHost = (options) => new Host(options),
+): Promise<number> {
+  return runCommand(UP, args, (parsed) => up(parsed, self, createHost));
 }
 
 /** The width of the topic or the source at the start of each line. */
 const LABEL_WIDTH = 8;
 
-async function up(parsed: UpArguments, self: Self): Promise<number> {
+async function up(
+  parsed: UpArguments,
+  self: Self,
+  createHost: CreateHost,
+): Promise<number> {
   const { values } = parsed;
   const { nodes: nodeIds, only = nodeIds, cluster, nats, user } = values;
   checkOnly(only, nodeIds);
@@ -32,7 +42,7 @@ async function up(parsed: UpArguments, self: Self): Promise<number> {
   // Do this before the host removes the login from the environment.
   const summary = summarize(values, only, command);
   const ended = deferred<void>();
-  const host = new Host({
+  const host = createHost({
     ...program,
     journals,
     nodeIds,
@@ -51,7 +61,7 @@ async function up(parsed: UpArguments, self: Self): Promise<number> {
 
 /** Starts the host, prints the summary, and stops the host once `ended` settles. Returns the exit code. */
 async function runHost(
-  host: Host,
+  host: ReturnType<CreateHost>,
   summary: ReadonlyMap<string, string>,
   ended: Promise<void>,
 ): Promise<number> {

@@ -35,6 +35,7 @@ export async function withExercise<T extends Flags, Options>(
   usual: Selection<T>,
   typed: readonly string[],
   workshop: Workshop,
+  detect: typeof detectExerciseRole = detectExerciseRole,
 ): Promise<Selection<T>[]> {
   const { given, positionals } = parseWithoutHelp(command.line, typed);
   const isDecided = positionals.length > 0 || usual.programs.size > 0 ||
@@ -42,7 +43,7 @@ export async function withExercise<T extends Flags, Options>(
   if (isDecided) return [usual];
   const args = withArguments(typed, ["-w", "callbacks"]);
   const exercise = readSelection(command, args);
-  const role = await askProgram(command, exercise, workshop);
+  const role = await askProgram(command, exercise, workshop, detect);
   if (role === "interrupted") return [];
   if (role === "none") return [usual];
   const fact = 'the program answers "pending_count"';
@@ -67,6 +68,7 @@ async function askProgram<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   { parsed, args }: Selection<T>,
   workshop: Workshop,
+  detect: typeof detectExerciseRole,
 ): Promise<ExerciseRole | "interrupted"> {
   const quiet = { ...workshop, warn() {} };
   const prepare = (program: string) =>
@@ -79,7 +81,7 @@ async function askProgram<T extends Flags, Options>(
     return await interruptibly(async (signal) => {
       const ask = createAsker(test, signal, PATIENCE_MS);
       // Whatever keeps the program from answering, the usual test will report it.
-      const role = await detectExerciseRole(ask).catch(() => "none" as const);
+      const role = await detect(ask).catch(() => "none" as const);
       return signal.aborted ? "interrupted" : role;
     });
   } catch (error) {

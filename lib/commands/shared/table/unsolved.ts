@@ -49,17 +49,20 @@ interface Doubtful {
   test: NonNullable<Task<unknown>["test"]>;
 }
 
+type ExaminerOf = (test: Doubtful["test"]) => ReturnType<typeof createExaminer>;
+
 /** Asks each doubtful program what it solves. Each unsolved row gets its result, and is removed from `tasks`. */
 export async function dropUnsolved(
   tasks: Map<Row, Task<unknown>>,
   signal: AbortSignal,
+  examinerOf: ExaminerOf = (test) => createExaminer(createAsker(test, signal)),
 ): Promise<void> {
   const doubtful = [...tasks].flatMap(([row, { test }]): Doubtful[] =>
     row.mayBeUnsolved && test ? [{ row, test }] : []
   );
   const byProgram = groupBy(doubtful, ({ test }) => JSON.stringify(test.named));
   for (const group of byProgram.values()) {
-    const examine = createExaminer(createAsker(group[0].test, signal));
+    const examine = examinerOf(group[0].test);
     await Promise.all(group.map(async ({ row, test }) => {
       // If the program can't be started, the row's own run says why.
       const knowledge = await examine(test.workload).catch(() => undefined);
