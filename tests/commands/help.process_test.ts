@@ -9,7 +9,7 @@ import { parseFlags } from "../../lib/util/command_line.ts";
 import { COMMAND_LINES, nodeLine } from "../support/command_lines.ts";
 import { GYRE } from "../support/gyre.ts";
 import { outcome } from "../support/outcome.ts";
-import { test } from "../support/permissions.ts";
+import { test, variable } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 
 const readNode = (args: string[]) =>
@@ -27,6 +27,18 @@ async function help(name: string, flag: string): Promise<string> {
     );
   assertEquals(code, 0);
   return stdout.trimEnd();
+}
+
+/** Compares a help with its copy in `help/`, so that each change is a diff to read. */
+function assertCurrent(name: string, help: string): void {
+  const text = help.replace(/^gyre \d[^:]*:/gm, "gyre VERSION:");
+  const file = new URL(`help/${name || "gyre"}.txt`, import.meta.url);
+  if (variable("GYRE_UPDATE")) Deno.writeTextFileSync(file, text);
+  assertEquals(
+    text,
+    Deno.readTextFileSync(file),
+    "the help has changed. GYRE_UPDATE=1 rewrites its copy",
+  );
 }
 
 /** Returns the arguments of each example, which must follow the title. */
@@ -50,6 +62,10 @@ for (const name of ["", ...Object.keys({ ...COMMAND_LINES, ...SUBCOMMANDS })]) {
   const line = COMMAND_LINES[name] ?? nodeLine(name || undefined);
   test(`${line.name}: the help starts with valid examples, -h fits a screen, and --help has every option`, async () => {
     const [short, long] = [await help(name, "-h"), await help(name, "--help")];
+    assertCurrent(
+      name,
+      `$ ${line.name} -h\n${short}\n\n$ ${line.name} --help\n${long}\n`,
+    );
     const examples = examplesIn(long);
     assertEquals(examplesIn(short), examples);
     assert([2, 3].includes(examples.length));

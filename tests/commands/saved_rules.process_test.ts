@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { readSelection } from "../../lib/commands/shared/challenges/selection.ts";
-import { readEntries } from "../../lib/commands/shared/saved/entry.ts";
+import {
+  type Entry,
+  readEntries,
+} from "../../lib/commands/shared/saved/entry.ts";
 import { readSaved, writeSaved } from "../../lib/commands/shared/saved/file.ts";
 import {
   describeIgnored,
@@ -134,7 +137,7 @@ posixTest(
     const folder = folderWith();
     const path = join(folder, "gyre.json");
     const args = [`${folder}/a`, `${folder}.b`, `${folder}-c`];
-    const entry = { bin: folder, options: {}, env: {}, args };
+    const entry: Entry = { bin: folder, options: {}, env: {}, args };
     writeSaved(path, new Map([["2", entry], ["1", { bin: folder }]]));
     const challenges = {
       1: { bin: "." },

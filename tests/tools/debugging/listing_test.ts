@@ -178,3 +178,28 @@ Deno.test("listing: a message has its source line, and its label unless it was l
     "0.000 s n0 sent tell to n1, lost (down)",
   ]);
 });
+
+Deno.test("filter: a value is no pattern, and only an integer also matches a number", () => {
+  const logs = ["a.b", "axb", "1.5.x", "x.1.5"].map((text, t) => log(t, text));
+  assertEquals(selected({ value: "a.b" }, logs), [0]);
+  assertEquals(selected({ value: "1.5" }, logs), [2, 3]);
+  const messages = [-12, 1000, 1].map((value, t) =>
+    send(t, "n0", "n1", { value })
+  );
+  assertEquals(
+    ["-12", "1e3", "+1"].map((value) => selected({ value }, messages)),
+    [[0], [], []],
+  );
+});
+
+Deno.test("filter: each kind of step in a transaction has a key, and a top field is none", () => {
+  const bodies = [
+    ...["r", "w", "append", "other"].map((type) => ({ txn: [[type, "k", 1]] })),
+    { k: 1 },
+    { list: [{ k: 1 }] },
+  ];
+  assertEquals(
+    selected({ key: "k" }, bodies.map((body, t) => send(t, "n0", "n1", body))),
+    [0, 1, 2, 5],
+  );
+});

@@ -304,3 +304,55 @@ Deno.test("script: after a crash, a peer's message waits for the node's first ou
     "n1",
   ], ["c1", "n1", "c1"]]);
 });
+
+Deno.test("replay view: logs and replaced requests are shown, but no log that repeats a message", () => {
+  const { view, lines } = replay(scriptOf([]));
+  view.logged("2026/12/01 00:00:00 hello");
+  view.logged('Received {"src":"c1","dest":"n0","body":{"type":"read"}}');
+  view.replaced(send(5, "n0", "lin-kv", { type: "read" }, { m: 3 }));
+  view.misprinted("x".repeat(10_000), "not JSON");
+  assertEquals(lines.map((line) => line.replace(/x{50,999}$/, "xxx")), [
+    "n0 logged: hello",
+    "That takes the place of message 3: at 0.005 s, n0 sent read to lin-kv.",
+    "n0 printed xxx",
+    "That is not JSON.",
+  ]);
+  assertEquals(view.conclude(ENDED), false);
+});
+
+Deno.test("replay view: each different reply is shown, and the first one is named", () => {
+  const { view, lines } = replay(
+    scriptOf([...read(0, { value: 1 }), ...read(1, { value: 1 })]),
+    (op) => read(op, { value: 2 }).slice(1),
+  );
+  view.conclude(ENDED);
+  assertEquals(lines.filter((line) => line.startsWith("DIFFERS")).length, 2);
+  assertHasLines(lines, [
+    "Replies to clients: 0 as in the stored run, 2 different. The first of these is for operation 0.",
+  ]);
+});
+
+Deno.test("replay view: a request without a stored reply is named only if the replay differs", () => {
+  const surplus = send(5, "n0", "lin-kv", { type: "cas" });
+  const missing = send(5, "n0", "n1", {}, { m: 3 });
+  const linesAfter = (end: Partial<ReplayEnd>) => {
+    const { view, lines } = replay(scriptOf([]));
+    view.conclude({ ...ENDED, ...end });
+    return lines.filter((line) => !line.startsWith("Replies"));
+  };
+  const left =
+    "n0 has left the stored run at message 3: at 0.005 s, n0 sent tell to n1. This time, it did not.";
+  const unanswered =
+    "n0 sent cas to lin-kv, and got no reply: a replay has only those of the stored run.";
+  const interrupted = "The replay was interrupted.";
+  const exit = { code: 1, signal: null };
+  assertEquals(linesAfter({ surplus }), []);
+  assertEquals(linesAfter({ missing, exit }), ["n0 exited with code 1.", left]);
+  assertEquals(linesAfter({ missing, isCancelled: true }), [left, interrupted]);
+  assertEquals(linesAfter({ missing, surplus, isCancelled: true }), [
+    left,
+    unanswered,
+    NEW_RUN,
+    interrupted,
+  ]);
+});

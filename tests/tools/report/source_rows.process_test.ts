@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Block } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
 import { sourceRows } from "../../../lib/tools/report/story/source_rows.ts";
-import { BRIEF } from "../../../lib/tools/report/story/style.ts";
+import { BRIEF, widthOf } from "../../../lib/tools/report/story/style.ts";
 import { test } from "../../support/permissions.ts";
 import { block, mark, outlined, PYTHON, sourcesOf } from "../source/sources.ts";
 import { TAGGED } from "./story_parts.ts";
@@ -126,6 +126,25 @@ Deno.test("source: one row names the functions that got no room, as far as it ca
       -1,
     ),
     "  Not shown: second (node.py:7), third (node.py:12)",
+  );
+});
+
+Deno.test("source: the row of functions without room may fill its width exactly", () => {
+  const functions = [block(1, 5), block(7, 10), block(12, 13)];
+  const whole = (name: string) =>
+    `  Not shown: second (line 7), ${name} (line 12)`;
+  const rowWith = (name: string) =>
+    rows([], {
+      text: PYTHON.replace("third", name),
+      functions,
+      room: 5,
+      style: NARROW,
+    }).at(-1);
+  const longest = "t".repeat(widthOf(NARROW) - whole("").length);
+  assertEquals(rowWith(longest), whole(longest));
+  assertEquals(
+    rowWith(`${longest}t`),
+    "  Not shown: second (line 7), and 1 more",
   );
 });
 
