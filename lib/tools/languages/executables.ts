@@ -85,24 +85,40 @@ export function executablesIn(folder: string): Executable[] {
 }
 
 /**
- * Returns the executable for a source file or a project's folder; `undefined`
- * for any other path.
+ * Returns the executable for a source file or a project's folder in a language
+ * that Gyre doesn't build. Returns `undefined` for any other path, and for a
+ * source file that starts with `#!`.
  *
  * @throws {UnreadyProgram} The program isn't built.
  * @throws {ProgramError} The path belongs to several programs, or to none.
  */
 export function executableFor(path: string): string | undefined {
-  const isSource = isFile(path);
-  if (isSource && (!FOREIGN.test(path) || textOf(path).startsWith("#!"))) {
-    return undefined;
+  if (!isFile(path)) {
+    const tool = findTool(path, ownFiles(path));
+    return tool && chooseExecutable(path, tool.root, tool);
   }
-  const files = isSource ? [path] : ownFiles(path);
-  const folder = isSource ? dirname(path) : path;
-  const tool = toolsFor(folder).find(({ sources }) =>
+  if (!FOREIGN.test(path) || textOf(path).startsWith("#!")) return undefined;
+  const folder = dirname(path);
+  const tool = findTool(folder, [path]);
+  return chooseExecutable(path, tool?.root ?? folder, tool);
+}
+
+/** Returns the tool that builds one of a folder's files. */
+function findTool(
+  folder: string,
+  files: readonly string[],
+): BuildTool | undefined {
+  return toolsFor(folder).find(({ sources }) =>
     files.some((file) => sources.test(file))
   );
-  if (!tool && !isSource) return undefined;
-  const root = tool?.root ?? folder;
+}
+
+/** Chooses the executable for `path` among those below `root`, or throws. */
+function chooseExecutable(
+  path: string,
+  root: string,
+  tool: BuildTool | undefined,
+): string | undefined {
   const built = executablesIn(root).map((executable) => executable.path);
   const namesake = built.find((executable) => isSourceOf(path, executable));
   if (namesake) return namesake;

@@ -20,6 +20,7 @@ import {
  */
 const SKIPPED =
   /^(\..*|node_modules|vendor|venv|site-packages|target|dist|store|demo|CMakeFiles|_deps|_build|dist-newstyle)$/;
+/** The search descends this many levels of folders. */
 const MAX_DEPTH = 6;
 /** The relative path of a file at the top of a package, such as "main.go" or "src/main.rs". */
 const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
@@ -43,7 +44,11 @@ export interface Found {
    * the folder may be its package.
    */
   isAtTop?: boolean;
-  /** Whether a project's manifest names the file as a program. */
+  /**
+   * Whether a project's manifest names the file as a program. A project that
+   * the user builds, or its executable, also counts if the folder has no other
+   * program that reads stdin.
+   */
   isDeclared?: boolean;
   /**
    * Whether the file is Python or JavaScript that doesn't seem to read stdin,
@@ -63,19 +68,18 @@ export function programsIn(folder: string): Found[] {
   const declared = new Set(
     projects.flatMap((project) => project.programsOf(project.folder)),
   );
-  const isPart = (path: string) =>
+  const isPartOfProject = (path: string) =>
     projects.some(({ folder: root, parts }) =>
       isInside(root, path) && parts?.test(relative(root, path))
     );
-  const files = paths.filter((path) => !isPart(path)).flatMap((path) =>
+  const files = paths.filter((path) => !isPartOfProject(path)).flatMap((path) =>
     readSourceFile(path) ?? []
   );
-  const built = [...declared].filter((path) => !isScript(path))
+  // `classify` judges the declared scripts, along with all other scripts.
+  const declaredBuilds = [...declared].filter((path) => !isScript(path))
     .map((path): Found => ({ path, kind: "program", isDeclared: true }));
-  return withExecutables(
-    [...classify(files, declared, folder), ...built],
-    folder,
-  )
+  const candidates = [...classify(files, declared, folder), ...declaredBuilds];
+  return withExecutables(candidates, folder)
     .sort((a, b) => a.path < b.path ? -1 : 1);
 }
 
@@ -117,14 +121,13 @@ function classify(
 function shortestPath(file: string, mains: readonly SourceFile[]): string {
   const parent = file.replace(MAIN_FILE, "");
   const below = mains.filter(({ path }) => path.startsWith(parent + sep));
-  return isCompiled(file) && below.length === 1 && parent !== "src"
-    ? parent
-    : file;
+  const isOnlyProgram = isCompiled(file) && below.length === 1;
+  // For the relative path "src/main.rs", `parent` is not the package's folder.
+  return isOnlyProgram && parent !== "src" ? parent : file;
 }
 
 /** Replaces source that Gyre can't build with the executables that the user has built from it. */
 function withExecutables(candidates: Found[], folder: string): Found[] {
-  const isForeign = ({ kind }: Found) => kind === "foreign";
   if (!candidates.some(isForeign)) return candidates;
   // The folder is a program in Go or Rust, which an old executable must not replace.
   if (candidates.some(({ kind, isAtTop }) => kind === "program" && isAtTop)) {
@@ -133,33 +136,22 @@ function withExecutables(candidates: Found[], folder: string): Found[] {
     );
   }
   const executables = executablesIn(folder);
-  const replaced = new Set(executables.map(({ path }) => path));
+  const executablePaths = executables.map(({ path }) => path);
   // The executables are the folder's nodes, unless it has other programs that read stdin.
   const isDeclared = !candidates.some(({ kind, path, ignoresInput }) =>
-    kind === "program" && !ignoresInput && !replaced.has(path)
+    kind === "program" && !ignoresInput && !executablePaths.includes(path)
   );
-  const projects = groupBy(
-    candidates.filter(isForeign).map(({ path }) => path),
-    projectRootOf,
-  );
-  for (const [root, sources] of projects) {
-    // This spells the absolute root in the same way as `folder`.
-    const path = join(folder, relative(folder, root ?? folder));
-    const isOnlyProject = root !== undefined && projects.size === 1 &&
-      isInside(folder, path);
-    const built = executables.filter((executable) =>
-      isInside(path, executable.path)
-    );
-    if (built.length > 0) {
-      for (const source of builtSources(sources, built.length, folder)) {
-        replaced.add(source);
-      }
-    } else if (isOnlyProject && isDeclared) {
-      // The whole project needs its build, whatever its files are called.
-      const project: Found = { path, alias: path, kind: "program", isDeclared };
-      return [...candidates.filter((file) => !isForeign(file)), project];
-    }
+  const projects = groupForeignSources(candidates, executablePaths, folder);
+  const path = findUnbuiltRoot(projects, folder);
+  if (path !== undefined && isDeclared) {
+    // The whole project needs its build, whatever its files are called.
+    const project: Found = { path, alias: path, kind: "program", isDeclared };
+    return [...candidates.filter((file) => !isForeign(file)), project];
   }
+  const replaced = new Set([
+    ...executablePaths,
+    ...projects.flatMap((project) => builtSources(project, folder)),
+  ]);
   return [
     ...candidates.filter(({ path }) => !replaced.has(path)),
     ...executables.map((executable): Found => ({
@@ -168,6 +160,48 @@ function withExecutables(candidates: Found[], folder: string): Found[] {
       isDeclared,
     })),
   ];
+}
+
+function isForeign({ kind }: Found): boolean {
+  return kind === "foreign";
+}
+
+/** Source files that Gyre can't build, and that belong to one build. */
+interface ForeignProject {
+  /** The project's root, or else the searched folder. */
+  path: string;
+  /** Whether a build tool claims the sources, so that `path` is their root. */
+  hasRoot: boolean;
+  sources: readonly string[];
+  /** The number of executables below `path`. */
+  executableCount: number;
+}
+
+function groupForeignSources(
+  candidates: readonly Found[],
+  executables: readonly string[],
+  folder: string,
+): ForeignProject[] {
+  const foreign = candidates.filter(isForeign).map(({ path }) => path);
+  return [...groupBy(foreign, projectRootOf)].map(([root, sources]) => {
+    // This spells the absolute root in the same way as `folder`.
+    const path = join(folder, relative(folder, root ?? folder));
+    const built = executables.filter((file) => isInside(path, file));
+    const hasRoot = root !== undefined;
+    return { path, hasRoot, sources, executableCount: built.length };
+  });
+}
+
+/** Returns the root of the only project, if it lies in `folder` and has no executable yet. */
+function findUnbuiltRoot(
+  [project, ...others]: readonly ForeignProject[],
+  folder: string,
+): string | undefined {
+  if (project === undefined || others.length > 0) return undefined;
+  const { path, hasRoot, executableCount } = project;
+  return hasRoot && isInside(folder, path) && executableCount === 0
+    ? path
+    : undefined;
 }
 
 function projectRootOf(source: string): string | undefined {
@@ -181,10 +215,10 @@ function projectRootOf(source: string): string | undefined {
  * list, because some are not built yet.
  */
 function builtSources(
-  sources: readonly string[],
-  executableCount: number,
+  { sources, executableCount }: ForeignProject,
   folder: string,
 ): readonly string[] {
+  if (executableCount === 0) return [];
   const mains = sources.filter((source) =>
     hasMain(source) && !/test|spec/i.test(relative(folder, source))
   );
@@ -208,8 +242,8 @@ function hasEntryName(path: string): boolean {
 }
 
 /**
- * Returns the paths of the scripts that read stdin, or that import such a
- * script.
+ * Returns the paths of the scripts that read stdin, and of the files that
+ * import such a script, directly or not.
  */
 function findStdinReaders(files: readonly SourceFile[]): Set<string> {
   const readers = new Set(

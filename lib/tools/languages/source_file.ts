@@ -11,6 +11,7 @@ const MAX_BYTES = 1_000_000;
 const EXECUTE_BITS = 0o111;
 /** The first line of a script that is not for a shell. Shell scripts usually start tests. */
 const INTERPRETED = /^#!(?!.*[ /]((ba|z|da|fi)?sh|nix-shell)\b)/;
+/** The extensions of files that can be started as they are. */
 const STARTABLE = /\.(sh|exe|cmd|bat|wasm)$/;
 /** A statement that imports modules, such as `from lib import Node` or `require("./node")`. */
 const IMPORT =
@@ -53,15 +54,8 @@ export function readSourceFile(path: string): SourceFile | undefined {
   const isProgram = language?.main?.test(text) ||
     (isExecutable && INTERPRETED.test(text));
   if (isScript(path)) {
-    const imports = importedWords(text);
-    const ignoresInput = !OTHER_SCRIPT.test(path) && !INPUT.test(text) &&
-      ![...imports].some((word) => NODE_LIBRARY.test(word));
-    return {
-      path,
-      kind: isProgram ? "program" : "script",
-      imports,
-      ignoresInput,
-    };
+    const kind = isProgram ? "program" : "script";
+    return { path, kind, ...examineScript(path, text) };
   }
 
   const file = { path, imports: new Set<string>(), ignoresInput: false };
@@ -73,6 +67,17 @@ export function readSourceFile(path: string): SourceFile | undefined {
     return { ...file, kind: "other" };
   }
   return undefined;
+}
+
+function examineScript(
+  path: string,
+  text: string,
+): Pick<SourceFile, "imports" | "ignoresInput"> {
+  const imports = importedWords(text);
+  const isPythonOrJavaScript = !OTHER_SCRIPT.test(path);
+  const readsInput = INPUT.test(text) ||
+    [...imports].some((word) => NODE_LIBRARY.test(word));
+  return { imports, ignoresInput: isPythonOrJavaScript && !readsInput };
 }
 
 /** Whether a file is source code that an interpreter runs. */

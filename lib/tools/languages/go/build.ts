@@ -86,6 +86,9 @@ export const compiler: Compiler = {
 /**
  * Builds a program, and returns the command for the user. If the program
  * doesn't build with the probe, it is built without.
+ *
+ * @throws {BuildFailure} The program doesn't build, or it is WebAssembly and
+ * uses a function that needs a native build.
  */
 async function build(order: BuildOrder): Promise<string> {
   const command = await buildTarget(order).catch(async (error) => {
@@ -230,7 +233,8 @@ async function changedFiles(
     : new Map<string, string>();
   const addsSwitches = target === "wasm-with-switches";
   const recordsLocks = [...counted.values()].some((text) => LOCK.test(text));
-  if (!hasExtras || !(addsSwitches || recordsLocks)) return counted;
+  const addsCodeAtLocks = hasExtras && (addsSwitches || recordsLocks);
+  if (!addsCodeAtLocks) return counted;
   const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
   // With the same library as the build, Go compiles that only once.
   const rewritten = await withOverlay<Map<string, string>>(

@@ -62,22 +62,27 @@ function lockAbove(
     const text = textAt(lineNumber);
     if (HAS_NO_DEPTH.test(text)) continue;
     const hasRun = depthAt(lineNumber) <= depth;
-    if (depthAt(lineNumber) < depth && FUNCTION_START.test(text)) {
+    const opensBlock = depthAt(lineNumber) < depth;
+    if (opensBlock && FUNCTION_START.test(text)) {
       if (held === undefined) return undefined;
-      const [, receiver] = VALUE_RECEIVER.exec(text) ?? [];
-      const [owner] = held.mutex.split(".");
-      const isCopied = receiver !== undefined && owner === receiver;
+      const isCopied = copiesMutex(text, held.mutex);
       return { ...held, copiedAt: isCopied ? lineNumber : undefined };
     }
     depth = Math.min(depth, depthAt(lineNumber));
     const [, unlocked] = UNLOCK.exec(text) ?? [];
-    if (unlocked && (hasRun || !LEAVES.test(textAt(lineNumber + 1)))) {
-      released.add(unlocked);
-    }
+    const mayAffectAccess = hasRun || !LEAVES.test(textAt(lineNumber + 1));
+    if (unlocked && mayAffectAccess) released.add(unlocked);
     const [, mutex, readPrefix] = LOCK.exec(text) ?? [];
     if (mutex && hasRun && !released.has(mutex)) {
       held ??= { line: lineNumber, mutex, isShared: readPrefix === "R" };
     }
   }
   return undefined;
+}
+
+/** Whether a method's first line declares a value receiver that contains a mutex, such as `s` for "s.mu". */
+function copiesMutex(signature: string, mutex: string): boolean {
+  const [, receiver] = VALUE_RECEIVER.exec(signature) ?? [];
+  const [owner] = mutex.split(".");
+  return receiver !== undefined && owner === receiver;
 }

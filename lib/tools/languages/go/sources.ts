@@ -38,13 +38,13 @@ function keepOwn(
   names: readonly string[],
   module: string | undefined,
 ): string[] {
-  // With -trimpath, the standard library has no folder, and the user's files start with their module.
   const standardFolder = names.find((name) => name.endsWith(IN_RUNTIME))
     ?.slice(0, -IN_RUNTIME.length);
   const local = names.filter((name) => !DOWNLOADED.test(name));
   if (standardFolder) {
     return local.filter((name) => !name.startsWith(standardFolder));
   }
+  // With -trimpath, the standard library has no folder, and the user's files start with their module.
   if (module === undefined) return [];
   return local.filter((name) => name.startsWith(`${module}/`));
 }

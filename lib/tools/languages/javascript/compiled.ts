@@ -27,18 +27,20 @@ export function staleBuildOf(
 ): StaleBuild | undefined {
   if (!/\.[cm]?[jt]s$/.test(script)) return undefined;
   const files = listOwnModules(script, runner);
+  // A bundle imports none of its own modules.
+  const mayBeBundle = files.length === 1;
   const isStale = (file: string) => {
-    const sources = listSources(file, { mayBeBundle: files.length === 1 });
+    const sources = listSources(file, { mayBeBundle });
     return isOlder(file, sources.filter((source) => !files.includes(source)));
   };
   const stale = files.filter((file) => file.endsWith("js")).find(isStale);
   if (stale === undefined) return undefined;
   const { scripts, manager, folder, hasPackageJson } = projectOf(script);
   const run = hasPackageJson ? `${manager} run` : "deno task";
-  const build = script.endsWith("js") ? script : stale;
+  const builtFile = script.endsWith("js") ? script : stale;
   const command = scripts["build"] ? `${run} build` : undefined;
   return {
-    ...staleBuild(build, command, folder),
+    ...staleBuild(builtFile, command, folder),
     source: findTypeScript(script),
   };
 }

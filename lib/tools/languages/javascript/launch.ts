@@ -42,7 +42,8 @@ const PERMISSION = /^(-q?[ARWNESIP]|--(allow-|deny-|permission-set))/;
 const PRELOAD = /^(?:-r|--require|(--import|--(?:experimental-)?loader))$/;
 /** A flag and its module that may teach Node.js TypeScript. */
 const LOADER = /tsx|ts-node|loader|register|import/;
-const RUNNER_NAME = /(?<![.\w])(tsx|ts-node)\b/;
+/** The name of a runner that teaches Node.js TypeScript. */
+const TYPESCRIPT_RUNNER = /(?<![.\w])(tsx|ts-node)\b/;
 
 /** Chooses the command for a script. Returns `undefined` if the system can start the script itself. */
 export function launch(file: ScriptFile): Launch | undefined {
@@ -50,7 +51,7 @@ export function launch(file: ScriptFile): Launch | undefined {
   const project = projectOf(path);
   const script: Script = {
     ...file,
-    isTypeScript: path.endsWith("ts"),
+    isTypeScript: isTypeScriptFile(path),
     project,
     needs: findNeeds(path),
     start: findStartCommand(file, project),
@@ -96,9 +97,12 @@ function launchByFirstLine(script: Script): Launch {
 }
 
 /**
- * Returns the project's command for a script. If no command names the script,
- * it gets the flags of the "start" command, provided that both files are in the
- * same language.
+ * Returns the command that says how to start a script. That is the first of:
+ *
+ * 1. The project's "start" command, if it names the script.
+ * 2. Another command of the project that names the script.
+ * 3. The script's line with `#!`, if it names tsx or ts-node.
+ * 4. The parts of the "start" command that also suit this script.
  */
 function findStartCommand(
   { path, named }: ScriptFile,
@@ -116,13 +120,24 @@ function findStartCommand(
   if (first) return { ...first, args: [], env: second ? {} : first.env };
 
   const firstLine = named.join(" ");
-  if (RUNNER_NAME.test(firstLine)) return parse(firstLine);
-  if (main === undefined) return undefined;
+  if (TYPESCRIPT_RUNNER.test(firstLine)) return parse(firstLine);
+  return main && adaptToScript(main, path);
+}
+
+/**
+ * Adapts the command for another file to the script at `path`. The variables
+ * stay. The runner and its flags stay only if both files are in one language.
+ */
+function adaptToScript(command: StartCommand, path: string): StartCommand {
   const isSameLanguage =
-    (main.file ?? "").endsWith("ts") === path.endsWith("ts");
+    isTypeScriptFile(command.file ?? "") === isTypeScriptFile(path);
   return isSameLanguage
-    ? { ...main, args: [] }
-    : { ...main, args: [], runner: "", flags: [] };
+    ? { ...command, args: [] }
+    : { ...command, args: [], runner: "", flags: [] };
+}
+
+function isTypeScriptFile(path: string): boolean {
+  return path.endsWith("ts");
 }
 
 /** Whether a command only tests or checks its file. */
@@ -130,21 +145,30 @@ function isCheck({ flags }: StartCommand): boolean {
   return flags.some(([name]) => /^--(test|check)/.test(name));
 }
 
+/**
+ * Whether a command has flags, arguments or variables. Permissions don't count,
+ * because a script gets all of them anyway.
+ */
 function hasOptions(start: StartCommand | undefined): boolean {
-  return start !== undefined &&
-    (start.flags.some(([name]) => !PERMISSION.test(name)) ||
-      start.args.length + Object.keys(start.env).length > 0);
+  if (start === undefined) return false;
+  const { flags, args, env } = start;
+  return flags.some(([name]) => !PERMISSION.test(name)) || args.length > 0 ||
+    Object.keys(env).length > 0;
 }
 
-/** Whether the line with `#!` names a way to run the file as it is. */
+/** Whether a script starts as its line with `#!` says, rather than as its project does. */
 function followsFirstLine(script: Script): boolean {
   const { isTypeScript, isStartable, locate, start } = script;
   const [program = "", ...args] = script.named;
   const name = posix.basename(program);
+  if (name === "") return false;
   // A node starts outside its project, where it would not find the project's runner.
-  if (name === "" || RUNNER_NAME.test([name, ...args].join(" "))) return false;
-  if (name === "node" && args.length === 0) {
-    if (hasOptions(start) || (start && RUNNERS[start.runner])) return false;
+  if (TYPESCRIPT_RUNNER.test([name, ...args].join(" "))) return false;
+  const isBareNode = name === "node" && args.length === 0;
+  if (isBareNode) {
+    // A bare "node" would lose the options or the runner of the start command.
+    if (hasOptions(start)) return false;
+    if (start && RUNNERS[start.runner]) return false;
     // In TypeScript, "#!/usr/bin/env node" is often meant for the compiler's
     // output.
     if (isTypeScript) return isStartable && stripsTypes(script, []);
@@ -168,6 +192,7 @@ function launchAsProject(script: Script): Launch {
   const wanted = chooseRunner(script);
   const flags = start?.runner === wanted ? start.flags : [];
   if (wanted === "deno") return launchWithDeno(script, flags);
+  // Nothing can substitute for Bun if the script uses its API.
   if (wanted === "bun" && (needs.bun || locate("bun"))) {
     const launched = withInterpreter(script, "bun", flags.flatMap(wordsOfFlag));
     checkPackages(script, launched);
@@ -208,7 +233,8 @@ function launchWithSubstitute(
 ): Launch {
   const { path, project } = script;
   const missing = wanted === "bun" ? wanted : findUninstalledRunner(project);
-  const command = installCommand(project, missing);
+  const recommended = missing ?? "tsx";
+  const install = installCommand(project, missing);
   const launchWithNodeOrFail = (): Launch => {
     const launched = launchWithAnyRunner(
       script,
@@ -216,9 +242,9 @@ function launchWithSubstitute(
     );
     if (launched) return launched;
     checkPackages(script);
-    throw new UnreadyProgram(path, missing ?? "tsx", command, project.folder);
+    throw new UnreadyProgram(path, recommended, install, project.folder);
   };
-  const isForNode = wanted !== "" ||
+  const isNodeProject = wanted !== "" ||
     hasAny(project.folder, ["package.json", "tsconfig.json"]);
   let launched: Launch;
   try {
@@ -227,14 +253,14 @@ function launchWithSubstitute(
       : launchWithNodeOrFail();
   } catch (error) {
     // Only the runners know some imports, such as the `paths` of tsconfig.json.
-    if (!(error instanceof UnbuiltProgram && isForNode)) throw error;
+    if (!(error instanceof UnbuiltProgram && isNodeProject)) throw error;
     launched = launchWithNodeOrFail();
   }
   const used = launched.interpreter;
-  const needsCaveat = isForNode && (missing !== undefined || used !== "tsx");
-  if (!needsCaveat) return launched;
-  const step = stepOf(command, project.folder);
-  return { ...launched, substitute: { used, wanted: missing ?? "tsx", step } };
+  const isAsRecommended = missing === undefined && used === "tsx";
+  if (!isNodeProject || isAsRecommended) return launched;
+  const step = stepOf(install, project.folder);
+  return { ...launched, substitute: { used, wanted: recommended, step } };
 }
 
 /** Returns a runner that a project depends on, but hasn't installed. */
@@ -262,7 +288,7 @@ function prefersDeno(
   if (!isTypeScript || needs.commonJs || !locate("deno")) return false;
   // Only Node.js can load the modules of the start script.
   const preloads = flags.some(([name, value = ""]) =>
-    PRELOAD.test(name) && !RUNNER_NAME.test(value)
+    PRELOAD.test(name) && !TYPESCRIPT_RUNNER.test(value)
   );
   if (preloads) return false;
   const hasOwnTsx = RUNNERS["tsx"]?.(project, []) !== undefined;
@@ -282,43 +308,55 @@ function launchWithAnyRunner(
 
 /** Returns the runner that a project is written for, or "" if it names none. */
 function chooseRunner(script: Script): string {
-  const { project, needs, isTypeScript, locate, start } = script;
+  const { project, needs, isTypeScript, start } = script;
   if (needs.deno) return "deno";
   if (needs.bun) return "bun";
   if (start?.runner) return start.runner;
-  const suitsDeno = isTypeScript ||
-    (!project.hasPackageJson && !needs.commonJs && locate("deno"));
-  if (project.hasDenoJson && suitsDeno) return "deno";
+  if (project.hasDenoJson && suitsDeno(script)) return "deno";
   if (project.manager === "bun") return "bun";
   if (!isTypeScript) return "node";
   if (project.packages.includes("tsx")) return "tsx";
+  return usesTsNode(project) ? "ts-node" : "";
+}
+
+/**
+ * Whether a script next to a deno.json should run with Deno. JavaScript does
+ * so only if nothing points to Node.js, and Deno is installed.
+ */
+function suitsDeno({ project, needs, isTypeScript, locate }: Script): boolean {
+  if (isTypeScript) return true;
+  const pointsToNode = project.hasPackageJson || needs.commonJs;
+  return !pointsToNode && locate("deno") !== undefined;
+}
+
+/** Whether a CommonJS project runs its TypeScript with ts-node. */
+function usesTsNode({ packages, scripts, isModule }: Project): boolean {
   // A project that compiles with tsc may have ts-node only for its tests.
-  const compiles = /\btsc\b/.test(Object.values(project.scripts).join());
-  const usesTsNode = project.packages.includes("ts-node") && !compiles &&
-    !project.isModule;
-  return usesTsNode ? "ts-node" : "";
+  const compiles = /\btsc\b/.test(Object.values(scripts).join());
+  return packages.includes("ts-node") && !compiles && !isModule;
 }
 
 function launchWithDeno(script: Script, flags: readonly Flag[]): Launch {
-  const own = flags.filter(([name]) =>
+  // `DENO_ARGUMENTS` already covers the permissions and the imports.
+  const extraFlags = flags.filter(([name]) =>
     !PERMISSION.test(name) && !name.endsWith("sloppy-imports")
   );
-  const args = [...DENO_ARGUMENTS, ...own.flatMap(wordsOfFlag)];
+  const args = [...DENO_ARGUMENTS, ...extraFlags.flatMap(wordsOfFlag)];
   const launched = withInterpreter(script, "deno", args);
   cacheImports(script, launched);
   return launched;
 }
 
 /**
- * Starts Node.js, tsx or ts-node. Returns `undefined` if the installed version
- * can't run the script.
+ * Starts Node.js, tsx or ts-node. Returns `undefined` if tsx or ts-node is
+ * needed but missing, or if the installed Node.js can't run TypeScript.
  */
 function launchWithRunner(
   script: Script,
   runner: string,
   given: readonly Flag[],
 ): Launch | undefined {
-  const { project, locate, isTypeScript } = script;
+  const { project, isTypeScript } = script;
   const flags = given.map((flag) => resolvePreload(script, flag));
   if (!flags.every((flag) => flag !== undefined)) return undefined;
   const hasLoader = given.some(([name, value = ""]) =>
@@ -327,27 +365,36 @@ function launchWithRunner(
   const mustStripTypes = runner === "node" && isTypeScript && !hasLoader;
   if (mustStripTypes && !stripsTypes(script, flags)) return undefined;
 
-  const words = flags.flatMap(wordsOfFlag);
-  const nodeArgs = runner === "node"
-    ? words
-    : RUNNERS[runner]?.(project, flags, locate(runner));
-  if (!nodeArgs && !locate(runner)) return undefined;
-  const command = nodeArgs
-    ? withInterpreter(script, "node", nodeArgs)
-    : withInterpreter(script, runner, words);
-  const named = { ...command, interpreter: runner, firstLine: [runner] };
+  const command = commandOfRunner(script, runner, flags);
+  if (command === undefined) return undefined;
+  const plain = { ...command, interpreter: runner, firstLine: [runner] };
   const needsSettings = isTypeScript || flags.length > 0;
   const launched = needsSettings
-    ? { ...named, env: settingsOf(project, flags) }
-    : named;
+    ? { ...plain, env: settingsOf(project, flags) }
+    : plain;
   checkPackages(script, launched);
   return launched;
+}
+
+/** Starts a runner through Node.js if possible, or else by its own executable. */
+function commandOfRunner(
+  script: Script,
+  runner: string,
+  flags: readonly Flag[],
+): Launch | undefined {
+  const words = flags.flatMap(wordsOfFlag);
+  if (runner === "node") return withInterpreter(script, "node", words);
+  const bin = script.locate(runner);
+  const nodeArgs = RUNNERS[runner]?.(script.project, flags, bin);
+  if (nodeArgs) return withInterpreter(script, "node", nodeArgs);
+  return bin ? withInterpreter(script, runner, words) : undefined;
 }
 
 /**
  * Gives the module in a flag its full path, because a node starts outside its project.
  *
  * @returns `undefined` if the module is a runner that isn't installed.
+ * @throws {UnreadyProgram} If it is another dependency that isn't installed.
  */
 function resolvePreload(
   { path, project, locate }: Script,
@@ -367,7 +414,7 @@ function resolvePreload(
     value,
   ], { cwd: project.folder });
   if (status === 0) return [name, stdout.trim()];
-  if (RUNNER_NAME.test(value)) return undefined;
+  if (TYPESCRIPT_RUNNER.test(value)) return undefined;
   const isDependency = project.packages.some((dependency) =>
     value.startsWith(dependency)
   );
@@ -380,6 +427,7 @@ function resolvePreload(
   );
 }
 
+/** Returns the command that passes a script to an interpreter. Throws if that isn't installed. */
 function withInterpreter(
   { path, locate }: Script,
   name: string,

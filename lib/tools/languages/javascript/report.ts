@@ -21,6 +21,7 @@ const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
 const AWAIT = /\bawait\b/;
+/** Matches the start of a loop that may be meant to last. */
 const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
 
 /**
@@ -59,21 +60,16 @@ export function translate(raw: RawReport): Report {
   const stacks = translateStacks(raw, scripts, files);
   const stackAt = (index: number) => stacks[index] ?? [];
   const linesUpTo = createSourceReader();
-  const isAtAwait = ([innermost]: Stack) => {
-    if (innermost === undefined) return false;
-    const [text = ""] = linesUpTo(innermost);
-    return AWAIT.test(text);
-  };
   const waitsAmong = (indices: number[] = []) =>
-    indices.map(stackAt).filter(isAtAwait);
-  const isComplete = raw.isFinal &&
+    indices.map(stackAt).filter((stack) => isAtAwait(stack, linesUpTo));
+  const areCountsComplete = raw.isFinal &&
     !scripts.some(({ code }) => STARTS_WORKER.test(code));
   return {
     runtime: raw.runtime,
     writes: raw.writes,
     stacks,
     files,
-    counts: isComplete ? counts : undefined,
+    counts: areCountsComplete ? counts : undefined,
     waiting: keepBlocked(waitsAmong(raw.waiting), linesUpTo),
     parked: waitsAmong(raw.parked),
     handlers: (raw.handlers ?? []).map((
@@ -83,7 +79,17 @@ export function translate(raw: RawReport): Report {
   };
 }
 
-/** Returns the places in the user's `files` for each stack of a report. */
+/** Whether the innermost line of a stack has an `await`. */
+function isAtAwait([innermost]: Stack, linesUpTo: SourceReader): boolean {
+  if (innermost === undefined) return false;
+  const [text = ""] = linesUpTo(innermost);
+  return AWAIT.test(text);
+}
+
+/**
+ * Returns the places in the user's `files` for each stack of a report. A stack
+ * is empty if the user's code in it only awaits.
+ */
 function translateStacks(
   raw: RawReport,
   scripts: MappedScript[],
@@ -142,7 +148,11 @@ function keepBlocked(
 function isIdle(lines: readonly string[]): boolean {
   const [first = ""] = lines;
   if (!AWAIT.test(first)) return false;
-  if (IDLE_LINE.test(first)) return true;
+  return IDLE_LINE.test(first) || isInOpenLoop(lines);
+}
+
+/** Whether the first line is in an open loop of its function. The other lines are those above it. */
+function isInOpenLoop(lines: readonly string[]): boolean {
   // Visit the lines that open the blocks around the first one, up to its function.
   let depth = Infinity;
   for (const text of lines) {

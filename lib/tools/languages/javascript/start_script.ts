@@ -52,9 +52,8 @@ export function parseCommand(
   const program = words.shift() ?? "";
   const [, runner] = RUNNER.exec(posix.basename(program)) ?? [];
   if (runner === undefined) return undefined;
-  if (runner === "node" || runner === "tsx") {
-    words.unshift(...splitWords(NODE_OPTIONS));
-  }
+  const takesNodeFlags = runner === "node" || runner === "tsx";
+  if (takesNodeFlags) words.unshift(...splitWords(NODE_OPTIONS));
   const flags = takeFlags(words, runner, folder);
   const [script = ".", ...args] = words;
   const file = moduleAt(resolve(folder, script));

@@ -106,11 +106,11 @@ function framesOf(lines: readonly string[]): Frame[] {
 
 /** Describes the wait of a thread that is blocked on a monitor or a lock. */
 function waitOf(lines: readonly string[]): Wait | undefined {
-  const [frame, called] = findInnermostOwnFrame(framesOf(lines));
+  const [frame, callee] = findInnermostOwnFrame(framesOf(lines));
   if (frame === undefined) return undefined;
   const [, state] = STATE.exec(lines[0] ?? "") ?? [];
   if (state === "BLOCKED") return { frame, call: "synchronized", isLock: true };
-  if (state !== "WAITING" || called === undefined) return undefined;
-  const [, call] = LOCK.exec(called.name) ?? [];
+  if (state !== "WAITING" || callee === undefined) return undefined;
+  const [, call] = LOCK.exec(callee.name) ?? [];
   return call === undefined ? undefined : { frame, call, isLock: true };
 }

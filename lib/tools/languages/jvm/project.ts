@@ -23,7 +23,8 @@ import { type Jar, readJar } from "./jar.ts";
 const MANIFESTS = ["pom.xml", "build.gradle", "build.gradle.kts"];
 const GRADLE_SETTINGS = ["settings.gradle", "settings.gradle.kts"];
 const SOURCE = /\.(java|kt|scala|groovy)$/;
-const MAIN = /\b(void|fun|def)\s+main\s*\(/;
+/** The declaration of a main function in any of those languages. */
+const MAIN_FUNCTION = /\b(void|fun|def)\s+main\s*\(/;
 /** The parts of a file's name that differ between builds of one program, as in "echo-1.0-all.jar". */
 const VARIANT =
   /^original-|(-\d+\..*|-all|-fat|-shaded|-standalone|-jar-with-dependencies)?\.(jar|bat)$/g;
@@ -35,7 +36,7 @@ const NO_MAIN_CLASS = /CLASSPATH%?"[\s\\]*("\$@"|%\*)/;
 /** Captures the main class in a start script. */
 const MAIN_CLASS = /CLASSPATH%?"[\s\\]+([\w.]+)/;
 /** The path of a build in its module. */
-const BUILT = /^((target|build.libs).)?[^/\\]+\.jar$|^build.install\b/;
+const BUILD_PATH = /^((target|build.libs).)?[^/\\]+\.jar$|^build.install\b/;
 
 /** The name of a module that a manifest mentions, as in `project(":core")` or `<artifactId>core`. */
 const MODULE_NAME = /(?<=["']:|<artifactId>)[\w.-]+/g;
@@ -45,6 +46,7 @@ interface BuildSettings {
   /** The folder of the whole project, in which the command runs. */
   root: string;
   command: string;
+  /** Whether the code uses Java's preview features, which need a flag at run time too. */
   usesPreview: boolean;
 }
 
@@ -70,7 +72,7 @@ function programsOf(folder: string): string[] {
   const built = findBuilds(folder);
   if (built.length > 1) return built.map(({ file }) => file);
   const isProgram = built.length === 1 ||
-    sourcesIn(folder).some((source) => MAIN.test(textOf(source)));
+    sourcesIn(folder).some((source) => MAIN_FUNCTION.test(textOf(source)));
   return isProgram ? [folder] : [];
 }
 
@@ -98,8 +100,10 @@ function explainMissingBuild(
   { root, command }: BuildSettings,
 ): ProgramError {
   const [jar] = jarsIn(folder);
-  // Gradle's task "build" leaves a jar without a main class, but "installDist" is still to come.
-  if (jar === undefined || !/ (package|jar)$/.test(command)) {
+  // Gradle's task "build" leaves a jar without a main class, but a task such as
+  // "installDist" is still to come.
+  const makesPlainJar = / (package|jar)$/.test(command);
+  if (jar === undefined || !makesPlainJar) {
     return new UnreadyProgram(folder, "a build", command, root);
   }
   const problem = `${shownPath(jar)} has no Main-Class`;
@@ -122,7 +126,7 @@ function findJava(): string {
  */
 function staleBuildOf(file: string): StaleBuild | undefined {
   const folder = nearestWith(dirname(file), MANIFESTS);
-  if (!folder || !BUILT.test(relative(folder, file))) return undefined;
+  if (!folder || !BUILD_PATH.test(relative(folder, file))) return undefined;
   const { root, command } = readBuildSettings(folder);
   const names = readManifests(folder).match(MODULE_NAME) ?? [];
   const modules = [folder, ...names.map((name) => join(root, name))];
@@ -136,14 +140,7 @@ function staleBuildOf(file: string): StaleBuild | undefined {
  * is the last choice.
  */
 function findBuilds(folder: string): Build[] {
-  const scripts = pathsIn(join(folder, "build", "install"))
-    .flatMap((application) => pathsIn(join(application, "bin")))
-    .filter((path) =>
-      path.endsWith(".bat") === isWindows && !NO_MAIN_CLASS.test(textOf(path))
-    ).map((file): Build => {
-      const mainClass = MAIN_CLASS.exec(textOf(file))?.[1] ?? file;
-      return { file, mainClass, isComplete: true };
-    });
+  const scripts = findStartScripts(folder);
   const jars = jarsIn(folder).flatMap((file) => {
     const jar = readJar(file);
     return jar ? { file, ...jar } : [];
@@ -153,15 +150,29 @@ function findBuilds(folder: string): Build[] {
     builtMs(b.file) - builtMs(a.file)
   );
   const nameOf = ({ file }: Build) => basename(file).replace(VARIANT, "");
-  // Two scripts may start one class with different options.
-  const isSame = (a: Build, b: Build) => {
-    const areScripts = scripts.includes(a) && scripts.includes(b);
-    return nameOf(a) === nameOf(b) ||
-      (a.mainClass === b.mainClass && !areScripts);
+  const isSameProgram = (a: Build, b: Build) => {
+    if (nameOf(a) === nameOf(b)) return true;
+    // Two scripts may start one class with different options.
+    if (scripts.includes(a) && scripts.includes(b)) return false;
+    return a.mainClass === b.mainClass;
   };
   return builds.filter((build) =>
-    builds.find((other) => isSame(build, other)) === build
+    builds.find((other) => isSameProgram(build, other)) === build
   );
+}
+
+/** Returns the usable start scripts that Gradle's task "installDist" has written. */
+function findStartScripts(folder: string): Build[] {
+  const isForThisSystem = (file: string) => file.endsWith(".bat") === isWindows;
+  return pathsIn(join(folder, "build", "install"))
+    .flatMap((application) => pathsIn(join(application, "bin")))
+    .filter(isForThisSystem)
+    .flatMap((file) => {
+      const text = textOf(file);
+      if (NO_MAIN_CLASS.test(text)) return [];
+      const mainClass = MAIN_CLASS.exec(text)?.[1] ?? file;
+      return { file, mainClass, isComplete: true };
+    });
 }
 
 /**
@@ -173,6 +184,7 @@ function builtMs(file: string): number {
   return lastChangedMs(jars.length > 0 ? jars : [file]);
 }
 
+/** Returns a module's jars, except for Maelstrom's own. */
 function jarsIn(folder: string): string[] {
   return ["target", "build/libs", "."]
     .flatMap((output) => pathsIn(join(folder, output)))
@@ -209,13 +221,13 @@ function readManifests(folder: string): string {
   return MANIFESTS.map((name) => textOf(join(folder, name))).join();
 }
 
-/** Returns the task that builds a program with its dependencies. */
-function gradleTask(script: string): string {
-  const [own] = /\b(fat|uber)Jar\b/.exec(script) ?? [];
-  if (own) return own;
-  if (/\bshadow/.test(script)) return "shadowJar";
-  if (script.includes("springframework.boot")) return "bootJar";
-  return /\bapplication\b/.test(script) && /\bmainClass/.test(script)
-    ? "installDist"
-    : "jar";
+/** Returns the task that builds a program with its dependencies, or else "jar". */
+function gradleTask(manifests: string): string {
+  const [customTask] = /\b(fat|uber)Jar\b/.exec(manifests) ?? [];
+  if (customTask) return customTask;
+  if (/\bshadow/.test(manifests)) return "shadowJar";
+  if (manifests.includes("springframework.boot")) return "bootJar";
+  const isApplication = /\bapplication\b/.test(manifests) &&
+    /\bmainClass/.test(manifests);
+  return isApplication ? "installDist" : "jar";
 }

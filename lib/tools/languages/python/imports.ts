@@ -33,26 +33,17 @@ export function importRootOf(
   // Such a script arranges its own imports.
   if (text.includes("sys.path")) return undefined;
   const scriptFolder = resolve(dirname(path));
-  const ancestors = ancestorsOf(scriptFolder).slice(1);
   const names = [...text.matchAll(IMPORT)].flatMap(([, name]) => name ?? []);
   const hasRelativeImport = names.includes("");
-  if (hasRelativeImport) {
-    // The script must run as a module of its outermost package.
-    const isPackage = (folder: string) => isFile(join(folder, "__init__.py"));
-    const root = ancestors.find((folder) => !isPackage(folder)) ?? scriptFolder;
-    const module = relative(root, path).replace(/\.py$/, "").replaceAll(
-      sep,
-      ".",
-    );
-    return { env: variablesFor(root, env), args: ["-m", module] };
-  }
+  if (hasRelativeImport) return runAsModule(path, env);
   const importsOnlyIn = (folder: string) =>
     names.filter((name) =>
       hasModule(folder, name) && !hasModule(scriptFolder, name)
     );
-  const root = ancestors.find((folder) =>
-    ancestorsOf(folder).includes(resolve(".")) &&
-    importsOnlyIn(folder).length > 0
+  const isInCwd = (folder: string) =>
+    ancestorsOf(folder).includes(resolve("."));
+  const root = ancestorsOf(scriptFolder).slice(1).find((folder) =>
+    isInCwd(folder) && importsOnlyIn(folder).length > 0
   );
   if (root === undefined) return undefined;
   // A file such as uuid.py must not hide the module that the script means.
@@ -61,6 +52,16 @@ export function importRootOf(
   return status === MODULE_MISSING
     ? { env: variablesFor(root, env) }
     : undefined;
+}
+
+/** Runs a script as a module of its outermost package, as its relative imports require. */
+function runAsModule(path: string, env: Variables): ImportRoot {
+  const scriptFolder = resolve(dirname(path));
+  const isPackage = (folder: string) => isFile(join(folder, "__init__.py"));
+  const ancestors = ancestorsOf(scriptFolder).slice(1);
+  const root = ancestors.find((folder) => !isPackage(folder)) ?? scriptFolder;
+  const module = relative(root, path).replace(/\.py$/, "").replaceAll(sep, ".");
+  return { env: variablesFor(root, env), args: ["-m", module] };
 }
 
 function hasModule(folder: string, name: string): boolean {

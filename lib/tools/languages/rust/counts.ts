@@ -24,11 +24,14 @@ import { FOREIGN } from "./stacks.ts";
 
 /** `llvm-cov` prints a negative count as a number above this. */
 const NEGATIVE = 2 ** 62;
-/** Matches the lines of a pattern or a signature, empty arms, and lines that only open a branch. */
+/** Matches the inner lines of a pattern or a signature, empty arms, and lines that only open a branch. */
 const OPENER = /=> (\{\}?|\(\)),?$|^[})]|^(&?(mut )?\w+(: .*)?,|where)$/;
-/** The call of a macro may get the count of any branch inside it. These macros have none. */
+/**
+ * Matches the call of a macro, which may get the count of any branch inside the
+ * macro. It leaves out some common macros that have no branches.
+ */
 const MACRO = /\b(?!(json|vec|format|line|println|writeln|todo)!)\w+!\s*[([{]/;
-
+/** Matches the first line of a signature. */
 const SIGNATURE = /\bfn \w/;
 /** Scrambled counters stay below this, so that their sums don't look negative. */
 const MAX_SCRAMBLED = 2 ** 40;
@@ -70,30 +73,12 @@ export async function countsOf(
 ): Promise<LineCounts[] | undefined> {
   if (source === undefined) return undefined; // only Gyre's own builds have counters
   for (const llvm of await listLlvmInstallations(source)) {
-    const read = async (
-      contents: Uint8Array | string,
-    ): Promise<CountedFunction[]> => {
-      writeFileSync(path, contents);
-      await llvm("llvm-profdata", "merge", path, "-o", `${path}.data`);
-      const json = await llvm(
-        "llvm-cov",
-        "export",
-        bin,
-        `--instr-profile=${path}.data`,
-      );
-      return JSON.parse(json).data[0].functions;
-    };
     try {
-      const functions = await read(profile);
-      const text = await llvm(
-        "llvm-profdata",
-        "merge",
-        "--text",
-        path,
-        "-o",
-        "-",
-      );
-      return countLines(functions, await read(scramble(text)), unfinished);
+      writeFileSync(path, profile);
+      const functions = await readProfile(llvm, bin, path);
+      writeFileSync(path, scramble(await readProfileAsText(llvm, path)));
+      const scrambled = await readProfile(llvm, bin, path);
+      return countLines(functions, scrambled, unfinished);
     } catch (error) {
       const isToolUnfit = error instanceof BuildFailure ||
         error instanceof ProgramError;
@@ -101,6 +86,22 @@ export async function countsOf(
     }
   }
   return undefined;
+}
+
+/** Returns the functions of the program `bin`, with the counts of the profile at `path`. */
+async function readProfile(
+  llvm: Llvm,
+  bin: string,
+  path: string,
+): Promise<CountedFunction[]> {
+  const data = `${path}.data`;
+  await llvm("llvm-profdata", "merge", path, "-o", data);
+  const json = await llvm("llvm-cov", "export", bin, `--instr-profile=${data}`);
+  return JSON.parse(json).data[0].functions;
+}
+
+function readProfileAsText(llvm: Llvm, path: string): Promise<string> {
+  return llvm("llvm-profdata", "merge", "--text", path, "-o", "-");
 }
 
 /**
@@ -160,13 +161,9 @@ function countFunction(
 ): LineCounts {
   const file = normalize(filenames[0]);
   const lines = regions.flatMap(linesIn);
-  const isInFunction = (line: number) =>
-    lines.some((own) => own <= line) && lines.some((own) => own >= line);
-  const callLines = unfinished
-    .filter((call) => call.file !== undefined && normalize(call.file) === file)
-    .flatMap(({ line }) => line ?? [])
-    .filter(isInFunction);
+  const callLines = findCallLines(unfinished, file, lines);
   const isMissed = (region: Region, i: number) => {
+    // Without unfinished calls, the counts are exact.
     if (callLines.length === 0) return countOf(region) === 0;
     const scrambledRegion = scrambled?.regions[i];
     if (scrambledRegion && countOf(scrambledRegion) === 0) return true;
@@ -185,6 +182,21 @@ function countFunction(
   return { file, ran, missed };
 }
 
+/** Returns the lines of the calls that lie between the first and the last of a function's lines. */
+function findCallLines(
+  calls: readonly Place[],
+  file: string,
+  functionLines: readonly number[],
+): number[] {
+  const isInFunction = (line: number) =>
+    functionLines.some((own) => own <= line) &&
+    functionLines.some((own) => own >= line);
+  return calls
+    .filter((call) => call.file !== undefined && normalize(call.file) === file)
+    .flatMap(({ line }) => line ?? [])
+    .filter(isInFunction);
+}
+
 function countOf([, , , , count]: Region): number {
   return count;
 }
@@ -197,6 +209,7 @@ function hasStatement([line, column, lastLine, lastColumn]: Region): boolean {
   return lastLine > line || lastColumn > column + 1;
 }
 
+/** Returns a region's lines in the function's own file. */
 function linesIn([line, , lastLine, , , file]: Region): number[] {
   return file === 0
     ? Array.from({ length: lastLine - line + 1 }, (_, i) => line + i)

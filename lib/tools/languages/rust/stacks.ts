@@ -17,6 +17,7 @@ const EXECUTOR = /\/tokio[^/]*\/src\/runtime\/(task\/|park|runtime)/;
 const LOCK = /mutex|rwlock/i;
 const SEND = /Sender\b.*::send\b/;
 const RECEIVE = /Receiver\b.*::recv\b/;
+const WAIT_FOR_WORK = /condvar|stdin/i;
 const IDLE = /sleep|futex_wait|\bpark|Stdin|::join\b/;
 
 // These match the user's lines.
@@ -85,24 +86,37 @@ export function findRunningStack(
  * Whether a thread is blocked in a way that a healthy node's threads are not.
  */
 function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
-  const [place, caller] = ownCalls(frames);
-  const calls = libraryCalls(frames);
-  if (!isBlocked || !place) return false;
-  if (readsInput || SEND.test(calls)) return true;
-  const lines = textOf(place.file).split("\n").map((text) =>
+  const [innermost, caller] = ownCalls(frames);
+  if (!isBlocked || !innermost) return false;
+  // The node can't read its next message.
+  if (readsInput) return true;
+  const callees = libraryCalls(frames);
+  if (SEND.test(callees)) return true;
+  if (RECEIVE.test(callees)) {
+    // The function `main` may wait for the program's end.
+    const isMain = !caller && innermost.name.endsWith("::main");
+    if (isMain) return false;
+    return awaitsReply(readCode(innermost.file).slice(0, innermost.line));
+  }
+  const waitsForLock = LOCK.test(callees) && !WAIT_FOR_WORK.test(callees);
+  return waitsForLock && !locksSourceOfWork(innermost);
+}
+
+/**
+ * Whether a call takes the lock around a channel or stdin. The idle workers of
+ * a pool wait for such a lock.
+ */
+function locksSourceOfWork({ file, line }: OwnCall): boolean {
+  if (line === undefined) return false;
+  const statement = readCode(file).slice(line - 1).slice(0, STATEMENT_LINES);
+  return /\.recv|stdin/.test(statement.join());
+}
+
+/** Returns the lines of a file, without comments and indentation. */
+function readCode(file: string): string[] {
+  return textOf(file).split("\n").map((text) =>
     text.replace(/\/\/.*/, "").trim()
   );
-  if (RECEIVE.test(calls)) {
-    // The function `main` may wait for the program's end.
-    const isMain = !caller && place.name.endsWith("::main");
-    return !isMain && awaitsReply(lines.slice(0, place.line));
-  }
-  if (!LOCK.test(calls) || /condvar|stdin/i.test(calls)) return false;
-  if (place.line === undefined) return true;
-  // The idle workers of a pool wait for the lock around their channel.
-  const statement = lines.slice(place.line - 1).slice(0, STATEMENT_LINES)
-    .join();
-  return !/\.recv|stdin/.test(statement);
 }
 
 /**
@@ -130,6 +144,7 @@ function isOwn(frame: Frame): frame is Frame & { file: string } {
   return frame.isOwn && file.endsWith(".rs") && !FOREIGN.test(file);
 }
 
+/** Returns the user's calls, innermost first, up to Tokio's executor. */
 function ownCalls(frames: readonly Frame[]): OwnCall[] {
   const end = frames.findIndex(({ file = "" }) => EXECUTOR.test(file));
   return frames.slice(0, end === -1 ? undefined : end).filter(isOwn)
