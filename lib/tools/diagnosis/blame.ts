@@ -59,8 +59,8 @@ function findBlame(
  * error.
  */
 function blameFailure(run: Case): BlameWithFilter | undefined {
-  const { result, main: cause } = run;
-  const { rejections: [rejection], threadError, startUs = 0 } = result;
+  const { result } = run;
+  const { rejections: [rejection], startUs = 0 } = result;
   const exit = findExit(result);
   if (exit) {
     const symptom: ReplayCheck = { kind: "crash", text: exit.text };
@@ -68,13 +68,20 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
     return { ...blameNode(exit.node, exit.t - startUs / 1000), symptom };
   }
   if (rejection) return blameOutput(rejection, result);
+  return blameCauseOrError(run);
+}
 
-  const blame = cause ? blameCause(cause, run) : blameByLastMessage(result);
+/** Weighs the main cause against an uncaught error in a thread. */
+function blameCauseOrError(run: Case): BlameWithFilter | undefined {
+  const { result, main: cause } = run;
+  const { threadError } = result;
+  const blame = cause ? blameCause(cause, run) : blameWithoutCause(result);
   // The cause's rule says whether the cause matters more than an uncaught
   // error: always, or only if the error was in another node.
   const outranksError = cause ? ALL_RULES[cause.kind].outranksError : undefined;
   if (!threadError || outranksError === "always") return blame;
   const { node, atMs } = threadError;
+  // Both point to one node, so the error only adds its time and its log.
   if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };
   return outranksError === "elsewhere" ? blame : blameNode(node, atMs);
 }
@@ -143,7 +150,7 @@ function blameCause(cause: AnyCause, subject: Subject): BlameWithFilter {
  * Blames a node although the messages show no cause, as after a failed set-up
  * or an endless loop. The time of the last message is then the best clue.
  */
-function blameByLastMessage(result: TestResult): Blame | undefined {
+function blameWithoutCause(result: TestResult): Blame | undefined {
   const { looping, stacks, messages, history } = result;
   const last = messages.at(-1);
   const setUpEnds = last && history.length === 0 ? [last.src, last.dest] : [];
@@ -179,13 +186,16 @@ function filterByBlame(
  */
 function filterByLimits({ limits, traffic }: Summary): Conditions {
   const missed = limits.filter(({ met }) => !met).map(({ figure }) => figure);
-  if (traffic === undefined) return {};
+  if (missed.length === 0 || traffic === undefined) return {};
   const { slowest, typical, types: [frequent] } = traffic;
-  if (slowest && missed.some((figure) => figure !== "messagesPerOperation")) {
+  const missesLatency = missed.some((figure) =>
+    figure !== "messagesPerOperation"
+  );
+  if (slowest && missesLatency) {
     const { value, startMs, totalMs } = slowest;
     return { value: String(value), toMs: startMs + totalMs };
   }
-  if (missed.length === 0 || frequent === undefined) return {};
+  if (frequent === undefined) return {};
   const value = typical ? String(typical.value) : undefined;
   return { types: [frequent.type], value, fromMs: typical?.startMs ?? 0 };
 }

@@ -38,8 +38,8 @@ export interface Case extends Subject {
    */
   main: AnyCause | undefined;
   /**
-   * The messages that led to a wrong result. The trail is empty if a cause
-   * already explains the result.
+   * The messages that led to a wrong result. The trail is empty in a valid run,
+   * and if a crash, wrong output or a proven cause already explains the result.
    */
   trail: Trail;
   /** The operation for which a node made each call, where that is certain. */
@@ -51,9 +51,9 @@ export function buildCase(result: TestResult): Case {
   const { history, rejections: [rejection] } = result;
   const subject = toSubject(result);
   const causes = listCauses(result, subject);
-  const isOutweighed = rejection !== undefined ||
+  const hasCrashOrWrongOutput = rejection !== undefined ||
     findExit(result) !== undefined;
-  const main = isOutweighed ? undefined : findMainCause(causes);
+  const main = hasCrashOrWrongOutput ? undefined : findMainCause(causes);
 
   const firstProblem = rejection ?? listProblems(result)[0] ?? result.hints[0];
   const problem: Case["problem"] = { check: "", ...firstProblem };
@@ -61,10 +61,11 @@ export function buildCase(result: TestResult): Case {
   const operations = lookUpOperations(history, indices);
   const run = { ...subject, problem, operations };
 
-  const isExplained = result.outcome === "valid" || isOutweighed ||
+  const isExplained = hasCrashOrWrongOutput ||
     (main !== undefined && isProven(main));
+  const needsTrail = result.outcome !== "valid" && !isExplained;
   const owners = findOwners(subject.table);
-  const trail = isExplained ? NO_TRAIL : followTrail(run, owners);
+  const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
   return { ...run, result, causes, main, trail, owners };
 }
 
@@ -117,7 +118,8 @@ export function listCauses(
   subject: Subject = toSubject(result),
 ): AnyCause[] {
   const { endlessLoop, outcome, rejections, isShort } = result;
-  // Wrong output or a proven failure matters more than the loop.
+  // An endless loop is the only cause, unless wrong output or a proven failure
+  // matters more.
   if (endlessLoop && outcome === "unknown" && rejections.length === 0) {
     const cause = explainRetryLoop(endlessLoop, subject.table);
     return cause ? [cause] : [];
@@ -133,9 +135,10 @@ export function listCauses(
   });
 }
 
+/** Finds the causes in a test of a program. */
 function findProgramCauses(result: TestResult, subject: Subject): AnyCause[] {
   const { rejections } = result;
-  // Don't look for other causes if bad output explains the failure.
+  // Don't look for other causes if wrong output explains the failure.
   const isExplained = isNonEmpty(rejections) &&
     rejections.some((rejection) => explainsProblem(rejection, subject));
   return isExplained
@@ -164,11 +167,10 @@ function findOverdueCauses(
   result: TestResult,
   wholeRun: Subject,
 ): AnyCause[] {
-  // A long line is stored only in part, and can't be parsed.
+  if (!goneClient || result.outcome === "valid") return [];
   const parsed = parseLine(line);
-  if (!goneClient || result.outcome === "valid" || "problem" in parsed) {
-    return [];
-  }
+  // A long line is stored only in part, and can't be parsed.
+  if ("problem" in parsed) return [];
   const before = result.messages.filter((message) => message.sentUs <= sentUs);
   const overdue = { sentUs, line, ...parsed.message, src };
   const table = tableOf({ ...result, messages: [...before, overdue] });

@@ -115,12 +115,12 @@ function nullReadsHint({ history, hints }: TestResult): Hint {
 
 /** Names the nodes whose final read failed or got no reply. */
 function finalReadHint({ history }: TestResult): Hint {
-  const refused = history.filter(({ final, f, status }) =>
+  const unsuccessful = history.filter(({ final, f, status }) =>
     final && f === "read" && status !== "ok"
   );
-  if (!isNonEmpty(refused)) return [];
-  const nodes = [...new Set(refused.map(({ node }) => node))].sort();
-  const { code, error = "no reply" } = refused[0];
+  if (!isNonEmpty(unsuccessful)) return [];
+  const nodes = [...new Set(unsuccessful.map(({ node }) => node))].sort();
+  const { code, error = "no reply" } = unsuccessful[0];
   const verb = code === undefined ? "did not answer" : "failed";
   const reads = nodes.length === 1 ? "its last read" : "their last reads";
   return [`${joinWithAnd(nodes)} ${verb} ${reads}: ${error}`];

@@ -9,6 +9,7 @@
  * - The leads: the messages whose senders may be the faulty code.
  * - The context: other messages for which the screen has room.
  */
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import {
   mark,
   markReplies,
@@ -46,7 +47,7 @@ import { classifyCall } from "./trail/calls.ts";
 
 /** The label of a message that the network has lost. */
 export const LOST: Label = { kind: "lost", text: "lost" };
-const NODE_CALL: Label = {
+const MAY_SERVE_OTHER: Label = {
   kind: "node-call",
   text: "may serve another request",
 };
@@ -114,7 +115,7 @@ function mergeMarks(
 
 /**
  * Joins the labels of a message's marks with the general labels, such as
- * "lost".
+ * "lost". A reply without any of those is labelled with its operation.
  */
 function collectLabels(
   message: TracedMessage,
@@ -125,10 +126,9 @@ function collectLabels(
   const byText = new Map(givenLabels.map((label) => [label.text, label]));
   const labels = [...labelDefect(message, run), ...byText.values()];
   if (isLost(message)) labels.push(LOST);
-  if (
-    CALL_ROLES.includes(marks[0].role) && mayServeOtherRequest(message, run)
-  ) {
-    labels.push(NODE_CALL);
+  const isCall = CALL_ROLES.includes(marks[0].role);
+  if (isCall && mayServeOtherRequest(message, run)) {
+    labels.push(MAY_SERVE_OTHER);
   }
   return labels.length > 0 ? labels : labelOperation(message, run);
 }
@@ -168,30 +168,36 @@ function markEvidence(messages: readonly TracedMessage[]): Mark[] {
 }
 
 /** Says what is wrong with a client's request, or with its reply. */
-function labelDefect(message: TracedMessage, subject: BlamedCase): Label[] {
-  const entry = subject.table.operationOf(message);
-  if (entry === undefined) return [];
-  if (message.dest === entry.node) return entry.unanswered ? [NO_REPLY] : [];
-  const addition = findMissingAddition(subject);
-  // The cause may concern another node's read than the one that the checker reported.
-  const isReadOfCause = entry === subject.cause?.operations?.[1] &&
-    !subject.operations.includes(entry);
-  const isFailedRead = entry === subject.operations[0] || isReadOfCause;
-  if (!addition || !isFailedRead) return [];
+function labelDefect(message: TracedMessage, run: BlamedCase): Label[] {
+  const operation = run.table.operationOf(message);
+  if (operation === undefined) return [];
+  const isRequest = message.dest === operation.node;
+  if (isRequest) return operation.unanswered ? [NO_REPLY] : [];
+  const addition = findMissingAddition(run);
+  if (!addition || !isFailedRead(operation, run)) return [];
   const value = formatValue(addition.value, MAX_WORD_LENGTH);
   const text = `lacks the value ${value}`;
   return [{ kind: "lacks-value", text }];
 }
 
-/** Names the reply to one of the problem's operations. */
+/** Whether an operation is a read that lacks the missing addition. */
+function isFailedRead(
+  operation: HistoryEntry,
+  { cause, operations }: BlamedCase,
+): boolean {
+  if (operation === operations[0]) return true;
+  // The cause may concern another node's read than the one that the checker reported.
+  return operation === cause?.operations?.[1] &&
+    !operations.includes(operation);
+}
+
+/** Names the reply to one of the problem's operations, except for the addition that a read lacks. */
 function labelOperation(message: TracedMessage, subject: Subject): Label[] {
-  const entry = subject.table.operationOf(message);
-  const isFailed = entry !== undefined && message.src === entry.node &&
-    entry !== findMissingAddition(subject) &&
-    subject.operations.includes(entry);
-  return isFailed
-    ? [{ kind: "operation", text: `operation ${entry.index}` }]
-    : [];
+  const operation = subject.table.operationOf(message);
+  if (operation === undefined || message.src !== operation.node) return [];
+  if (operation === findMissingAddition(subject)) return [];
+  if (!subject.operations.includes(operation)) return [];
+  return [{ kind: "operation", text: `operation ${operation.index}` }];
 }
 
 /** Marks the longest step of a value's route. */

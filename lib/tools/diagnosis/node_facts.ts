@@ -36,17 +36,21 @@ function noteSilentNode(failed: HistoryEntry, run: Case): Note | undefined {
   const contradicted = findMissingAddition(run) ?? run.operations[1];
   if (contradicted === undefined) return undefined;
   const { node } = contradicted;
+  const isReplyOfOtherNode = failed.status === "ok" && failed.node !== node;
+  if (!isReplyOfOtherNode) return undefined;
   // Nodes can generate unique ids without any communication.
-  const neededMessage = node !== failed.node && failed.status === "ok" &&
-    !isFromCheck(run.problem, "unique-ids");
-  if (!neededMessage) return undefined;
-  if (run.table.internal.some(({ src }) => src === node)) return undefined;
+  if (isFromCheck(run.problem, "unique-ids")) return undefined;
+  const hasSent = run.table.internal.some(({ src }) => src === node);
+  if (hasSent) return undefined;
   const text =
     `${node} sent nothing to any node or service during the whole run.`;
   return { label: "Seen", kind: "never-sent", text };
 }
 
-/** Finds a node that kept working, but answered no request of the failed operation's type. */
+/**
+ * Points out a node that kept working, but answered none of several requests of
+ * the failed operation's type.
+ */
 function noteIgnoredType(
   failed: HistoryEntry,
   table: MessageTable,
@@ -72,21 +76,22 @@ function noteIgnoredType(
 
 /**
  * Marks the calls that may explain why a client got no reply: the node's first
- * call after the request, and its last failed call while the client waited.
+ * call after the request. If that call succeeded, it also marks the last call
+ * that failed while the client waited.
  */
 export function waitingMarks(run: Case): Mark[] {
-  const { table, main, operations: [entry] } = run;
+  const { table, main, operations: [failed] } = run;
   if (run.problem.kind === "no-set-up") return setUpMarks(run);
-  if (!entry?.unanswered || !main || isProven(main)) return [];
+  if (!failed?.unanswered || !main || isProven(main)) return [];
   // The first message is the client's request.
-  const nextCall = explainMissingReply(run)?.messages[1];
+  const firstCall = explainMissingReply(run)?.messages[1];
   const failedCall = table.internal.findLast((call) =>
-    isSentDuring(call, entry) && call.sentMs < entry.completedAt &&
+    isSentDuring(call, failed) && call.sentMs < failed.completedAt &&
     table.errorOf(call)
   );
-  const isStuckAtNextCall = nextCall &&
-    (!nextCall.reply || table.errorOf(nextCall));
-  const calls = isStuckAtNextCall ? [nextCall] : [failedCall, nextCall];
+  const isStuckAtFirstCall = firstCall &&
+    (!firstCall.reply || table.errorOf(firstCall));
+  const calls = isStuckAtFirstCall ? [firstCall] : [failedCall, firstCall];
   return calls.flatMap((call) => mark(call, "last"));
 }
 

@@ -27,6 +27,8 @@ const OMISSIONS: readonly (FindingKind | undefined)[] = [
   "none-succeeded",
 ];
 
+type SourceToShow = typeof ALL_RULES[keyof typeof ALL_RULES]["sourceToShow"];
+
 /** The way in which a run fails. It decides which source lines a repeat looks for. */
 export interface Symptoms {
   /** Runs that fail in the same way have the same key. */
@@ -59,15 +61,15 @@ export function findSymptoms(
     !met && !doubtful
   );
   if (missed.length > 0) return describeMissedLimits(missed);
-  if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
-  return describeFailure(run, summary);
+  const hasFailed = !summary.passed && !summary.undecided;
+  return hasFailed || summary.stuck ? describeFailure(run, summary) : undefined;
 }
 
 /** Returns the symptoms of a run that has failed or got stuck, unless no node is to blame. */
 function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
-  const { result, problem, main: cause } = run;
+  const { result } = run;
   const { outcome, rejections, looping } = result;
-  const sourceToShow = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
+  const sourceToShow = chooseSourceToShow(run);
   const isCutShort = outcome === "unknown" && listProblems(result).length === 0;
   const isFlood = sourceToShow === "frequent" ||
     (isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST);
@@ -80,17 +82,34 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   if (silent && sourceToShow === "stuck") {
     return describeSilence(silent, result);
   }
+  return describeWrongResult(run, { hasSilentNode: Boolean(silent) });
+}
+
+/** Returns the kind of source lines that the main cause asks for. Without a cause, they are those of a stuck node. */
+function chooseSourceToShow({ main: cause }: Case): SourceToShow {
+  return cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
+}
+
+/**
+ * Returns the symptoms of a run whose first problem is a wrong result, unless a
+ * repeat can't show its lines.
+ */
+function describeWrongResult(
+  run: Case,
+  { hasSilentNode }: { hasSilentNode: boolean },
+): Symptoms | undefined {
+  const { result, problem } = run;
   if (!problem.check || problem.kind === "unchecked") return undefined;
   // A repeat observes only the nodes on the network, not those of the samples.
   if (problem.check === SAMPLES_CHECK) return undefined;
 
-  const symptoms = {
-    ...createKeys(run),
-    isOmission: !silent && sourceToShow !== "senders" &&
-      OMISSIONS.includes(problem.kind),
-    keepsCallback: problem.kind === "kept-callback",
-  };
-  return silent ? symptoms : { ...symptoms, ...findFinalSilence(result) };
+  const keys = createKeys(run);
+  const keepsCallback = problem.kind === "kept-callback";
+  // The silent node did reply, so nothing is omitted, and nothing is stuck.
+  if (hasSilentNode) return { ...keys, isOmission: false, keepsCallback };
+  const isOmission = OMISSIONS.includes(problem.kind) &&
+    chooseSourceToShow(run) !== "senders";
+  return { ...keys, isOmission, keepsCallback, ...findFinalSilence(result) };
 }
 
 function describeMissedLimits(missed: readonly CheckedLimit[]): Symptoms {

@@ -23,7 +23,7 @@ const MISSING_KEY = /key ?does ?not ?exist/i;
 export function findRemedy(
   run: Subject & { result: TestResult },
 ): Remedy | undefined {
-  const { result, history, table, operations: [failed] } = run;
+  const { result, table } = run;
   const exit = findExit(result);
   if (exit) {
     if (MISSING_KEY.test(exit.text)) return remedyMissingKey(table, exit.node);
@@ -31,11 +31,17 @@ export function findRemedy(
     if (replyType) return remedyUnhandledReply(table, exit.node, replyType);
   }
   if (waitedForPeer(result, table)) return { kind: "reply-first" };
-  // Only the clients of a register accept the error "key does not exist".
+  return remedyErrorReply(run);
+}
+
+/** Chooses a remedy for a node that passed a store's "key does not exist" on to its client. */
+function remedyErrorReply(
+  { history, table, operations: [failed] }: Subject,
+): Remedy | undefined {
+  if (failed?.code !== ErrorCode.keyDoesNotExist) return undefined;
+  // Only the clients of a register accept this error.
   const isRegister = history.some(({ f }) => f === "write" || f === "cas");
-  if (failed?.code !== ErrorCode.keyDoesNotExist || isRegister) {
-    return undefined;
-  }
+  if (isRegister) return undefined;
   return remedyMissingKey(table, failed.node, failed.completedAt);
 }
 
@@ -59,7 +65,8 @@ function remedyUnhandledReply(
   const isFromPeers = replies.length > 0 && replies.every(isBetweenNodes);
   if (!isFromPeers || requests.length === 0) return undefined;
   // Go's library reads an id of 0 as a missing one.
-  if (replies.some(({ body }) => body.in_reply_to)) return undefined;
+  const hasInReplyTo = replies.some(({ body }) => body.in_reply_to);
+  if (hasInReplyTo) return undefined;
   const withId = requests.filter(({ body }) => body.msg_id);
   if (withId.length === 0) return { kind: "handle-reply", type };
   const allHaveIds = withId.length === requests.length;

@@ -72,6 +72,7 @@ function findAbandonedRequests(result: TestResult): HistoryEntry[] {
  * node.
  */
 export function findTellingStacks(result: TestResult): Stacks | undefined {
+  // An ignored node only seems to be stuck, whereas an endless loop is real.
   if (hasIgnoredNode(result) && !result.looping) return undefined;
   const stuck = listStuckStacks(result);
   return stuck.find(({ node }) => node === result.looping) ??
@@ -87,11 +88,14 @@ export function findTellingStacks(result: TestResult): Stacks | undefined {
 export function listStuckStacks(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
   const timedOut = history.filter(({ unanswered }) => unanswered);
-  const [operation] = listProblems(result)[0]?.operations ?? [];
-  const firstNode = timedOut.find(({ index }) => index === operation)?.node;
-  const isStuck = (id: string) =>
-    causedFaults.length === 0 || failure !== undefined ||
+  const firstOperation = listProblems(result)[0]?.operations?.[0];
+  const firstNode = timedOut.find(({ index }) => index === firstOperation)
+    ?.node;
+  const completedWithFaults = causedFaults.length > 0 && failure === undefined;
+  const missedFinalRequest = (id: string) =>
     timedOut.some(({ node, final }) => node === id && final);
+  const isStuck = (id: string) =>
+    !completedWithFaults || missedFinalRequest(id);
   return [
     ...stacks.filter(({ node }) => node === firstNode),
     ...stacks.filter(({ node }) => node !== firstNode && isStuck(node)),

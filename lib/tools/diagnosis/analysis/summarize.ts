@@ -73,15 +73,16 @@ export function summarizeTest(
   const { workload, nodeIds } = options;
   const { command, seed = options.seed, challenge, strict, wasFree = false } =
     grading;
-  const tested = WORKLOADS[workload]?.create(options);
-  const hasStableLatencies = tested?.hasStableLatencies ?? false;
+  const testWorkload = WORKLOADS[workload]?.create(options);
+  const hasStableLatencies = testWorkload?.hasStableLatencies ?? false;
   const figures = computeFigures(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
 
   const showsLatencies = isValid && hasStableLatencies;
   // A short run has too few requests for meaningful figures, so neither limits
   // nor lag matter.
-  const late = result.isShort || result.stoppedEarly
+  const hasFewRequests = result.isShort || result.stoppedEarly;
+  const late = hasFewRequests
     ? undefined
     : findLateRun(result, options, { wasFree, showsLatencies });
   const { limits, inflated } = isValid && !result.isShort
@@ -110,7 +111,7 @@ export function summarizeTest(
     threadSwitch: result.threadSwitch,
     rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
     hints: [],
-    ...(isValid ? findWeaknesses(result, options, tested) : {}),
+    ...(isValid ? findWeaknesses(result, options, testWorkload) : {}),
     stuck,
     figures,
     traffic: analyseTraffic(result, nodeIds, { isSet: hasStableLatencies }),
@@ -159,7 +160,7 @@ function judgeLimits(
   return { limits: all.filter((limit) => limit !== inflated), inflated };
 }
 
-/** Returns the limits of a challenge, unless a test has faults. */
+/** Returns the limits of a challenge, unless the test has faults. */
 export function findApplicableLimits(
   challenge: ChosenChallenge | undefined,
   { nemesis }: Pick<TestOptions, "nemesis">,

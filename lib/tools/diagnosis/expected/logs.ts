@@ -120,13 +120,16 @@ function findDisorder(
   const pairs = listPairs(poll, key);
   for (const [i, after] of pairs.entries()) {
     const before = pairs[i - 1];
-    if (before === undefined || before[0] < after[0]) continue;
+    if (before === undefined) continue;
+    const [previous] = before;
+    const [offset] = after;
+    if (previous < offset) continue;
     return {
-      headline: `a poll returned offset ${after[0]} after offset ${before[0]}`,
+      headline: `a poll returned offset ${offset} after offset ${previous}`,
       expected: "rising offsets",
       rule: "a poll returns the messages in the order of their log",
       found: [[poll, `${brief(before)},${brief(after)}`]],
-      proof: [before[0], after[0]],
+      proof: [previous, offset],
     };
   }
   return undefined;
@@ -156,9 +159,9 @@ function describeSharedOffset(
 
 /** Finds the offset at which two replies have different messages. */
 function findSharedOffset(breach: Breach): Expectation | undefined {
-  const { first, other, key, values } = breach;
-  const rivals = pairsWithMessage(other, key, values[1]);
-  for (const pair of pairsWithMessage(first, key, values[0])) {
+  const { first, other, key, values: [message, rivalMessage] } = breach;
+  const rivals = pairsWithMessage(other, key, rivalMessage);
+  for (const pair of pairsWithMessage(first, key, message)) {
     const rival = rivals.find(([offset]) => offset === pair[0]);
     if (rival === undefined) continue;
     return {
@@ -176,7 +179,8 @@ function findTwoOffsets(
   { first, other, key, values: [message] }: Breach,
 ): Expectation | undefined {
   const pairsInFirst = pairsWithMessage(first, key, message);
-  const [earlier] = pairsInFirst.length > 1
+  const isWithinOneReply = pairsInFirst.length > 1;
+  const [earlier] = isWithinOneReply
     ? pairsInFirst
     : pairsWithMessage(other, key, message);
   const later = pairsInFirst.at(-1);
@@ -186,7 +190,7 @@ function findTwoOffsets(
     headline: `${name} is at two offsets`,
     expected: "one offset",
     rule: "a message keeps the offset that its send_ok gave it",
-    found: pairsInFirst.length > 1
+    found: isWithinOneReply
       ? [[first, `${brief(earlier)} and ${brief(later)}`]]
       : [quotePair(other, earlier), quotePair(first, later)],
   };

@@ -38,16 +38,21 @@ const IN_FIRST_RUN: Note = {
  */
 export const DATA_RACE: StackRule = {
   notes({ result: { races = [] }, problem }) {
-    const [first] = races;
-    if (first === undefined) return [];
+    const [firstRace] = races;
+    if (firstRace === undefined) return [];
     const kind = "data-race";
-    const fix = `${raceFixText(first)}.`;
+    const fix = `${raceFixText(firstRace)}.`;
     if (problem.kind !== kind) {
-      const race = raceText(first);
+      const race = raceText(firstRace);
       const text = `${race}, which may be a separate bug. Fix: ${fix}`;
-      return [{ kind, label: "Also", text, evidence: unmarkedLines(races, 1) }];
+      return [{
+        kind,
+        label: "Also",
+        text,
+        evidence: describeUnmarked(races, 1),
+      }];
     }
-    const evidence = unmarkedLines(races, MAX_PLACES);
+    const evidence = describeUnmarked(races, MAX_PLACES);
     return [
       { kind, label: "Cause", text: CAUSE, evidence },
       { kind: "lock-both", label: "Fix", text: fix },
@@ -65,12 +70,12 @@ export const DATA_RACE: StackRule = {
     const isMainProblem = problem === undefined || problem.kind === "data-race";
     return isMainProblem ? markRaces(MAX_PLACES) : unblamed(markRaces(1));
   },
-  caveats({ result, first }) {
+  caveats({ result: { races = [] }, first: firstRun }) {
     // A repeat has no race detector. A valid run has shown its races as a hint.
-    const isUnshown = first.outcome !== "valid" && !result.races?.length;
-    const evidence = isUnshown ? raceLines(first) : [];
+    const isUnshown = firstRun.outcome !== "valid" && races.length === 0;
+    const evidence = isUnshown ? raceLines(firstRun) : [];
     if (evidence.length > 0) return [{ ...IN_FIRST_RUN, evidence }];
-    const step = result.races?.find(({ forLines }) => forLines)?.forLines;
+    const step = findStepForLines(races);
     if (!step) return [];
     const text = `For the files and lines of a data race, ${step}.`;
     return [{ kind: "no-lines", text, only: "report" }];
@@ -91,8 +96,14 @@ function hasCrashedOfRace(result: TestResult): boolean {
     all("races").some(({ crash }) => crash?.test(exit.text));
 }
 
-/** Describes the races that aren't marked in the source: those without lines, and all after the first `markedCount`. */
-function unmarkedLines(races: readonly Race[], markedCount: number): string[] {
+/**
+ * Describes the races that aren't fully marked in the source: those with an
+ * access whose source line is unknown, and all after the first `markedCount`.
+ */
+function describeUnmarked(
+  races: readonly Race[],
+  markedCount: number,
+): string[] {
   const unmarked = races.filter((race, i) =>
     i >= markedCount || race.accesses.some(({ frame }) => !frame?.line)
   );
@@ -130,7 +141,10 @@ function lockMark({ file, line }: HeldLock, access: Place): SourceMark {
   return { file, line, kind: "held-lock", tone: "related", label };
 }
 
-/** Whether two of the failed operations ran at once in a node that has a data race. Any other data race may be harmless. */
+/**
+ * Whether the blamed node has a data race, and ran its first two blamed
+ * operations at once. Any other data race may be harmless.
+ */
 function overlapsWithRace(
   { node, operations }: Blame,
   { races = [], history }: TestResult,
@@ -168,8 +182,13 @@ function pointToLogs(races: readonly Race[]): string {
   const pointer = nodes.length === 1
     ? `The log of ${nodes[0]} has their stacks.`
     : `The logs of ${joinWithAnd(nodes)} have their stacks.`;
-  const step = races.find(({ forLines }) => forLines)?.forLines;
+  const step = findStepForLines(races);
   return step ? `${pointer} For files and lines, ${step}.` : pointer;
+}
+
+/** Returns the step that the user must take to get source lines in the reports of races. */
+function findStepForLines(races: readonly Race[]): string | undefined {
+  return races.find(({ forLines }) => forLines)?.forLines;
 }
 
 function accessRow({ isWrite, frame }: Race["accesses"][number]): string[] {

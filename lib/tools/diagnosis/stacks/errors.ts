@@ -25,8 +25,10 @@ type UntimedError = Omit<ThreadError, "atMs">;
 
 /** A node's process has ended. */
 export const CRASH: StackRule = {
-  periods: (run) =>
-    errorPeriods(findCrash(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
+  periods(result) {
+    const verb = result.crash?.isEarlyEnd ? "ends" : "crashes";
+    return errorPeriods(findCrash(result), verb);
+  },
   places: ({ result }) => crashMarks(findCrash(result)),
   caveats({ result }, places) {
     if (!findCrash(result) || places.length > 0) return [];
@@ -140,7 +142,9 @@ export function threadErrorNotes(
   { threadError: error, pipeEvents }: NodeErrors,
   { hasClock = true }: { hasClock?: boolean } = {},
 ): Note[] {
-  if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
+  if (!error) return [];
+  const isCrash = pipeEvents.some(({ text }) => text === error.text);
+  if (isCrash) return [];
   return [errorNote(error, hasClock ? error.atMs : undefined)];
 }
 

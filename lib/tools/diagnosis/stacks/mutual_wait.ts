@@ -36,6 +36,7 @@ export function findStalledRequest(
   node: string,
 ): TracedMessage | undefined {
   const { history, messages, messageCount } = result;
+  // If not all messages were kept, the node's last one is unknown.
   if (messages.length < messageCount) return undefined;
   const table = tableOf(result);
   const last = table.messages.findLast(({ src }) => src === node);

@@ -47,16 +47,18 @@ export const STUCK_THREADS: StackRule = {
 
 /** Whether a node's waits are evidence. In a flood of retries, a thread waits for each reply only briefly, so only locks count. */
 function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
-  return waits.some(({ isLock }) => isLock || !hadFlood({ causes }));
+  if (hadFlood({ causes })) return waits.some(({ isLock }) => isLock);
+  return waits.length > 0;
 }
 
 /** Shows the blocked threads of a node that left a final request unanswered. */
 function blockedLines({ stacks = [], history }: TestResult): string[] {
+  const missedFinalRequest = (id: string) =>
+    history.some(({ node, final, unanswered }) =>
+      node === id && final && unanswered
+    );
   const blocked = stacks.find(({ node, waits }) =>
-    waits.length > 0 &&
-    history.some((entry) =>
-      entry.node === node && entry.final && entry.unanswered
-    )
+    waits.length > 0 && missedFinalRequest(node)
   );
   if (blocked === undefined) return [];
   const [heading, ...rows] = waitLines(blocked, "");

@@ -167,12 +167,14 @@ function formatFields(
   const { src, body } = message;
   const versionsOf = (field: string) => findVersions(field, message, scene);
   const names = ["key", ...VALUE_FIELDS].filter((name) => name in body);
-  if (!involvesStore(message) || names.length === 0) {
+  const hasStoreFields = involvesStore(message) && names.length > 0;
+  if (!hasStoreFields) {
     return briefFields(body, focus, versionsOf);
   }
   return names.map((name) => {
     const text = briefValue(body[name], focus, versionsOf(name));
-    return name === "key" || isStore(src) ? text : `${name} ${text}`;
+    const isNameObvious = name === "key" || isStore(src);
+    return isNameObvious ? text : `${name} ${text}`;
   }).join(" ");
 }
 

@@ -17,6 +17,7 @@ const MAX_ENTRIES = 4;
 const MAX_FIELDS = 12;
 /** Lists and maps that are nested more deeply are left out. */
 const MAX_DEPTH = 4;
+/** A longer string, number or name is shortened. */
 const MAX_SCALAR_LENGTH = 40;
 /** If a map's text is longer, only the problem's key is shown. */
 const MAX_MAP_LENGTH = 50;
@@ -161,18 +162,27 @@ function selectPositions(
   { key, values }: Focus,
   others: readonly Version[],
 ): number[] {
-  const all = [...entries.items.keys()];
-  const keyPosition = key === undefined ? -1 : entries.names.indexOf(`${key}`);
+  const { items, names } = entries;
+  const keyPosition = key === undefined ? -1 : names.indexOf(`${key}`);
   const hasKey = keyPosition >= 0;
   const isLongMap = hasKey && formatValue(collection).length > MAX_MAP_LENGTH;
-  if (all.length <= MAX_ENTRIES && !isLongMap) return all;
+  if (items.length <= MAX_ENTRIES && !isLongMap) return [...items.keys()];
   if (hasKey) return [keyPosition];
+  return selectNotable(entries, values, others, Array.isArray(collection));
+}
 
+/** Returns the positions to show of a long collection: those in focus, and those that changed. */
+function selectNotable(
+  entries: Entries,
+  values: readonly unknown[],
+  others: readonly Version[],
+  isList: boolean,
+): number[] {
+  const all = [...entries.items.keys()];
   const kept = new Set([
     ...findFocused(entries, values).slice(-MAX_ENTRIES),
     ...findChanged(entries, others),
   ]);
-  const isList = Array.isArray(collection);
   // If another version of this list is longer, the count of items already shows
   // the difference.
   const isPrefix = isList &&

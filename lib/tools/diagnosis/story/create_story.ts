@@ -1,7 +1,7 @@
 /**
  * Assembles the {@linkcode Story} of a run, which is everything that the
  * terminal and the report show about it. A repeat is a second run of a failed
- * test, in which Gyre looks for source lines.
+ * test, in which Gyre looks for source lines. A search is a use of `gyre sim`.
  */
 import { ALL_RULES } from "../../../testing/explain/causes/programs.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -77,7 +77,7 @@ export function createStory(
     opening: listOpening(first, ended),
     isComplete: search ? search.title === undefined : isValid,
     run: repeat?.other ? "repeat" : "first",
-    aboutRepeat: repeatSentences(first, repeat, options),
+    aboutRepeat: describeRepeat(first, repeat, options),
     problems: run.problems,
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
@@ -100,6 +100,7 @@ export function createStory(
   };
 }
 
+/** Returns the statements that follow the headline of a search, or of a valid test. */
 function listOpening(
   { summary, notes }: Examination,
   ended: EndedRun,
@@ -128,7 +129,7 @@ function describeProgram({ options, invocation }: EndedRun): RunProgram {
  * does. The repeat's headline follows if it differs from the first run's
  * headline.
  */
-function repeatSentences(
+function describeRepeat(
   first: Examination,
   repeat: FoundLines | undefined,
   options: TestOptions,
@@ -165,6 +166,7 @@ function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   return hasFailed ? remarks : [...remarks, ...onlyIn("report", unofficial)];
 }
 
+/** Points out a stale build, and a substitute for the project's runner. */
 function programNotes({ staleBuild, substitute }: TestOptions): Note[] {
   const notes: Note[] = [];
   if (staleBuild) {
@@ -185,7 +187,6 @@ function listExtras(run: Examination, { search, logs }: EndedRun): string[] {
   if (search) {
     return search.title ? ["The whole run:", ...wholeRunLines(run, logs)] : [];
   }
-  return summary.failure || summary.verdict === "valid"
-    ? []
-    : [describeCost(summary)];
+  const endedWithoutPass = !summary.failure && summary.verdict !== "valid";
+  return endedWithoutPass ? [describeCost(summary)] : [];
 }

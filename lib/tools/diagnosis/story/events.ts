@@ -26,15 +26,19 @@ const BYTES = /(0x[\da-f]{1,2}, ){3,}0x[\da-f]{1,2}/g;
 /** Matches the lines of a traceback in Python that only mention an error. */
 const TRACEBACK = /^\s+raise |^During handling /;
 
-/** Returns the events of a run's timeline. A plain pass has none. */
+/**
+ * Returns the events of a run's timeline. A plain pass has none. Nor does a run
+ * that has missed a limit, because its figures show that.
+ */
 export function selectEvents(
   run: Examination,
   senders: Senders | undefined,
   logs: readonly LogLine[],
 ): Pick<Story, "arrows" | "periods" | "asides"> {
   const { passed, stuck, limits } = run.summary;
-  // A missed limit is shown by its figures.
-  if ((passed && !stuck) || limits.some(({ met }) => !met)) {
+  const isPlainPass = passed && !stuck;
+  const missesLimit = limits.some(({ met }) => !met);
+  if (isPlainPass || missesLimit) {
     return { arrows: [], periods: [], asides: [] };
   }
   const arrows = createArrows(run, senders);

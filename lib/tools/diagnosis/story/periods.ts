@@ -56,19 +56,17 @@ function limitFaults(faults: Period[]): Period[] {
   }];
 }
 
-/** Returns the faults of the shown nodes, and those of the network during a shown message. */
+/**
+ * Returns the faults of the shown nodes during the timeline, and the faults of
+ * the network that dropped a shown message, or lasted while one was sent between nodes.
+ */
 function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
   const lanes = listParticipants(messages);
   const firstMs = messages[0].sentMs;
   const lastMs = lastItem(messages).sentMs;
-  // With latency, a partition can begin while a message is in flight.
-  const cutOffMessages = messages.filter(({ lost }) => lost === "partition");
-  const cuttingPartitions = cutOffMessages.map(({ src, dest, sentMs }) =>
-    faults.find((fault) =>
-      fault.kind === "partition" && sentMs <= fault.until &&
-      fault.drops?.[dest]?.includes(src)
-    )
-  );
+  const cuttingPartitions = messages
+    .filter(({ lost }) => lost === "partition")
+    .map((message) => findCuttingPartition(message, faults));
   const betweenNodes = messages.filter(isBetweenNodes);
   return faults.filter((fault) => {
     const { at, until } = fault;
@@ -78,6 +76,20 @@ function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
     return cuttingPartitions.includes(fault) ||
       betweenNodes.some(({ sentMs }) => at <= sentMs && sentMs <= until);
   });
+}
+
+/**
+ * Returns the partition that has dropped a message. With latency, it may have
+ * begun while the message was in flight.
+ */
+function findCuttingPartition(
+  { src, dest, sentMs }: TracedMessage,
+  faults: readonly Fault[],
+): Fault | undefined {
+  return faults.find((fault) =>
+    fault.kind === "partition" && sentMs <= fault.until &&
+    fault.drops?.[dest]?.includes(src)
+  );
 }
 
 /**

@@ -142,8 +142,9 @@ function logStep(
   };
   // A line is part of the set-up if it lies between the first message and the
   // first request, or if it precedes the start of the clock.
-  const isSetUp = (atMs < startMs && sent > 0) || atMs <= Math.min(0, startMs);
-  if (!isSetUp) return step;
+  const isDuringSetUp = sent > 0 && atMs < startMs;
+  const isBeforeClock = atMs <= Math.min(0, startMs);
+  if (!isDuringSetUp && !isBeforeClock) return step;
   // All nodes log the same while they start, so those lines are folded.
   return {
     ...step,
@@ -196,6 +197,7 @@ function silenceStep({ node, fromMs, untilMs }: Silence): Step {
   return remarkStep(fromMs, text, Weight.related);
 }
 
+/** Returns a step for each wait of the thread switch that the failure needs. */
 function switchSteps({ threadSwitch }: TestResult): Step[] {
   if (!threadSwitch?.place) return [];
   const { unit, place: { node, frames, waits } } = threadSwitch;
@@ -221,7 +223,7 @@ function trafficSteps(run: Examination): Step[] {
   const completed = involved.filter(({ completedAt }) =>
     completedAt < Infinity
   );
-  // A reply is shown in the line of its request.
+  // A reply is shown in the step of its request.
   const evidence = new Set(
     marks.filter(({ role }) => role !== "context").map(({ m }) =>
       messageAt(table, m).request ?? m
@@ -241,7 +243,7 @@ function trafficSteps(run: Examination): Step[] {
     if (operation && message.request === undefined) {
       return operationStep(operation, message, involved);
     }
-    if (!needsOwnLine(message, run)) return [];
+    if (!needsOwnStep(message, run)) return [];
     return messageStep(message, table.at(message.reply), weigh(message));
   });
 }
@@ -250,16 +252,17 @@ function trafficSteps(run: Examination): Step[] {
  * Whether a message gets a step, instead of being left out or shown with its
  * request.
  */
-function needsOwnLine(
+function needsOwnStep(
   message: TracedMessage,
   { table, history }: Examination,
 ): boolean {
   const { m, src, dest, request } = message;
   const isSetUp = isSetUpClient(src) || isSetUpClient(dest);
+  // The set-up matters only in a run that got no further.
   if (isSetUp && history.length > 0) return false;
   const isFirstReply = table.at(request)?.reply === m;
   if (!isFirstReply) return true;
-  // A request's line already shows its first reply, unless the client didn't accept that.
+  // A request's step already shows its first reply, unless the client didn't accept that.
   const operation = table.operationOf(message);
   return operation?.status === "info" && operation.code === undefined;
 }

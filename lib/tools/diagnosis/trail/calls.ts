@@ -29,12 +29,12 @@ import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 
-/** Up to this many similar calls are not folded. */
-const MAX_ALIKE = 3;
+/** Among similar calls, up to this many different ones are all shown. */
+const MAX_EXAMPLES = 3;
 
 /** The marks of an operation's calls. In each list, the latest call comes first. */
 export interface CallMarks {
-  /** The requests to peers, followed by the writes and the failed reads. */
+  /** The requests to peers, followed by the writes and the failed reads of stores. */
   decisive: Mark[];
   /** The successful reads from stores. */
   reads: Mark[];
@@ -66,21 +66,21 @@ export function callMarks(
   const { table } = subject;
   const calls = foldCalls(listCalls(operation, ownCalls, subject), subject);
   const latestFirst = calls.toReversed();
-  const isPlainRead = ({ call }: FoldedCall) =>
+  const isSuccessfulRead = ({ call }: FoldedCall) =>
     classifyCall(call) === "read" && !table.errorOf(call);
   const decisive = latestFirst
-    .filter((folded) => !isPlainRead(folded))
+    .filter((folded) => !isSuccessfulRead(folded))
     .sort((a, b) =>
       Number(isStore(a.call.dest)) - Number(isStore(b.call.dest))
     );
   const toMarks = ({ call, alike }: FoldedCall) => [
     ...mark(call, classifyCall(call), { alike }),
-    ...markAnswer(call, subject),
+    ...markPeerReply(call, subject),
   ];
   const shown = new Set(calls.map(({ call }) => call));
   return {
     decisive: decisive.flatMap(toMarks),
-    reads: latestFirst.filter(isPlainRead).flatMap(toMarks),
+    reads: latestFirst.filter(isSuccessfulRead).flatMap(toMarks),
     earlierWrite: mark(findEarlierWrite(shown, accesses)?.request, "write"),
   };
 }
@@ -133,7 +133,7 @@ function findEarlierWrite(
 }
 
 /** Marks a peer's reply that has data, because its line may have computed the result. */
-function markAnswer(call: TracedMessage, { table }: Subject): Mark[] {
+function markPeerReply(call: TracedMessage, { table }: Subject): Mark[] {
   const reply = table.at(call.reply);
   return reply && hasData(reply) && table.roleOf(reply.src) === "node"
     ? mark(reply, "input")
@@ -141,8 +141,8 @@ function markAnswer(call: TracedMessage, { table }: Subject): Mark[] {
 }
 
 /**
- * Returns the messages that a request's receiver sent before its reply. If some
- * concern the problem's key, it leaves out those for other keys.
+ * Returns the calls that a request's receiver made before its reply, and that
+ * may bear on the problem.
  *
  * @param ownCalls The calls that certainly belong to the request.
  */
@@ -158,19 +158,29 @@ function listCallsDuring(
   const isDuringRequest = ({ m, src, sentMs }: TracedMessage) =>
     request.m < m && m < reply.m && src === request.dest &&
     sentMs >= request.arrivedMs;
-  // A wrong reply can't depend on a peer that has not answered, so such calls
-  // are left out. They stay for an earlier write, which may spread through such
-  // a peer.
-  const mayBeWrong = key === undefined ||
+  const mayHaveWrongReply = key === undefined ||
     table.operationOf(request) === operations[0];
-  const needsAnswer = mayBeWrong && !table.errorOf(request);
+  // A wrong result can't depend on a peer that has not answered. An error can,
+  // and an earlier write may spread through such a peer.
+  const needsAnswer = mayHaveWrongReply && !table.errorOf(request);
   const wasAnswered = (call: TracedMessage) =>
     call.reply !== undefined && call.reply < reply.m;
   const calls = table.internal
     .filter((call) => isDuringRequest(call) && !table.isAcknowledgement(call))
     .filter((call) => isStore(call.dest) || !needsAnswer || wasAnswered(call));
-  if (key === undefined) return calls;
+  return key === undefined ? calls : narrowToKey(calls, key, ownCalls, subject);
+}
 
+/**
+ * Keeps the calls that concern a key, and those of `ownCalls` that name no key.
+ * If no call concerns the key, it keeps the calls to stores.
+ */
+function narrowToKey(
+  calls: readonly TracedMessage[],
+  key: unknown,
+  ownCalls: readonly TracedMessage[],
+  subject: Subject,
+): TracedMessage[] {
   const hasKey = (call: TracedMessage) => concernsKey(call, key, subject);
   if (!calls.some(hasKey)) return calls.filter(({ dest }) => isStore(dest));
   const isOwnWithoutKey = (call: TracedMessage) =>
@@ -231,7 +241,7 @@ function selectExamples(
 ): TracedMessage[] {
   const { table } = subject;
   const byContent = groupBy(calls, (call) => toExchangeKey(call, table));
-  if (byContent.size <= MAX_ALIKE) {
+  if (byContent.size <= MAX_EXAMPLES) {
     return [...byContent.values()].map(([first]) => first);
   }
   const wrongValues = findWrongValues(subject);

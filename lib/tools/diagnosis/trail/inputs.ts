@@ -36,7 +36,10 @@ const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
 export interface InputMarks {
   /** The last messages from peers that had a wrong value. */
   withValue: Mark[];
-  /** The last message of each source. If the problem has a key, only messages with that key count. */
+  /**
+   * The last message of each recent source. If the problem has a key, these are
+   * instead a peer's last message and a client's last write with that key.
+   */
   latest: Mark[];
 }
 
@@ -102,14 +105,18 @@ function findValueCarriers(
   );
 }
 
-/** Returns the last write of a key that a client sent to the node, if the problem doesn't name it already. */
+/**
+ * Returns the last write of a key that a client sent to the node. There is none
+ * to show if the problem already names its writes, or if the node asked a store.
+ */
 function findLastWrite(
   { operation, reply, inputs }: WrongReply,
   key: unknown,
   { table, problem, operations }: Subject,
 ): TracedMessage | undefined {
   const namesWrites = problem.kind !== "stale-read" && operations.length !== 1;
-  if (namesWrites || !repliedFromMemory(reply, table)) return undefined;
+  if (namesWrites) return undefined;
+  if (!repliedFromMemory(reply, table)) return undefined;
   const writeType = WRITE_BY_READ.get(operation.f) ?? operation.f;
   return inputs.findLast((input) =>
     isClient(input.src) && input.m !== reply.request &&
@@ -140,7 +147,10 @@ function repliedFromMemory(reply: TracedMessage, table: MessageTable): boolean {
   );
 }
 
-/** Returns the last input from each of the most recent sources. A source is a peer, or one key of a store. */
+/**
+ * Returns the last input from each of the most recent sources. For the latest
+ * source, it adds the input before that, so that a reader sees what it repeats.
+ */
 function selectLatest(
   inputs: readonly TracedMessage[],
   table: MessageTable,
@@ -153,8 +163,6 @@ function selectLatest(
     .sort((a, b) => byArrival(lastItem(b), lastItem(a)))
     .slice(0, MAX_SOURCES);
   const latest = recent.map((messages) => lastItem(messages));
-  // Add the previous message of the latest source, so that a reader sees what
-  // that source repeats.
   const previous = recent[0]?.at(-2);
   return previous ? [...latest, previous] : latest;
 }

@@ -75,8 +75,9 @@ function lacksSomething({ problem: { kind, values = [] } }: Subject): boolean {
 }
 
 /**
- * Returns the lists of messages to examine. If the problem has a key, these are
- * the carriers of each wrong value that never arrived.
+ * Returns the lists of messages to examine. Without a key, that is one list of
+ * all messages. With a key, there is a list for each wrong value whose carriers
+ * were all lost.
  */
 function selectRelevant(
   sent: TracedMessage[],
@@ -92,7 +93,8 @@ function selectRelevant(
 }
 
 /**
- * Finds the lost messages that may explain an operation's wrong result.
+ * Finds the lost messages that may explain an operation's wrong result. It
+ * prefers those that add up to the amount that a counter lacks.
  *
  * @param sent The messages of one type to the node.
  */
@@ -104,11 +106,7 @@ function findLossesAmong(
   const { table } = subject;
   const lost = sent.filter(isLost);
   if (!isNonEmpty(lost)) return undefined;
-  const contentKeyOf = (message: TracedMessage) =>
-    `${message.src} ${table.contentOf(message)}`;
-  const received = new Set(sent.filter(hasArrived).map(contentKeyOf));
-  const hasTwin = (message: TracedMessage) =>
-    received.has(contentKeyOf(message));
+  const hasTwin = createTwinTest(sent, table);
 
   const sum = findMissingSum(sent, subject);
   if (sum !== undefined) {
@@ -121,13 +119,40 @@ function findLossesAmong(
     const losses = { messages, count: messages.length, isFinal: final };
     return final ? { ...losses, sum } : losses;
   }
-  const despiteRetries = findSumWithoutCopies(sent, subject);
-  if (despiteRetries) return { ...despiteRetries, isFinal: final };
+  const withoutCopies = findSumWithoutCopies(sent, subject);
+  if (withoutCopies) return { ...withoutCopies, isFinal: final };
 
-  const unique = lost.filter((message) => !hasTwin(message));
-  const { lasting, doubtful } = compareWithLaterMessages(unique, sent, table);
+  const withoutTwin = lost.filter((message) => !hasTwin(message));
+  return findUnreplacedLosses(withoutTwin, sent, final, table);
+}
+
+/**
+ * Returns a test for whether a message has a twin: a message in `sent` that has
+ * arrived, with the same sender and content.
+ */
+function createTwinTest(
+  sent: readonly TracedMessage[],
+  table: MessageTable,
+): (message: TracedMessage) => boolean {
+  const contentKeyOf = (message: TracedMessage) =>
+    `${message.src} ${table.contentOf(message)}`;
+  const received = new Set(sent.filter(hasArrived).map(contentKeyOf));
+  return (message) => received.has(contentKeyOf(message));
+}
+
+/**
+ * Returns the losses that no later message has clearly made up for. At a final
+ * read, it prefers those after which the sender got no message through.
+ */
+function findUnreplacedLosses(
+  lost: readonly TracedMessage[],
+  sent: readonly TracedMessage[],
+  isFinalRead: boolean,
+  table: MessageTable,
+): Losses | undefined {
+  const { lasting, doubtful } = compareWithLaterMessages(lost, sent, table);
   // Before the final read, a node may still be about to repeat them.
-  const isFinal = final && lasting.length > 0;
+  const isFinal = isFinalRead && lasting.length > 0;
   const messages = isFinal ? lasting : doubtful;
   if (!isNonEmpty(messages)) return undefined;
   return { messages, count: messages.length, isFinal };
@@ -191,7 +216,9 @@ function findMissingSum(
   { table, problem: { kind, values = [] } }: Subject,
 ): number | undefined {
   const [result, least, most] = values;
-  if (kind !== "wrong-sum" || least !== most) return undefined;
+  if (kind !== "wrong-sum") return undefined;
+  // If a range of sums is allowed, the missing amount is unknown.
+  if (least !== most) return undefined;
   const missing = Number(least) - Number(result);
   const payloads = sent.filter(isLost).map((lost) => table.payloadOf(lost));
   if (!isNonEmpty(payloads)) return undefined;

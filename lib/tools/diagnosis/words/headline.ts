@@ -76,12 +76,14 @@ function createHeading(
   return { word: verdictWords(summary), heading: sentence, rest: undefined };
 }
 
+/** Whether the headline starts with the nodes that have stopped answering. */
 function leadsWithStuck(summary: Summary): boolean {
   return summary.passed
     ? hasReservation(summary, "stuck")
     : summary.stuck !== undefined;
 }
 
+/** Whether the headline starts with a gap. A stuck node matters more. */
 function leadsWithGap(summary: Summary): boolean {
   return hasReservation(summary, "proves-little") && !leadsWithStuck(summary);
 }
@@ -111,6 +113,7 @@ function verdictWords(summary: Summary): string {
   return `${stuckText(summary.stuck)}, and the test ${outcome}`;
 }
 
+/** Returns a test's verdict for a table's row, with the problem that made it fail. */
 function testRow(summary: Summary, problem: string): string {
   const text = briefVerdict(summary);
   const needsProblem = summary.verdict !== "valid" && !summary.stuck;
@@ -123,7 +126,8 @@ function testRow(summary: Summary, problem: string): string {
  */
 export function briefVerdict(summary: Summary): string {
   const { verdict, passed, hints, limits, stuck } = summary;
-  if (passed || stuck || verdict !== "valid") return verdictWords(summary);
+  const failsOnLimitsOrHints = verdict === "valid" && !passed && !stuck;
+  if (!failsOnLimitsOrHints) return verdictWords(summary);
   if (gradeOf(summary) === "unknown") {
     return "no verdict on the limits: Gyre lacked CPU time";
   }
@@ -132,7 +136,7 @@ export function briefVerdict(summary: Summary): string {
   return `failed: ${reason}`;
 }
 
-/** Puts the challenge and the verdict before the headline. */
+/** Returns the terminal's line for a test: the challenge, the verdict, and `text`. */
 function testLine(
   summary: Summary,
   text: string,
@@ -152,7 +156,8 @@ function testLine(
   if (!passed) return `${FAILURE_HEADINGS[verdict]}: ${text}`;
   if (leadsWithGap(summary)) return gapLine("Valid", summary, text);
   const words = passText(reservations, "Valid");
-  return words === "Valid" ? `Valid: ${text}` : `${words}. ${sentence}`;
+  const isUnqualified = words === "Valid";
+  return isUnqualified ? `Valid: ${text}` : `${words}. ${sentence}`;
 }
 
 /** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */

@@ -62,7 +62,10 @@ export function describeRun(
   return { headline, claim, details: [], others: [], count: 0 };
 }
 
-/** Describes the problems of a run that is not valid. */
+/**
+ * Describes the problems of a run that is not valid. A dead thread replaces the
+ * first problem in the headline.
+ */
 export function problemWords(result: TestResult): ProblemWords {
   const [first] = listProblems(result);
   const contrast = first && result.rejections.length === 0
@@ -130,12 +133,10 @@ function describeCircumstances(result: TestResult): string[] {
       `The test ended early (${failure}), so only the replies until then were checked.`,
     );
   }
-  if (
-    stoppedEarly && first?.outcome === "unknown" &&
-    repeatsRejection(first, result)
-  ) {
-    lines.push(`So far, ${first.text}.`);
-  }
+  // `describeProblems` leaves out such a finding, and the test stopped before it was decided.
+  const isOmittedAndOpen = first?.outcome === "unknown" &&
+    repeatsRejection(first, result);
+  if (stoppedEarly && isOmittedAndOpen) lines.push(`So far, ${first.text}.`);
   const logged = findLoggedError(result);
   if (logged) {
     const error = excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH);
@@ -174,7 +175,10 @@ function describeMissing(
     : nodes[0];
   const acknowledged = new Set(additions.map(({ value }) => canonical(value)));
   // A value also counts once a read has returned it.
-  const amount = values.every((value) => acknowledged.has(canonical(value)))
+  const areAllAcknowledged = values.every((value) =>
+    acknowledged.has(canonical(value))
+  );
+  const amount = areAllAcknowledged
     ? `${values.length} of ${plural(additions.length, "acknowledged message")}`
     : `${plural(values.length, "message")} that had been acknowledged or read`;
   return `${reader} is missing ${amount}, for example ${canonical(values[0])}`;
