@@ -59,6 +59,7 @@ export function mayBeDelay(
   return showsDelay(result) && !provesMistake(result, options);
 }
 
+/** Whether Gyre's own timers were late, or the nodes were slow without a known reason. */
 function showsDelay(result: TestResult): boolean {
   const { longestLagMs = 0, history, findings } = result;
   if (longestLagMs >= LATE_TIMER_MS) return true;
@@ -87,23 +88,28 @@ function provesMistake(
   result: TestResult,
   { recoveryMs }: Pick<TestOptions, "recoveryMs">,
 ): boolean {
-  const { outcome, hints, rejections, history } = result;
+  const { outcome, hints, rejections } = result;
+  // A reply to a client that is gone was only late.
   const hasWrongOutput = rejections.some(({ kind, goneClient }) =>
     kind === "invalid-output" && !goneClient
   );
   if (hasWrongOutput) return true;
 
-  // A valid run fails only with --strict, for its hints. Its causes are hints,
-  // too.
-  const isValid = outcome === "valid";
-  const problems = isValid ? hints : listProblems(result);
+  // A valid run fails only with --strict, for its hints.
+  const problems = outcome === "valid" ? hints : listProblems(result);
   if ([...problems, ...rejections].some(isCertain)) return true;
+  return hasCertainCause(result, recoveryMs);
+}
 
+/** Whether a run's messages show a cause that no delay excuses. */
+function hasCertainCause(result: TestResult, recoveryMs: number): boolean {
+  const { outcome, history } = result;
   const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
     !history.some(({ unanswered }) => unanswered);
   return listCauses(result).some(({ kind, isUnrelated }) => {
     const { label, holdsDespiteDelays } = ALL_RULES[kind];
-    if (isValid && label === "Hint") return true;
+    // With --strict, such a cause fails a valid run.
+    if (outcome === "valid" && label === "Hint") return true;
     if (holdsDespiteDelays === "always") return !isUnrelated;
     return holdsDespiteDelays === "after-recovery" && hadTime;
   });

@@ -10,6 +10,7 @@ import {
   type HistoryEntry,
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
+import { hasIgnoredNode } from "../diagnosis/analysis/stuck.ts";
 import { provenCause } from "../diagnosis/case.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceText } from "../diagnosis/stacks/data_race.ts";
@@ -32,14 +33,13 @@ export interface Demands {
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) return judgeOnlyRaces(result);
+  // A run that has ended early keeps its verdict.
   if (result.failure !== undefined) return { ...result, isShort: true };
-  const isRejected = result.rejections.some(({ kind }) =>
-    kind === "invalid-output"
-  );
+  const isIgnored = hasIgnoredNode(result);
   // A node whose output is ignored only seems to be stuck.
   const findings = judgedFindings(result, demands)
-    .filter(({ kind }) => !isRejected || kind !== "no-progress");
-  const fails = isRejected ||
+    .filter(({ kind }) => !isIgnored || kind !== "no-progress");
+  const fails = isIgnored ||
     findings.some(({ outcome }) => outcome === "fail");
   const races = fails ? [] : findFirstRace(result);
   return {
@@ -77,6 +77,10 @@ export function judgedFindings(
   ].filter((finding) => appliesToShortRun(finding, demands));
 }
 
+/**
+ * Whether a finding counts in a short run. An undecided check doesn't. A type of
+ * request without a success counts only if the demands name that type.
+ */
 function appliesToShortRun(
   { outcome, kind, type }: Finding,
   demands: Demands,

@@ -149,7 +149,9 @@ export class Search {
     const chosen = first?.result.outcome === "valid"
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
-    if (chosen === undefined || (engine.isRealTime && signal.aborted)) {
+    const isInterrupted = chosen === undefined ||
+      (engine.isRealTime && signal.aborted);
+    if (isInterrupted) {
       const passed = plural(seeds.passed, "passed seed");
       const summary = `Interrupted after ${passed}.`;
       return { verdict: "unknown", lines: [summary], reservations: [] };
@@ -163,7 +165,8 @@ export class Search {
     const seeds = this.#seeds;
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
     const { outcome } = chosen.result;
-    if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {
+    const hasSuccessfulWrite = seeds.withoutWrites < seeds.passed;
+    if (outcome === "valid" && hasSuccessfulWrite) {
       const pass = await this.#describePass(chosen);
       return statistics
         ? withStatistics(statistics, pass, chosen)
@@ -214,6 +217,7 @@ export class Search {
     return describePass({ last, seeds, plan, elapsedMs, forDetector });
   }
 
+  /** Ends a search that has passed. It shows the run only if that was the only seed. */
   #concludePass(
     run: Played,
     { blindSpots, ...words }: Pass,
@@ -242,11 +246,11 @@ export class Search {
     const words = noVerdictWords(run, this.#partitionsHint(run));
     if (isWorthShowing(run.result)) return { verdict: "unknown", run, words };
     const summary = `${words.verdict}: ${problemText(run.result)}.`;
-    const step = this.#plan.offersRealTime
+    const advice = this.#plan.offersRealTime
       ? [realTimeLine(this.#context.commandWith)]
       : [];
     const reservations = listBuildWarnings(run.options);
-    return { verdict: "unknown", lines: [summary, ...step], reservations };
+    return { verdict: "unknown", lines: [summary, ...advice], reservations };
   }
 
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
@@ -259,13 +263,12 @@ export class Search {
 
     const again = small === chosen ? second : await this.#playAgain(small);
     const isRepeatable = again !== undefined && isSameRun(small.result, again);
-    const withSwitch = this.#context.engine.isRealTime || isRepeatable
-      ? await this.#findSwitch(small)
-      : undefined;
+    const seeksSwitch = this.#context.engine.isRealTime || isRepeatable;
+    const withSwitch = seeksSwitch ? await this.#findSwitch(small) : undefined;
     const shown = withSwitch ?? small;
 
     const compared = shrinks
-      ? await this.#compareWithChallenge(small)
+      ? await this.#compareWithMilderRuns(small)
       : undefined;
     const beyond = compared ?? { remarks: this.#partitionsHint(small) };
     const failure = { found: chosen, small, shown, isCutShort, again, beyond };
@@ -274,8 +277,9 @@ export class Search {
   }
 
   /**
-   * Decides whether to shrink a failure. A run that was played again must have
-   * failed in the same way.
+   * Decides whether to shrink a failure. The plan must allow time for that, and
+   * must not have cut the run already. A run that can be played again must have
+   * failed in the same way then.
    *
    * @param second The result of playing the run again, if that was done.
    */
@@ -323,9 +327,9 @@ export class Search {
     const cause = provenCause(chosen.result);
     if (engine.isRealTime) return await shrink(cause);
     const smallest = await shrink();
-    return !smallest || keepsCause(smallest.small.result, cause)
-      ? smallest
-      : await shrink(cause);
+    const hasLostCause = smallest !== undefined &&
+      !keepsCause(smallest.small.result, cause);
+    return hasLostCause ? await shrink(cause) : smallest;
   }
 
   /**
@@ -346,7 +350,12 @@ export class Search {
     return await this.#unlessInterrupted(engine.findSwitch(run, signal));
   }
 
-  async #compareWithChallenge(run: Played): Promise<Beyond | undefined> {
+  /**
+   * Compares a failure with runs within the limits of the challenge. Without a
+   * challenge, a run with all kinds of faults is compared with runs that have
+   * only partitions.
+   */
+  async #compareWithMilderRuns(run: Played): Promise<Beyond | undefined> {
     const context = this.#context;
     const { challenge, drawsAllFaults } = this.#plan;
     if (context.signal.aborted) return undefined;
@@ -393,9 +402,8 @@ function withStatistics(
 ): EndWithText {
   const warnings = listBuildWarnings(options);
   if (!passes) return { verdict: "invalid", lines, reservations: warnings };
-  if (reservations.length === warnings.length) {
-    return { verdict: "valid", lines, reservations };
-  }
+  const hasOnlyWarnings = reservations.length === warnings.length;
+  if (hasOnlyWarnings) return { verdict: "valid", lines, reservations };
   return {
     verdict: "valid",
     lines: [`${verdict}.`, ...opening, ...lines],

@@ -205,30 +205,38 @@ export class Seeds {
   }
 
   /**
-   * Plays a seed. If it passes, but came before the nodes served, it is played
-   * again after a wait.
+   * Plays a seed, after the wait that the nodes are known to need. A cut from the
+   * plan overrides that wait, and some seeds skip it to test the nodes' start.
    */
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut: fixedCut, demands, firstSeed } = this.#plan;
     const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
-    const isFirst = seed === firstSeed;
-    const testsStart = !isFirst && seed % EARLY_EVERY === 0;
+    const testsStart = seed !== firstSeed && seed % EARLY_EVERY === 0;
     if (fixedCut) return play(fixedCut);
     if (testsStart) return play({});
     if (this.#waitMs) return play({ waitMs: this.#waitMs });
     const played = await play({});
     const { outcome, history } = played.result;
     if (outcome !== "valid" || !mayBeTooEarly(history)) return played;
+    // The requests came before the nodes served, so play them again later.
+    const waitMs = await this.#measureWait(seed);
+    return waitMs ? play({ waitMs }) : played;
+  }
+
+  /** Finds out how long the nodes need until they serve, after they have refused a seed's requests. */
+  async #measureWait(seed: number): Promise<number | undefined> {
     const warmUp = await this.#warmUp();
-    if (warmUp === undefined) return played;
+    if (warmUp === undefined) return undefined;
     const { waitMs, failure } = warmUp;
     if (failure !== undefined) {
       const text =
         `requests were refused, and a further run without faults then failed: ${failure}`;
       keepLowest(this.hints, "warm-up", { seed, text });
     }
+    // In virtual time, only the first seed decides whether the others wait.
+    const isFirst = seed === this.#plan.firstSeed;
     if (isFirst || this.#engine.isRealTime) this.#waitMs = waitMs;
-    return waitMs ? play({ waitMs }) : played;
+    return waitMs;
   }
 
   async #warmUp(): Promise<WarmUp | undefined> {
@@ -301,6 +309,7 @@ export class Seeds {
   }
 }
 
+/** Whether a run ends the search. With `playsAll`, only a run that has ended early does. */
 function endsSearch(result: TestResult, { playsAll }: SeedPlan): boolean {
   return breaksCheck(result) && (!playsAll || result.failure !== undefined);
 }

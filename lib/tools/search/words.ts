@@ -83,9 +83,9 @@ export function failureWords(
 ): SearchWords {
   const { found, small, shown, beyond } = failure;
   const { opening: comparison = [], condition = "" } = beyond;
-  const total = plan.firstSeed === 1 && !small.demands.onlyRaces
-    ? ofTotal(plan)
-    : "";
+  // "Seed 3 of 100" fits only if the seed is also its position in the plan.
+  const isPosition = plan.firstSeed === 1 && !small.demands.onlyRaces;
+  const total = isPosition ? ofTotal(plan) : "";
   const title = small.cut === found.cut ? "The run" : "Smallest failing run";
   const crowd = plan.precedesTest && plan.challenge
     ? crowdLines(shown, plan.challenge)

@@ -29,54 +29,77 @@ export type Conclusion = Omit<LineResult, "log">;
 /**
  * Combines the answers to all questions into one verdict.
  *
- * @param endReason The reason why the run ended early, if it did.
+ * @param endReason The reason why the check ended early, if it did.
  */
 export function conclude(
   runs: readonly QuestionRun[],
   endReason: NoVerdict | undefined,
   options: LeakOptions,
 ): Conclusion {
-  const leaking = runs.find(({ judgement }) => judgement.state === "leak");
-  const undecidedRuns = runs.filter(({ judgement }) =>
-    judgement.state !== "clear"
-  );
-  const growing = undecidedRuns.find(({ judgement }) =>
-    judgement.sites.length > 0
-  );
-  const shown = leaking ?? growing ?? undecidedRuns[0];
+  const shown = chooseShownRun(runs);
   const span = spanOf(shown?.samples ?? []);
-  const byLine = describeRun(runs, shown, options);
+  const facts = collectFacts(runs, shown, options);
   const samples = runs.flatMap((run) => run.samples);
-  if (leaking && span) {
-    return { samples, ...concludeLeak(leaking, span, byLine, options) };
+  if (shown?.judgement.state === "leak" && span) {
+    return { samples, ...concludeLeak(shown, span, facts, options) };
   }
+  const conclusion = concludeLingering(runs, facts, options) ??
+    concludeWithoutLeak(runs, shown, endReason, facts);
+  return { samples, ...conclusion };
+}
 
-  const withLoss = runs.find(({ question }) => question === "lost");
-  const lingering = withLoss?.lingering;
-  const limitsLifetime =
-    options.load.leakLoad.maxCallbackLifetimeMs !== undefined;
-  if (lingering && limitsLifetime) {
-    const { sites } = lingering;
-    return {
-      verdict: lingeringLeak(lingering),
-      samples,
-      byLine: { ...byLine, question: "lost", sites, lingering },
-    };
-  }
+/** Returns the run with a leak, or else one with growing sites, or else any that is not clear. */
+function chooseShownRun(runs: readonly QuestionRun[]): QuestionRun | undefined {
+  const unclear = runs.filter(({ judgement }) => judgement.state !== "clear");
+  return unclear.find(({ judgement }) => judgement.state === "leak") ??
+    unclear.find(({ judgement }) => judgement.sites.length > 0) ?? unclear[0];
+}
+
+function findRun(
+  runs: readonly QuestionRun[],
+  wanted: Question,
+): QuestionRun | undefined {
+  return runs.find(({ question }) => question === wanted);
+}
+
+/** Reports lingering memory as a leak, if the test limits the lifetime of callbacks. */
+function concludeLingering(
+  runs: readonly QuestionRun[],
+  facts: ByLine,
+  { load }: LeakOptions,
+): Pick<Conclusion, "verdict" | "byLine"> | undefined {
+  const lingering = findRun(runs, "lost")?.lingering;
+  const limitsLifetime = load.leakLoad.maxCallbackLifetimeMs !== undefined;
+  if (!lingering || !limitsLifetime) return undefined;
+  return {
+    verdict: lingeringLeak(lingering),
+    byLine: { ...facts, question: "lost", sites: lingering.sites, lingering },
+  };
+}
+
+/** Concludes a check that has found no leak. It passes only if it ran to its end, and all runs are clear. */
+function concludeWithoutLeak(
+  runs: readonly QuestionRun[],
+  shown: QuestionRun | undefined,
+  endReason: NoVerdict | undefined,
+  facts: ByLine,
+): Pick<Conclusion, "verdict" | "byLine"> {
+  const withLoss = findRun(runs, "lost");
   const verdict = endReason ??
     (shown ? explainUndecided(shown) : judgePass(runs));
   const data = withLoss && verdict.verdict === "no-leak"
     ? dataSites(withLoss.samples)
     : [];
-  return { verdict, samples, byLine: { ...byLine, lingering, data } };
+  const lingering = withLoss?.lingering;
+  return { verdict, byLine: { ...facts, lingering, data } };
 }
 
 /**
- * Collects the facts about a run that each kind of verdict reports.
+ * Collects the facts that each kind of verdict reports.
  *
- * @param shown The question whose sites the verdict lists.
+ * @param shown The run whose sites the verdict lists.
  */
-function describeRun(
+function collectFacts(
   runs: readonly QuestionRun[],
   shown: QuestionRun | undefined,
   options: LeakOptions,
@@ -136,10 +159,10 @@ export function explainUndecided({ judgement }: QuestionRun): NoVerdict {
   return { verdict: "unknown", reason };
 }
 
-/** Returns the verdict of a run in which nothing has grown. */
+/** Returns the verdict of a check in which nothing has grown. */
 function judgePass(runs: readonly QuestionRun[]): NoLeak | NoVerdict {
-  const samplesOf = (wanted: Question) =>
-    runs.find(({ question }) => question === wanted)?.samples ?? [];
+  const samplesOf = (question: Question) =>
+    findRun(runs, question)?.samples ?? [];
   const healthy = samplesOf("healthy").at(-1);
   // The pass quotes the run with lost messages, unless nothing was lost there.
   const usesLoss = !healthy || hasLostMessages(samplesOf("lost"));

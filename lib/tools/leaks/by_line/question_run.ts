@@ -195,14 +195,19 @@ export class QuestionRun {
     if (state === "open" || (state === "steady" && !this.#hasGrownEnough())) {
       return { count: Math.max(1, rounds), isQuiet: false };
     }
-    if (state !== "steady") return undefined;
+    return state === "steady" ? this.#planQuietStep(round) : undefined;
+  }
+
+  /** Chooses the rounds without requests, which tell a backlog from a leak. */
+  #planQuietStep(round: Round): Step {
+    const rounds = this.#rounds;
     // The quiet rounds must cover a whole deadline, because a timeout that
     // counts ticks doesn't advance while the nodes are suspended. To detect
     // growth over time, they must also double the run's length, because hash
     // tables grow in jumps.
     const count = Math.max(
       Math.ceil(deadlineOf(this.#options) / lengthOf(round)),
-      this.samples[0]?.control ? quarter : rounds,
+      this.samples[0]?.control ? Math.ceil(rounds / 4) : rounds,
     );
     return { count, isQuiet: true };
   }
@@ -216,14 +221,15 @@ export class QuestionRun {
     const latest = lastTwo(this.samples);
     if (!latest) return false;
     const [before, last] = latest;
-    const hasNoLimit = sites.some((id) => isInLeakyLibrary(id, last));
+    // A library with a known leak has no size limit to rule out.
+    if (sites.some((id) => isInLeakyLibrary(id, last))) return true;
     const { bytes, threads, files } = last;
     const doubled = {
       bytes: 2 * bytes,
       threads: 2 * threads,
       files: 2 * files,
     };
-    if (hasNoLimit || isTooLarge(doubled)) return true;
+    if (isTooLarge(doubled)) return true;
     // Entries that expire also grow steadily at first. Run until their expiry
     // would have slowed the growth noticeably.
     // If growth stops at the deadline, the second half of a run of this length

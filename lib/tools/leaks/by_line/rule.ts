@@ -57,6 +57,16 @@ export type Judgement =
 
 type ThreeSamples = [LineSample, LineSample, LineSample];
 
+/** The samples of a run, and the growth that the last two of them have shown. */
+interface Trend {
+  samples: readonly LineSample[];
+  latest: ThreeSamples;
+  /** The growth up to the last sample. */
+  growth: Growth;
+  /** The growth up to the sample before it. */
+  earlierGrowth: Growth;
+}
+
 /**
  * Decides whether the samples of one run show a leak, show none, or don't
  * suffice yet.
@@ -64,12 +74,22 @@ type ThreeSamples = [LineSample, LineSample, LineSample];
 export function judge(samples: readonly LineSample[]): Judgement {
   const latest = lastThree(samples);
   if (!latest) return { state: "open", sites: [] };
-  const [older, previous, last] = latest;
+  const [, , last] = latest;
   if (last.isQuiet) return judgeAfterQuiet(samples, latest);
-  const growth = latestGrowth(samples);
-  const earlierGrowth = latestGrowth(samples.slice(0, -1));
+  const trend: Trend = {
+    samples,
+    latest,
+    growth: latestGrowth(samples),
+    earlierGrowth: latestGrowth(samples.slice(0, -1)),
+  };
+  return judgeSteadyGrowth(trend) ?? judgeOtherGrowth(trend) ??
+    judgeShortfall(trend) ?? judgeLevel(trend);
+}
 
-  // Steady growth is a leak, unless it may be data that moved between sites.
+/** Steady growth suggests a leak, unless it may be data that moved between sites. */
+function judgeSteadyGrowth(
+  { samples, latest: [, , last], growth, earlierGrowth }: Trend,
+): Judgement | undefined {
   const steady = findSteady(samples).map(({ id }) => id);
   const mayHaveMoved = growth.mayHaveMoved || earlierGrowth.mayHaveMoved;
   const leaking = steady.filter((id) => !mayHaveMoved || !mayBeData(id, last));
@@ -77,20 +97,33 @@ export function judge(samples: readonly LineSample[]): Judgement {
   if (steady.length > 0 && growth.hasMoved && earlierGrowth.hasMoved) {
     return { state: "like-data", sites: steady };
   }
+  return undefined;
+}
 
-  // A single jump at a new site is start-up work. Other growth needs more
-  // samples.
+/** Other growth needs more samples, except for a single jump at a new site, which is start-up work. */
+function judgeOtherGrowth(
+  { samples, latest: [, previous, last], growth, earlierGrowth }: Trend,
+): Judgement | undefined {
   const mayGoOn = (id: string) =>
     !isNew(id, previous, last) || earlierGrowth.sites.includes(id);
   if (growth.sites.some(mayGoOn)) return { state: "open", sites: growth.sites };
   const rising = findStillRising(samples);
-  if (rising.length > 0) return { state: "open", sites: rising };
-  if (findShortfall(samples) || lacksReplies(samples)) {
-    const state = last.rounds < THRESHOLDS.rounds ? "open" : "too-few";
-    return { state, sites: [] };
-  }
+  return rising.length > 0 ? { state: "open", sites: rising } : undefined;
+}
 
-  // A pass needs two samples in a row without growth, apart from such jumps.
+/** A run with too few faults can't pass. It goes on until it has had its rounds. */
+function judgeShortfall(
+  { samples, latest: [, , last] }: Trend,
+): Judgement | undefined {
+  if (!findShortfall(samples) && !lacksReplies(samples)) return undefined;
+  const state = last.rounds < THRESHOLDS.rounds ? "open" : "too-few";
+  return { state, sites: [] };
+}
+
+/** A pass needs two samples in a row without growth, apart from a jump at a new site in the first. */
+function judgeLevel(
+  { samples, latest: [older, previous], growth, earlierGrowth }: Trend,
+): Judgement {
   const isSettled = growth.sites.length === 0 &&
     earlierGrowth.sites.every((id) => isNew(id, older, previous)) &&
     findStillRising(samples.slice(0, -1)).length === 0;

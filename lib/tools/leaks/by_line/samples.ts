@@ -89,8 +89,8 @@ export function isInLeakyLibrary(id: string, sample: LineSample): boolean {
 }
 
 /**
- * Returns the size of a site. If the site may hold data, its size in the run
- * without loss is subtracted.
+ * Returns the size of a site. If the site may hold data, its size in the
+ * control cluster is subtracted.
  */
 export function levelOf(
   id: string,
@@ -101,8 +101,8 @@ export function levelOf(
 }
 
 /**
- * Returns how much of a site counts as legitimate data: its size in the run
- * without loss, or 0 if it can't hold data. Late and repeated replies are
+ * Returns how much of a site counts as legitimate data: its size in the
+ * control cluster, or 0 if it can't hold data. Late and repeated replies are
  * never blamed for memory that also grows without them.
  */
 export function dataOf(
@@ -112,9 +112,8 @@ export function dataOf(
 ): number {
   const held = control?.[id];
   if (held === undefined) return 0;
-  return isAboutReplies(question) || !isNeverData(held.site)
-    ? held[quantity]
-    : 0;
+  const isLegitimate = isAboutReplies(question) || !isNeverData(held.site);
+  return isLegitimate ? held[quantity] : 0;
 }
 
 /** Returns the difference in a site's size between two measurements. */

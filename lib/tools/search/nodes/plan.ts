@@ -62,7 +62,7 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
 export const LOW_LIMIT = "max-pending";
 const LOW_MAX_PENDING = 10;
 
-/** The probabilities of a seed's choices. */
+/** The probabilities of a seed's draws. */
 const CHANCES = {
   crowded: 0.02,
   /** This applies to each kind of fault. */
@@ -143,7 +143,8 @@ function chooseScenario(
     const { workload, ...scenario } = scenarioNamed(name);
     return { ...scenario, name, workload: withFewerKinds(workload, seed) };
   };
-  if (named !== undefined || node === undefined) return builtIn(named ?? drawn);
+  if (named !== undefined) return builtIn(named);
+  if (node === undefined) return builtIn(drawn);
   const { setUp, workload } = node;
   if (typeof workload === "string" && Object.hasOwn(SCENARIOS, workload)) {
     return builtIn(workload);
@@ -166,10 +167,10 @@ function chooseScenario(
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
 }
 
-/** The first choices for a seed's run, on which the later ones depend. */
+/** The first draws for a seed's run, on which the later ones depend. */
 interface Outline {
   /**
-   * The source of all choices. Reordering its draws changes every seed's run.
+   * The source of the later draws. Reordering them changes every seed's run.
    */
   random: Random;
   workload: string;
@@ -182,8 +183,9 @@ interface Outline {
 }
 
 /**
- * Plans the run of a seed. The seed always chooses everything, even the values
- * that the user has fixed, so that fixing one value doesn't change the others.
+ * Plans the run of a seed. The seed also draws the values that the user has
+ * fixed, so that fixing one value doesn't change the others. The kinds of
+ * faults are the exception: they are drawn only if the user names none.
  *
  * @throws {Error} The node can't be loaded.
  */
@@ -200,32 +202,24 @@ export async function plan(choices: Choices): Promise<Planned> {
 function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   const { seed, needs } = choices;
   const random = new Random(seed, "scenario");
-  const chosen = random.pick(Object.keys(SCENARIOS));
+  const anyWorkload = random.pick(Object.keys(SCENARIOS));
   const isCrowded = random.chance(CHANCES.crowded);
-  const scenario = chooseScenario(
-    choices,
-    node,
-    isCrowded ? "callbacks" : chosen,
-  );
+  const drawnWorkload = isCrowded ? "callbacks" : anyWorkload;
+  const scenario = chooseScenario(choices, node, drawnWorkload);
   const workload = scenario.name;
   const isReplicated = RAFT_WORKLOADS.has(workload);
   const outline = { random, workload, isCrowded };
 
   const { nodes, operations, burst } = drawSize(outline, seed);
-  const latency: Latency = {
-    distribution: random.pick(["constant", "uniform", "exponential"]),
-    meanMs: random.pick(isCrowded ? [20, 50, 100] : [0, 1, 5, 20, 100]),
-  };
+  const latency = drawLatency(outline);
   const timeouts = drawTimeouts(outline, latency);
   const maxPending = drawMaxPending(outline, choices);
   // Users' nodes may not detect duplicate requests.
   const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
   const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
     drawFaultKinds(outline, kinds);
-  const bytes = drawByteLimits(outline);
-  // With seven nodes, a seed with bytes would take as long as thirty others.
-  const bytesChance = isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes;
-  const drewBytes = random.chance(bytesChance) && nodes < 7;
+  const byteLimits = drawByteLimits(outline);
+  const drewBytes = drawUseOfBytes(outline, nodes);
   const usesBytes = choices.bytes ?? drewBytes;
   const topology = random.pick(TOPOLOGY_SHAPES);
 
@@ -248,7 +242,7 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
       ...(needs === undefined ? {} : { needs }),
       burst,
       ...(isCrowded ? { clients: CROWDED_CLIENTS } : {}),
-      bytes: usesBytes ? bytes : undefined,
+      bytes: usesBytes ? byteLimits : undefined,
       faults,
       crashes,
       checks: scenario.checks,
@@ -260,6 +254,24 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   };
 }
 
+function drawLatency({ random, isCrowded }: Outline): Latency {
+  return {
+    distribution: random.pick(["constant", "uniform", "exponential"]),
+    meanMs: random.pick(isCrowded ? [20, 50, 100] : [0, 1, 5, 20, 100]),
+  };
+}
+
+/** Draws whether messages are sent as bytes. */
+function drawUseOfBytes(
+  { random, isCrowded }: Outline,
+  nodes: number,
+): boolean {
+  const chance = isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes;
+  // With seven nodes, a seed with bytes would take as long as thirty others.
+  return random.chance(chance) && nodes < 7;
+}
+
+/** Draws some of `kinds`. A crowded run always gets "busy", if that is among them. */
 function drawFaultKinds(
   { random, isCrowded }: Outline,
   kinds: readonly FaultKind[],
@@ -274,7 +286,7 @@ function drawSize(
   seed: number,
 ): { nodes: number; operations: number; burst: number } {
   const nodes = 1 + random.int(5);
-  const few = 20 + random.int(131);
+  const fewOperations = 20 + random.int(131);
   if (isCrowded) {
     return { nodes: Math.ceil(nodes / 3), operations: 3000, burst: 3000 };
   }
@@ -282,7 +294,7 @@ function drawSize(
     new Random(seed, "seven").chance(CHANCES.sevenNodes);
   return {
     nodes: hasSeven ? 7 : nodes,
-    operations: random.chance(CHANCES.manyOperations) ? 1000 : few,
+    operations: random.chance(CHANCES.manyOperations) ? 1000 : fewOperations,
     burst: random.pick([1, 1, 1, 30, 200]),
   };
 }
@@ -335,13 +347,13 @@ function planChallenge(
 ): Planned {
   const { seed, faults = [], demands = { strict: false } } = choices;
   const kinds = faults.filter((kind) => kind !== LOW_LIMIT);
-  const chosen = challengeOptions(challenge, seed, kinds, demands);
+  const defaults = challengeOptions(challenge, seed, kinds, demands);
   const options: SimulationOptions = {
-    ...chosen,
+    ...defaults,
     setUp: node.setUp,
     crashes: node.crashes,
-    nodes: choices.nodes ?? chosen.nodes,
-    operations: choices.operations ?? chosen.operations,
+    nodes: choices.nodes ?? defaults.nodes,
+    operations: choices.operations ?? defaults.operations,
     bytes: choices.bytes ? {} : undefined,
     onlyFaults: choices.onlyFaults,
     onlyOperations: choices.onlyOperations,
@@ -349,7 +361,11 @@ function planChallenge(
   if (faults.includes(LOW_LIMIT)) {
     options.nodeOptions = { maxPending: LOW_MAX_PENDING };
   }
-  return { workload: challenge.test.workload, faults: chosen.faults, options };
+  return {
+    workload: challenge.test.workload,
+    faults: defaults.faults,
+    options,
+  };
 }
 
 /**

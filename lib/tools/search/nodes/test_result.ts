@@ -55,6 +55,7 @@ export function toTestResult(
   const { outcome, history, counts, simulatedMs } = result;
   const events: TraceEvent[] = trace.map((line) => JSON.parse(line));
   const [first] = result.violations;
+  // A flood ends the run early, so it has no findings.
   const failure = first?.check === FLOOD ? first.text : undefined;
   const findings = failure ? [] : collectFindings(result);
   const messages = collectMessages(events);

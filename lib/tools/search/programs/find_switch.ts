@@ -13,6 +13,7 @@
  * and none fails if the whole node or the network is slow instead.
  */
 import { groupBy } from "../../../util/group_by.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { Random } from "../../../util/random.ts";
 import type { Coverage, Frame, StackFormat } from "../../languages/runtime.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
@@ -51,6 +52,7 @@ const CONFIRMATIONS = 7;
 const MAX_MISSES = 60;
 /** A timing is played with holds, with stalls, and with a slow network. */
 const RUNS_PER_TIMING = 3;
+/** The largest number of frames that are shown for a place. */
 const MAX_FRAMES = 3;
 const OUT_OF_TIME =
   "Gyre ran out of time while it tested whether the failure needs a thread switch.";
@@ -96,11 +98,8 @@ async function isolateSwitch(
   experiments.bin = await buildWithLines?.() ?? experiments.bin;
   const survey = await surveyPlaces(experiments);
   const unit = survey.stacks?.unit ?? "thread";
-  // The lines at which the failing run has paused are the most likely.
-  const chosen = survey.places.filter(({ isChosen }) => isChosen);
-  const others = survey.places.filter(({ isChosen }) => !isChosen);
-  const place = await findSufficientPlace(experiments, chosen) ??
-    await findSufficientPlace(experiments, others);
+  const place = await findPlace(experiments, survey);
+  // Even without a single place, the confirmation must show that switches matter.
   const confirmed = await confirm(
     experiments,
     (timing) =>
@@ -113,6 +112,18 @@ async function isolateSwitch(
   const frames = knownFrames ??
     await replayForFrames(experiments, shown.variant);
   return withSwitch(shown.run, { unit, place: describePlace(shown, frames) });
+}
+
+/** Finds a place at which one hold makes the run fail. */
+async function findPlace(
+  experiments: Experiments,
+  { places }: Survey,
+): Promise<LockPlace | undefined> {
+  // The lines at which the failing run has paused are the most likely.
+  const chosen = places.filter(({ isChosen }) => isChosen);
+  const others = places.filter(({ isChosen }) => !isChosen);
+  return await findSufficientPlace(experiments, chosen) ??
+    await findSufficientPlace(experiments, others);
 }
 
 /**
@@ -161,7 +172,8 @@ async function surveyPlaces(experiments: Experiments): Promise<Survey> {
   const runtimeNames = records.map(({ runtime }) => runtime);
   const stacks = RUNTIMES.find(({ name }) => runtimeNames.includes(name))
     ?.stacks;
-  const frames = await resolveOwnFrames(stacks?.followsTrap ? [] : places);
+  const runtimePrintsFrames = stacks?.followsTrap;
+  const frames = await resolveOwnFrames(runtimePrintsFrames ? [] : places);
   // A library's own threads take many locks. Without symbols, they can't be
   // told apart.
   const own = places.filter((place) => frames.get(place)?.length);
@@ -205,22 +217,30 @@ async function findSufficientPlace(
     const outcomes = await experiments.playAll(
       places.map((place) => holdAt(place, timing)),
     );
-    const [first, ...others] = places.filter((_, i) => outcomes[i]?.fails);
-    if (first === undefined) continue;
+    const sufficient = places.filter((_, i) => outcomes[i]?.fails);
+    if (!isNonEmpty(sufficient)) continue;
     // A wait at any lock between a read and its use causes the failure, even at
     // a logger's lock. Choose the place that is reached last, which is the use.
-    let last = first;
-    for (const other of others) {
-      const sites = [last.site, other.site];
-      const { record } = await experiments.play({ sites, timing });
-      const order = [...record.places.keys()];
-      if (order.indexOf(keyOfPlace(other)) > order.indexOf(keyOfPlace(last))) {
-        last = other;
-      }
-    }
-    return last;
+    return await findLastReached(experiments, sufficient, timing);
   }
   return undefined;
+}
+
+/** Returns the place that a run with this timing reaches last. */
+async function findLastReached(
+  experiments: Experiments,
+  [first, ...others]: Readonly<NonEmpty<LockPlace>>,
+  timing: number,
+): Promise<LockPlace> {
+  let last = first;
+  for (const other of others) {
+    const sites = [last.site, other.site];
+    const { record } = await experiments.play({ sites, timing });
+    const order = [...record.places.keys()];
+    const positionOf = (place: LockPlace) => order.indexOf(keyOfPlace(place));
+    if (positionOf(other) > positionOf(last)) last = other;
+  }
+  return last;
 }
 
 /**

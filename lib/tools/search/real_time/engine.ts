@@ -16,7 +16,7 @@ import {
   unlessDropped,
   type WarmUp,
 } from "../engine.ts";
-import { failureKind, hasOnlyRaces, judged, keepsCause } from "../judge.ts";
+import { breaksCheck, failureKind, judged, keepsCause } from "../judge.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, withoutStaleNumbers } from "../programs/engine.ts";
@@ -117,9 +117,7 @@ export class RealTimeEngine implements Engine {
   async #confirm(run: ProgramRun): Promise<ProgramRun> {
     const { nodes } = this.#runs;
     const again = await this.#repeat(run);
-    const failed = again.find(({ result }) =>
-      result.outcome !== "valid" && !hasOnlyRaces(result)
-    );
+    const failed = again.find(({ result }) => breaksCheck(result));
     if (failed) return withRepeats(again.find(failsLike(run)) ?? failed, again);
     const fewer = Math.max(nodes / 2, FEW_NODES);
     this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewer);
@@ -157,13 +155,24 @@ export class RealTimeEngine implements Engine {
     // Only the original run can have been repeated already.
     if (best.repeats) return { small: best, isCutShort };
     const small = { ...best, cut: withoutStaleNumbers(whole, best.cut) };
+    return { small: await this.#verify(small, original, isAlike), isCutShort };
+  }
+
+  /**
+   * Repeats a shrunk run, and returns the run to show. That is the original if
+   * the failure doesn't recur, and a delay could explain it.
+   */
+  async #verify(
+    small: ProgramRun,
+    original: ProgramRun,
+    isAlike: (run: Played) => boolean,
+  ): Promise<ProgramRun> {
     const again = await unlessDropped(this.#repeat(small));
     const recurs = again?.some(failsLike(original));
     // The load of the other attempts may have made the small run fail.
-    if (!recurs && needsRepeat(small)) return { small: original, isCutShort };
-    if (again === undefined) return { small, isCutShort };
-    const shown = again.find(isAlike) ?? small;
-    return { small: withRepeats(shown, again), isCutShort };
+    if (!recurs && needsRepeat(small)) return original;
+    if (again === undefined) return small;
+    return withRepeats(again.find(isAlike) ?? small, again);
   }
 
   /** In real time, Gyre can hold up only Python's threads. */

@@ -93,13 +93,17 @@ function namesDependency(site: Site): boolean {
  * reported, so that the leak isn't listed twice.
  */
 export function withoutRepeats(sites: readonly GrownSite[]): GrownSite[] {
-  const isEntryCount = ({ variable, unit }: Site) => variable && !unit;
   const hasCallbacks = (table: Site) =>
     sites.some((other) =>
       other.unit && other.variable === table.variable &&
       siteLocation(other) === siteLocation(table)
     );
   return sites.filter((site) => !isEntryCount(site) || !hasCallbacks(site));
+}
+
+/** Whether a site counts the entries of a table in a variable. */
+function isEntryCount({ variable, unit }: Site): boolean {
+  return Boolean(variable) && !unit;
 }
 
 /** Returns a place such as "node.py:12", or else the name of a class. */
@@ -129,23 +133,23 @@ function describeCode(site: Site, mayQuote: (site: Site) => boolean): string {
  */
 export function nextStep(sites: readonly GrownSite[]): string[] {
   const [site] = sites;
-  if (site?.variable) return [];
-  if (site && isClass(site)) {
+  if (site === undefined || site.variable) return [];
+  if (isClass(site)) {
     return [
       "Gyre counts the objects of each class: look for the field or collection that still refers to them.",
     ];
   }
-  if (site?.unit === "goroutine") {
+  if (site.unit === "goroutine") {
     return [
       "Gyre shows where the goroutines wait: look for a wait that never ends.",
     ];
   }
-  if (site?.unit === "task") {
+  if (site.unit === "task") {
     return [
       "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
     ];
   }
-  if (site?.dependency) {
+  if (site.dependency) {
     // Either side may hold the memory: a parser returns what it allocates to
     // its caller, while an RPC client may keep it.
     const place = describeDependency(site);
@@ -153,7 +157,7 @@ export function nextStep(sites: readonly GrownSite[]): string[] {
       `The memory was allocated inside ${place}. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`,
     ];
   }
-  if (!site?.file) return [];
+  if (!site.file) return [];
   return [
     "Gyre shows where the memory was allocated: look for what still refers to it.",
   ];
@@ -175,8 +179,9 @@ function describeDependency({ calls = "", dependency = "" }: Site): string {
   return name ? `${name} of ${dependency}` : dependency;
 }
 
-function describeGrowth({ objects, bytes, unit, variable }: GrownSite): string {
-  if (variable && !unit && objects > 0) {
+function describeGrowth(site: GrownSite): string {
+  const { objects, bytes, unit } = site;
+  if (isEntryCount(site) && objects > 0) {
     return `${rounded(objects)} ${objects === 1 ? "entry" : "entries"}`;
   }
   if (unit) return counted(objects, unit);
