@@ -35,7 +35,7 @@ const STEP_TYPES: readonly unknown[] = ["r", "w", "append"];
 
 /**
  * Decides which events match. It tracks open requests, so it must be given the
- * events in order.
+ * events in order. Faults pass the conditions on type, value and key.
  */
 export class Filter {
   /**
@@ -49,7 +49,7 @@ export class Filter {
   readonly #unanswered: Set<number>;
   readonly #conditions: Conditions;
   readonly #value: WantedValue | undefined;
-  readonly #key: RegExp | undefined;
+  readonly #keyPattern: RegExp | undefined;
   /**
    * Links replies to the requests of the selected operations or key. A reply
    * rarely contains the key, so it is selected through its request.
@@ -72,12 +72,13 @@ export class Filter {
     this.#toMs = conditions.toMs ?? Infinity;
     this.#unanswered = new Set(conditions.operations);
     this.#value = value === undefined ? undefined : parseValue(value);
-    this.#key = key === undefined ? undefined : wordPattern(key);
+    this.#keyPattern = key === undefined ? undefined : wordPattern(key);
   }
 
   /**
-   * Whether the filter focuses on this node, client or service. If so, its
-   * incoming messages are listed at the time they arrived.
+   * Whether the user has selected this node, client or service, or it is
+   * serving a selected operation. If so, its incoming messages are listed at
+   * the time they arrived.
    */
   follows(id: string): boolean {
     return this.#conditions.ends?.includes(id) ||
@@ -118,7 +119,7 @@ export class Filter {
 
   /** Remembers a selected request. For a reply to such a request, it returns that request. */
   #link(message: StoredMessage, hasKey: boolean): StoredMessage | undefined {
-    const isSelected = (this.#key !== undefined && hasKey) ||
+    const isSelected = (this.#keyPattern !== undefined && hasKey) ||
       this.#startsOperation(message);
     return this.#linker.add(message, isSelected ? message : undefined);
   }
@@ -147,12 +148,15 @@ export class Filter {
     );
     if (answered?.op !== undefined && this.#requests.has(answered)) {
       this.#requests.delete(answered);
-      this.#unanswered.delete(answered.op);
-      if (this.#unanswered.size === 0) {
-        this.#toMs = Math.min(this.#toMs, event.t);
-      }
+      this.#completeOperation(answered.op, event.t);
     }
     return isOfOperation;
+  }
+
+  /** Records the reply to a selected operation. The last such reply ends the time range. */
+  #completeOperation(operation: number, t: number): void {
+    this.#unanswered.delete(operation);
+    if (this.#unanswered.size === 0) this.#toMs = Math.min(this.#toMs, t);
   }
 
   #hasParticipant(event: StoredEvent): boolean {
@@ -171,11 +175,12 @@ export class Filter {
     const { text, pattern, forms } = this.#value;
     if (event.e !== "send") return pattern.test(logText(event.text));
     if (!forms.some((form) => contains(event.body, form))) return false;
-    return !this.#table || !isCoincidence(text, event.m, this.#table);
+    return this.#table === undefined ||
+      !isCoincidence(text, event.m, this.#table);
   }
 
   #hasKey(event: StoredEvent | StoredMessage): boolean {
-    const pattern = this.#key;
+    const pattern = this.#keyPattern;
     if (pattern === undefined || event.e === "fault") return true;
     if (event.e !== "send") return pattern.test(logText(event.text));
     return keysIn(event.body).some((key) => pattern.test(key));
@@ -196,9 +201,9 @@ function isCoincidence(value: string, m: number, table: MessageTable): boolean {
     const readValues = [body["messages"], body["value"]].flat().map(String);
     return !contains(readValues, value);
   }
-  // The fields that carry values between nodes are known, and this message has
-  // the value in none of them. It counts as a coincidence unless its type has a
-  // field that may carry values too.
+  // The message has the value in no field that is known to carry values. That
+  // is a coincidence if such fields are known at all, and if the message's type
+  // has no other field that may carry values.
   const knowsValueFields = values.isTraceable && values.valueFields.length > 0;
   const mayCarryValues = !table.isAcknowledgement(message) &&
     values.unconfirmedFields.some(({ field }) => field.type === body.type);

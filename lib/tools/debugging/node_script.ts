@@ -101,9 +101,8 @@ export function createScript(
     event.e === "rejected" ? event : []
   );
   const { inputs, outputs } = linkMessages(node, messages);
-  for (const downMs of [-Infinity, ...crashes.map(({ t }) => t)]) {
-    holdBack(inputs, outputs, downMs);
-  }
+  holdBack(inputs, outputs, -Infinity); // the first start
+  for (const { t } of crashes) holdBack(inputs, outputs, t);
   const marked = selectMarked(blame, inputs, outputs);
   // After a rejected line, the node's output wasn't stored. Stop the replay
   // there, because later replies couldn't be compared with anything. Inputs that
@@ -202,11 +201,11 @@ function holdBack(
   outputs: readonly TimedMessage[],
   downMs: number,
 ): void {
-  const openMs = outputs.find(({ t }) => t > downMs)?.t ?? Infinity;
+  const firstOutputMs = outputs.find(({ t }) => t > downMs)?.t ?? Infinity;
   for (const input of inputs) {
-    const isEarly = downMs < input.atMs && input.atMs <= openMs;
+    const isEarly = downMs < input.atMs && input.atMs <= firstOutputMs;
     if (isEarly && !isClient(input.message.src)) {
-      input.atMs = openMs + INSTANT_MS;
+      input.atMs = firstOutputMs + INSTANT_MS;
     }
   }
 }

@@ -72,14 +72,16 @@ export class ReplayView implements ReplayListener {
   /** The marked messages that the node has not sent again yet. */
   readonly #expected: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
-  /** The first awaited message of each role, for comparing replies. */
-  readonly #stored = new Map<string, AddressedBody>();
+  /** The first stored message of each role, for comparing replies. */
+  readonly #stored: ReadonlyMap<string, AddressedBody>;
   /** The clients' unanswered requests, by the role of the expected reply. */
   readonly unanswered: Map<string, TimedMessage> = new Map();
   readonly #counts = { replies: 0, different: 0, misprinted: 0, ignored: 0 };
+  /** The first stored message whose place a request with another content has taken. */
   #firstReplaced: TimedMessage | undefined;
   /** The number of inputs so far. */
   #givenCount = 0;
+  /** The first client's request whose reply differs from the stored one. */
   #firstDifferent: TimedMessage | undefined;
 
   /** Creates a view that prints the replay of one node's script. */
@@ -98,18 +100,7 @@ export class ReplayView implements ReplayListener {
       ? undefined
       : new WrongLine(rejected, script);
     this.#expected = new Set(awaited.filter((output) => marked.has(output)));
-    // The rejected line may be a valid reply that came after its client had
-    // timed out. Compare with that reply too.
-    if (rejected !== undefined) {
-      const parsed = parseLine(rejected);
-      if ("message" in parsed) {
-        this.#stored.set(roleOf(parsed.message), parsed.message);
-      }
-    }
-    // In reverse order, the first message of each role overwrites the others.
-    for (const message of awaited.toReversed()) {
-      this.#stored.set(roleOf(message), message);
-    }
+    this.#stored = indexByRole(script);
   }
 
   /** Whether the failure is a wrong line, and the node has printed it again. */
@@ -363,16 +354,32 @@ export class ReplayView implements ReplayListener {
     if (isCancelled) this.note("The replay was interrupted.");
   }
 
+  /** Whether the failure has occurred again, or `undefined` if the replay can't tell. */
   #hasRecurred(course: ReplayCourse): boolean | undefined {
-    const hasShown = this.#recurrence.hasRecurred(course);
+    const hasRecurred = this.#recurrence.hasRecurred(course);
     // A node that departed from the stored run may never have received the
     // input that makes it fail.
     const lacksInput = !course.hasExited &&
       this.#givenCount < this.#script.inputs.length;
-    return lacksInput && hasShown === false ? undefined : hasShown;
+    return lacksInput && hasRecurred === false ? undefined : hasRecurred;
   }
 
   #addRemark(text: string): void {
     this.#lines.add(NO_TIME + plainText(text));
   }
+}
+
+/** Maps each role to the first message that the node had sent in it. */
+function indexByRole(
+  { awaited, rejected }: NodeScript,
+): Map<string, AddressedBody> {
+  const messages: AddressedBody[] = [...awaited];
+  // The rejected line may be a valid reply that came after its client had
+  // timed out. Compare with that reply too.
+  const parsed = rejected === undefined ? undefined : parseLine(rejected);
+  if (parsed && "message" in parsed) messages.push(parsed.message);
+  // In reverse order, the first message of each role overwrites the others.
+  return new Map(
+    messages.reverse().map((message) => [roleOf(message), message]),
+  );
 }

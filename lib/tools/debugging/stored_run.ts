@@ -36,7 +36,8 @@ const MAX_LINE_LENGTH = 1 << 26;
  * Naming one of these files opens the run in its directory. Any other file is
  * read as a copy of `messages.jsonl`.
  */
-const OTHER_FILES = [
+const RUN_FILES = [
+  MESSAGES_FILE,
   "index.html",
   "results.json",
   "results.edn",
@@ -76,33 +77,49 @@ export async function openRun(
 ): Promise<OpenRun> {
   const path = resolveName(name);
   if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
-  const folder = statSync(path).isDirectory() ? path : dirname(path);
+  if (statSync(path).isDirectory()) return await openDirectory(path);
+  return RUN_FILES.includes(basename(path))
+    ? await openDirectory(dirname(path))
+    : await openCopy(path);
+}
+
+async function openDirectory(path: string): Promise<OpenRun> {
   // Resolve a symbolic link once, up front, because another run may replace
   // `store/latest` at any time.
-  const shown = lstatSync(resolve(folder)).isSymbolicLink()
-    ? withoutLinks(folder)
-    : folder;
-  const isCopy = folder !== path && basename(path) !== MESSAGES_FILE &&
-    !OTHER_FILES.includes(basename(path));
-  const file = isCopy ? path : join(shown, MESSAGES_FILE);
-  if (!existsSync(file)) throw new UsageError(explainMissingMessages(shown));
-  const header = await readHeader(file);
-  if (header === undefined) {
-    if (!isCopy) throw damagedLineError(file, 1);
-    throw new UsageError(
-      `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
-    );
+  const directory = lstatSync(resolve(path)).isSymbolicLink()
+    ? withoutLinks(path)
+    : path;
+  const file = join(directory, MESSAGES_FILE);
+  if (!existsSync(file)) {
+    throw new UsageError(explainMissingMessages(directory));
   }
-  const isOwn = existsSync(STORE) &&
-    realpathSync(file).startsWith(realpathSync(STORE) + sep);
-  const repeat = join(shown, REPEAT_FILE);
+  const header = await readHeader(file);
+  if (header === undefined) throw damagedLineError(file, 1);
+  const repeat = join(directory, REPEAT_FILE);
   return {
     ...header,
     file,
-    isOwn,
-    repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
-    title: isCopy ? undefined : describeRun(shown),
+    isOwn: isInStore(file),
+    repeat: existsSync(repeat) ? repeat : undefined,
+    title: describeRun(directory),
   };
+}
+
+/** Opens a copy of a run's messages. The files next to it don't belong to the run. */
+async function openCopy(file: string): Promise<OpenRun> {
+  const header = await readHeader(file);
+  if (header === undefined) {
+    throw new UsageError(
+      `${file} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
+    );
+  }
+  const isOwn = isInStore(file);
+  return { ...header, file, isOwn, repeat: undefined, title: undefined };
+}
+
+function isInStore(file: string): boolean {
+  return existsSync(STORE) &&
+    realpathSync(file).startsWith(realpathSync(STORE) + sep);
 }
 
 /**
@@ -274,8 +291,8 @@ export async function eachEvent(
 }
 
 /**
- * Reads a run's messages up to a time into a table. The table has no operations
- * or faults.
+ * Reads a run's messages into a table, at least up to `untilMs`. The table has
+ * no operations or faults.
  */
 export async function readMessageTable(
   run: OpenRun,
@@ -321,6 +338,7 @@ function damagedLineError(file: string, line: number): UsageError {
   return unreadableFileError(file, `line ${line} of ${file} is damaged`);
 }
 
+/** Creates the error for a damaged file, and adds the reason if its run was not stored completely. */
 function unreadableFileError(file: string, problem: string): UsageError {
   const directory = dirname(file);
   const isCutOff = basename(file) === MESSAGES_FILE && isIncomplete(directory);

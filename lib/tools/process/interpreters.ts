@@ -44,8 +44,8 @@ export interface InterpretedScript
 }
 
 /**
- * Returns the way to start a script in a known language or with `#!`, if the
- * system can't start it.
+ * Returns the way to start a script in a known language or with `#!`. Returns
+ * `undefined` for any other file, and if the system can start the script itself.
  */
 export function findInterpreter(
   path: string,
@@ -53,21 +53,31 @@ export function findInterpreter(
 ): InterpretedScript | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
   const scripts = all("scripts").find(({ files }) => files.test(path));
-  const named = splitFirstLine(firstLine(path));
+  const words = splitFirstLine(firstLine(path));
   // Only `env` itself can apply the variables of a first line.
-  const setsVariables = !isWindows && named.some((word) => VARIABLE.test(word));
+  const setsVariables = !isWindows && words.some((word) => VARIABLE.test(word));
   if (scripts?.launch && !setsVariables) {
-    return launchAsProject(path, scripts.launch, named, env);
+    return launchAsProject(path, scripts.launch, words, env);
   }
   const script = isWindows
-    ? interpretOnWindows(path, scripts, named)
-    : interpretOnPosix(path, scripts, named);
-  if (script === undefined || scripts === undefined || setsVariables) {
-    return script;
-  }
-  const [name, ...options] = withoutEnv(named);
+    ? interpretOnWindows(path, scripts, words)
+    : interpretOnPosix(path, scripts, words);
+  if (script === undefined) return undefined;
+  if (scripts === undefined || setsVariables) return script;
+  return preferProjectInterpreter(script, path, scripts, words, env);
+}
+
+/** Replaces a script's usual interpreter with the copy of its project, if there is one. */
+function preferProjectInterpreter(
+  script: InterpretedScript,
+  path: string,
+  scripts: Scripts,
+  words: readonly string[],
+  env: Variables,
+): InterpretedScript {
+  const [name, ...options] = withoutEnv(words);
   // If the first line names a version or a path, the user has chosen the
-  // interpreter. Otherwise prefer the project's own copy.
+  // interpreter.
   if (name !== undefined && !findScriptsRunBy(name)) return script;
   const own = findProjectInterpreter(path, scripts, env);
   if (own === undefined) return script;
@@ -105,9 +115,10 @@ function launchAsProject(
   const named = withoutEnv(words);
   // Unlike macOS, Linux passes all words after `env` as one, unless the first
   // is -S.
-  const isOneWord = process.platform === "linux" && named.length > 1 &&
-    named.length === words.length - 1;
-  const isStartable = named.length > 0 && !isOneWord && !isWindows &&
+  const followsBareEnv = named.length === words.length - 1;
+  const isPassedAsOneWord = process.platform === "linux" && followsBareEnv &&
+    named.length > 1;
+  const isStartable = named.length > 0 && !isPassedAsOneWord && !isWindows &&
     !problemWithProgram(path);
   const launched = launch({ path, named, isStartable, locate, env });
   if (launched === undefined) return undefined;
@@ -145,23 +156,23 @@ function toFirstLine(command: readonly string[]): string {
 /**
  * Chooses an interpreter for a script that can't be started as it is.
  *
- * @param named The words after `#!`.
+ * @param words The words after `#!`.
  */
 function interpretOnPosix(
   path: string,
   scripts: Scripts | undefined,
-  named: readonly string[],
+  words: readonly string[],
 ): InterpretedScript | undefined {
-  const [bin, ...rest] = named;
+  const [bin, ...rest] = words;
   const isStartable = bin !== undefined && isExecutable(statSync(path));
   if (!scripts || isStartable) return undefined;
   const [interpreter, ...args] = scripts.interpreter;
   const chmod = `chmod +x ${shownPath(path)}`;
   // The script's own choice counts, unless that is just the usual one, or
   // missing.
-  if (bin && existsSync(bin) && named.at(-1) !== interpreter) {
+  if (bin && existsSync(bin) && words.at(-1) !== interpreter) {
     return {
-      interpreter: named.join(" "),
+      interpreter: words.join(" "),
       bin,
       args: [...rest, path],
       forMaelstrom: chmod,
@@ -185,11 +196,11 @@ function interpretOnPosix(
 export function interpretOnWindows(
   path: string,
   scripts: Scripts | undefined,
-  named: readonly string[],
+  words: readonly string[],
 ): InterpretedScript | undefined {
-  const own = withoutEnv(named);
+  const named = withoutEnv(words);
   const usual = scripts?.interpreter ?? [];
-  const [program, ...args] = own.length > 0 ? own : usual;
+  const [program, ...args] = named.length > 0 ? named : usual;
   if (program === undefined) return undefined;
   const name = posix.basename(program);
   // Python has other names on Windows.
@@ -204,7 +215,7 @@ export function interpretOnWindows(
   }
   // The line may name a version, such as python3.11, which Windows doesn't have
   // by that name.
-  if (scripts && own.length > 0) return interpretOnWindows(path, scripts, []);
+  if (scripts && named.length > 0) return interpretOnWindows(path, scripts, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 
@@ -216,15 +227,15 @@ function findScriptsRunBy(name: string): Scripts | undefined {
 
 /**
  * Returns the path of an interpreter. Gyre's own Deno or Node.js may not be in
- * the PATH.
+ * the PATH. An interpreter that can print its own path is asked for it.
  */
 function locate(name: string): string | undefined {
   const { execPath } = process;
   const ownPath = parse(execPath).name === name ? execPath : undefined;
   const path = findProgram(name) ?? ownPath;
-  const input = findScriptsRunBy(name)?.printsPath;
-  if (path === undefined || input === undefined) return path;
-  const reported = askForPath(path, input);
+  const printsPath = findScriptsRunBy(name)?.printsPath;
+  if (path === undefined || printsPath === undefined) return path;
+  const reported = askForPath(path, printsPath);
   if (reported) return reported;
   // Without Python, Windows has a program of that name that only points to the
   // Store.

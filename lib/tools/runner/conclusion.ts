@@ -97,8 +97,8 @@ export function isCertainFailure(
 /**
  * Makes stricter checks than Maelstrom.
  *
- * @returns The problems; none if the history is too large to be searched
- * quickly.
+ * @returns The problems; none if the history is incomplete, or too large to be
+ * searched quickly.
  */
 export function findHints(
   workload: TestWorkload,
@@ -117,6 +117,7 @@ export function findHints(
   return findings.filter(({ outcome }) => outcome === "fail");
 }
 
+/** Whether a finding is about a type of request that Maelstrom doesn't require to succeed. */
 function isOptional(
   { type }: Finding,
   { optionalRequestTypes = [] }: TestWorkload,

@@ -130,7 +130,8 @@ function hasErrorLoop(messages: readonly SentMessage[]): boolean {
 
 /**
  * Whether the messages are a flood. Their number alone proves nothing: they
- * must also go round in circles, repeat faster than any timer, or multiply.
+ * must also go round in circles. If time nearly stands still, it is enough that
+ * they repeat faster than any timer, or multiply.
  */
 function areTooMany(
   messages: readonly SentMessage[],
@@ -139,20 +140,21 @@ function areTooMany(
   if (messages.length < STORM_PER_REQUEST * requests) return false;
   const perSecond = rateOf(messages.slice(-INTERVAL / 2));
   if (perSecond < MIN_PER_SECOND) return false;
-  // Analyse the recent messages, and of the earlier ones only clients'
-  // requests.
-  const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
-  const events = toTraceEvents(earlier.concat(messages.slice(-WINDOW)), []);
-  const table = new MessageTable(events, {
-    completeFromMessage: earlier.length,
-  });
+  const table = createRecentTable(messages);
   const nonAcknowledgements = table.internal
     .filter((message) => !table.isAcknowledgement(message));
-  const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
-    (repeatsFast(messages, nonAcknowledgements, table) ||
-      explodes(messages, requests));
-  return standsStill ||
-    findForwardingLoop(nonAcknowledgements, table) !== undefined;
+  if (perSecond >= STANDSTILL_PER_SECOND) {
+    if (repeatsFast(messages, nonAcknowledgements, table)) return true;
+    if (explodes(messages, requests)) return true;
+  }
+  return findForwardingLoop(nonAcknowledgements, table) !== undefined;
+}
+
+/** Returns a table of the last `WINDOW` messages, and of the clients' earlier requests. */
+function createRecentTable(messages: readonly SentMessage[]): MessageTable {
+  const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
+  const events = toTraceEvents(earlier.concat(messages.slice(-WINDOW)), []);
+  return new MessageTable(events, { completeFromMessage: earlier.length });
 }
 
 /** Returns the number of internal messages per second. */
@@ -169,7 +171,7 @@ function durationUs(messages: readonly SentMessage[]): number {
 }
 
 /**
- * Whether most messages are copies that repeat faster than any ticker.
+ * Whether most messages are copies that repeat faster than any timer.
  *
  * @param nonAcknowledgements The table's internal messages, without
  * acknowledgements.
@@ -182,9 +184,9 @@ function repeatsFast(
   const { internal } = table;
   // If over two thirds of the messages are replies, the replies answer each
   // other. That must hold both for the recent messages and for the whole run.
-  const countsReplies = 3 * nonAcknowledgements.length < internal.length &&
+  const doRepliesLoop = 3 * nonAcknowledgements.length < internal.length &&
     3 * all.filter(isReply).length > 2 * all.length;
-  const suspects = countsReplies ? internal : nonAcknowledgements;
+  const suspects = doRepliesLoop ? internal : nonAcknowledgements;
   // Less than a quarter of the messages can't be the cause of the flood.
   if (!isNonEmpty(suspects) || 4 * suspects.length < internal.length) {
     return false;

@@ -36,6 +36,7 @@ const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
 /** The line in which a program names its arguments, possibly after a time. */
 export const USAGE = /^\W*(\S+ ){0,2}usage\b/i;
+/** A line that mentions an error class, such as `TypeError`. */
 const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
 
 const FORMATS = all("errors");
@@ -79,12 +80,7 @@ export class LogErrors {
   add(line: string, atMs = 0): boolean {
     const { last } = this.#entries;
     if (last && STACK_LINE.test(line)) {
-      last.atMs = atMs;
-      last.lines.push(line);
-      // Drop the middle third of a long stack.
-      if (last.lines.length > 3 * KEPT_STACK_LINES) {
-        last.lines.splice(KEPT_STACK_LINES, KEPT_STACK_LINES);
-      }
+      addStackLine(last, line, atMs);
       return false;
     }
     const entry: Entry = { lines: [line], atMs };
@@ -116,6 +112,7 @@ export class LogErrors {
   crashReason(): LoggedError | undefined {
     const entries = this.#entriesNotSurvived();
     const lines = linesOf(entries);
+    // A process that has sent a message has accepted its arguments.
     const hasSent = this.sentMs > -Infinity;
     const usage = hasSent ? undefined : lines.find((line) => USAGE.test(line));
     if (usage) return { text: usage };
@@ -123,11 +120,10 @@ export class LogErrors {
     const error = findErrors(lines).at(-1);
     // An error without a stack wins only if it comes after the last full error.
     // Skip the line after that error, which may be its message.
-    const afterError = error ? error.at + 2 : 0;
-    const lastLines = linesOf(entries.slice(-LAST_ENTRIES));
-    const withoutStack = lines
-      .slice(Math.max(lines.length - lastLines.length, afterError))
-      .findLast((line) => ERROR_WITHOUT_STACK.test(line));
+    const withoutStack = findErrorWithoutStack(
+      entries,
+      error ? error.at + 2 : 0,
+    );
     if (withoutStack) return { text: withoutStack };
     if (error) return error;
 
@@ -148,7 +144,7 @@ export class LogErrors {
     });
   }
 
-  /** Returns a recent error, or else the last warning. */
+  /** Returns the first error among the kept entries, or else the last warning. */
   warning(): LoggedError | undefined {
     const entries = this.#entries.items;
     const [error] = findErrors(linesOf(entries));
@@ -156,6 +152,15 @@ export class LogErrors {
     const warning = entries.map(({ lines }) => lines[0])
       .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line));
     return warning === undefined ? undefined : { text: warning.trim() };
+  }
+}
+
+function addStackLine(entry: Entry, line: string, atMs: number): void {
+  entry.atMs = atMs;
+  entry.lines.push(line);
+  // Drop the middle third of a long stack.
+  if (entry.lines.length > 3 * KEPT_STACK_LINES) {
+    entry.lines.splice(KEPT_STACK_LINES, KEPT_STACK_LINES);
   }
 }
 
@@ -175,6 +180,16 @@ function findErrors(
       const where = place?.text ? ` (${place.text})` : "";
       return { at, text: text + where, stack };
     });
+}
+
+/** Returns the last error without a stack among the last entries, from the line `from` on. */
+function findErrorWithoutStack(
+  entries: readonly Entry[],
+  from: number,
+): string | undefined {
+  const firstRecentLine = linesOf(entries.slice(0, -LAST_ENTRIES)).length;
+  return linesOf(entries).slice(Math.max(firstRecentLine, from))
+    .findLast((line) => ERROR_WITHOUT_STACK.test(line));
 }
 
 function linesOf(entries: readonly Entry[]): string[] {

@@ -340,6 +340,11 @@ export class Processes {
         `${node} is deadlocked: ${runtime.name} ended it, as none of its ${threads} could run`,
       );
     }
+    this.#reportCrash(node, exit, errors);
+  }
+
+  /** Records the unexpected end of a process, and fails the test. */
+  #reportCrash(node: string, exit: ProcessExit, errors: LogErrors): void {
     const isEarlyEnd = exit.code === 0 && errors.sentMs === -Infinity;
     const how = isEarlyEnd ? EARLY_END : `crashed: it ${exitText(exit)}`;
     const { log } = this.#processOf(node);

@@ -402,6 +402,11 @@ export class TestRun {
     return nodeIds.map((node) => this.#processes.get(node)?.coverage?.());
   }
 
+  /**
+   * Checks the history. After an early stop, only proven failures count.
+   *
+   * @throws {NoVerdict} The test has stopped early, but no failure is proven.
+   */
   #check(): Finding[] {
     const { history } = this.#load;
     if (!this.#stoppedEarly) {
@@ -546,6 +551,7 @@ export class TestRun {
   /** Lets the nodes recover, and then sends the final requests, once. */
   async #finish(): Promise<void> {
     const { nodeIds } = this.#options;
+    // If the output of all nodes is ignored, no recovery can help.
     const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
     const recoveryMs = this.#workload.recoveryMs ?? this.#options.recoveryMs;
     const ms = isHopeless ? 0 : recoveryMs;
@@ -562,9 +568,10 @@ export class TestRun {
   async #resend(): Promise<Resent> {
     const { resends, nodeIds } = this.#options;
     const { history } = this.#load;
-    const isIgnored = () => nodeIds.some((id) => this.#network.isIgnored(id));
-    if (!resends || !history.some(isNeverAnswered) || isIgnored()) return {};
-    if (this.#failsAnyway()) return {};
+    const hasIgnoredNode = () =>
+      nodeIds.some((id) => this.#network.isIgnored(id));
+    if (!resends || !history.some(isNeverAnswered)) return {};
+    if (hasIgnoredNode() || this.#failsAnyway()) return {};
     const resender = new Resender({
       time: this.#time,
       network: this.#network,
@@ -581,9 +588,10 @@ export class TestRun {
     ]);
     this.#rejections.splice(rejectionCount); // later rejections don't count
     const answeredAgain = [...resender.answered];
-    return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
+    return hasIgnoredNode() ? { answeredAgain } : { hang, answeredAgain };
   }
 
+  /** Whether the test fails whatever becomes of its unanswered requests. */
   #failsAnyway(): boolean {
     const { history } = this.#load;
     const isStuck = history.some(({ final, unanswered }) =>

@@ -1,4 +1,4 @@
-/** Finds the requests without a reply that no fault explains. */
+/** Finds the requests without a reply, and tells whether a fault explains them. */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
@@ -25,8 +25,9 @@ export interface Unanswered {
 }
 
 /**
- * Groups the requests that never got a reply, except for final ones. Stuck
- * nodes come first, then the earliest request.
+ * Groups the requests that never got a reply, except for final ones. A node that
+ * answered again later counts only for requests that neither a fault nor its
+ * start explains. Stuck nodes come first, then the earliest request.
  */
 export function findUnanswered(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;

@@ -34,7 +34,7 @@ import {
 const MAX_LINE = 240;
 const SOURCE_FILE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
 /** The compiled languages that Gyre doesn't build. */
-const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
+const BUILT_BY_USER = /\.(java|c|cc|cpp|h|hpp)$/;
 /**
  * Matches control characters other than the tab, and the characters that would
  * reorder the text.
@@ -97,6 +97,7 @@ export function readOwnSource(
   }
 }
 
+/** Whether a path is a source file in the project of the tested program. */
 function isOwnSource(path: string, { named, bin }: RunProgram): boolean {
   if (!SOURCE_FILE.test(path) || !isOwnFile(path)) return false;
   // `--bin` may name an interpreter, and an argument its script.
@@ -133,20 +134,22 @@ function locate(file: string, { named, bin }: RunProgram): string {
 
 /**
  * Returns the time of the build that contains a file. It is `Infinity` if the run has
- * used the file itself, and `undefined` if a script has started an unknown build.
+ * used the file itself, or Gyre has just built it. It is `undefined` if a script has
+ * started an unknown build.
  */
 function findBuildTime(
   path: string,
   { bin, named, staleBuild }: RunProgram,
 ): number | undefined {
   if (staleBuild) return changedMs(staleBuild.file);
-  const isCompiled = COMPILED.test(path) ||
+  const isCompiled = BUILT_BY_USER.test(path) ||
     all("compiler").some(({ files }) => files.test(path));
   if (!isCompiled) return Infinity;
   const isBuiltByGyre = named && sourceAt(named.bin) !== undefined;
   if (isBuiltByGyre) return Infinity;
   const file = named && isFile(named.bin) ? named.bin : bin;
-  return firstLine(file).startsWith("#!") ? undefined : changedMs(file);
+  const isScript = firstLine(file).startsWith("#!");
+  return isScript ? undefined : changedMs(file);
 }
 
 /** Cuts a long line, and replaces the characters that could disguise code. */

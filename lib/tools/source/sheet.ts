@@ -89,7 +89,7 @@ export class Sheet {
    * Adds the essential lines of a place's function, or of a part of it, as far
    * as they fit.
    *
-   * @returns Whether all essential lines fit.
+   * @returns Whether all essential lines fit. A place without source has none.
    */
   fill(place: Quotable, part?: Span): boolean {
     const draft = this.#getOrCreateDraft(place);
@@ -97,9 +97,8 @@ export class Sheet {
     const lines = this.#rankLines(draft, part ?? draft.definition);
     const least = lines.slice(0, LEAST_LINES);
     const [firstDraft] = this.#drafts.values();
-    if (draft === firstDraft && draft.chosen.size < LEAST_LINES) {
-      addLines(draft, least);
-    }
+    const isOwedLines = draft === firstDraft && draft.chosen.size < LEAST_LINES;
+    if (isOwedLines) addLines(draft, least);
     if (!this.#addIfFitting(draft, least)) return false;
     for (const at of lines.slice(LEAST_LINES)) {
       if (!this.#addIfFitting(draft, [at])) return false;
@@ -130,7 +129,9 @@ export class Sheet {
     const quotes = this.#shownDrafts().map((draft) =>
       this.#quote(draft, draft.marks.filter((mark) => visible.has(mark)))
     );
-    return this.#withoutSource[0]?.place === this.#marks[0]
+    const mainMarkLacksSource =
+      this.#withoutSource[0]?.place === this.#marks[0];
+    return mainMarkLacksSource
       ? [...this.#withoutSource, ...quotes]
       : [...quotes, ...this.#withoutSource];
   }
@@ -236,7 +237,7 @@ export class Sheet {
 
   /**
    * Returns the draft of the function around a place, and creates it on first
-   * use. Returns `undefined` if the file can't be quoted.
+   * use. Returns `undefined` if the file can't be quoted, or the line is unknown.
    */
   #getOrCreateDraft(place: Quotable): Draft | undefined {
     const source = this.#space.sourceAt(place);

@@ -60,6 +60,7 @@ export class CallSites {
       const [lead] = this.trim(stack);
       if (lead && this.#typesAt(lead).size === 1) ownFiles.add(lead.file);
     }
+    // Without a file that sends its own messages, no file can be its helper.
     if (ownFiles.size === 0) return [];
     return this.#usualStacks
       .flatMap(([innermost]) => innermost.file ?? [])

@@ -26,8 +26,8 @@ import { idOf, type Part, ProgramText } from "./program_text.ts";
 import type { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 
-/** The largest number of functions that are returned. */
-const MAX_FUNCTIONS = 12;
+/** The largest number of parts that are returned. The search for callees also stops there. */
+const MAX_PARTS = 12;
 /** The largest number of pieces into which the branches of a dispatcher cut a function. */
 const MAX_PIECES = 50;
 /** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
@@ -65,7 +65,7 @@ export class FailureCode {
       this.#text.functionAt({ file, line }) ?? []
     );
     return withoutDuplicates([...onLeads, ...around])
-      .slice(0, MAX_FUNCTIONS)
+      .slice(0, MAX_PARTS)
       .flatMap((part) => this.#text.withoutBranches(part).slice(0, MAX_PIECES))
       .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
   }
@@ -107,7 +107,7 @@ export class FailureCode {
     // A set's iterator also visits the items that are added on the way.
     const reached = new Set(parts);
     for (const part of reached) {
-      if (reached.size > MAX_FUNCTIONS) break;
+      if (reached.size > MAX_PARTS) break;
       for (const callee of this.#text.calleesOf(part)) {
         if (!this.#helpers.has(callee)) reached.add(callee);
       }
@@ -135,6 +135,7 @@ export class FailureCode {
       .filter((part) => !isLibrary(part.file) && !used.has(idOf(part)));
   }
 
+  /** Returns the parts on the stack that sent message number `m`, without helpers. */
   #findSenders(m: number | undefined): Part[] {
     return this.withoutHelpers(this.#index.ofMessage(m))
       .flatMap((place) => this.#text.partAt(place) ?? [])
@@ -143,7 +144,8 @@ export class FailureCode {
 
   /**
    * Finds the handlers of a request. It searches the program's text, and also
-   * uses the stack of a successful reply to a request of the same type.
+   * uses the stack of a successful reply to a request of the same type. If
+   * neither shows a handler for a client's operation, a main loop has replied.
    */
   #findHandlers({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
@@ -154,19 +156,24 @@ export class FailureCode {
       request.body.type === body.type && isClient(request.src) === isClient(src)
     );
     const replying = this.#findSenders(similarRequest?.reply);
-    // Without a known sender, the outermost call of any reply shows the main file.
-    const example = similarRequest ?? answered.at(-1);
-    const outermostCall = this.#index.wholeOf(example?.reply).at(-1);
-    const nearFile = replying[0]?.file ?? outermostCall?.file ?? "";
+    const nearFile = replying[0]?.file ??
+      this.#findMainFile(similarRequest ?? answered.at(-1));
     const named = this.#text.handlersOf(typeLabelOf(body), nearFile);
     // A stack is certain, so it wins if the text has several candidates.
     if (replying.length > 0 && named.length > 1) return replying;
     const handlers = [...named, ...replying];
-    if (handlers.length > 0 || similarRequest === undefined) return handlers;
-    const isAnsweredInLoop = table.operationOf(similarRequest) !== undefined;
+    if (handlers.length > 0) return handlers;
+    const isAnsweredInLoop = similarRequest !== undefined &&
+      table.operationOf(similarRequest) !== undefined;
     return isAnsweredInLoop ? this.#findMainLoops() : [];
   }
 
+  /** Returns the file of the outermost call that sent the reply to a request, or "" if it is unknown. */
+  #findMainFile(request: TracedMessage | undefined): string {
+    return this.#index.wholeOf(request?.reply).at(-1)?.file ?? "";
+  }
+
+  /** Returns the loops that read the input, except for one-liners and those in the files of helpers. */
   #findMainLoops(): Part[] {
     return this.#text.loops().filter(({ file, from, to }) =>
       from < to && !this.#helpers.hasFile(file)

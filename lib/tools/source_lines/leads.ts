@@ -52,36 +52,49 @@ export function findLeads(run: Failed): Lead[] {
   }
 
   const failed = findFailedOperations(run);
-  const writers = failed.flatMap((read) =>
-    handlerLeads(findWrite(read, run), run)
-  );
   // A request of the set-up is no operation, so it is not among the failed ones.
   const unanswered = leadTo("handled", findUnansweredRequest(run));
   const reapers: Lead[] = isFromCheck(run.problem, "callbacks")
     ? ["background"]
     : [];
-  // If a reply only repeats what its node was given, the mistake came earlier.
-  const upstream = failed.some((entry) => repeatsInput(entry, run))
-    ? [...writers, ...replicationLeads(run)]
-    : [];
-  // A node may refuse a request before its handler gets it.
-  const refusals = failed.filter(isRefused)
-    .flatMap((entry) => leadTo("sent", run.table.replyTo(entry)));
-  const rest: Lead[] = unanswered.length > 0
-    ? ["loop"]
-    : [...writers, ...unusedSenderLeads(failed, run), ...replicationLeads(run)];
+  const lastResorts: Lead[] = unanswered.length > 0 ? ["loop"] : [
+    ...writerLeads(failed, run),
+    ...unusedSenderLeads(failed, run),
+    ...replicationLeads(run),
+  ];
   return [
     ...unanswered,
     ...reapers,
     ...blamedLeads,
-    ...upstream,
-    ...refusals,
+    ...upstreamLeads(failed, run),
+    ...refusalLeads(failed, run),
     ...failed.flatMap((entry) => handlerLeads(entry, run)),
     ...run.marks.flatMap((mark) => markLeads(mark, run)),
-    ...rest,
+    ...lastResorts,
   ];
 }
 
+/** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */
+function upstreamLeads(failed: readonly HistoryEntry[], run: Failed): Lead[] {
+  if (!failed.some((entry) => repeatsInput(entry, run))) return [];
+  return [...writerLeads(failed, run), ...replicationLeads(run)];
+}
+
+/** Leads to the handlers of the writes that the failed reads depend on. */
+function writerLeads(failed: readonly HistoryEntry[], run: Failed): Lead[] {
+  return failed.flatMap((read) => handlerLeads(findWrite(read, run), run));
+}
+
+/** Leads to the senders of refusals, because a node may refuse a request before its handler gets it. */
+function refusalLeads(
+  failed: readonly HistoryEntry[],
+  { table }: Failed,
+): Lead[] {
+  return failed.filter(isRefused)
+    .flatMap((entry) => leadTo("sent", table.replyTo(entry)));
+}
+
+/** Returns the marks of store accesses, then those of lost messages, then those of carriers. */
 function findBlamedMarks({ marks }: Failed): Mark[] {
   const withRoles = (...roles: Role[]) =>
     marks.filter(({ role }) => roles.includes(role));
@@ -148,6 +161,7 @@ function deliversValue({ labels }: Mark): boolean {
   return labels.some(({ kind }) => kind === "gets-value");
 }
 
+/** Leads to the code that could have passed the failed requests on, if a node never sent anything. */
 function unusedSenderLeads(
   failed: readonly HistoryEntry[],
   { notes, table }: Failed,
@@ -160,8 +174,9 @@ function unusedSenderLeads(
 
 /**
  * Returns the leads to the code that spreads a write: the senders and handlers
- * of each type of message between nodes. If something failed to happen, it adds
- * the background work, and the handlers of the set-up, which names the peers.
+ * of each type of message between nodes. If something failed to happen although
+ * the first operation succeeded, it adds the background work, and the handlers
+ * of the set-up, which names the peers.
  */
 function replicationLeads(
   { table, symptoms, operations: [first], result: { setUp = [] } }: Failed,
@@ -190,16 +205,24 @@ function repeatsInput(
   entry: HistoryEntry,
   { table, problem, marks }: Failed,
 ): boolean {
-  const { kind, values: [wrongValue] = [] } = problem;
   const reply = table.replyTo(entry);
-  if (entry.status !== "ok" || !reply || kind === "wrong-order") return false;
+  if (entry.status !== "ok" || !reply) return false;
+  if (problem.kind === "wrong-order") return false;
+  // A node that never got a value can't have it in its set.
   if (isFromCheck(problem, "set")) return !marks.some(deliversValue);
   const { request } = reply;
   if (request === undefined) return false;
   const inputs = table.internal
     .filter(({ m, dest }) => request < m && m < reply.m && dest === entry.node)
     .map(({ body }) => dataOf(body));
-  if (inputs.length === 0) return false;
+  return inputs.length > 0 && hasSameMistake(inputs, problem);
+}
+
+/** Whether the data that a node received already has the mistake of its reply. */
+function hasSameMistake(
+  inputs: readonly Record<string, unknown>[],
+  { kind, values: [wrongValue] = [] }: Failed["problem"],
+): boolean {
   if (kind === "missing-values") {
     const hasLists = inputs.flatMap(Object.values).some(isCollection);
     return hasLists && !contains(inputs, wrongValue);

@@ -21,7 +21,8 @@ export async function lackOfObserver(
   const runtimes = listObservableRuntimes(bin, source);
   if (runtimes.length === 0) return { kind: "language" };
   if (!source && runtimes.every(needsBuild)) return { kind: "source" };
-  if (isWebAssembly(bin) || source?.compiler.wasmCommand) return undefined;
+  const runsAsWasm = isWebAssembly(bin) || source?.compiler.wasmCommand;
+  if (runsAsWasm) return undefined;
   // Any other program needs the tracer, unless its observer works in real time.
   const lack = await lackOfNative();
   if (lack === undefined || runtimes.some(isPortable)) return undefined;

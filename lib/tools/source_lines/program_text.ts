@@ -8,6 +8,7 @@
 import { dirname } from "node:path";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { type Definition, REGISTRATION } from "../source/functions.ts";
 import { essentialLines } from "../source/routine.ts";
@@ -31,9 +32,11 @@ const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
 const CLOSURE = /=>|\blambda\b/;
 /** Matches a line that starts a thread, a task or a timer. */
 const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
+/** Matches a line that waits for some time. */
 const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
 const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
 const READS_INPUT = /\bstdin\b|\binput\(\)/i;
+/** Matches a line with a condition, a loop or the handling of an error. */
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 /** Matches a line whose statement goes on in the next one. */
 const UNFINISHED = /[,([{]$/;
@@ -115,12 +118,13 @@ export class ProgramText {
       // The methods in a table of handlers have the bare names of their types.
       this.#definitionsByName.get(type) ?? [],
     ];
-    const best = byCertainty.find((parts) => parts.length > 0) ?? [];
+    const best = byCertainty.find(isNonEmpty) ?? [];
     return chooseNearest(best, nearFile);
   }
 
   /** Returns the functions that a part calls or passes on. It doesn't call the handlers that it registers. */
   calleesOf(part: Part): Part[] {
+    // A handler of one line shares that line with its own registration.
     const isOneLiner = part.from === part.to;
     return this.#essentialTextOf(part)
       .filter((text) => isOneLiner || !REGISTRATION.test(text))
@@ -131,10 +135,7 @@ export class ProgramText {
   background(): Part[] {
     return this.#lines.flatMap((code) => {
       if (SLEEPS.test(code.text)) return this.#functionAround(code);
-      if (!STARTS.test(code.text)) return [];
-      const around = this.#functionAround(code);
-      const opensClosure = around.from === code.line && around.to > code.line;
-      return opensClosure ? around : this.#findNamedIn(code.text, code.file);
+      return STARTS.test(code.text) ? this.#findStarted(code) : [];
     });
   }
 
@@ -176,16 +177,16 @@ export class ProgramText {
 
   #addFile(file: string, types: readonly string[]): void {
     const { lines, functions: { outline, all } } = this.#sources(file);
-    const code = linesOf({ from: 1, to: lines.length })
+    const withCode = linesOf({ from: 1, to: lines.length })
       .filter((line) => outline.hasCode(line));
-    if (code.length > 0) this.#files.add(file);
+    if (withCode.length > 0) this.#files.add(file);
     for (const definition of all) {
       this.#definitions.push({ ...definition, file });
     }
-    for (const line of code) {
+    for (const line of withCode) {
       this.#lines.push({ file, line, text: outline.text(line) });
     }
-    for (const branch of findBranches(code, outline, types)) {
+    for (const branch of findBranches(withCode, outline, types)) {
       this.#addBranch({ ...branch, file });
     }
   }
@@ -223,6 +224,13 @@ export class ProgramText {
   #isNamedAfter({ file, from, name = "" }: Part, type: string): boolean {
     if (!mentionsType(name, type)) return false;
     return isHandlerName(name) || this.#textAt(file, from - 1).startsWith("@");
+  }
+
+  /** Returns the code that a line starts: the closure that it opens, or else the functions that it names. */
+  #findStarted(code: CodeLine): Part[] {
+    const around = this.#functionAround(code);
+    const opensClosure = around.from === code.line && around.to > code.line;
+    return opensClosure ? [around] : this.#findNamedIn(code.text, code.file);
   }
 
   #functionsMatching(pattern: RegExp): Part[] {
@@ -284,6 +292,6 @@ function chooseNearest(parts: readonly Part[], nearFile: string): Part[] {
   const inFolder = parts.filter(({ file }) =>
     dirname(file) === dirname(nearFile)
   );
-  const nearest = [inFile, inFolder].find(({ length }) => length > 0) ?? parts;
+  const nearest = [inFile, inFolder].find(isNonEmpty) ?? parts;
   return nearest.length <= MAX_NAMESAKES ? [...nearest] : [];
 }

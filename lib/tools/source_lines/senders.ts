@@ -108,7 +108,7 @@ export class SenderIndex {
     return { stack: this.#trimmedStack(firstCopy), isEarlierCopy: true };
   }
 
-  /** Counts the messages between nodes, and to services, by line. The most frequent come first. */
+  /** Counts the messages between nodes, and to services, by type and source line. The most frequent come first. */
   frequent(): FrequentLine[] {
     const internal = this.#messages.filter(isInternal);
     const sent = internal.flatMap((message) => {
@@ -159,9 +159,15 @@ export class SenderIndex {
     }
   }
 
+  /**
+   * Finds the line behind a rejection. For wrong output, the rejection has only
+   * the start of the printed text. Otherwise, it has the line of a message.
+   */
   #findRejectedLine(rejection: Rejection): PrintedLine | undefined {
     const { kind, nodes: [node], line: shown } = rejection;
-    if (kind !== "invalid-output" && kind !== "misread-output") {
+    const isWrongOutput = kind === "invalid-output" ||
+      kind === "misread-output";
+    if (!isWrongOutput) {
       return this.#lineOf(this.#messages.find(({ line }) => line === shown));
     }
     return this.#lines.find(({ process, text, type }) => {

@@ -75,17 +75,28 @@ export function findWaitingSender(
     );
     const waits = findWaitsAfter(call, threads, files, observer.functionStart)
       .filter((wait) => acceptsTimed || !isTimed(wait, files));
-    const byPlace = groupBy(waits, ({ inner }) => keyOf(...inner));
-    for (const group of byPlace.values()) {
-      if (group.length !== unanswered.length) continue;
-      const stack = group[0].outer;
+    const stack = findSharedStack(waits, unanswered.length);
+    if (stack) {
       return { node, isRunning: false, stack, sent: typeLabelOf(body) };
     }
   }
   return undefined;
 }
 
-/** Returns a stuck node's last request. Even if its reply has arrived, the node may not have read that. */
+/** Returns the outer stack of the first place at which exactly `count` threads wait. */
+function findSharedStack(
+  waits: readonly Wait[],
+  count: number,
+): Stack | undefined {
+  const byPlace = groupBy(waits, ({ inner }) => keyOf(...inner));
+  const group = [...byPlace.values()].find(({ length }) => length === count);
+  return group?.[0].outer;
+}
+
+/**
+ * Returns a stuck node's last request if it is open, or if its reply has
+ * arrived, because the node may not have read that.
+ */
 function findLastOfStuckNode(
   { result, table, symptoms: { silent } }: Failed,
 ): TracedMessage | undefined {
@@ -93,13 +104,14 @@ function findLastOfStuckNode(
   const last = findStalledRequest(result, silent);
   if (last === undefined) return undefined;
   const reply = table.firstReplyTo(last);
-  const hasArrived = reply !== undefined && reply.arrivals > 0;
-  return hasArrived || isOpen(last, table) ? last : undefined;
+  const hasReplyArrived = reply !== undefined && reply.arrivals > 0;
+  return hasReplyArrived || isOpen(last, table) ? last : undefined;
 }
 
 /**
  * Whether a node's request will never be answered. A request that is still in
- * flight at the end doesn't count.
+ * flight at the end doesn't count. Nor does one that has reached a service,
+ * unless the reply was lost.
  */
 function isOpen(message: TracedMessage, table: MessageTable): boolean {
   if (isClient(message.src) || !table.isRequest(message)) return false;

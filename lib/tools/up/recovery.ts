@@ -105,9 +105,10 @@ export function stepOf(
   const { cluster } = source;
   if (examineOldCluster(source, running)?.canElect) return "keep";
   if (isSpent(source, [own])) return "spent";
-  if (running.some((node) => recoverySourceOf(node)?.cluster === cluster)) {
-    return "join";
-  }
+  const hasSuccessor = running.some((node) =>
+    recoverySourceOf(node)?.cluster === cluster
+  );
+  if (hasSuccessor) return "join";
   return own.journal
     ? stepWithJournal(own, source, running)
     : stepWithoutJournal(own, source, running);
@@ -255,14 +256,14 @@ export class Recovery {
         case "join":
           return this.#join();
         case "soon":
-        case "recover":
+        case "recover": {
           graceMs -= POLL_MS;
-          if (id === source.id && (step === "recover" || graceMs < 0)) {
-            return this.#createSuccessor(
-              examineOldCluster(source, [own, ...nodes])?.recover,
-            );
-          }
-          break;
+          const isDue = step === "recover" || graceMs < 0;
+          // The other nodes keep polling until the successor exists.
+          if (id !== source.id || !isDue) break;
+          const newest = examineOldCluster(source, [own, ...nodes])?.recover;
+          return this.#createSuccessor(newest);
+        }
         default: {
           const text = prefix + describeWait(step);
           if (text !== logged) print(text);

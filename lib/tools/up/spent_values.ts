@@ -120,7 +120,10 @@ function trustedNodes(
   own: Presence,
   running: readonly Presence[],
 ): readonly Presence[] {
-  if (own.replica?.raft?.leader || own.source?.id === own.id) return running;
+  const hasLeader = Boolean(own.replica?.raft?.leader);
+  const isSource = own.source?.id === own.id;
+  // Neither of these has to join a successor.
+  if (hasLeader || isSource) return running;
   // A node that is still starting may be in any cluster.
   const isKnown = ({ replica, journal }: Presence) =>
     Boolean(replica || journal);

@@ -82,9 +82,8 @@ export async function fetchStatus(
       if (presence.isStarting) return;
       announcements.set(`${presence.owner} ${presence.id}`, presence);
       const all = [...announcements.values()];
-      if (listNodeIds(all).every((id) => all.some((node) => node.id === id))) {
-        resolve();
-      }
+      const hasAnswered = (id: string) => all.some((node) => node.id === id);
+      if (listNodeIds(all).every(hasAnswered)) resolve();
     },
   });
   if (!isAllowed) {
@@ -164,16 +163,22 @@ function toNodeStatus(
   if (raft === undefined) return { ...status, role: "waiting", problem };
   const { role, isMember, term, leader, commitIndex } = raft;
   const cluster = clusterOf(presence);
-  const commitIndices = all.filter((node) => clusterOf(node) === cluster)
-    .flatMap((node) => node.replica?.raft?.commitIndex ?? []);
-  const committed = Math.max(...commitIndices);
   return {
     ...status,
     cluster,
     role: isMember || role === "leader" ? role : "joining",
     term,
     leader: leader && serverOf(leader),
-    lag: committed - commitIndex,
+    lag: highestCommitIndex(cluster, all) - commitIndex,
     problem,
   };
+}
+
+function highestCommitIndex(
+  cluster: string | undefined,
+  all: readonly Presence[],
+): number {
+  const indices = all.filter((node) => clusterOf(node) === cluster)
+    .flatMap((node) => node.replica?.raft?.commitIndex ?? []);
+  return Math.max(...indices);
 }

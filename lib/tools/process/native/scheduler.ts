@@ -79,13 +79,7 @@ export class Scheduler {
     const { tasks: { threads }, timers, clock: { ns } } = this.#node;
     if (timers.size > 0) timers.fireDue(ns);
     if (last !== undefined && this.#decideToContinue(last)) return last;
-    let ready = threads.filter((thread) => canRun(thread, ns));
-    // A thread that has yielded skips one choice, unless no other can run.
-    if (ready.some(({ hasYielded }) => hasYielded)) {
-      const others = ready.filter(({ hasYielded }) => !hasYielded);
-      for (const thread of ready) thread.hasYielded = false;
-      if (others.length > 0) ready = others;
-    }
+    const ready = skipYielded(threads.filter((thread) => canRun(thread, ns)));
     if (ready.length > 1) return this.#pick(ready);
     return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
   }
@@ -149,6 +143,17 @@ export class Scheduler {
     const holdNs = this.#holds[at].draw(ns);
     if (holdNs !== undefined) thread.heldUntilNs = ns + holdNs;
   }
+}
+
+/**
+ * Leaves out the threads that have yielded, unless no other can run. They skip
+ * only this one choice, so it resets `hasYielded`.
+ */
+function skipYielded(ready: readonly Thread[]): readonly Thread[] {
+  if (!ready.some(({ hasYielded }) => hasYielded)) return ready;
+  const others = ready.filter(({ hasYielded }) => !hasYielded);
+  for (const thread of ready) thread.hasYielded = false;
+  return others.length > 0 ? others : ready;
 }
 
 function canRun(thread: Thread, ns: number): boolean {

@@ -111,7 +111,7 @@ export class TracedProgram implements Guest {
    * The thread that has not come to its next stop, if the watchdog gave up on
    * it.
    */
-  #running: Thread | undefined;
+  #spinner: Thread | undefined;
   /**
    * Whether the program is printing its stacks during an endless loop. Ticks
    * then preempt its threads.
@@ -252,17 +252,22 @@ export class TracedProgram implements Guest {
     this.#wasAskedForStacks = true;
     this.#observation?.end();
     this.#loops = loops;
-    const spinner = this.#running;
-    if (spinner) this.#handleStop(spinner, this.#awaitStop(spinner));
+    const spinner = this.#spinner;
+    if (spinner) this.#stopSpinner(spinner);
     else if (loops) this.#preemptLoop();
-    if (spinner && spinner === this.#preempted && !spinner.wait) {
-      stepToLoopStart(spinner, () => this.#singleStep(spinner));
-    }
     let hasAsked = false;
     for (const process of tasks.processes) {
       if (this.#signalForStacks(process, spinner)) hasAsked = true;
     }
     return hasAsked;
+  }
+
+  /** Waits for a thread that came to no stop. If a tick preempts it, it goes on to the start of its loop. */
+  #stopSpinner(spinner: Thread): void {
+    this.#handleStop(spinner, this.#awaitStop(spinner));
+    if (spinner === this.#preempted && !spinner.wait) {
+      stepToLoopStart(spinner, () => this.#singleStep(spinner));
+    }
   }
 
   /**
@@ -386,7 +391,6 @@ export class TracedProgram implements Guest {
    * repeatable, a tick may act only on a thread that can't go on.
    */
   #awaitStop(thread: Thread): Status {
-    const { tasks } = this.#node;
     let watchdog: Watchdog | undefined;
     for (;;) {
       const status = thread.tryWait();
@@ -396,21 +400,25 @@ export class TracedProgram implements Guest {
         continue;
       }
       if (status !== undefined) {
-        this.#running = undefined;
+        this.#spinner = undefined;
         return status;
       }
       if (watchdog === undefined) {
-        this.#running = thread;
+        this.#spinner = thread;
         watchdog = new Watchdog(thread.tid);
         continue;
       }
-      // `execve`, or a kill from outside, ends the other threads, and waits
-      // until they are collected.
-      for (const other of tasks.threadsOf(thread.process).slice(1)) {
-        if (other !== thread && other.tryCollect()) tasks.remove(other);
-      }
+      this.#collectEndedSiblings(thread);
       const waitsInWrite = watchdog.tick();
       if (waitsInWrite || this.#loops) thread.interrupt();
+    }
+  }
+
+  /** `execve`, or a kill from outside, ends a process's other threads, and waits until they are collected. */
+  #collectEndedSiblings(thread: Thread): void {
+    const { tasks } = this.#node;
+    for (const other of tasks.threadsOf(thread.process).slice(1)) {
+      if (other !== thread && other.tryCollect()) tasks.remove(other);
     }
   }
 

@@ -43,12 +43,12 @@ export function sequence(
     const time = formatEventTime(row.atMs);
     const newTime = time === previousTime ? "" : time;
     previousTime = time;
-    const start =
+    const opening =
       markup`<time>${newTime}</time><span class="track">${background}`;
     if ("arrow" in row) {
-      drawn.push(arrowRow(row.arrow, start, lanes));
+      drawn.push(arrowRow(row.arrow, opening, lanes));
     } else {
-      drawn.push(periodRow(row.period, row.edge, start, lanes));
+      drawn.push(periodRow(row.period, row.edge, opening, lanes));
       if (row.edge === "end" || row.period.isMoment) active.delete(row.period);
     }
   }
@@ -116,25 +116,25 @@ function drawPeriod(
 /**
  * Renders the row in which a period starts or ends.
  *
- * @param start The row's time, and its open track with the active periods.
+ * @param opening The row's time, and its open track with the active periods.
  */
 function periodRow(
   { kind, node, text, end }: Period,
   edge: "start" | "end",
-  start: Html,
+  opening: Html,
   lanes: Lanes,
 ): Html {
   const x = node === undefined ? MIDDLE : lanes.xOf(node);
   const label = caption(x, edge === "end" ? end?.text : text);
-  return markup`<div class="step ${kind}">${start}${label}</span></div>\n`;
+  return markup`<div class="step ${kind}">${opening}${label}</span></div>\n`;
 }
 
 /**
  * Renders the row of one message, which the reader can select.
  *
- * @param start The row's time, and its open track with the active periods.
+ * @param opening The row's time, and its open track with the active periods.
  */
-function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
+function arrowRow(arrow: Arrow, opening: Html, lanes: Lanes): Html {
   const { m, src, dest, type, fields, isBlamed } = arrow;
   const remark = describeRole(arrow);
   const spoken = [`${src} to ${dest}: ${type} ${fields}`, remark]
@@ -150,7 +150,7 @@ function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
   const shape = drawArrow(arrow, lanes);
   const tone = isBlamed ? "blamed" : "";
   return markup`<label class="step ${tone}">
-<input type="radio" name="shown" value="${m}" aria-label="${spoken}">${start}${label}${shape}</span></label>\n`;
+<input type="radio" name="shown" value="${m}" aria-label="${spoken}">${opening}${label}${shape}</span></label>\n`;
 }
 
 function describeRole({ src, operation, labels }: Arrow): string {

@@ -29,7 +29,9 @@ const CHALLENGE_ID = /^\d[a-z]?$/i;
 export function describeRun(results: StoredResults | StoredLeaks): RunFacts {
   const { kind, program, challenge, command } = results;
   // Earlier versions stored only the command line.
-  if (kind === undefined || (kind === "leaks" && program === undefined)) {
+  const isOfEarlierVersion = kind === undefined ||
+    (kind === "leaks" && program === undefined);
+  if (isOfEarlierVersion) {
     const facts = parseCommand(String(command ?? ""));
     return { ...facts, challenge: challenge?.id ?? facts.challenge };
   }
@@ -76,10 +78,10 @@ function splitOwnWords(command: string): string[] {
   return own.flatMap((word) => word.split(FLAG_SEPARATOR));
 }
 
+/** Returns the value of the last `--bin`, or else of the last `--node`. */
 function findProgram(words: readonly string[]): string | undefined {
-  const flagAt = words.lastIndexOf(
-    words.includes("--bin") ? "--bin" : "--node",
-  );
+  const flag = words.includes("--bin") ? "--bin" : "--node";
+  const flagAt = words.lastIndexOf(flag);
   if (flagAt === -1) return undefined;
   return words[flagAt + 1] ?? "";
 }

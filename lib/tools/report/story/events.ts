@@ -53,14 +53,18 @@ export function buildTimeline(
 
 function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
   const joinedReplyTo = (request: Arrow) =>
-    arrows.find((reply) => sharesRow(request, reply));
+    arrows.find((reply) => sharesEvent(request, reply));
   const joined = new Set(arrows.map(joinedReplyTo));
   return arrows.filter((arrow) => !joined.has(arrow))
     .map((arrow) => messageEvent(arrow, joinedReplyTo(arrow)));
 }
 
-/** A service's reply, and a peer's bare acknowledgement or error, share the row of their request. */
-function sharesRow(request: Arrow, reply: Arrow): boolean {
+/**
+ * Whether a message is a reply that shares the event of its request. That holds
+ * for a service's reply, and for a peer's bare acknowledgement or error, unless
+ * the reply was lost.
+ */
+function sharesEvent(request: Arrow, reply: Arrow): boolean {
   if (reply.m !== request.reply || isClient(request.src)) return false;
   if (reply.isLost) return false;
   return reply.isFromService || reply.fields === "" || reply.type === "error";
@@ -71,7 +75,7 @@ function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
   // Use the time of a service's reply, because that shows the order in which
   // the service handled its requests.
   const moment = reply?.isFromService ? reply : arrow;
-  // The row already shows the operation in its origin, and an unowned call by
+  // The event already shows the operation in its origin, and an unowned call by
   // its marker.
   const labels = [...arrow.labels, ...reply?.labels ?? []]
     .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
@@ -82,7 +86,7 @@ function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
     hasClient: isClient(src) || isClient(dest),
     isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
     isEssential: arrow.isEssential,
-    text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
+    text: contentOf(arrow) + (reply ? `: ${replyText(reply)}` : ""),
     remark: labels.map(({ text }) => text).join(", "),
     isBlamed: arrow.isBlamed || reply?.isBlamed,
     origin: originOf(arrow),
@@ -99,7 +103,7 @@ function contentOf({ type, fields }: Arrow): string {
   return `${type} ${fields}`.trimEnd();
 }
 
-function answerText(reply: Arrow): string {
+function replyText(reply: Arrow): string {
   if (reply.meaning) return reply.meaning;
   if (!reply.type.endsWith("_ok")) return contentOf(reply);
   return reply.fields || "ok";
@@ -114,11 +118,11 @@ function asideEvent({ atMs, text, sent = Infinity }: Aside): TimelineEvent {
 }
 
 function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {
-  const isEnded = kind === "fault" && end !== undefined && fromMs < end.atMs;
+  const showsEnd = kind === "fault" && end !== undefined && fromMs < end.atMs;
   return {
     atMs: fromMs,
     // A fault affects the messages of its first moment, but a thread has to get one first.
     order: kind === "fault" ? -1 : Infinity,
-    text: isEnded ? `until ${formatPreciseSeconds(end.atMs)}, ${text}` : text,
+    text: showsEnd ? `until ${formatPreciseSeconds(end.atMs)}, ${text}` : text,
   };
 }

@@ -19,7 +19,7 @@ const INDENT = 4;
 const GAP = "  ";
 /** A text gets this many columns even on a narrow terminal. */
 const MIN_WIDTH = 20;
-/** A longer place is named by its line alone, if all places are in one file. */
+/** If all places are in one file, and the name of one is longer, all are named by their lines alone. */
 const MAX_PLACE = 18;
 const UNOWNED_KEY =
   "  ? marks calls that may serve another request of that node.";
