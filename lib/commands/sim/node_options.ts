@@ -66,6 +66,7 @@ export async function readNodeSearch(
     ? challenge?.clientsPerNode
     : undefined;
   const { replay } = values;
+  // A link brings its own nodes.
   const node = replay === undefined ? values.node : undefined;
   const plan: SearchPlan = {
     ...seedRange,
@@ -104,8 +105,8 @@ export async function readNodeSearch(
 function readChallenge(
   { parsed, challenge, args }: SimRequest,
 ): string | undefined {
-  const late = parsed.positionals.find((word) => CHALLENGE.test(word));
-  const id = challenge ?? late?.toLowerCase();
+  const positional = parsed.positionals.find((word) => CHALLENGE.test(word));
+  const id = challenge ?? positional?.toLowerCase();
   const extra = [...parsed.positionals, ...parsed.rest]
     .find((word) => word.toLowerCase() !== id);
   if (extra !== undefined) {
@@ -169,6 +170,7 @@ function chooseSeeds(
   };
 }
 
+/** The facts about a search that decide which flags it allows. */
 interface Search {
   /** The challenge. */
   id: string | undefined;
@@ -177,6 +179,7 @@ interface Search {
   nodes: number | undefined;
 }
 
+/** Throws if a flag doesn't suit the search, or another flag. */
 function checkCombination(
   parsed: Parsed,
   { id, isSingle, nodes }: Search,

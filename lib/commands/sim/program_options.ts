@@ -78,9 +78,11 @@ export function readProgramSearch(
       "--real-time can't run WebAssembly: name the source or a native build with --bin",
     );
   }
+  // Until the source is built, assume that its compiler will make WebAssembly.
   const mayBeWasm = isWasmFile || source?.compiler.wasmCommand !== undefined;
   const isWasm = built ? isWebAssembly(built) : mayBeWasm;
-  const isRealTime = values["real-time"] || (lack !== undefined && !isWasm);
+  const needsRealTime = lack !== undefined && !isWasm;
+  const isRealTime = values["real-time"] || needsRealTime;
 
   const { space, added } = readFaults(parsed, command.options, { isRealTime });
 
@@ -218,6 +220,7 @@ function readCut({ values }: Parsed, run: ScriptedRun): Cut {
   return cut;
 }
 
+/** Throws if a cut names a node, request or fault that the run doesn't have. */
 function checkNumbers(
   cut: Cut,
   part: "nodes" | "requests" | "faults",

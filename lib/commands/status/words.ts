@@ -100,6 +100,14 @@ function explainClusters(
     const { size } = new Set(nodes.map(({ id }) => id));
     return [describeCluster(first), ...explainElection(first, size)];
   }
+  return describeWithRecovery(clusters, nodes);
+}
+
+/** Lists clusters with their values for `--recover`, and says what to do if none can elect a leader. */
+function describeWithRecovery(
+  clusters: readonly RaftCluster[],
+  nodes: readonly NodeStatus[],
+): string[] {
   const lines = clusters.map((cluster) => {
     const text = describeCluster(cluster);
     return cluster.recover ? `${text}, --recover ${cluster.recover}` : text;

@@ -49,12 +49,9 @@ export async function prepareTest(
   }
   const samples = readRequestedSamples(typed);
   const hasChosenTime = values["real-time"] || values["virtual-time"];
-  const prefersVirtualTime = round !== undefined && !hasChosenTime;
-  const lack = prefersVirtualTime
-    ? await findLackOfVirtualTime(bin)
-    : undefined;
-  if (prefersVirtualTime) workshop.warn(describeTimeOfWatch(lack));
-  const triesVirtualTime = prefersVirtualTime && lack === undefined;
+  const isTimeOpen = round !== undefined && !hasChosenTime;
+  const triesVirtualTime = isTimeOpen &&
+    await watchesInVirtualTime(bin, workshop);
   const request = triesVirtualTime
     ? withFlags(TEST, typed, ["--virtual-time"])
     : typed;
@@ -121,10 +118,18 @@ async function findLackOfVirtualTime(bin: string): Promise<Lack | undefined> {
   return await computer.lackOfNative();
 }
 
-function describeTimeOfWatch(lack: Lack | undefined): string {
-  return lack
-    ? describeRealTime(lack)
-    : "running in virtual time. For real time, add --real-time";
+/** Decides whether a watch uses virtual time, which it prefers, and tells the user. */
+async function watchesInVirtualTime(
+  bin: string,
+  workshop: Workshop,
+): Promise<boolean> {
+  const lack = await findLackOfVirtualTime(bin);
+  workshop.warn(
+    lack
+      ? describeRealTime(lack)
+      : "running in virtual time. For real time, add --real-time",
+  );
+  return lack === undefined;
 }
 
 /** Builds the source, if there is one. If virtual time can't run the result, the test uses real time. */
@@ -146,7 +151,8 @@ function checkPauseIsPossible(
   { nemesis, pace, bin }: TestCommand["options"],
 ): void {
   if (!nemesis.includes("pause")) return;
-  if (system.hasSignals || pace || isWebAssembly(bin)) return;
+  const needsSignals = !pace && !isWebAssembly(bin);
+  if (!needsSignals || system.hasSignals) return;
   throw new UsageError(
     "Windows can't pause a process: leave out the fault pause",
   );
@@ -163,7 +169,8 @@ function shareOfMachine(
 
 /**
  * Whether a test stops once its failure is certain. By default, it doesn't if a script
- * has probably started it, with `-w`, `--json` or the name `maelstrom`.
+ * has probably started it: without a challenge, or with `-w`, `--json` or the name
+ * `maelstrom`.
  */
 function failsFast(
   { challenge, parsed: { given, values } }: TestRequest,

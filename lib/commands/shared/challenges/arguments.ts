@@ -51,19 +51,25 @@ export function singleRequest<T extends Flags>(
   const [word = "", ...positionals] = parsed.positionals;
   const id = word.toLowerCase();
   const isFirst = args[0] === word;
-  let isChallenge: boolean;
-  if (parsed.given.includes("workload")) {
-    // "3c -w broadcast" and "1 -w echo" name a challenge, but "1 -w kafka" doesn't.
-    const fitsWorkload = workloadOf(id) === commonValues(parsed).workload;
-    isChallenge = isFirst && CHALLENGES.has(id) &&
-      (!isBareNumber(word) || fitsWorkload);
-  } else {
-    const goesToProgram = passesNumbersOn && isBareNumber(word) && !isFirst;
-    isChallenge = CHALLENGE.test(word) && !goesToProgram;
-  }
+  const goesToProgram = passesNumbersOn && isBareNumber(word) && !isFirst;
+  const isChallenge = parsed.given.includes("workload")
+    ? isFirst && isChallengeBesideWorkload(id, commonValues(parsed).workload)
+    : CHALLENGE.test(word) && !goesToProgram;
   return isChallenge
     ? { parsed: { ...parsed, positionals }, challenge: id, args }
     : { parsed, challenge: undefined, args };
+}
+
+/**
+ * Whether a word names a challenge on a command line with `-w`. It does in
+ * "3c -w broadcast" and "1 -w echo", but not in "1 -w kafka".
+ */
+function isChallengeBesideWorkload(
+  id: string,
+  workload: string | undefined,
+): boolean {
+  if (!CHALLENGES.has(id)) return false;
+  return !isBareNumber(id) || workloadOf(id) === workload;
 }
 
 /** Returns the challenges before the options, in lower case. "all" may be among them. */
@@ -94,7 +100,7 @@ export function misplacedChallenge<T extends Flags>(
 
 /**
  * Returns the first argument if it is a mistyped list of challenges, such as
- * "3a-3c".
+ * "3a-3c". With `-w`, such a word goes to the program instead.
  */
 export function malformedChallenges<T extends Flags>(
   { given }: Arguments<T>,
@@ -134,7 +140,10 @@ export function requestFor<T extends Flags>(
 /** The arguments and variables of a program. */
 export type Start = Partial<Pick<NodeCommand, "args" | "env">>;
 
-/** Returns a request whose `--bin` names another program. The user's own arguments and variables take precedence. */
+/**
+ * Returns a request whose `--bin` names another program. The user's own arguments and
+ * variables take precedence. A request without `--bin` stays as it is.
+ */
 export function withProgram<T extends Flags>(
   request: Request<T>,
   bin: string,

@@ -141,8 +141,10 @@ function withDefaults<T extends Flags, Options>(
 }
 
 /**
- * Whether Gyre's defaults apply. A command line with `--bin` keeps the meaning that it
- * has in Maelstrom, unless it has `--save` or `--watch`, which Maelstrom lacks.
+ * Whether Gyre's defaults apply. Without `--bin`, they do if the command needs a
+ * program. A command line with `--bin` keeps the meaning that it has in Maelstrom,
+ * unless it starts with no challenge, and has `--save` or `--watch`, which
+ * Maelstrom lacks.
  */
 function hasDefaults<T extends Flags, Options>(
   { needsBin = () => true }: ChallengeCommand<T, Options>,
@@ -200,15 +202,15 @@ function planTable(
   const { path, entries } = saved;
   const wrong = named.find((id) => id !== "all" && !known.includes(id));
   if (wrong !== undefined) throw unknownChallenge(wrong, known);
-  const all = known.filter((id) => entries.size === 0 || entries.has(id));
+  const hasEntries = entries.size > 0;
+  const all = hasEntries ? known.filter((id) => entries.has(id)) : known;
   const ids = [...new Set(named.flatMap((id) => id === "all" ? all : id))];
   if (ids.length === 0) {
     throw new UsageError(`${path} has no challenge that this command checks`);
   }
+  const runsAllSaved = hasEntries && named.includes("all");
+  if (!runsAllSaved) return { ids, named, unlisted: [], unsaved: [] };
   // With gyre.json, "all" means the saved challenges, and each of them must have a program.
-  if (entries.size === 0 || !named.includes("all")) {
-    return { ids, named, unlisted: [], unsaved: [] };
-  }
   return {
     ids,
     named: ids,

@@ -116,40 +116,65 @@ export function challengeNumber(id: string): string {
 /** Reads the part of a program's path that is below `folder`. */
 export function readPathClues(path: string, folder: string): PathClues {
   const whole = splitIntoWords(relative(folder, path));
-  // Drop a generic ending, unless it names a challenge, as in cmd/echo.
-  const text = hasClue(lastSegment(whole))
-    ? whole
-    : whole.replace(GENERIC_ENDING, "");
+  const text = dropGenericEnding(whole);
   const matches = findMatches(text);
-  const { digits, numberedIn, workloads } = matches;
+  const series = findSeries(lastSegmentWithDigit(text));
+  const { numbers, ids, isPosition, isContradictory } = series
+    ? readAsSeries(series, matches)
+    : readAsOneChallenge(matches);
+  const name = lastSegment(text);
+  const lacksClue = !hasClue(name);
+  const isTool = TOOL.test(whole);
+  return {
+    numbers,
+    ids,
+    numberedIn: matches.numberedIn,
+    isPositionOnly: isPosition && !isTool,
+    hasWorkload: matches.workloads.length > 0,
+    lacksClue,
+    isPlain: name.split(" ").every((word) => USUAL_WORD.test(word)),
+    isTool,
+    isDoubtful: lacksClue || isTool || isContradictory ||
+      OTHER_WORKLOAD.test(whole),
+  };
+}
+
+/** Drops an ending such as "/ main", unless it names a challenge, as in "cmd / echo". */
+function dropGenericEnding(text: string): string {
+  return hasClue(lastSegment(text)) ? text : text.replace(GENERIC_ENDING, "");
+}
+
+/** The challenges that a path names. */
+interface Reading extends Pick<PathClues, "numbers" | "ids"> {
+  /** Whether the path's number may be a position, and is not that of its challenge. */
+  isPosition: boolean;
+  /** Whether the path also names another workload, or only parts that its challenge lacks. */
+  isContradictory: boolean;
+}
+
+/** Reads a path that lists several challenges, such as "3a-3c". */
+function readAsSeries(ids: string[], { workloads }: Matches): Reading {
+  const numbers = ids.map(challengeNumber);
+  const isContradictory = workloads.some((number) => !numbers.includes(number));
+  return { numbers, ids, isPosition: false, isContradictory };
+}
+
+/** Reads a path that names at most one challenge, such as "3c" or "broadcast". */
+function readAsOneChallenge(matches: Matches): Reading {
+  const { digits, workloads } = matches;
   // A workload's name counts for more than a number, which may be a position, as in 04-broadcast.
   const number = workloads[0] ??
     Object.keys(WORKLOADS).find((known) => known === digits);
   const parts = namedParts(matches, number ?? "");
-  const series = findSeries(lastSegmentWithDigit(text));
-  const ids = series ?? partsOfChallenge(number, [digits, ...parts ?? []]);
-  const ownNumbers = number === undefined ? [] : [number, ...workloads];
-  const numbers = series ? series.map(challengeNumber) : ownNumbers;
-
-  const name = lastSegment(text);
-  const lacksClue = !hasClue(name);
-  const isTool = TOOL.test(whole);
-  const expectedWorkloads = series ? numbers : [number];
-  const hasOtherWorkload = OTHER_WORKLOAD.test(whole) ||
-    workloads.some((workload) => !expectedWorkloads.includes(workload));
+  // For a challenge without parts, the digits are the whole id.
+  const ids = partsOfChallenge(number, [digits, ...parts ?? []]);
   const hasUnknownParts = parts !== undefined && ids.length === 0;
-  const isPosition = digits !== undefined && digits !== number &&
-    Number(digits) <= MAX_POSITION;
   return {
-    numbers,
+    numbers: number === undefined ? [] : [number, ...workloads],
     ids,
-    numberedIn,
-    isPositionOnly: isPosition && !series && !isTool,
-    hasWorkload: workloads.length > 0,
-    lacksClue,
-    isPlain: name.split(" ").every((word) => USUAL_WORD.test(word)),
-    isTool,
-    isDoubtful: lacksClue || isTool || hasOtherWorkload || hasUnknownParts,
+    isPosition: digits !== undefined && digits !== number &&
+      Number(digits) <= MAX_POSITION,
+    isContradictory: workloads.length > 1 || hasUnknownParts,
   };
 }
 
@@ -164,13 +189,13 @@ export function partsNamedIn(name: string, number: string): string[] {
 
 /** Returns the parts that the letters name, as in "3bc", or else those that fit a word of a title. */
 function namedParts(
-  { letters, title }: Matches,
+  { letters, titleIds }: Matches,
   number: string,
 ): string[] | undefined {
-  return letters ? [...letters].map((letter) => number + letter) : title;
+  return letters ? [...letters].map((letter) => number + letter) : titleIds;
 }
 
-/** Keeps the ids that exist, and that belong to a challenge. */
+/** Keeps the ids that exist, and that belong to the challenge `number`. */
 function partsOfChallenge(
   number: string | undefined,
   ids: readonly (string | undefined)[],
@@ -204,21 +229,23 @@ function parentAt(text: string, offset: number): string {
 }
 
 function hasClue(name: string): boolean {
-  const { digits, letters, title, workloads } = findMatches(name);
-  if (digits || letters || title) return true;
+  const { digits, letters, titleIds, workloads } = findMatches(name);
+  if (digits || letters || titleIds) return true;
   return workloads.length > 0 || SERIES.test(name);
 }
 
 /** The matches of this file's patterns in one path. */
 interface Matches {
-  /** The last number that may name a challenge, and the letters of its parts. */
+  /** The last number that may name a challenge. */
   digits: string | undefined;
+  /** The letters of that number's parts, or else a letter that ends the path. */
   letters: string | undefined;
+  /** The parent of the segment that contains `digits`. */
   numberedIn: string | undefined;
   /** The numbers of the challenges whose workloads appear in the path. */
   workloads: string[];
   /** The challenges that match a title word in the path, such as "fault". */
-  title: string[] | undefined;
+  titleIds: string[] | undefined;
 }
 
 function findMatches(text: string): Matches {
@@ -233,7 +260,7 @@ function findMatches(text: string): Matches {
     workloads: Object.entries(WORKLOADS)
       .filter(([, words]) => words.test(text))
       .map(([number]) => number),
-    title: idsOfTitle?.split(" "),
+    titleIds: idsOfTitle?.split(" "),
   };
 }
 

@@ -42,8 +42,8 @@ export async function pickAll(
     mayBeOneProgram(folder, named);
   const commands = await readCommands(folder, usesBin, warn);
   const usableCommands = commands.filter(({ isSkipped }) => !isSkipped);
-  const isBinForAll = usesBin &&
-    (files.length > 0 || usableCommands.length === 0);
+  const hasOnlyCommands = files.length === 0 && usableCommands.length > 0;
+  const isBinForAll = usesBin && !hasOnlyCommands;
   const hasMainForAll = isMainForAll(files, byName);
 
   function pickWithoutCommands(id: string): Picked {
@@ -57,7 +57,7 @@ export async function pickAll(
   for (const id of ids) {
     const skipped = commands
       .find((command) => command.isSkipped && command.ids.includes(id));
-    const picked = correctGuess(id, pickWithoutCommands(id), {
+    const picked = correctPick(id, pickWithoutCommands(id), {
       files,
       usableCommands,
       skipped,
@@ -82,17 +82,17 @@ interface Evidence {
 }
 
 /** Corrects the pick for one challenge with the repository's own commands. */
-function correctGuess(
+function correctPick(
   id: string,
-  guess: Picked,
+  byName: Picked,
   { files, usableCommands, skipped }: Evidence,
 ): Picked {
   const isExact = files
-    .some((file) => file.path === guess.program && namesPart(file, id));
-  const picked = pickStated(id, usableCommands, guess, { isExact });
+    .some((file) => file.path === byName.program && namesPart(file, id));
+  const picked = pickStated(id, usableCommands, byName, { isExact });
   // A skipped command still shows that the challenge has a solution.
   if (skipped && picked.candidates.length === 0) {
-    return { program: undefined, candidates: guess.candidates };
+    return { program: undefined, candidates: byName.candidates };
   }
   return picked;
 }

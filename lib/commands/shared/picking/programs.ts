@@ -62,6 +62,7 @@ export async function withProgramFor<Task>(
       picked.stated,
     );
   }
+  // Without files to choose from, `--bin` itself must be the program.
   if (folder.files.length === 0) return await prepare(bin);
   return await withDefaultOrNamed(id, folder, prepare, warn);
 }
@@ -118,7 +119,10 @@ function mayHaveDefaultProgram(
   return !overlooksCandidates || findTopProgram(files) !== undefined;
 }
 
-/** Replaces an old build that Gyre has picked with its source, if Gyre can start that. */
+/**
+ * Replaces an old build that Gyre has picked with its source, if Gyre can start
+ * that. A build that the user has named with `--bin` stays.
+ */
 function preferNewerSource(
   program: string,
   bin: string,
@@ -145,7 +149,8 @@ function canStart(path: string): boolean {
 
 /**
  * Returns the folder's main program, or its only script. Without a challenge,
- * Gyre can't pick a program by its name.
+ * Gyre can't pick a program by its name. It returns `bin` itself if Gyre can
+ * build that, or if it contains no program.
  *
  * @throws {ProgramError} The folder has several programs.
  */

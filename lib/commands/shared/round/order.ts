@@ -10,7 +10,10 @@ export interface RowOrder {
   ordered: Row[];
   /** The row that runs alone before any other is built. */
   first: Row | undefined;
-  /** The rows that get a short search for failures: all except those that have passed and are unchanged. */
+  /**
+   * The rows that get a short search for failures. If any row has changed, the
+   * unchanged rows that have passed are left out.
+   */
   searched: Row[];
 }
 

@@ -22,18 +22,23 @@ const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
 /** The flags that choose the nodes. If the user gives one of them, it overrides them all. */
 const NODE_FLAGS: readonly string[] = flagsWithTrait(TEST.flags, "names-nodes");
 
-/** Returns the flags for the options of an entry, except those that the user has given. */
+/**
+ * Returns the flags for the options of an entry, except those that the user has
+ * overridden, and those that the command doesn't use.
+ */
 export function savedFlags<T extends Flags>(
   line: CommandLine<T>,
   { given }: Arguments<T>,
   entry: Entry | undefined,
 ): string[] {
   const namesNodes = given.some((name) => NODE_FLAGS.includes(name));
+  const isOverridden = (name: string) =>
+    given.includes(name) || (namesNodes && NODE_FLAGS.includes(name));
   const isUsed = (name: string) =>
-    !given.includes(name) && !(namesNodes && NODE_FLAGS.includes(name)) &&
-    (line.name === TEST.name || SHARED_OPTIONS.includes(name));
+    line.name === TEST.name || SHARED_OPTIONS.includes(name);
   return Object.entries(entry?.options ?? {})
-    .filter(([name, value]) => isUsed(name) && value !== false)
+    .filter(([name]) => isUsed(name) && !isOverridden(name))
+    .filter(([, value]) => value !== false)
     .flatMap(([name, value]) => formatFlag(name, value));
 }
 
@@ -69,13 +74,7 @@ export function save<T extends Flags>(
     if (challenge !== undefined) entries.set(challenge, createEntry(parsed));
   }
   const variables = findNewSecrets(entries, before);
-  if (variables.length > 0) {
-    const values = variables.length === 1 ? "value" : "values";
-    const names = joinWithAnd(variables);
-    warn(
-      `${path} gets the ${values} of ${names} as plain text. To keep a secret out of it, export that in your shell instead of using --env`,
-    );
-  }
+  if (variables.length > 0) warn(describeSecrets(variables, path));
   writeSaved(path, entries);
   const ids = [...entries.keys()];
   const unsaved = requests[0].parsed.given
@@ -84,6 +83,12 @@ export function save<T extends Flags>(
   const noun = ids.length === 1 ? "challenge" : "challenges";
   const rest = unsaved.length > 0 ? `, without ${joinWithAnd(unsaved)}` : "";
   return `saved ${noun} ${joinWithAnd(ids)} in ${path}${rest}`;
+}
+
+function describeSecrets(variables: readonly string[], path: string): string {
+  const values = variables.length === 1 ? "value" : "values";
+  const names = joinWithAnd(variables);
+  return `${path} gets the ${values} of ${names} as plain text. To keep a secret out of it, export that in your shell instead of using --env`;
 }
 
 /** Names the variables whose values a report would hide, unless the file has them already. */

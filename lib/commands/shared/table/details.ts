@@ -183,6 +183,7 @@ function uncheckedLines(passed: readonly EndedRow[]): string[] {
 }
 
 function describeRow(row: EndedRow, gyre: string | undefined): string[] {
+  // Rows with the same crash get the same text, so that they share a section.
   const first = sameCrashAs(row);
   if (first) return describeRow(first, gyre);
   const { result, unconfirmed, mayBeDelayed, sameErrorAs } = row;

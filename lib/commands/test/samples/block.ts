@@ -50,6 +50,7 @@ function joinIfSpread(block: Line[]): Line[] {
 function endsPlainBlock(text: string, next: string): boolean {
   if (isData(text)) return false;
   if (isBlank(text)) return !isBlank(next) && !isData(next);
+  // The line above a timeout is the title of the next sample.
   const isTitle = withoutMarkup(next).search(TIMEOUT) === 0;
   return isTitle || HEADING.test(text) || isLabel(text);
 }

@@ -75,6 +75,7 @@ export function findDoubts(
   ];
 }
 
+/** Finds the lines with wrong syntax or odd characters. */
 function findDamage(
   places: readonly Place[],
   repairs: ReadonlySet<OddKind>,
@@ -89,15 +90,23 @@ function findDamage(
       doubts.push({ ...place, flaw: syntaxFlaw, blamesFile: true });
     }
     for (const { character, kind } of oddCharacters(text)) {
-      // Outside of JSON, nothing would show that copying has added a space.
-      const isHidden = kind !== "quote" && !isJson(text);
-      const blamesFile = kind === "undecodable" || isHidden ||
-        repairs.has(kind);
+      const blamesFile = isLikelyDamage(kind, text, repairs);
       const flaw = { kind: "odd-character", character } as const;
       doubts.push({ ...place, flaw, blamesFile });
     }
   }
   return doubts;
+}
+
+/** Whether an odd character in a line probably comes from copying. */
+function isLikelyDamage(
+  kind: OddKind,
+  line: string,
+  repairs: ReadonlySet<OddKind>,
+): boolean {
+  if (kind === "undecodable" || repairs.has(kind)) return true;
+  // Outside of JSON, nothing would show that copying has added a space.
+  return kind !== "quote" && !isJson(line);
 }
 
 /** Finds the replies to requests that the input lacks, as after an incomplete copy. */

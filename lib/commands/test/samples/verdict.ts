@@ -64,7 +64,7 @@ export function samplesVerdict(
   const json = {
     kind: "samples",
     program,
-    verdict: passed || grade === "invalid" ? grade : "unknown",
+    verdict: grade === "valid" || grade === "invalid" ? grade : "unknown",
     passed,
     ...timing,
     samples: judged.map(toJson),

@@ -70,7 +70,8 @@ export function describeSample(result: Judged, isVerbose: boolean): string[] {
     return paragraph(`${failureText(result)}.`, evidence);
   }
   const lines: string[] = [];
-  if (exit && exit.code !== 0 && unanswered.length > 0) {
+  const hasCrashed = exit && exit.code !== 0;
+  if (hasCrashed && unanswered.length > 0) {
     const heading = `the program ${exitText(exit)}, and a reply is missing.`;
     lines.push(...paragraph(heading, logLines(log)));
   }
@@ -178,6 +179,7 @@ function describeRequest({ type, line }: Request, sample: number): string {
   return `the request ${name} in line ${line} of sample ${sample}`;
 }
 
+/** Explains why a line beyond the expected output has failed a sample. */
 function extraLineHint({ difference, outcome }: Judged): string | undefined {
   if (!difference || outcome === "unclear") return undefined;
   const { expected, found = "", allowsMessages } = difference;

@@ -22,7 +22,7 @@ const SKIPPED =
 /** Headers, shell scripts and `go.sum`. A build doesn't write `go.sum`, unlike most lock files, and a change there can fix a build. */
 const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
 /** The output of a build, although Gyre starts such files like scripts. */
-const BUILT = /\.(jar|dll)$/;
+const BUILD_OUTPUT = /\.(jar|dll)$/;
 
 const MANIFESTS = [...all("compiler"), ...all("projects")]
   .flatMap(({ manifests }) => manifests);
@@ -62,19 +62,32 @@ function sourcesIn(folder: string, depth: number, seen: Set<string>): string[] {
       return isSource(path) ? path : [];
     }
     if (depth === 0 || SKIPPED.test(entry.name)) return [];
-    if (!isFolderLink) return sourcesIn(path, depth - 1, seen);
-    // A broken link resolves to `folder`, so it is skipped like a link to a parent.
-    const target = orElse(() => realpathSync(path), folder);
-    const isKnown = seen.has(target) || isInside(target, folder);
-    if (isKnown || SKIPPED.test(basename(target))) return [];
-    seen.add(target);
-    return sourcesIn(target, depth - 1, seen);
+    const child = isFolderLink ? followLink(path, folder, seen) : path;
+    return child === undefined ? [] : sourcesIn(child, depth - 1, seen);
   });
+}
+
+/**
+ * Returns the target of a link in `folder`, and adds it to `seen`. Returns
+ * `undefined` if the link is broken, or leads to a parent, a seen folder or a
+ * skipped one.
+ */
+function followLink(
+  link: string,
+  folder: string,
+  seen: Set<string>,
+): string | undefined {
+  const target = orElse(() => realpathSync(link), undefined);
+  if (target === undefined) return undefined;
+  const isKnown = seen.has(target) || isInside(target, folder);
+  if (isKnown || SKIPPED.test(basename(target))) return undefined;
+  seen.add(target);
+  return target;
 }
 
 function isSource(path: string): boolean {
   const name = basename(path);
-  if (name.startsWith(".") || BUILT.test(name)) return false;
+  if (name.startsWith(".") || BUILD_OUTPUT.test(name)) return false;
   return name === FILE_NAME || MANIFESTS.includes(name) ||
     SOURCE_PATTERNS.some((files) => files.test(name));
 }
@@ -85,8 +98,9 @@ function isSource(path: string): boolean {
  * resort is the program's own folder. An installed program has none.
  */
 export function projectOf(program: string): string | undefined {
-  const isOwn = isInside(".", program);
-  if (!isOwn && isFile(program) && !isSource(program)) return undefined;
+  const isInCwd = isInside(".", program);
+  const isInstalled = !isInCwd && isFile(program) && !isSource(program);
+  if (isInstalled) return undefined;
   const folders = ancestorsOf(isFile(program) ? dirname(program) : program);
   // Some people keep their whole home in Git.
   const belowHome = folders.filter((folder) => !isInside(folder, homedir()));
@@ -94,6 +108,6 @@ export function projectOf(program: string): string | undefined {
   const outermostModule = belowHome.findLast((folder) =>
     hasAny(folder, MANIFESTS)
   );
-  const fallback = isOwn ? resolve(".") : folders[0];
+  const fallback = isInCwd ? resolve(".") : folders[0];
   return repository ?? outermostModule ?? fallback;
 }

@@ -54,13 +54,17 @@ function markBlocks(lines: readonly MakeLine[]): PlacedLine[] {
   return placed;
 }
 
-/** A line is doubtful inside a block, and in the rule of a target that has variables of its own. */
+/**
+ * A line is doubtful inside a block, and in the rule of a target that has variables of
+ * its own. All lines are doubtful if a feature may change every recipe.
+ */
 function findDoubtfulLines(lines: readonly PlacedLine[]): Set<number> {
   const texts = lines.map(({ text }) => text);
   const specialTargets = targetsWithVariables(texts);
   // A pattern or a variable in such a target may stand for any other.
-  const doubtsAllLines = texts.some((text) => GLOBAL.test(text)) ||
-    [...specialTargets].some((target) => /[%$]/.test(target));
+  const hasWildTarget = [...specialTargets].some((name) => /[%$]/.test(name));
+  const doubtsAllLines = hasWildTarget ||
+    texts.some((text) => GLOBAL.test(text));
   const doubtful = new Set<number>();
   let isInSpecialRule = false;
   for (const { text, number, isInBlock } of lines) {

@@ -87,13 +87,7 @@ export class Shell {
     const effects = isExport
       ? words.map((name) => this.#currentValue(name))
       : this.#effectsOfBuiltIn(words);
-    if (!effects) { // the command starts a program
-      const exported = [...this.#exported].map((name) =>
-        this.#currentValue(name)
-      );
-      const env = Object.fromEntries([...exported, ...assignments]);
-      return { words, cwd: this.valueOf("PWD"), env };
-    }
+    if (!effects) return this.#describeStart(words, assignments);
     // A guarded command may not run. In a branch of `if`, the end of the block handles that.
     const isCertain = !isGuarded || firstWord === "then";
     for (const [name, value] of [...assignments, ...effects]) {
@@ -103,6 +97,18 @@ export class Shell {
       if (isExport) this.#exported.add(name);
     }
     return undefined;
+  }
+
+  /** Describes the start of a program. The assignments before it apply only to that program. */
+  #describeStart(
+    words: string[],
+    assignments: readonly Assignment[],
+  ): ProgramStart {
+    const exported = [...this.#exported].map((name) =>
+      this.#currentValue(name)
+    );
+    const env = Object.fromEntries([...exported, ...assignments]);
+    return { words, cwd: this.valueOf("PWD"), env };
   }
 
   #currentValue(name: string): Assignment {
@@ -117,6 +123,7 @@ export class Shell {
     if ((program === "cd" || program === "pushd") && operand !== "-") {
       return [["OLDPWD", cwd], ["PWD", pathFrom(cwd, lastItem(words))]];
     }
+    // `cd -` and `popd` return to the previous directory.
     if (program === "cd" || program === "popd") {
       return [["PWD", pathFrom(cwd, this.valueOf("OLDPWD"))]];
     }

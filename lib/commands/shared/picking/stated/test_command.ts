@@ -97,9 +97,8 @@ function narrowByNames(
   const number = challengeNumber(possible[0]);
   // A target called "3e" means 3e, whatever its options.
   const inLabel = partsNamedIn(label, number);
-  if (isNonEmpty(inLabel) && inLabel.some((id) => label.includes(id))) {
-    return inLabel;
-  }
+  const spellsOutPart = inLabel.some((id) => label.includes(id));
+  if (isNonEmpty(inLabel) && spellsOutPart) return inLabel;
   for (const name of [label, ...otherNames]) {
     const named = partsNamedIn(name, number);
     const both = possible.filter((id) => named.includes(id));
