@@ -76,7 +76,7 @@ export interface Lesson {
   mistake?: (frame: Frame) => Mistake | undefined;
   /** Explains the picture. */
   answer: string;
-  /** An improved version of the nodes' code. */
+  /** A better version of the nodes' code. */
   better?: string;
   /** The outcome of the same run with the better code. */
   fixed?: {

@@ -207,7 +207,7 @@ export function openSource(source: string, workload: string): void {
   }
 }
 
-/** Opens the improved code of a lesson, if it has any. */
+/** Opens the better code of a lesson, if it has any. */
 export function openBetter(lesson: Lesson): void {
   const { id, run: { workload, source }, better } = lesson;
   if (better === undefined || source === undefined) return;

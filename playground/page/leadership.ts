@@ -86,14 +86,15 @@ export function findLeadership(
   const changes = interventions.filter(changesCluster);
   const change = changes.at(-1);
   if (change === undefined) return undefined;
-  const { atMs: changedMs = 0 } = change;
+  const changedMs = change.atMs ?? 0;
   const obstacle = findObstacle(frame, { changedMs, hasDisks });
   if (obstacle !== undefined) return obstacle;
   const [latest, previous] = frame.elected?.toReversed() ?? [];
   if (latest === undefined) return undefined;
   const awaySinceMs = findAbsence(change, changes.slice(0, -1))?.atMs;
   const situation = { frame, change, changedMs, awaySinceMs, latest, previous };
-  return findChangeOfLeader(situation) ?? findEffectOnFollowers(situation) ??
+  return findDeposition(situation) ?? findElection(situation) ??
+    findNewLeader(situation) ?? findEffectOnFollowers(situation) ??
     findHealing(situation);
 }
 
@@ -106,34 +107,41 @@ function changesCluster(change: Intervention): boolean {
     !("message" in change);
 }
 
-/**
- * Returns the effect if the leader has stopped leading, or if a new leader was
- * elected since the change.
- */
-function findChangeOfLeader(
-  { frame, changedMs, awaySinceMs, latest, previous }: Situation,
+/** Returns the effect if a node has come back with a later term than a healthy leader's. */
+function findDeposition(
+  { frame, changedMs, awaySinceMs, latest }: Situation,
 ): Leadership | undefined {
   const { node: leader, term, atMs: electedMs } = latest;
-  const group = largestGroup(frame);
-  const lost = findLoss(leader, frame);
   const areOthersBack = awaySinceMs !== undefined && electedMs < changedMs;
-  if (!lost && areOthersBack && listAhead(group, term).length > 0) {
-    const hasHeard = frame.nodes.some((node) =>
-      node.id === leader && hasLaterTerm(node, term)
-    );
-    return { step: "deposed", leader, hasHeard };
-  }
-  if (lost || findLeader(group)?.id !== leader) {
-    const listWithRole = (wanted: string) =>
-      group.nodes.filter((node) => node.role === wanted && canVote(node))
-        .map(({ id }) => id);
-    return {
-      step: "election",
-      lost,
-      preCandidates: listWithRole("pre-candidate"),
-      candidates: listWithRole("candidate"),
-    };
-  }
+  if (!areOthersBack || findLoss(leader, frame)) return undefined;
+  if (listAhead(largestGroup(frame), term).length === 0) return undefined;
+  const hasHeard = frame.nodes.some((node) =>
+    node.id === leader && hasLaterTerm(node, term)
+  );
+  return { step: "deposed", leader, hasHeard };
+}
+
+/** Returns the effect if the last leader is lost, or no longer leads the largest group. */
+function findElection({ frame, latest }: Situation): Leadership | undefined {
+  const group = largestGroup(frame);
+  const lost = findLoss(latest.node, frame);
+  if (!lost && findLeader(group)?.id === latest.node) return undefined;
+  const listWithRole = (wanted: string) =>
+    group.nodes.filter((node) => node.role === wanted && canVote(node))
+      .map(({ id }) => id);
+  return {
+    step: "election",
+    lost,
+    preCandidates: listWithRole("pre-candidate"),
+    candidates: listWithRole("candidate"),
+  };
+}
+
+/** Returns the effect if a leader has replaced another one since the change. */
+function findNewLeader(
+  { frame, changedMs, latest, previous }: Situation,
+): Leadership | undefined {
+  const { node: leader, term, atMs: electedMs } = latest;
   if (previous === undefined || electedMs <= changedMs) return undefined;
   return {
     step: "elected",

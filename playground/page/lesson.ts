@@ -123,7 +123,8 @@ export function showLesson(next: Lesson | undefined): void {
 // Notices when the task is done, and pauses, so that the picture shows the answer.
 effect(() => {
   const current = lesson.value;
-  if (!current || !textFrame.value || !panels.value || isDone.value) return;
+  if (!current || !textFrame.value || !panels.value) return;
+  if (isDone.value) return;
   if (guess.value === undefined) return; // the user guesses first
   const seen = {
     frame: textFrame.value,
@@ -137,11 +138,12 @@ effect(() => {
   store("lessons", [...lessonsDone.value]);
 });
 
-// Says what the improved code has changed, once the picture shows it.
+// Says what the better code has changed, once the picture shows it.
 effect(() => {
   const { fixed, task = [] } = lesson.value ?? {};
   const nowMs = textFrame.value?.nowMs ?? 0;
   if (fixed === undefined || !isRepeating.value) return;
+  // The difference shows some time after the user's action, or else after the answer.
   const hasAction = task.some((part) => typeof part !== "string");
   const fromMs = hasAction ? interventions.value.at(-1)?.atMs : doneMs.value;
   if (fromMs === undefined || nowMs < fromMs + fixed.afterMs) return;

@@ -89,12 +89,13 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
     if (run.source !== undefined) tab.value = "code"; // to show the error
     return;
   }
-  if (view?.isPlaying && !first.ended && notice.value === undefined) {
+  const canResume = !first.ended && notice.value === undefined;
+  if (view?.isPlaying && canResume) {
     playing.value = true;
     return;
   }
-  // A link without a time, such as one from the command line, is usually about a failure.
   if (lessonOfRun !== undefined || atMs !== undefined) return;
+  // A link without a time, such as one from the command line, is usually about a failure.
   if (await goToFirstViolation(SEARCH_MS)) return;
   if (!reducesMotion()) playing.value = true;
 }
@@ -138,7 +139,8 @@ async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
     candidate.atMs >= atMs - TOLERANCE_MS
   );
   if (violation === undefined) return false;
-  if (atMs < violation.atMs - TOLERANCE_MS) {
+  const linksToCause = atMs < violation.atMs - TOLERANCE_MS;
+  if (linksToCause) {
     await selectMessageAt(atMs, violation);
     await seek({ atMs, step });
     notice.value = violationNotice(violation);

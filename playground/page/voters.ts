@@ -49,7 +49,7 @@ export function largestGroup(frame: Frame): Frame {
   return { ...frame, nodes };
 }
 
-/** Returns the reason why a node can't lead, or `undefined` if it can. */
+/** Returns the reason why a node is out of action, or `undefined` if it is not. */
 export function findLoss(node: string, frame: Frame): Loss | undefined {
   const state = frame.nodes.find(({ id }) => id === node)?.state;
   if (state === "down" || state === "paused") return { node, how: state };
@@ -83,13 +83,21 @@ export function findObstacle(
   { changedMs, hasDisks }: { changedMs: number; hasDisks: boolean },
 ): Stuck | undefined {
   const group = largestGroup(frame);
-  const needed = votesNeeded(frame);
+  // A node that is still starting can't vote yet, but it soon will.
   const haveStarted = frame.nodes.every(({ state }) => state !== "starting");
-  if (!haveStarted || countVoters(group) >= needed) {
-    return areCutsInTheWay(frame, group, changedMs)
-      ? { step: "cut" }
-      : undefined;
+  if (haveStarted && countVoters(group) < votesNeeded(frame)) {
+    return explainLackOfVoters(frame, group, hasDisks);
   }
+  return areCutsInTheWay(frame, group, changedMs) ? { step: "cut" } : undefined;
+}
+
+/** Returns the reason why the largest group has fewer voters than a majority. */
+function explainLackOfVoters(
+  frame: Frame,
+  group: Frame,
+  hasDisks: boolean,
+): Stuck {
+  const needed = votesNeeded(frame);
   const stopped = group.nodes.flatMap(({ id: node, state: how }): Loss[] =>
     how === "paused" || (how === "down" && hasDisks) ? [{ node, how }] : []
   );
@@ -97,9 +105,8 @@ export function findObstacle(
     return { step: "stopped", nodes: stopped };
   }
   const left = countVoters(frame);
-  return left >= needed || hasDisks
-    ? { step: "split" }
-    : { step: "too few", left };
+  const hasLostMajority = !hasDisks && left < needed;
+  return hasLostMajority ? { step: "too few", left } : { step: "split" };
 }
 
 /**

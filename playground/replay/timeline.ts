@@ -57,10 +57,7 @@ export class Timeline {
         term: termOf(body),
       };
     } else if (kind === "recv" && message) {
-      message.arrivesMs = Math.max(t, message.arrivesMs);
-      message.untilMs = message.arrivesMs;
-      const flightMs = message.arrivesMs - message.sentMs;
-      this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
+      this.#recordArrival(message, t);
     } else if (kind === "lost" && message) {
       // Double the flight time but keep `untilMs`, so that the message vanishes
       // halfway.
@@ -71,6 +68,13 @@ export class Timeline {
       const healed = this.#faults.find(({ fault }) => fault === event.fault);
       if (healed) healed.untilMs = t;
     }
+  }
+
+  #recordArrival(message: ShownMessage, atMs: number): void {
+    message.arrivesMs = Math.max(atMs, message.arrivesMs);
+    message.untilMs = message.arrivesMs;
+    const flightMs = message.arrivesMs - message.sentMs;
+    this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
   }
 
   /** Counts the events up to a time, by binary search. */

@@ -72,7 +72,8 @@ function ControlButton(
   const { state, wasPossible } = useControl(control, shown, action);
   const isDisabled = (): boolean => {
     if (shown && control.isOver?.(shown)) return true;
-    if (state.value === "waits" || state.value === "acts") return false;
+    const isBusy = state.value === "waits" || state.value === "acts";
+    if (isBusy) return false;
     if (isDone.value) return true;
     if (shown && action && isInEffect(action, shown)) return true;
     if (isFirst) return false;

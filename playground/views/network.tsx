@@ -57,9 +57,8 @@ function StepText(): VNode | null {
   const changes = interventions.value;
   const sentences = [stepText];
   for (const [index, change] of changes.entries()) {
-    if (change.step !== step || isReplaced(change, changes[index + 1])) {
-      continue;
-    }
+    if (change.step !== step) continue;
+    if (isReplaced(change, changes[index + 1])) continue;
     const message = panels.value?.changed[index];
     sentences.push(`Then: ${describeChange(change, message)}.`);
   }

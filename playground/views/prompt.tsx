@@ -101,8 +101,9 @@ function isHubUnreachable(): boolean {
   const { nodes = [], nowMs = 0 } = textFrame.value ?? {};
   const changedMs = changesUntil(nowMs).at(-1)?.atMs;
   if (changedMs === undefined) return false;
+  if (nowMs - changedMs >= HUB_REPLACED_MS) return false;
   // Two nodes need no hub.
-  if (nodes.length <= 2 || nowMs - changedMs >= HUB_REPLACED_MS) return false;
+  if (nodes.length <= 2) return false;
   return nodes[0]?.state === "down" || groups.value.length > 1;
 }
 

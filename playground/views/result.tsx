@@ -42,6 +42,7 @@ export function Result({ frame }: { frame: Frame }): VNode {
   );
   const explainsTimeouts = kind === "holds" && timeouts > 0 &&
     !isReplicated(recipe.value);
+  // Without clients, the workload's checks are shown only if they have failed.
   const workloadVerdicts = withoutRepeats(verdicts)
     .filter(({ isOwn, outcome }) =>
       isOwn && (hasClients || outcome === "broken")
@@ -109,7 +110,8 @@ function describeWarnings(frame: Frame): string {
   const warnings: string[] = [];
   const voters = countVoters(frame);
   const haveStarted = nodes.every(({ state }) => state !== "starting");
-  if (isReplicated(recipe.value) && haveStarted && voters <= nodes.length / 2) {
+  const lacksMajority = haveStarted && voters <= nodes.length / 2;
+  if (isReplicated(recipe.value) && lacksMajority) {
     warnings.push(`Only ${voters} of ${plural(nodes.length, "node")} can vote`);
   }
   const alerts = nodes.filter(({ alert }) => alert).map(({ id, shown }) =>

@@ -90,6 +90,7 @@ export function findCodeError(evidence: Evidence): Failure | undefined {
     });
 }
 
+/** Explains an error in the log. If it mentions a missing value, a misspelt field may be its cause. */
 function explainLoggedError(
   logged: LoggedError,
   { script, fields, trace }: Evidence,
@@ -103,6 +104,7 @@ function explainLoggedError(
   return { ...error, message: `${error.message}. ${place}${cause.message}` };
 }
 
+/** Explains the nodes' expired RPCs, if they have harmed the run. */
 function findCauseOfTimeouts(
   { snapshot: { nodes, nowMs }, history, log, script }: Evidence,
 ): Failure | undefined {

@@ -207,38 +207,46 @@ function toNodeView(
   context: FrameContext,
 ): NodeView {
   const { pending, reapsAtMs } = node;
-  const simulated = (clockMs: number) =>
+  const fromClock = (clockMs: number) =>
     toSimulatedMs(clockMs, node, snapshot.nowMs);
+  // A crowded node shows a histogram, and a ring only for the next deadline.
   const isCrowded = pending.length > MAX_RINGS;
   const rings = isCrowded
     ? [pending.reduce((a, b) => b.deadlineMs < a.deadlineMs ? b : a)]
     : pending.toSorted((a, b) => a.deadlineMs - b.deadlineMs || a.id - b.id);
   const shown = readShown(node, snapshot.nowMs, context);
-  const lacksTerm = context.isReplicated && shown.term === undefined;
-  const isReady = snapshot.ready && node.ready !== false && !lacksTerm;
-  const hasNeverRun = node.incarnation === 0;
-  const isStarting = hasNeverRun || (node.state === "up" && !isReady);
   return {
     id: node.id,
-    state: isStarting ? startingState(node, context) : node.state,
+    state: stateOf(node, shown.term, snapshot, context),
     rate: node.clockRate,
     unread: node.unread,
     wallAheadMs: node.wallOffsetMs,
     waiting: rings.map(({ id, dest, registeredAtMs, deadlineMs }) => ({
       id,
       dest,
-      sinceMs: simulated(registeredAtMs),
-      untilMs: simulated(deadlineMs),
+      sinceMs: fromClock(registeredAtMs),
+      untilMs: fromClock(deadlineMs),
     })),
     pending: pending.length,
     left: isCrowded ? histogram(pending.map(({ left }) => left)) : undefined,
-    reaperMs: reapsAtMs === undefined ? undefined : simulated(reapsAtMs),
+    reaperMs: reapsAtMs === undefined ? undefined : fromClock(reapsAtMs),
     counts: countsOf(node.stats),
     ...shown,
   };
 }
 
-function startingState(node: NodeSnapshot, context: FrameContext): NodeState {
+/** Returns the state to show. A node that has never run, or is up but not ready, is still starting. */
+function stateOf(
+  node: NodeSnapshot,
+  term: number | undefined,
+  snapshot: Snapshot,
+  context: FrameContext,
+): NodeState {
+  const lacksTerm = context.isReplicated && term === undefined;
+  const isReady = snapshot.ready && node.ready !== false && !lacksTerm;
+  const hasNeverRun = node.incarnation === 0;
+  const isStarting = hasNeverRun || (node.state === "up" && !isReady);
+  if (!isStarting) return node.state;
   return context.isReplicated ? unreadyState(node, context) : "starting";
 }
 

@@ -104,22 +104,18 @@ export class MessageIndex {
   }
 
   /**
-   * Returns the latest losses that the trace has in the lines from `from` up to
+   * Returns the latest losses, newest first, in the trace lines from `from` up to
    * `to`. Earlier lines count too if their loss happened at `nowMs`.
    */
   listLost(from: number, to: number, nowMs: number): Lost[] {
     const lost: Lost[] = [];
     for (let i = this.#losses.length - 1; i >= 0; i--) {
-      const { sent, ending: { line, atMs, why } } = this.#losses[i]!;
+      const { sent, ending } = this.#losses[i]!;
+      const { line, atMs } = ending;
       if (line >= to) continue;
       const isOld = line < from && atMs < nowMs;
       if (isOld || lost.length === MAX_LOST) break;
-      const { t: sentMs, m, src, dest } = parse(sent);
-      const isDropped = why === "dropped";
-      // These losses happen in the network. Any other lost message has reached
-      // a receiver that was down.
-      const isMidway = sentMs === atMs || isDropped || why === "partition";
-      lost.push({ m, src, dest, atMs, part: isMidway ? 0.5 : 1, isDropped });
+      lost.push(toLost(sent, ending));
     }
     return lost;
   }
@@ -145,6 +141,15 @@ export class MessageIndex {
 
 function parse({ json }: Sent): SendEvent {
   return JSON.parse(json);
+}
+
+function toLost(sent: Sent, { atMs, why }: Ending): Lost {
+  const { t: sentMs, m, src, dest } = parse(sent);
+  const isDropped = why === "dropped";
+  // These losses happen in the network. Any other lost message has reached
+  // a receiver that was down.
+  const isMidway = sentMs === atMs || isDropped || why === "partition";
+  return { m, src, dest, atMs, part: isMidway ? 0.5 : 1, isDropped };
 }
 
 function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {

@@ -40,8 +40,9 @@ export function findMissingKey(
   const passedOn = refusals.filter(({ src, dest }) =>
     !isSharedStore(src) && isClient(dest)
   );
-  const isStuck = byStores.length >= MANY_REFUSALS ||
-    (!clientsChooseKeys && passedOn.length >= MANY_PASSED_ON);
+  const keepsAsking = byStores.length >= MANY_REFUSALS;
+  const keepsFailing = !clientsChooseKeys && passedOn.length >= MANY_PASSED_ON;
+  const isStuck = keepsAsking || keepsFailing;
   const store = byStores.at(-1)?.src;
   if (!isStuck || store === undefined) return undefined;
 

@@ -52,7 +52,8 @@ interface Step {
 }
 
 /**
- * Returns a sentence for each node that has decided something.
+ * Returns one text with the sentences about all nodes that have decided
+ * something between two snapshots.
  *
  * @param lines The step's lines of the trace.
  * @param getMessage Returns a message by its number.
@@ -118,6 +119,7 @@ function describeVote(step: Step, request: VoteRequest): string {
     : `${node} gives its one vote in term ${term} to ${src}.`;
 }
 
+/** Says why a node refuses its vote, and how the request changes its term. */
 function describeRefusedVote(step: Step, request: VoteRequest): string {
   const { node, before, after } = step;
   const { src, term, preVote, lastLogTerm, lastLogIndex } = request;
@@ -173,6 +175,12 @@ function describeRoleChange(step: Step): string | undefined {
       : `${node}’s ring has run out: it`;
     return `${subject} begins term ${term}, and votes for itself. It asks the others until they answer.`;
   }
+  return describeNewFollower(step);
+}
+
+/** Describes a node that has become a follower, or that follows in a new term. */
+function describeNewFollower({ node, before, after: { term } }: Step): string {
+  const isNewTerm = term > before.term;
   if (before.role !== "leader") {
     return isNewTerm
       ? `${node} moves to term ${term}.`
@@ -189,7 +197,7 @@ function hasRetried({ before, after, sent }: Step): boolean {
   return sent.length > 0 && after.election.leftMs > before.election.leftMs;
 }
 
-/** Describes votes that are counted, requests that are passed on, and entries that are committed. */
+/** Describes a step in which a node keeps its role and its term. */
 function describeProgress(step: Step): string | undefined {
   const { node, before, after, received, sent } = step;
   if (received?.type === "requestVoteReply") {
@@ -220,6 +228,7 @@ function describeVoteCount(
   return voteGranted ? `${node} has no use for this yes any more.` : undefined;
 }
 
+/** Describes a refusal or a heartbeat. `describeLogChange` covers accepted entries. */
 function describeAppend(
   { node, after, sent }: Step,
   { src, term, prevLogIndex, entries }: Append,

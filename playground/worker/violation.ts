@@ -49,6 +49,7 @@ export function describeViolation(
     sentences.push([`The log warns: ${warning}`]);
   }
   const said = summarizeProblem(violation, history);
+  // The details leave out empty sentences, and any that repeats the summary.
   const details = sentences
     .filter(([first]) => first !== undefined && first !== said)
     .flatMap((sentence, i) => i === 0 ? sentence : [". ", ...sentence]);
@@ -93,14 +94,7 @@ function explainByFacts(
 ): Linked[] {
   const { kind, text, values = [] } = problem;
   if (outage !== undefined) return describeOutage(problem, outage);
-  if (kind === "unknown-receiver") {
-    const isIndex = /^\d+$/.test(`${values[0]}`);
-    return [
-      isIndex
-        ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
-        : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.",
-    ];
-  }
+  if (kind === "unknown-receiver") return [adviseOnReceiver(values[0])];
   if (kind === "malformed-reply") return [];
   if (operation === undefined || operation.final) return [text];
   if (kind === "no-progress" && operation.code === ErrorCode.keyDoesNotExist) {
@@ -108,6 +102,14 @@ function explainByFacts(
   }
   const start = { atMs: operation.invokedAt };
   return say`${text}. Operation ${operation.index} began at ${start}`;
+}
+
+/** Tells a learner which ids exist, after a message to an unknown receiver. */
+function adviseOnReceiver(receiver: unknown): string {
+  const isIndex = /^\d+$/.test(`${receiver}`);
+  return isIndex
+    ? "The ids in node.nodeIds are n0, n1 and so on. “for…in” gives their indexes: use “for…of”."
+    : "The ids of the nodes are in node.nodeIds. The stores are lin-kv, seq-kv and lww-kv.";
 }
 
 function describeOutage(
