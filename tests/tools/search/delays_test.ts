@@ -1,6 +1,10 @@
 /** The results that a busy machine could explain. */
 import { assertEquals } from "@std/assert";
 import { mayBeDelay } from "../../../lib/tools/search/delays.ts";
+import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { faultOf, historyOf, resultOf, SILENT } from "../runner/records.ts";
+import { FAILS, WRONG } from "./made_up_runs.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 
@@ -83,4 +87,60 @@ Deno.test("a delay can't explain a stale read from seq-kv", async () => {
     false,
     false,
   ]);
+});
+
+function isExcused(changes: Partial<TestResult>): boolean {
+  return mayBeDelay(resultOf({ ...FAILS, ...changes }), { recoveryMs: 0 });
+}
+
+Deno.test("evidence of a delay is a timer that is 100 ms late, a missed set-up, a timeout, or a request that takes a second", () => {
+  const asking = (entry: Partial<HistoryEntry>) => ({
+    history: historyOf({}, entry),
+  });
+  const cases: [Partial<TestResult>, boolean][] = [
+    [{}, false],
+    [{ longestLagMs: 99 }, false],
+    [{ longestLagMs: 100 }, true],
+    [{ findings: [WRONG, { ...WRONG, kind: "no-set-up" }] }, true],
+    [asking({ invokedAt: 5, completedAt: 1004 }), false],
+    [asking({ invokedAt: 5, completedAt: 1005 }), true],
+    [asking({ completedAt: Infinity }), false],
+    [asking(SILENT), true],
+    [asking({ status: "info", code: 0 }), true],
+  ];
+  assertEquals(cases.map(([run]) => isExcused(run)), cases.map(([, is]) => is));
+});
+
+Deno.test("a slow request is no evidence of a delay if its first second overlaps a fault", () => {
+  const causedFaults = [faultOf("pause", 2000, 3000, { nodes: ["n0"] })];
+  const excusesAt = (invokedAt: number) =>
+    isExcused({
+      causedFaults,
+      history: historyOf({ invokedAt, completedAt: invokedAt + 1000 }),
+    });
+  assertEquals([1000, 1001, 2999, 3000].map(excusesAt), [
+    true,
+    false,
+    false,
+    true,
+  ]);
+});
+
+Deno.test("no delay excuses a result that is wrong at any speed", () => {
+  const certain = [
+    "skipped",
+    "wrong-order",
+    "data-race",
+    "duplicate",
+    "unsent-value",
+    "dirty-read",
+    "lost-update",
+    "cycle",
+    "not-linearizable",
+    "malformed-result",
+    "malformed-reply",
+  ];
+  const excuses = (check: string) =>
+    isExcused({ longestLagMs: 100, findings: [{ ...WRONG, check }] });
+  assertEquals([...certain, "lost"].filter(excuses), ["lost"]);
 });

@@ -260,3 +260,41 @@ Deno.test("Go prints the stack at the place itself, and calls within its line ar
     [5, 6, 7],
   ]);
 });
+
+Deno.test("the controls cover crowded and spread requests, each on a fast and a slow network", async () => {
+  const { find, runs } = experimentsOn(holdsAt(0));
+  await find();
+  const controls = runs.slice(1, 13).map(({ script, latency }) => [
+    script.requests.every(({ atMs }) => atMs === 0),
+    latency.meanMs > 0,
+  ]);
+  const turn = [[true, false], [false, false], [true, true], [false, true]];
+  assertEquals(controls, [...turn, ...turn, ...turn]);
+  assertEquals(runs.slice(0, 15).map(({ experiment }) => experiment.sites), [
+    ...Array(13).fill([]),
+    [0, 1, 2, 3],
+    [4, 5, 6, 7],
+  ]);
+});
+
+Deno.test("a switch in a program without symbols has a node and waits, but no frames", async () => {
+  const places = [{ file: "", site: 0, stack: [0] }];
+  assertEquals(await experimentsOn(holdsAt(0), places).find(), {
+    unit: "thread",
+    place: { node: "n1", frames: [], waits: [{ fromMs: 2, untilMs: 3.5 }] },
+  });
+});
+
+Deno.test("holds at random locks take turns between crowded and spread requests", async () => {
+  const isRandom = ({ experiment: { action, place } }: Experiment) =>
+    action === "hold" && !place;
+  const { find, runs } = experimentsOn(isRandom);
+  await find();
+  const held = runs.filter(isRandom);
+  assertEquals(
+    held.map(({ script }) => script.requests.every(({ atMs }) => atMs === 0)),
+    [true, false, true, false, true, false, true, false],
+  );
+  const sites = held.flatMap(({ experiment }) => experiment.sites);
+  assertEquals([...new Set(sites)].sort(), [0, 1, 2, 3, 4]);
+});
