@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { idOf } from "../../../lib/tools/leaks/by_line/probes.ts";
 import { growthCharts } from "../../../lib/tools/leaks/charts.ts";
+import { drawChart } from "../../../lib/tools/leaks/line_chart.ts";
 import type { LeakResult } from "../../../lib/tools/leaks/verdict.ts";
 import { byLine, leak, lineSample, sample } from "./made_up.ts";
 
@@ -101,4 +102,32 @@ Deno.test("charts: growing sites get a curve each, without the quiet rounds", ()
       "295.0,122.5 | --mark | 51 | a healthy cluster",
     ]],
   );
+});
+
+Deno.test("charts: an axis has at most seven steps of 1, 2 or 5 times a power of ten", () => {
+  const ticks = (largest: number) =>
+    drawChart("y", "x", [{ label: "", points: [[largest, 0]] }]).text
+      .match(/(?<=y="250">)[^<]*/g)?.join(" ");
+  assertEquals([0, 7, 8, 14, 15, 35, 36].map(ticks), [
+    "0 0.2 0.4 0.6 0.8 1",
+    "0 1 2 3 4 5 6 7",
+    "0 2 4 6 8",
+    "0 2 4 6 8 10 12 14",
+    "0 5 10 15",
+    "0 5 10 15 20 25 30 35",
+    "0 10 20 30 40",
+  ]);
+});
+
+Deno.test("charts: each curve with points has its own colour, and its own row of the legend", () => {
+  const lines = ["<a>", "empty", "b", "c", "d", "e"].map((label) => (
+    { label, points: label === "empty" ? [] : [[1, 1] as const] }
+  ));
+  assertEquals(curves(drawChart("y", "x", lines).text).slice(1), [
+    "540.0,15.0 | --mark | 51 | b",
+    "540.0,15.0 | --good | 69 | c",
+    "540.0,15.0 | --bad | 87 | d",
+    "540.0,15.0 | --soft | 105 | e",
+  ]);
+  assertEquals(drawChart("y", "x", lines).text.includes("<a>"), false);
 });

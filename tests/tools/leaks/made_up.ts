@@ -1,4 +1,6 @@
 /** Made-up samples and results of `gyre leaks`. */
+import type { Site } from "../../../lib/tools/languages/runtime.ts";
+import type { Held } from "../../../lib/tools/leaks/by_line/probes.ts";
 import type { LineSample } from "../../../lib/tools/leaks/by_line/samples.ts";
 import { noCounts, type Sample } from "../../../lib/tools/leaks/sample.ts";
 import type { ByLine, Leak } from "../../../lib/tools/leaks/verdict.ts";
@@ -43,3 +45,11 @@ export function leak(changes: Partial<Leak> = {}): Leak {
     ...changes,
   };
 }
+
+/** Returns the memory of a site, which is a line unless `site` says more. */
+export function held(bytes: number, objects = 1, site: Site = {}): Held {
+  return { site: { file: "a", ...site }, objects, bytes };
+}
+
+/** A site that has called the leaking function of Go's library. */
+export const IN_LIBRARY: Site = { calls: "x/maelstrom/demo/go.(*Node).RPC" };

@@ -76,3 +76,23 @@ test("leaks: a report has only the code of the program's own project", async () 
   match(html, /secret\.py:1 +in the function of …/);
   doesNotMatch(html, /foreign_code/);
 });
+
+test("leaks: a line's label says where its memory comes from", async () => {
+  const file = join(temporaryFolder(), "node.py");
+  Deno.writeTextFileSync(file, "own_code\n");
+  const cases = [
+    [{}, "Allocated here"],
+    [{ variable: "table" }, "Assigned here"],
+    [{ unit: "goroutine" }, "Waiting here"],
+    [{ unit: "task" }, "Started here"],
+  ] as const;
+  for (const [site, label] of cases) {
+    const sites = [{ file, line: 1, objects: 100, bytes: 1000, ...site }];
+    const html = await pageOf(file, {
+      verdict: { verdict: "leak" } as Leak,
+      byLine: { sites, lingering: { sites, stayMs: 1 } } as unknown as ByLine,
+    });
+    const labels = html.match(/(Allocated|Assigned|Waiting|Started) here/g);
+    assertEquals([...new Set(labels)], [label]);
+  }
+});
