@@ -7,6 +7,7 @@ import { compiler } from "../../../../lib/tools/languages/rust/build.ts";
 import { chooseProgram } from "../../../../lib/tools/languages/rust/cargo.ts";
 import { NotOneProgram } from "../../../../lib/tools/languages/shared/program_errors.ts";
 import { BuildFailure } from "../../../../lib/tools/languages/shared/toolchain.ts";
+import { EMBEDDED } from "../../../../lib/util/embedded.ts";
 import {
   fakeTools,
   folderWith,
@@ -89,6 +90,7 @@ async function build(kind: Target, options: Options = {}) {
     text,
     command: lines.at(-1)!,
     lines,
+    calls: tools.calls,
     env: tools.calls.at(-1)!.env,
     folder,
   };
@@ -241,5 +243,50 @@ posixTest(
     assertEquals(choose([example], [inner]), "inner");
     assertEquals(choose([example], []), "example");
     assertThrows(() => choose([a, b], []), NotOneProgram, "2 programs");
+  },
+);
+
+posixTest(
+  "Rust: the probe is compiled with the final path of its library, and leaves only its sources there",
+  async () => {
+    const { lines, calls } = await build("plain", { isProbed: true });
+    const library = calls[1]!.env["GYRE_LIBRARY"]!;
+    assertEquals(lines[0], "rustc -vV");
+    match(library, /gyre\/cargo\/\w+\/built\/probe\.dll$/);
+    assertEquals(
+      ["gyre_std.rs", "gyre_probe.rs"].map((name) =>
+        Deno.readTextFileSync(join(library, "..", name))
+      ),
+      [EMBEDDED["rust/allocator.rs"], EMBEDDED["rust/probe.rs"]],
+    );
+  },
+);
+
+posixTest(
+  "Rust: an observed program is unoptimized, and the linker redirects its input, output and panics",
+  async () => {
+    const { lines, command, env } = await build("observed", {
+      isProject: true,
+    });
+    const wrapper = env["RUSTC_WORKSPACE_WRAPPER"]!;
+    assertEquals(
+      Deno.readTextFileSync(wrapper).trimEnd(),
+      '#!/bin/sh\nrustc="$1"\nshift\nexec "$rustc" -Cdebug-assertions=off "$@" -Copt-level=0 -Cdebuginfo=1 -Cstrip=none -Csplit-debuginfo=off -Cforce-unwind-tables=yes',
+    );
+    assertEquals(Deno.statSync(wrapper).mode! & 0o100, 0o100);
+    assertEquals(lines.filter((line) => !line.startsWith("cargo")), [
+      "rustc --print=target-libdir",
+      "rustc -Chelp",
+      "rustc -vV",
+      "rustc -O --edition=2021 --crate-type=rlib -o CACHE/libgyre_std.rlib CACHE/gyre_std.rs",
+    ]);
+    assertEquals(command.match(/(?<=-Clink-arg=-Wl,--wrap=)\w*/g)?.slice(), [
+      "memcpy",
+      "read",
+      "write",
+      "writev",
+      "_Unwind_RaiseException",
+      "__llvm_profile_initialize",
+    ]);
   },
 );
