@@ -9,6 +9,7 @@ import { isWindows } from "../../../lib/tools/system/system.ts";
 import { windows } from "../../../lib/tools/system/windows.ts";
 import { outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
+import { replaced } from "../../support/replaced.ts";
 import { readArguments } from "../../support/test_command.ts";
 
 /** Runs a function with a folder of files as the whole PATH. */
@@ -122,4 +123,26 @@ test({
     const { stdout } = await outcome([Deno.execPath(), "run", "-A", script]);
     assertEquals(stdout, "hello\nexit\nend\n");
   },
+});
+
+test("cmd starts without scripts, echo or delayed variables, and gets its line verbatim", () => {
+  const commandWith = (env: Record<string, string>) => {
+    using _ = replaced(process, { env });
+    return windows.commandOf("a.bat", []);
+  };
+  assertEquals(commandWith({}), {
+    file: "cmd.exe",
+    args: ["/d", "/q", "/e:on", "/v:off", "/s", "/c", '"a.bat"'],
+    windowsVerbatimArguments: true,
+  });
+  assertEquals(commandWith({ ComSpec: "own.exe" }).file, "own.exe");
+});
+
+test("Windows has no signals and no limit on open files, needs no wrapper for pipes, and starts four kinds of files", () => {
+  const command = { file: "a", args: ["b"] };
+  assertEquals(
+    [windows.hasSignals, windows.maxOpenFiles(), windows.piped(command)],
+    [false, Infinity, command],
+  );
+  assertEquals(windows.extensions, [".exe", ".com", ".cmd", ".bat"]);
 });
