@@ -1,0 +1,121 @@
+/** The programs and failures whose lines Gyre looks for, and what it records for them. */
+import { assertEquals } from "@std/assert";
+import { join } from "node:path";
+import { go } from "../../../lib/tools/languages/go/go.ts";
+import {
+  isHandlerName,
+  mentionsType,
+} from "../../../lib/tools/source_lines/dispatch.ts";
+import {
+  type FailedRun,
+  keepsProof,
+} from "../../../lib/tools/source_lines/repeat.ts";
+import { findLines } from "../../../lib/tools/source_lines/find_lines.ts";
+import {
+  lackOfObserver,
+  listObservableRuntimes,
+} from "../../../lib/tools/source_lines/observable.ts";
+import type { Repeat } from "../../../lib/tools/source_lines/places.ts";
+import { folderWith, posixTest, sourceIn } from "../languages/fakes.ts";
+
+const PROGRAMS = {
+  "python3": "\x7fELF",
+  "in_rust": "\x7fELF RUST_BACKTRACE",
+  "in_c": "\x7fELF",
+  "unknown": "",
+  "sh": "\x7fELF",
+  "wrapper": "#!/bin/sh",
+  "a.py": "#!/usr/bin/python3",
+  "a.rb": "#!/usr/bin/ruby",
+};
+
+posixTest(
+  "a program is observed in its own language, and a shell in all",
+  () => {
+    const folder = folderWith(PROGRAMS);
+    const languagesOf = (name: string, source?: FailedRun["source"]) =>
+      listObservableRuntimes(join(folder, name), source).map(({ name }) => name)
+        .join();
+    const all = "Python,JavaScript,Go,Rust";
+    assertEquals(Object.keys(PROGRAMS).map((name) => languagesOf(name)), [
+      "Python",
+      "Rust",
+      "",
+      "",
+      all,
+      all,
+      "Python",
+      "",
+    ]);
+    assertEquals(languagesOf("sh", sourceIn(folder, go.compiler!)), "Go");
+  },
+);
+
+posixTest(
+  "a language without an observer has no lines, and Rust needs its source",
+  async () => {
+    const folder = folderWith(PROGRAMS);
+    assertEquals([
+      await lackOfObserver(join(folder, "in_c"), undefined),
+      await lackOfObserver(join(folder, "in_rust"), undefined),
+      await lackOfObserver(
+        join(folder, "in_c"),
+        sourceIn(folder, go.compiler!),
+      ),
+    ], [{ kind: "language" }, { kind: "source" }, undefined]);
+  },
+);
+
+posixTest(
+  "a wait for a lock needs the source, and a new build of it",
+  async () => {
+    const folder = folderWith(PROGRAMS);
+    const lackWith = async (source: FailedRun["source"]) => {
+      const failed = {
+        first: { symptoms: { waitsForLock: true } },
+        options: { bin: join(folder, "python3") },
+        source,
+        build: () => Promise.reject(new Error("a build has started")),
+      } as unknown as FailedRun;
+      const { lines } = await findLines(failed, new AbortController().signal);
+      return [lines.lack, lines.isRealTime];
+    };
+    assertEquals(await lackWith(undefined), [{ kind: "source" }, undefined]);
+    assertEquals(await lackWith(sourceIn(folder, go.compiler!)), [
+      { kind: "error", reason: "a build has started" },
+      undefined,
+    ]);
+  },
+);
+
+Deno.test("a repeat must prove a cause only if the failed run does", () => {
+  const withNotes = (...labels: string[]) =>
+    ({ notes: labels.map((label) => ({ label })) }) as unknown as Repeat;
+  const [proves, hints] = [withNotes("Hint", "Cause"), withNotes("Hint")];
+  assertEquals([
+    keepsProof(proves, proves),
+    keepsProof(proves, hints),
+    keepsProof(hints, hints),
+  ], [true, false, true]);
+});
+
+Deno.test("a type is recognized in any spelling, also with a word that marks a handler", () => {
+  const names = [
+    '"commit_offsets"',
+    "commit-offsets",
+    "handleCommitOffsets",
+    "MsgTypeCommitOffsets",
+    "commitOffsetsHandler",
+    "commit_offsets_ok",
+    "commit",
+  ];
+  assertEquals(names.filter((name) => !mentionsType(name, "commit_offsets")), [
+    "commit_offsets_ok",
+    "commit",
+  ]);
+  assertEquals(["on_read", "readHandler", "read"].map(isHandlerName), [
+    true,
+    true,
+    false,
+  ]);
+});
