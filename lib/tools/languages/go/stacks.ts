@@ -28,7 +28,7 @@ const PACKAGES =
   "archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|flag|fmt|hash|html|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unicode|unique|weak";
 /**
  * Matches a symbol of the standard library. That library may be in any folder,
- * and a user's module may be callee "log", so `STANDARD_FILE` must match as
+ * and a user's module may be called "log", so `STANDARD_FILE` must match as
  * well.
  */
 const STANDARD_NAME = RegExp(`^((${PACKAGES})[./]|\\w+$)`);
