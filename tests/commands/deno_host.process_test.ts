@@ -1,9 +1,11 @@
 /** Permissions and binaries, on a made-up Deno. */
+import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { denoHost } from "../../lib/commands/shared/deno_host.ts";
 import type { Host } from "../../lib/commands/shared/dispatcher.ts";
 import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
+import { folderWith } from "../tools/languages/fakes.ts";
 import { captureConsole } from "./helpers.ts";
 
 /** Calls the host of `main` in a Deno that has only some permissions. */
@@ -109,4 +111,20 @@ test("host: a node gives up all permissions, except those for its journal", asyn
     ],
     revoked: "",
   });
+});
+
+test("host: a binary's node loads the probe beside GYRE_PROBE, if it may read both", async () => {
+  const folder = folderWith({
+    "gyre_probe.cjs": 'console.log(typeof require("node:path").join)',
+  });
+  const printedWith = async (granted: string[], standalone = true) =>
+    (await onDeno((host) => {
+      Deno.env.get = (name) =>
+        name === "GYRE_PROBE" ? join(folder, "requests") : undefined;
+      return host.beforeNode!([]);
+    }, { standalone, granted })).printed;
+  assertEquals(await printedWith(["env", "read"]), ["function"]);
+  assertEquals(await printedWith(["env"]), []);
+  assertEquals(await printedWith(["read"]), []);
+  assertEquals(await printedWith(["env", "read"], false), []);
 });

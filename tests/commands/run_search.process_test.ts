@@ -10,6 +10,7 @@ import type { RunContext } from "../../lib/commands/shared/challenges/command.ts
 import { simCommand, type SimOptions } from "../../lib/commands/sim/command.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { sim } from "../../lib/commands/sim/main.ts";
+import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import type { findLeaks } from "../../lib/tools/leaks/find_leaks.ts";
 import { noCounts } from "../../lib/tools/leaks/sample.ts";
 import type { Leak, Verdict } from "../../lib/tools/leaks/verdict.ts";
@@ -17,6 +18,8 @@ import {
   errorResult,
   runOf,
 } from "../../lib/tools/report/terminal/command_result.ts";
+import { ProgramEngine } from "../../lib/tools/search/programs/engine.ts";
+import { playRun } from "../../lib/tools/search/programs/play_run.ts";
 import { WorkerError } from "../../lib/tools/search/watched_worker.ts";
 import { realTimeLine } from "../../lib/tools/search/words.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
@@ -24,8 +27,15 @@ import { quoted } from "../../lib/util/shell.ts";
 import { runMain } from "../support/run_script.ts";
 import { stopClock } from "../support/stopped_clock.ts";
 import { posixTest } from "../tools/languages/fakes.ts";
-import { fakeComputer, heldTimers, requestOf } from "./fake_computer.ts";
-import { fakeWorkshop, quietContext } from "./helpers.ts";
+import { fakeMachine } from "../tools/runner/fake_machine.ts";
+import {
+  ECHO,
+  fakeComputer,
+  fakeTerminal,
+  heldTimers,
+  requestOf,
+} from "./fake_computer.ts";
+import { captureConsole, fakeWorkshop, quietContext } from "./helpers.ts";
 
 const LEAK: Leak = {
   verdict: "leak",
@@ -224,3 +234,76 @@ posixTest("sim: --help after --bin is no program", async () => {
     runMain((args) => sim(args, ["s"]), ...args);
   assertEquals(await run("--bin", "--help"), await run("--help"));
 });
+
+/** Searches with a made-up program, whose every run takes `runMs`. Returns the output. */
+async function searched(
+  flags: string,
+  isTTY: boolean,
+  runMs: number,
+  changes = {},
+) {
+  using _computer = fakeComputer();
+  using _terminal = fakeTerminal({ isTTY });
+  using clock = stopClock();
+  using printed = captureConsole();
+  const request = requestOf(SIM, `1 --ops 1 ${flags}`);
+  const command = simCommand("gyre sim");
+  const { options } = await command.prepare(request, fakeWorkshop().workshop);
+  const engine = new ProgramEngine(
+    readProgramSearch(request).space,
+    (run, demands) => {
+      clock.skip(runMs);
+      return playRun(run, demands, fakeMachine(ECHO));
+    },
+  );
+  const { ending } = await command.run(
+    {
+      ...options,
+      plan: { ...options.plan, ...changes },
+      workers: { size: 1, end() {} },
+      start: () => engine,
+    },
+    quietContext({
+      note: () => console.log("note"),
+      progress: () => console.log("progress"),
+    }),
+  );
+  assertEquals(ending.grade, "valid");
+  return printed.lines.map((line) =>
+    line.replace(quoted(Deno.execPath()), "BIN")
+  );
+}
+
+posixTest(
+  "sim: without a terminal, progress is a note every 15 seconds",
+  async () => {
+    const flags = "--seed 1 --seeds 6";
+    assertEquals(
+      new Set(await searched(flags, true, 1000)),
+      new Set(["progress"]),
+    );
+    assertEquals(await searched(flags, false, 1000), []);
+    assertEquals(await searched(flags, false, 7500), ["note", "note", "note"]);
+  },
+);
+
+posixTest(
+  "sim: a search that plays all its seeds first says how to get them again, except in JSON",
+  async () => {
+    const firstLines = (flags: string, changes = {}) =>
+      searched(flags, false, 1000, {
+        playsAll: true,
+        firstSeed: 7,
+        ...changes,
+      });
+    const start = "Seeds from 7: gyre sim 1 --ops 1";
+    assertEquals(await firstLines("--seeds 2"), [
+      `${start} --bin BIN --seed 7 --seeds 2`,
+    ]);
+    assertEquals(await firstLines("--minutes 0.05"), [
+      `${start} --minutes 0.05 --bin BIN --seed 7`,
+    ]);
+    assertEquals(await firstLines("--seeds 1"), []);
+    assertEquals(await firstLines("--seeds 2 --json"), []);
+  },
+);

@@ -9,6 +9,7 @@ import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
 import type { GradedTest } from "../../lib/commands/test/run.ts";
 import { statementLines } from "../../lib/tools/diagnosis/words/note.ts";
+import { jvm } from "../../lib/tools/languages/jvm/jvm.ts";
 import { MachineError } from "../../lib/tools/process/machine.ts";
 import { onRunFolder } from "../../lib/tools/process/run_folder.ts";
 import {
@@ -371,5 +372,35 @@ posixTest(
           : "No verdict: interrupted after 1 of 2 samples.",
       );
     }
+  },
+);
+
+posixTest(
+  "test: a pass in virtual time suggests gyre sim only for the races that it can find",
+  async () => {
+    const uncheckedWith = async (flags: string, hasThreads: boolean) => {
+      const coverage = { runtime: jvm.name, machine: "traced", hasThreads };
+      using _ = fakeComputer(ECHO, {
+        openMachine() {
+          const machine = fakeMachine(ECHO);
+          const start: typeof machine.start = async (options) =>
+            Object.assign(await machine.start(options), {
+              coverage: () => coverage as never,
+            });
+          return Promise.resolve({ ...machine, start });
+        },
+      });
+      const { lines } = await run(`${SHORT} ${flags}`);
+      return lines.find((line) => line.startsWith("Not checked"));
+    };
+    assertEquals([
+      await uncheckedWith("--virtual-time", true),
+      await uncheckedWith("--virtual-time", false),
+      await uncheckedWith("", true),
+    ], [
+      "Not checked: races around RPCs and sleeps (use gyre sim) and other races between threads.",
+      "Not checked: races, which virtual time can hide (use gyre sim).",
+      undefined,
+    ]);
   },
 );
