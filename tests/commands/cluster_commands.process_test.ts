@@ -165,3 +165,11 @@ test("up: a line of the log has its source and its time", async () => {
     "! n1       TIME hello",
   );
 });
+
+test("up: an unknown option after a workload may be meant for its node", async () => {
+  const hint =
+    " (options of the node come after --, as in gyre up echo -- --zzz)";
+  const error = "! gyre up: Unknown option '--zzz'";
+  assertEquals(await host("echo --zzz"), [`${error}${hint} (try --help)`, 2]);
+  assertEquals(await host("--zzz"), [`${error} (try --help)`, 2]);
+});

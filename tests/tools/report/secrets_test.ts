@@ -24,3 +24,25 @@ Deno.test("a secret is hidden in the JSON of Python and of Go", () => {
     assertEquals(hide(JSON.stringify(text)), '"[hidden]"');
   }
 });
+
+Deno.test("secrets: any twelve characters of a value are hidden, and parts that overlap become one", () => {
+  const KEY = "abcdefghijklmn";
+  const hide = createHider({ env: { KEY, SHORT: "made-up!" } })!;
+  assertEquals(
+    [
+      KEY.slice(0, 11),
+      KEY.slice(2),
+      `x${KEY}y`,
+      KEY + KEY,
+      "made-up! and made-up!",
+    ]
+      .map(hide),
+    [
+      KEY.slice(0, 11),
+      "[hidden]",
+      "x[hidden]y",
+      "[hidden][hidden]",
+      "[hidden] and [hidden]",
+    ],
+  );
+});
