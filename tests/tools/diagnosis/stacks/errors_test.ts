@@ -55,11 +55,11 @@ Deno.test("errors: one of the repeat, or of a run without a clock, has no time",
 Deno.test("errors: an uncaught one is a moment of the timeline, unless a node has crashed", () => {
   const moment = { kind: "error", node: "n0", isMoment: true } as const;
   const afterCrash = withError(crashed("panic"));
-  assertEquals(UNCAUGHT_ERROR.periods!(withError()), [
+  assertEquals(UNCAUGHT_ERROR.periods!(withError(), []), [
     { ...moment, fromMs: 0, text: "n0 has an uncaught error at main.go:7" },
   ]);
-  assertEquals(UNCAUGHT_ERROR.periods!(afterCrash), []);
-  assertEquals(CRASH.periods!(afterCrash), [{
+  assertEquals(UNCAUGHT_ERROR.periods!(afterCrash, []), []);
+  assertEquals(CRASH.periods!(afterCrash, []), [{
     ...moment,
     fromMs: 5,
     text: "n0 crashes",
