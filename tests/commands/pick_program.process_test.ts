@@ -4,7 +4,7 @@ import { match } from "node:assert/strict";
 import { join, relative } from "node:path";
 import {
   pickProgram,
-  withNames,
+  listCandidateFiles,
 } from "../../lib/commands/shared/picking/pick_program.ts";
 import {
   programsFor,
@@ -49,7 +49,7 @@ Deno.test("a name picks a program only if it leaves no doubt", () => {
     const picks = expected.replace(/(\w+)=\S+/g, (_, id) => {
       const { program, candidates: [first] } = pickProgram(
         id,
-        withNames(found, "."),
+        listCandidateFiles(found, "."),
       );
       return `${id}=${program ? programs.indexOf(program) : first ? "?" : "-"}`;
     });

@@ -37,6 +37,10 @@ const LEADING_EVIDENCE = 2;
 const MAX_LANES = 5;
 /** The largest number of operations that are shown for a failure. */
 export const MAX_OPERATIONS = 4;
+/** The largest number of lost messages that a shrunken run shows by themselves. */
+const MAX_LOSSES = 4;
+/** Each operation takes at least one message, so no later one could fit on the screen. */
+const MAX_SCANNED_OPERATIONS = MAX_MESSAGES;
 /** The number of a node's last inputs, and of its last outputs, that are shown before an error. */
 const MAX_LAST = 3;
 
@@ -91,7 +95,9 @@ export function chooseMessages(
 ): Set<number> {
   const { result, table, blame } = run;
   const groups = failureGroups(run, candidates);
-  if (result.isShort && result.outcome !== "valid") {
+  const isShrunken = result.isShort && result.outcome !== "valid";
+  if (isShrunken) {
+    // The last messages of the blamed node would be noise too, so there is no fallback.
     if (isMostlyNoise(run)) return takeFitting(groups, table, copiesOf);
     groups.push(...shrunkenGroups(run, candidates));
   }
@@ -177,7 +183,7 @@ function failureGroups(
   }
   // Further messages of one role and type probably come from the same line of code.
   const leadsByLine = groupBy(
-    leads.filter(hasLine),
+    leads.filter(isWorthTracing),
     ({ m, role }) => `${role} ${messageAt(table, m).body.type}`,
   );
   return [
@@ -200,14 +206,16 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   const requestGroups = requests.length <= MAX_OPERATIONS
     ? requests.map((entry) => clientExchange(entry, table))
     : [];
-  const hasCause = cause !== undefined &&
-    ALL_RULES[cause.kind].label === "Cause";
-  if (hasCause && evidence.length > 0) return requestGroups;
+  const isExplained = cause !== undefined && isProvenKind(cause.kind) &&
+    evidence.length > 0;
+  if (isExplained) return requestGroups;
 
   const messages = withoutSetUp(table.messages, table);
   const wholeRun = messages.map(({ m }) => m);
-  const losses = messages.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);
-  const operationsWithCalls = history.slice(0, MAX_MESSAGES).map((entry) => [
+  // Unlike `isLost`, this includes a message of which only one copy was lost.
+  const losses = messages.filter(({ lost }) => lost).slice(0, MAX_LOSSES);
+  const scanned = history.slice(0, MAX_SCANNED_OPERATIONS);
+  const operationsWithCalls = scanned.map((entry) => [
     ...clientExchange(entry, table),
     ...listOwnedCalls(entry, owners).flatMap(listExchange),
   ]);
@@ -217,6 +225,11 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
     ...losses.map(alone),
     ...operationsWithCalls,
   ];
+}
+
+/** Whether the rule for a kind of finding states a cause, and not just a hint. */
+function isProvenKind(kind: AnyCause["kind"]): boolean {
+  return ALL_RULES[kind].label === "Cause";
 }
 
 /** Returns a group that has only one message. */
@@ -231,7 +244,7 @@ function clientExchange(entry: HistoryEntry, table: MessageTable): Group {
 }
 
 /** Whether the line of code that sent a marked message is worth showing. */
-export function hasLine(
+export function isWorthTracing(
   mark: Mark,
 ): mark is Mark & Pick<SentBy, "role"> {
   return mark.role !== "evidence" && mark.role !== "context";
@@ -251,18 +264,18 @@ function racingOperations(
   const served = history.filter(({ node, final }) =>
     node === place.node && !final
   );
-  const servedDuringWaits = place.waits.map(({ fromMs, untilMs }) =>
+  // A race takes two operations.
+  const failed = served.filter((entry) => involved.includes(entry));
+  if (failed.length >= 2) return failed.slice(0, MAX_OPERATIONS);
+  const servedByWait = place.waits.map(({ fromMs, untilMs }) =>
     served.filter(({ invokedAt, completedAt }) =>
       invokedAt <= untilMs && fromMs <= completedAt
     )
   );
-  const failed = served.filter((entry) => involved.includes(entry));
-  // A race takes two operations. Without such a group, those of the first wait must do.
-  const [servedDuringFirstWait = []] = servedDuringWaits;
-  const racing = [failed, ...servedDuringWaits].find(({ length }) =>
-    length > 1
-  );
-  return (racing ?? servedDuringFirstWait).slice(0, MAX_OPERATIONS);
+  const overlapping = servedByWait.find((entries) => entries.length >= 2);
+  // If no wait overlaps two operations, the first wait is the best guess.
+  const racing = overlapping ?? servedByWait[0] ?? [];
+  return racing.slice(0, MAX_OPERATIONS);
 }
 
 type Moment = Pick<Blame, "node" | "atMs">;

@@ -19,7 +19,7 @@ import type {
 import { hadFlood } from "../diagnosis/case.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
-import { hasLine } from "../diagnosis/selection.ts";
+import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { FailureCode } from "./failure_code.ts";
@@ -49,40 +49,53 @@ export function findPlaces(examined: Repeat, files: SourceFiles): Places {
   const index = new SenderIndex(examined);
   const { stacks, byMessage } = index.all();
   const run = splitMarksByLine(examined, { stacks, byMessage });
-  const code = new FailureCode(run, index, files);
-  const quote = quoter(run, files);
-  const describe = (place: Place): Place =>
-    index.sites.isShared(place)
-      ? { ...quote(place), isShared: true }
-      : quote(place);
-  const withCode = <T extends { stack: Stack }>(item: T): T => (
-    { ...item, stack: item.stack.map(describe) }
-  );
+  const failureCode = new FailureCode(run, index, files);
+  const addSourceText = quoter(run, files);
+
+  /** Adds the source text to each call in an item's stack, and marks the shared calls. */
+  function quoteStack<T extends { stack: Stack }>(item: T): T {
+    const stack = item.stack.map((place) => {
+      const quoted = addSourceText(place);
+      return index.sites.isShared(place)
+        ? { ...quoted, isShared: true }
+        : quoted;
+    });
+    return { ...item, stack };
+  }
 
   const { isFlood } = run.symptoms;
-  const sent = isFlood ? [] : findBlamedSends(run, index, code);
-  const frequent = isFlood ? findFrequentSends(index, code) : [];
+  const sent = isFlood ? [] : findBlamedSends(run, index, failureCode);
+  const frequent = isFlood ? findFrequentSends(index, failureCode) : [];
+  const stuck = findStuck(run, index, files);
   const uncaught = findUncaught(run);
   return {
     lines: {
-      sent: withoutRepeatedCalls(sent).map(withCode),
-      frequent: frequent.map(withCode),
-      stuck: withoutRepeatedCalls(findStuck(run, index, files)).map(withCode),
-      uncaught: uncaught && withCode(uncaught),
-      unreleased: findUnreleasedLocks(run)?.map(withCode),
+      sent: withoutRepeatedCalls(sent).map(quoteStack),
+      frequent: frequent.map(quoteStack),
+      stuck: withoutRepeatedCalls(stuck).map(quoteStack),
+      uncaught: uncaught && quoteStack(uncaught),
+      unreleased: findUnreleasedLocks(run)?.map(quoteStack),
       neverRan: [],
-      // A file that is newer than the program has no `code`.
-      functions: code.blocks().map(quote).filter((block) => block.code),
+      // A file that is newer than the program gets no source text.
+      functions: failureCode.blocks().map(addSourceText)
+        .filter((block) => block.code),
     },
-    senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
+    senders: {
+      stacks: stacks.map((stack) => stack.map(addSourceText)),
+      byMessage,
+    },
   };
 }
 
-/** Returns the calls behind the first rejected line, or else behind the marked messages. */
+/**
+ * Returns the calls behind the first rejected line of output, or else behind the marked
+ * messages. If the failure is a missed limit on latency, the marked messages are the
+ * slowest route, and a rejected line has nothing to do with it.
+ */
 function findBlamedSends(
   run: Repeat,
   index: SenderIndex,
-  code: FailureCode,
+  failureCode: FailureCode,
 ): SentBy[] {
   const [rejection] = run.result.rejections;
   if (rejection && !run.symptoms.isSlow) {
@@ -92,13 +105,16 @@ function findBlamedSends(
   const setUpRequest = run.problem.kind === "no-set-up"
     ? findUnansweredRequest(run)
     : undefined;
-  return run.marks.filter(hasLine).flatMap(({ m, role, operation }) => {
+  return run.marks.filter(isWorthTracing).flatMap(({ m, role, operation }) => {
     const message = run.table.at(m);
     if (message === undefined) return [];
     const { src, dest, body } = message;
-    // A handler that keeps sending has not returned from that call.
-    const call = setUpRequest && code.callInHandler(setUpRequest, m);
-    const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
+    // If a node never answered its set-up request, show the call in that handler
+    // from which this message was sent. The handler has not returned from it.
+    const call = setUpRequest && failureCode.callInHandler(setUpRequest, m);
+    const stack = call
+      ? [call]
+      : failureCode.withoutHelpers(index.ofMessage(m));
     return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
   });
 }
@@ -109,12 +125,12 @@ function findBlamedSends(
  */
 function findFrequentSends(
   index: SenderIndex,
-  code: FailureCode,
+  failureCode: FailureCode,
 ): FrequentLine[] {
   return index.frequent()
     .filter(({ share }) => share >= MIN_SHARE)
     .map((line) => {
-      const callers = code.withoutHelpers(line.stack).slice(1);
+      const callers = failureCode.withoutHelpers(line.stack).slice(1);
       return { ...line, stack: [...line.stack.slice(0, 1), ...callers] };
     });
 }
@@ -136,15 +152,25 @@ function findStuck(
 
 /** Returns the threads of a node that were computing at the end, or else its blocked handlers. */
 function listThreads(run: ObservedRun, node: string): StuckAt[] {
+  const running = findRunningStacks(run, node);
+  if (running) {
+    return running.map((stack) => ({ node, isRunning: true, stack }));
+  }
+  const waiting = lastProcess(run, node)?.report?.waiting ?? [];
+  return waiting.map((stack) => ({ node, isRunning: false, stack }));
+}
+
+/** Returns the stacks of a node's computing threads, or `undefined` if it wasn't computing. */
+function findRunningStacks(
+  run: ObservedRun,
+  node: string,
+): readonly Stack[] | undefined {
+  const reported = lastProcess(run, node)?.report?.running;
+  if (reported) return [reported];
   const { looping, stacks: dumps } = run.result;
-  const { running, waiting = [] } = lastProcess(run, node)?.report ?? {};
+  if (looping !== node) return undefined;
   // A runtime that is observed from outside has printed its own stacks.
-  const dumped = looping === node
-    ? dumps?.find((dump) => dump.node === node)?.running
-    : undefined;
-  const busy = running ? [running] : dumped;
-  const isRunning = busy !== undefined;
-  return (busy ?? waiting).map((stack) => ({ node, isRunning, stack }));
+  return dumps?.find((dump) => dump.node === node)?.running;
 }
 
 /** Returns the handler of the story's first request that has arrived and got no reply. */

@@ -9,11 +9,11 @@ import { sourceAt } from "../../../tools/languages/source.ts";
 import { narrowDown, onlyItem } from "./narrow_down.ts";
 import {
   fits,
+  listCandidateFiles,
   type NamedFile,
   type Picked,
   pickProgram,
   winsTies,
-  withNames,
 } from "./pick_program.ts";
 
 /** Picks the program for a challenge that the user has named. That may be a folder's main program, whatever its name. */
@@ -66,7 +66,7 @@ export function isRunnable({ kind }: NamedFile): boolean {
 
 /** Lists a folder's programs, and its other files that are named after a challenge. */
 export function namedFilesIn(folder: string): NamedFile[] {
-  return withNames(programsIn(folder), folder);
+  return listCandidateFiles(programsIn(folder), folder);
 }
 
 /** Whether a path names a folder that is a program itself. */

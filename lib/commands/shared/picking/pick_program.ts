@@ -38,7 +38,7 @@ export interface Stated extends Pick<NodeCommand, "args" | "env"> {
 }
 
 /** Returns a folder's programs, and its other files that are named after a challenge. */
-export function withNames(
+export function listCandidateFiles(
   found: readonly Found[],
   folder: string,
 ): NamedFile[] {
@@ -66,35 +66,63 @@ export function fits({ numbers, ids }: PathClues, id: string): boolean {
   return numbers.includes(challengeNumber(id));
 }
 
-/** Whether a name that fits a challenge also names the part, such as 3c. It needn't if the challenge has no parts. */
+/** Whether a name identifies this exact part, such as 3c. It is always true for a challenge without parts. */
 export function namesPart({ ids }: PathClues, id: string): boolean {
   const hasParts = id !== challengeNumber(id);
   return !hasParts || ids.includes(id);
 }
 
-/** Picks among sources, then among builds, and then among files that Gyre can't start. */
+/**
+ * Picks a source that Gyre can start, because a build may be old. Without a credible
+ * source, it picks a build. If there is neither, it offers files that Gyre can't start.
+ */
 export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
-  const programs = files
-    .filter(({ kind, alias }) => kind === "program" && !alias);
+  const source = pickSource(id, files);
+  const hasCredibleSource = source.program !== undefined ||
+    findCrediblePrograms(id, files).length > 0;
+  if (hasCredibleSource) return source;
+
+  const build = pickAmong(id, files.filter(({ alias }) => alias));
+  if (build.program !== undefined) return build;
+  // Neither choice is clear, so the user gets a list of candidates.
+  if (source.candidates.length > 0) return source;
+  if (build.candidates.length > 0) return build;
+  return pickUnstartable(id, files);
+}
+
+function isSourceProgram({ kind, alias }: Found): boolean {
+  return kind === "program" && !alias;
+}
+
+/** Returns the source programs whose names fit a challenge beyond doubt. */
+function findCrediblePrograms(
+  id: string,
+  files: readonly NamedFile[],
+): NamedFile[] {
+  return files.filter(isSourceProgram)
+    .filter((file) => fits(file, id) && !file.isDoubtful);
+}
+
+/** Picks among the programs and scripts that Gyre can build or start by itself. */
+function pickSource(id: string, files: readonly NamedFile[]): Picked {
+  const credible = findCrediblePrograms(id, files);
   // If a program in another language fits the challenge, a script next to it is
   // more likely a helper tool than a solution.
-  const rivals = programs.filter((file) => fits(file, id) && !file.isDoubtful);
-  const scripts = files.filter(({ kind, path, isTool }) =>
-    kind === "script" && !isTool &&
-    rivals.every((rival) => extname(rival.path) === extname(path))
-  );
-  const source = pickAmong(id, [...programs, ...scripts]);
-  // A build may be old, so source that Gyre can start comes first.
-  const built = pickAmong(id, files.filter(({ alias }) => alias));
-  if (built.program && !source.program && rivals.length === 0) return built;
-  if (source.candidates.length > 0) return source;
-  if (built.candidates.length > 0) return built;
+  const isInSameLanguage = ({ path }: Found) =>
+    credible.every((program) => extname(program.path) === extname(path));
+  const scripts = files
+    .filter(({ kind, isTool }) => kind === "script" && !isTool)
+    .filter(isInSameLanguage);
+  return pickAmong(id, [...files.filter(isSourceProgram), ...scripts]);
+}
 
+/** Offers the modules that fit a challenge, or else the source that the user must build. */
+function pickUnstartable(id: string, files: readonly NamedFile[]): Picked {
   const fittingPaths = (kind: Found["kind"]) =>
     files.filter((file) => file.kind === kind && !file.isTool && fits(file, id))
       .map(({ path }) => path);
   // A module is no candidate if it serves the programs of the challenge's other parts.
-  const hasOtherParts = programs
+  const hasOtherParts = files.filter(isSourceProgram)
     .some(({ numbers }) => numbers.includes(challengeNumber(id)));
   const modules = hasOtherParts ? [] : fittingPaths("module");
   if (modules.length > 0) return { program: undefined, candidates: modules };
@@ -127,7 +155,8 @@ function pickAmong(id: string, files: readonly NamedFile[]): Picked {
     const ofEarlierPart = files.filter(({ ids }) => ids.includes(earlierPart));
     return undecided([...best, ...ofEarlierPart]);
   }
-  return { ...undecided(best), program: onlyItem(best)?.path };
+  const candidates = best.map(({ path }) => path);
+  return { program: onlyItem(candidates), candidates };
 }
 
 function undecided(files: readonly NamedFile[]): Picked {
@@ -158,26 +187,29 @@ function isOriginal(file: NamedFile, ofPart: readonly NamedFile[]): boolean {
 /**
  * Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both. Gyre
  * uses it for 5a. For 5c, this returns "5b", which makes the choice unclear.
+ * If 5a has a program of its own, the plain name is free for the later parts.
  */
 function findEarlierPart(
   id: string,
   files: readonly NamedFile[],
 ): string | undefined {
   const number = challengeNumber(id);
-  const [firstTaken] = files.filter(({ isDoubtful }) => !isDoubtful)
+  const [firstNamedPart] = files.filter(({ isDoubtful }) => !isDoubtful)
     .flatMap(({ ids }) => ids)
     .filter((other) => challengeNumber(other) === number)
     .sort();
-  if (firstTaken === undefined || firstTaken === `${number}a`) return undefined;
-  return firstTaken < id ? firstTaken : undefined;
+  if (firstNamedPart === undefined) return undefined;
+  const isPlainNameFree = firstNamedPart === `${number}a`;
+  if (isPlainNameFree) return undefined;
+  return firstNamedPart < id ? firstNamedPart : undefined;
 }
 
-/**
- * Whether a file is preferred when several fit equally well. A build never is. A
- * program that a manifest declares is preferred only if it is JavaScript. Any other
- * file is preferred unless it is TypeScript.
- */
+/** Whether a file is preferred when several fit equally well. Ties go to the file that needs the least to start. */
 export function winsTies({ path, isDeclared, alias }: Found): boolean {
+  // A build may be old.
   if (alias) return false;
-  return isDeclared ? /\.[cm]?js$/.test(path) : !/\.[cm]?ts$/.test(path);
+  // Unless it is JavaScript, a manifest's program is TypeScript, or a project that the user must build.
+  if (isDeclared) return /\.[cm]?js$/.test(path);
+  // TypeScript needs a runner, unlike the JavaScript that is compiled from it.
+  return !/\.[cm]?ts$/.test(path);
 }

@@ -41,7 +41,9 @@ export async function pickAll(
   const usesBin = byName.every(({ candidates }) => candidates.length === 0) &&
     mayBeOneProgram(folder, named);
   const commands = await readCommands(folder, usesBin, warn);
-  const usableCommands = commands.filter(({ isSkipped }) => !isSkipped);
+  const usableCommands = commands.filter(({ hasDynamicSettings }) =>
+    !hasDynamicSettings
+  );
   const hasOnlyCommands = files.length === 0 && usableCommands.length > 0;
   const isBinForAll = usesBin && !hasOnlyCommands;
   const hasMainForAll = isMainForAll(files, byName);
@@ -56,7 +58,9 @@ export async function pickAll(
   let firstSkipped: StatedCommand | undefined;
   for (const id of ids) {
     const skipped = commands
-      .find((command) => command.isSkipped && command.ids.includes(id));
+      .find((command) =>
+        command.hasDynamicSettings && command.ids.includes(id)
+      );
     const picked = correctPick(id, pickWithoutCommands(id), {
       files,
       usableCommands,
@@ -87,9 +91,9 @@ function correctPick(
   byName: Picked,
   { files, usableCommands, skipped }: Evidence,
 ): Picked {
-  const isExact = files
+  const namesExactPart = files
     .some((file) => file.path === byName.program && namesPart(file, id));
-  const picked = pickStated(id, usableCommands, byName, { isExact });
+  const picked = pickStated(id, usableCommands, { ...byName, namesExactPart });
   // A skipped command still shows that the challenge has a solution.
   if (skipped && picked.candidates.length === 0) {
     return { program: undefined, candidates: byName.candidates };

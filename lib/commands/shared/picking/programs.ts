@@ -22,10 +22,10 @@ import {
 import { onlyItem } from "./narrow_down.ts";
 import {
   fits,
+  listCandidateFiles,
   type NamedFile,
   type Picked,
   type Stated,
-  withNames,
 } from "./pick_program.ts";
 import { type Folder, pickAll } from "./picks.ts";
 import {
@@ -103,7 +103,7 @@ async function withDefaultOrNamed<Task>(
 
 function readFolder(bin: string): Folder {
   const found = programsIn(bin);
-  return { bin, found, files: withNames(found, bin) };
+  return { bin, found, files: listCandidateFiles(found, bin) };
 }
 
 /** Whether building the folder itself is worth a try. */

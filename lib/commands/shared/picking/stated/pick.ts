@@ -26,25 +26,28 @@ export interface StatedCommand {
   ids: NonEmpty<string>;
   /** Whether the command is in a README, where it may be a copy from the challenge's page. */
   isProse: boolean;
-  /** Whether only running the file would tell the program's arguments or variables. */
-  isSkipped: boolean;
+  /** Whether the script computes the program's arguments or variables, so that Gyre can't read them. */
+  hasDynamicSettings: boolean;
   stated: Stated;
+}
+
+/** The pick that the names of the files suggest. */
+export interface PickByName extends Picked {
+  /** Whether its program is named after this very part. */
+  namesExactPart: boolean;
 }
 
 /**
  * Returns the pick for a challenge. That is `byName` if the commands add nothing. Among
  * several commands, it prefers, in this order, those that agree with `byName`, those in
  * scripts, and those that can mean only one challenge.
- *
- * @param options.isExact Whether the program of `byName` is named after this very part.
  */
 export function pickStated(
   id: string,
   commands: readonly StatedCommand[],
-  byName: Picked,
-  { isExact }: { isExact: boolean },
+  byName: PickByName,
 ): Picked {
-  const best = narrowDown(findCommandsFor(id, commands, byName, { isExact }), [
+  const best = narrowDown(findCommandsFor(id, commands, byName), [
     (command) => agreesWithName(command, byName),
     ({ isProse }) => !isProse,
     ({ ids }) => ids.length === 1,
@@ -52,29 +55,30 @@ export function pickStated(
   if (!isNonEmpty(best)) return pickUnstated(commands, byName);
   const candidates = programsOf(best);
   if (candidates.length > 1) {
-    return namesDecide(byName) ? byName : { program: undefined, candidates };
+    return hasSpecificCandidates(byName)
+      ? byName
+      : { program: undefined, candidates };
   }
   const chosen = best.find(isBare) ?? best[0];
   const { program, stated } = chosen;
-  const isForAll = isGeneralPurpose(chosen, commands, byName);
+  const isForAll = servesAllChallenges(chosen, commands, byName);
   return { program, candidates, stated, isForAll };
 }
 
 /** Whether the names of the files point to programs for this challenge in particular. */
-function namesDecide({ isForAll, candidates }: Picked): boolean {
+function hasSpecificCandidates({ isForAll, candidates }: Picked): boolean {
   return !isForAll && candidates.length > 0;
 }
 
 function agreesWithName({ program }: StatedCommand, byName: Picked): boolean {
-  return !namesDecide(byName) || byName.candidates.includes(program);
+  return !hasSpecificCandidates(byName) || byName.candidates.includes(program);
 }
 
 /** Returns the commands for a part of a challenge, or else those for another of its parts. */
 function findCommandsFor(
   id: string,
   commands: readonly StatedCommand[],
-  byName: Picked,
-  { isExact }: { isExact: boolean },
+  byName: PickByName,
 ): StatedCommand[] {
   const agrees = (command: StatedCommand) => agreesWithName(command, byName);
   const related = commands.filter(({ ids }) =>
@@ -82,7 +86,7 @@ function findCommandsFor(
   );
   const own = related.filter((command) =>
     refineIds(command, related).includes(id) &&
-    (agrees(command) || mayOverruleName(command, id, { isExact }))
+    (agrees(command) || mayOverruleName(command, id, byName))
   );
   if (own.length > 0) return own;
   return borrowFromOtherPart(id, related.filter(agrees), byName);
@@ -90,37 +94,41 @@ function findCommandsFor(
 
 /** Whether a command may choose another program than the names of the files suggest. */
 function mayOverruleName(
-  { isProse, clues: { numbers, ids } }: StatedCommand,
+  { isProse, clues }: StatedCommand,
   id: string,
-  { isExact }: { isExact: boolean },
+  byName: PickByName,
 ): boolean {
   // A README may only quote the challenge's page.
   if (isProse) return false;
   // If `byName` has a program named after this part, the command's program must be named after it too.
-  if (isExact) return ids.includes(id);
+  if (byName.namesExactPart) return clues.ids.includes(id);
   // Otherwise, the command's program must not be named after another challenge.
-  return numbers.length === 0 || numbers.includes(challengeNumber(id));
+  return clues.numbers.length === 0 ||
+    clues.numbers.includes(challengeNumber(id));
 }
 
 /**
- * Whether a command is no evidence that its program solves the challenge. A file may
- * list every challenge for one program, whether solved or not.
+ * Whether a command's program serves all challenges, and so may not solve this one. A
+ * file may list every challenge for one program, whether solved or not.
  */
-function isGeneralPurpose(
+function servesAllChallenges(
   command: StatedCommand,
   commands: readonly StatedCommand[],
-  { isForAll = false }: Picked,
+  byName: Picked,
 ): boolean {
   const { program, clues, ids, isProse } = command;
   const number = challengeNumber(ids[0]);
   // Arguments, variables or the program's name select this challenge.
   if (!isBare(command) || clues.numbers.includes(number)) return false;
-  const isShared = commands.some((other) =>
+  const isUsedForOtherChallenges = commands.some((other) =>
     other.program === program && challengeNumber(other.ids[0]) !== number
   );
-  // A README's commands may be copied from the challenges' pages, so one sign is enough.
-  if (isProse) return isShared || isForAll || clues.numbers.length > 0;
-  return isShared && isForAll;
+  const isFallbackByName = byName.isForAll ?? false;
+  if (!isProse) return isUsedForOtherChallenges && isFallbackByName;
+  // A README's commands may be copied from the challenges' pages, so any one doubt is enough.
+  const isNamedAfterOtherChallenge = clues.numbers.length > 0;
+  return isUsedForOtherChallenges || isFallbackByName ||
+    isNamedAfterOtherChallenge;
 }
 
 /**

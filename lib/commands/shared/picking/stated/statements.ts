@@ -137,7 +137,7 @@ function createStatedCommand(
   return {
     program,
     ids,
-    isSkipped: settings.includes(UNKNOWN),
+    hasDynamicSettings: settings.includes(UNKNOWN),
     clues: readPathClues(program, folder),
     isProse: step.file.format === "prose",
     stated: {
