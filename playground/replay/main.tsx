@@ -3,6 +3,7 @@
  */
 import { effect } from "@preact/signals";
 import { render } from "preact";
+import { startAnimation } from "../page/animation.ts";
 import { listenToKeys } from "../page/keys.ts";
 import {
   diagramClients,
@@ -21,12 +22,6 @@ import { arrange } from "../views/stage.ts";
 import { layOutRecording } from "./layout.ts";
 import { Replay } from "./page.tsx";
 
-/**
- * The most real time that counts for one animation frame, in ms. Without a
- * limit, the run would jump ahead when a hidden tab is shown again.
- */
-const MAX_TICK_MS = 100;
-
 reportUnhandledErrors();
 // Replace the default recipe, a Raft cluster, so that the page shows no
 // controls for Raft.
@@ -40,6 +35,8 @@ listenToKeys();
 effect(() => {
   // The time line marks the faults of the whole recording.
   reachedMs.value = frame.value?.endMs ?? 0;
+});
+effect(() => {
   // If the nodes only talk to clients, a diagram without clients would be
   // empty.
   if (recorded.value?.hasPeers === false) diagramClients.value = true;
@@ -49,10 +46,4 @@ selected.subscribe((target) => {
   if (target?.kind === "message" && tab.peek() === "log") chooseTab("messages");
 });
 
-let lastFrameAt = performance.now();
-function animate(now: number): void {
-  tick(Math.min(MAX_TICK_MS, now - lastFrameAt));
-  lastFrameAt = now;
-  requestAnimationFrame(animate);
-}
-requestAnimationFrame(animate);
+startAnimation(tick);

@@ -3,8 +3,8 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { join, relative } from "node:path";
 import {
-  pickProgram,
   listCandidateFiles,
+  pickProgram,
 } from "../../lib/commands/shared/picking/pick_program.ts";
 import {
   programsFor,

@@ -1,6 +1,7 @@
 /** The editor's differences and its guide. */
 import "../../support/without_env.ts";
 import { assert, assertEquals } from "@std/assert";
+import { EXCHANGES } from "../../../playground/editor/exchanges.ts";
 import { guideFor } from "../../../playground/editor/guide.ts";
 import { changesBetween } from "../../../playground/editor/line_changes.ts";
 import fc from "../../support/fast_check.ts";
@@ -46,4 +47,24 @@ Deno.test("guide: starts with the open workload's requests, and has each workloa
     [guide, guideFor("echo")].map((html) => html.includes("have gaps")),
     [true, false],
   );
+});
+
+Deno.test("guide: the reply to a transaction repeats its steps, and fills in the reads", () => {
+  const writes = { "txn-rw-register": "w", "txn-list-append": "append" };
+  for (const [workload, write] of Object.entries(writes)) {
+    const { request, reply } = EXCHANGES[workload]![0]!;
+    const [read, written] = request["txn"] as [unknown[], unknown[]];
+    const [result, repeated] = reply["txn"] as [unknown[], unknown[]];
+    assertEquals([read, written[0]], [["r", 1, null], write]);
+    assertEquals([result.slice(0, 2), repeated], [["r", 1], written]);
+    assertEquals(result[2], write === "w" ? 4 : [4]);
+  }
+});
+
+Deno.test("guide: each request has a task, and none of its values is empty", () => {
+  for (const { request, reply, task } of Object.values(EXCHANGES).flat()) {
+    assert(/^[A-Z].*\.$/.test(task), task);
+    const values = JSON.stringify([request, Object.values(reply)]);
+    assert(!/""|\{\}|[:[]\[\]|,\[\](?!\]$)/.test(values), values);
+  }
 });

@@ -93,6 +93,7 @@ export class RenderedPage extends FakePage {
           observe(element: Element) {
             observers.set(element, this.onResize);
           }
+          unobserve() {}
           disconnect() {}
         },
       }),
@@ -134,6 +135,12 @@ export class RenderedPage extends FakePage {
       this.animate();
     }
     await this.settle();
+  }
+
+  /** Lets the page work until a condition holds, as for a link, which is compressed in the background. */
+  async until(holds: () => boolean): Promise<void> {
+    while (!holds()) await this.settle();
+    await this.update();
   }
 
   /** Shows the current moment again, with other fields. */
