@@ -7,9 +7,9 @@ import {
 } from "../../../lib/commands/shared/picking/main_program.ts";
 import { readPathClues } from "../../../lib/commands/shared/picking/path_clues.ts";
 import {
+  listCandidateFiles,
   type Picked,
   pickProgram,
-  withNames,
 } from "../../../lib/commands/shared/picking/pick_program.ts";
 import {
   pickStated,
@@ -37,7 +37,7 @@ function filesOf(text: string) {
       ignoresInput: traits.includes("deaf"),
     };
   });
-  return withNames(found as never, ".");
+  return listCandidateFiles(found as never, ".");
 }
 
 /** A star marks a program for all challenges, and a question mark undecided candidates. */
@@ -175,7 +175,7 @@ function commandOf(text: string): StatedCommand {
     clues: readPathClues(program, "."),
     ids: ids.split(",") as [string],
     isProse: rest.includes("prose"),
-    isSkipped: false,
+    hasDynamicSettings: false,
     stated: {
       args: rest.filter((word) => !/prose|elsewhere|=/.test(word)),
       env: variable ? { A: variable.slice(2) } : undefined,
@@ -194,7 +194,12 @@ function byCommands(line: string): string {
     ...name.endsWith("*") && { isForAll: true },
   };
   const isExact = name.endsWith("!");
-  return shown(pickStated(id, commands.map(commandOf), byName, { isExact }));
+  return shown(
+    pickStated(id, commands.map(commandOf), {
+      ...byName,
+      namesExactPart: isExact,
+    }),
+  );
 }
 
 Deno.test("commands: one that agrees with the names wins, then one outside prose, then one for a single part", () =>
