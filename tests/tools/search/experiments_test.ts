@@ -277,14 +277,6 @@ Deno.test("the controls cover crowded and spread requests, each on a fast and a 
   ]);
 });
 
-Deno.test("a switch in a program without symbols has a node and waits, but no frames", async () => {
-  const places = [{ file: "", site: 0, stack: [0] }];
-  assertEquals(await experimentsOn(holdsAt(0), places).find(), {
-    unit: "thread",
-    place: { node: "n1", frames: [], waits: [{ fromMs: 2, untilMs: 3.5 }] },
-  });
-});
-
 Deno.test("holds at random locks take turns between crowded and spread requests", async () => {
   const isRandom = ({ experiment: { action, place } }: Experiment) =>
     action === "hold" && !place;

@@ -3,6 +3,7 @@
  * frames from those of libraries.
  */
 import { execFile } from "node:child_process";
+import process from "node:process";
 import { promisify } from "node:util";
 import type { Frame } from "../runtime.ts";
 
@@ -48,7 +49,7 @@ export async function framesAt(
   const { stdout } = await promisify(execFile)(
     "addr2line",
     [...ADDR2LINE_FLAGS, "-e", program, ...hex],
-    { maxBuffer: MAX_OUTPUT_BYTES },
+    { env: process.env, maxBuffer: MAX_OUTPUT_BYTES },
   ).catch(() => ({ stdout: "" }));
   return parseAddr2line(stdout);
 }
