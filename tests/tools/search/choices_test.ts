@@ -2,16 +2,17 @@
 import { assertEquals } from "@std/assert";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { NotableRuns } from "../../../lib/tools/search/notable_runs.ts";
+import type { SearchPlan } from "../../../lib/tools/search/plan.ts";
+import { Search } from "../../../lib/tools/search/search.ts";
 import { SeedQueue } from "../../../lib/tools/search/seed_queue.ts";
 import {
-  changeLines,
   differenceLines,
-  isSameRun,
   problemText,
 } from "../../../lib/tools/search/short_run.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { messageOf, resultOf } from "../runner/records.ts";
 import {
+  engineOf,
   FAILS,
   PASSES,
   planOf,
@@ -63,21 +64,6 @@ const LATER = { ...FIRST, sentUs: 1_500_000 };
 const sending = (...messages: typeof FIRST[]) =>
   resultOf({ ...FAILS, messages });
 
-Deno.test("two runs are the same if they have the same outcome, and the same messages at the same times", () => {
-  const others = [
-    sending(FIRST),
-    sending(LATER),
-    sending(messageOf("n1", "n0")),
-    sending(),
-    sending(FIRST, FIRST),
-    resultOf({ messages: [FIRST] }),
-  ];
-  assertEquals(
-    others.map((other) => isSameRun(sending(FIRST), other)),
-    [true, false, false, false, false, false],
-  );
-});
-
 Deno.test("a run that doesn't repeat shows the first message that differs, if the second run has messages", () => {
   const advice = "The node may depend on something that Gyre doesn't control";
   const { causes: _, ...first } = sending(FIRST, LATER);
@@ -102,12 +88,29 @@ Deno.test("a run that doesn't repeat shows the first message that differs, if th
   }
 });
 
-Deno.test("a failure that shrinking has changed may be a second bug", () => {
-  const [first, small] = [resultOf(FAILS), resultOf(RACES)];
-  assertEquals(changeLines(first, first), []);
-  assertEquals(changeLines(first, small), [
-    `Before shrinking, this seed failed in another way, which may be a second bug: ${
-      problemText(first)
-    }.`,
+Deno.test("a timed search says how many minutes 100 seeds would take, unless it had that many or a test follows", async () => {
+  const openingOf = async (changes: Partial<SearchPlan>) => {
+    using clock = stopClock();
+    const engine = engineOf(() => (clock.skip(1300), PASSES));
+    const searched = await new Search(planOf({ maxMs: 1e9, ...changes }), {
+      engine,
+      width: 1,
+      signal: new AbortController().signal,
+      commandWith: () => "",
+      searchWith: () => "",
+      progress() {},
+    }).run();
+    return JSON.stringify(searched).match(/Rare bugs[^"]*/)?.[0];
+  };
+  assertEquals([
+    await openingOf({ seeds: 99 }),
+    await openingOf({ seeds: 100 }),
+    await openingOf({ precedesTest: true }),
+    await openingOf({ maxMs: Infinity }),
+  ], [
+    "Rare bugs can need 100 seeds or more. For 100, add --minutes 3.",
+    undefined,
+    undefined,
+    undefined,
   ]);
 });
