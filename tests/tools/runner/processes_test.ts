@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import type {
   NodeProcess,
   ProcessOptions,
@@ -209,4 +209,27 @@ Deno.test("the log after an endless loop is read as stacks, and has no warnings"
   assertEquals([processes.threads.looping, processes.warnings()], ["n0", {
     n0: { text: "warn: a" },
   }]);
+});
+
+Deno.test("a runtime's report of a deadlock is no crash", async () => {
+  const { exit } = await start();
+  assertEquals(
+    exit(2, "fatal error: all goroutines are asleep - deadlock!"),
+    "n0 is deadlocked: Go ended it, as none of its goroutines could run",
+  );
+});
+
+Deno.test("a node is not started after the end of the test, and one that is starting is stopped", async () => {
+  const { processes, calls } = await start();
+  const restarting = processes.start("n0");
+  await undefined; // the wait for the previous process
+  const stopping = processes.stop();
+  await Promise.all([restarting, stopping]);
+  await processes.start("n0");
+  assertEquals([calls, processes.starts("n0")], [["stop", "stop"], 1]);
+});
+
+Deno.test("a node that never ran can't get a signal", async () => {
+  const { processes } = await start();
+  assertThrows(() => processes.kill("n1"), Error, "n1 has not been started");
 });
