@@ -9,7 +9,7 @@ import { join } from "node:path";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { clusterNameOf } from "../../../lib/protocols/raft/identity.ts";
 import { labelJournal } from "../../../lib/tools/up/journal_label.ts";
-import { Recovery } from "../../../lib/tools/up/recovery.ts";
+import { describeWait, Recovery } from "../../../lib/tools/up/recovery.ts";
 import { test } from "../../support/permissions.ts";
 import { folderWith } from "../languages/fakes.ts";
 import { announced } from "./announcements.ts";
@@ -135,4 +135,21 @@ test("a journal keeps its workload, unless it is about to be set aside or doesn'
   assertEquals([label("b"), label("c", true)], ["b\n", "c\n"]);
   Deno.removeSync(join(directory, "n1.workload"));
   assertEquals(label("d"), "d\n");
+});
+
+test("--recover: a wait names the nodes that must start, and those that run another cluster", () => {
+  const awaited = ["n2", "n3"];
+  assertEquals([
+    describeWait({ missing: 1, awaited, strangers: [] }),
+    describeWait({ missing: 2, awaited, strangers: awaited }),
+  ], [
+    "waits for 1 more of n2,n3 to start with the same --recover",
+    "waits for n2,n3 to start with the same --recover. Another cluster runs on n2 and n3: to give up its data, stop it, then use new directories there",
+  ]);
+});
+
+test("--recover: only the source fails at once for a damaged journal", () => {
+  const directory = folderWith({ "n1/file": "", "n2/file": "" });
+  assertThrows(() => recovering("n1", directory, "old"));
+  assertEquals(recovering("n2", directory, "old").recovery.state, {});
 });
