@@ -7,6 +7,11 @@ import {
 
 const LINE = { file: "/missing/main.go", line: 7, objects: 4, bytes: 64 };
 
+/** Returns the rows of a table, without their alignment. */
+function rowsOf(...sites: Parameters<typeof siteTable>[0]): string[] {
+  return siteTable(sites).map((row) => row.trim().replace(/ +/g, " "));
+}
+
 Deno.test("a site names its dependency and the function that its line has called", () => {
   const rows = siteTable([
     { ...LINE, dependency: "serde_json", calls: "from_str" },
@@ -55,4 +60,47 @@ Deno.test("classes are no places", () => {
 
 Deno.test("open files have no place, and so no next step", () => {
   assertEquals(nextStep([{ unit: "open file", objects: 4, bytes: 64 }]), []);
+});
+
+Deno.test("a site's growth is in entries, in its unit, in objects below 1000 bytes, or else in bytes", () => {
+  const cases = [
+    [{ variable: "v", objects: 1 }, "main.go:7 v 1 entry"],
+    [{ variable: "v" }, "main.go:7 v 4 entries"],
+    [{ variable: "v", objects: 0 }, "main.go:7 v 64 bytes"],
+    [{ variable: "v", unit: "callback" }, "main.go:7 v 4 callbacks"],
+    [{ name: "f", bytes: 3999 }, "main.go:7 in function f 4 objects"],
+    [{ bytes: 4000 }, "main.go:7 4,000 bytes"],
+  ] as const;
+  for (const [changes, text] of cases) {
+    assertEquals(rowsOf({ ...LINE, ...changes }), [text]);
+  }
+  assertEquals(
+    rowsOf({ unit: "thread", objects: 2, bytes: 1 }, {
+      file: LINE.file,
+      objects: 1,
+      bytes: 1,
+    }),
+    ["the process 2 threads", "main.go 1 object"],
+  );
+});
+
+Deno.test("equal sites are added up, and a table's entries give way to its own callbacks", () => {
+  const table = { ...LINE, variable: "v" };
+  const callbacks = { ...table, unit: "callback" };
+  assertEquals(rowsOf(LINE, LINE), ["main.go:7 8 objects"]);
+  assertEquals(rowsOf(table, callbacks), ["main.go:7 v 4 callbacks"]);
+  for (const other of [{ line: 8 }, { variable: "w" }]) {
+    assertEquals(
+      rowsOf(table, { ...callbacks, ...other })[0],
+      "main.go:7 v 4 entries",
+    );
+  }
+});
+
+Deno.test("a plain line has a next step, but a variable needs none", () => {
+  assertEquals([[LINE], [{ ...LINE, variable: "v" }], []].map(nextStep), [
+    ["Gyre shows where the memory was allocated: look for what still refers to it."],
+    [],
+    [],
+  ]);
 });
