@@ -12,7 +12,7 @@ const MIN_DRAG = 8;
 const MAIN_BUTTON = 0;
 
 interface Handlers {
-  onClick(): void;
+  onClick(event: MouseEvent): void;
   onPointerDown(event: PointerEvent & { currentTarget: HTMLElement }): void;
 }
 
@@ -21,8 +21,9 @@ export function useDrag(id: string, place: Point): Handlers {
   // A drag ends with a click, which must not open the menu.
   const wasDragged = useRef(false);
   return {
-    onClick() {
-      if (wasDragged.current) return;
+    onClick({ detail: clickCount }) {
+      const isFromKeyboard = clickCount === 0;
+      if (wasDragged.current && !isFromKeyboard) return;
       const isOpen = menuOpen.value && selectedNode() === id;
       select(isOpen ? undefined : { kind: "node", id }, { opensMenu: true });
     },

@@ -439,8 +439,10 @@ Deno.test("network: dragging a node to the side cuts it off, and a short or canc
     "",
     "over",
   ], [{ kind: "partition", groups: [["n1", "n2"], ["n0"]] }]]);
-  await page.click("n0");
+  await page.fire(".thing.node", "click", { detail: 1 });
   assertEquals(page.lines(".menu"), [], "the click that ends a drag");
+  await page.fire(".thing.node", "click", { detail: 0 });
+  assertEquals(page.text(".menu p"), "n0", "Enter after a drag");
   await page.show({ cuts: cutsBetween("n0", "n1", "n2") });
   assertEquals(await drag(400, "pointerup"), [["Group A", "Group B"], [
     "",
