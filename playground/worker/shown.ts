@@ -8,6 +8,7 @@ import { isSafeInteger } from "../../lib/util/is_integer.ts";
 import { isObject } from "../../lib/util/is_object.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { NodeView, Timer } from "../frame.ts";
+import { formatLogged } from "./own_values.ts";
 import { replicaOf, ROLE_NAMES } from "./replica.ts";
 import { truncate } from "./text.ts";
 
@@ -15,7 +16,7 @@ const MAX_TEXT_LENGTH = 200;
 const MAX_TIMERS = 20;
 /**
  * An object with only these fields is drawn as labels and rings. Any other
- * value is shown as JSON.
+ * value is shown as text.
  */
 const DRAWN_FIELDS = ["role", "term", "text", "alert", "timers"];
 
@@ -30,12 +31,13 @@ interface ShownTimer {
   isRequest?: unknown;
 }
 
-type Shown = Pick<
+/** The fields of a node's view that come from its data. */
+type Appearance = Pick<
   NodeView,
   "role" | "term" | "timers" | "shown" | "alert" | "replica"
 >;
 
-const NOTHING: Shown = {
+const NOTHING: Appearance = {
   role: undefined,
   term: undefined,
   timers: undefined,
@@ -52,18 +54,21 @@ export function toSimulatedMs(
   return nowMs + (clockMs - node.clockMs) / node.clockRate;
 }
 
-/** Returns the data that a node shows. The user's code may show any value. */
+/**
+ * Returns how a node's data appears in the picture. The user's code may show
+ * any value that `structuredClone` can copy.
+ */
 export function readShown(
   node: NodeSnapshot,
   nowMs: number,
   { isReplicated }: { isReplicated?: boolean },
-): Shown {
-  const { shown, shownError } = node;
+): Appearance {
+  const { shown: data, shownError } = node;
   if (shownError !== undefined) return { ...NOTHING, shown: shownError };
-  if (shown === undefined) return NOTHING;
+  if (data === undefined) return NOTHING;
   if (isReplicated) return readReplica(node, nowMs);
-  if (!isDrawn(shown)) return { ...NOTHING, shown: toText(shown) };
-  const { role, term, text, alert, timers } = shown;
+  if (!isDrawn(data)) return { ...NOTHING, shown: toText(data) };
+  const { role, term, text, alert, timers } = data;
   return {
     role: role === undefined ? undefined : toText(role),
     term: isSafeInteger(term) ? term : undefined,
@@ -76,7 +81,7 @@ export function readShown(
   };
 }
 
-function readReplica(node: NodeSnapshot, nowMs: number): Shown {
+function readReplica(node: NodeSnapshot, nowMs: number): Appearance {
   const state = replicaOf(node);
   // Before the first election, the roles mean nothing.
   if (state === undefined || state.term === 0) return NOTHING;
@@ -113,9 +118,9 @@ function toTimer(
   return isRequest === true ? { isRequest, ...timer } : timer;
 }
 
-function isDrawn(shown: unknown): shown is Record<string, unknown> {
-  return isObject(shown) &&
-    Object.keys(shown).every((name) => DRAWN_FIELDS.includes(name));
+function isDrawn(data: unknown): data is Record<string, unknown> {
+  return isObject(data) &&
+    Object.keys(data).every((name) => DRAWN_FIELDS.includes(name));
 }
 
 function isTimer(timer: unknown): timer is ShownTimer {
@@ -125,7 +130,18 @@ function isTimer(timer: unknown): timer is ShownTimer {
 }
 
 function toText(value: unknown): string {
-  const text = typeof value === "string" ? value : JSON.stringify(value);
-  // `JSON.stringify` returns `undefined` for a function or a symbol.
-  return truncate(text ?? String(value), MAX_TEXT_LENGTH);
+  const text = typeof value === "string" ? value : toJson(value);
+  return truncate(
+    text ?? formatLogged(value, MAX_TEXT_LENGTH),
+    MAX_TEXT_LENGTH,
+  );
+}
+
+/** Returns a value as JSON, or `undefined` if JSON can't express it. */
+function toJson(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value);
+  } catch { // the value contains a bigint or a cycle
+    return undefined;
+  }
 }

@@ -39,7 +39,6 @@ Deno.test("shown: an object with only known fields is drawn, and any other value
       { text: 1, other: 2 },
       [],
       null,
-      Symbol("a"),
       "x".repeat(200),
       "x".repeat(201),
     ].map((value) => shownAs(value).shown),
@@ -47,7 +46,6 @@ Deno.test("shown: an object with only known fields is drawn, and any other value
       '{"text":1,"other":2}',
       "[]",
       "null",
-      "Symbol(a)",
       "x".repeat(200),
       `${"x".repeat(200)}…`,
     ],
@@ -55,6 +53,15 @@ Deno.test("shown: an object with only known fields is drawn, and any other value
   assertEquals(
     readShown(nodeSnapshot({ shownError: "Oops" }), 0, {}).shown,
     "Oops",
+  );
+});
+
+Deno.test("shown: a bigint or a cycle appears as in the console", () => {
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  assertEquals(
+    [1n, { text: 2n }, { sum: 3n }, cycle].map((data) => shownAs(data).shown),
+    ["1n", "2n", "{ sum: 3n }", "[[Circular]]"],
   );
 });
 
