@@ -119,7 +119,7 @@ function toTimer(
 }
 
 function isDrawn(data: unknown): data is Record<string, unknown> {
-  return isObject(data) &&
+  return isObject(data) && Object.getPrototypeOf(data) === Object.prototype &&
     Object.keys(data).every((name) => DRAWN_FIELDS.includes(name));
 }
 
@@ -139,8 +139,13 @@ function toText(value: unknown): string {
 
 /** Returns a value as JSON, or `undefined` if JSON can't express it. */
 function toJson(value: unknown): string | undefined {
+  let hasCollection = false;
   try {
-    return JSON.stringify(value);
+    const json = JSON.stringify(value, (_key, item) => {
+      hasCollection ||= item instanceof Set || item instanceof Map;
+      return item;
+    });
+    return hasCollection ? undefined : json;
   } catch { // the value contains a bigint or a cycle
     return undefined;
   }

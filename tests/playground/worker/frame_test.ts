@@ -65,6 +65,14 @@ Deno.test("shown: a bigint or a cycle appears as in the console", () => {
   );
 });
 
+Deno.test("shown: a Set or a Map appears with its contents", () => {
+  assertEquals(
+    [new Set([1]), { counts: new Map([["n0", 2]]) }]
+      .map((data) => shownAs(data).shown),
+    ["Set { 1 }", '{ counts: Map { "n0" => 2 } }'],
+  );
+});
+
 Deno.test("shown: up to 20 valid timers are converted to the simulated time", () => {
   const timer = { leftMs: 10, ofMs: 30 };
   const timers = [
