@@ -30,8 +30,11 @@ const ROWS_IN_VIEW = 12;
  */
 const LONG_TYPE = /^(.{9,})([A-Z_].*)$/;
 
-/** Matches a JSON array that has no arrays or objects inside it. */
-const FLAT_ARRAY = /\[[^[\]{}]*\]/g;
+/**
+ * Matches an array in indented JSON that has no arrays or objects inside it.
+ * No match starts inside a string, because strings contain no line breaks.
+ */
+const FLAT_ARRAY = /\[\n(?:"(?:\\.|[^"\\])*"|[^"[\]{}])*\]/g;
 
 /**
  * Shows the selected message, a filter, and the messages that match the filter.
@@ -173,7 +176,7 @@ function SelectedMessage({ message }: { message: MessageDetails }): VNode {
 function indent(body: string): string {
   try {
     return JSON.stringify(JSON.parse(body), null, 2)
-      .replace(FLAT_ARRAY, (array) => array.replace(/\s+/g, " "));
+      .replace(FLAT_ARRAY, (array) => array.replace(/\n\s*/g, " "));
   } catch {
     return body;
   }

@@ -677,3 +677,19 @@ Deno.test("Raft's rules: changing them repeats the run without the changes to si
     "key-value requests, 5 nodes: Gyre’s own code",
   ]);
 });
+
+Deno.test("messages: indenting a body leaves its strings as they are", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("Messages");
+  const body = { a: "[1  2]", b: "[", c: "]", d: ["x  y", '"]'] };
+  model.details.value = sampleMessage(1, { body: JSON.stringify(body) });
+  await page.update();
+  assertEquals(page.find(".selected-message pre").textContent.split("\n"), [
+    "{",
+    '  "a": "[1  2]",',
+    '  "b": "[",',
+    '  "c": "]",',
+    '  "d": [ "x  y", "\\"]" ]',
+    "}",
+  ]);
+});
