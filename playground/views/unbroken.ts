@@ -2,13 +2,15 @@
 
 const NO_BREAK_SPACE = "\u00a0";
 const WORD_JOINER = "\u2060";
+/** Matches a comma before a JSON string. It also matches strings, to skip their contents. */
+const STRING_OR_COMMA = /"(?:\\.|[^"\\])*"|,(?=")/g;
 
 /**
  * Adds a space after each comma between JSON fields, so that lines break there
  * rather than inside words.
  */
 export function withBreakableFields(json: string): string {
-  return json.replaceAll(',"', ', "');
+  return json.replace(STRING_OR_COMMA, (match) => match === "," ? ", " : match);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The picture of the network: nodes, boxes, menus and the legend. */
 import { assertEquals } from "@std/assert";
 import { OPENING } from "../../../playground/runs.ts";
+import { withBreakableFields } from "../../../playground/views/unbroken.ts";
 import { countsOf } from "../../../playground/worker/frame_of.ts";
 import {
   cutsBetween,
@@ -288,6 +289,13 @@ Deno.test("menu: a Raft follower can be made to time out first", async () => {
     node: "n2",
     rate: 1,
   }]);
+});
+
+Deno.test("menu: a body gets spaces between its fields, but none inside its strings", () => {
+  assertEquals(
+    withBreakableFields('{"a":"1,","b":"\\",","c":[1,2]}'),
+    '{"a":"1,", "b":"\\",", "c":[1,2]}',
+  );
 });
 
 Deno.test("menu: the arrow keys move through it, and a second click or one elsewhere closes it", async () => {
