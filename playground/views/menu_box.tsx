@@ -88,7 +88,9 @@ function moveFocus(menu: HTMLElement, key: string): void {
   const index = buttons.findIndex((button) =>
     button === document.activeElement
   );
-  buttons.at((index + step) % buttons.length)?.focus();
+  // If no entry has the focus, ArrowUp goes to the last one, as from the first.
+  const from = step < 0 ? Math.max(0, index) : index;
+  buttons.at((from + step) % buttons.length)?.focus();
 }
 
 /** Returns a menu's top left corner: to the right of its object if there is room, and otherwise to the left. */

@@ -298,6 +298,18 @@ Deno.test("menu: a body gets spaces between its fields, but none inside its stri
   );
 });
 
+Deno.test("menu: without a focused entry, the arrow keys go to its ends", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("n0");
+  const focused = [];
+  for (const key of ["ArrowUp", "ArrowDown"]) {
+    (document.activeElement as HTMLElement).blur();
+    await page.fire(".menu", "keydown", { key });
+    focused.push(document.activeElement!.textContent);
+  }
+  assertEquals(focused, ["Send a request…", "Crash"]);
+});
+
 Deno.test("menu: the arrow keys move through it, and a second click or one elsewhere closes it", async () => {
   await using page = await RenderedPage.open();
   await page.click("n0");
