@@ -55,7 +55,7 @@ export function MenuBox({ target, name, subtitle, entries, children }: {
       role="dialog"
       aria-label={`Change ${name}`}
       style={{ left: `${x}px`, top: `${y}px` }}
-      onKeyDown={({ key, currentTarget }) => moveFocus(currentTarget, key)}
+      onKeyDown={(event) => moveFocus(event.currentTarget, event)}
     >
       <p>
         <strong>{name}</strong> {subtitle}
@@ -81,9 +81,10 @@ function choose({ action }: MenuEntry): void {
 }
 
 /** Moves the focus to the next or the previous entry, and wraps around at the ends. */
-function moveFocus(menu: HTMLElement, key: string): void {
-  const step = KEY_STEPS[key];
+function moveFocus(menu: HTMLElement, event: KeyboardEvent): void {
+  const step = KEY_STEPS[event.key];
   if (step === undefined) return;
+  event.preventDefault(); // the key would also scroll the page
   const buttons = [...menu.querySelectorAll("button")];
   const index = buttons.findIndex((button) =>
     button === document.activeElement

@@ -310,6 +310,17 @@ Deno.test("menu: without a focused entry, the arrow keys go to its ends", async 
   assertEquals(focused, ["Send a request…", "Crash"]);
 });
 
+Deno.test("menu: its arrow keys don't scroll the page", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("n0");
+  const prevented: string[] = [];
+  for (const key of ["ArrowDown", "Tab"]) {
+    const preventDefault = () => prevented.push(key);
+    await page.fire(".menu", "keydown", { key, preventDefault });
+  }
+  assertEquals(prevented, ["ArrowDown"]);
+});
+
 Deno.test("menu: the arrow keys move through it, and a second click or one elsewhere closes it", async () => {
   await using page = await RenderedPage.open();
   await page.click("n0");
