@@ -1,6 +1,7 @@
 /** The button that copies the link to the run. */
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
+import { useRef } from "preact/hooks";
 import { file, isOwn, runState } from "../page/files.ts";
 import { writeAddress } from "../page/links.ts";
 import { address, interventions, notice, tab } from "../page/model.ts";
@@ -48,6 +49,7 @@ function announceCopy(): void {
 export function Share(): VNode {
   const isCopied = useSignal(false);
   const showsLink = useSignal(false);
+  const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   const copy = async () => {
     try {
       await writeAddress(interventions.value);
@@ -57,7 +59,8 @@ export function Share(): VNode {
       return;
     }
     isCopied.value = true;
-    setTimeout(() => isCopied.value = false, CONFIRMATION_MS);
+    clearTimeout(timer.current);
+    timer.current = setTimeout(() => isCopied.value = false, CONFIRMATION_MS);
     announceCopy();
   };
   const text = isCopied.value ? "Link copied" : "Share";

@@ -199,3 +199,17 @@ Deno.test("share: without a clipboard, the link appears in a field", async () =>
     `[Share] Link to this run<${page.location.href}>`,
   );
 });
+
+Deno.test("share: a second copy is confirmed for five seconds, too", async () => {
+  const copied: string[] = [];
+  const clipboard = { writeText: (text: string) => copied.push(text) };
+  using _navigator = replaced<object>(globalThis, { navigator: { clipboard } });
+  await using page = await RenderedPage.open({ view: Share });
+  for (const count of [1, 2]) {
+    page.find("#app button").click();
+    await page.until(() => copied.length === count);
+    page.skip(3000);
+  }
+  await page.update();
+  assertEquals(page.text("#app"), "[✓Link copied]");
+});
