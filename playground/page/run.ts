@@ -10,4 +10,10 @@ export {
 } from "./run/navigate.ts";
 export { hold, release, runToEnd, tick, togglePlay } from "./run/play.ts";
 export { begin } from "./run/begin.ts";
-export { pause, refreshPanels, seek } from "./run/frames.ts";
+export {
+  finishSeeking,
+  pause,
+  refreshPanels,
+  seek,
+  waitUntilLoaded,
+} from "./run/frames.ts";

@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 import { file, isOwn, runState } from "../page/files.ts";
 import { writeAddress } from "../page/links.ts";
 import { address, interventions, notice, tab } from "../page/model.ts";
+import { finishSeeking, waitUntilLoaded } from "../page/run.ts";
 import { hasTouchPointer } from "../page/device.ts";
 import { SHARE } from "./icons.tsx";
 
@@ -51,6 +52,9 @@ export function Share(): VNode {
   const showsLink = useSignal(false);
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   const copy = async () => {
+    // The address stays that of the previous moment until the run has arrived.
+    await waitUntilLoaded();
+    await finishSeeking();
     try {
       await writeAddress(interventions.value);
       await navigator.clipboard.writeText(address.value);

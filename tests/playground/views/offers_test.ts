@@ -4,8 +4,8 @@ import { h } from "preact";
 import type { Control, Lesson } from "../../../playground/lessons/lesson.ts";
 import type { Loss } from "../../../playground/page/voters.ts";
 import { replaced } from "../../support/replaced.ts";
-import { cutsBetween, sampleNodes } from "../sample_frames.ts";
-import { ECHO, model } from "../state/fake_page.ts";
+import { cutsBetween, sampleFrame, sampleNodes } from "../sample_frames.ts";
+import { ECHO, links, linkView, model, run } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded these modules with the globals that they need.
@@ -212,4 +212,20 @@ Deno.test("share: a second copy is confirmed for five seconds, too", async () =>
   }
   await page.update();
   assertEquals(page.text("#app"), "[✓Link copied]");
+});
+
+Deno.test("share: during a seek, the button copies the link to its target", async () => {
+  const copied: string[] = [];
+  const clipboard = { writeText: (text: string) => copied.push(text) };
+  using _navigator = replaced<object>(globalThis, { navigator: { clipboard } });
+  await using page = await RenderedPage.open({ view: Share });
+  const arrival = Promise.withResolvers();
+  page.session.seek = () => arrival.promise;
+  run.seek({ atMs: 700 });
+  await page.click("Share");
+  // Compressing a link takes as long here as it would for the button.
+  await links.writeAddress([]);
+  arrival.resolve(sampleFrame({ nowMs: 700 }));
+  await page.until(() => copied.length > 0);
+  assertEquals(linkView.parseLinkView(copied[0]!).atMs, 700);
 });
