@@ -107,7 +107,7 @@ async function follow(
       await showEvidence(shown.violation, link.m);
     }
   } else if ("lesson" in link) {
-    const target = LESSONS[link.lesson - 1];
+    const target = LESSONS.find(({ id }) => id === link.lesson);
     if (target) await beginLesson(target);
   } else {
     await seek({ atMs: link.atMs });

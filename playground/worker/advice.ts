@@ -6,9 +6,9 @@ import { fixText } from "../../lib/tools/diagnosis/words/fix_words.ts";
 import type { Cause } from "../../lib/testing/sim/mod.ts";
 import type { Linked } from "../linked.ts";
 
-const LOST_UPDATES_LESSON = { lesson: 7 };
-const GOSSIP_LESSON = { lesson: 8 };
-const STALE_READS_LESSON = { lesson: 9 };
+const LOST_UPDATES_LESSON = { lesson: "lost-updates" };
+const GOSSIP_LESSON = { lesson: "gossip" };
+const STALE_READS_LESSON = { lesson: "stale-reads" };
 
 /**
  * Returns the advice on a cause as text and links, or an empty list if there is

@@ -67,8 +67,8 @@ Deno.test("a wrong sum links to the lesson on its cause", async () => {
       typeof part === "object" && "lesson" in part
     );
   };
-  assertEquals(await lessonOf("lin-kv"), [{ lesson: 7 }]);
-  assertEquals(await lessonOf("seq-kv"), [{ lesson: 9 }]);
+  assertEquals(await lessonOf("lin-kv"), [{ lesson: "lost-updates" }]);
+  assertEquals(await lessonOf("seq-kv"), [{ lesson: "stale-reads" }]);
 });
 
 Deno.test("a lost value links to the message that was lost", async () => {

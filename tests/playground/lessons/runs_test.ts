@@ -67,7 +67,9 @@ Deno.test("a point has a step only if more follow at its time", () => {
 
 Deno.test("each kind of link in an explanation has a text", () => {
   assertEquals(
-    ["a", { lesson: 7 }, { atMs: 5 }, { m: 1, text: "b" }].map(describeLinked),
+    ["a", { lesson: "lost-updates" }, { atMs: 5 }, { m: 1, text: "b" }].map(
+      describeLinked,
+    ),
     ["a", "lesson 7", "5 ms", "b"],
   );
 });

@@ -330,7 +330,9 @@ Deno.test("story: a notice has its links, and after an easy pass it offers parti
       tone: "bad",
       text: "Wrong.",
       violation: 3,
-      details: ["At ", { atMs: 40, text: "40 ms" }, { lesson: 2 }] as never,
+      details: ["At ", { atMs: 40, text: "40 ms" }, {
+        lesson: "leak",
+      }] as never,
     }),
     ["[Wrong.] | At [40 ms][lesson 2][✕]", "story bad", "alert"],
   );
