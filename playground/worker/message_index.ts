@@ -202,6 +202,8 @@ function parseFilter(filter: string): RegExp[] {
     const isNumber = /^\d+$/.test(word);
     const before = isNumber ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
     const after = /\d$/.test(word) ? "(?!\\d)" : "";
-    return new RegExp(before + RegExp.escape(word) + after);
+    // Inside a string, the trace does have the spaces that were removed above.
+    const parts = word.split(/(?<=[:,])/).map((part) => RegExp.escape(part));
+    return new RegExp(before + parts.join(" *") + after);
   });
 }

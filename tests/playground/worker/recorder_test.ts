@@ -172,6 +172,17 @@ Deno.test("recorder: the table has the latest messages with their fates, and the
   assertEquals([recorder.hasLosses(9), recorder.hasLosses(10)], [false, true]);
 });
 
+Deno.test("recorder: a filter finds a text with a space after a comma or a colon", () => {
+  const recorder = record(
+    send(0, 0, "n0", "c1", { type: "error", text: "Oops: one, two" }),
+  );
+  assertEquals(
+    ["Oops: one, two", '"type": "error"', "one, oops"]
+      .map((filter) => recorder.messages(1, filter, 1).found),
+    [1, 1, 0],
+  );
+});
+
 Deno.test("recorder: a loss is midway unless the message has reached its receiver, and at most 40 are shown", () => {
   const sends = Array.from(
     { length: 41 },
