@@ -1,9 +1,10 @@
 /** Finds handlers and calls in the text of the user's code, so that an error can name a line. */
 
 /**
- * Matches a call that adds a handler for a literal type, such as `.on("read"`.
+ * Matches a call that adds a handler for a literal type, such as `.on("read",`.
+ * A type that is put together with `${…}` or `+` doesn't match.
  */
-const ON_LITERAL = /\.on\(\s*(["'`])(.*?)\1/g;
+const ON_LITERAL = /\.on\(\s*(["'`])((?:(?!\1|\$\{).)*)\1\s*,/g;
 
 /** The code that adds a handler. */
 export interface HandlerCode {

@@ -148,6 +148,16 @@ Deno.test("code error: an unknown member is only reported once something has gon
   );
 });
 
+Deno.test("code error: a handler whose type is put together may handle any message", () => {
+  for (const type of ["`sync_${name}`", '"sync_" + name']) {
+    const script = `node.on(${type}, () => {});`;
+    assertEquals(
+      findCodeError({ ...HEALTHY, script, oneWayTypes: ["sync_a"] }),
+      undefined,
+    );
+  }
+});
+
 Deno.test("code error: a few timeouts, or refusals of keys that clients choose, are no error", () => {
   const snapshot = { nowMs: 20, nodes: [timedOut(9)] };
   assertEquals(
