@@ -6,6 +6,13 @@
  */
 const ON_LITERAL = /\.on\(\s*(["'`])((?:(?!\1|\$\{).)*)\1\s*,/g;
 
+/**
+ * Matches a comment, and captures it. It also matches strings and escaped
+ * characters, so that a `//` inside them is skipped.
+ */
+const COMMENT_OR_STRING =
+  /(\/\/.*|\/\*[^]*?\*\/)|(["'])(?:\\.|(?!\2)[^\\\n])*\2|`(?:\\[^]|[^\\`])*`|\\./g;
+
 /** The code that adds a handler. */
 export interface HandlerCode {
   type: string;
@@ -18,6 +25,14 @@ export interface HandlerCode {
 /** Returns the number of the line that contains a position, from 1. */
 export function lineAt(text: string, index: number): number {
   return text.slice(0, index).split("\n").length;
+}
+
+/** Replaces comments with spaces. Lines keep their numbers. */
+export function withoutComments(script: string): string {
+  return script.replace(
+    COMMENT_OR_STRING,
+    (match, comment?: string) => comment?.replace(/./g, " ") ?? match,
+  );
 }
 
 /** Returns the handlers whose types are literals. */

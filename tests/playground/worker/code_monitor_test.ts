@@ -1,0 +1,33 @@
+/** Watching a run of the user's code for mistakes. */
+import { assertEquals } from "@std/assert";
+import type { Playback, Workload } from "../../../lib/testing/sim/mod.ts";
+import { CodeMonitor } from "../../../playground/worker/code_monitor.ts";
+import { Recorder } from "../../../playground/worker/recorder.ts";
+import { nodeSnapshot, send, snapshot, toTrace } from "./samples.ts";
+
+/** Returns the monitor of a run that is at 100 ms, and in which n0 has sent "gossip". */
+function monitorOf(script: string): CodeMonitor {
+  const trace = toTrace(send(1, 0, "n0", "n1", { type: "gossip" }));
+  const playback = { trace, log: [], simulation: { nowMs: 100, history: [] } };
+  return new CodeMonitor(
+    script,
+    {} as Workload,
+    playback as unknown as Playback,
+    new Recorder(trace),
+  );
+}
+
+Deno.test("monitor: a handler in a comment doesn't count, and a string starts no comment", () => {
+  const state = snapshot({ events: 1, nodes: [nodeSnapshot()] });
+  const lacksHandler = (script: string) =>
+    monitorOf(script).findError(state, { lastError: undefined, problems: [] })
+      ?.message.includes("no handler") ?? false;
+  assertEquals(
+    [
+      '// node.on("gossip", merge);',
+      '/* It\'s off:\nnode.on("gossip", merge); */',
+      'log("//", `/*`, /\\//); node.on("gossip", merge); /* on */',
+    ].map(lacksHandler),
+    [true, true, false],
+  );
+});
