@@ -71,6 +71,7 @@ export class CodeMonitor {
   forgetLater(): void {
     const { trace, simulation: { nowMs } } = this.#playback;
     this.#loopDetector = new LoopDetector(trace);
+    if (this.#floodMs > nowMs) this.#floodMs = Infinity;
     if (this.#rejection && this.#rejection.atMs > nowMs) {
       this.#rejection = undefined;
     }

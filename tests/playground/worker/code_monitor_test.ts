@@ -31,3 +31,14 @@ Deno.test("monitor: a handler in a comment doesn't count, and a string starts no
     [true, true, false],
   );
 });
+
+Deno.test("monitor: a flood is reported again only if the run has changed before it", () => {
+  const flood = { nodes: [nodeSnapshot()], messages: Array(150) };
+  const isReportedAgain = (firstMs: number) => {
+    const monitor = monitorOf("");
+    monitor.detectFlood(snapshot({ ...flood, nowMs: firstMs }));
+    monitor.forgetLater();
+    return monitor.detectFlood(snapshot({ ...flood, nowMs: 300 }));
+  };
+  assertEquals([100, 200].map(isReportedAgain), [false, true]);
+});
