@@ -103,7 +103,7 @@ function Clocks(
             type="number"
             min="0.1"
             max="10"
-            step="0.1"
+            step="any"
             required
             ref={rateField}
             defaultValue={String(rate)}

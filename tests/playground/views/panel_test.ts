@@ -693,3 +693,12 @@ Deno.test("messages: indenting a body leaves its strings as they are", async () 
     "}",
   ]);
 });
+
+Deno.test("clocks: the form accepts the rate of a random drift", async () => {
+  await using page = await RenderedPage.open({
+    frame: { nodes: sampleNodes({ rate: 1.037 }) },
+  });
+  await page.click("Details of n0");
+  await page.enter("Rate", "1.037");
+  assert(page.find("fieldset.row input").checkValidity());
+});
