@@ -27,6 +27,9 @@ import { homeOf, onlyClient, type Things } from "./things.ts";
 /** The name of the choice for a request that the user types as JSON. */
 const FREE_FORM = "JSON";
 
+/** Keeps the form from sending `NaN` for a text such as "x" or "1,5". */
+const NUMBER_PATTERN = String.raw`\s*-?\d*\.?\d+\s*`;
+
 /** The kind of request that the user chose last, for all nodes. */
 const lastChoice = signal<string | undefined>(undefined);
 
@@ -202,6 +205,7 @@ function FieldInput({ kind, value, change }: {
     <input
       type="text"
       inputMode={kind === "number" ? "decimal" : "text"}
+      pattern={kind === "number" ? NUMBER_PATTERN : undefined}
       size={8}
       required
       value={value}

@@ -702,3 +702,14 @@ Deno.test("clocks: the form accepts the rate of a random drift", async () => {
   await page.enter("Rate", "1.037");
   assert(page.find("fieldset.row input").checkValidity());
 });
+
+Deno.test("send: a field for a number refuses other text", async () => {
+  await using page = await RenderedPage.open({ run: OPENING });
+  await page.click("Details of n1");
+  const accepted = [];
+  for (const text of ["7", "-1.5", "x", "1,5"]) {
+    await page.enter("key", text);
+    if (page.find("fieldset.stack input").checkValidity()) accepted.push(text);
+  }
+  assertEquals(accepted, ["7", "-1.5"]);
+});
