@@ -148,7 +148,13 @@ function Actions(
   return (
     <div class="row wide">
       <button type="submit" class="button primary">Start</button>
-      <button type="button" class="button" onClick={startWithAnotherSeed}>
+      <button
+        type="button"
+        class="button"
+        onClick={({ currentTarget: { form } }) => {
+          if (form?.reportValidity()) startWithAnotherSeed();
+        }}
+      >
         Start with another seed
       </button>
       <button

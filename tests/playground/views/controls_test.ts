@@ -165,6 +165,14 @@ Deno.test("setup: a run of the user's unwritten file opens the editor", async ()
   ], [true, 500000, undefined, "code"]);
 });
 
+Deno.test("setup: another seed starts no run beyond the limits of the fields", async () => {
+  await using page = await RenderedPage.open();
+  await page.click("New run");
+  await page.enter("Nodes", "1000");
+  await page.click("Start with another seed");
+  assertEquals(page.takeCalls("load"), []);
+});
+
 Deno.test("player: the buttons are enabled where they can do something", async () => {
   await using page = await RenderedPage.open({ run: OPENING, atMs: 0 });
   assertEquals(page.lines(".buttons, .clock"), [
