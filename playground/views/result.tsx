@@ -115,7 +115,7 @@ function describeWarnings(frame: Frame): string {
     warnings.push(`Only ${voters} of ${plural(nodes.length, "node")} can vote`);
   }
   const alerts = nodes.filter(({ alert }) => alert).map(({ id, shown }) =>
-    `${id}: ${shown}`
+    `${id}: ${shown ?? "alert"}`
   );
   if (mistake.value) warnings.push(mistake.value.text);
   else warnings.push(...alerts);

@@ -713,3 +713,10 @@ Deno.test("send: a field for a number refuses other text", async () => {
   }
   assertEquals(accepted, ["7", "-1.5"]);
 });
+
+Deno.test("result: a node may show an alert without a text", async () => {
+  await using page = await RenderedPage.open({
+    frame: { nodes: sampleNodes({ alert: true }) },
+  });
+  assertEquals(page.text(".result > p"), "! n0: alert");
+});
