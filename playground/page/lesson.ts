@@ -134,7 +134,12 @@ effect(() => {
   if (!current.isDone(seen)) return;
   doneMs.value = seen.frame.nowMs;
   pause();
-  lessonsDone.value = new Set([...lessonsDone.value, current.id]);
+  const inOtherTabs = stored<string[]>("lessons") ?? [];
+  lessonsDone.value = new Set([
+    ...lessonsDone.value,
+    ...inOtherTabs,
+    current.id,
+  ]);
   store("lessons", [...lessonsDone.value]);
 });
 

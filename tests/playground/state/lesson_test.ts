@@ -84,6 +84,16 @@ Deno.test("lesson: it is done only after a guess, and then pauses and is remembe
   assertEquals(doneMs.value, 1010);
 });
 
+Deno.test("lesson: finishing it keeps those that another tab has finished", async () => {
+  await using page = new FakePage();
+  await lessons.beginLesson(LESSON);
+  page.storeElsewhere("gyre lessons", ["gossip"]);
+  guess.value = 0;
+  await run.seek({ atMs: 1000 });
+  await page.settle();
+  assertEquals(page.localStorage.getItem("gyre lessons"), '["gossip","leak"]');
+});
+
 Deno.test("lesson: a replay starts 2 s of real time before the action or the answer, and stops at the answer", async () => {
   await using page = new FakePage();
   await lessons.beginLesson(LESSON);
