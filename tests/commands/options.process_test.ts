@@ -325,7 +325,15 @@ test("sim: only the numbers that the user gives are fixed", () => {
     programSearch(
       "3b --seed 1 --only-ops 0,2-3, --only-nodes 0 --only-faults none --wait 5",
     ).plan.cut,
-    { nodes: [0], requests: [0, 2, 3], faults: [], waitMs: 5 },
+    {
+      nodes: [0],
+      requests: [0, 2, 3],
+      faults: [],
+      waitMs: 5,
+      maxGapMs: undefined,
+      maxFaultMs: undefined,
+      timing: undefined,
+    },
   );
 });
 

@@ -9,7 +9,7 @@ import {
 } from "../../util/command_line.ts";
 import { COMMANDS } from "../shared/commands.ts";
 
-const SECONDS = numberIn({ min: -1e6, max: 1e6, whole: false });
+const parseSeconds = numberIn({ min: -1e6, max: 1e6, whole: false });
 
 const FLAGS = {
   node: {
@@ -44,9 +44,9 @@ const FLAGS = {
   from: {
     value: "SECONDS",
     help: "only from this time on; the first request is at 0",
-    parse: SECONDS,
+    parse: parseSeconds,
   },
-  to: { value: "SECONDS", help: "only up to this time", parse: SECONDS },
+  to: { value: "SECONDS", help: "only up to this time", parse: parseSeconds },
   json: { help: "print each event in full, as one line of JSON" },
 } as const satisfies Flags;
 

@@ -31,9 +31,9 @@ import {
 export const DEFAULT_SEEDS = 500;
 export const DEFAULT_SECONDS = 30;
 
-const TIME = numberIn({ min: 0, whole: false });
+const parseMs = numberIn({ min: 0, whole: false });
 /** Accepts a number of nodes for the simulator. */
-export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
+export const parseNodeCount: Parser<number> = numberIn({ min: 1, max: 100 });
 
 /** Accepts a comma-separated list, or "none" for the empty one. */
 export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
@@ -57,7 +57,7 @@ function parseRange(text: string, label: string): number[] {
 }
 
 /** Accepts a list of numbers and ranges, or "none". */
-export const NUMBERS: Parser<number[]> = listOrNone<number>(parseRange);
+export const parseNumbers: Parser<number[]> = listOrNone<number>(parseRange);
 
 /** Tags that say when `gyre sim` accepts a flag. */
 export type Trait =
@@ -176,13 +176,13 @@ const OWN_FLAGS = {
   "only-ops": {
     value: "I,…",
     help: "only the requests with these numbers, like 1,4-7, or none",
-    parse: NUMBERS,
+    parse: parseNumbers,
     traits: ["in-link", "needs-one-seed"],
   },
   "only-faults": {
     value: "I,…",
     help: "only the faults with these numbers",
-    parse: NUMBERS,
+    parse: parseNumbers,
     traits: ["in-link", "needs-one-seed"],
   },
   "only-nodes": {
@@ -195,21 +195,21 @@ const OWN_FLAGS = {
     value: "MS",
     help:
       "with --bin, how long to wait for an election before the first request",
-    parse: TIME,
+    parse: parseMs,
     traits: ["needs-bin"],
   },
   "max-gap": {
     value: "MS",
     help:
       "with --bin, shorten each pause before a request or a fault to at most MS ms",
-    parse: TIME,
+    parse: parseMs,
     traits: ["needs-bin"],
   },
   "max-fault": {
     value: "MS",
     help:
       "with --bin, shorten each pause before the end of a fault to at most MS ms",
-    parse: TIME,
+    parse: parseMs,
     traits: ["needs-bin"],
   },
   timing: {
@@ -241,7 +241,7 @@ const OWN_FLAGS = {
     value: "N",
     help:
       "number of healthy nodes that must make progress after the faults (default: a majority)",
-    parse: NODE_COUNT,
+    parse: parseNodeCount,
     traits: ["not-with-bin", "not-with-challenge", "in-link"],
   },
   twice: {
@@ -272,13 +272,13 @@ const OWN_FLAGS = {
   from: {
     value: "MS",
     help: "start the diagram at this time",
-    parse: TIME,
+    parse: parseMs,
     traits: IN_DIAGRAM,
   },
   to: {
     value: "MS",
     help: "end the diagram at this time",
-    parse: TIME,
+    parse: parseMs,
     traits: IN_DIAGRAM,
   },
 } as const satisfies Flags<Trait>;

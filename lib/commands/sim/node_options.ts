@@ -17,8 +17,8 @@ import { NO_WORDS } from "../shared/test_options/options.ts";
 import { readSeedRange, refuse } from "./arguments.ts";
 import {
   listOrNone,
-  NODE_COUNT,
   type Parsed,
+  parseNodeCount,
   SIM,
   type SimRequest,
   SIMULATOR_FAULTS,
@@ -125,7 +125,7 @@ function readWorkload({ values, labels }: Parsed): string | undefined {
 function readNodeCount({ values, labels }: Parsed): number | undefined {
   const text = values.nodes ?? values["node-count"]?.toString();
   if (text === undefined) return undefined;
-  return NODE_COUNT(text, labels["nodes"] ?? "--node-count");
+  return parseNodeCount(text, labels["nodes"] ?? "--node-count");
 }
 
 /**

@@ -22,9 +22,12 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import { describeIgnoredFlag } from "../shared/test_options/options.ts";
+import {
+  describeIgnoredFlag,
+  type TestCommand,
+} from "../shared/test_options/options.ts";
 import { readSeedRange, refuse } from "./arguments.ts";
-import { NUMBERS, type Parsed, SIM, type SimRequest } from "./flags.ts";
+import { type Parsed, parseNumbers, SIM, type SimRequest } from "./flags.ts";
 import {
   addedFaults,
   describeChallenge,
@@ -33,7 +36,8 @@ import {
 
 /** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 45;
-const REQUESTS = numberIn({ min: 1, max: 100_000 });
+/** `--ops` has a narrower range for a program than for the simulator, so it is parsed again. */
+const parseRequestCount = numberIn({ min: 1, max: 100_000 });
 
 /** The search for a program. */
 export interface ProgramSearch {
@@ -51,13 +55,13 @@ export interface ProgramSearch {
  * Turns the flags into the plan of a search, and decides between virtual and real time.
  *
  * @param lack The reason why virtual time can't run native programs, if any.
- * @param built The program that was built from the source, once there is one.
+ * @param builtPath The program that was built from the source, once there is one.
  * @throws {UsageError} An argument is wrong.
  */
 export function readProgramSearch(
   request: SimRequest,
   lack?: Lack,
-  built?: string,
+  builtPath?: string,
 ): ProgramSearch {
   const { parsed } = request;
   const { values, given } = parsed;
@@ -71,19 +75,11 @@ export function readProgramSearch(
     );
   }
 
-  const { source, options: { bin } } = command;
-  const isWasmFile = !source && isWebAssembly(bin);
-  if (values["real-time"] && isWasmFile) {
-    throw new UsageError(
-      "--real-time can't run WebAssembly: name the source or a native build with --bin",
-    );
-  }
-  // Until the source is built, assume that its compiler will make WebAssembly.
-  const mayBeWasm = isWasmFile || source?.compiler.wasmCommand !== undefined;
-  const isWasm = built ? isWebAssembly(built) : mayBeWasm;
-  const needsRealTime = lack !== undefined && !isWasm;
-  const isRealTime = values["real-time"] || needsRealTime;
-
+  const { isRealTime, offersRealTime } = chooseClock(command, {
+    wantsRealTime: values["real-time"],
+    canTraceNative: lack === undefined,
+    builtPath,
+  });
   const { space, added } = readFaults(parsed, command.options, { isRealTime });
 
   const ignored = flagsWithTrait(SIM.flags, "ignored-by-sim", given);
@@ -99,11 +95,42 @@ export function readProgramSearch(
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge: describeChallenge(command, added),
     forNative: lack?.step,
-    offersRealTime: !isRealTime && !isWasmFile,
+    offersRealTime,
     noVerdictGrade: "unknown",
     json: values.json,
   };
-  return { plan, space, source, isRealTime, warnings };
+  return { plan, space, source: command.source, isRealTime, warnings };
+}
+
+/** The facts that decide between virtual and real time, apart from the program. */
+interface ClockFacts {
+  wantsRealTime: boolean;
+  /** Whether virtual time can run native programs on this machine. It can always run WebAssembly. */
+  canTraceNative: boolean;
+  builtPath: string | undefined;
+}
+
+/**
+ * Decides whether the search runs in real time, and whether it may suggest that later.
+ *
+ * @throws {UsageError} The user wants real time for WebAssembly.
+ */
+function chooseClock(
+  { source, options: { bin } }: TestCommand,
+  { wantsRealTime, canTraceNative, builtPath }: ClockFacts,
+): { isRealTime: boolean; offersRealTime: boolean } {
+  if (!source && isWebAssembly(bin)) {
+    if (!wantsRealTime) return { isRealTime: false, offersRealTime: false };
+    throw new UsageError(
+      "--real-time can't run WebAssembly: name the source or a native build with --bin",
+    );
+  }
+  // Until the source is built, assume that a compiler which can make WebAssembly will.
+  const isWasm = builtPath
+    ? isWebAssembly(builtPath)
+    : source?.compiler.wasmCommand !== undefined;
+  const isRealTime = wantsRealTime || !(canTraceNative || isWasm);
+  return { isRealTime, offersRealTime: !isRealTime };
 }
 
 function refuseOtherFlags(parsed: Parsed): void {
@@ -164,10 +191,9 @@ function describeRealTimeSearch(
   const reason = lack && !values["real-time"] ? `, as ${lack.reason}` : "";
   const text =
     `running in real time${reason}. A seed repeats only the requests and faults.`;
-  // Mention the impossible faults if the user has asked for all, or if they include pauses, which every search has.
-  const missesFaults = values.faults === "all" ||
-    NOT_IN_REAL_TIME.includes("pause");
-  if (!missesFaults) return text;
+  // Every search normally pauses nodes, so the user must know if this system can't.
+  const lacksPauses = NOT_IN_REAL_TIME.includes("pause");
+  if (values.faults !== "all" && !lacksPauses) return text;
   return `${text} The runs have no ${joinWithAnd(NOT_IN_REAL_TIME)} faults.`;
 }
 
@@ -192,25 +218,30 @@ function createSpace(
     test,
     faults: listFaultKinds(test, added),
     fixed: {
-      requests: ops === undefined ? undefined : REQUESTS(String(ops), "--ops"),
+      requests: ops === undefined
+        ? undefined
+        : parseRequestCount(String(ops), "--ops"),
       concurrency: given.includes("concurrency") ? test.concurrency : undefined,
       keyCount: given.includes("key-count") ? test.keyCount : undefined,
     },
   };
 }
 
-/** Reads the flags that make one run smaller, such as `--only-ops`. The result has a field for each given flag. */
+/** Reads the flags that make one run smaller, such as `--only-ops`. */
 function readCut({ values }: Parsed, run: ScriptedRun): Cut {
-  const entries = Object.entries(CUT_FLAGS).flatMap(([part, flag]) => {
-    const value = values[flag];
-    if (value === undefined) return [];
-    // `--only-nodes` is still text, because without `--bin` it is a list of ids.
-    const parsed = typeof value === "string"
-      ? NUMBERS(value, `--${flag}`)
-      : value;
-    return [[part, parsed]];
-  });
-  const cut: Cut = Object.fromEntries(entries);
+  // `--only-nodes` is still text, because without `--bin` it is a list of ids.
+  const nodes = values["only-nodes"];
+  const cut: Cut = {
+    nodes: nodes === undefined
+      ? undefined
+      : parseNumbers(nodes, "--only-nodes"),
+    requests: values["only-ops"],
+    faults: values["only-faults"],
+    maxGapMs: values["max-gap"],
+    maxFaultMs: values["max-fault"],
+    waitMs: values.wait,
+    timing: values.timing,
+  };
   if (cut.nodes?.length === 0) {
     throw new UsageError("--only-nodes must leave at least one node");
   }

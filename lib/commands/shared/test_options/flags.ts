@@ -28,9 +28,9 @@ import { formatHelpEntry } from "../../../util/help.ts";
 import { HIDDEN } from "../../../util/secrets.ts";
 import { COMMANDS } from "../commands.ts";
 
-const COUNT = numberIn({ min: 1 });
-const AMOUNT = numberIn({ min: 0, whole: false });
-const SECONDS = numberIn({ min: 0.001, whole: false });
+const parseCount = numberIn({ min: 1 });
+const parseAmount = numberIn({ min: 0, whole: false });
+const parseSeconds = numberIn({ min: 0.001, whole: false });
 
 /**
  * Tags that say how commands treat a flag. "only-test" and the tags after it
@@ -146,21 +146,21 @@ const FLAGS = {
     value: "S",
     help: "how long clients send requests, in seconds",
     default: 60,
-    parse: SECONDS,
+    parse: parseSeconds,
     traits: ["needs-bin"],
   },
   "recovery-time": {
     value: "S",
     help: "how long to wait before the final reads, in seconds",
     default: RECOVERY_SECONDS,
-    parse: AMOUNT,
+    parse: parseAmount,
     traits: ["needs-challenge"],
   },
   rate: {
     value: "N",
     help: "requests per second, all clients together",
     default: 5,
-    parse: AMOUNT,
+    parse: parseAmount,
     traits: ["needs-bin", "ignored-by-sim"],
   },
   concurrency: {
@@ -173,7 +173,7 @@ const FLAGS = {
     value: "MS",
     help: "mean latency between nodes",
     default: 0,
-    parse: AMOUNT,
+    parse: parseAmount,
     traits: ["needs-challenge"],
   },
   "latency-dist": {
@@ -194,7 +194,7 @@ const FLAGS = {
     value: "S",
     help: "mean length of a fault, and of the gap between faults, in seconds",
     default: 10,
-    parse: SECONDS,
+    parse: parseSeconds,
     traits: ["needs-challenge"],
   },
   topology: {
@@ -221,21 +221,21 @@ const FLAGS = {
     value: "N",
     help: "keys that transactions and kafka use at a time",
     default: 10,
-    parse: COUNT,
+    parse: parseCount,
     traits: ["needs-bin"],
   },
   "max-txn-length": {
     value: "N",
     help: "largest number of operations in a transaction",
     default: 4,
-    parse: COUNT,
+    parse: parseCount,
     traits: ["needs-bin"],
   },
   "max-writes-per-key": {
     value: "N",
     help: "writes after which a new key is used",
     default: 16,
-    parse: COUNT,
+    parse: parseCount,
     traits: ["needs-bin"],
   },
   "log-stderr": {
@@ -254,7 +254,7 @@ const FLAGS = {
     value: "N",
     help: "run the test N times, or until it doesn't pass",
     default: 1,
-    parse: COUNT,
+    parse: parseCount,
     traits: ["neutral", "only-test"],
   },
   seed: {
@@ -301,7 +301,7 @@ const FLAGS = {
     value: "N",
     help:
       "maximum number of challenges that run at once (default: as many as the machine can take)",
-    parse: COUNT,
+    parse: parseCount,
     traits: ["neutral"],
   },
   verbose: {

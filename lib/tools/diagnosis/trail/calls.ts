@@ -68,18 +68,16 @@ export function callMarks(
   const latestFirst = calls.toReversed();
   const isSuccessfulRead = ({ call }: FoldedCall) =>
     classifyCall(call) === "read" && !table.errorOf(call);
-  const decisive = latestFirst
-    .filter((folded) => !isSuccessfulRead(folded))
-    .sort((a, b) =>
-      Number(isStore(a.call.dest)) - Number(isStore(b.call.dest))
-    );
+  const others = latestFirst.filter((folded) => !isSuccessfulRead(folded));
+  const toPeers = others.filter(({ call }) => !isStore(call.dest));
+  const toStores = others.filter(({ call }) => isStore(call.dest));
   const toMarks = ({ call, alike }: FoldedCall) => [
     ...mark(call, classifyCall(call), { alike }),
     ...markPeerReply(call, subject),
   ];
   const shown = new Set(calls.map(({ call }) => call));
   return {
-    decisive: decisive.flatMap(toMarks),
+    decisive: [...toPeers, ...toStores].flatMap(toMarks),
     reads: latestFirst.filter(isSuccessfulRead).flatMap(toMarks),
     earlierWrite: mark(findEarlierWrite(shown, accesses)?.request, "write"),
   };
@@ -132,7 +130,7 @@ function findEarlierWrite(
   return findWriteOfSameValue(read) ?? accesses.findLast(isEarlierWriteOfKey);
 }
 
-/** Marks a peer's reply that has data, because its line may have computed the result. */
+/** Marks a peer's reply that has data. The source line that sent the reply may have computed the wrong result. */
 function markPeerReply(call: TracedMessage, { table }: Subject): Mark[] {
   const reply = table.at(call.reply);
   return reply && hasData(reply) && table.roleOf(reply.src) === "node"
@@ -151,24 +149,37 @@ function listCallsDuring(
   ownCalls: readonly TracedMessage[],
   subject: Subject,
 ): TracedMessage[] {
-  const { table, operations, problem } = subject;
+  const { table, problem } = subject;
   const reply = table.at(request.reply);
   if (reply === undefined) return [];
   const key = problem.keys?.[0];
   const isDuringRequest = ({ m, src, sentMs }: TracedMessage) =>
     request.m < m && m < reply.m && src === request.dest &&
     sentMs >= request.arrivedMs;
-  const mayHaveWrongReply = key === undefined ||
-    table.operationOf(request) === operations[0];
-  // A wrong result can't depend on a peer that has not answered. An error can,
-  // and an earlier write may spread through such a peer.
-  const needsAnswer = mayHaveWrongReply && !table.errorOf(request);
+  const keepsUnanswered = canDependOnSilentPeer(request, subject);
   const wasAnswered = (call: TracedMessage) =>
     call.reply !== undefined && call.reply < reply.m;
   const calls = table.internal
     .filter((call) => isDuringRequest(call) && !table.isAcknowledgement(call))
-    .filter((call) => isStore(call.dest) || !needsAnswer || wasAnswered(call));
+    .filter((call) =>
+      keepsUnanswered || isStore(call.dest) || wasAnswered(call)
+    );
   return key === undefined ? calls : narrowToKey(calls, key, ownCalls, subject);
+}
+
+/** Whether a call that a peer had not answered by the time of a request's reply may still bear on the problem. */
+function canDependOnSilentPeer(
+  request: TracedMessage,
+  { table, operations: [faultyOperation], problem }: Subject,
+): boolean {
+  // The missing answer may be the reason for an error.
+  if (table.errorOf(request)) return true;
+  // Without a key, any request may be the one with the wrong result, and that
+  // result was computed without the answer.
+  if (problem.keys?.[0] === undefined) return false;
+  // Any other operation on the key is an earlier one, whose write may still
+  // spread through the peer.
+  return table.operationOf(request) !== faultyOperation;
 }
 
 /**
@@ -257,10 +268,11 @@ function selectExamples(
  * and reply.
  */
 function toExchangeKey(call: TracedMessage, table: MessageTable): string {
-  const contentOf = (message: TracedMessage) =>
+  // A store ignores unknown fields, so its requests are compared only by the fields that it reads.
+  const toComparisonKey = (message: TracedMessage) =>
     isStore(message.dest)
       ? table.contentOf(message)
       : toExactContentKey(message);
   const reply = table.at(call.reply) ?? call;
-  return `${linkOf(call)} ${contentOf(call)} ${contentOf(reply)}`;
+  return `${linkOf(call)} ${toComparisonKey(call)} ${toComparisonKey(reply)}`;
 }

@@ -142,7 +142,9 @@ function createStatedCommand(
     isProse: step.file.format === "prose",
     stated: {
       args: args.map(withRealRoot),
-      env: Object.fromEntries(env.map((pair) => pair.map(withRealRoot))),
+      env: Object.fromEntries(
+        env.map(([name, value]) => [name, withRealRoot(value)]),
+      ),
       origin: { file: join(folder, step.file.name), line: step.line },
     },
   };
