@@ -4,7 +4,7 @@ import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { REPLAY } from "../../lib/commands/replay/flags.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { SHOW } from "../../lib/commands/show/flags.ts";
-import { NUMBERS, SIM } from "../../lib/commands/sim/flags.ts";
+import { parseNumbers, SIM } from "../../lib/commands/sim/flags.ts";
 import {
   type CommandLine,
   flagsWithTrait,
@@ -70,14 +70,14 @@ Deno.test("flags: a variable has a name, and a date lies between 1970 and now", 
 });
 
 Deno.test("flags: a list of numbers has ranges, may end with a comma, or is none", async () => {
-  await checkTable((text) => NUMBERS(text, "--a"), {
+  await checkTable((text) => parseNumbers(text, "--a"), {
     "none": [],
     "1,10-12,": [1, 10, 11, 12],
     "3-3,999999": [3, 999_999],
   });
   for (const text of words("2-1 x1 1x 1000000 1-1000000")) {
     assertEquals(
-      await refusal(() => NUMBERS(text, "--a")),
+      await refusal(() => parseNumbers(text, "--a")),
       `--a must be like 1,4-7 or none, not '${text}'`,
     );
   }
