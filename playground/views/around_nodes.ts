@@ -21,7 +21,7 @@ export interface Area {
 }
 
 /** The nodes of a group, which are on an ellipse. */
-export interface Circle {
+export interface PlacedGroup {
   area: Area;
   /** Half the height of the ellipse, in px. */
   halfHeight: number;
@@ -31,7 +31,7 @@ export interface Circle {
 
 /** The nodes in their places. Clients and services are placed around them. */
 export interface PlacedNodes extends Size {
-  circles: readonly Circle[];
+  circles: readonly PlacedGroup[];
   /** The space for a node and its rings, as a radius in px. */
   room: number;
 }
@@ -50,10 +50,7 @@ const CLIENT_INSET = 18;
  * behind its node.
  */
 const MIN_RISE = 0.5;
-/**
- * Nodes have labels below them, which clients must avoid, only up to this many
- * nodes.
- */
+/** Nodes have labels below them only in clusters up to this size. Clients must avoid the labels. */
 const MAX_LABELLED = 12;
 /** The height of the box of a service or client, in px. */
 const BOX_HEIGHT = 22;
@@ -67,7 +64,7 @@ const BOX_TOP = MARGIN + BOX_HEIGHT / 2;
  */
 const SERVICE_RING = 0.4;
 
-/** The middle of the nodes lies this far below that of the free height, in px. */
+/** Shifts the centre of the rings down from the middle of the picture, in px. */
 const MIDDLE_OFFSET = 4;
 
 /** The distance of the outer ring of clients from the picture's border, in px. */
@@ -165,15 +162,17 @@ function besideNode(
 
 /**
  * Returns the place of a node's client number `rank`, from 0. If the first
- * client is straight above the node, the clients form a row. Otherwise, they
- * form a column.
+ * client is straight above the node, the clients form a row as far as the area
+ * has room. All other clients go into a column above the first.
  */
 function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
   const right = area.x + area.width - CLIENT_INSET;
   const x = clamp(first.x, area.x + CLIENT_INSET, right);
   const y = Math.max(BOX_TOP, first.y);
   const xInRow = x + rank * CLIENT_PITCH.x;
-  return x === node.x && xInRow <= right
+  // `besideNode` gives exactly the node's x only to a client straight above it.
+  const isAbove = x === node.x;
+  return isAbove && xInRow <= right
     ? { x: xInRow, y }
     : { x, y: y - rank * CLIENT_PITCH.y };
 }

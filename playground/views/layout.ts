@@ -8,9 +8,9 @@
  */
 import {
   type Area,
-  type Circle,
   GROUP_GAP,
   placeAroundNodes,
+  type PlacedGroup,
 } from "./around_nodes.ts";
 import { clearLines } from "./clear_lines.ts";
 import { along, around, clamp, mix, type Point } from "./geometry.ts";
@@ -99,14 +99,14 @@ function placeCircles(
   groups: Things["groups"],
   room: number,
   setting: Setting,
-): Circle[] {
+): PlacedGroup[] {
   const shapedGroups = groups
     .map((ids) => ({ ids, form: formOf(ids.length, room, setting) }));
   const needed = shapedGroups.reduce((sum, { form }) => sum + form.width, 0);
   const top = topOf(room, setting);
   const bottom = setting.height - LABEL_HEIGHT - room;
   let left = 0;
-  const circles = shapedGroups.map(({ ids, form }): Circle => {
+  const circles = shapedGroups.map(({ ids, form }): PlacedGroup => {
     const area = { x: left, width: form.width * setting.width / needed };
     left = area.x + area.width + GROUP_GAP;
     // Prefer a circle. A single group in a low picture is widened instead, to

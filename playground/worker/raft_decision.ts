@@ -5,14 +5,26 @@
 import type { NodeSnapshot, Snapshot } from "../../lib/testing/sim/mod.ts";
 import { lastTermOf, replicaOf } from "./replica.ts";
 
-// Both patterns match from "src" to the end of a trace line. They leave out the time
-// and the message's number, so that a repeated answer gives the same text.
-/** Matches a granted real vote, or a refused vote or pre-vote. */
-const VOTE =
-  /"src".*(?:"preVote":false,"voteGranted":true|"voteGranted":false).*/;
-/** Matches a follower's refusal of a leader whose term is over. */
-const REFUSAL_OF_OLD_LEADER =
-  /"src".*"success":false,"matchIndex":0,"prevLogIndex":0,"conflictIndex":0.*/;
+/** The fields of Raft's replies that matter here. */
+interface AnswerBody {
+  term: number;
+  preVote?: boolean;
+  voteGranted?: boolean;
+  success?: boolean;
+  matchIndex?: number;
+  prevLogIndex?: number;
+  conflictIndex?: number;
+}
+
+/** A reply to a request for a vote, or a refusal of a leader's entries. */
+interface Answer {
+  src: string;
+  dest: string;
+  body: AnswerBody;
+}
+
+/** Matches the trace lines that have an answer. Parsing all lines would be slow. */
+const HAS_ANSWER = /"voteGranted":|"success":false/;
 /** The number of trace lines within which the same answer is a repetition. */
 const RECENT_LINES = 1000;
 
@@ -28,29 +40,46 @@ export function hasDecided(
   const fingerprint = ({ nodes }: Snapshot) =>
     nodes.map(listDecisionFields).join(" ");
   if (fingerprint(from) !== fingerprint(to)) return true;
-  return trace.slice(from.events, to.events).some((line) => {
-    const answer = findDecisiveAnswer(line, to);
-    if (answer === undefined) return false;
-    const firstRecent = Math.max(0, from.events - RECENT_LINES);
-    return !trace.slice(firstRecent, from.events)
-      .some((earlier) => earlier.endsWith(answer));
-  });
+  const answers = readAnswers(trace.slice(from.events, to.events))
+    .filter((answer) =>
+      isRefusalOfOldLeader(answer.body) || isDecisiveVote(answer, to)
+    );
+  if (answers.length === 0) return false;
+  const firstRecent = Math.max(0, from.events - RECENT_LINES);
+  const recent = readAnswers(trace.slice(firstRecent, from.events));
+  const recentKeys = new Set(recent.map(toAnswerKey));
+  return answers.some((answer) => !recentKeys.has(toAnswerKey(answer)));
 }
 
-function findDecisiveAnswer(
-  line: string,
-  { nodes }: Snapshot,
-): string | undefined {
-  const refusal = REFUSAL_OF_OLD_LEADER.exec(line)?.[0];
-  if (refusal !== undefined) return refusal;
-  const vote = VOTE.exec(line)?.[0];
-  if (vote === undefined) return undefined;
-  const { dest, body } = JSON.parse(line);
+function readAnswers(lines: readonly string[]): Answer[] {
+  return lines.filter((line) => HAS_ANSWER.test(line))
+    .map((line): Partial<Answer> => JSON.parse(line))
+    .filter((event): event is Answer => event.body !== undefined);
+}
+
+/** Returns a key without the time and the message's number, so that a repeated answer has the same key. */
+function toAnswerKey({ src, dest, body }: Answer): string {
+  return JSON.stringify([src, dest, body]);
+}
+
+/**
+ * Whether a follower refuses a leader whose term is over. Such a leader reads only the
+ * reply's term, so the follower leaves all positions in the log at 0.
+ */
+function isRefusalOfOldLeader(body: AnswerBody): boolean {
+  const positions = [body.matchIndex, body.prevLogIndex, body.conflictIndex];
+  return body.success === false && positions.every((index) => index === 0);
+}
+
+/** Whether an answer grants a real vote, or refuses a vote or a pre-vote, and the candidate will count it. */
+function isDecisiveVote({ dest, body }: Answer, { nodes }: Snapshot): boolean {
+  const { voteGranted, preVote, term } = body;
+  if (voteGranted === undefined) return false;
+  if (voteGranted && preVote) return false;
   const candidate = replicaOf(nodes.find(({ id }) => id === dest));
-  // The answer decides nothing if the candidate has stopped counting votes, or
-  // if it only tells the candidate of a later term.
-  const isMoot = candidate?.votes === undefined || body.term > candidate.term;
-  return isMoot ? undefined : vote;
+  if (candidate?.votes === undefined) return false; // it has stopped counting
+  const onlyTellsOfLaterTerm = term > candidate.term;
+  return !onlyTellsOfLaterTerm;
 }
 
 /** Returns the values that change with each decision of a node. */

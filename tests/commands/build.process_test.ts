@@ -215,9 +215,9 @@ test("rows: a program that can't start ends its own row, unless all rows share i
   await prepare("unbuilt", ...rows);
   assertEquals(
     rows.map((
-      { verdict, lacks, result },
+      { untestedReason, lacks, result },
     ) => [
-      verdict,
+      untestedReason,
       lacks,
       result!.ending.grade,
       result!.summary,

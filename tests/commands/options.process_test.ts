@@ -514,8 +514,8 @@ test("leaks: an experiment in real time gets the machine, more time, and a probe
       "/built/node",
       ["build for real-time, probed"],
     ]);
-    const { maxMs, hasFixedSize, source, test: { seed, pace } } = options;
-    assertEquals([maxMs, hasFixedSize, source, seed, pace], [
+    const { maxMs, hasFixedNodeCount, source, test: { seed, pace } } = options;
+    assertEquals([maxMs, hasFixedNodeCount, source, seed, pace], [
       300_000,
       false,
       folder,
@@ -525,11 +525,14 @@ test("leaks: an experiment in real time gets the machine, more time, and a probe
     const limited =
       (await prepare("3c --max-seconds 2 --node-count 2 --table-limit 9"))
         .options;
-    assertEquals([limited.maxMs, limited.hasFixedSize, limited.tableLimit], [
-      2000,
-      true,
-      9,
-    ]);
+    assertEquals(
+      [limited.maxMs, limited.hasFixedNodeCount, limited.tableLimit],
+      [
+        2000,
+        true,
+        9,
+      ],
+    );
     assertEquals(calls[1], "build for virtual-time, probed");
     assertEquals(
       await refusals(["", "-w unique-ids"], (args) => prepare(args.join(" "))),

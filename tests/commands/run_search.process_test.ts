@@ -125,9 +125,13 @@ posixTest(
     const facts: unknown[] = [];
     const { options, retry, ending } = await experiment(
       "--max-seconds 8 --table-limit 9 --node-count 2",
-      async ({ spent, core, tableLimit, source }, hasFixedSize, abandoned) => {
+      async (
+        { spent, core, tableLimit, source },
+        hasFixedNodeCount,
+        abandoned,
+      ) => {
         clock.skip(2000);
-        facts.push(spent(), core, tableLimit, source, hasFixedSize);
+        facts.push(spent(), core, tableLimit, source, hasFixedNodeCount);
         facts.push(timers.delays());
         timers.fire();
         return finding(await abandoned.promise)();

@@ -94,9 +94,9 @@ Deno.test("gyre.json: an option becomes a flag, unless it is false or the user n
 Deno.test("--save: a row that didn't start is saved only if its program is meant for it", () => {
   const rows = [
     {},
-    { verdict: "not-started" },
-    { verdict: "not-started", mayBeUnsolved: true },
-    { verdict: "no-reply" },
+    { untestedReason: "not-started" },
+    { untestedReason: "not-started", mayBeUnsolved: true },
+    { untestedReason: "no-reply" },
   ] as const;
   assertEquals(
     rows.map((row) => isWorthSaving({ id: "1", program: "a", ...row })),

@@ -74,16 +74,16 @@ Deno.test("unsolved: a row runs unless its program refuses it, ignores it, or ne
     ]),
     ["runs", "runs", "runs", "runs", {
       program: "a",
-      verdict: "not-implemented",
+      untestedReason: "not-implemented",
       isOptional: true,
       result: plainResult("unknown", "not implemented"),
     }, {
       program: "b",
-      verdict: "no-reply",
+      untestedReason: "no-reply",
       result: untested('not implemented, or stuck: no reply to "add"'),
     }, {
       program: "a",
-      verdict: "not-started",
+      untestedReason: "not-started",
       lacks: "arguments",
       result: plainResult("failed", "needs arguments", [
         'The program exited before "init", and printed:',
@@ -92,7 +92,7 @@ Deno.test("unsolved: a row runs unless its program refuses it, ignores it, or ne
       ]),
     }, {
       program: "c",
-      verdict: "not-implemented",
+      untestedReason: "not-implemented",
       isOptional: false,
       result: untested("not implemented", [
         "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
@@ -107,7 +107,7 @@ Deno.test("unsolved: a guessed program must know the workload, and Ctrl-C decide
   const none = {
     ...guess,
     program: undefined,
-    verdict: "no-program",
+    untestedReason: "no-program",
     isOptional: true,
     result: untested("no program"),
   };
@@ -223,7 +223,12 @@ posixTest(
       { id: "1", program: "a", result: pass, unconfirmed: failure },
       { id: "2", program: "a" },
       { id: "3a", program: "a", result: pass, isOptional: true },
-      { id: "3b", program: "a", result: failure, verdict: "not-started" },
+      {
+        id: "3b",
+        program: "a",
+        result: failure,
+        untestedReason: "not-started",
+      },
       { id: "3c", program: "a", result: NOT_RUN },
     ]);
     const reservations = [{ kind: "unconfirmed" }];
@@ -332,7 +337,7 @@ function printed(
     {
       id: "2",
       program: undefined,
-      verdict: "ambiguous",
+      untestedReason: "ambiguous",
       candidates: ["b"],
       result: untested("unclear"),
     },

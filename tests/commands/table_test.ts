@@ -13,6 +13,7 @@ import {
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
   type EndedRow,
+  endingOfTest,
   type Row,
   summaryOfRow,
 } from "../../lib/commands/shared/table/row.ts";
@@ -103,7 +104,7 @@ Deno.test("table: failures come first in the details, and equal ones share a sec
 
 Deno.test("table: a terminal gets merged empty rows, colours and totals", () => {
   const unready = {
-    verdict: "not-started",
+    untestedReason: "not-started",
     result: untested("needs go", ["install go"]),
   } as const;
   const rows = [
@@ -257,7 +258,7 @@ Deno.test("table: a repeated crash points to its first row", () => {
 
 Deno.test("table: JSON has the verdict of a row that never ran, and the reservation of a repeat", () => {
   const ambiguous = {
-    verdict: "ambiguous",
+    untestedReason: "ambiguous",
     candidates: ["a"],
     result: untested("unclear", ["why"]),
   } as const;
@@ -334,7 +335,7 @@ Deno.test("advice: each undecided row gets its commands, after those that ran ar
   const rows: Row[] = [
     { id: "1", program: "x", lacks: "program" },
     { id: "2", program: "x", lacks: "arguments" },
-    { id: "3a", program: "x", verdict: "no-reply" },
+    { id: "3a", program: "x", untestedReason: "no-reply" },
     { id: "4", program: undefined, candidates: [..."abcde"] },
     { id: "5a", program: "x" },
   ];
@@ -393,7 +394,7 @@ Deno.test("threads: a result keeps numbers such as 1.0 on its way to the table",
 
 Deno.test("watch: a table prints the first row that can't start, and then one new failure", () => {
   using printed = captureConsole();
-  const unstarted = { verdict: "not-started" } as const;
+  const unstarted = { untestedReason: "not-started" } as const;
   const open = (id: string): Row => ({ id, program: "x" });
   const rows = [
     row("1", "unknown", [], unstarted),
@@ -515,4 +516,24 @@ Deno.test("watch: the last line counts the latest result of each row, the worst 
     ),
     "Short search: <valid>passed. Test: <invalid>failed.",
   );
+});
+
+Deno.test("table: an unconfirmed failure ranks among the reservations of a pass", () => {
+  const passed = row("1", "valid", [], {
+    unconfirmed: resultWith("invalid", {}),
+  });
+  const reservations = [{ kind: "service-leak" }, {
+    kind: "risk",
+    hints: 1,
+  }] as const;
+  const ending = { ...passed.result.ending, reservations: [...reservations] };
+  const ranked = endingOfTest({
+    ...passed,
+    result: { ...passed.result, ending },
+  });
+  assertEquals(ranked.reservations.map(({ kind }) => kind), [
+    "service-leak",
+    "unconfirmed",
+    "risk",
+  ]);
 });

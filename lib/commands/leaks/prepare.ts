@@ -29,7 +29,7 @@ export interface Experiment {
   /** The path of the program's source, as the user has typed it. */
   source: string | undefined;
   /** Whether the user has chosen the number of nodes. */
-  hasFixedSize: boolean;
+  hasFixedNodeCount: boolean;
   /** The time limit, in real ms. */
   maxMs: number;
   /** The value of `--table-limit`. */
@@ -75,7 +75,7 @@ export async function prepareExperiment(
     options: {
       test: { ...options, bin, pace, seed: options.seed ?? randomSeed() },
       source: source?.typed,
-      hasFixedSize: parsed.given.includes("node-count"),
+      hasFixedNodeCount: parsed.given.includes("node-count"),
       maxMs: seconds * 1000,
       tableLimit: parsed.values["table-limit"],
       strict: parsed.values.strict,

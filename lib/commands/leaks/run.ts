@@ -147,7 +147,7 @@ function toStored(
 
 /** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
 async function measure(
-  { test, source, hasFixedSize, maxMs, tableLimit }: Experiment,
+  { test, source, hasFixedNodeCount, maxMs, tableLimit }: Experiment,
   load: LeakOptions["load"],
   { signal, progress, core }: RunContext,
   find: typeof findLeaks,
@@ -170,7 +170,7 @@ async function measure(
   const stopListening = onAbort(signal, () => abandon("interrupted"));
   try {
     progress("Starting the nodes");
-    return await find(options, hasFixedSize, abandoned);
+    return await find(options, hasFixedNodeCount, abandoned);
   } finally {
     clearTimeout(timer);
     stopListening();

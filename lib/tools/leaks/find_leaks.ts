@@ -19,14 +19,14 @@ const FEW_NODES = 3;
  * Runs the program until there is a verdict, and stops all nodes before
  * returning.
  *
- * @param hasFixedSize Whether the user has chosen the number of nodes.
+ * @param hasFixedNodeCount Whether the user has chosen the number of nodes.
  * @param abandoned Resolving it ends the run early. A leak that was already
  * found is still reported.
  * @throws {MachineError}
  */
 export async function findLeaks(
   options: LeakOptions,
-  hasFixedSize: boolean,
+  hasFixedNodeCount: boolean,
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
   const { nodeIds, pace, source } = options;
@@ -34,29 +34,32 @@ export async function findLeaks(
     new LineRun({ ...options, nodeIds: ids }, abandoned.promise);
   const smallRun = createRun(nodeIds.slice(0, FEW_NODES));
   const fullRun = createRun(nodeIds);
-  const byLine = hasFixedSize || nodeIds.length <= FEW_NODES
+  const lineResult = hasFixedNodeCount || nodeIds.length <= FEW_NODES
     ? await fullRun.run()
     : await startWithSmallCluster(smallRun, fullRun, nodeIds.length);
-  if (byLine.verdict.verdict === "no-leak" && callsServices(byLine)) {
+  if (lineResult.verdict.verdict === "no-leak" && callsServices(lineResult)) {
     const checked = await checkSilentServices(
-      byLine,
+      lineResult,
       options,
       abandoned.promise,
     );
     return { ...checked, source };
   }
 
-  const reason = reasonOf(byLine);
+  const reason = reasonOf(lineResult);
   // If the program didn't start, the probe may be at fault, so try without it.
   const hasNotStarted = reason === "failed" && !smallRun.hasStarted &&
     !fullRun.hasStarted;
   const needsSize = reason === "no-probe" || hasNotStarted;
   // Only virtual time can measure a node's size.
-  if (!needsSize || pace === undefined) return { ...byLine, source };
+  if (!needsSize || pace === undefined) return { ...lineResult, source };
   const sizeOptions = { ...options, pace: { ...pace, collectsEarly: true } };
   const bySize = await new SizeRun(sizeOptions, abandoned).run();
-  if (hasNotStarted && reasonOf(bySize) === "failed") return byLine;
-  return { ...bySize, source, probeFailure: probeFailureOf(byLine) };
+  // If the program fails without the probe too, the first failure stands.
+  if (hasNotStarted && reasonOf(bySize) === "failed") {
+    return { ...lineResult, source };
+  }
+  return { ...bySize, source, probeFailure: probeFailureOf(lineResult) };
 }
 
 function callsServices({ samples }: LeakResult): boolean {
@@ -101,19 +104,19 @@ async function startWithSmallCluster(
   fullRun: LineRun,
   nodes: number,
 ): Promise<LineResult> {
-  const first = await smallRun.run();
-  const { verdict } = first;
+  const small = await smallRun.run();
+  const { verdict } = small;
   if ("failure" in verdict && !verdict.needsRealTime) {
     return await fullRun.run();
   }
-  if (!smallRun.leaking) return withFacts(first, { allNodes: { nodes } });
-  const second = await fullRun.run(smallRun.leaking);
+  if (!smallRun.leaking) return withFacts(small, { allNodes: { nodes } });
+  const full = await fullRun.run(smallRun.leaking);
   if (fullRun.hasConfirmed) {
-    return withFacts(first, { allNodes: { nodes, outcome: "confirmed" } });
+    return withFacts(small, { allNodes: { nodes, outcome: "confirmed" } });
   }
-  return second.verdict.verdict === "unknown"
-    ? withFacts(first, { allNodes: { nodes, outcome: second.verdict } })
-    : withFacts(second, { leakedWith: FEW_NODES });
+  return full.verdict.verdict === "unknown"
+    ? withFacts(small, { allNodes: { nodes, outcome: full.verdict } })
+    : withFacts(full, { leakedWith: FEW_NODES });
 }
 
 function withFacts(result: LineResult, facts: Partial<ByLine>): LineResult {

@@ -18,8 +18,9 @@ export function startPrintingFailures(
     console.log(`${formatRowSection(row, gyre)}\n`);
   }
 
-  // Only a row that ran no test has a `verdict` of its own, such as "not-started".
-  const failedStarts = failedRows(rows).filter(({ verdict }) => verdict);
+  const failedStarts = failedRows(rows).filter(({ untestedReason }) =>
+    untestedReason
+  );
   print(failedStarts[0]);
   const unstarted = new Set<Row>(failedStarts);
   const mayBeNew = rows.filter((row) =>

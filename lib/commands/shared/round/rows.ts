@@ -30,9 +30,9 @@ export function recordRows(
   rows: readonly Row[],
 ): void {
   for (const row of rows) {
-    const { id: name, result, verdict, isOptional } = row;
+    const { id: name, result, untestedReason, isOptional } = row;
     if (result === undefined || isOptional) continue;
-    if (verdict === undefined) {
+    if (untestedReason === undefined) {
       const ending = endingOfTest({ ...row, result });
       recordResult(round, "test", name, { ...result, ending });
     } else { // no test has run, for example because the program doesn't build

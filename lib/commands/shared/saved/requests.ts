@@ -53,9 +53,9 @@ function formatFlag(name: string, value: string | number | boolean): string[] {
  * Whether `--save` records a row of a table. A program that doesn't start is saved
  * too, unless it may not be a solution of that challenge at all.
  */
-export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
-  if (verdict === "not-started") return !mayBeUnsolved;
-  return verdict === undefined;
+export function isWorthSaving({ untestedReason, mayBeUnsolved }: Row): boolean {
+  if (untestedReason === "not-started") return !mayBeUnsolved;
+  return untestedReason === undefined;
 }
 
 /**

@@ -53,5 +53,5 @@ function createRow(
     return { ...row, ...NO_PROGRAM, isOptional: !isNamed };
   }
   const result = untested(`unclear: ${adviceOn(candidates)}`);
-  return { ...row, verdict: "ambiguous", candidates, result };
+  return { ...row, untestedReason: "ambiguous", candidates, result };
 }

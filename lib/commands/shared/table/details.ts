@@ -136,8 +136,8 @@ function hasPassed({ result }: EndedRow): boolean {
   return result.ending.grade === "valid";
 }
 
-function needsCommand({ verdict, result }: EndedRow): boolean {
-  return verdict === "not-started" && result.ending.grade === "unknown";
+function needsCommand({ untestedReason, result }: EndedRow): boolean {
+  return untestedReason === "not-started" && result.ending.grade === "unknown";
 }
 
 function formatSection({ text, rows }: Section): string {

@@ -44,7 +44,7 @@ export function createPreparer<T extends Flags, Options>(
     const first = getOrInsert(firstToNeed, error.step, () => row);
     const lack = first === row ? error.lack : `the same as ${first.id}`;
     const result = untested(`needs ${lack}`, [error.step]);
-    return { verdict: "not-started", result };
+    return { untestedReason: "not-started", result };
   }
 
   return async (rows) => {
@@ -63,11 +63,14 @@ export function createPreparer<T extends Flags, Options>(
 }
 
 function explainFailedStart(error: ProgramError): Partial<Row> {
-  const verdict = "not-started";
+  const untestedReason = "not-started";
   if (error instanceof UnbuiltProgram) {
     const lines = [error.message, ...error.output.split("\n")];
-    return { verdict, result: plainResult("failed", "doesn't build", lines) };
+    return {
+      untestedReason,
+      result: plainResult("failed", "doesn't build", lines),
+    };
   }
   const result = plainResult("failed", "can't start", [error.message]);
-  return { verdict, lacks: "program", result };
+  return { untestedReason, lacks: "program", result };
 }

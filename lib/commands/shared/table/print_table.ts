@@ -82,7 +82,7 @@ function suggestChoices(
   // Once `gyre.json` exists, `all` means only its challenges. So the user must
   // save the rows that ran before saving a single challenge.
   const hasUnsavedRows = named.includes("all") && !save &&
-    rows.some(({ verdict }) => verdict === undefined);
+    rows.some(({ untestedReason }) => untestedReason === undefined);
   const saveAll = hasUnsavedRows ? saveCommand("all", bin) : undefined;
   return choiceLines(rows, saveCommand, saveAll);
 }

@@ -53,7 +53,7 @@ export interface Row extends ChosenProgram {
    */
   sameErrorAs?: EndedRow | undefined;
   /** Is set if the row gets no test. It becomes the `verdict` of the JSON output. */
-  verdict?:
+  untestedReason?:
     | "no-program"
     | "ambiguous"
     | "not-started"
@@ -102,8 +102,9 @@ export function mergeEmptyRows<R extends Row>(rows: readonly R[]): R[] {
   const merged: R[] = [];
   for (const row of rows) {
     const last = merged.at(-1);
-    const isAlike = row.verdict === "no-program" &&
-      last?.verdict === row.verdict && last.isOptional === row.isOptional;
+    const isAlike = row.untestedReason === "no-program" &&
+      last?.untestedReason === row.untestedReason &&
+      last.isOptional === row.isOptional;
     if (isAlike) {
       merged[merged.length - 1] = { ...row, id: `${last.id}, ${row.id}` };
     } else {

@@ -115,9 +115,10 @@ export function choiceLines(
 }
 
 function commandsToDecide(row: Row, saveCommand: SaveCommand): string[] {
-  const { id, program = "PROGRAM", candidates = [], lacks, verdict } = row;
+  const { id, program = "PROGRAM", candidates = [], lacks, untestedReason } =
+    row;
   if (lacks === "program") return [saveCommand(id, "PROGRAM")];
   if (lacks === "arguments") return [saveCommand(id, program, ["ARGUMENTS"])];
-  if (verdict === "no-reply") return [saveCommand(id, program)];
+  if (untestedReason === "no-reply") return [saveCommand(id, program)];
   return candidates.slice(0, MAX_CANDIDATES).map((bin) => saveCommand(id, bin));
 }

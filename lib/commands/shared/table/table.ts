@@ -33,7 +33,10 @@ export interface TableLayout extends DetailsLayout {
   paint?: Paint;
   /** Further lines, which follow the details. */
   notes?: readonly string[];
-  /** Whether the table comes last, so that it stays on the screen. */
+  /**
+   * Whether the output goes to a terminal. The table then comes last, so that it stays on
+   * the screen. It also merges the rows without a program, and ends with the totals.
+   */
   isTerminal?: boolean | undefined;
 }
 
@@ -56,7 +59,7 @@ export function tableLines(
   const text = notes.length > 0
     ? [...details.lines, "", ...notes]
     : details.lines;
-  // A row is cut only if a command shows the rest.
+  // Shorten rows only if the details name a command that prints the full results.
   const width = details.isShort ? columns : Infinity;
   if (!isTerminal) {
     return [...rowLines(rows, width, paint), ...untestedLines(rows), ...text];
@@ -96,11 +99,12 @@ function groupOf(row: EndedRow): typeof TOTALS[number] {
   if (isReservedPass(endingOfRow(row))) return "reserved";
   const outcome = outcomeOfRow(row);
   if (outcome !== "open") return outcome;
-  return row.verdict === undefined ? "without a verdict" : "not tested";
+  return row.untestedReason === undefined ? "without a verdict" : "not tested";
 }
 
 function untestedLines(rows: readonly Row[]): string[] {
-  const count = rows.filter(({ verdict }) => verdict !== undefined).length;
+  const count =
+    rows.filter(({ untestedReason }) => untestedReason !== undefined).length;
   if (count === 0) return [];
   const verb = count === 1 ? "was" : "were";
   return [
@@ -115,7 +119,7 @@ export function formatRowAsJson(row: EndedRow): string {
   const { grade, reservations } = endingOfTest(row);
   const errorLines = result.kind === "error" ? result.error.split("\n") : [];
   const outcome = resultJson(result) ?? {
-    verdict: row.verdict ?? "unknown",
+    verdict: row.untestedReason ?? "unknown",
     candidates,
     text: [result.summary, ...resultText(result), ...errorLines],
   };

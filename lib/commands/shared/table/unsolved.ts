@@ -29,7 +29,7 @@ export function untested(summary: string, lines: string[] = []): PlainResult {
 /** The fields of a row for whose challenge there is no program. */
 export const NO_PROGRAM = {
   program: undefined,
-  verdict: "no-program",
+  untestedReason: "no-program",
   isOptional: true,
   result: untested("no program"),
 } as const satisfies Partial<Row>;
@@ -74,7 +74,7 @@ export async function dropUnsolved(
   }
   const running = [...tasks.keys()].map(({ program }) => program);
   for (const { row } of doubtful) {
-    const refusesAll = row.verdict === "not-implemented" &&
+    const refusesAll = row.untestedReason === "not-implemented" &&
       !running.includes(row.program);
     if (refusesAll) Object.assign(row, REFUSES_ALL);
   }
@@ -98,13 +98,13 @@ function finalFieldsFor(knowledge: Knowledge): Partial<Row> | undefined {
       return undefined;
     case "refused":
       return {
-        verdict: "not-implemented",
+        untestedReason: "not-implemented",
         isOptional: true,
         result: untested("not implemented"),
       };
     case "silent":
       return {
-        verdict: "no-reply",
+        untestedReason: "no-reply",
         result: untested(
           `not implemented, or stuck: no reply to "${knowledge.type}"`,
         ),
@@ -118,7 +118,7 @@ function finalFieldsFor(knowledge: Knowledge): Partial<Row> | undefined {
         HOW_TO_PASS,
       ];
       return {
-        verdict: "not-started",
+        untestedReason: "not-started",
         lacks: "arguments",
         result: plainResult("failed", "needs arguments", lines),
       };

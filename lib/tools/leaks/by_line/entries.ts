@@ -13,7 +13,9 @@ import { THRESHOLDS } from "./thresholds.ts";
 export function isTable(id: string, sample: LineSample): boolean {
   const objects = levelOf(id, sample, "objects");
   if (objects > 0 && countsEntries(id, sample)) return false;
-  return levelOf(id, sample) >= objects * THRESHOLDS.objectBytes;
+  const bytes = levelOf(id, sample);
+  const hasLargeObjects = bytes >= objects * THRESHOLDS.objectBytes;
+  return hasLargeObjects;
 }
 
 /**
@@ -39,13 +41,14 @@ export function estimateEntries(
     const objects = levelOf(id, sample, "objects");
     return countsEntries(id, sample) ? objects : Math.min(objects, events);
   });
-  // The smallest estimate is the safe one: a larger table limit is not ruled
-  // out.
+  // A bounded table looks like a leak until it is full. Take the smallest estimate,
+  // so that the verdict never rules out a bound that the run hasn't reached.
   return Math.ceil(Math.min(...estimates) / sample.nodes);
 }
 
 /** Counts the events so far that could each have added an entry. */
 function countEntryEvents(sample: LineSample): number {
+  // In a run with late or repeated replies, those replies are the events.
   if (sample.released > 0) return sample.released;
   // Nodes that are stuck lose few messages, but each request may add an entry.
   return Math.max(countEvents(sample), sample.writes);

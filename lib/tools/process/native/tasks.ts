@@ -30,6 +30,22 @@ export type After = (result: number) => number;
  * error code.
  */
 export type Outcome = number | typeof REAL | After | Wait;
+
+/** Whether the thread stays stopped until its call can go on. */
+export function isWait(outcome: Outcome): outcome is Wait {
+  return typeof outcome === "object";
+}
+
+/** Whether the kernel performs the call, and a handler then changes its result. */
+export function changesResult(outcome: Outcome): outcome is After {
+  return typeof outcome === "function";
+}
+
+/** Whether a handler has computed the result, so that the kernel skips the call. */
+export function isEmulatedResult(outcome: Outcome): outcome is number {
+  return typeof outcome === "number";
+}
+
 /** Decides on the system call at which a thread has stopped. */
 export type Handler = (thread: Thread) => Outcome;
 export type Handlers = Partial<Record<CallName, Handler>>;

@@ -35,6 +35,9 @@ import { acceptSignal, noteTakenSignals, signalProcess } from "./signals.ts";
 import { type Command, seize, spawn } from "./spawn.ts";
 import { Streams } from "./streams.ts";
 import {
+  changesResult,
+  isEmulatedResult,
+  isWait,
   type Outcome,
   type Process,
   Tasks,
@@ -108,15 +111,15 @@ export class TracedProgram implements Guest {
    */
   #stopsAtAllCalls = false;
   /**
-   * The thread that has not come to its next stop, if the watchdog gave up on
-   * it.
+   * The thread that is slow to come to its next stop. It is set during any long
+   * wait, and stays set only if the watchdog ends that wait with an error.
    */
   #spinner: Thread | undefined;
   /**
    * Whether the program is printing its stacks during an endless loop. Ticks
    * then preempt its threads.
    */
-  #loops = false;
+  #isInEndlessLoop = false;
   /** The thread of the last stop, if a tick has caused that stop. */
   #preempted: Thread | undefined;
 
@@ -180,8 +183,13 @@ export class TracedProgram implements Guest {
     }
   }
 
+  /** Whether the first process is still the shell that will start the program with `execve`. */
+  get #isStillShell(): boolean {
+    return !this.#root.hasLeft;
+  }
+
   #run(calls: number): number | undefined {
-    if (!this.#root.hasLeft) {
+    if (this.#isStillShell) {
       // The shell is not stopped: it goes on to `execve`.
       this.#streams.releaseShell();
       this.#handleStop(this.#firstThread, this.#awaitStop(this.#firstThread));
@@ -190,17 +198,20 @@ export class TracedProgram implements Guest {
     let thread: Thread | undefined;
     const { clock } = this.#node;
     const untilNs = clock.ns + MAX_AHEAD_NS;
-    for (; calls > 0 && clock.ns < untilNs && !this.#root.exit; calls--) {
+    let callsLeft = calls;
+    while (callsLeft > 0 && clock.ns < untilNs && !this.#root.exit) {
       thread = this.#scheduler.next(thread);
       if (this.#settings.favoursMain) {
         thread = this.#scheduler.readyMain() ?? thread;
       }
       if (thread !== undefined) {
         const isFree = this.#start.takeStop();
-        if (isFree) calls++;
+        if (!isFree) callsLeft--;
         this.#step(thread, isFree ? 0 : CALL_NS);
         thread.process.goMonitor?.stopped(thread);
-      } else if (!this.#streams.moveBytes()) {
+      } else if (this.#streams.moveBytes()) {
+        callsLeft--; // a thread may be able to go on now
+      } else {
         this.#start.end();
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
@@ -247,14 +258,14 @@ export class TracedProgram implements Guest {
       );
   }
 
-  askForStacks(loops: boolean): boolean {
+  askForStacks(isInEndlessLoop: boolean): boolean {
     const { tasks } = this.#node;
     this.#wasAskedForStacks = true;
     this.#observation?.end();
-    this.#loops = loops;
+    this.#isInEndlessLoop = isInEndlessLoop;
     const spinner = this.#spinner;
     if (spinner) this.#stopSpinner(spinner);
-    else if (loops) this.#preemptLoop();
+    else if (isInEndlessLoop) this.#preemptLoop();
     let hasAsked = false;
     for (const process of tasks.processes) {
       if (this.#signalForStacks(process, spinner)) hasAsked = true;
@@ -288,11 +299,11 @@ export class TracedProgram implements Guest {
     // at a system call can't always do that, so a waiting thread does it.
     const preferred = tasks.threadsOf(process).filter((thread) => {
       if (spinner) return thread === spinner;
-      return this.#loops && thread.wait !== undefined;
+      return this.#isInEndlessLoop && thread.wait !== undefined;
     });
     // The chosen thread may be Go's monitor. The signal's handler sleeps before
     // it prints, so the monitor's sleeps must no longer be stretched.
-    if (this.#loops) process.goMonitor = undefined;
+    if (this.#isInEndlessLoop) process.goMonitor = undefined;
     signalProcess(tasks, process, SIGNAL[name], { preferred });
     return true;
   }
@@ -352,12 +363,12 @@ export class TracedProgram implements Guest {
   #step(thread: Thread, callNs: number = CALL_NS): void {
     const outcome = decide(thread, callNs);
     if (thread.isGone) return;
-    if (typeof outcome === "object") {
+    if (isWait(outcome)) {
       thread.wait = outcome;
       return;
     }
-    if (typeof outcome === "function") thread.after = outcome;
-    if (typeof outcome === "number") {
+    if (changesResult(outcome)) thread.after = outcome;
+    if (isEmulatedResult(outcome)) {
       thread.set(REGISTERS.call, -1); // the kernel skips the call
       thread.set(REGISTERS.result, outcome);
       thread.storeRegisters();
@@ -379,11 +390,12 @@ export class TracedProgram implements Guest {
    * Records a write to stdout. Returns whether the thread has stopped only
    * because it is observed, so that the stop must stay hidden.
    */
-  #observe(thread: Thread, status: Status): boolean {
+  #recordObservedStop(thread: Thread, status: Status): boolean {
     const writes = this.#observation?.recordStop(thread, status);
     if (!writes) return false;
     // Long writes, and all writes with interleaving, stop in any run.
-    return thread.long(2) <= PIPE_BUF && !this.#settings.pace.interleaves;
+    const byteCount = thread.long(2);
+    return byteCount <= PIPE_BUF && !this.#settings.pace.interleaves;
   }
 
   /**
@@ -394,7 +406,9 @@ export class TracedProgram implements Guest {
     let watchdog: Watchdog | undefined;
     for (;;) {
       const status = thread.tryWait();
-      if (status !== undefined && this.#observe(thread, status)) {
+      const isHidden = status !== undefined &&
+        this.#recordObservedStop(thread, status);
+      if (isHidden) {
         // The scheduler must not see this stop, or the run would differ.
         thread.resume(0, this.#stopsAtAllCalls ? "any call" : "next stop");
         continue;
@@ -410,7 +424,7 @@ export class TracedProgram implements Guest {
       }
       this.#collectEndedSiblings(thread);
       const waitsInWrite = watchdog.tick();
-      if (waitsInWrite || this.#loops) thread.interrupt();
+      if (waitsInWrite || this.#isInEndlessLoop) thread.interrupt();
     }
   }
 
@@ -444,7 +458,7 @@ export class TracedProgram implements Guest {
   }
 
   #stoppedAtExec(thread: Thread): void {
-    const filter = this.#root.hasLeft ? undefined : this.#setUpFilter(thread);
+    const filter = this.#isStillShell ? this.#setUpFilter(thread) : undefined;
     thread.process.hasLeft = true;
     prepareProcess(thread, this.#vdso.path, filter);
     this.#settings.onExec?.(thread);
