@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { EditorHandle } from "../editor/code_mirror.ts";
 import type { Failure } from "../failure.ts";
-import { describeLinked } from "../linked.ts";
+import { describeLinked } from "../linked_text.ts";
 import { explained } from "../page/documentation.ts";
 import { loadEditorModule } from "../page/editor_module.ts";
 import {

@@ -4,7 +4,8 @@
  */
 import type { VNode } from "preact";
 import { LESSONS } from "../lessons/mod.ts";
-import { describeLinked, type Linked } from "../linked.ts";
+import type { Linked } from "../linked.ts";
+import { describeLinked } from "../linked_text.ts";
 import { showCause, showEvidence } from "../page/causes.ts";
 import { beginLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";

@@ -8,7 +8,7 @@ import {
   type SimulationOptions,
 } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
-import { describeLinked } from "../../playground/linked.ts";
+import { describeLinked } from "../../playground/linked_text.ts";
 import { createRun } from "../../playground/runs.ts";
 import { describeViolation } from "../../playground/worker/violation.ts";
 import { tellOnce } from "../fixtures/verdicts/variant.ts";

@@ -1,6 +1,6 @@
 /** The runs that the page creates, and points in them. */
 import { assertEquals } from "@std/assert";
-import { describeLinked } from "../../../playground/linked.ts";
+import { describeLinked } from "../../../playground/linked_text.ts";
 import { pointOf } from "../../../playground/protocol.ts";
 import {
   activeUntil,

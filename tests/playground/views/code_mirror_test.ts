@@ -1,12 +1,12 @@
 /** The real editor in a simulated DOM: its files, marks, completions and keys. */
 import { assertEquals } from "@std/assert";
-// Without these pinned versions, the other packages would load newer copies than the editor's.
-import "@codemirror/language";
+// Each pinned package must load before those that depend on it. Otherwise, they get a newer copy.
 import "@codemirror/state";
+import { EditorView, runScopeHandlers } from "@codemirror/view";
+import "@codemirror/language";
 import { currentCompletions, startCompletion } from "@codemirror/autocomplete";
 import { undo } from "@codemirror/commands";
 import { forEachDiagnostic } from "@codemirror/lint";
-import { EditorView, runScopeHandlers } from "@codemirror/view";
 import type {
   EditorFile,
   EditorHandle,

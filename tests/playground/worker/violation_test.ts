@@ -6,7 +6,7 @@ import {
   INVARIANTS,
   type Violation,
 } from "../../../lib/testing/sim/mod.ts";
-import { describeLinked } from "../../../playground/linked.ts";
+import { describeLinked } from "../../../playground/linked_text.ts";
 import { adviceOn } from "../../../playground/worker/advice.ts";
 import { summarizeProblem } from "../../../playground/worker/headline.ts";
 import {
