@@ -150,6 +150,21 @@ test("test: wrong flags are refused with a fix", async () => {
   );
 });
 
+test("test: a file without ids is refused, unless another flag names nodes", () =>
+  inFolder({ "ids": " \n\n" }, async (folder) => {
+    const file = join(folder, "ids");
+    const prepare = (...more: string[]) =>
+      prepareTest(
+        requestFrom(TEST, ["3b", "--nodes-file", file, ...more], DENO),
+        fakeWorkshop().workshop,
+      );
+    assertEquals(
+      await refusal(prepare),
+      `--nodes-file has no node ids: write one id per line in ${file}`,
+    );
+    assertEquals((await prepare("--nodes", "a")).test?.nodeIds, ["a"]);
+  }));
+
 test("test: ids come from all three flags, unless there is a count", () =>
   inFolder({ "ids": "a\n\n b \n" }, async (folder) => {
     const request = requestFrom(TEST, [

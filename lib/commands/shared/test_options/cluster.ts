@@ -14,7 +14,8 @@ const MAX_CLIENTS = 100_000;
  * Returns the ids of the nodes. As in Maelstrom, `--node-count` overrides the flags that
  * list ids, and those flags add up.
  *
- * @throws {UsageError} An id is repeated or reserved, or `--nodes-file` can't be read.
+ * @throws {UsageError} An id is repeated or reserved, `--nodes-file` can't be read, or
+ * that file is empty and no other flag names a node.
  */
 export function readNodeIds(values: TestValues): readonly string[] {
   const { node, nodes, "nodes-file": file, "node-count": length } = values;
@@ -25,7 +26,11 @@ export function readNodeIds(values: TestValues): readonly string[] {
     .map((id) => id.trim())
     .filter((id) => id !== "");
   checkNodeIds(ids);
-  return ids.length > 0 ? ids : DEFAULT_NODE_IDS;
+  if (ids.length > 0) return ids;
+  if (file === undefined) return DEFAULT_NODE_IDS;
+  throw new UsageError(
+    `--nodes-file has no node ids: write one id per line in ${file}`,
+  );
 }
 
 function checkNodeIds(ids: readonly string[]): void {
