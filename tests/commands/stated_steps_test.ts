@@ -79,6 +79,18 @@ Deno.test("shell: a variable that a branch sets is known only inside that branch
   });
 });
 
+Deno.test("shell: a block may open right after then, else, do or a brace", () => {
+  check({
+    "A=0; if y; then if z; then w; fi; A=1; fi; x $A": "R: x ?",
+    "A=0; if y; then A=1; if z; then w; fi; x $A": "R: x 1",
+    "A=0; if y; then if z; then w; fi; A=1; else\nx $A": "R: x 0",
+    "A=0; if y; then w; else if z; then w; fi; A=1; fi; x $A": "R: x ?",
+    "A=0; while y; do case z in a) w;; esac; A=1; done; x $A": "R: x ?",
+    "A=0; { if z; then w; fi; A=1; }; x $A": "R: x ?",
+    "A=0; if y; then A=1; echo if; else\nx $A": "R: x 0",
+  });
+});
+
 Deno.test("shell: redirections and comments are dropped, and patterns are unknown", () => {
   check({
     "x a 2>log <in b # c": "R: x a b",

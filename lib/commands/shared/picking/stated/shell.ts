@@ -14,6 +14,8 @@ const PREFIX = /^(then|else|do|if|\{|export|local|readonly|env|exec|time)$/;
 /** Matches the inside of `${NAME:-default}`, and captures both parts. */
 const WITH_DEFAULT = /^(\w+):?[-=]"?([^$"]*)"?$/;
 const BLOCK_START = /^(if|case|do|[({])$/;
+/** Matches the keywords after which another command begins, as in `then if`. */
+const BEFORE_COMMAND = /^(then|else|do|if|\{)$/;
 const BLOCK_END = /^(fi|esac|done|\})$/;
 const NEXT_BRANCH = /^(;;|else|elif)$/;
 /** Further variables are ignored, because each block copies all of them. */
@@ -79,7 +81,10 @@ export class Shell {
     const [firstWord = ""] = command;
     const endsBlock = this.#endBlock(firstWord);
     if (endsBlock) return undefined;
-    this.#startBranch(firstWord);
+    for (const word of command) {
+      this.#startBranch(word);
+      if (!BEFORE_COMMAND.test(word)) break;
+    }
 
     const { prefix, words } = splitAtProgram(command);
     const assignments = prefix.flatMap(readAssignment);
