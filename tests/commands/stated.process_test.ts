@@ -184,6 +184,14 @@ test("a binary leads back to its source", async () => {
   ) await check({ ...files, "test.sh": text }, { 1: program });
 });
 
+test("a name in Cargo.toml may have single quotes", () =>
+  check({
+    ...TWO,
+    "r/Cargo.toml": "[package]\nname = 'crab' # not 'r'",
+    "r/src/main.rs": "fn main() {}",
+    "test.sh": `${ECHO} target/release/crab`,
+  }, { 1: "r" }));
+
 test("a target, or else the order, tells 3d from 3e", async () => {
   await check({ ...TWO, "test.sh": `${FAST} x.py\n${FAST} y/z.py` }, {
     "3d": "x.py",

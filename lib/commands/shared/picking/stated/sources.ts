@@ -175,7 +175,7 @@ function readCargoTables(
 ): { header: string | undefined; name: string | undefined; text: string }[] {
   return toml.split(/^(?=\[)/m).map((text) => ({
     header: /^\[+[^\]]*\]+/.exec(text)?.[0],
-    name: /^name *= *"(.*)"/m.exec(text)?.[1],
+    name: /^name *= *["']([^"'\n]*)["']/m.exec(text)?.[1],
     text,
   }));
 }
