@@ -192,6 +192,18 @@ test("a name in Cargo.toml may have single quotes", () =>
     "test.sh": `${ECHO} target/release/crab`,
   }, { 1: "r" }));
 
+test("a Go binary is named after its module, without a major version from v2 on", async () => {
+  const binaries = { v1: "v1", v2: "gopher", v10: "gopher", v2x: "v2x" };
+  for (const [version, binary] of Object.entries(binaries)) {
+    await check({
+      ...TWO,
+      "g/main.go": GO,
+      "g/go.mod": `module example.com/gopher/${version}`,
+      "test.sh": `${ECHO} ~/go/bin/${binary}`,
+    }, { 1: "g" });
+  }
+});
+
 test("a target, or else the order, tells 3d from 3e", async () => {
   await check({ ...TWO, "test.sh": `${FAST} x.py\n${FAST} y/z.py` }, {
     "3d": "x.py",

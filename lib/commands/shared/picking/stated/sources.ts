@@ -19,6 +19,8 @@ const JVM_OUTPUT = /\/(build\/(install|libs)\/.*|target\/[^/]*\.jar)$/;
 const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
 /** Matches the end of a path that stands for its whole crate or package: main.rs, or any Go file. */
 const PACKAGE_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
+/** Matches the end of a Go module's path from major version 2 on. Go leaves it out of the binary's name. */
+const MAJOR_VERSION = /\/v([2-9]|[1-9]\d+)$/;
 
 interface Program {
   /** The path on this machine. */
@@ -146,10 +148,17 @@ export class Sources {
   /** Returns the name in Cargo.toml or go.mod, or else that of the folder or the Rust file. */
   #binaryName(packagePath: string): string | undefined {
     const declared = this.#nameInCargoToml(packagePath) ??
-      /^module (\S+)/m.exec(this.textAt(`${packagePath}/go.mod`))?.[1];
+      this.#nameInGoMod(packagePath);
     if (declared) return basename(declared);
     const { name, ext } = parse(packagePath);
     return ext === "" || ext === ".rs" ? name : undefined;
+  }
+
+  /** Returns the path of the module in a folder, without its major version. */
+  #nameInGoMod(folder: string): string | undefined {
+    const [, module] = /^module (\S+)/m.exec(this.textAt(`${folder}/go.mod`)) ??
+      [];
+    return module?.replace(MAJOR_VERSION, "");
   }
 
   /** Returns the name in the `[[bin]]` of a file, or that of the crate's package. */
