@@ -77,9 +77,9 @@ export function namesPart({ ids }: PathClues, id: string): boolean {
  * source, it picks a build. If there is neither, it offers files that Gyre can't start.
  */
 export function pickProgram(id: string, files: readonly NamedFile[]): Picked {
-  const source = pickSource(id, files);
-  const hasCredibleSource = source.program !== undefined ||
-    findCrediblePrograms(id, files).length > 0;
+  const credible = findCrediblePrograms(id, files);
+  const source = pickAmong(id, listStartableSources(files, credible));
+  const hasCredibleSource = source.program !== undefined || credible.length > 0;
   if (hasCredibleSource) return source;
 
   const build = pickAmong(id, files.filter(({ alias }) => alias));
@@ -103,9 +103,15 @@ function findCrediblePrograms(
     .filter((file) => fits(file, id) && !file.isDoubtful);
 }
 
-/** Picks among the programs and scripts that Gyre can build or start by itself. */
-function pickSource(id: string, files: readonly NamedFile[]): Picked {
-  const credible = findCrediblePrograms(id, files);
+/**
+ * Returns the programs and scripts that Gyre can build or start by itself.
+ *
+ * @param credible The programs whose names fit the challenge beyond doubt.
+ */
+function listStartableSources(
+  files: readonly NamedFile[],
+  credible: readonly NamedFile[],
+): NamedFile[] {
   // If a program in another language fits the challenge, a script next to it is
   // more likely a helper tool than a solution.
   const isInSameLanguage = ({ path }: Found) =>
@@ -113,7 +119,7 @@ function pickSource(id: string, files: readonly NamedFile[]): Picked {
   const scripts = files
     .filter(({ kind, isTool }) => kind === "script" && !isTool)
     .filter(isInSameLanguage);
-  return pickAmong(id, [...files.filter(isSourceProgram), ...scripts]);
+  return [...files.filter(isSourceProgram), ...scripts];
 }
 
 /** Offers the modules that fit a challenge, or else the source that the user must build. */
