@@ -10,6 +10,7 @@ import { ConnectionFailure } from "../../lib/protocols/nats/connection.ts";
 import { Subjects } from "../../lib/protocols/nats/subjects.ts";
 import { nextMacrotask } from "../../lib/testing/unit/macrotask.ts";
 import type { HostOptions } from "../../lib/tools/up/host.ts";
+import { FakeClient } from "../protocols/nats/fake_client.ts";
 import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
 import { fakeSignals } from "./fake_computer.ts";
@@ -54,6 +55,23 @@ test("ask: it prints the reply, closes its connection, and fails for an error", 
     });
     assertEquals(output, ["connect own:1 me false", text, "close", code]);
   }
+});
+
+test("ask: it blames the user's permissions only while the connection is open", async () => {
+  const client = new FakeClient();
+  client.subscribe = () => {
+    throw new Error("closed connection");
+  };
+  const connectTo = () => Promise.resolve(client.connection);
+  assertEquals(await talk(ask, "n1 read", { connectTo }), [
+    "! gyre ask: the NATS server doesn't let this user ask nodes: log in as another one",
+    1,
+  ]);
+  await client.close();
+  assertEquals(await talk(ask, "n1 read", { connectTo }), [
+    "! gyre ask: closed connection",
+    1,
+  ]);
 });
 
 test("status: it prints text or JSON, and fails unless the cluster can serve", async () => {

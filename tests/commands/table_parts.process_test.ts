@@ -1,4 +1,5 @@
 /** The steps of a table: dropping unsolved rows, threads, and the rounds of a watch. */
+import { join } from "node:path";
 import { assertEquals, assertRejects } from "@std/assert";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import type {
@@ -9,6 +10,7 @@ import type {
 import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
 import { eventsIn } from "../../lib/commands/shared/round/round.ts";
 import { recordRows } from "../../lib/commands/shared/round/rows.ts";
+import { readSaved } from "../../lib/commands/shared/saved/file.ts";
 import { printTable } from "../../lib/commands/shared/table/print_table.ts";
 import type { EndedRow, Row } from "../../lib/commands/shared/table/row.ts";
 import {
@@ -32,8 +34,9 @@ import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { replaced } from "../support/replaced.ts";
 import { resultWith } from "../support/results.ts";
 import { root } from "../support/root.ts";
-import { posixTest } from "../tools/languages/fakes.ts";
+import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { fakeSignals, fakeTerminal, newRound } from "./fake_computer.ts";
+import { GO } from "./folder.ts";
 import { captureConsole, quietContext, words } from "./helpers.ts";
 
 type Case = [Partial<Row>, Knowledge | Error];
@@ -319,6 +322,50 @@ posixTest(
         .map((line) => JSON.parse(line).challenge.id),
       ["1", "2"],
     );
+  },
+);
+
+/** Creates programs for challenges 1 and 4, and an empty `gyre.json` that `--save` finds. */
+const solutions = () =>
+  folderWith({
+    "gyre.json": "",
+    "go.mod": "",
+    "echo/main.go": GO,
+    "counter/main.go": GO,
+  });
+
+posixTest(
+  "table: --save records the rows that have a program, and confirms that before they run",
+  async () => {
+    const folder = solutions();
+    const file = join(folder, "gyre.json");
+    const run = () => console.log("run");
+    const line = `1 2 4 --bin ${folder}`;
+    const eventsOf = async (line: string) =>
+      (await table(line, {}, run)).lines.filter((text) =>
+        text === "run" || text.includes("saved")
+      );
+    assertEquals(await eventsOf(line), ["run", "run"]);
+    assertEquals(readSaved(file).entries.size, 0);
+    assertEquals(await eventsOf(`${line} --save`), [
+      `! gyre test: saved challenges 1 and 4 in ${file}`,
+      "run",
+      "run",
+    ]);
+    assertEquals(Object.fromEntries(readSaved(file).entries), {
+      1: { bin: join(folder, "echo") },
+      4: { bin: join(folder, "counter") },
+    });
+  },
+);
+
+posixTest(
+  "table: a row without a program costs the pass only if the user has named it",
+  async () => {
+    const folder = solutions();
+    const codeOf = async (challenges: string) =>
+      (await table(`${challenges} --bin ${folder}`, {})).code;
+    assertEquals([await codeOf("all"), await codeOf("all 2")], [0, 3]);
   },
 );
 

@@ -1,7 +1,7 @@
 /** The loop of a watch, with functions in place of its rounds and its keyboard. */
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import {
   record,
   type Round,
@@ -12,6 +12,7 @@ import {
   type Grade,
   plainEnding,
 } from "../../../lib/tools/diagnosis/analysis/ending.ts";
+import { onRunFolder } from "../../../lib/tools/process/run_folder.ts";
 import { replaced } from "../../support/replaced.ts";
 import { folderWith, posixTest } from "../../tools/languages/fakes.ts";
 import { fakeSignals, fakeTerminal } from "../fake_computer.ts";
@@ -169,5 +170,22 @@ posixTest(
       "end of the spare process",
     ]);
     assertEquals(existsSync(temporary), false);
+  },
+);
+
+posixTest(
+  "watch: it removes its own folder if it fails to start",
+  async () => {
+    using _ = fakeSignals();
+    const folders: string[] = [];
+    onRunFolder((folder) => folders.push(folder));
+    const watching = watch({} as never, {} as never, ["--watch"], {
+      startRound() {
+        throw new Error("no process");
+      },
+      onEnter: () => undefined,
+    }).finally(() => onRunFolder(() => {}));
+    await assertRejects(() => watching, Error, "no process");
+    assertEquals(folders.map((folder) => existsSync(folder)), [false]);
   },
 );
