@@ -55,7 +55,8 @@ export function wrapConsole(gyre: string): void {
 
 /**
  * Breaks a line into rows. Paths, commands and indented lines stay whole, so that the
- * user can open or copy them. Coloured lines are laid out already.
+ * user can open or copy them. Coloured lines are laid out already. A verdict's
+ * `sentenceRows` would not do here, because it splits whatever is wider than the screen.
  */
 export function wrapAtSpaces(
   line: string,
