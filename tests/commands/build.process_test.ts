@@ -1,6 +1,6 @@
 /** Builds and the commands that start programs, with a made-up compiler. */
 import { match } from "node:assert/strict";
-import { readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -29,12 +29,16 @@ import {
   BuildFailure,
   InterruptedBuild,
 } from "../../lib/tools/languages/shared/toolchain.ts";
-import { NOT_RUN } from "../../lib/tools/report/terminal/command_result.ts";
+import {
+  NOT_RUN,
+  runOf,
+} from "../../lib/tools/report/terminal/command_result.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
 import { resultWith } from "../support/results.ts";
 import { readArguments } from "../support/test_command.ts";
+import { posixTest, withVariables } from "../tools/languages/fakes.ts";
 import { inFolder } from "./folder.ts";
 import { refusal } from "./helpers.ts";
 
@@ -299,3 +303,28 @@ test("substitute: a crash gets no verdict only if the runner can't even load the
     mayNotLoad(resultWith("failed"), taskWith("")),
   ], [true, false, false, false]);
 });
+
+posixTest(
+  "substitute: the program is loaded like a node, and eight lines of its error are quoted",
+  async () => {
+    const substitute = { used: "sh", wanted: "bun", step: "Install bun" };
+    const script =
+      'echo "$A $NO_COLOR $OWN" >&2; pwd -P >&2; cd "$TMPDIR"; pwd -P >&2; seq 4 9 >&2; exit 1';
+    const env = { A: "1", NO_COLOR: "" };
+    const test = { bin: "/bin/sh", args: ["-c", script], env, substitute };
+    using _ = withVariables({ OWN: "own" });
+    const result = await unlessUnloadable(
+      resultWith("failed", { nodeError: { text: "boom", isCrash: true } }),
+      { test } as never,
+    );
+    const [variables, cwd = "", temporary, ...rest] = result.lines.slice(1)
+      .map((line) => String(line).trim());
+    assertEquals([variables, temporary, rest], [
+      "1 1 own",
+      cwd,
+      [..."45678", "Install bun"],
+    ]);
+    assertEquals(existsSync(cwd), false);
+    assertEquals(runOf(result)?.json, { verdict: "unknown", passed: false });
+  },
+);

@@ -17,6 +17,7 @@ async function onDeno(
     granted = [] as string[],
     isTerminal = false,
     variables = [] as string[],
+    asked = [] as object[],
   } = {},
 ) {
   const revoked: string[] = [];
@@ -27,9 +28,12 @@ async function onDeno(
     env: { has: (name: string) => variables.includes(name), get() {} },
     stdin: { isTerminal: () => isTerminal },
     permissions: {
-      querySync: ({ name }: { name: string }) => ({
-        state: granted.includes(name) ? "granted" : "prompt",
-      }),
+      querySync(permission: { name: string }) {
+        asked.push(permission);
+        return {
+          state: granted.includes(permission.name) ? "granted" : "prompt",
+        };
+      },
       revokeSync: ({ name }: { name: string }) => revoked.push(name),
     },
   } as never);
@@ -127,4 +131,28 @@ test("host: a binary's node loads the probe beside GYRE_PROBE, if it may read bo
   assertEquals(await printedWith(["env"]), []);
   assertEquals(await printedWith(["read"]), []);
   assertEquals(await printedWith(["env", "read"], false), []);
+});
+
+test("host: only the exact flag --journal keeps permissions, and a binary must be allowed to write its folder", async () => {
+  const keepsFiles = async (...args: string[]) =>
+    !(await onDeno((host) => host.beforeNode!(args))).revoked.includes("write");
+  assertEquals([
+    await keepsFiles("--journal", "d"),
+    await keepsFiles("--journals", "d"),
+    await keepsFiles("--journal"),
+  ], [true, false, false]);
+  for (const args of [["--journal", "a=b"], ["x", "--journal=a=b"]]) {
+    const asked: object[] = [];
+    await onDeno((host) => host.beforeNode!(args), { standalone: true, asked });
+    assertEquals(asked, [{ name: "write", path: "a=b" }]);
+  }
+});
+
+test("host: Gyre from a URL needs no permission to load a command, and starts itself by that URL", async () => {
+  const url = "https://example.com/main.ts";
+  const { result } = await onDeno(() => {
+    const host = denoHost({ url } as ImportMeta, "1");
+    return [host.beforeCommand!("sim"), host.self().args];
+  });
+  assertEquals(result, [undefined, ["run", "-A", url]]);
 });

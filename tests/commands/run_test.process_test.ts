@@ -8,6 +8,7 @@ import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
 import type { GradedTest } from "../../lib/commands/test/run.ts";
+import { readSamples } from "../../lib/commands/test/samples/files.ts";
 import { statementLines } from "../../lib/tools/diagnosis/words/note.ts";
 import { jvm } from "../../lib/tools/languages/jvm/jvm.ts";
 import { MachineError } from "../../lib/tools/process/machine.ts";
@@ -19,6 +20,7 @@ import {
 import { quoted } from "../../lib/util/shell.ts";
 import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { fakeMachine, type FakeProgram } from "../tools/runner/fake_machine.ts";
+import { checkTable } from "./check_table.ts";
 import {
   ECHO,
   fakeComputer,
@@ -26,7 +28,7 @@ import {
   newRound,
   requestOf,
 } from "./fake_computer.ts";
-import { fakeWorkshop, quietContext, refusal } from "./helpers.ts";
+import { fakeWorkshop, quietContext, refusal, words } from "./helpers.ts";
 
 const SHORT = "1 --time-limit 2 --seed 3";
 const FALLBACK =
@@ -401,6 +403,53 @@ posixTest(
       "Not checked: races around RPCs and sleeps (use gyre sim) and other races between threads.",
       "Not checked: races, which virtual time can hide (use gyre sim).",
       undefined,
+    ]);
+  },
+);
+
+posixTest(
+  "samples: a folder without samples gets their form, and a lone file names its missing half",
+  () => {
+    const pair = "such as input-1.jsonl and expected-1.txt";
+    const form =
+      `A page is plain text or Markdown in this form, with or without code fences:
+  Input
+  {"src":"c0","dest":"n1","body":{"type":"init", …}}
+  Expected Output
+  {"src":"n1","dest":"c0","body":{"type":"init_ok", …}}
+A folder has pairs of files, ${pair}.`;
+    const same =
+      "belong to the same sample, which needs one input and one expected output. Remove or rename a file";
+    return checkTable(async (names) => {
+      const files = words(names).map((name) => [name, ""]);
+      const folder = folderWith(Object.fromEntries(files));
+      const message = await refusal(() => readSamples(folder));
+      return message.replaceAll(`${folder}/`, "").replace(folder, "DIR");
+    }, {
+      "": `DIR has no samples. ${form}`,
+      "my-input-1.txt": `DIR has no samples, only my-input-1.txt. ${form}`,
+      "expected-input":
+        `expected-input has no input: a sample needs two files with the same number, ${pair}`,
+      "expected-1 expected_1": `expected-1 and expected_1 ${same}`,
+      "expected1 input-1 input1": `expected1, input-1 and input1 ${same}`,
+      "expectedoutput12 input--12": "accepted",
+    });
+  },
+);
+
+posixTest(
+  "samples: a file may have 4 MiB, and loses a fence only if it has one at both ends",
+  () => {
+    const folder = folderWith({
+      "input-1": "```\na",
+      "expected-1": "b\n```",
+      "input-2": "",
+      "expected-2": " ".repeat(4 * 2 ** 20),
+    });
+    const { samples } = readSamples(folder);
+    assertEquals(samples.map(({ input, expected }) => [input, expected]), [
+      [["```", "a"], ["b", "```"]],
+      [[], []],
     ]);
   },
 );

@@ -1,6 +1,6 @@
 /** The exact rules and messages of `gyre.json` and `--save`. */
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { assertEquals } from "@std/assert";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { readSelection } from "../../lib/commands/shared/challenges/selection.ts";
@@ -13,7 +13,10 @@ import {
   describeIgnored,
   locateSaved,
 } from "../../lib/commands/shared/saved/location.ts";
-import { unsavedPrograms } from "../../lib/commands/shared/saved/programs.ts";
+import {
+  savedPrograms,
+  unsavedPrograms,
+} from "../../lib/commands/shared/saved/programs.ts";
 import {
   isWorthSaving,
   save,
@@ -294,6 +297,55 @@ posixTest(
         "-w echo --save":
           "--save needs a challenge, as in gyre test 3d --bin ./node --save",
       },
+    );
+  },
+);
+
+posixTest(
+  "gyre.json: a backslash separates folders, unless a file has it in its name",
+  () => {
+    const challenges = { 1: { bin: "a\\b" }, 2: { bin: "a\\c" } };
+    const text = JSON.stringify({ challenges });
+    const folder = folderWith({ "gyre.json": text, "a\\b": "" });
+    const { entries } = readSaved(join(folder, "gyre.json"));
+    assertEquals([...entries.values()], [
+      { bin: join(folder, "a\\b") },
+      { bin: join(folder, "a/c") },
+    ]);
+  },
+);
+
+posixTest(
+  "gyre.json: --bin keeps the entries of its own program, or of the solutions in its folder",
+  () => {
+    const folder = repository({
+      1: { bin: "echo" },
+      2: { bin: "echo/inner" },
+      4: { bin: "/elsewhere" },
+    });
+    const file = readSaved(join(folder, "gyre.json"));
+    const kept = (
+      bin: string,
+      mayBeProgram: boolean,
+    ) => [...savedPrograms(file, join(folder, bin), { mayBeProgram }).keys()];
+    assertEquals(kept("echo", true), ["1"]);
+    assertEquals(kept("echo", false), ["1", "2"]);
+    assertEquals(kept("kafka", false), []);
+    assertEquals(kept(".", true), ["1", "2", "4"]);
+  },
+);
+
+posixTest(
+  "gyre.json: an entry covers the files at the top of its project and of src/",
+  () => {
+    const node = 'import sys\nif __name__ == "__main__":\n  sys.stdin\n';
+    const names = words("p/a.py p/src/b.py p/src/deep/c.py p/other/d.py");
+    const folder = folderWith(Object.fromEntries(names.map((n) => [n, node])));
+    const entries = new Map([["1", { bin: join(folder, "p") }]]);
+    const unsaved = unsavedPrograms({ path: "", entries }, folder);
+    assertEquals(
+      unsaved.map(({ path }) => relative(folder, path)).sort(),
+      ["p/other/d.py", "p/src/deep/c.py"],
     );
   },
 );

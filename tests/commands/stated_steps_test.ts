@@ -11,6 +11,7 @@ import { findDoubts } from "../../lib/commands/shared/picking/stated/make.ts";
 import { splitLine } from "../../lib/commands/shared/picking/stated/shell_words.ts";
 import { stepReader } from "../../lib/commands/shared/picking/stated/steps.ts";
 import { readMaelstromTest } from "../../lib/commands/shared/picking/stated/test_command.ts";
+import { checkTable } from "./check_table.ts";
 
 const stepsIn = (text: string, format: Format = "shell", name = "run.sh") =>
   stepReader(splitLine)({ name, format, text });
@@ -312,3 +313,136 @@ Deno.test("tests: the options of maelstrom test, and then the names around it, g
     ["a", "b", "c"],
   );
 });
+
+/** Returns each command of a file as "LABEL: WORDS". */
+const labelled = (text: string, format: Format) =>
+  stepsIn(text, format).map(({ label, words }) =>
+    shown(`${label}: ${words.join(" ")}`)
+  );
+
+Deno.test("prose: a heading is a label, unless it only says how to run or test", () =>
+  checkTable((line) => labelled(`# old\n${line}\nx`, "prose").at(-1), {
+    "### 3c": "3c: x",
+    "== 3c": "3c: x",
+    "# Test 3c": "Test 3c: x",
+    "# Rerun": "Rerun: x",
+    "# Running it": "old: x",
+    "# Tests": "old: x",
+    "# Build": "old: x",
+    "#3c": "old: x",
+    "a # 3c": "old: x",
+  }));
+
+Deno.test("prose: a command may follow a prompt, and only a subsection starts a new shell", () => {
+  check({
+    "% x": "R: x",
+    "  ❯ x": "R: x",
+    "x % a": "R: x % a",
+    "Use `y a` or `x --bin b` here": "R: x --bin b",
+    "cd a\n# Title\nx": "R/a: x",
+    "cd a\n### Part\nx": "R: x",
+    "cd a\ny ##\nx": "R/a: x",
+  }, "prose");
+});
+
+Deno.test("shell: a script's own folder is found in each usual spelling", () =>
+  checkTable((text) => last(`x ${text}`, "shell", "s/run.sh"), {
+    "$(dirname $0)": "R/s: x R/s",
+    "$(dirname ${0})": "R/s: x R/s",
+    '$(dirname "$BASH_SOURCE")': "R/s: x R/s",
+    "$(cd $(dirname $0) && pwd)": "R/s: x R/s",
+    '$( cd -- "$( dirname -- "$0" )" &> /dev/null && pwd )': "R/s: x R/s",
+    "$(dirname $GOBIN)": "R/s: x ~/go/bin/..",
+  }));
+
+Deno.test("shell: only a test right before an assignment makes that uncertain", () => {
+  check({
+    "[[ y ]] && A=1; x $A": "R: x ?",
+    "pytest && A=1; x $A": "R: x 1",
+    "testing && A=1; x $A": "R: x 1",
+    "[ y ]; z; A=1; x $A": "R: x 1",
+  });
+});
+
+Deno.test("shell: a keyword counts only as a whole word", () => {
+  check({
+    "envoy a": "R: envoy a",
+    "sudo a": "R: sudo a",
+    "1A=1 x": "R: 1A=1 x",
+    "A=0; { A=1; find; wifi; x $A": "R: x 1",
+    "A=0; { A=1; elsewhere; orelse; x $A": "R: x 1",
+    "A=0; { A=1; iffy; motif; }; A=2; }; x $A": "R: x 2",
+    "A=0; if y; then A=1; elif z; then x $A": "R: x 0",
+  });
+});
+
+Deno.test("recipes: a definition loses its comment and its quotes, and a second one is unknown", () => {
+  check(
+    {
+      'A := "a b" # note\nt:\n  x "{{A}}"': "R: x a b",
+      "A := a#b\nt:\n  x '{{A}}'": "R: x a#b",
+      "A := 1\nA := 2\nt:\n  x {{A}}": "R: x ?",
+      "export  my_a:=1\nt:\n  x": "R: my_a=1 x",
+      "t:\n  A=1 x": "R: A=1 x",
+    },
+    "recipes",
+    "justfile",
+  );
+});
+
+Deno.test("recipes: a command's label is its target, or else its script in package.json", () =>
+  checkTable((text) => labelled(text, "recipes"), {
+    "x": [": x"],
+    "bin/a-3c.o b: c\n\t+x": ["bin/a-3c.o: x"],
+    "@t arg:\n  x a:b": ["t: x a:b"],
+    "  t:\n    - cmd: x\n    cmds:\n      - y": ["t: x", "t: cmds:", "t: y"],
+    "  t:\n    env:\n      - x": [],
+    "  t:\n    - x dir: a": ["t: x dir: a"],
+    '"a":"x"\n"b": "y",': ["a: x", "b: y"],
+  }));
+
+Deno.test("make: a block ends at its own end, and a feature counts only outside recipes and comments", () =>
+  checkTable((text) => {
+    const lines = text.split("|").map((text, number) => ({ text, number }));
+    return [...findDoubts(lines).lines].join("");
+  }, {
+    "ifeq (a,b)| ifndef A|endif|t:| endif|u:": "0123",
+    "ifneq (a,b)|endif": "0",
+    "export  override define A|endef|t:": "0",
+    "ifdefs:|\tifdef A|t:": "",
+    "ifdef A|\tendif|endifs:": "012",
+    "t:|  include a": "01",
+    "t:|export # all": "01",
+    "t:|u: ${eval A}": "01",
+    "t:|\tinclude a|includes:|# $(eval A)|export A = 1": "",
+    "$(T): A = 1|t:": "01",
+    "t u:: A = 1|\tx|v:|u:": "013",
+    "t: u # A = 1|t: ; A=1 x|A := b:c=d": "",
+  }));
+
+Deno.test("tests: a name narrows the parts down, and the target comes before the file, the arguments and the program", () => {
+  const partsOf = (label: string, file: string, rest: string) => {
+    const command = `maelstrom test -w kafka --bin ${rest}`;
+    const [step] = stepsIn(command, "shell", file);
+    return readMaelstromTest({ ...step!, label })?.ids.join(" ");
+  };
+  assertEquals([
+    partsOf("multi", "5c.sh", "x"),
+    partsOf("", "5c.sh", "5b -- 5b"),
+    partsOf("", "run.sh", "5b -- x 5c"),
+    partsOf("", "run.sh", "5b"),
+    partsOf("", "5a.sh", "x"),
+    partsOf("5a", "run.sh", "x"),
+  ], ["5b", "5c", "5c", "5b", "5b 5c", "5a"]);
+});
+
+Deno.test("tests: a command needs a program, and Maelstrom right before the word test", () =>
+  checkTable((text) => readMaelstromTest(stepsIn(text)[0]!)?.bin, {
+    "./maelstrom test -w echo --bin x": "x",
+    "maelstrom test -w echo --bin x one-word": "x",
+    "maelstrom test -w echo --bin x 1": undefined,
+    "maelstrom test -w echo": undefined,
+    "maelstrom test -w echo --bin": undefined,
+    "maelstrom go test -w echo --bin x": undefined,
+    "maelstrom -w echo --bin x maelstrom": undefined,
+  }));

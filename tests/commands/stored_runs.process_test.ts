@@ -9,11 +9,13 @@ import { main as replay } from "../../lib/commands/replay/main.ts";
 import { prepareProgram } from "../../lib/commands/replay/program.ts";
 import { Session } from "../../lib/commands/replay/session.ts";
 import { main as show } from "../../lib/commands/show/main.ts";
+import { BatchedOutput } from "../../lib/commands/show/output.ts";
 import { ReplayView } from "../../lib/tools/debugging/replay_view.ts";
 import type { BuildOrder } from "../../lib/tools/languages/runtime.ts";
 import { sourceAt } from "../../lib/tools/languages/source.ts";
 import { REPEAT_FILE } from "../../lib/tools/report/store/messages_file.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
+import { sanitizeForTerminal } from "../../lib/util/sanitize_for_terminal.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { replaced } from "../support/replaced.ts";
 import { read, scriptOf } from "../tools/debugging/events.ts";
@@ -308,5 +310,48 @@ posixTest(
         ...end,
       ]);
     }
+  },
+);
+
+posixTest(
+  "show: JSON stays on one line, and a printed time finds its event",
+  async () => {
+    const log = { t: 1001, e: "log", node: "n0", text: "a" };
+    const [[name, text]] = Object.entries(storeOf([log])) as [[string, string]];
+    const files = { [name]: text.replace('"text":', '"text":\t\r') };
+    // In floating point, 1.001 * 1000 is less than 1001.
+    assertEquals(await output(show, "RUN --json --to 1.001", files), [
+      JSON.stringify(log).replace('"text":', '"text":  '),
+      0,
+    ]);
+  },
+);
+
+posixTest("show: it stops reading a run after the range", async () => {
+  const late = { t: 5000, e: "log", node: "n0", text: "x".repeat(10_000) };
+  const files = storeOf([PING, ...Array(300).fill(late), { e: "damaged" }]);
+  const codeOf = async (line: string, error?: object) =>
+    (await output(show, line, files, error)).at(-1);
+  assertEquals(await codeOf("RUN --json --to 1"), 0);
+  assertEquals(await codeOf("RUN --json", { code: "EPIPE" }), 0);
+  assertEquals(await codeOf("RUN --json --node n1"), 2);
+});
+
+posixTest(
+  "show: its output has no control characters, and ends at the first error of stdout",
+  async () => {
+    using pipe = fakeStdout();
+    using printed = captureConsole();
+    const batches = new BatchedOutput();
+    assertEquals(await batches.flush(), true);
+    batches.add("\x1b[2J");
+    assertEquals(await batches.flush(), true);
+    const first = new Error("first");
+    for (const error of [first, new Error("second")]) {
+      pipe.stdout.emit("error", error);
+    }
+    batches.add("too late");
+    assertEquals([await batches.flush(), batches.error], [false, first]);
+    assertEquals(printed.lines, [sanitizeForTerminal("\x1b[2J")]);
   },
 );

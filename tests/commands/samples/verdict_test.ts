@@ -1,6 +1,7 @@
 /** The verdict on samples, with programs that are functions. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { describeRepeat } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";
@@ -20,8 +21,11 @@ const sample = (input: string[], expected: string[]) =>
 const REQUESTS = [request("init", 1), request("delays", 2)];
 const PARTIAL = sample(REQUESTS, [reply(1)]);
 const COMPLETE = sample(REQUESTS, [reply(1), reply(2)]);
+const IN_VIRTUAL_TIME = { pace: {}, seed: 3, date: "2026-01-02" };
 
 interface Options {
+  /** The options of the test. */
+  test?: object;
   args?: string[];
   isVerbose?: boolean;
   skipped?: string[];
@@ -50,9 +54,9 @@ async function verdictOn(
     results.push(await checkSample(sample, pipe, { mode: "real-time", args }));
   }
   const isInterrupted = options.endsAfter !== undefined;
-  const { ending, lines, json } = samplesVerdict(
+  const { ending, lines, json, repeat } = samplesVerdict(
     { samples, skipped, results, isInterrupted },
-    {} as never,
+    { ...options.test } as never,
     { program: "node", isVerbose },
   );
   return {
@@ -60,6 +64,7 @@ async function verdictOn(
     reservations: ending.reservations.map(({ kind }) => kind),
     text: statementLines(lines).join("\n"),
     json: JSON.parse(JSON.stringify(json)),
+    repeat,
   };
 }
 
@@ -355,4 +360,95 @@ Deno.test("samples: a slow program runs less often", async () => {
     output: { ms: 400 },
   });
   assertEquals(json.samples[0].runs, 3);
+});
+
+Deno.test("samples: a pass has a row for each sample, and says what it has not checked", async () => {
+  const page = `${"n".repeat(61)}\n${COMPLETE}`;
+  const lines = [reply(1), reply(2)];
+  const textWith = (races: string) =>
+    [
+      "Valid: 1 sample passed.",
+      `  1  passed  ${"n".repeat(60)}`,
+      `Not checked: any other input${races}. Only these samples ran, and the task may have more tests.`,
+    ].join("\n");
+  assertEquals((await verdictOn(page, lines)).text, textWith(""));
+  assertEquals(
+    (await verdictOn(page, lines, { test: IN_VIRTUAL_TIME })).text,
+    textWith("; races that change the order of lines (they need real time)"),
+  );
+});
+
+Deno.test("samples: only a run in virtual time has a seed and a date to repeat it", async () => {
+  const factsOf = async (test: object) => {
+    const { json: { samples: _, ...json }, repeat } = await verdictOn(
+      COMPLETE,
+      [],
+      { test },
+    );
+    return { json, repeat };
+  };
+  const json = {
+    kind: "samples",
+    program: "node",
+    verdict: "invalid",
+    passed: false,
+    skipped: [],
+    hints: [],
+  };
+  const { seed, date } = IN_VIRTUAL_TIME;
+  assertEquals(await factsOf({ seed, date }), { json, repeat: undefined });
+  assertEquals<unknown>(await factsOf(IN_VIRTUAL_TIME), {
+    json: { ...json, seed, date },
+    repeat: describeRepeat(seed, date),
+  });
+});
+
+Deno.test("samples: JSON has each sample's name, outcome and output", async () => {
+  const page = `first\n${PARTIAL}\nsecond\n${COMPLETE}`;
+  const { json } = await verdictOn(page, [reply(1)], {
+    output: { log: ["a"] },
+  });
+  const output = { stdout: [reply(1)], stderr: ["a"] };
+  const expected = [
+    { name: "first", passed: true, outcome: "passed", ...output },
+    { name: "second", passed: false, outcome: "failed", ...output },
+  ];
+  for (const [index, facts] of expected.entries()) {
+    const { name, passed, outcome, stdout, stderr } = json.samples[index];
+    assertEquals({ name, passed, outcome, stdout, stderr }, facts);
+  }
+  const { json: pass } = await verdictOn(COMPLETE, [reply(1), reply(2)]);
+  assertEquals([pass.verdict, pass.passed], ["valid", true]);
+});
+
+Deno.test("samples: an unclear sample's verdict says what is odd about its line", async () => {
+  const verdictWith = async (...expected: string[]) =>
+    (await verdictOn(sample(["a"], expected), [])).text.split("\n")[0];
+  assertEquals([
+    await verdictWith("A", "Copy"),
+    await verdictWith("```", message("n1", "c1", {}), "", "1", "```"),
+  ], [
+    "Unclear sample: task:5 looks like the label of a button.",
+    "Unclear sample: task:6 is empty, but the other lines are messages.",
+  ]);
+});
+
+Deno.test("samples: a reply to null is no sign of an incomplete copy", async () => {
+  const unasked = message("n1", "c1", { type: "ok", in_reply_to: null });
+  const { grade } = await verdictOn(sample(REQUESTS, [unasked]), []);
+  assertEquals(grade, "invalid");
+});
+
+Deno.test("samples: each kind of hint is given once, for the first sample that needs it", async () => {
+  const hintsOn = async (page: string, lines: string[]) =>
+    (await verdictOn(page + page, lines)).json.hints;
+  const subject = 'the request "delays" in line 2 of sample 1';
+  const unlisted = "The sample doesn't list that reply, but the exercise may";
+  assertEquals(await hintsOn(PARTIAL, [reply(1)]), [
+    `${subject} got no reply. ${unlisted} still want it`,
+  ]);
+  const error = reply(2, { type: "error", code: 10 });
+  assertEquals(await hintsOn(PARTIAL, [reply(1), error]), [
+    `${subject} got error 10. ${unlisted} want another one`,
+  ]);
 });
