@@ -110,7 +110,7 @@ function readChallenge(
   const extra = [...parsed.positionals, ...parsed.rest]
     .find((word) => word.toLowerCase() !== id);
   if (extra !== undefined) {
-    throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
+    throw new UsageError(`Unexpected argument '${extra}'${suggestFlag(extra)}`);
   }
   // Flags may repeat only with a challenge, as in Maelstrom. Parsing again throws for a repeat.
   if (id === undefined) parseFlags({ ...SIM, allowsRepeats: false }, args);
@@ -171,7 +171,7 @@ function chooseSeeds(
 }
 
 /** The facts about a search that decide which flags it allows. */
-interface Search {
+interface SearchScope {
   /** The challenge. */
   id: string | undefined;
   /** Whether the search has only one seed. */
@@ -182,7 +182,7 @@ interface Search {
 /** Throws if a flag doesn't suit the search, or another flag. */
 function checkCombination(
   parsed: Parsed,
-  { id, isSingle, nodes }: Search,
+  { id, isSingle, nodes }: SearchScope,
 ): void {
   const { values: { from, to, needs, replay, diagram }, given, labels } =
     parsed;
@@ -219,7 +219,7 @@ function checkCombination(
 }
 
 /** Suggests the flag that an argument belongs to. */
-function hintFor(argument: string): string {
+function suggestFlag(argument: string): string {
   if (WORKLOADS.includes(argument)) {
     return `: did you mean --workload ${argument}?`;
   }

@@ -1,6 +1,5 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
 import type { Source } from "../../tools/languages/runtime.ts";
-
 import { realMachine } from "../../tools/process/open_machine.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import type { Engine } from "../../tools/search/engine.ts";

@@ -13,9 +13,9 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=(.*)/s;
 const PREFIX = /^(then|else|do|if|\{|export|local|readonly|env|exec|time)$/;
 /** Matches the inside of `${NAME:-default}`, and captures both parts. */
 const WITH_DEFAULT = /^(\w+):?[-=]"?([^$"]*)"?$/;
-const BLOCK_START = /^(if|case|do|[({])$/;
 /** Matches the keywords after which another command begins, as in `then if`. */
 const BEFORE_COMMAND = /^(then|else|do|if|\{)$/;
+const BLOCK_START = /^(if|case|do|[({])$/;
 const BLOCK_END = /^(fi|esac|done|\})$/;
 const NEXT_BRANCH = /^(;;|else|elif)$/;
 /** Further variables are ignored, because each block copies all of them. */
