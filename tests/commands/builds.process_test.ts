@@ -14,6 +14,8 @@ import type { BuildOrder, Source } from "../../lib/tools/languages/runtime.ts";
 import { UnbuiltProgram } from "../../lib/tools/languages/shared/program_errors.ts";
 import { BuildFailure } from "../../lib/tools/languages/shared/toolchain.ts";
 import { sourceAt } from "../../lib/tools/languages/source.ts";
+import type { ScriptedRun } from "../../lib/tools/search/programs/draw_run.ts";
+import { Runs } from "../../lib/tools/search/real_time/runs.ts";
 import { system } from "../../lib/tools/system/system.ts";
 import { replaced } from "../support/replaced.ts";
 import {
@@ -321,5 +323,40 @@ posixTest(
       undefined,
       undefined,
     ]);
+  },
+);
+
+posixTest(
+  "sim: runs for data races use their own build, a short recovery, and only the faults of real time",
+  async () => {
+    using _cache = withVariables({ XDG_CACHE_HOME: folderWith() });
+    using _computer = withoutTracer();
+    const { go, wasm } = programs();
+    using _compiler = replaced(sourceAt(go)!.compiler, {
+      build: ({ target, output }: BuildOrder) =>
+        Deno.writeTextFile(output, target).then(() => "go"),
+    });
+    const { forRaces } = await prepareProgramSearch(
+      requestOf(SIM, "3b --faults drift,loss", go),
+      fakeWorkshop(wasm).workshop,
+    );
+    const engine = (await forRaces!(quietContext()))!;
+    const runs: ScriptedRun[] = [];
+    using _runs = replaced(Runs.prototype, {
+      play(run) {
+        runs.push(run);
+        return Promise.reject(new Error("not played"));
+      },
+    });
+    for (let seed = 1; seed <= 20; seed++) {
+      const trial = { seed, cut: {}, demands: { strict: false } };
+      await assertRejects(() => engine.play(trial), Error, "not played");
+    }
+    const { bin, recoveryMs } = runs[0]!;
+    assertEquals([readFileSync(bin, "utf8"), recoveryMs], ["race", 1000]);
+    const kinds = new Set(
+      runs.flatMap(({ script }) => script.faults).map(({ kind }) => kind),
+    );
+    assertEquals([kinds.has("loss"), kinds.has("drift")], [true, false]);
   },
 );

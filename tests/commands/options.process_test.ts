@@ -11,7 +11,12 @@ import {
 } from "../../lib/commands/shared/challenges/arguments.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { SIM } from "../../lib/commands/sim/flags.ts";
+import { needsBin } from "../../lib/commands/sim/arguments.ts";
+import {
+  argumentsWith,
+  parseNumbers,
+  SIM,
+} from "../../lib/commands/sim/flags.ts";
 import { readNodeSearch } from "../../lib/commands/sim/node_options.ts";
 import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
@@ -25,6 +30,7 @@ import {
 } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { test } from "../support/permissions.ts";
+import { replaced } from "../support/replaced.ts";
 import { GO, inFolder } from "./folder.ts";
 import { fakeWorkshop, refusal, refusals, words } from "./helpers.ts";
 
@@ -561,3 +567,104 @@ test("leaks: an experiment in real time gets the machine, more time, and a probe
       "1 3a 3b 3c 3d 3e 4 5a 5b 5c 6a 6b 6c",
     );
   }));
+
+test("sim: a list has numbers and ranges of up to six digits, and nothing else", async () => {
+  assertEquals(parseNumbers("2-2,10-12,999999", "--x"), [
+    2,
+    10,
+    11,
+    12,
+    999999,
+  ]);
+  const wrong = ["a1", "1a", "1-", "1000000", "1-1000000", "1,,2"];
+  assertEquals(
+    await refusals(wrong, ([text = ""]) => parseNumbers(text, "--x")),
+    [...wrong.slice(0, -1), ""].map((text) =>
+      `--x must be like 1,4-7 or none, not '${text}'`
+    ),
+  );
+});
+
+test("sim: a changed flag replaces each of its spellings, but no argument of the program", () => {
+  const changed = (line: string) =>
+    argumentsWith(words(line), { seed: "2", json: undefined, twice: "" });
+  assertEquals(changed("--seed=1 --json 3b"), "3b --seed 2 --twice");
+  assertEquals(
+    changed("--seed 1 --seeds 3 -- --seed 1"),
+    "--seeds 3 --seed 2 --twice -- --seed 1",
+  );
+});
+
+test("sim: each flag that makes a program's run smaller reaches its cut", () => {
+  const { cut } = programSearch(
+    "3c --seed 1 --max-gap 6 --max-fault 7 --timing 8",
+  ).plan;
+  assertEquals([cut?.maxGapMs, cut?.maxFaultMs, cut?.timing], [6, 7, 8]);
+  assertEquals(programSearch("1 --shrink-seconds 2").plan.shrinkMs, 2000);
+});
+
+test("sim: an error names a flag as the user has spelled it", async () => {
+  const flagIn = async (run: () => unknown) =>
+    (await refusal(run)).split(" ")[0];
+  for (const flag of ["-w", "--workload"]) {
+    assertEquals(await flagIn(() => nodeSearch(`${flag} x`)), flag);
+    assertEquals(await flagIn(() => programSearch(`${flag} x`)), flag);
+  }
+  assertEquals(await flagIn(() => nodeSearch("--nodes 0")), "--nodes");
+  assertEquals(await flagIn(() => programSearch("1 --nodes 0")), "--nodes");
+  assertEquals(await flagIn(() => programSearch("1 --faults x")), "--faults");
+});
+
+test("sim: only a number alone counts a program's nodes", () => {
+  const idsFor = (text: string) =>
+    programSearch(`3b --nodes ${text}`).space.test.nodeIds;
+  assertEquals([idsFor("n2"), idsFor("2n"), idsFor("10").length], [
+    ["n2"],
+    ["2n"],
+    10,
+  ]);
+});
+
+test("sim: a challenge means the user's programs, unless there is --node", () => {
+  const needs = (line: string) => needsBin(parseWithoutHelp(SIM, words(line)));
+  assertEquals(
+    ["3b", "all", "3b --node a.ts", "-w echo", "--twice"].map(needs),
+    [
+      true,
+      true,
+      false,
+      false,
+      false,
+    ],
+  );
+});
+
+test("test: a variable's value may be empty, or have any character", async () => {
+  const { values } = parseWithoutHelp(TEST, [
+    "--env",
+    "_a1=",
+    "--env",
+    "B=x=\ny",
+  ]);
+  assertEquals(values.env, [["_a1", ""], ["B", "x=\ny"]]);
+  assertEquals(
+    await refusal(() => parseWithoutHelp(TEST, ["--env", "A-B=1"])),
+    "--env must have the form NAME=VALUE, got 'A-B=1'",
+  );
+});
+
+test("test: a date may be any day from 1970 until now", async () => {
+  const now = Date.parse("2026-01-02");
+  using _ = replaced(Date, { now: () => now });
+  assertEquals(
+    await refusals(
+      ["--date 1970-01-01", "--date 2026-01-02", "--date 2026-01-03"],
+      (args) => parseWithoutHelp(TEST, args),
+    ),
+    [
+      "accepted",
+      "accepted",
+      "--date 2026-01-03 is in the future, where programs that clean their caches would delete your files: choose an earlier day",
+    ],
+  );
+});

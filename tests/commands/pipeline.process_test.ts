@@ -44,6 +44,7 @@ import type { ExerciseRole } from "../../lib/tools/runner/exercise_role.ts";
 import { parseWithoutHelp, UsageError } from "../../lib/util/command_line.ts";
 import { replaced } from "../support/replaced.ts";
 import { resultWith, storedIn } from "../support/results.ts";
+import { stopClock } from "../support/stopped_clock.ts";
 import {
   folderWith,
   posixTest,
@@ -424,5 +425,50 @@ posixTest(
       ]);
       assertEquals(timers.delays(), []);
     }
+  },
+);
+
+posixTest(
+  "verdict: progress has the label only until the opening shows that",
+  async () => {
+    using clock = stopClock();
+    const failure = resultWith("invalid");
+    const run = ({ progress, printOpening }: RunContext) => {
+      progress("running");
+      printOpening!(failure);
+      clock.skip(1000);
+      progress("repeating");
+      return failure;
+    };
+    const clear = "\r\x1b[K";
+    assertEquals(await verdictLines(run, { label: "Search" }, true), [
+      `${clear}Search: running`,
+      clear,
+      "Search: invalid",
+      `${clear}repeating`,
+      clear,
+      "closing invalid",
+    ]);
+  },
+);
+
+posixTest(
+  "gyre.json: a single challenge says which of its settings it uses",
+  async () => {
+    const challenges = {
+      1: { bin: "a", args: ["x"] },
+      2: { bin: "a", options: { rate: 5 } },
+    };
+    const folder = folderWith({ "gyre.json": JSON.stringify({ challenges }) });
+    const notesOn = async (id: string) => {
+      using printed = captureConsole();
+      await eachChallenge(commandWith({}), [id, "--bin", folder]);
+      return printed.lines.filter((line) => line.includes("gyre.json"))
+        .map((line) => line.replaceAll(`${folder}/`, ""));
+    };
+    const start = "! gyre test: with gyre.json, challenge";
+    assertEquals(await notesOn("1"), [`${start} 1 is a x`]);
+    assertEquals(await notesOn("2"), [`${start} 2 is a (--rate 5)`]);
+    assertEquals(await notesOn("4"), []);
   },
 );

@@ -1,7 +1,7 @@
 /** One run of `gyre leaks` or `gyre sim`, with a made-up experiment or engine. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
 import { runExperiment } from "../../lib/commands/leaks/run.ts";
@@ -14,6 +14,7 @@ import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import type { findLeaks } from "../../lib/tools/leaks/find_leaks.ts";
 import { noCounts } from "../../lib/tools/leaks/sample.ts";
 import type { Leak, Verdict } from "../../lib/tools/leaks/verdict.ts";
+import { progressText } from "../../lib/tools/leaks/words.ts";
 import {
   errorResult,
   runOf,
@@ -311,3 +312,40 @@ posixTest(
     assertEquals(await firstLines("--seeds 2 --json"), []);
   },
 );
+
+posixTest(
+  "leaks: the JSON and the stored report have the experiment, its last sample, and the command that repeats it",
+  async () => {
+    const samples = [SAMPLE, { ...SAMPLE, ms: 2000, live: {}, control: {} }];
+    const { json, summary, stored } = await experiment(
+      "--date 2026-01-02",
+      () => Promise.resolve({ verdict: NO_LEAK, samples, log: [] } as never),
+    );
+    const bin = quoted(Deno.execPath());
+    const { text, program: _, ...facts } = JSON.parse(JSON.stringify(json));
+    assertEquals(facts, {
+      kind: "leaks",
+      ...NO_LEAK,
+      passed: true,
+      reservations: [],
+      workload: "broadcast",
+      challenge: { id: "3c", changed: [] },
+      seed: 2,
+      date: "2026-01-02",
+      command: `gyre leaks 3c --seed 2 --date 2026-01-02 --bin ${bin}`,
+      last: { ...SAMPLE, ms: 2000 },
+    });
+    assertEquals(summary, text[0]);
+    const page = Deno.readTextFileSync(join(stored!.path, "index.html"));
+    assertStringIncludes(page, "gyre leaks 3c");
+  },
+);
+
+posixTest("leaks: each sample updates the progress line", async () => {
+  const shown: string[] = [];
+  await experiment("", ({ onSample }) => {
+    onSample?.(SAMPLE);
+    return finding(NO_LEAK)();
+  }, { progress: (text) => shown.push(text) });
+  assertEquals(shown, ["Starting the nodes", progressText(SAMPLE)]);
+});

@@ -13,10 +13,12 @@ import {
 } from "../../lib/commands/shared/round/screen.ts";
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
+  cutToWidth,
   type EndedRow,
   endingOfTest,
   type Row,
   summaryOfRow,
+  withLabels,
 } from "../../lib/commands/shared/table/row.ts";
 import {
   packResult,
@@ -564,5 +566,15 @@ Deno.test("table: an unconfirmed failure ranks among the reservations of a pass"
     "service-leak",
     "unconfirmed",
     "risk",
+  ]);
+});
+
+Deno.test("table: a program takes at most 60 % of the width, and a cut text ends in an ellipsis", () => {
+  const [row] = withLabels([{ id: "1", program: "x".repeat(99) }], 21);
+  assertEquals(row?.label, `1   ${"x".repeat(11)}…   `);
+  assertEquals([3, 2, 0].map((width) => cutToWidth("abc", width)), [
+    "abc",
+    "a…",
+    "…",
   ]);
 });

@@ -1,15 +1,24 @@
-/** The command lines of `gyre up` and `gyre ask`, up to the point at which they would connect. */
+/** The command lines of `gyre up` and `gyre ask`, up to the point at which they would connect, and the workloads that `gyre up` runs. */
 import { match } from "node:assert/strict";
+import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { main as ask } from "../../lib/commands/ask/main.ts";
 import type { Command } from "../../lib/commands/shared/commands.ts";
+import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
 import { UP } from "../../lib/commands/up/flags.ts";
 import { main as up } from "../../lib/commands/up/main.ts";
 import { chooseProgram } from "../../lib/commands/up/program.ts";
+import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
+import { replaced } from "../support/replaced.ts";
 import { runMain } from "../support/run_script.ts";
-import { words } from "./helpers.ts";
+import {
+  folderWith,
+  posixTest,
+  withVariables,
+} from "../tools/languages/fakes.ts";
+import { refusal, words } from "./helpers.ts";
 
 const SELF = { typed: ["gyre"], version: "0", file: "deno", args: ["main.ts"] };
 const programFor = (line: string) =>
@@ -130,4 +139,40 @@ test("ask: it needs a valid node and a type", async () => {
     "gyre ask: name a node and the type of a request, such as gyre ask n1 read key=x",
     `gyre ask: the node must consist of letters, digits, - and _, and not be "up", got 'n.1'`,
   ]);
+});
+
+posixTest("up: a program without a slash is looked up in PATH", async () => {
+  const folder = folderWith({ "tool": "#!/bin/sh" });
+  using _ = withVariables({ PATH: folder });
+  assertEquals(programFor("-- tool").file, join(folder, "tool"));
+  match(await refusal(() => programFor("-- ./tool")), /does not exist/);
+});
+
+const TIMEOUTS = {
+  "election-timeout": "400",
+  "heartbeat": "50",
+  "request-timeout": "2000",
+};
+/** Matches the types of the messages between nodes. Those of Raft's paper are in camel case. */
+const BETWEEN_NODES = /^gossip$|^raft_|[A-Z]/;
+
+test("workloads: each lists exactly the requests of clients that its node handles", async () => {
+  for (const [name, { load, requests }] of Object.entries(SUBCOMMANDS)) {
+    const setUp = await load(TIMEOUTS);
+    const handled: string[] = [];
+    new TestNode((node) => {
+      using _ = replaced<object>(node, {
+        on: (type: string) => handled.push(type),
+      });
+      setUp(node);
+    }, { init: false });
+    const ofClients = handled.filter((type) => !BETWEEN_NODES.test(type));
+    assertEquals(requests?.toSorted(), ofClients.sort(), name);
+  }
+});
+
+test("workloads: a journal's folder that can't be used is refused before the node starts", async () => {
+  const journal = join(folderWith({ file: "" }), "file");
+  const load = () => SUBCOMMANDS["lin-kv"]!.load({ ...TIMEOUTS, journal });
+  match(await refusal(load), /^--journal can't use .*file: E[A-Z]+/);
 });
