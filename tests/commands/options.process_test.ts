@@ -12,11 +12,7 @@ import {
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { needsBin } from "../../lib/commands/sim/arguments.ts";
-import {
-  argumentsWith,
-  parseNumbers,
-  SIM,
-} from "../../lib/commands/sim/flags.ts";
+import { parseNumbers, SIM } from "../../lib/commands/sim/flags.ts";
 import { readNodeSearch } from "../../lib/commands/sim/node_options.ts";
 import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
@@ -582,16 +578,6 @@ test("sim: a list has numbers and ranges of up to six digits, and nothing else",
     [...wrong.slice(0, -1), ""].map((text) =>
       `--x must be like 1,4-7 or none, not '${text}'`
     ),
-  );
-});
-
-test("sim: a changed flag replaces each of its spellings, but no argument of the program", () => {
-  const changed = (line: string) =>
-    argumentsWith(words(line), { seed: "2", json: undefined, twice: "" });
-  assertEquals(changed("--seed=1 --json 3b"), "3b --seed 2 --twice");
-  assertEquals(
-    changed("--seed 1 --seeds 3 -- --seed 1"),
-    "--seeds 3 --seed 2 --twice -- --seed 1",
   );
 });
 

@@ -69,6 +69,8 @@ test("gyre.json: all means its challenges, and the command line overrides it", (
       ],
       "test -w broadcast --bin 4-cas": ["-w broadcast --bin 4-cas"],
       "sim": [`3d --bin ch3/tree ${forOthers} ${TREE_START}`, "4 --bin 4-cas"],
+      "sim -w echo": ["-w echo"],
+      "sim --twice": ["--twice"],
       "sim 4 --node x.ts": ["4 --node x.ts"],
       "leaks 3d": [`3d --bin ch3/tree ${forOthers} ${TREE_START}`],
     };

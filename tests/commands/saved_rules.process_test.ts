@@ -25,7 +25,9 @@ import {
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
+import { outcome } from "../support/outcome.ts";
 import { replaced } from "../support/replaced.ts";
+import { root } from "../support/root.ts";
 import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { checkTable, forAll } from "./check_table.ts";
 import { requestOf } from "./fake_computer.ts";
@@ -347,5 +349,24 @@ posixTest(
       unsaved.map(({ path }) => relative(folder, path)).sort(),
       ["p/other/d.py", "p/src/deep/c.py"],
     );
+  },
+);
+
+posixTest(
+  "--save: a path through a link counts as inside the project if $PWD has that link",
+  async () => {
+    const [cwd, link] = [folderWith(), join(folderWith(), "link")];
+    Deno.symlinkSync(cwd, link);
+    const entry = { bin: join(link, "echo"), args: [join(link, "data")] };
+    const script = `
+      import { writeSaved } from "${root}lib/commands/shared/saved/file.ts";
+      writeSaved("gyre.json", new Map([["1", ${JSON.stringify(entry)}]]));`;
+    await outcome([Deno.execPath(), "eval", script], {
+      cwd,
+      env: { PWD: link },
+    });
+    assertEquals(JSON.parse(readFileSync(join(cwd, "gyre.json"), "utf8")), {
+      challenges: { 1: { bin: "echo", args: ["${root}/data"] } },
+    });
   },
 );

@@ -1,4 +1,5 @@
 /** `gyre show` and `gyre replay` in this process, with a made-up stdout and replay. */
+import { match } from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { join } from "node:path";
 import process from "node:process";
@@ -355,3 +356,22 @@ posixTest(
     assertEquals(printed.lines, [sanitizeForTerminal("\x1b[2J")]);
   },
 );
+
+posixTest("show and replay first say which run they read", async () => {
+  using _ = replaced(Session.prototype, { run: () => Promise.resolve(0) });
+  const results = {
+    text: [],
+    figures: { messagesPerOperation: 1 },
+    limits: [],
+  };
+  const files = {
+    ...storeOf([message(0, "c0", "n1", { type: "init", msg_id: 1 })]),
+    [`${RUN}/results.json`]: JSON.stringify({ ...results, command: "COMMAND" }),
+  };
+  const replayN1 = (args: string[]) =>
+    replay(["n1", ...args, "--bin", Deno.execPath()]);
+  for (const main of [show, replayN1]) {
+    const [first] = await output(main, "RUN", files);
+    match(String(first), /^! The run .* did not pass: COMMAND$/);
+  }
+});
