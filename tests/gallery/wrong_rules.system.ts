@@ -54,7 +54,7 @@ const RULES: Record<string, WrongRule> = {
   "messages are recorded after a flood has ended the run": {
     breaks: "figures",
     entry: "flood_never_remembers",
-    file: "tools/runner/run.ts",
+    file: "tools/runner/traffic.ts",
     change: ["if (this.#isRecordClosed) return;", ""],
   },
   "all missing values were acknowledged": {

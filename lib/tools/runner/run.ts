@@ -3,15 +3,8 @@
  * the history.
  */
 import type { Finding } from "../../testing/checkers/history.ts";
-import { isClient } from "../../testing/explain/messages/message.ts";
-import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
-import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
-import { topology } from "../../testing/maelstrom/topology.ts";
-import {
-  createWorkload,
-  isGyreOnlyWorkload,
-} from "../../testing/maelstrom/workloads.ts";
+import { createWorkload } from "../../testing/maelstrom/workloads.ts";
 import { deferred } from "../../util/deferred.ts";
 import { Random } from "../../util/random.ts";
 import { registerSecrets } from "../../util/shorten.ts";
@@ -22,30 +15,27 @@ import {
   type TestTime,
 } from "../process/machine.ts";
 import { readNodeFiles } from "../process/node_files.ts";
-import {
-  checkHistory,
-  combineOutcomes,
-  findHints,
-  OUTPUT_CHECK,
-  provenFailures,
-} from "./conclusion.ts";
-import type { FaultRecord } from "./disruptions.ts";
+import { combineOutcomes, findHints } from "./conclusion.ts";
+import { CutShort, NoVerdict, TestFailure } from "./early_end.ts";
 import {
   createEarlyChecks,
   type EarlyChecks,
 } from "./fail_fast/early_checks.ts";
-import { findAlwaysMalformed } from "./fail_fast/malformed.ts";
-import { describeFlood, findFlood, findKnownFlood } from "./flood.ts";
+import {
+  checkTest,
+  failsAnyway,
+  findProvenFailures,
+  findWrongOutput,
+  type TestRecord,
+} from "./judge.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
-import { MessageLog } from "./message_log.ts";
 import { type CausedFault, Nemesis } from "./nemesis.ts";
-import { type Rejection, TestNetwork } from "./network.ts";
+import type { Rejection, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
 import type { TestResult } from "./result.ts";
-import { describeEndlessLoop, isEndless, RetryLoops } from "./retry_loops.ts";
 import type { SampleResult } from "./samples/check.ts";
 import {
   runWorkloadSamples,
@@ -53,29 +43,21 @@ import {
 } from "./samples/workload_samples.ts";
 import type { ScriptedRequest } from "./script.ts";
 import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
-import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
-import { findSilentNodes, findUnanswered } from "./unanswered.ts";
+import {
+  sendInit,
+  type SetUpContext,
+  SetUpFailure,
+  setUpNodes,
+} from "./set_up.ts";
+import { shiftTimes } from "./shift_times.ts";
+import { Traffic } from "./traffic.ts";
+import { findSuspectNodes } from "./unanswered.ts";
 
 /**
  * A test goes on for this long after its failure is certain, in ms, because a
  * crash or an error may follow that explains it.
  */
 const AFTERMATH_MS = 500;
-
-/** A test can't go on; the message says why. */
-class TestFailure extends Error {}
-
-/**
- * A test ends through no fault of a node: it can't be simulated, or isn't
- * needed.
- */
-class NoVerdict extends TestFailure {}
-
-/**
- * A test ends after Ctrl-C or a flood. It has a verdict only if its history
- * already proves a failure.
- */
-class CutShort extends NoVerdict {}
 
 /** The result of sending unanswered requests again. */
 interface Resent {
@@ -117,12 +99,11 @@ export class TestRun {
   readonly #machine: Machine;
   readonly #time: TestTime;
   readonly #workload: TestWorkload;
+  readonly #traffic: Traffic;
   readonly #network: TestNetwork;
   readonly #processes: Processes;
   readonly #load: Load;
   readonly #nemesis: Nemesis | ScriptedNemesis;
-  readonly #messages = new MessageLog();
-  readonly #rejections: Rejection[] = [];
   /**
    * The nodes that run, and have answered the set-up. Only they get requests.
    */
@@ -131,15 +112,6 @@ export class TestRun {
   readonly #failure = deferred<never>();
   /** The time of the first request; 0 before it. */
   #startUs = 0;
-  /**
-   * Whether messages are no longer recorded. The record ends at the message
-   * that proves a flood or a loop, although the nodes take a moment to stop.
-   */
-  #isRecordClosed = false;
-  readonly #loops = new RetryLoops((loop) => this.#checkLoop(loop));
-  #endlessLoop: RetryLoop | undefined;
-  /** Whether all phases have ended. */
-  #isPlayed = false;
   /**
    * Whether a node did something that can't be simulated. An endless loop
    * counts, too.
@@ -171,7 +143,8 @@ export class TestRun {
     this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
     this.#workload = createWorkload(options.workload, options);
     this.#nemesis = this.#createNemesis();
-    this.#network = this.#createNetwork();
+    this.#traffic = this.#createTraffic();
+    this.#network = this.#traffic.network;
     this.#processes = new Processes(options, {
       ...output,
       machine,
@@ -190,54 +163,26 @@ export class TestRun {
       incarnation: (node) => this.#processes.starts(node),
       violated: (_, text, node, facts) => {
         const line = this.#network.delivering?.line ?? "";
-        this.#rejections.push({ ...facts, nodes: [node], text, line });
+        this.#traffic.rejections.push({ ...facts, nodes: [node], text, line });
       },
       isReady: (node) => this.#ready.has(node),
     });
   }
 
-  #createNetwork(): TestNetwork {
-    const { seed, nodeIds, latency, logNetSend, logNetRecv } = this.#options;
-    const { print } = this.#output;
+  #createTraffic(): Traffic {
     const nemesis = this.#nemesis;
-    const network = new TestNetwork(nodeIds, {
+    return new Traffic(this.#options, {
       time: this.#time,
-      random: new Random(seed, "latency"),
-      latency,
-      isGyreOnlyWorkload: isGyreOnlyWorkload(this.#options.workload),
-      services: maelstromServices(new Random(seed, "services")),
+      peer: this.#workload.peer,
+      faults: nemesis.faults,
       delaysUs: nemesis instanceof ScriptedNemesis
         ? ({ src, dest }) => nemesis.delaysUs(src, dest)
         : undefined,
-      holdsUs: this.#options.pace
-        ? (request, reply) =>
-          this.#loops.delayReply(request, reply, this.#time.nowUs())
-        : undefined,
-      onSend: (message) => {
-        if (this.#isRecordClosed) return;
-        if (isClient(message.src)) this.#loops.countRequest(message.dest);
-        const isKept = this.#messages.add(message);
-        if (isKept) this.#checkFlood();
-        if (logNetSend) print(`sent ${message.line}`);
-      },
-      onArrive: ({ line }) => {
-        if (logNetRecv) print(`received ${line}`);
-      },
-      onRejection: (rejection) => this.#rejections.push(rejection),
+      history: () => this.#load.history,
+      nowMs: () => this.progress.nowMs,
+      print: this.#output.print,
+      cutShort: (reason) => this.cutShort(reason),
     });
-    this.#connectPeer(network);
-    return network;
-  }
-
-  /** Connects the node that the workload plays itself, if it has one. */
-  #connectPeer(network: TestNetwork): void {
-    const { peer } = this.#workload;
-    if (!peer) return;
-    network.connect(
-      (message) =>
-        peer.receive(message, this.#time, (reply) => network.send(reply)),
-      peer.id,
-    );
   }
 
   #createNemesis(): Nemesis | ScriptedNemesis {
@@ -261,51 +206,34 @@ export class TestRun {
       : new Nemesis(this.#options, this.#time, random, target);
   }
 
-  /**
-   * Ends a test that the nodes' own messages would keep from ending in virtual
-   * time.
-   */
-  #checkFlood(): void {
-    const { kept, betweenNodes } = this.#messages;
-    const { pace, expectsFlood } = this.#options;
-    if (!pace && !expectsFlood) return;
-    const find = pace ? findFlood : findKnownFlood;
-    const flood = find(kept, this.#load.history.length);
-    if (!flood) return;
-    this.#isRecordClosed = true;
-    this.cutShort(describeFlood(betweenNodes, this.progress.nowMs, flood));
-  }
-
-  /**
-   * Ends the test if a loop of retries is endless. After the last phase, ending
-   * the test would only hide a request that hangs.
-   */
-  #checkLoop(loop: RetryLoop): void {
-    if (this.#isRecordClosed || this.#isPlayed) return;
-    if (!isEndless(loop, this.#faultRecord())) return;
-    this.#isRecordClosed = true;
-    this.#endlessLoop = loop;
-    this.cutShort(describeEndlessLoop(loop));
-  }
-
-  #faultRecord(): FaultRecord {
+  get #record(): TestRecord {
     return {
+      options: this.#options,
+      workload: this.#workload,
       history: this.#load.history,
-      causedFaults: this.#nemesis.faults,
-      messages: this.#messages.kept,
-      messageCount: this.#messages.count,
+      rejections: this.#traffic.rejections,
+      hasStoppedEarly: this.#stoppedEarly === true,
+    };
+  }
+
+  get #setUpContext(): SetUpContext {
+    return {
+      options: this.#options,
+      workload: this.#workload,
+      network: this.#network,
+      time: this.#time,
     };
   }
 
   get progress(): TestProgress {
     const nowUs = this.#time.nowUs();
     const leftUs = (this.#recoveredUs ?? 0) - nowUs;
-    const [rejection] = this.#rejections;
+    const [rejection] = this.#traffic.rejections;
     return {
       malformed: rejection?.kind === "malformed-reply" ? rejection : undefined,
       nowMs: this.#startUs === 0 ? 0 : (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
-      messages: this.#messages.betweenNodes,
+      messages: this.#traffic.messages.betweenNodes,
       faults: this.#nemesis.faults.filter(({ untilUs }) => untilUs === Infinity)
         .map(({ kind }) => kind),
       recoveryLeftMs: leftUs > 0 ? leftUs / 1000 : undefined,
@@ -348,7 +276,8 @@ export class TestRun {
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
       await Promise.race([this.#play(), this.#failure.promise]);
-      this.#isPlayed = true;
+      // From here on, ending the test would only hide a request that hangs.
+      this.#traffic.allowLoops();
       const coverage = this.#coverage();
       const resent = await this.#resend();
       await this.#dumpStacks(this.#listSuspectNodes(resent));
@@ -372,7 +301,10 @@ export class TestRun {
    * history afterwards.
    */
   #judge(hang: Resent["hang"]): TestResult {
-    const findings = [...this.#check(), ...sampleFindings(this.#samples)];
+    const findings = [
+      ...checkTest(this.#record),
+      ...sampleFindings(this.#samples),
+    ];
     if (hang) {
       findings.push(hang.finding);
       this.#load.history.push(hang.entry);
@@ -386,7 +318,9 @@ export class TestRun {
    */
   #resultWithoutEnd(reason: NoVerdict): TestResult {
     const failure = reason.message;
-    const proven = reason instanceof CutShort ? this.#findProvenFailures() : [];
+    const proven = reason instanceof CutShort
+      ? findProvenFailures(this.#record)
+      : [];
     const result = this.#finalizeResult(proven, failure);
     const outcome = result.findings.length > 0 ? "invalid" : "unknown";
     return { ...result, outcome, failure };
@@ -402,56 +336,13 @@ export class TestRun {
     return nodeIds.map((node) => this.#processes.get(node)?.coverage?.());
   }
 
-  /**
-   * Checks the history. After an early stop, only proven failures count.
-   *
-   * @throws {NoVerdict} The test has stopped early, but no failure is proven.
-   */
-  #check(): Finding[] {
-    const { history } = this.#load;
-    if (!this.#stoppedEarly) {
-      return this.#findWrongOutput() ??
-        checkHistory(this.#workload, history, this.#options.availability);
-    }
-    const proven = this.#findProvenFailures();
-    if (proven.length > 0) return proven;
-    const malformed = findAlwaysMalformed(
-      this.#workload,
-      history,
-      this.#rejections,
-    );
-    if (malformed) return [malformed];
-    // A search for a linearization may reach its limit in the longer history.
-    throw new NoVerdict(
-      "the test was stopped for a failure that its final check can't confirm: add --no-fail-fast",
-    );
-  }
-
-  #findProvenFailures(): Finding[] {
-    const { history } = this.#load;
-    return this.#findWrongOutput() ??
-      provenFailures(this.#workload, history, this.#options.availability);
-  }
-
-  /**
-   * Returns the first wrong output as a failure, in a workload of Gyre's own.
-   * The history then lacks replies, so it isn't checked.
-   */
-  #findWrongOutput(): Finding[] | undefined {
-    const [rejection] = this.#rejections;
-    if (!rejection || !isGyreOnlyWorkload(this.#options.workload)) {
-      return undefined;
-    }
-    return [{ ...rejection, check: OUTPUT_CHECK, outcome: "fail" }];
-  }
-
   /** Plays all phases of the test. */
   async #play(): Promise<void> {
     const { nodeIds, timeLimitMs, waitMs } = this.#options;
     await this.#runSamples();
     await this.#setUp();
     if (waitMs) await this.#time.sleep(waitMs);
-    this.#messages.endSetUp();
+    this.#traffic.messages.endSetUp();
     this.#startUs = this.#time.nowUs();
     this.#nemesis.start();
     this.#load.start();
@@ -494,8 +385,8 @@ export class TestRun {
       time: this.#time,
       workload: this.#workload,
       history: this.#load.history,
-      rejections: this.#rejections,
-      messageCount: () => this.#messages.count,
+      rejections: this.#traffic.rejections,
+      messageCount: () => this.#traffic.messages.count,
     });
   }
 
@@ -510,40 +401,14 @@ export class TestRun {
     ]);
   }
 
-  /**
-   * Starts all nodes. Once all have answered `init`, each gets the workload's
-   * own request.
-   */
   async #setUp(): Promise<void> {
-    const { nodeIds, topology: shape } = this.#options;
-    const { prepare, replies } = this.#workload;
-    const random = new Random(this.#options.seed, "start");
-    await startNodes(nodeIds, this.#time, random, {
-      start: (node) => this.#processes.start(node),
-      init: (node) => this.#init(node),
-    });
-    const request = prepare?.(topology(shape, nodeIds));
-    const prepareNode = (node: string) => {
-      // Maelstrom opens a client even if it has nothing to ask.
-      if (!request) return this.#network.connect(() => {});
-      const schema = replies?.[request.type];
-      return askOnce(this.#network, this.#time, node, request, schema);
-    };
-    await Promise.all(nodeIds.map(prepareNode));
-    for (const node of nodeIds) this.#ready.add(node);
-  }
-
-  #init(node_id: string): Promise<void> {
-    const { nodeIds } = this.#options;
-    const { peer } = this.#workload;
-    const node_ids = peer ? [...nodeIds, peer.id] : nodeIds;
-    const request = { type: "init", node_id, node_ids };
-    return askOnce(this.#network, this.#time, node_id, request);
+    await setUpNodes(this.#setUpContext, (node) => this.#processes.start(node));
+    for (const node of this.#options.nodeIds) this.#ready.add(node);
   }
 
   async #restart(node: string): Promise<void> {
     await this.#processes.start(node);
-    await this.#init(node);
+    await sendInit(this.#setUpContext, node);
     this.#ready.add(node);
     this.#load.resume();
   }
@@ -571,7 +436,7 @@ export class TestRun {
     const hasIgnoredNode = () =>
       nodeIds.some((id) => this.#network.isIgnored(id));
     if (!resends || !history.some(isNeverAnswered)) return {};
-    if (hasIgnoredNode() || this.#failsAnyway()) return {};
+    if (hasIgnoredNode() || failsAnyway(this.#record)) return {};
     const resender = new Resender({
       time: this.#time,
       network: this.#network,
@@ -579,43 +444,25 @@ export class TestRun {
       loadMs: this.#loadMs,
       patienceMs: this.#options.patienceMs,
     });
-    const rejectionCount = this.#rejections.length;
+    const { rejections } = this.#traffic;
+    const rejectionCount = rejections.length;
     // The run is complete, so a failure during these extra requests only ends
     // them.
     const hang = await Promise.race([
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
     ]);
-    this.#rejections.splice(rejectionCount); // later rejections don't count
+    rejections.splice(rejectionCount); // later rejections don't count
     const answeredAgain = [...resender.answered];
     return hasIgnoredNode() ? { answeredAgain } : { hang, answeredAgain };
   }
 
-  /** Whether the test fails whatever becomes of its unanswered requests. */
-  #failsAnyway(): boolean {
-    const { history } = this.#load;
-    const isStuck = history.some(({ final, unanswered }) =>
-      final && unanswered
-    );
-    // In a short run, a type of request without a success is no failure.
-    const isFailure = ({ outcome, kind }: Finding) =>
-      outcome === "fail" && kind !== "none-succeeded";
-    return isStuck || this.#check().some(isFailure);
-  }
-
   /** Returns the nodes whose stacks may show why a request got no reply. */
   #listSuspectNodes({ hang, answeredAgain }: Resent): string[] {
-    if (this.#findWrongOutput()) return [];
+    if (findWrongOutput(this.#record)) return [];
     if (hang) return [hang.entry.node];
-    const { history } = this.#load;
-    const unanswered = findUnanswered({
-      ...this.#faultRecord(),
-      answeredAgain,
-    });
-    const open = history.filter(({ index }) => !answeredAgain?.includes(index));
-    const silent = findSilentNodes(open, this.#options.availability === 1);
-    const dropping = unanswered.map(({ entries: [first] }) => first.node);
-    return [...new Set([...silent, ...dropping])];
+    const run = { ...this.#traffic.faultRecord, answeredAgain };
+    return findSuspectNodes(run, this.#options.availability === 1);
   }
 
   /**
@@ -624,7 +471,7 @@ export class TestRun {
    */
   async #examine({ silent, message: text }: SetUpFailure): Promise<Finding[]> {
     if (silent === undefined) return [];
-    const { kept } = this.#messages;
+    const { kept } = this.#traffic.messages;
     const asked = kept.findLastIndex(({ dest }) => dest === silent);
     const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
     const isFirstSetUp = this.#startUs === 0; // and not that of a restart
@@ -645,10 +492,11 @@ export class TestRun {
    */
   #finalizeResult(findings: Finding[], failure?: string): TestResult {
     const { history } = this.#load;
+    const { messages, rejections, slowedLoop, endlessLoop } = this.#traffic;
+    const { threads } = this.#processes;
     const outcome = failure === undefined
       ? combineOutcomes(findings)
       : "failed";
-    this.#shiftTimes(this.#startUs);
     const { threadError, crash } = this.#processes.errors();
     const startMs = this.#startUs / 1000;
     const refusal = outcome === "valid" ? undefined : this.#processes.refusal();
@@ -656,16 +504,16 @@ export class TestRun {
       refusal
         ? { outcome: "unknown", failure: refusal, findings: [] }
         : { outcome, failure, findings };
-    const isLooping = this.#processes.threads.looping !== undefined;
-    return {
+    const isLooping = threads.looping !== undefined;
+    const result: TestResult = {
       ...verdict,
       needsRealTime: refusal !== undefined ||
         (this.#isUnsupported && !isLooping),
       stoppedEarly: this.#stoppedEarly,
-      hints: outcome === "valid" ? findHints(this.#workload, history) : [],
+      hints: [],
       samples: this.#samples,
       heldBack: this.#processes.heldBack,
-      rejections: this.#rejections,
+      rejections,
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),
       mistakes: this.#processes.mistakes.first,
@@ -673,43 +521,26 @@ export class TestRun {
         { ...threadError, atMs: threadError.atMs - startMs },
       crash: crash && { ...crash, atMs: crash.atMs - startMs },
       pipeEvents: this.#processes.pipeEvents(this.#loadMs),
-      races: this.#processes.threads.races,
-      stacks: this.#processes.threads.stacks,
-      looping: this.#processes.threads.looping,
-      slowedLoop: this.#loops.slowed,
-      endlessLoop: this.#endlessLoop,
+      races: threads.races,
+      stacks: threads.stacks,
+      looping: threads.looping,
+      slowedLoop,
+      endlessLoop,
       history,
       nodes: this.#options.nodeIds,
-      setUp: this.#messages.setUp,
+      setUp: messages.setUp,
       startUs: this.#startUs,
-      messages: this.#messages.kept,
-      messageCount: this.#messages.count,
-      messagesBetweenNodes: this.#messages.betweenNodes,
+      messages: messages.kept,
+      messageCount: messages.count,
+      messagesBetweenNodes: messages.betweenNodes,
       loadMs: this.#loadMs,
       lag: this.#lag,
       longestLagMs: this.#endLag?.().longestMs,
       elapsedMs: this.#time.nowUs() / 1000,
     };
-  }
-
-  /** Makes all times of the result count from the first request. */
-  #shiftTimes(startUs: number): void {
-    for (const entry of this.#load.history) {
-      entry.invokedAt -= startUs / 1000;
-      entry.completedAt -= startUs / 1000;
-    }
-    for (const message of this.#messages.setUp.concat(this.#messages.kept)) {
-      message.sentUs -= startUs;
-      if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
-      if (message.againUs !== undefined) message.againUs -= startUs;
-    }
-    for (const rejection of this.#rejections) {
-      if (rejection.atUs !== undefined) rejection.atUs -= startUs;
-    }
-    for (const fault of this.#nemesis.faults) {
-      fault.fromUs -= startUs;
-      fault.untilUs -= startUs;
-    }
+    shiftTimes(result, this.#startUs);
+    if (outcome === "valid") result.hints = findHints(this.#workload, history);
+    return result;
   }
 
   #dumpStacks(nodes: readonly string[]): Promise<void> {

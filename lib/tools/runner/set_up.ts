@@ -6,13 +6,16 @@ import {
   findSchemaErrors,
   type ReplySchema,
 } from "../../testing/maelstrom/reply_schema.ts";
+import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import { topology } from "../../testing/maelstrom/topology.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { TestTime } from "../process/machine.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import type { Random } from "../../util/random.ts";
+import { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
 
 /** Maelstrom's time limit for the reply to `init`, in ms. */
 export const INIT_MS = 10_000;
@@ -37,6 +40,55 @@ export class SetUpFailure extends Error {
     super(message);
     this.silent = silent;
   }
+}
+
+/** The parts of a test that its set-up needs. */
+export interface SetUpContext {
+  options: Pick<TestOptions, "nodeIds" | "topology" | "seed">;
+  workload: TestWorkload;
+  network: TestNetwork;
+  time: TestTime;
+}
+
+/**
+ * Starts all nodes. Once all have answered `init`, each gets the workload's own
+ * request.
+ *
+ * @param start Starts the process of a node.
+ * @throws {SetUpFailure}
+ */
+export async function setUpNodes(
+  context: SetUpContext,
+  start: (node: string) => Promise<void>,
+): Promise<void> {
+  const { options, workload, network, time } = context;
+  const { nodeIds } = options;
+  const random = new Random(options.seed, "start");
+  const init = (node: string) => sendInit(context, node);
+  await startNodes(nodeIds, time, random, { start, init });
+
+  const request = workload.prepare?.(topology(options.topology, nodeIds));
+  const prepareNode = (node: string) => {
+    // Maelstrom opens a client even if it has nothing to ask.
+    if (!request) return network.connect(() => {});
+    const schema = workload.replies?.[request.type];
+    return askOnce(network, time, node, request, schema);
+  };
+  await Promise.all(nodeIds.map(prepareNode));
+}
+
+/**
+ * Sends `init` to a node, and waits for its reply.
+ *
+ * @throws {SetUpFailure}
+ */
+export function sendInit(
+  { options: { nodeIds }, workload: { peer }, network, time }: SetUpContext,
+  node: string,
+): Promise<void> {
+  const allIds = peer ? [...nodeIds, peer.id] : nodeIds;
+  const request = { type: "init", node_id: node, node_ids: allIds };
+  return askOnce(network, time, node, request);
 }
 
 /**

@@ -80,12 +80,30 @@ function firstSuccessMs(
 }
 
 /**
+ * Returns the nodes whose stacks may show why a request got no reply.
+ *
+ * @param countsAll Whether any request without a reply counts.
+ */
+export function findSuspectNodes(
+  run: FaultRecord,
+  countsAll: boolean,
+): string[] {
+  const { history, answeredAgain = [] } = run;
+  const open = history.filter(({ index }) => !answeredAgain.includes(index));
+  const silent = findSilentNodes(open, countsAll);
+  const dropping = findUnanswered(run).map(({ entries: [first] }) =>
+    first.node
+  );
+  return [...new Set([...silent, ...dropping])];
+}
+
+/**
  * Returns the nodes that may be stuck: those that did not answer their last
  * request.
  *
  * @param countsAll Whether any request without a reply counts.
  */
-export function findSilentNodes(
+function findSilentNodes(
   history: readonly HistoryEntry[],
   countsAll: boolean,
 ): string[] {
