@@ -33,18 +33,20 @@ export class OutputPipes {
 
   /** @throws {MachineError} */
   constructor() {
-    const stdout = openPipeWithCapacity(OUTPUT_CAPACITY);
-    const stderr = openPipeWithCapacity(OUTPUT_CAPACITY);
-    for (const { write } of [stdout, stderr]) libc.close(write);
-    this.ends = [stdout.read, stderr.read];
+    const stdout = openOutputPipe();
+    const stderr = closeOnError([stdout], openOutputPipe);
+    this.ends = [stdout, stderr];
   }
 
   /**
    * Returns the ends of one node. They are opened anew, because copies would
    * share `O_NONBLOCK` with other nodes.
    */
-  openForWriting(): number[] {
-    return this.ends.map((fd) => reopen(fd, OPEN.WRONLY));
+  openForWriting(): [stdout: number, stderr: number] {
+    const [stdoutEnd, stderrEnd] = this.ends;
+    const stdout = reopen(stdoutEnd, OPEN.WRONLY);
+    const stderr = closeOnError([stdout], () => reopen(stderrEnd, OPEN.WRONLY));
+    return [stdout, stderr];
   }
 
   close(): void {
@@ -69,6 +71,23 @@ export function reopen(fd: number, mode: number): number {
 export function closePipe({ read, write }: Pipe): void {
   libc.close(read);
   libc.close(write);
+}
+
+/** Runs an action, and closes some descriptors if it throws. */
+export function closeOnError<T>(fds: readonly number[], action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    for (const fd of fds) libc.close(fd);
+    throw error;
+  }
+}
+
+/** Returns the reading end of a new pipe. Each node opens a writing end of its own. */
+function openOutputPipe(): number {
+  const { read, write } = openPipeWithCapacity(OUTPUT_CAPACITY);
+  libc.close(write);
+  return read;
 }
 
 function openPipeWithCapacity(capacity: number): Pipe {

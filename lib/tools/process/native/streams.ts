@@ -3,7 +3,7 @@ import type { GuestHost } from "../guest.ts";
 import { hangUp } from "./forks.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
-import { openInputPipe, type OutputPipes } from "./pipes.ts";
+import { closeOnError, openInputPipe, type OutputPipes } from "./pipes.ts";
 
 const NEWLINE = Uint8Array.of(10);
 const buffer = new Uint8Array(1 << 16);
@@ -24,7 +24,11 @@ export class Streams {
 
   constructor(host: GuestHost, outputs: OutputPipes) {
     const stdin = openInputPipe();
-    this.programEnds = [stdin.read, ...outputs.openForWriting()];
+    const outputEnds = closeOnError(
+      [stdin.read, stdin.write],
+      () => outputs.openForWriting(),
+    );
+    this.programEnds = [stdin.read, ...outputEnds];
     this.#stdin = stdin.write;
     [this.#stdout, this.#stderr] = outputs.ends;
     this.#host = host;

@@ -3,10 +3,8 @@ import type { GuestHost } from "../../../../lib/tools/process/guest.ts";
 import type { Executable } from "../../../../lib/tools/process/native/executable.ts";
 import { Forks } from "../../../../lib/tools/process/native/forks.ts";
 import { OutputPipes } from "../../../../lib/tools/process/native/pipes.ts";
-import {
-  TracedProgram,
-  type TraceSettings,
-} from "../../../../lib/tools/process/native/traced_program.ts";
+import type { TraceSettings } from "../../../../lib/tools/process/native/trace_settings.ts";
+import { TracedProgram } from "../../../../lib/tools/process/native/traced_program.ts";
 import { NodeClock } from "../../../../lib/tools/process/node_clock.ts";
 import { Random } from "../../../../lib/util/random.ts";
 import { Kernel, PID, type Script, STOP, type Task } from "./fake_kernel.ts";

@@ -9,9 +9,13 @@ import {
   Unsupported,
 } from "../../../../lib/tools/process/guest.ts";
 import type { Refusal } from "../../../../lib/tools/process/machine.ts";
+import { OutputPipes } from "../../../../lib/tools/process/native/pipes.ts";
+import type { TraceSettings } from "../../../../lib/tools/process/native/trace_settings.ts";
+import { TracedProgram } from "../../../../lib/tools/process/native/traced_program.ts";
 import { stopClock } from "../../../support/stopped_clock.ts";
 import { stops } from "./fake_filter.ts";
 import {
+  Kernel,
   NONBLOCK,
   PID,
   type Script,
@@ -30,7 +34,7 @@ import {
   START_NS,
   statLine,
 } from "./fake_node.ts";
-import { FakeProgram, FOREVER } from "./fake_program.ts";
+import { FakeProgram, FOREVER, hostFor } from "./fake_program.ts";
 
 const INTERLEAVING = { pace: { busyMs: 0, interleaves: true } };
 const [THREAD, SIGQUIT] = [0x10000, 3];
@@ -464,4 +468,34 @@ Deno.test("tracer: a refused call counts as a probe once the program has made 50
     calls: number,
   ) => (node.run(calls), (node.events[0] as Refusal).isProbe);
   assertEquals([isProbeAfter(52), isProbeAfter(1)], [false, true]);
+});
+
+Deno.test("tracer: whichever step of a start fails, no pipe stays open", () => {
+  const callCounts = {
+    pipe2: 3,
+    open: 2,
+    personality: 1,
+    posix_spawn: 1,
+    ptrace: 1,
+  };
+  for (const [name, count] of Object.entries(callCounts)) {
+    for (let failing = 1; failing <= count; failing++) {
+      using kernel = new Kernel();
+      const libc = kernel.libc as unknown as Record<string, CallableFunction>;
+      const call = libc[name]!;
+      let calls = 0;
+      libc[name] = (...args: unknown[]) =>
+        ++calls === failing ? kernel.fail(1) : call(...args);
+
+      let outputs: OutputPipes | undefined;
+      assertThrows(() => {
+        outputs = new OutputPipes();
+        const settings = { env: {}, cwd: "/", outputs } as TraceSettings;
+        new TracedProgram(["/bin/node"], hostFor([]), settings);
+      });
+      outputs?.close();
+      const where = `call ${failing} of ${name}`;
+      assertEquals([calls >= failing, kernel.ours.size], [true, 0], where);
+    }
+  }
 });

@@ -1,0 +1,326 @@
+/**
+ * Runs one thread of a traced program to its next stop, and handles that stop.
+ *
+ * A stop is any point at which `ptrace` hands a thread to Gyre. A tick is a
+ * periodic signal that interrupts Gyre's wait for a stop.
+ */
+import { CALL_NS } from "../node_clock.ts";
+import { Breakpoints } from "./breakpoints.ts";
+import { setNonBlocking } from "./calls/descriptors.ts";
+import { wakeJoiners } from "./calls/futex.ts";
+import { handleCall, HANDLED } from "./calls/handlers.ts";
+import { addStartedTask } from "./calls/processes.ts";
+import { awaitRoom } from "./calls/transfers.ts";
+import { prepareProcess } from "./exec.ts";
+import { executableOf } from "./executable.ts";
+import { filterFor } from "./filter.ts";
+import type { FreeStart } from "./free_start.ts";
+import { GoMonitor } from "./go_monitor.ts";
+import { emulateFaulting } from "./instructions.ts";
+import { EVENT, PIPE_BUF, SIGNAL, STDIN } from "./linux.ts";
+import { type Observation, writesStdout } from "./observation.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { acceptSignal } from "./signals.ts";
+import {
+  changesResult,
+  isEmulatedResult,
+  isWait,
+  type Outcome,
+  type Process,
+  type Tasks,
+  type Thread,
+  type Wait,
+} from "./tasks.ts";
+import type { TraceSettings } from "./trace_settings.ts";
+import {
+  CALL_ENDED,
+  eventOf,
+  fatalSignalOf,
+  hasEnded,
+  INTERRUPTED,
+  signalOf,
+  type Status,
+} from "./tracee.ts";
+import type { Vdso } from "./vdso.ts";
+import { Watchdog } from "./watchdog.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** The duration of a write to stdout with `favoursMain`, in ns. */
+const SLOW_WRITE_NS = 1e6;
+
+/** The parts of a traced program that a {@linkcode Stepper} needs. */
+export interface StepperContext {
+  /** The node's first process. */
+  root: Process;
+  tasks: Tasks;
+  settings: TraceSettings;
+  scheduler: Scheduler;
+  vdso: Vdso;
+  freeStart: FreeStart;
+  /** Records the source line behind each message, if that is wanted. */
+  observation: Observation | undefined;
+}
+
+/** Steps the threads of one node. Its caller chooses which thread runs next. */
+export class Stepper {
+  /**
+   * Whether threads also stop at the system calls that the filter lets pass.
+   */
+  stopsAtAllCalls = false;
+  /**
+   * Whether the program is printing its stacks during an endless loop. Ticks
+   * then preempt its threads.
+   */
+  isInEndlessLoop = false;
+  readonly #root: Process;
+  readonly #tasks: Tasks;
+  readonly #settings: TraceSettings;
+  readonly #scheduler: Scheduler;
+  readonly #vdso: Vdso;
+  readonly #freeStart: FreeStart;
+  readonly #observation: Observation | undefined;
+  #spinner: Thread | undefined;
+  #preempted: Thread | undefined;
+
+  constructor(context: StepperContext) {
+    this.#root = context.root;
+    this.#tasks = context.tasks;
+    this.#settings = context.settings;
+    this.#scheduler = context.scheduler;
+    this.#vdso = context.vdso;
+    this.#freeStart = context.freeStart;
+    this.#observation = context.observation;
+  }
+
+  /**
+   * The thread that is slow to come to its next stop. It is set during any long
+   * wait, and stays set only if the watchdog ends that wait with an error.
+   */
+  get spinner(): Thread | undefined {
+    return this.#spinner;
+  }
+
+  /** The thread of the last stop, if a tick has caused that stop. */
+  get preempted(): Thread | undefined {
+    return this.#preempted;
+  }
+
+  /** Whether the first process is still the shell that will start the program with `execve`. */
+  get isStillShell(): boolean {
+    return !this.#root.hasLeft;
+  }
+
+  /** Lets a thread run to its next stop, unless its system call has to wait. */
+  step(thread: Thread, callNs: number = CALL_NS): void {
+    const outcome = decide(thread, callNs);
+    if (thread.isGone) return;
+    if (isWait(outcome)) {
+      thread.wait = outcome;
+      return;
+    }
+    if (changesResult(outcome)) thread.after = outcome;
+    if (isEmulatedResult(outcome)) {
+      thread.set(REGISTERS.call, -1); // the kernel skips the call
+      thread.set(REGISTERS.result, outcome);
+      thread.storeRegisters();
+    }
+    if (thread !== thread.process.goMonitor?.thread) {
+      thread.process.breakpoints?.update(thread);
+    }
+    this.#vdso.publish();
+    const stopsAtEnd = thread.after !== undefined || this.stopsAtAllCalls;
+    thread.resume(thread.signal, stopsAtEnd ? "any call" : "next stop");
+    thread.signal = 0;
+    if (thread.isExiting) return this.#tasks.collect(thread.process);
+    const status = this.#awaitStop(thread);
+    this.#vdso.collect();
+    this.#handleStop(thread, status);
+  }
+
+  /** Waits for the next stop of a thread that is running, and handles that stop. */
+  finishStep(thread: Thread): void {
+    this.#handleStop(thread, this.#awaitStop(thread));
+  }
+
+  /**
+   * Runs one instruction of a preempted thread. Returns whether it can run
+   * another.
+   */
+  singleStep(thread: Thread): boolean {
+    thread.singleStep();
+    const status = this.#awaitStop(thread);
+    const isTrap = !hasEnded(status) && signalOf(status) === SIGNAL.SIGTRAP;
+    if (isTrap && eventOf(status) === 0) return true;
+    this.#handleStop(thread, status);
+    return eventOf(status) === INTERRUPTED && !thread.wait;
+  }
+
+  /**
+   * Records a write to stdout. Returns whether the thread has stopped only
+   * because it is observed, so that the stop must stay hidden.
+   */
+  #recordObservedStop(thread: Thread, status: Status): boolean {
+    const writes = this.#observation?.recordStop(thread, status);
+    if (!writes) return false;
+    // Long writes, and all writes with interleaving, stop in any run.
+    const byteCount = thread.long(2);
+    return byteCount <= PIPE_BUF && !this.#settings.pace.interleaves;
+  }
+
+  /**
+   * Waits for a thread's next stop. Ticks come in real time, so to keep runs
+   * repeatable, a tick may act only on a thread that can't go on.
+   */
+  #awaitStop(thread: Thread): Status {
+    let watchdog: Watchdog | undefined;
+    for (;;) {
+      const status = thread.tryWait();
+      const isHidden = status !== undefined &&
+        this.#recordObservedStop(thread, status);
+      if (isHidden) {
+        // The scheduler must not see this stop, or the run would differ.
+        thread.resume(0, this.stopsAtAllCalls ? "any call" : "next stop");
+        continue;
+      }
+      if (status !== undefined) {
+        this.#spinner = undefined;
+        return status;
+      }
+      if (watchdog === undefined) {
+        this.#spinner = thread;
+        watchdog = new Watchdog(thread.tid);
+        continue;
+      }
+      this.#collectEndedSiblings(thread);
+      const waitsInWrite = watchdog.tick();
+      if (waitsInWrite || this.isInEndlessLoop) thread.interrupt();
+    }
+  }
+
+  /** `execve`, or a kill from outside, ends a process's other threads, and waits until they are collected. */
+  #collectEndedSiblings(thread: Thread): void {
+    for (const other of this.#tasks.threadsOf(thread.process).slice(1)) {
+      if (other !== thread && other.tryCollect()) this.#tasks.remove(other);
+    }
+  }
+
+  #handleStop(thread: Thread, status: Status): void {
+    if (hasEnded(status)) return this.#handleEnd(thread, status);
+    const event = eventOf(status);
+    const signal = signalOf(status);
+    this.#preempted = event === INTERRUPTED ? thread : undefined;
+    if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
+    else if (event === EVENT.SECCOMP) this.#stoppedAtCall(thread);
+    else if (event === EVENT.EXEC) this.#stoppedAtExec(thread);
+    else if (event !== 0) addStartedTask(thread, event);
+    else if (signal === CALL_ENDED) changeResult(thread);
+    else this.#stoppedAtSignal(thread, signal);
+  }
+
+  #stoppedAtCall(thread: Thread): void {
+    thread.loadRegisters();
+    thread.isAtCall = true;
+    if (this.#settings.favoursMain && writesStdout(thread)) {
+      thread.heldUntilNs = thread.node.clock.ns + SLOW_WRITE_NS;
+    }
+  }
+
+  #stoppedAtExec(thread: Thread): void {
+    const filter = this.isStillShell ? this.#setUpFilter(thread) : undefined;
+    thread.process.hasLeft = true;
+    prepareProcess(thread, this.#vdso.path, filter);
+    this.#settings.onExec?.(thread);
+    this.#configureScheduling(thread.process);
+  }
+
+  #stoppedAtSignal(thread: Thread, signal: number): void {
+    const { breakpoints } = thread.process;
+    if (signal === SIGNAL.SIGTRAP && breakpoints?.recordHit(thread)) {
+      this.#scheduler.atLock(thread, breakpoints);
+      return;
+    }
+    const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
+    if (!isFault || !emulateFaulting(thread)) acceptSignal(thread, signal);
+  }
+
+  /**
+   * Returns the filter for the node's first program, and makes its stdin
+   * non-blocking if that is safe. Whenever a read blocks, Go hands its
+   * processor to another thread, which takes about six stops. A run that looks
+   * for races needs those stops to hold threads up.
+   */
+  #setUpFilter(thread: Thread): Uint8Array {
+    if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
+      return filterFor(HANDLED, "interleaving");
+    }
+    const options = { stopsAtMessages: this.#observation !== undefined };
+    if (!executableOf(thread.process.pid).canPollInput) {
+      return filterFor(HANDLED, "usual", options);
+    }
+    setNonBlocking(thread, STDIN);
+    thread.process.pollsInput = true;
+    return filterFor(HANDLED, "polling", options);
+  }
+
+  /**
+   * Fits the scheduling of a process to the program that it has just started.
+   */
+  #configureScheduling(process: Process): void {
+    const { env } = this.#settings;
+    const executable = executableOf(process.pid);
+    if (executable.runtime?.observer?.install) this.#freeStart.begin();
+    process.goMonitor = GoMonitor.of(executable, env);
+    const addresses = this.#scheduler.chooseLockAddresses(executable.lockSites);
+    process.breakpoints = addresses.length > 0
+      ? new Breakpoints(process.pid, executable, addresses)
+      : undefined;
+  }
+
+  #handleEnd(thread: Thread, status: Status): void {
+    this.#tasks.remove(thread);
+    if (thread.tid === thread.process.pid) {
+      this.#tasks.ended(thread.process, status);
+    } else if (fatalSignalOf(status) !== 0) this.#tasks.collect(thread.process);
+    else wakeJoiners(thread);
+  }
+}
+
+/**
+ * Applies a handler's change to the result of the system call that has just
+ * ended.
+ */
+function changeResult(thread: Thread): void {
+  if (thread.after === undefined) return;
+  thread.loadRegisters();
+  thread.set(REGISTERS.result, thread.after(thread.get(REGISTERS.result)));
+  thread.storeRegisters();
+  thread.after = undefined;
+}
+
+/** Decides on the system call that a thread stands at or waits in, if any. */
+function decide(thread: Thread, callNs: number): Outcome {
+  const { wait, isAtCall } = thread;
+  thread.isAtCall = false;
+  thread.wait = undefined;
+  if (isAtCall) {
+    thread.node.clock.ns += callNs;
+    thread.node.calls++;
+    return handleCall(thread);
+  }
+  if (wait === undefined) return undefined;
+  const outcome = wait.finish(wakeReasonOf(thread, wait));
+  if (outcome !== wait) wait.release?.();
+  return outcome;
+}
+
+/** Returns the reason for which the scheduler has ended a wait. */
+function wakeReasonOf(
+  { node, process }: Thread,
+  wait: Wait,
+): Parameters<Wait["finish"]>[0] {
+  const isDue = wait.untilNs <= node.clock.ns;
+  // Polling takes time, so it is left out if there can be no other reason.
+  if (!isDue && !process.hasSignals) return "ready";
+  if (wait.isReady?.()) return "ready";
+  return isDue ? "timeout" : "signal";
+}
