@@ -196,10 +196,9 @@ export class RenderedPage extends FakePage {
   async enter(name: string, value: string): Promise<void> {
     const label = [...document.querySelectorAll("label")]
       .find(({ textContent }) => textContent.startsWith(name));
-    const field =
-      label?.querySelector<HTMLInputElement>("input, select, textarea") ??
-        this.find(`[aria-label="${name}"]`);
-    field.value = value;
+    const field = label?.querySelector("input, select, textarea") ??
+      this.find(`[aria-label="${name}"]`);
+    (field as HTMLInputElement).value = value;
     await this.fire(field, field.tagName === "SELECT" ? "change" : "input");
   }
 
