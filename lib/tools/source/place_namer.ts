@@ -3,11 +3,13 @@ import type { Place } from "../languages/shared/place.ts";
 
 /**
  * Returns a function that names a place like "kv/main.go:12". It uses only as much
- * of the path as distinguishes the file from those of the other places.
+ * of the path as distinguishes the file from those of the other places. Without
+ * debug information, a place gets the name of its function.
  */
 export function placeNamer(places: readonly Place[]): (place: Place) => string {
-  const files = [...new Set(places.map(({ file = "" }) => file))];
-  return ({ file = "", line }) => `${shortenPath(file, files)}:${line}`;
+  const files = [...new Set(places.flatMap(({ file }) => file || []))];
+  return ({ file, line, name = "?" }) =>
+    file && line ? `${shortenPath(file, files)}:${line}` : name;
 }
 
 function shortenPath(file: string, files: readonly string[]): string {

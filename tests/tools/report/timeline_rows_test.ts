@@ -173,3 +173,14 @@ Deno.test("style: the width has limits, and colours take no room", () => {
     4,
   );
 });
+
+Deno.test("timeline: a sender without debug information is named by its function, however long", () => {
+  for (const name of ["gossip", "node::handlers::broadcast::gossip"]) {
+    const sender = { kind: "sent", tone: "blamed", label: "", name } as const;
+    assertEquals(
+      rows({ arrows: [arrow(1, "n0", "n1", { senders: [sender] })] })
+        .map((row) => row.split("  ").at(-1)),
+      [name],
+    );
+  }
+});

@@ -159,6 +159,15 @@ Deno.test("a place gets as much of its path as tells it from the others", () => 
   assertEquals(names("a\\m.go", "a/m.go"), "a/m.go:1 a/m.go:1");
 });
 
+Deno.test("a place without a line is named by its function, and doesn't lengthen other names", () => {
+  const places = [
+    { name: "node::gossip" },
+    { file: "/p/m.go" },
+    { file: "/p/m.go", line: 3 },
+  ];
+  assertEquals(places.map(placeNamer(places)), ["node::gossip", "?", "m.go:3"]);
+});
+
 Deno.test("a quoted statement is one short line without control characters", () => {
   const lines = ["  send(", "    a,", "  )", "", "f(a,)\x1b", "x".repeat(60)];
   assertEquals(quoteLines(lines, 1, 3), "send(a)");

@@ -64,11 +64,7 @@ export class ExcerptRenderer {
     const nameOf = placeNamer([...marks, ...functions]);
     const figures: Html[] = [];
     for (const quote of shown) {
-      const { file, line, name = "?" } = quote.place;
-      const caption = captionHtml(
-        file && line ? nameOf(quote.place) : name,
-        quote,
-      );
+      const caption = captionHtml(nameOf(quote.place), quote);
       const body = await this.#bodyHtml(quote);
       figures.push(markup`<figure class="excerpt">${caption}${body}</figure>`);
     }

@@ -151,6 +151,7 @@ function createOriginNamer(
     places.some((place) => nameOf(place).length > MAX_PLACE);
   return ({ origin = "" }) => {
     if (typeof origin === "string") return origin;
-    return omitsFile ? `line ${origin.line}` : plainText(nameOf(origin));
+    if (omitsFile && origin.line) return `line ${origin.line}`;
+    return plainText(nameOf(origin));
   };
 }
