@@ -4,7 +4,7 @@
  * judged by the total size of one node.
  */
 import type { Deferred } from "../../util/deferred.ts";
-import { LineRun } from "./by_line/line_run.ts";
+import { type LineOutcome, LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
 import type { LeakOptions } from "./sample.ts";
 import type { ByLine, LeakResult, LineResult, NoVerdict } from "./verdict.ts";
@@ -14,6 +14,9 @@ import type { ByLine, LeakResult, LineResult, NoVerdict } from "./verdict.ts";
  * runs only to confirm a leak or a failure.
  */
 const FEW_NODES = 3;
+
+/** The result of one or two runs by line, and whether either of them has started. */
+type LineCheck = Pick<LineOutcome, "result" | "hasStarted">;
 
 /**
  * Runs the program until there is a verdict, and stops all nodes before
@@ -29,37 +32,38 @@ export async function findLeaks(
   hasFixedNodeCount: boolean,
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
-  const { nodeIds, pace, source } = options;
-  const createRun = (ids: readonly string[]) =>
-    new LineRun({ ...options, nodeIds: ids }, abandoned.promise);
-  const smallRun = createRun(nodeIds.slice(0, FEW_NODES));
-  const fullRun = createRun(nodeIds);
-  const lineResult = hasFixedNodeCount || nodeIds.length <= FEW_NODES
-    ? await fullRun.run()
-    : await startWithSmallCluster(smallRun, fullRun, nodeIds.length);
-  if (lineResult.verdict.verdict === "no-leak" && callsServices(lineResult)) {
-    const checked = await checkSilentServices(
-      lineResult,
-      options,
-      abandoned.promise,
-    );
-    return { ...checked, source };
-  }
+  const startsSmall = !hasFixedNodeCount && options.nodeIds.length > FEW_NODES;
+  const byLine = startsSmall
+    ? await startWithSmallCluster(options, abandoned.promise)
+    : await new LineRun(options, abandoned.promise).run();
+  const hasPassed = byLine.result.verdict.verdict === "no-leak";
+  const result = hasPassed && callsServices(byLine.result)
+    ? await checkSilentServices(byLine.result, options, abandoned.promise)
+    : await fallBackToSize(byLine, options, abandoned);
+  return { ...result, source: options.source };
+}
 
-  const reason = reasonOf(lineResult);
+/**
+ * Judges a program by its size if its probe has given no answer. Otherwise
+ * returns the result by line.
+ */
+async function fallBackToSize(
+  { result, hasStarted }: LineCheck,
+  options: LeakOptions,
+  abandoned: Deferred<NoVerdict>,
+): Promise<LeakResult> {
+  const { pace } = options;
+  const reason = reasonOf(result);
   // If the program didn't start, the probe may be at fault, so try without it.
-  const hasNotStarted = reason === "failed" && !smallRun.hasStarted &&
-    !fullRun.hasStarted;
-  const needsSize = reason === "no-probe" || hasNotStarted;
+  const hasFailedToStart = reason === "failed" && !hasStarted;
+  const needsSize = reason === "no-probe" || hasFailedToStart;
   // Only virtual time can measure a node's size.
-  if (!needsSize || pace === undefined) return { ...lineResult, source };
+  if (!needsSize || pace === undefined) return result;
   const sizeOptions = { ...options, pace: { ...pace, collectsEarly: true } };
   const bySize = await new SizeRun(sizeOptions, abandoned).run();
   // If the program fails without the probe too, the first failure stands.
-  if (hasNotStarted && reasonOf(bySize) === "failed") {
-    return { ...lineResult, source };
-  }
-  return { ...bySize, source, probeFailure: probeFailureOf(lineResult) };
+  if (hasFailedToStart && reasonOf(bySize) === "failed") return result;
+  return { ...bySize, probeFailure: probeFailureOf(result) };
 }
 
 function callsServices({ samples }: LeakResult): boolean {
@@ -77,7 +81,7 @@ async function checkSilentServices(
 ): Promise<LineResult> {
   const nodeIds = options.nodeIds.slice(0, passed.byLine.nodes);
   const silent = { ...options, nodeIds, silencesServices: true };
-  const result = await new LineRun(silent, abandoned).run();
+  const { result } = await new LineRun(silent, abandoned).run();
   const { verdict, samples, byLine: { lingering, lateReplies } } = result;
   if (verdict.verdict === "leak") return result;
   const lost = samples.at(-1)?.unanswered ?? 0;
@@ -100,18 +104,36 @@ function reasonOf({ verdict }: LeakResult): NoVerdict["reason"] | undefined {
  * too, because the program may rely on the challenge's number of nodes.
  */
 async function startWithSmallCluster(
-  smallRun: LineRun,
-  fullRun: LineRun,
-  nodes: number,
-): Promise<LineResult> {
-  const small = await smallRun.run();
-  const { verdict } = small;
+  options: LeakOptions,
+  abandoned: Promise<NoVerdict>,
+): Promise<LineCheck> {
+  const { nodeIds } = options;
+  const smallOptions = { ...options, nodeIds: nodeIds.slice(0, FEW_NODES) };
+  const small = await new LineRun(smallOptions, abandoned).run();
+  const { verdict } = small.result;
   if ("failure" in verdict && !verdict.needsRealTime) {
-    return await fullRun.run();
+    const full = await new LineRun(options, abandoned).run();
+    const hasStarted = small.hasStarted || full.hasStarted;
+    return { result: full.result, hasStarted };
   }
-  if (!smallRun.leaking) return withFacts(small, { allNodes: { nodes } });
-  const full = await fullRun.run(smallRun.leaking);
-  if (fullRun.hasConfirmed) {
+  const result = await confirmLeak(small, options, abandoned);
+  return { result, hasStarted: small.hasStarted };
+}
+
+/**
+ * Looks for the leak of a small cluster in the full cluster, if it has one. The
+ * small cluster's result stands unless the full cluster has another verdict.
+ */
+async function confirmLeak(
+  { result: small, leaking }: LineOutcome,
+  options: LeakOptions,
+  abandoned: Promise<NoVerdict>,
+): Promise<LineResult> {
+  const nodes = options.nodeIds.length;
+  if (!leaking) return withFacts(small, { allNodes: { nodes } });
+  const { result: full, hasConfirmed } = await new LineRun(options, abandoned)
+    .run(leaking);
+  if (hasConfirmed) {
     return withFacts(small, { allNodes: { nodes, outcome: "confirmed" } });
   }
   return full.verdict.verdict === "unknown"

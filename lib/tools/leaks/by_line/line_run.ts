@@ -23,12 +23,19 @@ import { QuestionRun } from "./question_run.ts";
 import { type Question, QUESTIONS } from "./questions.ts";
 import { Stop } from "./stop.ts";
 
+/** The result of a {@linkcode LineRun}, and the facts that decide which run follows. */
+export interface LineOutcome {
+  result: LineResult;
+  /** Whether the nodes of a cluster have answered the requests that set them up. */
+  hasStarted: boolean;
+  /** The question that has found a leak, if one has. */
+  leaking: QuestionRun | undefined;
+  /** Whether the run has reproduced a leak that was found with fewer nodes. */
+  hasConfirmed: boolean;
+}
+
 /** A complete leak check with one number of nodes. */
 export class LineRun {
-  /**
-   * Whether the nodes of a cluster have answered the requests that set them up.
-   */
-  hasStarted = false;
   readonly #options: LeakOptions;
   readonly #abandoned: Promise<NoVerdict>;
   /**
@@ -38,6 +45,7 @@ export class LineRun {
   readonly #end: Stop = new Stop();
   readonly #questionRuns: QuestionRun[] = [];
   readonly #meter: Meter = new Meter();
+  #hasStarted = false;
   #log: readonly string[] = [];
   /** The node errors of the latest cluster that had any. */
   #errors: NodeErrors | undefined;
@@ -54,18 +62,6 @@ export class LineRun {
     this.#abandoned = abandoned;
   }
 
-  /** The question that has found a leak, if one has. */
-  get leaking(): QuestionRun | undefined {
-    return this.#questionRuns.find(({ judgement }) =>
-      judgement.state === "leak"
-    );
-  }
-
-  /** Whether this run has reproduced the leak passed to {@linkcode run}. */
-  get hasConfirmed(): boolean {
-    return this.#questionRuns.some(({ hasConfirmed }) => hasConfirmed);
-  }
-
   /**
    * Asks the questions, and stops all nodes before returning.
    *
@@ -73,7 +69,7 @@ export class LineRun {
    * reproduces that leak.
    * @throws {MachineError}
    */
-  async run(suspect?: QuestionRun): Promise<LineResult> {
+  async run(suspect?: QuestionRun): Promise<LineOutcome> {
     this.#abandoned.then((reason) => this.#end.stop(reason));
     // In real time, the nodes are mostly idle, so all checks run at once.
     const isRealTime = !this.#options.pace;
@@ -90,9 +86,23 @@ export class LineRun {
     }
     this.#end.stop();
     await concurrentReplyCheck;
-    const { effort } = this.#meter;
-    const stacks = this.#stacks;
-    return { ...result, log: this.#log, errors: this.#errors, stacks, effort };
+    return this.#toOutcome(result);
+  }
+
+  #toOutcome(conclusion: Conclusion): LineOutcome {
+    const runs = this.#questionRuns;
+    return {
+      result: {
+        ...conclusion,
+        log: this.#log,
+        errors: this.#errors,
+        stacks: this.#stacks,
+        effort: this.#meter.effort,
+      },
+      hasStarted: this.#hasStarted,
+      leaking: runs.find(({ judgement }) => judgement.state === "leak"),
+      hasConfirmed: runs.some(({ hasConfirmed }) => hasConfirmed),
+    };
   }
 
   async #askInTurn(suspect: QuestionRun | undefined): Promise<void> {
@@ -198,7 +208,7 @@ export class LineRun {
     const open = async () => {
       const cluster = await clusters.open();
       await cluster.use(() => cluster.start());
-      this.hasStarted = true;
+      this.#hasStarted = true;
       return cluster;
     };
     try {
