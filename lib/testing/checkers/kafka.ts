@@ -89,10 +89,10 @@ export function checkLogsWith(
   const sends = successful.filter(isSend);
   const logs = new ObservedLogs(history, successful);
   const passText = `${successful.length} operations`;
+  const ifWanted = (check: LogCheckName, getFindings: () => Finding[]) =>
+    without.includes(check) ? [] : getFindings();
   const run = (check: LogCheckName, findProblems: () => Iterable<Problem>) =>
-    without.includes(check)
-      ? []
-      : toFindings(check, [...findProblems()], passText);
+    ifWanted(check, () => toFindings(check, [...findProblems()], passText));
   return [
     run("shape", () => malformed),
     run("unrequested", () => findUnrequestedKeys(successful)),
@@ -101,9 +101,7 @@ export function checkLogsWith(
     run("unsent", () => logs.findUnsent(batches)),
     run("order", () => [...checkPollOrder(batches), ...checkSendOrder(sends)]),
     run("skipped", () => logs.findSkipped(batches, pollStart)),
-    without.includes("lost")
-      ? []
-      : checkNothingLost(history, successful, passText),
+    ifWanted("lost", () => checkNothingLost(history, successful, passText)),
     run("committed", () => checkCommittedOffsets(history, successful)),
   ].flat();
 }
