@@ -2,6 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";
 import { basename } from "node:path";
+import { text } from "node:stream/consumers";
 import { posix } from "../../../lib/tools/system/posix.ts";
 import { outcome } from "../../support/outcome.ts";
 import { test } from "../../support/permissions.ts";
@@ -38,6 +39,31 @@ test(
     }
     assertEquals(tree.programs(), []);
     await tree.release();
+  },
+);
+
+test(
+  "a signal to a process tree also reaches the leader's child",
+  { ignore },
+  async () => {
+    // The child prints a line when it is ready, and another at the signal.
+    const inner = 'trap "echo signalled; exit" TERM; echo ready; read _';
+    const script = `trap : TERM; /bin/sh -c '${inner}'; :`;
+    const { child: leader, streams } = posix.spawn(
+      "/bin/sh",
+      ["-c", script],
+      {},
+    );
+    const tree = posix.treeOf(leader);
+    const closed = once(leader, "close");
+    await once(streams.stdout, "data");
+    const output = text(streams.stdout);
+    tree.signal("SIGTERM");
+    streams.stdin.end(); // without the signal, the child ends silently
+    streams.stderr.resume();
+    await closed;
+    await tree.release();
+    assertEquals(await output, "signalled\n");
   },
 );
 
