@@ -114,28 +114,55 @@ export function placeAroundNodes(
 /** Returns the centres of the nodes, and of the clients that fit beside them. */
 function placeNodesAndTheirClients(
   things: Things,
-  { circles, room }: PlacedNodes,
+  placed: PlacedNodes,
 ): Map<string, Point> {
+  const { circles, room, height } = placed;
   const { nodes, homes = {} } = things;
   const central = centralClient(things);
   const outside = things.clients.filter((id) => id !== central);
   const beside = outside.length > MAX_BESIDE * nodes.length ? [] : outside;
   const minRise = nodes.length <= MAX_LABELLED ? MIN_RISE : -Infinity;
   const places = new Map<string, Point>();
-  for (const circle of circles) {
-    for (const [index, { id, place }] of circle.nodes.entries()) {
+  /** The clients that would be above the picture, and the place of their node's first client. */
+  const tooHigh = new Map<string, Point>();
+  for (const { area, nodes: members } of circles) {
+    for (const [index, { id, place }] of members.entries()) {
       places.set(id, place);
-      const turn = index / circle.nodes.length;
-      const first = besideNode(place, clientDistance(room), turn, minRise);
+      const turn = index / members.length;
+      const wanted = besideNode(place, clientDistance(room), turn, minRise);
+      const first = keepInside(wanted, area, height);
       const clients = beside
         .filter((client) => homeOf(client, nodes, homes) === id)
         .slice(0, MAX_BESIDE);
       for (const [rank, client] of clients.entries()) {
-        places.set(client, lineUp(first, rank, place, circle.area));
+        const inLine = lineUp(first, rank, place, area);
+        if (inLine.y >= BOX_HEIGHT / 2) places.set(client, inLine);
+        else tooHigh.set(client, first);
       }
     }
   }
+  // These clients come last, so that they can avoid all others.
+  for (const [client, first] of tooHigh) {
+    places.set(client, freestPlace(listNeighbours(first, placed), places));
+  }
   return places;
+}
+
+/** Returns the nearest place at which a client's box is inside an area. */
+function keepInside({ x, y }: Point, area: Area, height: number): Point {
+  return {
+    x: clamp(x, area.x + CLIENT_INSET, area.x + area.width - CLIENT_INSET),
+    y: clamp(y, BOX_TOP, height - BOX_HEIGHT / 2),
+  };
+}
+
+/** Returns the places left and right of a client, in its row and in the row below. */
+function listNeighbours({ x, y }: Point, { width, height }: Size): Point[] {
+  const picture = { x: 0, width };
+  return [y, y + CLIENT_PITCH.y].flatMap((rowY) => [
+    keepInside({ x: x - CLIENT_PITCH.x, y: rowY }, picture, height),
+    keepInside({ x: x + CLIENT_PITCH.x, y: rowY }, picture, height),
+  ]);
 }
 
 /**
@@ -166,9 +193,8 @@ function besideNode(
  * has room. All other clients go into a column above the first.
  */
 function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
+  const { x, y } = first;
   const right = area.x + area.width - CLIENT_INSET;
-  const x = clamp(first.x, area.x + CLIENT_INSET, right);
-  const y = Math.max(BOX_TOP, first.y);
   const xInRow = x + rank * CLIENT_PITCH.x;
   // `besideNode` gives exactly the node's x only to a client straight above it.
   const isAbove = x === node.x;
@@ -187,9 +213,9 @@ function centralPlace(
   taken: ReadonlyMap<string, Point>,
 ): Point {
   if (second !== undefined) {
-    return freestPlace(second.area.x - GROUP_GAP / 2, height, [
-      ...taken.values(),
-    ]);
+    const x = borderBefore(second);
+    const heights = [BOX_TOP, height / 2, height - BOX_HEIGHT];
+    return freestPlace(heights.map((y) => ({ x, y })), taken);
   }
   // Stay below the label of the first node, which is at the top.
   const topNodeY = first?.nodes[0]?.place.y ?? 0;
@@ -197,23 +223,23 @@ function centralPlace(
   return { x: middle.x, y: Math.max(middle.y, belowLabel) };
 }
 
-/**
- * Returns the top, the middle or the bottom of the vertical line at `x`,
- * whichever is farthest from the places that are taken.
- */
+/** Returns the x of the line between a group and the group to its left. */
+function borderBefore({ area }: PlacedGroup): number {
+  return area.x - GROUP_GAP / 2;
+}
+
+/** Returns the candidate that is farthest from the places that are taken. */
 function freestPlace(
-  x: number,
-  height: number,
-  taken: readonly Point[],
+  candidates: readonly Point[],
+  taken: ReadonlyMap<string, Point>,
 ): Point {
   // A node's label makes it reach farther down than up.
-  const lowered = taken.map((place) => ({
-    x: place.x,
-    y: place.y + LABEL_PULL,
-  }));
+  const lowered = Array.from(
+    taken.values(),
+    ({ x, y }) => ({ x, y: y + LABEL_PULL }),
+  );
   const freedom = (place: Point) =>
     Math.min(...lowered.map((other) => distanceBetween(other, place)));
-  return [BOX_TOP, height / 2, height - BOX_HEIGHT]
-    .map((y) => ({ x, y }))
+  return candidates
     .reduce((best, place) => freedom(place) > freedom(best) ? place : best);
 }

@@ -38,6 +38,8 @@ export function clearLines(
   if (groups.length > 2 || left.length + right.length > MAX_NODES) {
     return groups;
   }
+  // In a very low picture, there is no height to move in.
+  if (space.bottom <= space.top) return groups;
   let best = { groups, clearance: clearance(left, right) };
   const rightChoices = listPlacements(right, space);
   for (const movedLeft of listPlacements(left, space)) {

@@ -1,5 +1,6 @@
 /** The geometry of the network, and what the canvas paints. */
 import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
 import type { Frame } from "../../../playground/frame.ts";
 import { layOutRecording } from "../../../playground/replay/layout.ts";
 import {
@@ -10,8 +11,10 @@ import {
 } from "../../../playground/views/colours.ts";
 import { Flashes } from "../../../playground/views/flashes.ts";
 import {
+  distanceBetween,
   distanceFromLine,
   onTheWay,
+  pairs,
   towards,
 } from "../../../playground/views/geometry.ts";
 import {
@@ -130,6 +133,43 @@ Deno.test("layout: groups are side by side if they fit, and no node lies between
     ),
     "radius 29+23; n0 75,47; n1 239,210",
   );
+});
+
+Deno.test("layout: everything lies inside the picture", () => {
+  const pictures = fc.record({
+    width: fc.integer({ min: 200, max: 1000 }),
+    height: fc.constantFrom(120, 170, 200, 260, 460),
+    nodes: fc.constantFrom(1, 2, 3, 4, 5, 7, 13, 25),
+    clientsPerNode: fc.nat(4),
+    services: fc.nat(3),
+    cutOff: fc.nat(2),
+  });
+  const isInside = fc.property(pictures, (picture) => {
+    const { width, height, nodes, clientsPerNode, services, cutOff } = picture;
+    const all = ids("n", nodes);
+    const groups = [all.slice(0, cutOff), all.slice(cutOff)]
+      .filter((group) => group.length > 0);
+    const { places } = layOut(
+      width,
+      height,
+      things(nodes, nodes * clientsPerNode, {
+        services: ids("s", services),
+        groups,
+      }),
+    );
+    return places.values().every(({ x, y }) =>
+      x > 0 && x < width && y > 0 && y < height
+    );
+  });
+  fc.assert(isInside, { seed: 1, numRuns: 400 });
+});
+
+Deno.test("layout: a client that has no room above the others goes beside them", () => {
+  const groups = [["n0", "n1"], ["n2"]];
+  const { places } = layOut(200, 260, things(3, 9, { groups }));
+  const clients = ["c1", "c4", "c7"].map((id) => places.get(id)!);
+  assertEquals(clients.map(({ y }) => y), [21, 21, 47]);
+  assert(pairs(clients).every(([a, b]) => distanceBetween(a, b) >= 26));
 });
 
 Deno.test("layout of a recording: services are in a row, and crowded clients are left out", () => {
