@@ -63,6 +63,8 @@ const BOX_TOP = MARGIN + BOX_HEIGHT / 2;
  * nodes' ellipse.
  */
 const SERVICE_RING = 0.4;
+/** The space for the box of a service that also shows a stored value, in px. */
+const SERVICE_SIZE: Size = { width: 70, height: 48 };
 
 /** Shifts the centre of the rings down from the middle of the picture, in px. */
 const MIDDLE_OFFSET = 4;
@@ -79,14 +81,12 @@ export function placeAroundNodes(
   placed: PlacedNodes,
 ): Map<string, Point> {
   const { clients, services, nodes } = things;
-  const { width, height, circles } = placed;
+  const { width, height } = placed;
   const places = placeNodesAndTheirClients(things, placed);
   const middle = {
     x: width / 2,
     y: (height - LABEL_HEIGHT) / 2 + MIDDLE_OFFSET,
   };
-  const onRing = (radius: number, turn: number) =>
-    around(middle, { x: radius, y: radius }, turn);
 
   // The remaining clients share a ring around everything.
   const central = centralClient(things);
@@ -96,19 +96,44 @@ export function placeAroundNodes(
   for (const [index, id] of remaining.entries()) {
     const place = id === central
       ? centralPlace(middle, placed, places)
-      : onRing(outerRadius, index / remaining.length);
+      : around(
+        middle,
+        { x: outerRadius, y: outerRadius },
+        index / remaining.length,
+      );
     places.set(id, place);
   }
 
   const isServiceCentral = services.length === 1 && nodes.length > 1;
-  const innerRadius = (circles[0]?.halfHeight ?? 0) * SERVICE_RING;
   for (const [index, id] of services.entries()) {
     const place = isServiceCentral
       ? centralPlace(middle, placed, places)
-      : onRing(innerRadius, (index + 0.5) / services.length);
+      : servicePlace(index, services.length, middle, placed);
     places.set(id, place);
   }
   return places;
+}
+
+/**
+ * Returns the place of service number `index`, from 0. Services are on a ring
+ * inside the nodes' ellipse. If there is no single ellipse, they form a column:
+ * between the first two groups, or left of the only node.
+ */
+function servicePlace(
+  index: number,
+  count: number,
+  middle: Point,
+  { circles: [first, second], height, room }: PlacedNodes,
+): Point {
+  const pitch = Math.min(SERVICE_SIZE.height, height / count);
+  const y = height / 2 + pitch * (index - (count - 1) / 2);
+  if (second !== undefined) return { x: borderBefore(second), y };
+  if (first?.nodes.length === 1) {
+    const halfWidth = SERVICE_SIZE.width / 2;
+    return { x: Math.max(halfWidth, middle.x - room - halfWidth), y };
+  }
+  const radius = (first?.halfHeight ?? 0) * SERVICE_RING;
+  return around(middle, { x: radius, y: radius }, (index + 0.5) / count);
 }
 
 /** Returns the centres of the nodes, and of the clients that fit beside them. */

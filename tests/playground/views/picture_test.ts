@@ -70,7 +70,7 @@ Deno.test("layout: an only client or service is in the middle, and other clients
   );
   assertEquals(
     describe(layOut(600, 460, things(1, 3, { services: ["s"] }))),
-    "radius 36+30; n0 300,234; c1 300,149; c2 336,149; c3 372,149; s 300,219",
+    "radius 36+30; n0 300,234; c1 300,149; c2 336,149; c3 372,149; s 198,230",
   );
   assertEquals(
     describe(layOut(330, 260, things(4, 6, { services: ["s"] }))),
@@ -82,7 +82,7 @@ Deno.test("layout: an only client or service is in the middle, and other clients
   );
   assertEquals(
     describe(layOut(500, 300, things(1, 4, { services: ["s", "t"] }))),
-    "radius 36+30; n0 250,154; c1 250,10; c2 379,139; c3 250,268; c4 121,139; s 250,139; t 250,139",
+    "radius 36+30; n0 250,154; c1 250,10; c2 379,139; c3 250,268; c4 121,139; s 148,126; t 148,174",
   );
   assertEquals(
     describe(layOut(500, 169, things(2, 2))),
@@ -170,6 +170,26 @@ Deno.test("layout: a client that has no room above the others goes beside them",
   const clients = ["c1", "c4", "c7"].map((id) => places.get(id)!);
   assertEquals(clients.map(({ y }) => y), [21, 21, 47]);
   assert(pairs(clients).every(([a, b]) => distanceBetween(a, b) >= 26));
+});
+
+Deno.test("layout: services cover neither a node that is alone nor each other", () => {
+  const alone = [things(1), things(3, 0, { groups: [["n0"], ["n1", "n2"]] })];
+  for (const [width, height] of [[200, 120], [360, 260], [900, 460]] as const) {
+    for (const cluster of alone) {
+      for (const services of [ids("s", 1), ids("s", 2), ids("s", 3)]) {
+        const { places, nodeRadius } = layOut(width, height, {
+          ...cluster,
+          services,
+        });
+        const shown = ["n0", ...services].map((id) => places.get(id)!);
+        const gaps = pairs(shown).map(([a, b]) => distanceBetween(a, b));
+        assert(
+          Math.min(...gaps) > nodeRadius,
+          `${width} px: ${[...places.keys()]}`,
+        );
+      }
+    }
+  }
 });
 
 Deno.test("layout of a recording: services are in a row, and crowded clients are left out", () => {
