@@ -41,7 +41,8 @@ export function createGlobals(
   }
   const globals: Record<string, unknown> = {
     Math: Object.create(Math, { random: { value: () => random.fraction() } }),
-    Date: ProcessDate,
+    // `Date()` without `new` returns the date as text, but a class would throw.
+    Date: new Proxy(ProcessDate, { apply: () => new ProcessDate().toString() }),
     console,
     ...timers,
   };

@@ -115,6 +115,17 @@ Deno.test("globals: random numbers and dates come from the process, also through
   ], ["console", Map, 1]);
 });
 
+Deno.test("globals: Date() without new returns the process's date as text", () => {
+  const sources = { random: { fraction: () => 0 }, wallNow: () => 5000 };
+  const own = createGlobals(
+    sources,
+    console,
+    createTimers(undefined),
+  ) as unknown as typeof globalThis;
+  const expected = new Date("2020-01-01T00:00:05Z").toString();
+  assertEquals([own.Date(), own.globalThis.Date()], [expected, expected]);
+});
+
 Deno.test("timers: they use the node's, wait at least 1 ms, pass arguments, and can be cleared once", () => {
   const log: unknown[] = [];
   const callbacks: (() => unknown)[] = [];
