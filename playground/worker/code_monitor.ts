@@ -13,7 +13,6 @@ import {
 } from "./code_error.ts";
 import { LoopDetector } from "./loop_detector.ts";
 import type { Recorder } from "./recorder.ts";
-import { withoutComments } from "./script_lines.ts";
 
 /**
  * Collects evidence of mistakes that a snapshot of the run doesn't contain:
@@ -36,7 +35,7 @@ export class CodeMonitor {
     playback: Playback,
     recorder: Recorder,
   ) {
-    this.#script = withoutComments(script);
+    this.#script = script;
     this.#workload = workload;
     this.#playback = playback;
     this.#recorder = recorder;

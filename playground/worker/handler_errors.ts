@@ -13,6 +13,7 @@ import {
   findHandler,
   findLineInHandler,
   listHandlers,
+  onlyCode,
 } from "./script_lines.ts";
 
 /** From this many timeouts on, the network is unlikely to be their cause. */
@@ -117,7 +118,7 @@ function listSilences(
   nowMs: number,
   script: string,
 ): Silence[] {
-  if (/\breply\b/.test(script)) return [];
+  if (/\breply\b/.test(onlyCode(script))) return [];
   return log.filter((entry): entry is Silence =>
     entry.kind === "no-reply" && entry.atMs <= nowMs
   );

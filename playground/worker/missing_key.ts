@@ -80,7 +80,7 @@ function suggestFix(
       line: casLine,
     };
   }
-  if (script.includes(".update(")) {
+  if (findCalls("update", script).length > 0) {
     return {
       fix: "The function of update must return the new value",
       line: findOnlyCall("update", script),

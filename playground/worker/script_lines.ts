@@ -6,19 +6,24 @@
  */
 const ON_LITERAL = /\.on\(\s*(["'`])((?:(?!\1|\$\{).)*)\1\s*,/g;
 
-/**
- * Matches a comment, and captures it. It also matches strings and escaped
- * characters, so that a `//` inside them is skipped.
- */
-const COMMENT_OR_STRING =
-  /(\/\/.*|\/\*[^]*?\*\/)|(["'])(?:\\.|(?!\2)[^\\\n])*\2|`(?:\\[^]|[^\\`])*`|\\./g;
+const COMMENT = /\/\/.*|\/\*[^]*?\*\//;
+const QUOTED = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/;
+/** Matches `${…}`, with up to two more levels of braces inside. */
+const PLACEHOLDER = /\$\{(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*\}/;
+/** Matches an escaped character, or a character of a template's text. */
+const TEMPLATE_CHARACTER = /\\[^]|\$(?!\{)|[^\\`$]/;
+const TEMPLATE_PART = anyOf(PLACEHOLDER, TEMPLATE_CHARACTER);
+const TEMPLATE = new RegExp(`\`(?:${TEMPLATE_PART.source})*\``);
+/** Matches an escaped character in a regular expression, such as `\/`, which starts no comment. */
+const ESCAPE = /\\./;
+const NOT_CODE = anyOf(COMMENT, QUOTED, TEMPLATE, ESCAPE);
 
 /** The code that adds a handler. */
 export interface HandlerCode {
   type: string;
   /** The number of the handler's first line. */
   line: number;
-  /** The call of `node.on`, from the dot up to the closing bracket. */
+  /** The call of `node.on`, from the dot up to the closing bracket, without comments and the text of strings. */
   code: string;
 }
 
@@ -27,21 +32,47 @@ export function lineAt(text: string, index: number): number {
   return text.slice(0, index).split("\n").length;
 }
 
-/** Replaces comments with spaces. Lines keep their numbers. */
-export function withoutComments(script: string): string {
-  return script.replace(
-    COMMENT_OR_STRING,
-    (match, comment?: string) => comment?.replace(/./g, " ") ?? match,
+function anyOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join("|"), "g");
+}
+
+/**
+ * Replaces comments and the text of strings with spaces, so that a search finds
+ * only code. The expressions in templates remain, and all positions stay the same.
+ */
+export function onlyCode(script: string): string {
+  return script.replace(NOT_CODE, (match) => {
+    if (match.startsWith("/")) return blank(match); // a comment
+    if (match.startsWith("\\")) return match;
+    const quote = match.charAt(0);
+    const text = match.slice(1, -1);
+    return quote + (quote === "`" ? blankTemplate(text) : blank(text)) + quote;
+  });
+}
+
+function blankTemplate(text: string): string {
+  return text.replace(
+    TEMPLATE_PART,
+    (part) => part.startsWith("${") ? onlyCode(part) : blank(part),
   );
+}
+
+/** Replaces all but line breaks with spaces. */
+function blank(text: string): string {
+  return text.replace(/./g, " ");
 }
 
 /** Returns the handlers whose types are literals. */
 export function listHandlers(script: string): HandlerCode[] {
-  return [...script.matchAll(ON_LITERAL)].map(({ 2: type = "", index }) => ({
-    type,
-    line: lineAt(script, index),
-    code: upToClosingBracket(script.slice(index)),
-  }));
+  const code = onlyCode(script);
+  // The types are strings, so they must be read from the script itself.
+  return [...script.matchAll(ON_LITERAL)]
+    .filter(({ index }) => code.startsWith(".on(", index))
+    .map(({ 2: type = "", index }) => ({
+      type,
+      line: lineAt(script, index),
+      code: upToClosingBracket(code.slice(index)),
+    }));
 }
 
 function upToClosingBracket(code: string): string {
@@ -80,7 +111,7 @@ export function findLineInHandler(
 
 /** Returns the line of each call of a method, such as "cas" for `kv.cas(…)`. */
 export function findCalls(method: string, script: string): number[] {
-  const calls = script.matchAll(new RegExp(`\\.${method}\\(`, "g"));
+  const calls = onlyCode(script).matchAll(new RegExp(`\\.${method}\\(`, "g"));
   return [...calls].map(({ index }) => lineAt(script, index));
 }
 

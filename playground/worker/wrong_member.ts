@@ -4,13 +4,10 @@
  */
 import { Node } from "../../lib/mod.ts";
 import type { Failure } from "../failure.ts";
-import { lineAt } from "./script_lines.ts";
+import { lineAt, onlyCode } from "./script_lines.ts";
 
-/**
- * Matches `node.name`, and captures the name. It also matches comments, so that
- * names inside them are skipped.
- */
-const MEMBER_OR_COMMENT = /\/\/.*|\/\*[^]*?\*\/|(?<![\w.$"'`/])node\.(\w+)/g;
+/** Matches `node.name`, unless it starts a regular expression, and captures the name. */
+const MEMBER = /(?<![\w.$/])node\.(\w+)/g;
 /** The names that other libraries use, and Gyre's names for the same members. */
 const CORRECTIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:id|name|node_?id)$/i, "nodeId"],
@@ -21,10 +18,11 @@ const CORRECTIONS: readonly (readonly [RegExp, string])[] = [
 
 /** Reports the first unknown member for which Gyre has another name. */
 export function findWrongMember(script: string): Failure | undefined {
-  for (const { 1: name, index } of script.matchAll(MEMBER_OR_COMMENT)) {
-    if (name === undefined || name in Node.prototype) continue;
+  const code = onlyCode(script);
+  for (const { 1: name = "", index } of code.matchAll(MEMBER)) {
+    if (name in Node.prototype) continue;
     const meant = CORRECTIONS.find(([pattern]) => pattern.test(name))?.[1];
-    if (meant === undefined || isAssigned(name, script)) continue;
+    if (meant === undefined || isAssigned(name, code)) continue;
     return {
       message: `There is no node.${name}. Do you mean node.${meant}?`,
       line: lineAt(script, index),
@@ -34,6 +32,6 @@ export function findWrongMember(script: string): Failure | undefined {
 }
 
 /** Whether the code sets a member itself, with `=`, `??=` or `||=`. */
-function isAssigned(name: string, script: string): boolean {
-  return new RegExp(`\\.${name}\\s*(?:\\?\\?|\\|\\|)?=[^=]`).test(script);
+function isAssigned(name: string, code: string): boolean {
+  return new RegExp(`\\.${name}\\s*(?:\\?\\?|\\|\\|)?=[^=]`).test(code);
 }

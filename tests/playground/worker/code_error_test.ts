@@ -307,6 +307,54 @@ Deno.test("code error: the names of other libraries lead to Gyre's", () => {
   );
 });
 
+Deno.test("code error: text in a string is never taken for code", () => {
+  const troubles: Partial<Evidence>[] = [
+    { problems: [{ check: "", text: "", values: [[null]] }] },
+    { log: [silence("add", "info")] },
+    { oneWayTypes: ["gossip"] },
+    { trace: refusals(100, "lin-kv", "n0") },
+  ];
+  const errorsWith = (literal: string) => {
+    const script = `node.on("add", ({ body }) => {
+      log(${literal});
+      if (body.dleta) return;
+      kv.read("k");
+    });`;
+    return troubles.map((trouble) =>
+      findCodeError({ ...HEALTHY, script, ...trouble })
+    );
+  };
+  const texts = [
+    "my node.id",
+    "body.other",
+    ":)",
+    "no reply",
+    "return;",
+    "node.on(/x/)",
+    "kv.read(k)",
+    "kv.update(k)",
+  ];
+  const literals = [
+    ...texts.flatMap((text) => [`"${text}"`, `'${text}'`, `\`\${1} ${text}\``]),
+    `"node.on('gossip', f)"`,
+  ];
+  for (const literal of literals) {
+    assertEquals(errorsWith(literal), errorsWith('""'), literal);
+  }
+});
+
+Deno.test("code error: an expression in a template is code", () => {
+  assertEquals(
+    [
+      "`I am\n${node.id}`",
+      "`${f({ a: `${node.id}` })}`",
+      "`${f(`my node.id`)}`",
+      "`\\${ node.id}`",
+    ].map((script) => findWrongMember(script)?.line),
+    [2, 1, undefined, undefined],
+  );
+});
+
 Deno.test("log: an error gets the line of its stack, and the console is merged in by time", () => {
   const log = [
     entry({ atMs: 1, text: "first" }),
