@@ -72,10 +72,8 @@ function createHelpElement(
   const more = document.createElement("button");
   more.type = "button";
   more.textContent = "Documentation";
-  more.onmousedown = (event) => {
-    event.preventDefault(); // keep the focus
-    explain(fullName);
-  };
+  more.onmousedown = (event) => event.preventDefault(); // keep the focus
+  more.onclick = () => explain(fullName);
   const help = document.createElement("div");
   help.className = "api-help";
   help.append(

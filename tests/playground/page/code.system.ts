@@ -823,7 +823,7 @@ inPage(
     await help.locator("code").getByText("init", { exact: true }).waitFor();
     for (let i = 0; i < 7; i++) await page.keyboard.press("Backspace");
     await page.keyboard.type("ev");
-    await help.getByText("Documentation").dispatchEvent("mousedown");
+    await help.getByText("Documentation").dispatchEvent("click");
     await page.getByLabel("Documentation").locator(".found").getByText("every")
       .waitFor();
   },

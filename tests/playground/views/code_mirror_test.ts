@@ -248,7 +248,7 @@ Deno.test("editor: Enter accepts only a completion that the user has chosen, and
   assertEquals(await codeAfter("s", "ask", "Enter"), "sleep");
 });
 
-Deno.test("editor: a completion's help has its signature, and opens the documentation", async () => {
+Deno.test("editor: a completion's help has its signature and its description", async () => {
   await using editor = await Editor.open("");
   await editor.type("node.ev");
   const [completion] = currentCompletions(editor.view.state);
@@ -259,8 +259,18 @@ Deno.test("editor: a completion's help has its signature, and opens the document
     help.outerHTML,
     '<div class="api-help"><code>node.every(ms, fn)</code>Calls <code>fn</code> often. <button type="button">Documentation</button></div>',
   );
-  help.querySelector("button")!.onmousedown!({ preventDefault() {} } as never);
-  assertEquals(editor.calls.at(-1), "explain node.every");
+});
+
+Deno.test("editor: the documentation opens on a click, as from Enter or Space, and the mouse leaves the focus in the code", async () => {
+  await using editor = await Editor.open("");
+  await editor.type("node.ev");
+  const { info } = currentCompletions(editor.view.state)[0]!;
+  const button = (info as () => HTMLElement)().querySelector("button")!;
+  const preventDefault = () => editor.calls.push("keep the focus");
+  await editor.page.fire(button, "mousedown", { preventDefault });
+  assertEquals(editor.calls.at(-1), "keep the focus");
+  button.click();
+  assertEquals(editor.calls.slice(1), ["keep the focus", "explain node.every"]);
 });
 
 Deno.test("editor: Ctrl+Enter closes the completions and runs the code", async () => {
