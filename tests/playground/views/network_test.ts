@@ -341,13 +341,20 @@ Deno.test("menu: the arrow keys move through it, and a second click or one elsew
   await page.click("n0");
   await page.fire(".player", "click");
   assertEquals(page.lines(".menu"), []);
-  model.tab.value = "messages";
-  await page.click("n0");
-  await page.click("Send a request…");
-  assertEquals([model.tab.value, page.scrolledTo.at(-1)?.id], [
-    "nodes",
-    "node-title",
-  ]);
+});
+
+Deno.test("menu: a request is sent from the overview, unless the Raft logs are open, which also have the form", async () => {
+  await using page = await RenderedPage.open({ run: OPENING });
+  const opened = [];
+  for (const tab of ["logs", "messages"] as const) {
+    model.select(undefined);
+    model.tab.value = tab;
+    await page.click("n0");
+    await page.click("Send a request…");
+    opened.push(model.tab.value);
+  }
+  assertEquals(opened, ["logs", "nodes"]);
+  assertEquals(page.scrolledTo.at(-1)?.id, "node-title");
 });
 
 Deno.test("menu: a link is cut or restored in one direction or both", async () => {
