@@ -2,7 +2,12 @@
 import type { VNode } from "preact";
 import { formatMs, reachedMs, soughtMs, textFrame } from "../page/model.ts";
 import { seek } from "../page/run.ts";
-import { listMarks, placeLabels, type Scale } from "./time_marks.ts";
+import {
+  buttonEdges,
+  listMarks,
+  placeLabels,
+  type Scale,
+} from "./time_marks.ts";
 
 /** The times that the scale names, in s. */
 const TICKS = [1, 5, 20, 60, 300];
@@ -11,8 +16,6 @@ const TICKS = [1, 5, 20, 60, 300];
  * start and of the label of the end.
  */
 const TICK_RANGE = { from: 8, to: 85 };
-/** The width of a mark's button, if its neighbours leave room, in px. */
-const BUTTON_WIDTH = 26;
 
 /**
  * Shows the current time within the run, and seeks when the user moves the
@@ -100,32 +103,4 @@ function Marks({ scale }: { scale: Scale }): VNode {
       ))}
     </div>
   );
-}
-
-/**
- * Returns the edges of a mark's button. It reaches at most halfway to its neighbours,
- * so a click goes to the nearer mark. Positions are in % from the left, and a missing
- * neighbour is far outside.
- */
-function buttonEdges(
-  mark: number,
-  previous: number = -100,
-  next: number = 200,
-): { left: string; right: string } {
-  const leftLimit = (previous + mark) / 2;
-  const rightLimit = (mark + next) / 2;
-  return {
-    left: edge(mark, leftLimit, rightLimit),
-    right: edge(100 - mark, 100 - rightLimit, 100 - leftLimit),
-  };
-}
-
-/**
- * Returns the CSS offset of one edge of a button. The button is centred on
- * `mark`, shifts towards `near` if it would cross `far`, and never crosses
- * `near`. All three are in % from that edge's side of the timeline.
- */
-function edge(mark: number, near: number, far: number): string {
-  const centred = `${mark}% - ${BUTTON_WIDTH / 2}px`;
-  return `max(min(${centred}, ${far}% - ${BUTTON_WIDTH}px), ${near}%)`;
 }

@@ -16,6 +16,8 @@ import { goToChange } from "./changes.tsx";
 
 /** The share of the timeline's width that one letter of a label needs, in %. */
 const LETTER_WIDTH = 1;
+/** The width of a mark's button, if its neighbours leave room, in px. */
+const BUTTON_WIDTH = 26;
 
 /** A moment or a period that the time line marks. */
 export interface Mark {
@@ -99,4 +101,32 @@ export function placeLabels(
     else labels.push({ left, words: new Set([label]) });
   }
   return labels.map(({ left, words }) => ({ left, text: join(words) }));
+}
+
+/**
+ * Returns the edges of a mark's button. It reaches at most halfway to its neighbours,
+ * so a click goes to the nearer mark. Positions are in % from the left, and a missing
+ * neighbour is far outside.
+ */
+export function buttonEdges(
+  mark: number,
+  previous: number = -100,
+  next: number = 200,
+): { left: string; right: string } {
+  const leftLimit = (previous + mark) / 2;
+  const rightLimit = (mark + next) / 2;
+  return {
+    left: edge(mark, leftLimit, rightLimit),
+    right: edge(100 - mark, 100 - rightLimit, 100 - leftLimit),
+  };
+}
+
+/**
+ * Returns the CSS offset of one edge of a button. The button is centred on
+ * `mark`, shifts towards `near` if it would cross `far`, and never crosses
+ * `near`. All three are in % from that edge's side of the timeline.
+ */
+function edge(mark: number, near: number, far: number): string {
+  const centred = `${mark}% - ${BUTTON_WIDTH / 2}px`;
+  return `max(min(${centred}, ${far}% - ${BUTTON_WIDTH}px), ${near}%)`;
 }

@@ -1,11 +1,36 @@
 /** The header, the drawers, the time controls and the editor's tab. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
+import type { EditorCallbacks } from "../../../playground/editor/code_mirror.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { createRun, isReplicated, OPENING } from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
 import { sampleBroken } from "../sample_frames.ts";
-import { ECHO, files, model, OWN } from "../state/fake_page.ts";
+import {
+  ECHO,
+  failWith,
+  FakePage,
+  files,
+  lessons,
+  model,
+  OWN,
+  run,
+} from "../state/fake_page.ts";
 import { documentation, editor, RenderedPage } from "./rendered_page.ts";
+
+// `rendered_page.ts` has loaded these modules with the globals that they need.
+const { Code } = await import("../../../playground/views/code.tsx");
+const { FileName } = await import("../../../playground/views/file_name.tsx");
+const { Player } = await import("../../../playground/views/player.tsx");
+const { playCode, testCode } = await import(
+  "../../../playground/views/run_code.ts"
+);
+const { SetupDrawer } = await import("../../../playground/views/setup.tsx");
+const { buttonEdges, placeLabels } = await import(
+  "../../../playground/views/time_marks.ts"
+);
+const { Top } = await import("../../../playground/views/top.tsx");
+
+const LESSON = LESSONS.find(({ better, fromMs }) => better && fromMs)!;
 
 Deno.test("header: names the run, and opens and closes the drawers and the code", async () => {
   const withFaults = (...faults: ("loss" | "crash" | "pause")[]) => ({
@@ -349,4 +374,344 @@ Deno.test("code: the help starts with the guide for the file's workload, and fin
   assertEquals(page.scrolledTo.at(-1), page.find(".found"));
   await page.click("Help");
   assertEquals(page.lines(".documentation"), []);
+});
+
+Deno.test("header: its buttons tell screen readers what is open", async () => {
+  await using page = await RenderedPage.open({ view: Top });
+  const listOpen = () => page.text("[aria-expanded=true], [aria-pressed=true]");
+  const open = [listOpen()];
+  for (const name of ["Lessons", "New run", "Code"]) {
+    await page.click(name);
+    open.push(listOpen());
+  }
+  assertEquals(open, ["", "[Lessons]", "[New run]", "[Code]"]);
+  await page.click("Dark colours");
+  assertEquals(page.text(".quiet"), "[Light colours]");
+});
+
+Deno.test("header: the user's code stands out, and a lesson's run has no workload", async () => {
+  await using page = await RenderedPage.open({ view: Top });
+  assertEquals(page.attributes(".running strong", "class"), [""]);
+  await run.begin(LESSON.run);
+  await page.update();
+  assertEquals(page.attributes(".running strong", "class"), ["own"]);
+  assert(/^\d+ nodes?[,:]/.test(page.text(".running")), page.text(".running"));
+});
+
+Deno.test("drawers: one takes the focus, and returns it when it closes", async () => {
+  await using page = await RenderedPage.open();
+  const opener = page.find("nav button:nth-child(2)");
+  opener.focus();
+  await page.click("New run");
+  assert(document.activeElement === page.find(".setup select"));
+  await page.fire(".top", "pointerdown");
+  await page.click("Close", ".drawer");
+  assertEquals(page.lines(".drawer"), []);
+  assert(document.activeElement === opener);
+});
+
+Deno.test("lessons: the list marks Raft, the completed lessons and the open one", async () => {
+  await using page = await RenderedPage.open();
+  lessons.lessonsDone.value = new Set([LESSONS[1]!.id]);
+  await page.click("Lessons");
+  assertEquals(page.lines(".lessons li").slice(0, 2), [
+    `[1 ${LESSONS[0]!.title}]`,
+    `[2 ${LESSONS[1]!.title}✓]`,
+  ]);
+  const raftLessons = LESSONS.filter(({ run }) => isReplicated(run));
+  assertEquals(page.lines(".lessons small"), raftLessons.map(() => "Raft"));
+  await page.fire(".lessons button", "click");
+  assert(page.find(".page").classList.contains("with-lesson"));
+  await page.click("Lessons");
+  assertEquals(page.lines("[aria-current=true]"), [`[1 ${LESSONS[0]!.title}]`]);
+});
+
+Deno.test("setup: the fields show the simulator's defaults, and the latency can have any distribution", async () => {
+  await using page = await RenderedPage.open({
+    run: { workload: "echo", options: { seed: 1, durationMs: 1500 } },
+    view: SetupDrawer,
+  });
+  assertEquals(page.lines(".setup > label").slice(-4), [
+    "Latency<exponential>",
+    "Mean latency, ms<5>",
+    "Client latency, ms<0>",
+    "RPC timeout, ms<2000>",
+  ]);
+  assertEquals(page.attributes("[type=number]", "step").slice(3, 5), [
+    "1",
+    "any",
+  ]);
+  assertEquals(
+    page.attributes(".checks label", "title").filter((title) => title === ""),
+    [],
+  );
+  await page.enter("Latency", "constant");
+  await page.enter("Client latency", "3");
+  await page.click("Start");
+  assertEquals(page.takeLoaded().options.network, {
+    latency: { distribution: "constant", meanMs: 5 },
+    clientLatency: { distribution: "constant", meanMs: 3 },
+  });
+});
+
+Deno.test("setup: only a run of Gyre's Raft keeps the paper's elections", async () => {
+  const kept = [];
+  for (const workload of ["lin-kv", "echo"]) {
+    await using page = await RenderedPage.open({
+      run: { ...OPENING, hasPlainElections: true },
+      view: SetupDrawer,
+    });
+    await page.enter("Workload", workload);
+    await page.click("Start");
+    kept.push(page.takeLoaded().hasPlainElections);
+  }
+  assertEquals(kept, [true, undefined]);
+});
+
+Deno.test("setup: it offers each of the user's files once, and starts with the one that runs", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  files.edit(OWN.source!);
+  await run.begin(OWN);
+  await page.render(SetupDrawer);
+  const choice = page.find<HTMLSelectElement>(".double:nth-child(2) select");
+  await page.enter("Workload", "g-set");
+  assertEquals([choice.value, [...choice.options].map(({ value }) => value)], [
+    "own echo",
+    ["", "own echo", "own g-set"],
+  ]);
+  const { length } = page.history;
+  await page.click("Start");
+  assertEquals(
+    [page.takeLoaded().source, files.file.value.workload, model.tab.value],
+    [OWN.source, "g-set", "nodes"],
+  );
+  assertEquals(page.history.length, length + 1);
+  await page.enter("Node", "");
+  await page.click("Start");
+  assertEquals(page.takeLoaded().source, undefined);
+});
+
+Deno.test("player: each button makes its move, and has an icon of its own", async () => {
+  await using page = await RenderedPage.open({ run: OPENING, view: Player });
+  for (
+    const name of [
+      "One step",
+      "One step back",
+      "Next decision",
+      "Previous decision",
+    ]
+  ) {
+    await page.click(name);
+  }
+  assertEquals(page.takeCalls(), [["step", false], ["back", false], [
+    "step",
+    true,
+  ], ["back", true]]);
+  const icons = page.attributes("path", "d");
+  await page.click("Play");
+  icons.push(...page.attributes(".play path", "d"));
+  assertEquals(new Set(icons.filter((path) => path.startsWith("M"))).size, 5);
+});
+
+Deno.test("player: only Raft has decisions, and the clock shows that a run is loading", async () => {
+  await using page = await RenderedPage.open({ view: Player });
+  model.busy.value = true;
+  await page.update();
+  assertEquals(page.lines(".decision, .clock"), ["100 ms step 100 …"]);
+  assertEquals(page.attributes(".clock span", "title"), [
+    "One step skips those in which nothing can be seen",
+  ]);
+});
+
+Deno.test("time line: the slider follows the square root of the time, and ticks keep clear of both ends", async () => {
+  await using page = await RenderedPage.open({
+    view: Player,
+    frame: { endMs: 900 },
+  });
+  const slider = page.find("[type=range]");
+  assertEquals([slider.value, slider.max, slider.disabled], [
+    "10",
+    "30",
+    false,
+  ]);
+  assertEquals(page.lines(".scale small"), ["900 ms"]);
+  model.soughtMs.value = 400;
+  await page.update();
+  assertEquals(slider.value, "20");
+  await page.show({ endMs: 400_000 });
+  assertEquals(page.lines(".scale small"), ["5 s", "20 s", "60 s", "400 s"]);
+});
+
+Deno.test("time line: each kind of mark has its style, and that of a violation leads to its notice", async () => {
+  await using page = await RenderedPage.open({
+    view: Player,
+    frame: { endMs: 10_000 },
+  });
+  model.interventions.value = [{ kind: "crash", node: "n0", atMs: 100 }];
+  model.violations.value = [sampleBroken(2500)];
+  await page.update();
+  assertEquals(page.attributes(".marks span", "class"), [
+    "change",
+    "violation",
+  ]);
+  await page.click("Go to the violation: Wrong at 2500");
+  assertEquals([model.frame.value?.nowMs, model.notice.value?.violation], [
+    2500,
+    2500,
+  ]);
+});
+
+Deno.test("time line: a mark's button reaches at most halfway to its neighbours", () => {
+  assertEquals(buttonEdges(10, undefined, 50), {
+    left: "max(min(10% - 13px, 30% - 26px), -45%)",
+    right: "max(min(90% - 13px, 145% - 26px), 70%)",
+  });
+  assertEquals(buttonEdges(50, 10, undefined), {
+    left: "max(min(50% - 13px, 125% - 26px), 30%)",
+    right: "max(min(50% - 13px, 70% - 26px), -25%)",
+  });
+});
+
+Deno.test("time line: labels are joined unless two letters fit between them, and end at the right edge", () => {
+  const place = (...labels: [string, number][]) =>
+    placeLabels(
+      labels.map(([label, atMs]) => ({
+        kind: "fault",
+        label,
+        text: label,
+        atMs,
+        untilMs: atMs,
+        go() {},
+      })),
+      (atMs) => atMs,
+    ).map(({ left, text }) => `${text} at ${left}`);
+  assertEquals(place(["loss", 10], ["crash", 15], ["loss", 22]), [
+    "loss, crash at 10",
+  ]);
+  assertEquals(place(["loss", 10], ["crash", 16], ["pause", 99]), [
+    "loss at 10",
+    "crash at 16",
+    "pause at 95",
+  ]);
+});
+
+Deno.test("code: the editor follows the open file, and its callbacks edit, run and explain", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  const shown: string[] = [];
+  let callbacks!: EditorCallbacks;
+  using _editor = replaced(editor, {
+    createEditor(_parent, _file, given) {
+      callbacks = given;
+      return { show: ({ id }) => shown.push(id), mark() {}, end() {} };
+    },
+  });
+  await page.render(Code);
+  assertEquals(page.lines(".code > .soft"), []);
+  await page.enter("File", "new g-set");
+  assertEquals(shown, ["own g-set"]);
+  assertEquals(callbacks.edited(OWN.source!), "own g-set");
+  callbacks.explain("node.on");
+  callbacks.run();
+  await page.update();
+  assertEquals(page.takeLoaded().source, OWN.source);
+  assertEquals(documentation.explained.value, "node.on");
+});
+
+Deno.test("code: only the running file has output, which is its own, or that before its error", async () => {
+  const line = (text: string, isOwn: boolean) =>
+    ({
+      atMs: 5,
+      node: "n0",
+      level: "info",
+      text,
+      isOwn,
+      line: undefined,
+    }) as const;
+  await using page = await RenderedPage.open({
+    run: OWN,
+    view: Code,
+    frame: { ended: true },
+    panels: { log: [line("mine", true), line("Gyre's", false)] },
+  });
+  assertEquals(page.lines(".log"), []);
+  files.edit(OWN.source!);
+  await page.update();
+  assertEquals(page.lines(".state, .error, .log"), [
+    "finished",
+    "5 ms n0 mine",
+  ]);
+  model.codeError.value = { message: "Oops", printed: [line("early", true)] };
+  await page.update();
+  assertEquals(page.lines(".state, .error, .log"), [
+    "stopped",
+    "Oops",
+    "5 ms n0 early",
+  ]);
+});
+
+Deno.test("file: it can be renamed and saved, and is deleted only after a confirmation", async () => {
+  await using page = await RenderedPage.open({ view: FileName });
+  files.edit("a b");
+  await page.update();
+  const field = page.find("input");
+  for (const name of ["Mine", " "]) {
+    field.value = name;
+    await page.fire(field, "change");
+    assertEquals(field.value, "Mine");
+  }
+  assertEquals(
+    ["download", "href"].flatMap((name) => page.attributes("a", name)),
+    [
+      "Mine.ts",
+      "data:text/plain;charset=utf-8,a%20b",
+    ],
+  );
+  for (const agrees of [false, true]) {
+    using _dialog = replaced<object>(globalThis, {
+      confirm: (question: string) =>
+        agrees && question === "Delete “Mine” for good?",
+    });
+    await page.click("Delete");
+    assertEquals(files.isOwn.value, !agrees);
+  }
+});
+
+Deno.test("run: code that can't be loaded doesn't play", async () => {
+  await using page = await FakePage.at(0);
+  page.session.load = failWith({ message: "Oops", line: 1 });
+  for (const start of [playCode, testCode]) {
+    await start();
+    assertEquals([model.playing.value, model.codeError.value?.message], [
+      false,
+      "Oops",
+    ]);
+  }
+});
+
+Deno.test("run: a lesson's code starts where the lesson does, and only changed code repeats a finished lesson", async () => {
+  await using page = await FakePage.at(0);
+  await lessons.beginLesson(LESSON);
+  const play = async () => {
+    await playCode();
+    const { repeated, isRepeating } = lessons;
+    return [repeated.value, isRepeating.value, model.notice.value?.text];
+  };
+  lessons.doneMs.value = 0;
+  assertEquals(await play(), [0, false, undefined]);
+  files.edit(OWN.source!);
+  assertEquals(await play(), [1, false, "The same again, with your code."]);
+  lessons.doneMs.value = undefined;
+  model.interventions.value = [{ kind: "crash", node: "n0", atMs: 1 }];
+  assertEquals(await play(), [1, false, undefined]);
+  assertEquals(page.takeCalls("load").at(-1)![2], { atMs: LESSON.fromMs });
+  assertEquals(model.interventions.value, []);
+});
+
+Deno.test("run: code for another workload closes the lesson, and starts at the first step", async () => {
+  await using page = await FakePage.at(0);
+  await lessons.beginLesson(LESSON);
+  files.openFile(files.fileFor("kafka"));
+  await playCode();
+  assertEquals(model.lesson.value, undefined);
+  assertEquals(page.takeCalls("load").at(-1)![2], { step: 0 });
 });

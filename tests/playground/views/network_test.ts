@@ -1,8 +1,9 @@
 /** The picture of the network: nodes, boxes, menus and the legend. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { OPENING } from "../../../playground/runs.ts";
 import { withBreakableFields } from "../../../playground/views/unbroken.ts";
 import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { replaced } from "../../support/replaced.ts";
 import {
   cutsBetween,
   sampleFlying,
@@ -10,7 +11,12 @@ import {
   sampleNodes,
 } from "../sample_frames.ts";
 import { model, run } from "../state/fake_page.ts";
-import { RenderedPage, stage } from "./rendered_page.ts";
+import { pointed, RenderedPage, stage } from "./rendered_page.ts";
+
+// `rendered_page.ts` has loaded these modules with the globals that they need.
+const { Bubble } = await import("../../../playground/views/bubble.tsx");
+const { Stage } = await import("../../../playground/views/network.tsx");
+const { objectAt } = await import("../../../playground/views/object_at.ts");
 
 const LEADER = { role: "leader", term: 2 };
 const FOLLOWER = { role: "follower", term: 2 };
@@ -539,4 +545,191 @@ Deno.test("network: the text of a step names the changes that follow it", async 
   );
   await page.click("Play");
   assertEquals(page.text(".step"), "");
+});
+
+Deno.test("pointer: a finger reaches farther than a mouse, and a message farther than a link", async () => {
+  await using page = await RenderedPage.open({
+    view: () => null,
+    frame: { flying: [{ ...FLYING[0]!, src: "n2" }] },
+  });
+  // The link from n2 to n1 is horizontal, and the message is 5 px below its middle.
+  const { clientX: x, clientY: y } = between("n2", "n1");
+  const kindsBelow = (...distances: number[]) =>
+    distances.map((distance) => objectAt({ x, y: y + distance })?.kind);
+  assertEquals(kindsBelow(-10, -8, 16, 18), [
+    undefined,
+    "link",
+    "message",
+    undefined,
+  ]);
+  page.media.add("(pointer: coarse)");
+  assertEquals(kindsBelow(24, 26), ["message", undefined]);
+});
+
+Deno.test("pointer: it hits a moving message where that was 300 ms of real time ago", async () => {
+  await using _page = await RenderedPage.open({
+    view: () => null,
+    frame: { flying: [{ ...FLYING[0]!, src: "n2" }] },
+  });
+  const { clientX, clientY } = between("n2", "n1");
+  const kindBehind = (speed: number) => {
+    model.speed.value = speed;
+    return objectAt({ x: clientX - 70, y: clientY })?.kind;
+  };
+  assertEquals(kindBehind(0.2), "link");
+  model.playing.value = true;
+  assertEquals([0.1, 0.2, Infinity].map(kindBehind), [
+    "link",
+    "message",
+    "link",
+  ]);
+});
+
+Deno.test("pointer: it selects the nearest link, but none in a recording", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  const { x, y } = stage.layout.value.places.get("n0")!;
+  assertEquals([
+    objectAt({ x: x + 2, y: y + 4 }),
+    objectAt({ x: x - 2, y: y + 4 }),
+  ], [
+    { kind: "link", src: "n0", dest: "n1" },
+    { kind: "link", src: "n0", dest: "n2" },
+  ]);
+  await page.show({ recorded: { hasPeers: true, hasLog: false, senders: {} } });
+  assertEquals(objectAt({ x, y }), undefined);
+});
+
+Deno.test("bubble: it grows towards the middle, and a message is looked up once while it is hovered", async () => {
+  await using page = await RenderedPage.open({ view: Bubble });
+  const stylesAt = async (at: { x: number; y: number } | undefined) => {
+    pointed.pointedAt.value = { m: 7, at };
+    await page.update();
+    return page.attributes(".bubble", "style");
+  };
+  assertEquals(await stylesAt({ x: 300, y: 230 }), [
+    "left: 314px; top: 230px;",
+  ]);
+  assertEquals(await stylesAt({ x: 301, y: 231 }), [
+    "right: 313px; bottom: 229px;",
+  ]);
+  assertEquals(await stylesAt(undefined), []);
+  assertEquals(page.takeCalls(), [["message", 7]]);
+});
+
+Deno.test("bubble: details that arrive after the pointer has moved on are dropped", async () => {
+  await using page = await RenderedPage.open({ view: Bubble });
+  const slow = Promise.withResolvers();
+  page.session.message = (m) => m === 1 ? slow.promise : sampleMessage(m);
+  for (const m of [1, 2]) pointed.pointedAt.value = { m, at: undefined };
+  await page.settle();
+  slow.resolve(sampleMessage(1));
+  await page.settle();
+  assertEquals(pointed.pointed.value?.m, 2);
+  pointed.pointedAt.value = undefined;
+  assertEquals(pointed.pointed.value, undefined);
+});
+
+Deno.test("menu: it is right of its node if it fits, and always inside the picture", async () => {
+  await using page = await RenderedPage.open({ view: Stage });
+  const size = { offsetWidth: 150, offsetHeight: 300 };
+  using _size = replaced<object>(HTMLElement.prototype, size);
+  const styles = [];
+  for (const id of ["n0", "n1"]) {
+    await page.click(id);
+    styles.push(...page.attributes(".menu", "style"));
+  }
+  assertEquals(styles, [
+    "left: 350px; top: 4px;",
+    "left: 265.4px; top: 156px;",
+  ]);
+  assertEquals(page.attributes(".menu", "aria-label"), ["Change n1"]);
+  assertEquals(page.lines(".node[aria-pressed=true]"), ["[n1]"]);
+});
+
+Deno.test("menu: that of a message holds a playing run, and hides the bubble", async () => {
+  await using page = await RenderedPage.open({
+    view: Stage,
+    frame: { flying: FLYING },
+  });
+  await run.togglePlay();
+  await page.fire("canvas", "pointerdown", between("n0", "n1"));
+  await page.fire("canvas", "click");
+  await page.fire("canvas", "pointermove", between("n0", "n1"));
+  assertEquals([
+    model.playing.value,
+    page.lines(".bubble"),
+    page.picture.marked,
+  ], [false, [], 7]);
+  await page.click("Drop");
+  assertEquals(model.playing.value, true);
+});
+
+Deno.test("network: labels make room for two rings at a time, and for each timer", async () => {
+  const timer = { sinceMs: 0, untilMs: 1 };
+  await using page = await RenderedPage.open({ view: Stage });
+  const gapBelow = async (fields: object) => {
+    await page.show({ nodes: sampleNodes({ shown: "x", ...fields }) });
+    const { places, nodeRadius } = stage.layout.value;
+    const top = parseFloat(page.find(".labels").style.top);
+    return Math.round(top - places.get("n0")!.y - nodeRadius);
+  };
+  const gaps = [];
+  for (
+    const fields of [
+      {},
+      { pending: 1 },
+      { counts: { ...countsOf(undefined), replied: 1, reaped: 1 } },
+      { pending: 3 },
+      { pending: 99 },
+      { timers: [] },
+      { timers: [timer, timer] },
+    ]
+  ) gaps.push(await gapBelow(fields));
+  assertEquals(gaps, [5, 14, 14, 23, 36, 13, 21]);
+});
+
+Deno.test("network: a dragged node follows the pointer, even back to its start, and closes its menu", async () => {
+  await using page = await RenderedPage.open({ view: Stage });
+  const home = stage.layout.value.places.get("n0")!;
+  const moveTo = async (clientX: number, clientY: number) => {
+    await page.fire(".thing.node", "pointermove", { clientX, clientY });
+    const { x, y } = stage.layout.value.places.get("n0")!;
+    return [Math.round(x - home.x), Math.round(y - home.y)];
+  };
+  await page.click("n0");
+  await page.fire(".thing.node", "pointerdown", {
+    button: 0,
+    pointerId: 1,
+    clientX: 10,
+    clientY: 20,
+  });
+  assertEquals([await moveTo(10, 28), await moveTo(11, 19)], [[0, 8], [1, -1]]);
+  assertEquals(page.lines(".menu"), []);
+  assertEquals(page.attributes(".areas > div", "style"), [
+    "left: 0px; width: 468px;",
+    "left: 468px; width: 132px;",
+  ]);
+  await page.fire(".thing.node", "pointerup");
+  assertEquals(await moveTo(50, 50), [0, 0]);
+});
+
+Deno.test("canvas: it keeps the last frame without a run, and its worker ends with it", async () => {
+  await using page = await RenderedPage.open({ view: Stage });
+  model.frame.value = undefined;
+  model.select({ kind: "link", src: "n0", dest: "n1" });
+  await page.update();
+  assertEquals(
+    [
+      page.find(".stage").className,
+      page.picture.frame?.nowMs,
+      page.picture.link,
+    ],
+    ["stage off", 100, undefined],
+  );
+  await page.render(() => null);
+  const { pictureCount } = page;
+  page.skip(5000);
+  page.animate();
+  assertEquals(page.pictureCount, pictureCount);
+  assert(page.workers.at(-1)!.isTerminated);
 });

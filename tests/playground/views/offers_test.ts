@@ -5,7 +5,17 @@ import type { Control, Lesson } from "../../../playground/lessons/lesson.ts";
 import type { Loss } from "../../../playground/page/voters.ts";
 import { replaced } from "../../support/replaced.ts";
 import { cutsBetween, sampleFrame, sampleNodes } from "../sample_frames.ts";
-import { ECHO, links, linkView, model, run } from "../state/fake_page.ts";
+import {
+  ECHO,
+  failWith,
+  files,
+  lessons,
+  links,
+  linkView,
+  model,
+  OWN,
+  run,
+} from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded these modules with the globals that they need.
@@ -168,6 +178,80 @@ Deno.test("task: the run pauses once an awaited change is possible, and its cont
   assertEquals(page.text(".task"), "Find out: [First][Second]");
   await page.show({ nowMs: 400 });
   assertEquals(page.text(".task"), "Find out: [First](Second)");
+});
+
+Deno.test("task: a click removes the changes after the current moment, which would repeat its action", async () => {
+  await using page = await openTask({ text: "Crash", act: crashFrom(0) });
+  const restart = (atMs: number) =>
+    ({ kind: "restart", node: "n1", atMs }) as const;
+  model.interventions.value = [restart(100), restart(101)];
+  await page.click("Crash");
+  assertEquals(model.interventions.value, [restart(100), {
+    ...CRASH,
+    atMs: 100,
+  }]);
+});
+
+Deno.test("task: a refused change is tried again, and its message is selected once it is made", async () => {
+  await using page = await openTask({
+    text: "Drop",
+    act: () => ({ kind: "drop", message: 7 }),
+    pauses: true,
+  });
+  const { intervene } = page.session;
+  page.session.intervene = () => {
+    page.session.intervene = intervene;
+    return failWith({ message: "It has arrived" })();
+  };
+  await page.click("Drop");
+  await page.show({ nowMs: 200 });
+  assertEquals(model.interventions.value.length, 1);
+  assertEquals([model.selected.value, model.notice.value], [{
+    kind: "message",
+    m: 7,
+  }, undefined]);
+});
+
+Deno.test("task: after the last request, a waiting control starts the run again", async () => {
+  await using page = await openTask({ text: "Never", act: () => undefined });
+  await run.seek({ atMs: 20_000 });
+  await page.update();
+  await page.click("Never");
+  assertEquals([model.frame.value?.nowMs, model.playing.value], [0, true]);
+});
+
+Deno.test("task: when the lesson is repeated, its controls act by themselves", async () => {
+  await using page = await openTask({ text: "Crash", act: crashFrom(0) });
+  lessons.repeated.value = 1;
+  await page.update();
+  assertEquals(page.takeActions(), [CRASH]);
+});
+
+Deno.test("share: a notice says which code the link lacks, and otherwise a mouse needs none", async () => {
+  const copied: string[] = [];
+  const clipboard = { writeText: (text: string) => copied.push(text) };
+  using _navigator = replaced<object>(globalThis, { navigator: { clipboard } });
+  await using page = await RenderedPage.open({ view: Share });
+  const share = async () => {
+    copied.length = 0;
+    page.find("#app button").click();
+    await page.until(() => copied.length > 0);
+    return model.notice.value?.text;
+  };
+  files.edit(OWN.source!);
+  assertEquals(await share(), undefined);
+  model.tab.value = "code";
+  assertEquals(
+    await share(),
+    "The link lacks “My echo node”, which isn’t running.",
+  );
+  await run.begin(OWN);
+  assertEquals(await share(), undefined);
+  files.edit("// changed");
+  assertEquals(await share(), "The link lacks your last changes.");
+  assertEquals(model.notice.value?.details, [
+    "Run the code to share it as it is now.",
+  ]);
 });
 
 Deno.test("share: the button copies the link, and confirms that for five seconds", async () => {

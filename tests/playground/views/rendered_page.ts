@@ -122,10 +122,15 @@ export class RenderedPage extends FakePage {
     page.frame = { nodes: sampleNodes({}, {}, {}), ...start.frame };
     page.panels = start.panels ?? {};
     await run.begin(start.run ?? ECHO, { atMs: start.atMs ?? 100 });
-    render(h(start.view ?? App, {}), page.find("#app"));
-    await page.update();
+    await page.render(start.view ?? App);
     page.takeCalls();
     return page;
+  }
+
+  /** Replaces the contents of the page with a view. */
+  async render(view: ComponentType): Promise<void> {
+    render(h(view, {}), this.find("#app"));
+    await this.update();
   }
 
   /** Waits until the page has rendered, and its effects have run. */

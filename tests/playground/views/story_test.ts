@@ -1,11 +1,15 @@
 /** The sentence above the network, and the lessons. */
-import { assertEquals } from "@std/assert";
-import type { Intervention } from "../../../lib/testing/sim/mod.ts";
+import { assert, assertEquals } from "@std/assert";
+import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
+import type { Notice } from "../../../playground/page/model.ts";
 import { createRun, OPENING } from "../../../playground/runs.ts";
-import { cutsBetween, sampleNodes } from "../sample_frames.ts";
-import { lessons, model, OWN, run } from "../state/fake_page.ts";
+import { cutsBetween, sampleBroken, sampleNodes } from "../sample_frames.ts";
+import { files, lessons, model, OWN, run } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
+
+// `rendered_page.ts` has loaded this module with the globals that it needs.
+const { Story } = await import("../../../playground/views/story.tsx");
 
 const LEADER = { role: "leader", term: 2 };
 const FOLLOWER = { role: "follower", term: 2 };
@@ -487,4 +491,204 @@ Deno.test("lesson: the answer judges the guess, and leads on", async () => {
     model.lesson.value,
     model.tab.value,
   ], ["echo", undefined, "code"]);
+});
+
+Deno.test("story: only Gyre's nodes have a hub, and only three or more can lose it", async () => {
+  await using page = await RenderedPage.open({ view: Story });
+  const mentionsHub = async (linked: LinkedRun, frame: object) => {
+    page.frame = { nodes: sampleNodes(DOWN, {}, {}), ...frame };
+    const options = { ...linked.options, interventions: [CRASH] };
+    await run.begin({ ...linked, options }, { atMs: 200 });
+    await page.update();
+    return page.text(".story").includes("through n0");
+  };
+  for (const workload of ["broadcast", "g-set", "g-counter", "pn-counter"]) {
+    assert(await mentionsHub(createRun(workload), {}), workload);
+  }
+  const set = createRun("g-set");
+  const allUp = sampleNodes({}, {}, {});
+  assert(await mentionsHub(set, { nodes: allUp, cuts: CUT_OFF }));
+  assertEquals([
+    await mentionsHub(set, { nodes: allUp }),
+    await mentionsHub(set, { nodes: sampleNodes(DOWN, {}) }),
+    await mentionsHub(set, { nowMs: 99 }),
+    await mentionsHub({ ...set, source: OWN.source! }, {}),
+    await mentionsHub(createRun("echo"), {}),
+  ], [false, false, false, false, false]);
+});
+
+Deno.test("story: it suggests the first lesson that isn't done, until all are", async () => {
+  await using page = await RenderedPage.open({ view: Story });
+  lessons.lessonsDone.value = new Set(LESSONS.map(({ id }) => id));
+  await page.update();
+  assertEquals(
+    page.text(".story"),
+    "Click a node, a line or a message to change something.",
+  );
+  lessons.lessonsDone.value = new Set([LESSONS[0]!.id]);
+  await page.update();
+  await page.click("Take lesson 2");
+  assertEquals([model.lesson.value?.id, page.text(".story")], [
+    LESSONS[1]!.id,
+    "",
+  ]);
+});
+
+Deno.test("story: the run of a completed lesson leads to another lesson, and back to the user's node", async () => {
+  await using page = await RenderedPage.open({
+    view: Story,
+    run: LESSONS[1]!.run,
+  });
+  files.edit("// mine");
+  files.openFile(files.fileFor("kafka"));
+  lessons.lessonsDone.value = new Set([LESSONS[1]!.id]);
+  await page.update();
+  assertEquals(
+    page.text(".story"),
+    "Click a node, a line or a message to change something. [Take the first lesson] · [Back to your node]",
+  );
+  await page.click("Back to your node");
+  assertEquals([files.file.value.code, model.tab.value], ["// mine", "code"]);
+});
+
+Deno.test("story: a run can be sent to its end, unless it is on its way there or has arrived", async () => {
+  await using page = await RenderedPage.open({ view: Story, run: OWN });
+  await page.click("Run to the end");
+  assertEquals([model.speed.value, page.lines(".do")], [Infinity, []]);
+  await page.show({ ended: true });
+  model.notice.value = undefined;
+  await page.update();
+  assertEquals([model.speed.value < Infinity, page.lines(".do")], [true, []]);
+});
+
+Deno.test("story: a notice leads to its cause, to a message and to a lesson", async () => {
+  await using page = await RenderedPage.open({ view: Story });
+  const details = ["See ", { m: 4, text: "this" }, { lesson: "leak" }];
+  model.violations.value = [sampleBroken(50, { details })];
+  model.notice.value = model.violationNotice(model.violations.value[0]!);
+  await page.update();
+  assertEquals(page.attributes("small", "title"), ["See thislesson 2"]);
+  await page.click("Wrong at 50");
+  assertEquals(model.selected.value, { kind: "message", m: 9 });
+  await page.click("this");
+  assertEquals(model.selected.value, { kind: "message", m: 4 });
+  await page.click("lesson 2");
+  assertEquals(model.lesson.value?.id, "leak");
+});
+
+Deno.test("story: partitions are offered only after several of the user's nodes have passed undisturbed", async () => {
+  await using page = await RenderedPage.open({
+    view: Story,
+    panels: { remark: "Fine." },
+  });
+  const PASSED = { tone: "good", text: "Over.", ended: true } as const;
+  const storyAfter = async (linked: LinkedRun, notice: Notice = PASSED) => {
+    await run.begin(linked);
+    await page.update();
+    model.notice.value = notice;
+    await page.update();
+    return page.text(".story");
+  };
+  const ownWith = (options: object) => ({
+    ...OWN,
+    options: { ...OWN.options, ...options },
+  });
+  for (
+    const linked of [
+      createRun("echo"),
+      LESSONS[1]!.run,
+      ownWith({ nodes: 1 }),
+      ownWith({ interventions: [CRASH] }),
+    ]
+  ) {
+    assertEquals(
+      await storyAfter(linked),
+      "Over. | Fine.[Continue the run][✕]",
+    );
+  }
+  assertEquals(
+    await storyAfter(OWN, { ...PASSED, tone: "bad" }),
+    "Over.[Continue the run][✕]",
+  );
+  assertEquals(await storyAfter(OWN, { ...PASSED, ended: false }), "Over.[✕]");
+  await storyAfter(OWN);
+  const { length } = page.history;
+  await page.click("Try it with partitions");
+  assertEquals([page.history.length, model.speed.value], [
+    length + 1,
+    Infinity,
+  ]);
+});
+
+Deno.test("lesson: it takes the focus, scrolls to each new part, and can be closed", async () => {
+  await using page = await openLesson();
+  assert(document.activeElement === page.find(".lesson"));
+  assertEquals([page.scrolledTo.length, page.attributes(".idea", "class")], [
+    0,
+    ["idea"],
+  ]);
+  await page.click("Two");
+  assertEquals(page.lines(".guess [aria-pressed=true]"), ["[Two]"]);
+  lessons.doneMs.value = 0;
+  await page.update();
+  assertEquals(page.scrolledTo.map(({ className }) => className), [
+    "task",
+    "answer",
+  ]);
+  assertEquals(page.attributes(".idea", "class"), ["idea soft"]);
+  await page.click("Close", ".lesson");
+  assertEquals(page.lines(".lesson"), []);
+});
+
+Deno.test("lesson: the second click of a double click neither guesses, nor acts, nor selects text", async () => {
+  await using page = await openLesson();
+  const prevented: number[] = [];
+  for (const detail of [1, 2]) {
+    const preventDefault = () => prevented.push(detail);
+    await page.fire(".lesson", "mousedown", { detail, preventDefault });
+  }
+  await page.fire(".guess button", "click", { detail: 2 });
+  assertEquals([prevented, lessons.guess.value], [[2], undefined]);
+  await page.click("One");
+  await page.fire(".task button", "click", { detail: 2 });
+  assertEquals(model.playing.value, false);
+});
+
+Deno.test("lesson: Play gives way to an awaited control, once that is possible", async () => {
+  await using page = await openLesson();
+  const act = ({ nowMs }: { nowMs: number }) =>
+    nowMs >= 200 ? CRASH : undefined;
+  model.lesson.value = {
+    ...model.lesson.value!,
+    task: [{ text: "Crash it", act, isAwaited: true, pauses: true }],
+  };
+  await page.click("One");
+  assertEquals(page.lines(".lesson > button"), ["[Play]"]);
+  await page.show({ nowMs: 200 });
+  assertEquals(page.lines(".lesson > button"), []);
+});
+
+Deno.test("lesson: without a guess, the answer judges nothing, and only the last lesson invites to a project", async () => {
+  await using page = await openLesson();
+  lessons.doneMs.value = 0;
+  await page.update();
+  assertEquals([page.text(".answer b"), page.lines(".project")], ["", []]);
+  await lessons.beginLesson(LESSONS.at(-2)!);
+  lessons.doneMs.value = 0;
+  await page.update();
+  await page.click("Next lesson");
+  assertEquals(model.lesson.value?.id, LESSONS.at(-1)!.id);
+  lessons.doneMs.value = 0;
+  await page.update();
+  const { length } = page.history;
+  await page.click("Write my node");
+  assertEquals(
+    [
+      files.file.value.id,
+      model.playing.value,
+      page.history.length,
+      page.scrolledTo.at(-1)?.className,
+    ],
+    ["own echo", true, length + 1, "panel"],
+  );
 });
