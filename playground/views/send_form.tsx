@@ -110,7 +110,7 @@ function sendJson(src: string, dest: string, json: string): string | undefined {
   try {
     body = JSON.parse(json);
   } catch (error) {
-    return `This is no JSON: ${errorMessage(error)}`;
+    return `This is not JSON: ${errorMessage(error)}`;
   }
   intervene({ kind: "send", src, dest, body });
   return undefined;

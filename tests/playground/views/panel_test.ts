@@ -298,7 +298,7 @@ Deno.test("send form: a write gets a new value each time, from a client that is 
   await page.click("Send");
   await page.enter("Body", "{");
   await page.click("Send");
-  assert(page.text("form .error").startsWith("This is no JSON: "));
+  assert(page.text("form .error").startsWith("This is not JSON: "));
   assertEquals(page.takeActions(), [{
     kind: "send",
     src: "c3",
