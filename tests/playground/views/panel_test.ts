@@ -1,11 +1,22 @@
 /** The tabs beside the network. */
 import { assert, assertEquals } from "@std/assert";
+import { h } from "preact";
 import type { Intervention } from "../../../lib/testing/sim/mod.ts";
-import { createRun, OPENING } from "../../../playground/runs.ts";
+import { MAX_SNAPSHOT_ENTRIES } from "../../../lib/testing/sim/scenarios/replica_snapshot.ts";
+import { MAX_LOG_LINES } from "../../../playground/log_line.ts";
+import type { PanelQuery } from "../../../playground/panels.ts";
+import { createRun, OPENING, WORKLOADS } from "../../../playground/runs.ts";
+import { newValue, requestsOf } from "../../../playground/views/requests.ts";
 import { countsOf } from "../../../playground/worker/frame_of.ts";
 import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
-import { ECHO, model } from "../state/fake_page.ts";
+import { ECHO, failWith, model, OWN, run } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
+
+// `rendered_page.ts` has loaded these modules with the globals that they need.
+const { Changes } = await import("../../../playground/views/changes.tsx");
+const { Log } = await import("../../../playground/views/log.tsx");
+const { Panel } = await import("../../../playground/views/panel.tsx");
+const { TraceHash } = await import("../../../playground/views/trace_hash.tsx");
 
 const counts = (fields: object) => ({ ...countsOf(undefined), ...fields });
 const verdict = (
@@ -617,7 +628,7 @@ Deno.test("Raft logs: show each node's entries, and list conflicts first", async
   ], [["", "down", ""], "compacted,,,,,,,,", ["hidden", "soft"]]);
 });
 
-Deno.test("log: marks Gyre's own lines, and says when it is cut off", async () => {
+Deno.test("log: marks Gyre's own lines", async () => {
   const line = (isOwn: boolean) =>
     ({
       atMs: 5,
@@ -719,4 +730,435 @@ Deno.test("result: a node may show an alert without a text", async () => {
     frame: { nodes: sampleNodes({ alert: true }) },
   });
   assertEquals(page.text(".result > p"), "! n0: alert");
+});
+
+Deno.test("tabs: only the chosen one is a stop for Tab, names the panel, and gets the focus from a key", async () => {
+  await using page = await RenderedPage.open({ view: Panel });
+  const prevented: string[] = [];
+  for (const key of ["x", "ArrowRight"]) {
+    await page.fire(".tabs", "keydown", {
+      key,
+      preventDefault: () => prevented.push(key),
+    });
+  }
+  assertEquals(prevented, ["ArrowRight"]);
+  assertEquals(
+    page.attributes("[role=tab]", "tabindex").join(),
+    "-1,0,-1,-1,-1",
+  );
+  assertEquals(
+    [
+      document.activeElement!.id,
+      ...page.attributes("#tab-panel", "aria-labelledby"),
+    ],
+    ["tab-messages", "tab-messages"],
+  );
+  model.textFrame.value = undefined;
+  await page.update();
+  assertEquals(page.text("#tab-panel"), "…");
+});
+
+Deno.test("result: each outcome has a name for screen readers, and each built-in check a requirement", async () => {
+  const names = ["succeeded", "set", "counter", "unique-ids", "echo"];
+  const verdicts = [
+    ...names.map((name) => verdict(name, "holds")),
+    verdict("a", "unknown"),
+    verdict("b", "broken"),
+  ];
+  await using page = await RenderedPage.open({
+    view: Panel,
+    frame: { clients: ["c1"] },
+    panels: { verdicts },
+  });
+  assertEquals(page.lines(".verdicts .holds"), [
+    "✓succeeded: each kind of request works at least once",
+    "✓set: in the end, each node has all values",
+    "✓counter: in the end, each node has the right sum",
+    "✓unique-ids: no id is handed out twice",
+    "✓echo: each reply repeats its request",
+  ]);
+  assertEquals(page.attributes(".sign", "aria-label").slice(-3), [
+    "passes so far",
+    "not decided yet",
+    "failed",
+  ]);
+});
+
+Deno.test("result: Raft lacks no majority while it starts, and its timeouts need no comment", async () => {
+  const starting = { state: "starting" } as const;
+  await using page = await RenderedPage.open({
+    view: Panel,
+    run: OPENING,
+    frame: {
+      nodes: sampleNodes(starting, starting, { counts: counts({ reaped: 1 }) }),
+    },
+  });
+  assertEquals(
+    page.text(".result > :is(p, div)"),
+    "✓ No check has failed so far.",
+  );
+});
+
+Deno.test("hash: it shows that it is being computed, and the command line can't check the user's code", async () => {
+  await using page = await RenderedPage.open({ view: TraceHash, run: OWN });
+  page.session.hash = () => Promise.withResolvers().promise;
+  await page.click("Trace hash");
+  assertEquals(
+    page.text("#app"),
+    "[Trace hash]…The command line doesn’t run code from links.",
+  );
+});
+
+Deno.test("overview: the first run has an introduction, which gives way to a node, and neither counters nor a chart", async () => {
+  await using page = await RenderedPage.open({
+    view: Panel,
+    run: OPENING,
+    panels: { chart: { curves: [], most: 3 } },
+  });
+  assertEquals(page.lines("h2, .nodes thead, .chart"), [
+    "node | state | group",
+    "What is this?",
+  ]);
+  await page.click("Details of n0");
+  assertEquals(page.lines("h2, .facts"), ["Node n0"]);
+  await page.click("Hide the details of n0");
+  assertEquals(page.lines("h2"), ["What is this?"]);
+  await run.begin(ECHO);
+  await page.update();
+  assertEquals(page.lines("h2, .rules"), []);
+  assertEquals(page.attributes(".chart svg", "viewBox"), ["0 0 320 120"]);
+  assertEquals(page.attributes(".chart svg", "aria-label"), ["3 at most"]);
+  assertEquals(page.attributes(".nodes th[title]", "title"), [
+    "Requests without a reply yet",
+    "Requests without a reply in time",
+    "Nodes in different groups can’t reach each other",
+  ]);
+});
+
+Deno.test("Raft's rules: they scroll into view when the user opens them, and a playing run goes on with the others", async () => {
+  await using page = await RenderedPage.open({ view: Panel, run: OPENING });
+  await page.fire(".rules", "toggle");
+  assertEquals(page.scrolledTo.map(({ className }) => className), ["rules"]);
+  await run.togglePlay();
+  const { length } = page.history;
+  page.find(".rules input").click();
+  await page.update();
+  page.scrolledTo.length = 0;
+  await page.fire(".rules", "toggle");
+  assertEquals(
+    [
+      model.playing.value,
+      page.find(".rules").hasAttribute("open"),
+      page.scrolledTo.length,
+      page.history.length,
+    ],
+    [true, true, 0, length + 1],
+  );
+  await run.begin({ workload: OPENING.workload, options: OPENING.options });
+  await page.update();
+  assertEquals(page.lines(".rules"), [], "a run with random disturbances");
+});
+
+Deno.test("send form: each request becomes its operation, with the values of its fields", () => {
+  const operations = (workload: string) =>
+    requestsOf(workload).map(({ f, fields, operation }) => {
+      const values = Object.fromEntries(
+        fields.map(({ name, value = "7" }) => [name, value]),
+      );
+      const { f: sentName, ...sent } = operation(values);
+      assertEquals(sentName, f);
+      const form = fields.map(({ name, kind }) => `${name}: ${kind}`).join(
+        ", ",
+      );
+      return `${f}(${form}) ${JSON.stringify(sent).replaceAll('"', "'")}`;
+    });
+  assertEquals([...new Set(WORKLOADS.flatMap(operations))].sort(), [
+    "add(delta: number) {'value':1}",
+    "add(element: number) {'value':7}",
+    "add(message: number) {'value':7}",
+    "cas(key: number, from: number, to: number) {'key':100,'value':[1,2]}",
+    "commit(key: text, offset: number) {'value':{'mine':0}}",
+    "committed(key: text) {'value':['mine']}",
+    "echo(echo: text) {'value':'hello'}",
+    "fire(target: node, type: text) {'value':{'target':'n1','payload':{'type':'echo','echo':'by hand'}}}",
+    "generate() {}",
+    "pending() {'key':'pending'}",
+    "poll(key: text, from: number) {'value':{'mine':0}}",
+    "read() {}",
+    "read(key: number) {'key':100}",
+    "send(key: text, msg: number) {'key':'mine','value':7}",
+    "txn(read: number, append to: number, value: number) {'value':[['r',100,null],['append',100,7]]}",
+    "txn(read: number, write: number, value: number) {'value':[['r',100,null],['w',100,7]]}",
+    "write(key: number, value: number) {'key':100,'value':7}",
+  ]);
+  assertEquals(WORKLOADS.filter((name) => requestsOf(name).length === 0), []);
+  assertEquals(operations("g-counter"), operations("pn-counter"));
+  assertEquals(requestsOf("unknown"), []);
+});
+
+Deno.test("send form: a new value has more digits than the clients' own, and only requests use values up", () => {
+  assertEquals([1, 249, 250].map((operations) => newValue(operations, [])), [
+    "1001",
+    "1001",
+    "10001",
+  ]);
+  assertEquals(newValue(1, [{ kind: "drop", message: 1001 }]), "1001");
+});
+
+Deno.test("send form: a field for a node offers all nodes and an unknown one, and a text needn't be a number", async () => {
+  await using page = await RenderedPage.open({
+    view: Panel,
+    run: createRun("callbacks"),
+    frame: { clients: ["c1"] },
+  });
+  await page.click("Details of n0");
+  assertEquals(
+    page.lines("fieldset.stack option").join(),
+    "a free client,c1,fire,echo,pending,JSON,n0,n1,n2,nobody",
+  );
+  assertEquals(page.attributes("fieldset.stack input", "inputmode"), ["text"]);
+  await page.enter("target", "nobody");
+  await page.click("Send");
+  assertEquals(page.takeActions(), [{
+    kind: "ask",
+    client: "c1",
+    node: "n0",
+    operation: {
+      f: "fire",
+      value: { target: "nobody", payload: { type: "echo", echo: "by hand" } },
+    },
+  }]);
+  const asked = [{
+    client: "c1",
+    node: "n0",
+    f: "fire",
+    text: "done",
+    outcome: "answered",
+  }, { node: "n1" }];
+  await page.show({}, { asked: asked as never });
+  assertEquals(page.text("form [role=status]"), "c1 asked n0: fire, done");
+});
+
+Deno.test("changes: there is no list without any, and the last one can be undone", async () => {
+  await using page = await RenderedPage.open({ view: Changes, atMs: 20_000 });
+  assertEquals(page.lines("#app"), []);
+  model.interventions.value = [
+    { kind: "deliver", message: 1, atMs: 1 },
+    { kind: "duplicate", message: 2, ms: 5, atMs: 2 },
+  ];
+  await page.update();
+  assertEquals(page.lines("li > :first-child, p"), [
+    "[1 ms] deliver message 1",
+    "[2 ms] duplicate message 2",
+  ]);
+  await page.click("Undo the last");
+  assertEquals(page.lines("li > :first-child"), ["[1 ms] deliver message 1"]);
+});
+
+Deno.test("changes: an edit keeps the step and the place unless the time changes, and a refused one stays open", async () => {
+  const crash = { kind: "crash", node: "n0" } as const;
+  const restart = { kind: "restart", node: "n1", atMs: 10 } as const;
+  const pause = '{"kind":"pause","node":"n0"}';
+  for (const moment of [{ step: 3 }, { step: 3, atMs: 10 }]) {
+    await using page = await RenderedPage.open({
+      view: Changes,
+      run: withChanges({ ...crash, ...moment }, restart),
+    });
+    await page.click("Edit: crash n0");
+    assertEquals(page.lines("form label"), [
+      `Time, ms<${moment.atMs ?? ""}>`,
+      `The change as JSON<${JSON.stringify(crash)}>`,
+    ]);
+    await page.enter("The change", pause);
+    await page.click("Save");
+    assertEquals(
+      JSON.stringify(model.interventions.value),
+      JSON.stringify([{ ...moment, ...JSON.parse(pause) }, restart]),
+    );
+    page.session.load = failWith({ message: "No such node" });
+    await page.click("Edit: pause n0");
+    await page.click("Save");
+    assertEquals(page.lines("form .row"), ["[Save][Cancel]"]);
+  }
+});
+
+Deno.test("messages: a garbled one is an error, an ended one leads to its moment, and Raft's types are explained", async () => {
+  const rows = [sampleMessage(1, { fate: "garbled" })];
+  await using page = await RenderedPage.open({
+    view: Panel,
+    run: OPENING,
+    atMs: 200,
+    panels: { messages: { rows, found: 1, all: 1 }, types: ["hello"] },
+  });
+  await page.click("Messages");
+  assertEquals(page.attributes("td:last-child", "class"), ["error"]);
+  assertEquals(page.attributes("[type=search]", "placeholder"), [
+    "Words to find, such as: n1 lost",
+  ]);
+  assertEquals(
+    page.lines(".facts").filter((line) => !/^\w+ \| .+[.?]$/.test(line)),
+    [],
+  );
+  assertEquals(page.lines("dt"), [
+    "appendEntries",
+    "requestVote",
+    "preVote",
+    "raft_request",
+  ]);
+  await page.click("hello, message 1, n0 → n1");
+  assertEquals(page.lines(".selected-message button"), []);
+  await page.show({ nowMs: 201 });
+  await page.click("Go to that moment");
+  assertEquals(page.takeCalls("seek"), [["seek", { atMs: 150 }]]);
+  await page.enter("Filter", "n1");
+  assertEquals(page.takeCalls("panels").length, 1);
+});
+
+Deno.test("messages: a recording has its own example for the filter, and no hidden clients", async () => {
+  const rows = [sampleMessage(1, { src: "c9" })];
+  await using page = await RenderedPage.open({
+    view: Panel,
+    frame: { recorded: { hasPeers: true, hasLog: false, senders: {} } },
+    panels: { messages: { rows, found: 1, all: 1 }, types: ["hello"] },
+  });
+  await page.click("Messages");
+  assertEquals(page.attributes("[type=search]", "placeholder"), [
+    "Words to find, such as: hello",
+  ]);
+  assertEquals(page.text(".fill > .soft"), "1 message");
+});
+
+Deno.test("diagram: it scrolls to a selected arrow, unless all of it is visible below the lanes' names", async () => {
+  await using page = await RenderedPage.open({
+    view: Panel,
+    panels: { diagram: '<svg><g data-m="7"></g></svg>' },
+  });
+  await page.click("Diagram");
+  assertEquals(page.lines(".empty"), []);
+  const box = page.find(".spacetime");
+  Object.assign(box, {
+    getBoundingClientRect: () => ({ top: 100, bottom: 300, height: 200 }),
+  });
+  const scrolled = [];
+  for (const [top, bottom] of [[130, 300], [129, 200], [250, 301]]) {
+    Object.assign(page.find("[data-m]"), {
+      getBoundingClientRect: () => ({ top, bottom }),
+    });
+    box.scrollTop = 1000;
+    model.select({ kind: "message", m: 7 });
+    await page.update();
+    scrolled.push(box.scrollTop - 1000);
+  }
+  assertEquals(scrolled, [0, -71, 50]);
+});
+
+Deno.test("diagram: a click hits an arrow up to 7 px away in each direction", async () => {
+  await using page = await RenderedPage.open({
+    view: Panel,
+    panels: { diagram: '<svg><g data-m="7"></g></svg>' },
+  });
+  await page.click("Diagram");
+  const arrow = page.find("[data-m]");
+  Object.assign(document, {
+    elementFromPoint: (x: number, y: number) =>
+      x === 50 && y === 50 ? arrow : null,
+  });
+  const hits = [];
+  for (
+    const [clientX, clientY] of [[43, 50], [57, 50], [50, 43], [50, 57], [
+      50,
+      58,
+    ]]
+  ) {
+    model.select(undefined);
+    await page.fire(".drawing", "click", { clientX, clientY });
+    hits.push(model.selected.value !== undefined);
+  }
+  assertEquals(hits, [true, true, true, true, false]);
+});
+
+Deno.test("diagram: the worker draws it again for a new width, or with clients", async () => {
+  await using page = await RenderedPage.open({ view: Panel });
+  await page.click("Diagram");
+  page.takeCalls();
+  await page.resize(".spacetime", 418, 300);
+  await page.resize(".spacetime", 418, 200);
+  page.find(".fill input").click();
+  await page.update();
+  assertEquals(
+    page.takeCalls("panels").map(([, query]) => (query as PanelQuery).drawing),
+    [
+      { most: 120, width: 400, clients: false },
+      { most: 120, width: 400, clients: true },
+    ],
+  );
+});
+
+Deno.test("Raft logs: a long log shows its end, and a request from below brings the table into view", async () => {
+  const entries = [1, 99].map((index) => ({
+    index,
+    term: 1,
+    text: `write ${index}`,
+  }));
+  const log = {
+    node: "n0",
+    role: "starting",
+    term: 1,
+    commitIndex: 0,
+    snapshotIndex: 0,
+    lastIndex: 99,
+    entries,
+  };
+  const empty = { ...log, node: "n1", lastIndex: 0, entries: [] };
+  await using page = await RenderedPage.open({
+    view: Panel,
+    run: OPENING,
+    panels: { logs: [log, empty] as never },
+  });
+  await page.click("Raft logs");
+  const headings = page.lines(".logs thead th");
+  assertEquals([headings[0], headings.length - 1, headings.at(-1)], [
+    "← scroll for more",
+    MAX_SNAPSHOT_ENTRIES,
+    "99",
+  ]);
+  assertEquals(page.lines(".logs tbody th"), [
+    "n0 starting | term 1 | on its disk",
+    "n1 starting",
+  ]);
+  assertEquals(page.lines(".entries .body, .compacted, form"), ["write 99"]);
+  assertEquals(page.attributes(".entries caption", "class"), ["hidden"]);
+  assertEquals(page.attributes(".legend .entry", "class"), [
+    "entry committed",
+    "entry",
+  ]);
+  assertEquals(page.attributes(".logs .entry", "style"), [
+    "--rim: #2f55d4; --tint: #dbe4ff;",
+  ]);
+  model.select({ kind: "node", id: "n1" });
+  await page.update();
+  await page.click("Send");
+  assert(page.scrolledTo.at(-1)?.contains(page.find(".logs")));
+});
+
+Deno.test("log: a full one says that earlier lines are missing", async () => {
+  const line = {
+    atMs: 5,
+    node: "n0",
+    level: "info",
+    text: "hi",
+    isOwn: false,
+    line: undefined,
+  } as const;
+  const log = [
+    { ...line, isOwn: true },
+    ...Array(MAX_LOG_LINES - 1).fill(line),
+  ];
+  await using page = await RenderedPage.open({
+    view: () => h(Log, { lines: log, isOwnOnly: true }),
+  });
+  assertEquals(page.lines(".log"), [
+    "Only the latest lines are here. Go back in time to see earlier ones.",
+    "5 ms n0 hi",
+  ]);
 });

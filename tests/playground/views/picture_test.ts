@@ -26,13 +26,16 @@ import {
   messageAt,
   messagePosition,
 } from "../../../playground/views/message_place.ts";
+import { nodeLabels } from "../../../playground/views/node_labels.ts";
 import { paint, type Picture } from "../../../playground/views/paint.ts";
 import type { Things } from "../../../playground/views/things.ts";
+import { unbroken } from "../../../playground/views/unbroken.ts";
 import { replaced } from "../../support/replaced.ts";
 import {
   cutsBetween,
   sampleFlying,
   sampleFrame,
+  sampleNode,
   sampleNodes,
 } from "../sample_frames.ts";
 
@@ -297,6 +300,93 @@ Deno.test("colours: terms take turns, replies share their request's, and dark on
     colour("b", DARK),
     colour("b", DARK, 2),
   ], ["#1f6fb4", "#b8860b", "#b8860b", "#1f6fb4", "#d2b263", "#55d0a8"]);
+});
+
+/** Returns the contrast of two colours of the form `#rrggbb`, as WCAG defines it. */
+function contrast(a: string, b: string): number {
+  const luminance = (colour: string) =>
+    [0.2126, 0.7152, 0.0722].reduce((sum, weight, index) => {
+      const channel = parseInt(colour.slice(1 + 2 * index, 3 + 2 * index), 16) /
+        255;
+      return sum + weight * ((channel + 0.055) / 1.055) ** 2.4;
+    }, 0.05);
+  const ratio = luminance(a) / luminance(b);
+  return Math.max(ratio, 1 / ratio);
+}
+
+Deno.test("colours: in both themes, text is readable on its background, and marks stand out", () => {
+  for (const palette of [LIGHT, DARK]) {
+    const { ink, soft, cut, ground, line, disc, how, waiting, timer, mark } =
+      palette;
+    const terms = Array.from(
+      { length: 7 },
+      (_, index) => termColours(index + 1, palette),
+    );
+    const strong = terms.map(({ strong }) => strong);
+    assertEquals(new Set(strong).size, 7);
+    for (const text of [ink, soft, cut, ...strong]) {
+      assert(contrast(text, ground) >= 4.5, text);
+    }
+    for (
+      const background of [
+        ...Object.values(disc),
+        ...terms.map(({ pale }) => pale),
+      ]
+    ) {
+      assert(contrast(ink, background) >= 4.5, background);
+    }
+    for (const ring of [waiting, timer, mark, ...Object.values(how)]) {
+      assert(contrast(ring, ground) >= 2.5, ring);
+    }
+    assert(contrast(line, ground) > 1.3, line);
+  }
+});
+
+Deno.test("labels: they share a line, or are left out, only where room is short", () => {
+  const ROOMY = { ...LAYOUT, ringRoom: 40 };
+  const labels = (fields: object, layout: Layout, x = 200, group?: string) =>
+    nodeLabels(sampleNode("n0", fields), {
+      layout,
+      place: { x, y: 0 },
+      group,
+      isWrong: true,
+    })
+      .map(({ text, kind }) => `${text} (${kind})`).join(", ");
+  const trial = { role: "pre-candidate", term: 1 };
+  const crowded = (size: number) => ({
+    ...ROOMY,
+    places: new Map(ids("n", size).map((id) => [id, { x: 0, y: 0 }])),
+  });
+  assertEquals([
+    labels(trial, ROOMY, 81),
+    labels(trial, ROOMY, 80),
+    labels(trial, ROOMY, 320),
+    labels(trial, LAYOUT),
+    labels(trial, { ...LAYOUT, width: 399 }),
+    labels({ term: 1 }, { ...ROOMY, width: 399 }),
+    labels({ shown: "x" }, crowded(19)),
+    labels({ shown: "x" }, crowded(20)),
+    labels({ state: "paused", rate: 2 }, ROOMY, 200, "A"),
+    labels({ state: "paused" }, ROOMY, 200, "A"),
+  ], [
+    "pre-candidate · term 1 (term)",
+    "pre-candidate (term), term 1 (term)",
+    "pre-candidate (term), term 1 (term)",
+    "term 1 (term)",
+    "",
+    "term 1 (term)",
+    "x (bad)",
+    "",
+    "paused (plain), clock × 2 (plain), group A (group)",
+    "paused (plain), group A (group)",
+  ]);
+});
+
+Deno.test("texts: a line breaks neither before a unit of time, nor inside the name of a store", () => {
+  assertEquals(
+    unbroken("4 ms, 2 s, 3 sends, the ms of lin-kv"),
+    "4\u00a0ms, 2\u00a0s, 3 sends, the ms of lin-\u2060kv",
+  );
 });
 
 Deno.test("flashes: fade while the run plays, stay at a pause, and skip a jump", () => {

@@ -1,8 +1,20 @@
-/** The page of the player that a report embeds. */
-import { assertEquals } from "@std/assert";
+/** The player that a report embeds: its page, and the session that plays the recording. */
+import { assertEquals, assertRejects } from "@std/assert";
 import type { Frame } from "../../../playground/frame.ts";
-import { cutsBetween, sampleNodes } from "../sample_frames.ts";
-import { model } from "../state/fake_page.ts";
+import { MAX_LOG_LINES } from "../../../playground/log_line.ts";
+import {
+  type Recording,
+  withTrace,
+} from "../../../playground/replay/recording.ts";
+import { RecordedSession } from "../../../playground/replay/session.ts";
+import {
+  cutsBetween,
+  sampleFrame,
+  sampleNodes,
+  samplePanels,
+} from "../sample_frames.ts";
+import { ECHO, model } from "../state/fake_page.ts";
+import { send, toTrace } from "../worker/samples.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded its imports with the globals that they need.
@@ -104,4 +116,199 @@ Deno.test("player: the network is crowded if its nodes have no room for labels",
   assertEquals(page.attributes(".network", "class"), ["network"]);
   await page.show({ nodes: sampleNodes(...Array(80).fill({})) });
   assertEquals(page.attributes(".network", "class"), ["network crowded"]);
+});
+
+Deno.test("player: nodes are only images, and the diagram offers clients only as an alternative to peers", async () => {
+  await using page = await openPlayer({
+    ...recorded({ senders: { c1: "c8" } }),
+    clients: ["c1", "c2"],
+  });
+  assertEquals(page.lines(".thing"), ["n0", "n1", "n2", "c8", "c2"]);
+  await page.click("Diagram");
+  assertEquals(page.lines(".fill label"), []);
+  await page.show(recorded({ hasPeers: true }));
+  assertEquals(page.lines(".fill label"), ["< >with clients"]);
+  await page.show({ clients: [] });
+  assertEquals(page.lines(".fill label"), []);
+});
+
+const TELL = { type: "tell", msg_id: 1 };
+
+function record(
+  events: object[],
+  fields: Partial<Recording> = {},
+): RecordedSession {
+  return new RecordedSession({
+    nodes: ["n0", "n1"],
+    trace: toTrace(...events),
+    startMs: 0,
+    ...fields,
+  });
+}
+
+async function lanesOf(
+  session: RecordedSession,
+): Promise<(string | undefined)[]> {
+  await session.seek({ atMs: Infinity });
+  const drawing = { most: 100, width: 500, clients: true };
+  const { diagram } = await session.panels({ drawing });
+  return [...diagram!.matchAll(/data-lane="(.*?)"/g)].map(([, id]) => id);
+}
+
+Deno.test("recording: it starts at its own time, and steps and times stay within it", async () => {
+  const session = record([send(10, 0, "n0", "n1", TELL), {
+    t: 90,
+    e: "recv",
+    m: 0,
+  }], { startMs: 50 });
+  const frames = [
+    await session.load(),
+    await session.advance(20),
+    await session.goToBreak(),
+    await session.seek({ step: 9 }),
+    await session.back(),
+    await session.seek({ atMs: 999 }),
+    await session.survey(),
+    await session.back(),
+  ];
+  assertEquals(
+    frames.map((
+      { nowMs, step, nextMs, ended },
+    ) => [nowMs, step, nextMs, ended]),
+    [
+      [50, 1, 90, false],
+      [50, 1, 90, false],
+      [50, 1, 90, false],
+      [90, 2, undefined, false],
+      [10, 1, 90, false],
+      [130, 2, undefined, true],
+      [0, 0, 10, false],
+      [0, 0, 10, false],
+    ],
+  );
+});
+
+Deno.test("recording: it has no checks, callbacks or clocks, and can't be changed", async () => {
+  const session = record([]);
+  assertEquals(
+    await session.load(),
+    sampleFrame({
+      endMs: 40,
+      nodes: sampleNodes({}, {}),
+      homes: {},
+      ...recorded({}),
+    }),
+  );
+  assertEquals(await session.panels({}), samplePanels());
+  assertEquals(
+    [
+      await session.extended(ECHO),
+      await session.hash(),
+      await session.prepare(),
+      await session.cause(),
+    ],
+    [ECHO, "", false, undefined],
+  );
+  assertEquals(await lanesOf(session), []);
+  await assertRejects(() => session.intervene(), Error, "can't be changed");
+});
+
+Deno.test("recording: a lost message vanishes halfway, and only the next frame reports it", async () => {
+  const session = record([send(10, 0, "n0", "n1", TELL), {
+    t: 10,
+    e: "lost",
+    m: 0,
+    why: "partition",
+  }]);
+  const frames = [
+    await session.advance(10),
+    await session.advance(49),
+    await session.advance(50),
+  ];
+  assertEquals(
+    frames.map((
+      { flying, lost },
+    ) => [flying.map(({ arrivesMs }) => arrivesMs), lost.length]),
+    [[[90], 1], [[90], 0], [[], 0]],
+  );
+  assertEquals((await session.message(0))?.fate, "lost");
+});
+
+Deno.test("recording: a fault lasts from its start until its own healing, or for good", async () => {
+  const fault = (
+    kind: "pause" | "kill",
+    node: string,
+    untilUs: number | null,
+  ) => ({ kind, nodes: [node], fromUs: 10_000, untilUs, drops: {} });
+  const session = new RecordedSession(withTrace({
+    nodes: ["n0", "n1"],
+    startMs: 0,
+    messages: [{
+      sentUs: 30_000,
+      src: "c1",
+      dest: "n0",
+      line: JSON.stringify({ body: TELL }),
+    }],
+    faults: [fault("kill", "n0", null), fault("pause", "n1", 20_000)],
+  }));
+  const states = [];
+  for (const atMs of [9, 10, 19, 20]) {
+    const { nodes } = await session.seek({ atMs });
+    states.push(nodes.map(({ state }) => state).join());
+  }
+  assertEquals(states, ["up,up", "down,paused", "down,paused", "down,up"]);
+});
+
+Deno.test("recording: the clients of a node share a box, which is named after the latest one", async () => {
+  const session = record([
+    send(10, 0, "c7", "n0", TELL),
+    send(100, 1, "c8", "n0", TELL),
+    send(100, 2, "n0", "c8", { type: "tell_ok", in_reply_to: 1 }),
+    send(200, 3, "c8", "n1", TELL),
+  ]);
+  assertEquals((await session.seek({ atMs: 99 })).recorded?.senders, {
+    c7: "c7",
+  });
+  const { homes, flying, recorded } = await session.seek({ atMs: 100 });
+  assertEquals([homes, recorded?.senders], [{ c7: "n0" }, { c7: "c8" }]);
+  assertEquals(flying.map(({ src, dest }) => `${src} ${dest}`), [
+    "n0 c7",
+    "c7 n0",
+  ]);
+});
+
+Deno.test("recording: the diagram has the first 20 clients, and all nodes unless there are many and two are involved", async () => {
+  const clients = Array.from({ length: 21 }, (_, index) => `c${21 - index}`);
+  const requests = clients.map((id, m) => send(m, m, id, "n0", TELL));
+  assertEquals(
+    new Set(clients).difference(new Set(await lanesOf(record(requests)))),
+    new Set(["c21"]),
+  );
+
+  const chain = [send(1, 0, "n0", "n1", TELL), send(2, 1, "n1", "n2", TELL)];
+  const laneCount = async (size: number, ...involved: string[]) => {
+    const nodes = Array.from({ length: size }, (_, index) => `n${index}`);
+    return (await lanesOf(record(chain, { nodes, involved }))).length;
+  };
+  assertEquals([
+    await laneCount(8, "n0", "n1"),
+    await laneCount(9, "n0"),
+    await laneCount(9, "n0", "n1"),
+  ], [3, 3, 2]);
+});
+
+Deno.test("recording: the log has the latest lines, as the nodes' own", async () => {
+  const logs = Array.from(
+    { length: MAX_LOG_LINES + 1 },
+    (_, atMs) => ({ atMs, node: "n0", text: "hi" }),
+  );
+  const session = record([], { logs });
+  const { recorded } = await session.seek({ atMs: Infinity });
+  const { log } = await session.panels({ log: true });
+  assertEquals([recorded?.hasLog, log?.[0]], [true, {
+    ...logs[1]!,
+    level: "info",
+    isOwn: true,
+    line: undefined,
+  }]);
 });
