@@ -68,3 +68,42 @@ Deno.test("the console leaves out the rest of a long value", () => {
   output.createConsole(() => "n0").log("x".repeat(10_000), "y");
   assertEquals(output.until(1)[0]!.text.length, 2000);
 });
+
+Deno.test("the console keeps each step's output once, unless the run has changed before that step", () => {
+  const output = new OwnConsole();
+  const { debug, info, error } = output.createConsole(() => "n0");
+  const lines = () =>
+    output.until(9).map(({ step, level, text }) => `${step} ${level} ${text}`);
+  const playSteps = (text: string) => {
+    for (const [step, write] of [debug, info, error].entries()) {
+      output.now = () => ({ step, atMs: 0 });
+      write(text, step);
+      output.markComplete(step);
+    }
+  };
+  info("ignored before the run");
+  playSteps("first");
+  playSteps("again");
+  output.forgetAfter(5);
+  assertEquals(lines(), [
+    "0 debug first 0",
+    "1 info first 1",
+    "2 error first 2",
+  ]);
+  output.forgetAfter(1);
+  playSteps("changed");
+  assertEquals(lines(), [
+    "0 debug first 0",
+    "1 info first 1",
+    "2 error changed 2",
+  ]);
+});
+
+Deno.test("the console quotes only the keys that need it, and counts keys and strings towards its limit", () => {
+  assertEquals(
+    formatLogged({ "1a": 1, $a_1: 2, "a b": 3 }, 99),
+    '{ "1a": 1, $a_1: 2, "a b": 3 }',
+  );
+  assertEquals(formatLogged({ lengthy: 1, b: 2 }, 11), "{ lengthy: 1, … }");
+  assertEquals(formatLogged(["abcdefgh", 1, 2], 6), '["abcde", …]');
+});

@@ -262,3 +262,46 @@ Deno.test("open: a reload restores the lesson, the file and the panel, and goes 
   tab.value = "code";
   assertEquals(page.history.state, { ...view, panel: "code" });
 });
+
+Deno.test("open: a reload doesn't play a run that was paused, has ended, or has a notice", async () => {
+  for (
+    const [isPlaying, fields] of [
+      [false, {}],
+      [true, { ended: true }],
+      [true, { broken: [sampleBroken(70)] }],
+    ] as const
+  ) {
+    await using page = new FakePage();
+    page.frame = fields;
+    page.history.state = { file: "", panel: "nodes", isPlaying };
+    await openAt(page, ECHO, "@70..1");
+    assertEquals([playing.value, lessons.isRepeating.value], [false, false]);
+  }
+});
+
+Deno.test("open: a link without a time or a violation stays paused if the user prefers reduced motion", async () => {
+  await using page = new FakePage();
+  page.media.add("(prefers-reduced-motion: reduce)");
+  await openAt(page, ECHO);
+  assertEquals([page.takeCalls("load")[0]![2], playing.value], [
+    { step: 0 },
+    false,
+  ]);
+});
+
+Deno.test("open: the page says that it looks for a link's violation, and ignores earlier ones", async () => {
+  await using page = new FakePage();
+  const { survey } = page.session;
+  let meanwhile;
+  page.session.survey = (forMs) => {
+    meanwhile = notice.value;
+    page.frame.broken = [sampleBroken(68)];
+    return survey(forMs);
+  };
+  await openAt(page, ECHO, "@70..1..0..4");
+  assertEquals(meanwhile, {
+    tone: "plain",
+    text: "Looking for the wrong answer…",
+  });
+  assertEquals(frame.value?.nowMs, 70);
+});

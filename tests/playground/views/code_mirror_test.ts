@@ -2,7 +2,12 @@
 import { assertEquals } from "@std/assert";
 // Each pinned package must load before those that depend on it. Otherwise, they get a newer copy.
 import "@codemirror/state";
-import { EditorView, runScopeHandlers } from "@codemirror/view";
+import {
+  activateHover,
+  closeHoverTooltips,
+  EditorView,
+  runScopeHandlers,
+} from "@codemirror/view";
 import "@codemirror/language";
 import { currentCompletions, startCompletion } from "@codemirror/autocomplete";
 import { undo } from "@codemirror/commands";
@@ -271,6 +276,21 @@ Deno.test("editor: the documentation opens on a click, as from Enter or Space, a
   assertEquals(editor.calls.at(-1), "keep the focus");
   button.click();
   assertEquals(editor.calls.slice(1), ["keep the focus", "explain node.every"]);
+});
+
+Deno.test("editor: pointing at a name of the API shows its help, and pointing at another name doesn't", async () => {
+  await using editor = await Editor.open(
+    "x;\nmyKv.read(sleep, other.on, every)",
+  );
+  const helpAt = async (text: string) => {
+    editor.view.dispatch({ effects: closeHoverTooltips });
+    activateHover(editor.view, editor.code.indexOf(text), 1);
+    await editor.page.update();
+    return editor.page.text(".api-help");
+  };
+  assertEquals(await helpAt("read"), "kv.read(key) [Documentation]");
+  assertEquals(await helpAt("eep"), "sleep(ms) [Documentation]");
+  assertEquals([await helpAt("on,"), await helpAt("every")], ["", ""]);
 });
 
 Deno.test("editor: Ctrl+Enter closes the completions and runs the code", async () => {

@@ -1,5 +1,5 @@
 /** The geometry of the network, and what the canvas paints. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import type { Frame } from "../../../playground/frame.ts";
 import { layOutRecording } from "../../../playground/replay/layout.ts";
@@ -31,6 +31,7 @@ import { paint, type Picture } from "../../../playground/views/paint.ts";
 import type { Things } from "../../../playground/views/things.ts";
 import { unbroken } from "../../../playground/views/unbroken.ts";
 import { replaced } from "../../support/replaced.ts";
+import { postToWorker } from "../post_to_worker.ts";
 import {
   cutsBetween,
   sampleFlying,
@@ -663,4 +664,26 @@ Deno.test("paint: a message's dot shows its type or term, and passes behind othe
     }).at(-1)!.startsWith("image");
   assertEquals([isLast("c1", 5), isLast("c1", 1)], [false, true]);
   assert(isLast("n2", 10));
+});
+
+Deno.test("painter: it needs a canvas first, keeps the parts of a picture that haven't changed, and confirms each picture", async () => {
+  const replies: unknown[] = [];
+  using _scope = replaced<object>(globalThis, {
+    postMessage: (reply: unknown) => replies.push(reply),
+    onmessage: null,
+  });
+  await import("../../../playground/painter.ts");
+  assertThrows(() => postToWorker({}), Error, "no 2D context");
+  const canvas = new RecordingCanvas();
+  postToWorker({ canvas });
+  postToWorker({
+    frame: sampleFrame(),
+    layout: LAYOUT,
+    scale: 2,
+    palette: LIGHT,
+    flashes: [],
+    lost: [],
+  });
+  postToWorker({ scale: 1 });
+  assertEquals([canvas.width, replies], [400, ["painted", "painted"]]);
 });

@@ -13,6 +13,8 @@ import {
   sampleNodes,
   samplePanels,
 } from "../sample_frames.ts";
+import { replaced } from "../../support/replaced.ts";
+import { postToWorker } from "../post_to_worker.ts";
 import { ECHO, model } from "../state/fake_page.ts";
 import { send, toTrace } from "../worker/samples.ts";
 import { RenderedPage } from "./rendered_page.ts";
@@ -311,4 +313,23 @@ Deno.test("recording: the log has the latest lines, as the nodes' own", async ()
     isOwn: true,
     line: undefined,
   }]);
+});
+
+Deno.test("recording: its worker reports that it is alive, and answers each call with its result or its error", async () => {
+  const replies: unknown[] = [];
+  const scope = {
+    recording: { nodes: [], startMs: 0, messages: [], faults: [] },
+    postMessage: (reply: unknown) => replies.push(reply),
+    onmessage: null,
+  };
+  using _scope = replaced<object>(globalThis, scope);
+  await import("../../../playground/replay/worker.ts");
+  for (const [id, name] of ["extended", "intervene"].entries()) {
+    await postToWorker({ id, name, args: [ECHO] });
+  }
+  assertEquals(replies, [
+    { alive: true },
+    { id: 0, result: ECHO },
+    { id: 1, error: { message: "A recorded run can't be changed" } },
+  ]);
 });

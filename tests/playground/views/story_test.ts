@@ -1,14 +1,29 @@
 /** The sentence above the network, and the lessons. */
 import { assert, assertEquals } from "@std/assert";
+import { h } from "preact";
 import type { Intervention, LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
+import type { Opening } from "../../../playground/page/opening.ts";
 import type { Notice } from "../../../playground/page/model.ts";
 import { createRun, OPENING } from "../../../playground/runs.ts";
-import { cutsBetween, sampleBroken, sampleNodes } from "../sample_frames.ts";
-import { files, lessons, model, OWN, run } from "../state/fake_page.ts";
+import {
+  cutsBetween,
+  sampleBroken,
+  sampleFrame,
+  sampleNodes,
+} from "../sample_frames.ts";
+import {
+  files,
+  lessons,
+  model,
+  opening,
+  OWN,
+  run,
+} from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded this module with the globals that it needs.
+const { RaftStory } = await import("../../../playground/views/raft_story.tsx");
 const { Story } = await import("../../../playground/views/story.tsx");
 
 const LEADER = { role: "leader", term: 2 };
@@ -276,6 +291,183 @@ Deno.test("story: a leader that keeps its majority stays", async () => {
     "n2 has read its data from its disk, and follows n0, which sends it what it has missed. [Crash the leader.]",
     "n0 still leads most nodes. n2 can’t hear it, and starts one election after another, each in a new term. [Connect all nodes]",
     "Five simulated servers, or nodes, keep a client’s data. n0 leads them. [Crash the leader.]",
+  ]);
+});
+
+/** Returns the commentary on a situation at 500 ms, in a cluster of some size. */
+async function comment(
+  page: RenderedPage,
+  situation: Opening,
+  size = 3,
+): Promise<string> {
+  const frame = sampleFrame({
+    nowMs: 500,
+    nodes: sampleNodes(...Array(size).fill({})),
+  });
+  await page.render(() => h(RaftStory, { situation, frame }));
+  return page.text("#app");
+}
+
+Deno.test("story: each situation of a Raft cluster has its sentence and its offer", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  const election = {
+    step: "election",
+    candidates: [],
+    preCandidates: [],
+  } as const;
+  const majority = { step: "majority", leader: "n0", lost: undefined } as const;
+  const elected = { step: "elected", leader: "n0", term: 2 } as const;
+  const rest =
+    "That node wins if it has missed no entries that most nodes have. If not, another one does. [Play]";
+  const lostMemory =
+    "can vote, and a leader needs two votes. The others have lost their memory, as they keep nothing on disk. [Undo the last crash]";
+  const expected: [Opening, string][] = [
+    [
+      { step: "deposed", leader: "n0", hasHeard: true },
+      `A node has come back with a later term, so n0 has stopped leading. ${rest}`,
+    ],
+    [
+      { step: "deposed", leader: "n0", hasHeard: false },
+      `A node has come back with a later term, so n0 will stop leading. ${rest}`,
+    ],
+    [{ step: "too few", left: 0 }, `No node ${lostMemory}`],
+    [{ step: "too few", left: 1 }, `Only 1 node ${lostMemory}`],
+    [
+      { step: "cut" },
+      "A leader needs two votes. With these lines cut, no node gets them. [Connect all nodes]",
+    ],
+    [
+      majority,
+      "n0 still reaches most nodes, so it stays the leader. [Connect all nodes]",
+    ],
+    [
+      { ...majority, ahead: ["n1", "n2"] },
+      "n0 still leads most nodes. n1 and n2 can’t hear it, and start one election after another, each in a new term. [Connect all nodes]",
+    ],
+    [
+      { ...election, lost: undefined },
+      "Nobody leads. The orange rings run out. Whose is the first to end? [Play]",
+    ],
+    [
+      { ...election, lost: { node: "n0", how: "slow" } },
+      "n0 is slow, so its messages come late. If an orange ring runs out before one arrives, there is an election. [Play]",
+    ],
+    [
+      { ...elected, lost: undefined },
+      "n0 got two of three votes, enough to lead in term 2. [Take the first lesson]",
+    ],
+    [
+      { ...elected, lost: { node: "n1", how: "cut off" } },
+      "n0 got two of three votes, enough to lead in term 2. n1 has stopped leading, as most nodes didn’t answer. [Connect all nodes]",
+    ],
+    [
+      { step: "restarted", leader: "n0", node: "n1" },
+      "n1 keeps nothing on disk, so it has lost its memory. It joins as a follower, and gets the data from n0. [Take the first lesson]",
+    ],
+  ];
+  model.recipe.value = { workload: "lin-kv", options: { seed: 1 } };
+  for (const [situation, text] of expected) {
+    assertEquals(await comment(page, situation), text);
+  }
+});
+
+Deno.test("story: numbers of votes are words up to seven", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  const votes = [];
+  for (const size of [1, 6, 8, 10, 12, 14]) {
+    votes.push(
+      /needs (.*?)\./.exec(await comment(page, { step: "cut" }, size))?.[1],
+    );
+  }
+  assertEquals(votes, [
+    "one vote",
+    "four votes",
+    "five votes",
+    "six votes",
+    "seven votes",
+    "8 votes",
+  ]);
+});
+
+Deno.test("story: a stranded write is mentioned only if it was the last change, and to that node", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  const lost = { node: "n0", how: "cut off" } as const;
+  const mentionsWrite = async (...changes: Intervention[]) => {
+    model.interventions.value = changes;
+    return (await comment(page, {
+      step: "elected",
+      leader: "n1",
+      term: 2,
+      lost,
+    }))
+      .includes(
+        "n0 has stopped leading. Most nodes haven’t got the write of c4",
+      );
+  };
+  assertEquals([
+    await mentionsWrite(PARTITION, WRITE),
+    await mentionsWrite(WRITE, PARTITION),
+    await mentionsWrite({ ...WRITE, node: "n1" }),
+    await mentionsWrite({ ...WRITE, operation: { f: "read" } }),
+  ], [true, false, false, false]);
+});
+
+Deno.test("story: while nodes catch up, a write isn't called lost yet, and a leader that has stayed says so", async () => {
+  const asked = [{
+    client: "c4",
+    node: "n0",
+    f: "write",
+    outcome: "unanswered",
+  }] as never;
+  await using page = await RenderedPage.open({
+    view: () => null,
+    panels: { asked },
+  });
+  model.interventions.value = [HEAL];
+  const healed = {
+    step: "healed",
+    leader: "n1",
+    term: 2,
+    old: undefined,
+  } as const;
+  assertEquals([
+    await comment(page, { ...healed, isNew: true }),
+    await comment(page, { ...healed, isNew: false }),
+  ], [
+    "n1 leads now, and its log replaces what differs in the others’. [Play]",
+    "n1 still leads, and sends the others what they have missed. [Play]",
+  ]);
+});
+
+Deno.test("story: writing one's own node ends the exercise, and opens the simplest workload", async () => {
+  await using page = await RenderedPage.open({ view: () => null });
+  files.openFile(files.fileFor("kafka"));
+  await comment(page, {
+    step: "elected",
+    leader: "n1",
+    term: 2,
+    lost: { node: "n0", how: "down" },
+  });
+  await page.click("write your own node");
+  assertEquals(
+    [opening.closedFor.value, files.file.value.id, model.tab.value],
+    [model.recipe.value, "own echo", "code"],
+  );
+});
+
+Deno.test("story: a lesson has no prompt, unless its cluster is stuck", async () => {
+  await using page = await openRaft([CRASH], {
+    nodes: sampleNodes(DOWN, {}, {}),
+  });
+  model.lesson.value = LESSONS[0];
+  await page.update();
+  assertEquals([page.text(".story"), page.attributes(".story", "class")], ["", [
+    "story ",
+  ]]);
+  await page.show({ nodes: sampleNodes(DOWN, DOWN, {}) });
+  assertEquals([page.text(".story"), page.attributes(".story", "class")], [
+    "A leader needs two votes, and too few nodes can vote. [Restart n0 and n1]",
+    ["story plain"],
   ]);
 });
 

@@ -355,6 +355,45 @@ Deno.test("code error: an expression in a template is code", () => {
   );
 });
 
+Deno.test("code error: the fix for a missing key follows the calls that the code makes", () => {
+  const cas = toTrace(send(1, 1, "n0", "lin-kv", { type: "cas" }));
+  const fixFor = (script: string, ...more: string[][]) => {
+    const trace = [...refusals(100, "lin-kv", "n0"), ...more.flat()];
+    const error = findCodeError({ ...HEALTHY, script, trace });
+    return error && `${error.line}: ${error.message.split("it. ")[1]}`;
+  };
+  const script = "kv.update(k, f);\nkv.cas(k, 0, 1);";
+  assertEquals([
+    fixFor(script, cas),
+    fixFor(script, toTrace(send(1, 1, "n0", "seq-kv", { type: "cas" }))),
+    fixFor("kv.update(k, f)", cas),
+    fixFor(
+      script,
+      toTrace(send(1, 1, "lin-kv", "n0", { type: "write_ok", in_reply_to: 1 })),
+    ),
+  ], [
+    "2: kv.cas never does: call kv.createIfNotExists(key, 0) before it",
+    "1: The function of update must return the new value",
+    "1: The function of update must return the new value",
+    undefined,
+  ]);
+});
+
+Deno.test("code error: a member that the code sets is no mistake, but one that it compares is", () => {
+  const isReported = (script: string) => findWrongMember(script) !== undefined;
+  assertEquals(
+    [
+      "node.id=1",
+      "node.id ??= 1",
+      "node.id ||= 1",
+      "/node.id/",
+      "node.id === 1",
+      'log("a.id = 1", node.id)',
+    ].map(isReported),
+    [false, false, false, false, true, true],
+  );
+});
+
 Deno.test("log: an error gets the line of its stack, and the console is merged in by time", () => {
   const log = [
     entry({ atMs: 1, text: "first" }),

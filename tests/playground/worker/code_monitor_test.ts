@@ -42,3 +42,17 @@ Deno.test("monitor: a flood is reported again only if the run has changed before
   };
   assertEquals([100, 200].map(isReportedAgain), [false, true]);
 });
+
+Deno.test("monitor: an uncaught error counts from its own time on, and a change at that time keeps it", () => {
+  const monitor = monitorOf("");
+  monitor.noteRejection(new Error("first"));
+  monitor.noteRejection(new Error("second"));
+  monitor.forgetLater();
+  const errorAt = (nowMs: number) =>
+    monitor.findError(snapshot({ nowMs, nodes: [nodeSnapshot()] }), {
+      lastError: undefined,
+      problems: [],
+    })
+      ?.message.split(" (")[0];
+  assertEquals([99, 100].map(errorAt), [undefined, "Error: first"]);
+});

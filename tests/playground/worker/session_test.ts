@@ -7,11 +7,19 @@ import {
 } from "@std/assert";
 import { Simulation } from "../../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import type { PanelQuery } from "../../../playground/panels.ts";
 import { type Choices, createRun } from "../../../playground/runs.ts";
 import { extendRun } from "../../../playground/worker/extended.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
+import type { ShownRun } from "../../../playground/worker/shown_run.ts";
+import {
+  eventBefore,
+  rewindToDecision,
+  stepToDecision,
+  stepToEvent,
+} from "../../../playground/worker/stepping.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
-import { runScript } from "./samples.ts";
+import { runScript, snapshot } from "./samples.ts";
 
 const SMALL = { nodes: 1, operations: 6, durationMs: 1200, meanMs: 20 };
 const ECHO = 'node.on("echo", ({ body }) => ({ echo: body.echo }));';
@@ -285,4 +293,60 @@ Deno.test("session: a client that the user has added is shown, whether it asks o
     operation: { f: "echo", value: 1 },
   });
   assertEquals(frame.clients, ["c7", "c8"]);
+});
+
+/** Returns a run at some step, in which no step has an event or a decision. */
+function silentRun(steps: number, lastStep = Infinity): ShownRun {
+  const run = {
+    state: snapshot({ steps }),
+    playback: { trace: [] },
+    isSilent: () => true,
+    goTo({ step }: { step: number }) {
+      run.state = snapshot({ steps: step, over: step >= lastStep });
+    },
+  };
+  return run as unknown as ShownRun;
+}
+
+Deno.test("steps: the search for an event ends after 100 steps, that for a decision after 500, and both with the run", async () => {
+  const stepsAfter = async (
+    move: (run: ShownRun) => Promise<unknown>,
+    run: ShownRun,
+  ) => {
+    await move(run);
+    return run.state.steps;
+  };
+  assertEquals([
+    await stepsAfter(stepToEvent, silentRun(7)),
+    await stepsAfter(stepToDecision, silentRun(7)),
+    await stepsAfter(stepToEvent, silentRun(7, 9)),
+  ], [107, 507, 9]);
+  assertEquals([
+    await rewindToDecision(silentRun(507)),
+    await rewindToDecision(silentRun(7)),
+    eventBefore(silentRun(7)),
+    eventBefore(silentRun(0)),
+  ], [7, 0, 0, 0]);
+});
+
+Deno.test("session: a survey leaves a run alone that has moved, and one without time finds nothing", async () => {
+  using session = await start(WRONG);
+  assertEquals((await session.survey(0)).step, 0);
+  const { step } = await session.step();
+  assertEquals((await session.survey(1000)).step, step);
+});
+
+Deno.test("session: the panels have only the costly parts that are asked for", async () => {
+  using session = await start(ECHO);
+  await session.seek({ atMs: 400 });
+  const partsFor = async (query: PanelQuery) => {
+    const panels = await session.panels(query);
+    return (["messages", "log", "logs", "chart", "diagram", "remark"] as const)
+      .filter((name) => panels[name] !== undefined);
+  };
+  assertEquals(await partsFor({}), []);
+  assertEquals(await partsFor({ messages: "", chart: true }), [
+    "messages",
+    "chart",
+  ]);
 });
