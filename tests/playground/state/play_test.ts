@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { OPENING } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
-import { failWith, FakePage, model, run } from "./fake_page.ts";
+import { ECHO, failWith, FakePage, model, run } from "./fake_page.ts";
 
 const { frame, notice, playing, shownMs, speed, textFrame } = model;
 
@@ -213,6 +213,39 @@ Deno.test("play: running to the end restores the speed, unless the user has chos
   speed.value = 5;
   run.pause();
   assertEquals(speed.value, 5);
+});
+
+Deno.test("play: the longer version of a run that has been replaced is dropped", async () => {
+  await using page = await FakePage.at(10);
+  page.frame.ended = true;
+  await run.seek({ atMs: 10 });
+  const longer = deferred();
+  page.session.extended = () => longer.promise;
+  const toggled = run.togglePlay();
+  await run.begin(OPENING);
+  longer.resolve(ECHO);
+  await toggled;
+  assertEquals(model.recipe.value, OPENING);
+});
+
+Deno.test("step: without a run, no move reaches the worker", async () => {
+  await using page = new FakePage();
+  page.session.load = failWith({ message: "No" });
+  await run.begin(ECHO);
+  page.takeCalls();
+  for (
+    const move of [
+      run.step,
+      run.back,
+      run.togglePlay,
+      () => run.seek({ atMs: 5 }),
+    ]
+  ) await move();
+  assertEquals([page.takeCalls(), playing.value, notice.value?.text], [
+    [],
+    false,
+    "No",
+  ]);
 });
 
 Deno.test("play: only a run that was playing goes on after a hold, unless the user has moved it", async () => {

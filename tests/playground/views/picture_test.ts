@@ -1,6 +1,5 @@
 /** The geometry of the network, and what the canvas paints. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import fc from "fast-check";
 import type { Frame } from "../../../playground/frame.ts";
 import { layOutRecording } from "../../../playground/replay/layout.ts";
 import {
@@ -30,6 +29,7 @@ import { nodeLabels } from "../../../playground/views/node_labels.ts";
 import { paint, type Picture } from "../../../playground/views/paint.ts";
 import type { Things } from "../../../playground/views/things.ts";
 import { unbroken } from "../../../playground/views/unbroken.ts";
+import fc from "../../support/fast_check.ts";
 import { replaced } from "../../support/replaced.ts";
 import { postToWorker } from "../post_to_worker.ts";
 import {
@@ -211,6 +211,22 @@ Deno.test("layout of a recording: services are in a row, and crowded clients are
   assertEquals(
     Math.round(layOutRecording(220, 220, things(25)).nodeRadius * 10),
     90,
+  );
+});
+
+Deno.test("layout of a recording: clients give way if they would touch each other, or hide a partition", () => {
+  const showsClients = (width: number, height: number, shown: Things) =>
+    layOutRecording(width, height, shown).places.has("c1");
+  const groups = [["n0", "n1"], ["n2", "n3", "n4"]];
+  assertEquals([
+    showsClients(600, 400, things(5, 5)),
+    showsClients(600, 400, things(5, 6)),
+    showsClients(600, 400, things(5, 5, { groups })),
+    showsClients(200, 400, things(5, 5, { groups })),
+  ], [true, false, true, false]);
+  assertEquals(
+    layOutRecording(200, 400, things(5, 5, { groups })).areas.length,
+    2,
   );
 });
 

@@ -113,6 +113,18 @@ Deno.test("player: the legend lists only the symbols of the current picture", as
   );
 });
 
+Deno.test("player: a partition that has neither lines nor areas is named in words", async () => {
+  const nodes = sampleNodes(...Array(10).fill({}));
+  await using page = await openPlayer({
+    ...recorded({}),
+    nodes,
+    cuts: cutsBetween("n0", "n1"),
+  });
+  assertEquals(page.lines(".legend"), [
+    "partition: some nodes can’t reach others",
+  ]);
+});
+
 Deno.test("player: the network is crowded if its nodes have no room for labels", async () => {
   await using page = await openPlayer(recorded({}));
   assertEquals(page.attributes(".network", "class"), ["network"]);

@@ -180,6 +180,39 @@ Deno.test("frame: a message is cut only in the direction that its receiver doesn
   ]);
 });
 
+Deno.test("frame: only the changes that were made count, as the last partition or as a message's delays", () => {
+  const delay = (atMs: number, message = 1) => ({
+    kind: "delay",
+    message,
+    atMs,
+    ms: 100,
+  });
+  const { partition, flying } = createFrame(
+    snapshot({
+      interventions: [
+        done({ kind: "partition", groups: [["n0"]] }),
+        done(delay(150)),
+        done(delay(160, 2)),
+        done(delay(225)),
+        done(delay(230), "to come"),
+        done({ kind: "partition", groups: [["n1"]] }, "to come"),
+      ],
+      messages: [{
+        message: 1,
+        body: { type: "a" },
+        sentAtMs: 100,
+        arrivesAtMs: 400,
+      }] as Snapshot["messages"],
+    }),
+    CONTEXT,
+  );
+  // Each delay comes after half of the remaining way.
+  assertEquals([partition, flying[0]!.delayed], [[["n0"]], {
+    atMs: 225,
+    part: 0.75,
+  }]);
+});
+
 Deno.test("frame: a pre-vote belongs to the term before the one that it asks about", () => {
   const bodies = [{ term: "3" }, { term: 3 }, { term: 3, preVote: true }, {
     term: 3,

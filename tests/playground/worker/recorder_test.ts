@@ -1,11 +1,15 @@
 /** Reading small traces. */
 import { assertEquals } from "@std/assert";
+import type { Snapshot } from "../../../lib/testing/sim/mod.ts";
 import { createChart } from "../../../playground/worker/chart.ts";
 import { drawDiagram } from "../../../playground/worker/diagram.ts";
 import { classifyError } from "../../../playground/worker/error_of.ts";
+import type { LoadedRun } from "../../../playground/worker/loaded_run.ts";
 import { Recorder } from "../../../playground/worker/recorder.ts";
+import { drawRun } from "../../../playground/worker/run_diagram.ts";
 import { describeStep } from "../../../playground/worker/step_text.ts";
-import { send, toTrace } from "./samples.ts";
+import { sampleBroken } from "../sample_frames.ts";
+import { nodeSnapshot, send, snapshot, toTrace } from "./samples.ts";
 
 const record = (...events: object[]) => new Recorder(toTrace(...events));
 const recv = (t: number, m: number, fields = {}) => ({
@@ -370,6 +374,102 @@ Deno.test("diagram: it fills the width, unless the lanes would be too close", ()
   ], [true, true, true]);
 });
 
+/** Draws the last `most` of the first `events` lines of a run of Raft with a client and a store. */
+function drawTrace(
+  trace: object[],
+  { events = trace.length, most = 20, clients = false, brokenAt = -99 } = {},
+): string {
+  const firstBreak = { broken: sampleBroken(brokenAt) };
+  const run = {
+    recorder: record(...trace),
+    checker: { firstBreak },
+    isReplicated: true,
+  };
+  const state = snapshot({
+    events,
+    nodes: ["n0", "n1", "n2"].map((id) => nodeSnapshot({ id })),
+    clients: [{ id: "c1" }, { id: "c2" }] as Snapshot["clients"],
+  });
+  return drawRun(run as LoadedRun, state, { most, clients, width: 500 });
+}
+
+Deno.test("diagram: only those that have sent or received get a lane, and clients only on request", () => {
+  const trace = [
+    send(1, 0, "c1", "n0", { type: "a" }),
+    send(2, 1, "n0", "lin-kv", { type: "a" }),
+  ];
+  const lanesWith = (clients: boolean) =>
+    [...drawTrace(trace, { clients }).matchAll(/data-lane="(.*?)"/g)].map((
+      [, id],
+    ) => id).sort();
+  assertEquals([lanesWith(false), lanesWith(true)], [["lin-kv", "n0"], [
+    "c1",
+    "lin-kv",
+    "n0",
+  ]]);
+});
+
+Deno.test("diagram: it has the first wrong answer while that is among its events", () => {
+  const trace = [0, 1, 2, 3].map((m) => send(m, m, "n0", "n1", { type: "a" }));
+  assertEquals(
+    [1, 2, 3, 4].map((events) =>
+      drawTrace(trace, { events, most: 2, brokenAt: 1 }).includes("Wrong at 1")
+    ),
+    [false, true, true, false],
+  );
+});
+
+Deno.test("diagram: each of Raft's types has its own colour, whichever types a run has", () => {
+  const types = [
+    "requestVote",
+    "preVote",
+    "appendEntries",
+    "installSnapshot",
+    "raft_request",
+    "raft_hello",
+    "raft_welcome",
+    "other",
+  ];
+  const colours = types.map((type) =>
+    /marker-end="(.*?)"/.exec(
+      drawTrace([send(1, 0, "n0", "n1", { type }), recv(2, 0)]),
+    )?.[1]
+  );
+  assertEquals(new Set(colours).size, types.length);
+});
+
+Deno.test("recorder: a pre-vote has a type of its own, and a filter for it finds no real vote", () => {
+  const recorder = record(
+    send(0, 0, "n0", "n1", { type: "requestVoteReply", preVote: true }),
+    send(0, 1, "n0", "n1", { type: "requestVote", preVote: false }),
+  );
+  const typesFor = (filter: string) =>
+    recorder.messages(2, filter, 9).rows.map(({ type }) => type);
+  assertEquals(["", "preVote", "preVoteReply", "requestVote"].map(typesFor), [
+    ["requestVote", "preVoteReply"],
+    ["preVoteReply"],
+    ["preVoteReply"],
+    ["requestVote"],
+  ]);
+});
+
+Deno.test("recorder: a number in a filter matches neither a part of another number, nor the id of a message", () => {
+  const bodies = [{ a: 12 }, { a: 123 }, { a: 312 }, { msg_id: 12 }, {
+    in_reply_to: 12,
+  }];
+  const recorder = record(
+    ...bodies.map((body, m) =>
+      send(0, m, "n0", "n10", { type: "x12y", ...body })
+    ),
+  );
+  assertEquals(
+    ["12", "n1", "x12y", "12y"].map((filter) =>
+      recorder.messages(5, filter, 9).found
+    ),
+    [1, 0, 5, 5],
+  );
+});
+
 Deno.test("errors: a definite one is a refusal, but a store's ordinary answers are none", () => {
   assertEquals(
     [20, 22, 11, 0].map((code) => classifyError({ type: "error", code })),
@@ -409,6 +509,8 @@ Deno.test("step: its first cause is described, with what was sent", () => {
       node: "n1",
       how: "reaped",
     }),
+    describe(recv(0, 2), lost(0, 3, ""), lost(0, 4, "")),
+    describe({ e: "rpc" }, { e: "complete" }),
     describe(recv(0, 99)),
   ], [
     "n0 gets init, and sends init_ok.",
@@ -421,6 +523,8 @@ Deno.test("step: its first cause is described, with what was sent", () => {
     "A fault begins: crash of n0.",
     "A fault ends.",
     "A request of n1 times out.",
+    "n1 gets a from n0. a from n0 to n2 is lost. a from n1 to n2 is lost.",
+    "A client has got no reply in time, and gives up.",
     "No message is sent in this step.",
   ]);
 });

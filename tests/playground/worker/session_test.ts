@@ -1,4 +1,5 @@
 /** The worker's session, with short runs of the user's code. */
+import "../../support/without_env.ts";
 import {
   assert,
   assertEquals,
@@ -7,8 +8,15 @@ import {
 } from "@std/assert";
 import { Simulation } from "../../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { strip } from "../../../playground/editor/strip.ts";
 import type { PanelQuery } from "../../../playground/panels.ts";
-import { type Choices, createRun } from "../../../playground/runs.ts";
+import {
+  baseWorkload,
+  type Choices,
+  createRun,
+  WORKLOADS,
+} from "../../../playground/runs.ts";
+import { exampleOf } from "../../../playground/views/examples.ts";
 import { extendRun } from "../../../playground/worker/extended.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";
 import type { ShownRun } from "../../../playground/worker/shown_run.ts";
@@ -18,6 +26,7 @@ import {
   stepToDecision,
   stepToEvent,
 } from "../../../playground/worker/stepping.ts";
+import { replaced } from "../../support/replaced.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
 import { runScript, snapshot } from "./samples.ts";
 
@@ -349,4 +358,46 @@ Deno.test("session: the panels have only the costly parts that are asked for", a
     "messages",
     "chart",
   ]);
+});
+
+Deno.test("session: on a single node, each workload's example answers without an error", async () => {
+  using _clock = stopClock();
+  const session = new SimulatedSession(() => {}, runScript);
+  for (const workload of new Set(WORKLOADS.map(baseWorkload))) {
+    const source = exampleOf(workload);
+    const compiled = strip(source);
+    assert("script" in compiled, workload);
+    await session.load(createRun(workload, { ...SMALL, source }), {
+      atMs: 2000,
+    }, compiled.script);
+    const { codeError, breaks } = await session.panels({});
+    assertEquals([codeError, breaks], [undefined, false], workload);
+  }
+  assertEquals(exampleOf("unknown"), exampleOf("echo"));
+});
+
+Deno.test("session: long work is cut into slices, between which the worker says that it is alive", async () => {
+  let nowMs = 0;
+  // A few readings of the clock use up a slice.
+  using _clock = replaced(performance, { now: () => nowMs += 2 });
+  let signs = 0;
+  const session = new SimulatedSession(() => signs++);
+  const countSigns = async (work: () => Promise<unknown>) => {
+    signs = 0;
+    await work();
+    return signs;
+  };
+  const run = createRun("echo", { ...SMALL, operations: 40 });
+  await session.load(run, { step: 0 }, undefined);
+  assert(await countSigns(() => session.survey(100)) > 0);
+  const { step, nowMs: reachedMs } = await session.advance(1200);
+  assert(step > 30 && reachedMs < 1200, `step ${step}`);
+  assertEquals(
+    await countSigns(() => session.seek({ step: step - 20 })),
+    0,
+    "a state that was kept",
+  );
+  assert(await countSigns(() => session.seek({ atMs: 1200 })) > 1);
+  assertEquals((await session.advance(1200)).nowMs, 1200);
+  assert(await countSigns(() => session.hash()) > 1);
 });
