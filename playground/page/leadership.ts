@@ -11,7 +11,7 @@ import {
   findLoss,
   findObstacle,
   largestGroup,
-  Loss,
+  type Loss,
   type Stuck,
 } from "./voters.ts";
 

@@ -57,7 +57,7 @@ export class RecordedSession implements Session {
       const isRequest = isClient(message.src) && !isSetUpClient(message.src);
       if (isRequest) this.#boxes.addRequest(message);
     }
-    const others = [...this.#recorder.ends(trace.length)]
+    const others = [...this.#recorder.endpoints(trace.length)]
       .filter((id) => !nodes.includes(id) && !isSetUpClient(id));
     this.#clients = others.filter(isClient)
       .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
@@ -237,8 +237,8 @@ export class RecordedSession implements Session {
   #diagram(
     { most, width, clients }: Required<PanelQuery>["drawing"],
   ): string {
-    const last = this.#recorder.last(this.#step, most);
-    const seen = this.#recorder.ends(this.#step);
+    const excerpt = this.#recorder.excerpt(this.#step, most);
+    const seen = this.#recorder.endpoints(this.#step);
     const lanes = this.#lanes()
       .filter((id) => seen.has(id) && (clients || !isClient(id)));
     if (lanes.length === 0) return "";
@@ -247,13 +247,13 @@ export class RecordedSession implements Session {
     // by number.
     const starts = this.#recording.nodes
       .map((node) => JSON.stringify({ t: 0, e: "start", node }));
-    const lines = [...starts, ...last.lines];
+    const lines = [...starts, ...excerpt.lines];
     // Lanes must be far enough apart for their names. The last name doesn't
     // count, because it has free room on its right.
     const nameLengths = lanes.slice(0, -1).map(({ length }) => length);
     const longestName = Math.max("n0".length, ...nameLengths);
     const minGap = LETTER_WIDTH * (longestName + 1);
-    return drawDiagram({ ...last, lines }, types, lanes, width, minGap);
+    return drawDiagram({ ...excerpt, lines }, types, lanes, width, minGap);
   }
 }
 

@@ -66,7 +66,8 @@ function NodeMenu({ id, frame }: { id: string; frame: Frame }): VNode | null {
     { name: "Cut the line to…", action: listLinks },
   ];
   const openForm = () => {
-    if (tab.value !== "logs") tab.value = "nodes"; // the "logs" tab also has the form
+    // The Raft logs have the form too, so they can stay open.
+    if (tab.value !== "logs") tab.value = "nodes";
     revealDetails();
   };
   return (

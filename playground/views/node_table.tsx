@@ -129,7 +129,7 @@ function GroupChoice(
   return (
     <select
       aria-label={`Group of ${id}`}
-      value={groupOf(id) ?? "A"}
+      value={groupOf(id) ?? GROUP_NAMES[0]}
       onChange={(event) =>
         regroup(id, GROUP_NAMES.indexOf(event.currentTarget.value))}
     >

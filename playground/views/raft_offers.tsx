@@ -69,8 +69,9 @@ export function Connect(): VNode {
 export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
   if (lost[0]?.how === "cut off") return <Connect />;
   const remedies = lost.map(remedyFor);
-  const verbs = new Set(remedies.map(({ verb }) => verb));
-  const [verb] = verbs.size === 1 ? verbs : ["Bring back"];
+  const firstVerb = remedies[0]?.verb;
+  const isOneKind = remedies.every(({ verb }) => verb === firstVerb);
+  const verb = isOneKind ? firstVerb : "Bring back";
   return (
     <Do act={() => changeAndPlay(...remedies.map(({ action }) => action))}>
       {verb} {joinWithAnd(lost.map(({ node }) => node))}

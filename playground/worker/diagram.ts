@@ -14,20 +14,20 @@ const MIN_GAP = 26;
 /**
  * Draws the diagram as SVG. It is wider than `width` only if the lanes need `minGap`.
  *
- * @param last The lines of the trace, and the start of the time span.
+ * @param excerpt The lines of the trace, and the start of the time span.
  * @param types The types of all requests, in the order of their colours.
  * @param lanes The ids of the nodes, clients and services.
  * @param width The width that the lanes fill, in px.
  * @param minGap The minimum distance between lanes, in px.
  */
 export function drawDiagram(
-  last: { lines: readonly string[]; fromMs: number },
+  excerpt: { lines: readonly string[]; fromMs: number },
   types: readonly string[],
   lanes: readonly string[],
   width: number,
   minGap: number = MIN_GAP,
 ): string {
-  const { lines, fromMs } = last;
+  const { lines, fromMs } = excerpt;
   let laneGap = Math.floor((width - MARGINS) / lanes.length);
   while (true) {
     laneGap = Math.max(minGap, laneGap);

@@ -126,7 +126,7 @@ export class LoadedRun {
       hasError: this.hasError || this.monitor?.detectFlood(state) === true,
       endMs: earliestEndMs(this.#options),
       lost: recorder.lost(this.#since.events, events, nowMs),
-      services: listServices(state, recorder.ends(events)),
+      services: listServices(state, recorder.endpoints(events)),
       stored: recorder.stored(events),
       clients: listShownClients(state, this.#options),
     });

@@ -68,7 +68,7 @@ function remarkOnEnd(
   { recorder, shown: { playback } }: LoadedRun,
   { counts, services, events }: Snapshot,
 ): string | undefined {
-  const endpoints = recorder.ends(events);
+  const endpoints = recorder.endpoints(events);
   return remarkOn(playback.simulation.history, counts, playback.trace) ??
     partitionRemark(recorder.faults(), {
       hasPeers: recorder.hasPeers(),

@@ -117,7 +117,7 @@ export class Recorder {
   }
 
   /** Returns the ids of all senders and receivers. */
-  ends(lineCount: number): ReadonlySet<string> {
+  endpoints(lineCount: number): ReadonlySet<string> {
     return new Set(this.#updateIndex().traffic.endpoints.within(lineCount));
   }
 
@@ -178,7 +178,7 @@ export class Recorder {
    * those that introduce a lane, or begin a message, request or fault that
    * still lasts.
    */
-  last(
+  excerpt(
     lineCount: number,
     maxLines: number,
   ): { lines: string[]; fromMs: number } {

@@ -31,7 +31,7 @@ export function drawRun(
   wanted: DrawingWanted,
 ): string {
   const { events } = state;
-  const endpoints = recorder.ends(events);
+  const endpoints = recorder.endpoints(events);
   const listActive = (candidates: readonly { id: string }[]) =>
     candidates.map(({ id }) => id).filter((id) => endpoints.has(id));
   const nodes = listActive(state.nodes);
@@ -39,7 +39,7 @@ export function drawRun(
   const clients = wanted.clients ? listActive(state.clients) : [];
   const lanes = [...clients, ...nodes, ...listServices(state, endpoints)];
 
-  const { lines, fromMs } = recorder.last(events, wanted.most);
+  const { lines, fromMs } = recorder.excerpt(events, wanted.most);
   if (firstBreak) {
     // The checker's failure was found afterwards, so the trace lacks it. Insert
     // it after the line of its event, counting from the end.

@@ -161,9 +161,9 @@ Deno.test("recorder: returns the recorded state after a step back, and the new o
     return {
       messages: recorder.messages(events, "", 1000),
       types: recorder.types(events),
-      ends: [...recorder.ends(events)],
+      ends: [...recorder.endpoints(events)],
       chart: recorder.chart(events, nowMs),
-      last: recorder.last(events, 50),
+      last: recorder.excerpt(events, 50),
     };
   };
   await playback.goTo({ atMs: 1500 });
@@ -207,7 +207,7 @@ Deno.test("recorder: a diagram of the last events includes older pending RPCs, m
   for (let atMs = 1000; atMs < 10_000; atMs += 500) {
     await playback.goTo({ atMs });
     const { events, nodes } = playback.simulation.snapshot();
-    const { lines, fromMs } = recorder.last(events, 30);
+    const { lines, fromMs } = recorder.excerpt(events, 30);
     const picture = diagram(lines, { fromMs });
     const whole = diagram(playback.trace.slice(0, events), { fromMs });
     assertEquals(open(picture), open(whole), `at ${atMs} ms`);

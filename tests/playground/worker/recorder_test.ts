@@ -34,7 +34,7 @@ Deno.test("recorder: it knows who has sent which types and fields, up to a line"
     recorder.types(7).sort(),
     recorder.nodeTypes(7),
     recorder.oneWayTypes(7),
-    [...recorder.ends(4)],
+    [...recorder.endpoints(4)],
   ], [["add", "read", "sync", "tick"], ["tick", "read", "sync"], ["tick"], [
     "c0",
     "n0",
@@ -301,12 +301,12 @@ Deno.test("recorder: requests end with their reply or their process, in the char
   );
   assertEquals(recorder.chart(1, 10).most, 1);
   const times = (lines: number, most: number) =>
-    recorder.last(lines, most).lines.map((line) => JSON.parse(line).t);
+    recorder.excerpt(lines, most).lines.map((line) => JSON.parse(line).t);
   assertEquals([
     times(10, 1),
     times(10, 2),
     times(5, 1),
-    recorder.last(10, 2).fromMs,
+    recorder.excerpt(10, 2).fromMs,
   ], [[3, 7, 8, 10], [3, 6, 7, 8, 9, 10], [1, 2, 3, 4, 5], 9]);
 });
 
@@ -317,7 +317,7 @@ Deno.test("recorder: a diagram keeps the earlier messages that define a lane, or
     recv(4, 1),
     recv(5, 2),
   );
-  assertEquals(recorder.last(6, 1).lines.map((line) => JSON.parse(line).t), [
+  assertEquals(recorder.excerpt(6, 1).lines.map((line) => JSON.parse(line).t), [
     0,
     2,
     3,
