@@ -1,6 +1,6 @@
 /** Keys, storage, the theme, and unexpected errors. */
 import { assertEquals } from "@std/assert";
-import { OPENING } from "../../../playground/runs.ts";
+import { createRun, OPENING } from "../../../playground/runs.ts";
 import { replaced } from "../../support/replaced.ts";
 import { test } from "../../support/permissions.ts";
 import { FakeBrowser, FakeElement, importAgain } from "./fake_browser.ts";
@@ -154,4 +154,26 @@ Deno.test("trouble: unhandled errors and rejections become a notice, but not war
     });
   const start = "Something in this page failed. A newer browser may help.";
   assertEquals(texts, [undefined, `${start} (A)`, `${start} (B)`]);
+});
+
+test("worker: it says that it is alive, and answers each call with its result or its error", async () => {
+  const url = new URL("../../../playground/worker/worker.ts", import.meta.url);
+  const worker = new Worker(url, { type: "module" });
+  using _worker = { [Symbol.dispose]: () => worker.terminate() };
+  const nextReply = () =>
+    new Promise((resolve, reject) => {
+      worker.onmessage = ({ data }) => resolve(data);
+      worker.onerror = reject;
+    });
+  const call = (id: number, name: string, ...args: unknown[]) => {
+    worker.postMessage({ id, name, args });
+    return nextReply();
+  };
+  assertEquals(await nextReply(), { alive: true });
+  assertEquals(await call(1, "step"), {
+    id: 1,
+    error: { message: "Cannot continue: call 'load' first" },
+  });
+  const run = createRun("echo");
+  assertEquals(await call(2, "extended", run, 1), { id: 2, result: run });
 });

@@ -16,6 +16,8 @@ import type {
   EditorFile,
   EditorHandle,
 } from "../../../playground/editor/code_mirror.ts";
+import { guideFor } from "../../../playground/editor/guide.ts";
+import { strip } from "../../../playground/editor/strip.ts";
 import { replaced } from "../../support/replaced.ts";
 import { RenderedPage } from "./rendered_page.ts";
 
@@ -300,4 +302,18 @@ Deno.test("editor: Ctrl+Enter closes the completions and runs the code", async (
   editor.press("Enter", { [modifier]: true });
   assertEquals([editor.code, editor.completions()], ["node.", []]);
   assertEquals(editor.calls, ["edited node.", "run"]);
+});
+
+Deno.test("editor: its bundle leaves its exports, and the documentation that the build adds, in a global variable", async () => {
+  using _globals = replaced<object>(globalThis, {
+    gyreReference: "<p>API</p>",
+    gyreEditor: undefined,
+  });
+  await import("../../../playground/editor/editor.ts");
+  assertEquals(Reflect.get(globalThis, "gyreEditor"), {
+    createEditor,
+    strip,
+    guideFor,
+    reference: "<p>API</p>",
+  });
 });
