@@ -20,7 +20,7 @@ const VERDICTS = {
   "counts-before":
     "'pending' must include the callback that the request has registered",
   "sends-nothing": "never sent the payload to its target",
-  "ids-from-1": "sample case 1: line 1 of the output differs",
+  "ids-from-1": "sample case 1: the output differs only in msg_id",
 };
 
 const test = (...program: string[]) =>
