@@ -1,23 +1,27 @@
 /** Challenges among the arguments, and changes to a request. */
 import { assertEquals } from "@std/assert";
 import {
-  describeRepeat,
   leadingChallenges,
   malformedChallenges,
   misplacedChallenge,
   requestFor,
   singleRequest,
-  takesValue,
   unknownChallenge,
-  withFlags,
-  withoutSwitch,
-  withProgram,
-  withSeed,
 } from "../../lib/commands/shared/challenges/arguments.ts";
 import {
   EXIT_CODES,
   worstOf,
 } from "../../lib/commands/shared/challenges/command.ts";
+import {
+  withFlags,
+  withProgram,
+} from "../../lib/commands/shared/challenges/edit_request.ts";
+import {
+  describeRepeat,
+  takesValue,
+  withoutSwitch,
+  withSeed,
+} from "../../lib/commands/shared/challenges/raw_arguments.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";

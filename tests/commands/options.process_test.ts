@@ -5,11 +5,9 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
-import {
-  singleRequest,
-  withArguments,
-} from "../../lib/commands/shared/challenges/arguments.ts";
+import { singleRequest } from "../../lib/commands/shared/challenges/arguments.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
+import { withArguments } from "../../lib/commands/shared/challenges/raw_arguments.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { needsBin } from "../../lib/commands/sim/arguments.ts";
 import { parseNumbers, SIM } from "../../lib/commands/sim/flags.ts";

@@ -4,10 +4,8 @@ import { join, relative } from "node:path";
 import { assertEquals } from "@std/assert";
 import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
-import {
-  malformedChallenges,
-  takesValue,
-} from "../../lib/commands/shared/challenges/arguments.ts";
+import { malformedChallenges } from "../../lib/commands/shared/challenges/arguments.ts";
+import { takesValue } from "../../lib/commands/shared/challenges/raw_arguments.ts";
 import { conclude, type ShownRun } from "../../lib/commands/shared/conclude.ts";
 import { orderRows } from "../../lib/commands/shared/round/order.ts";
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";

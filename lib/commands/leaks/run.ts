@@ -23,8 +23,11 @@ import {
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
-import { describeRepeat, withSeed } from "../shared/challenges/arguments.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import {
+  describeRepeat,
+  withSeed,
+} from "../shared/challenges/raw_arguments.ts";
 import { computer } from "../shared/computer.ts";
 import type { Experiment } from "./prepare.ts";
 

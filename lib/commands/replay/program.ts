@@ -6,7 +6,7 @@ import { sourceAt } from "../../tools/languages/source.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { build } from "../shared/build.ts";
-import type { Start } from "../shared/challenges/arguments.ts";
+import type { Start } from "../shared/challenges/edit_request.ts";
 import { withProgramFor } from "../shared/picking/programs.ts";
 import { resolveProgram } from "../shared/program.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";

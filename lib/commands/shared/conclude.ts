@@ -38,6 +38,9 @@ import { errorMessage } from "../../util/describe_error.ts";
 import type { RunContext } from "./challenges/command.ts";
 import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 
+/** The results of a run, as they are stored and as `--json` prints them. */
+type ResultsJson = Conclusion["results"];
+
 /** A run whose verdict a command shows, with the parts in which the commands differ. */
 export interface ShownRun extends StorableRun, Repeatable {
   /** Returns the run's directory, which has the nodes' logs. */
@@ -65,33 +68,41 @@ export async function conclude(
 ): Promise<RunResult> {
   const isInterrupted = context.signal.aborted;
   const examined = examine(run);
-  const firstResults = resultsOf(run, diagnose(run, undefined, examined));
-  const verdict = createResult(run, firstResults, isInterrupted);
-  const tellsStory = context.tellsStory?.(verdict) ?? false;
-  if (tellsStory) context.printOpening?.(verdict);
+  const json = resultsOf(run, diagnose(run, undefined, examined));
+  const unstored = createResult(run, json, isInterrupted);
+  const tellsStory = context.tellsStory?.(unstored) ?? false;
+  if (tellsStory) context.printOpening?.(unstored);
   const result = await withStore(
-    verdict,
-    () => store(run, firstResults, verdict.ending.grade, context),
+    unstored,
+    () => storeRun(run, json, unstored.ending.grade, context),
   );
   context.stored?.(result);
 
-  // A repeat needs the user's program, or a module that the simulator can observe.
-  const canRepeat = run.options.named !== undefined ||
-    run.observe !== undefined;
-  const { needsLines } = firstResults.diagnosis;
-  if (!needsLines || !hasSymptoms(examined) || !canRepeat || isInterrupted) {
-    return result;
-  }
-  if (!tellsStory) return await withCommandForLines(result, run);
+  const wantsLines = json.diagnosis.needsLines && !isInterrupted;
+  if (!wantsLines || !hasSymptoms(examined) || !canRepeat(run)) return result;
+  return tellsStory
+    ? await withLines(result, run, examined, context)
+    : await withCommandForLines(result, run);
+}
 
+/** A repeat needs the user's program, or a module that the simulator can observe. */
+function canRepeat({ options, observe }: ShownRun): boolean {
+  return options.named !== undefined || observe !== undefined;
+}
+
+/** Looks for the lines of a failure, and adds them to the result and to the stored run. */
+async function withLines(
+  result: RunResult & { stored: StoredRun },
+  run: ShownRun,
+  examined: Failed,
+  context: RunContext,
+): Promise<RunResult> {
   const found = await lookForLines(run, examined, context);
-  const results = {
-    ...resultsOf(run, diagnose(run, found, examined)),
-    lines: found.lines,
-  };
+  const diagnosis = diagnose(run, found, examined);
+  const json = { ...resultsOf(run, diagnosis), lines: found.lines };
   const { stored } = result;
-  const nextSteps = await storeAgain(run, stored, results, found, context);
-  return { ...result, json: results, stored: { ...stored, nextSteps } };
+  const nextSteps = await storeLines(run, stored, json, found, context);
+  return { ...result, json, stored: { ...stored, nextSteps } };
 }
 
 function hasSymptoms(examined: Examination): examined is Failed {
@@ -100,18 +111,18 @@ function hasSymptoms(examined: Examination): examined is Failed {
 
 function createResult(
   run: ShownRun,
-  results: Conclusion["results"],
+  json: ResultsJson,
   isInterrupted: boolean,
 ): RunResult {
   const { searched, shortRepeat = run.repeat } = run;
-  const result = diagnosedResult(results);
+  const result = diagnosedResult(json);
   const ownGrade = isInterrupted ? "interrupted" : result.ending.grade;
   return {
     ...result,
     ending: {
       ...result.ending,
       grade: searched?.grade ?? ownGrade,
-      failureKind: results.diagnosis.cause?.kind ?? failureKind(run.result),
+      failureKind: json.diagnosis.cause?.kind ?? failureKind(run.result),
     },
     isVerbose: run.invocation.isVerbose ?? false,
     repeat: shortRepeat,
@@ -120,9 +131,9 @@ function createResult(
 }
 
 /** Writes the run's files, and returns their place. */
-async function store(
+async function storeRun(
   run: ShownRun,
-  results: Conclusion["results"],
+  json: ResultsJson,
   grade: Grade,
   { isRow }: RunContext,
 ): Promise<StoredRun> {
@@ -130,11 +141,11 @@ async function store(
   const { directory: path, shown } = run.openStore();
   // An interrupted search has still found its failure.
   const isCutShort = grade === "interrupted" && !search;
-  const hasFailed = !results.passed && !isCutShort;
-  const nextSteps = hasFailed ? suggestSteps(run, results, path) : undefined;
-  await saveRun(path, run, { results, nextSteps });
+  const hasFailed = !json.passed && !isCutShort;
+  const nextSteps = hasFailed ? suggestSteps(run, json, path) : undefined;
+  await saveRun(path, run, { results: json, nextSteps });
   const files = result.files && saveNodeFiles(path, result.files);
-  const directory = relative("", isRow ? path : shown());
+  const directory = relative(".", isRow ? path : shown());
   return { path, directory, files, nextSteps };
 }
 
@@ -145,7 +156,7 @@ async function store(
  */
 function suggestSteps(
   { result, options, logs, sim }: ShownRun,
-  { diagnosis }: Conclusion["results"],
+  { diagnosis }: ResultsJson,
   path: string,
 ): NextSteps {
   const steps = nextStepsOf(result, options, diagnosis, logs);
@@ -173,10 +184,10 @@ async function withCommandForLines(
  * the repeat went differently from the run, the story describes the repeat, so the
  * commands must refer to the repeat too.
  */
-async function storeAgain(
+async function storeLines(
   run: ShownRun,
   { path, nextSteps: earlier }: StoredRun,
-  results: Conclusion["results"],
+  json: ResultsJson,
   found: FoundLines,
   { signal, note }: RunContext,
 ): Promise<NextSteps | undefined> {
@@ -187,11 +198,11 @@ async function storeAgain(
     nextSteps = {
       ...earlier,
       ...nextStepsOf(repeat.result, run.options, repeat),
-      run: relative("", join(path, REPEAT_FILE)),
+      run: relative(".", join(path, REPEAT_FILE)),
     };
   }
   try {
-    await saveLines(path, run, { results, nextSteps }, found);
+    await saveLines(path, run, { results: json, nextSteps }, found);
     return nextSteps;
   } catch (error) {
     note(`The lines can't be stored: ${errorMessage(error)}`);

@@ -105,7 +105,7 @@ export function resolveProgram(
   return env ? { ...program, env: { ...env, ...program.env } } : program;
 }
 
-/** Nodes start in a temporary folder, where a relative path would lead nowhere. */
+/** Makes the folders in {@linkcode IMPORT_PATHS} absolute, because nodes start in a temporary folder. */
 function withAbsolutePaths(env: Variables): Variables {
   const changed = { ...env };
   for (const name of IMPORT_PATHS) {
@@ -135,14 +135,18 @@ function removeStaleCaches(files: readonly string[], env: Variables): void {
   }
 }
 
-/** Tries a project's build, then a build beside the path, then an interpreter, and then the file itself. */
+/**
+ * Tries a project's build, then a build beside the path, then an interpreter, and then
+ * the file itself.
+ *
+ * @throws {ProgramError} None of these can be started.
+ */
 function findCommand(named: NamedProgram): Program {
   const { bin, path, args, env } = named;
-  const ofProject = projectCommand(named);
-  if (ofProject) return ofProject;
+  const projectBuild = projectCommand(named);
+  if (projectBuild) return projectBuild;
 
-  const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
-  const problem = problemWithProgram(shown);
+  const problem = problemWithProgram(shortenPath(path));
   // A file that can't be started may have a build beside it.
   const built = problem ? executableFor(path) : undefined;
   if (built) return { bin: built, args, ...describeBuild(built) };
@@ -154,6 +158,11 @@ function findCommand(named: NamedProgram): Program {
   if (problem) throw new ProgramError(problem + adviseOnShellCommand(bin));
   return executableWithImportRoot(named) ??
     { ...commandForProgram(path, args), ...describeStaleBuild(path) };
+}
+
+/** Returns a path in the working directory as "./node.py", for use in an error. */
+function shortenPath(path: string): string {
+  return isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
 }
 
 /** Returns the command for the build of a project, if the path is a project's folder. */
@@ -182,13 +191,12 @@ function scriptWithImportRoot(
 ): Program | undefined {
   if (script.bin === undefined) return undefined;
   const options = interpreterOptions(script);
-  const root = findImportRoot(
-    named,
-    options.length === 0 ? script.bin : undefined,
-  );
+  const plainInterpreter = options.length === 0 ? script.bin : undefined;
+  const root = findImportRoot(named, plainInterpreter);
   if (!root) return undefined;
-  const start = root.args ?? [named.path];
-  const args = [...options, ...start, ...named.args];
+  // The root's arguments, such as `-m package.node`, replace the script's path.
+  const scriptArgs = root.args ?? [named.path];
+  const args = [...options, ...scriptArgs, ...named.args];
   return { bin: script.bin, args, ...describeImportRoot(named.bin, root) };
 }
 
@@ -254,7 +262,7 @@ function scriptCommand(
   return { ...program, ...describeStaleBuild(named.path, runner) };
 }
 
-/** The last argument of an interpreter is the script itself. */
+/** Returns an interpreter's arguments without the last one, which is the script itself. */
 function interpreterOptions({ args }: InterpretedScript): string[] {
   return args.slice(0, -1);
 }

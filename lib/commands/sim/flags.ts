@@ -18,8 +18,11 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import { endOfOptions, takesValue } from "../shared/challenges/arguments.ts";
 import type { Request } from "../shared/challenges/command.ts";
+import {
+  endOfOptions,
+  takesValue,
+} from "../shared/challenges/raw_arguments.ts";
 import { COMMANDS } from "../shared/commands.ts";
 import {
   flagList,

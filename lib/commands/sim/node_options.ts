@@ -1,20 +1,12 @@
 /** Reads the flags of `gyre sim` without `--bin`. */
-import { appendFileSync, statSync } from "node:fs";
 import { FAULT_KINDS } from "../../testing/sim/mod.ts";
 import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import type { NodeSettings } from "../../tools/search/nodes/engine.ts";
-import { planReplay } from "../../tools/search/nodes/plan.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
-import {
-  flagsWithTrait,
-  oneOf,
-  parseFlags,
-  UsageError,
-} from "../../util/command_line.ts";
-import { errorMessage } from "../../util/describe_error.ts";
+import { oneOf, parseFlags, UsageError } from "../../util/command_line.ts";
 import { CHALLENGE } from "../shared/challenges/arguments.ts";
 import { NO_WORDS } from "../shared/test_options/options.ts";
-import { readSeedRange, refuse } from "./arguments.ts";
+import { readSeedRange } from "./arguments.ts";
 import {
   listOrNone,
   type Parsed,
@@ -23,6 +15,7 @@ import {
   type SimRequest,
   SIMULATOR_FAULTS,
 } from "./flags.ts";
+import { checkCombination, checkFilesAndLink } from "./node_checks.ts";
 import {
   addedFaults,
   describeChallenge,
@@ -32,9 +25,11 @@ import {
 /** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 30;
 /** The number of seeds without a challenge, unless the user sets a limit. */
-const SEEDS = 100;
+const DEFAULT_SEED_COUNT = 100;
 const WORKLOADS = Object.keys(SCENARIOS);
 const parseIds = listOrNone<string>((id) => id);
+
+type SeedRange = ReturnType<typeof readSeedRange>;
 
 /**
  * Turns the flags into the plan of a search, and the settings of its simulator. It also
@@ -46,30 +41,64 @@ export async function readNodeSearch(
   request: SimRequest,
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
   const { parsed } = request;
-  const { values, given } = parsed;
-  const id = readChallenge(request);
-  const nodes = readNodeCount(parsed);
-  const seedRange = chooseSeeds(parsed, id);
+  const challengeId = readChallengeId(request);
+  const nodeCount = readNodeCount(parsed);
+  const seedRange = chooseSeeds(parsed, challengeId);
   const isSingle = seedRange.seeds === 1;
-  checkCombination(parsed, { id, isSingle, nodes });
+  checkCombination(parsed, { challengeId, isSingle, nodeCount });
   await checkFilesAndLink(parsed);
-  const workload = readWorkload(parsed);
 
-  // Without a challenge, the flags describe a scenario, which `gyre test` may not know.
-  const testFlags = id === undefined ? { ...parsed, given: [] } : parsed;
-  const words = { ...NO_WORDS, challenge: id };
+  const scenario = readScenario(parsed, challengeId);
+  const choices = createChoices(parsed, scenario, nodeCount);
+  return {
+    plan: { ...seedRange, ...createPlan(parsed, scenario) },
+    settings: {
+      choices,
+      test: scenario.test,
+      isSingle,
+      ...readOutputs(parsed),
+    },
+  };
+}
+
+/** The nodes, workload and faults that a search simulates. */
+interface Scenario
+  extends Pick<NodeSettings["choices"], "node" | "workload" | "faults"> {
+  challenge: SearchPlan["challenge"];
+  test: NodeSettings["test"];
+}
+
+function readScenario(
+  parsed: Parsed,
+  challengeId: string | undefined,
+): Scenario {
+  const { replay, node } = parsed.values;
+  const workload = readWorkload(parsed);
+  // Without a challenge, `gyre test` may not know the flags' values, so it gets no flags.
+  const testFlags = challengeId === undefined
+    ? { ...parsed, given: [] }
+    : parsed;
+  const words = { ...NO_WORDS, challenge: challengeId };
   const command = readTestFlags(testFlags, words, { bin: "", args: [] });
-  const { options: test } = command;
   const faults = addedFaults(parsed, SIMULATOR_FAULTS, FAULT_KINDS);
   const challenge = describeChallenge(command, faults ?? []);
-  const clientsPerNode = given.includes("concurrency")
-    ? challenge?.clientsPerNode
-    : undefined;
-  const { replay } = values;
-  // A link brings its own nodes.
-  const node = replay === undefined ? values.node : undefined;
-  const plan: SearchPlan = {
-    ...seedRange,
+  return {
+    // A link brings its own nodes.
+    node: replay === undefined ? node : undefined,
+    workload: challenge ? command.options.workload : workload,
+    faults,
+    challenge,
+    test: command.options,
+  };
+}
+
+/** Returns the plan of a search, apart from its seeds. */
+function createPlan(
+  parsed: Parsed,
+  { node, faults, challenge }: Scenario,
+): Omit<SearchPlan, keyof SeedRange> {
+  const { values } = parsed;
+  return {
     playsAll: !challenge,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
     cut: readCut(parsed),
@@ -79,22 +108,29 @@ export async function readNodeSearch(
     noVerdictGrade: challenge ? "unknown" : "failed",
     json: values.json,
   };
-  const choices: NodeSettings["choices"] = {
-    workload: challenge ? test.workload : workload,
+}
+
+/** Returns the settings that all runs of a search share. */
+function createChoices(
+  { values, given }: Parsed,
+  { node, workload, faults, challenge, test }: Scenario,
+  nodeCount: number | undefined,
+): NodeSettings["choices"] {
+  const clientsPerNode = given.includes("concurrency")
+    ? challenge?.clientsPerNode
+    : undefined;
+  return {
+    workload,
     challenge: challenge ? { test, clientsPerNode } : undefined,
     node,
-    nodes,
+    nodes: nodeCount,
     needs: values.needs,
     operations: values.ops,
     faults,
     topology: given.includes("topology") ? values.topology : undefined,
     bytes: values.bytes,
-    replay,
+    replay: values.replay,
     twice: values.twice,
-  };
-  return {
-    plan,
-    settings: { choices, test, isSingle, ...readOutputs(parsed) },
   };
 }
 
@@ -102,7 +138,7 @@ export async function readNodeSearch(
  * Returns the challenge, if any. Nodes in the simulator take no arguments, so a challenge
  * may also follow `-w`, and any other word is a mistake.
  */
-function readChallenge(
+function readChallengeId(
   { parsed, challenge, args }: SimRequest,
 ): string | undefined {
   const positional = parsed.positionals.find((word) => CHALLENGE.test(word));
@@ -155,67 +191,19 @@ function readOutputs(
 /** Chooses the seeds. Without a challenge, the first seed is random, so that each search tries new runs. */
 function chooseSeeds(
   parsed: Parsed,
-  challenge: string | undefined,
-): ReturnType<typeof readSeedRange> {
+  challengeId: string | undefined,
+): SeedRange {
   const { seed, seeds, minutes, replay } = parsed.values;
   const asked = readSeedRange(parsed);
-  if (challenge !== undefined || seed !== undefined) return asked;
+  if (challengeId !== undefined || seed !== undefined) return asked;
   const [firstSeed = 0] = crypto.getRandomValues(new Uint32Array(1));
   const hasLimit = seeds !== undefined || minutes !== undefined;
   if (hasLimit) return { ...asked, firstSeed };
   return {
     firstSeed,
-    seeds: replay === undefined ? SEEDS : 1,
+    seeds: replay === undefined ? DEFAULT_SEED_COUNT : 1,
     maxMs: Infinity,
   };
-}
-
-/** The facts about a search that decide which flags it allows. */
-interface SearchScope {
-  /** The challenge. */
-  id: string | undefined;
-  /** Whether the search has only one seed. */
-  isSingle: boolean;
-  nodes: number | undefined;
-}
-
-/** Throws if a flag doesn't suit the search, or another flag. */
-function checkCombination(
-  parsed: Parsed,
-  { id, isSingle, nodes }: SearchScope,
-): void {
-  const { values: { from, to, needs, replay, diagram }, given, labels } =
-    parsed;
-  refuse(parsed, "only-test", "is only for gyre test");
-  refuse(parsed, "needs-bin", "needs --bin");
-  if (id === undefined) {
-    refuse(parsed, "needs-challenge", "needs a challenge or --bin");
-  } else {
-    refuse(parsed, "not-with-challenge", "can't be used with a challenge");
-  }
-  const [inLink] = flagsWithTrait(SIM.flags, "in-link", given);
-  if (replay !== undefined && inLink !== undefined) {
-    const flag = labels[inLink];
-    throw new UsageError(
-      `--replay can't be combined with ${flag}: the link defines the run`,
-    );
-  }
-  if (!isSingle) {
-    refuse(parsed, "needs-one-seed", "needs one seed: add --seed N");
-  }
-  if (diagram === undefined) {
-    refuse(parsed, "needs-diagram", "needs --diagram FILE");
-  }
-  if (from !== undefined && to !== undefined && from > to) {
-    throw new UsageError(
-      `--from must not be after --to: ${from} is after ${to}`,
-    );
-  }
-  if (needs !== undefined && nodes !== undefined && needs > nodes) {
-    throw new UsageError(
-      `--needs must be at most the number of nodes (${nodes}), not ${needs}`,
-    );
-  }
 }
 
 /** Suggests the flag that an argument belongs to. */
@@ -228,48 +216,4 @@ function suggestFlag(argument: string): string {
   }
   const isFault = SIMULATOR_FAULTS.some((kind) => kind === argument);
   return isFault ? ": separate faults by commas, without spaces" : "";
-}
-
-/** Checks the output files, which this creates, and the link of `--replay`. */
-async function checkFilesAndLink({ values }: Parsed): Promise<void> {
-  checkWritable("trace", values.trace);
-  checkWritable("diagram", values.diagram);
-  if (values.replay !== undefined) {
-    await checkReplay(values.replay, values.node);
-  }
-}
-
-/**
- * Checks that an output file is writable, so that the user learns of a problem
- * before a long run rather than after it.
- */
-function checkWritable(name: string, file: string | undefined): void {
-  if (file === undefined) return;
-  try {
-    // Windows lets a program open a directory for appending.
-    if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) {
-      throw new Error("EISDIR: it is a directory");
-    }
-    appendFileSync(file, "");
-  } catch (error) {
-    const message = errorMessage(error);
-    throw new UsageError(`--${name} can't be written to '${file}': ${message}`);
-  }
-}
-
-async function checkReplay(
-  link: string,
-  node: string | undefined,
-): Promise<void> {
-  // Only warn, because a project's sim task always passes --node.
-  if (node !== undefined) {
-    console.error(
-      "gyre sim: --node is ignored: --replay runs the link's nodes",
-    );
-  }
-  try {
-    await planReplay(link);
-  } catch (error) {
-    throw new UsageError(`--replay: ${errorMessage(error)}`);
-  }
 }

@@ -67,7 +67,7 @@ export function readProgramSearch(
   const { values, given } = parsed;
   refuseOtherFlags(parsed);
   const seedRange = readSeedRange(parsed);
-  const cutFlag = findCutFlag(parsed, seedRange.seeds);
+  const isCut = isCutRequested(parsed, seedRange.seeds);
   const command = readTestFlags(parsed, request);
   if (command.hasDefaultWorkload) {
     throw new UsageError(
@@ -80,7 +80,9 @@ export function readProgramSearch(
     canTraceNative: lack === undefined,
     builtPath,
   });
-  const { space, added } = readFaults(parsed, command.options, { isRealTime });
+  const { space, addedKinds } = readRunSpace(parsed, command.options, {
+    isRealTime,
+  });
 
   const ignored = flagsWithTrait(SIM.flags, "ignored-by-sim", given);
   const warnings = [...command.warnings, ...ignored.map(describeIgnoredFlag)];
@@ -89,11 +91,11 @@ export function readProgramSearch(
     ...seedRange,
     playsAll: false,
     demands: { strict: values.strict, mustSucceed: values["must-succeed"] },
-    cut: cutFlag
+    cut: isCut
       ? readCut(parsed, drawRun(space, seedRange.firstSeed))
       : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
-    challenge: describeChallenge(command, added),
+    challenge: describeChallenge(command, addedKinds),
     forNative: lack?.step,
     offersRealTime,
     noVerdictGrade: "unknown",
@@ -146,42 +148,43 @@ function refuseOtherFlags(parsed: Parsed): void {
 }
 
 /**
- * Returns a given flag that makes the run smaller, if there is one.
+ * Whether a flag such as `--only-ops` cuts the run down to a smaller one.
  *
- * @throws {UsageError} The search has more than one seed, or a random one.
+ * @throws {UsageError} It does, but the user hasn't chosen a single run with `--seed`.
  */
-function findCutFlag(
+function isCutRequested(
   { values, given }: Parsed,
   seedCount: number,
-): string | undefined {
+): boolean {
   const cutFlag = Object.values(CUT_FLAGS).find((name) => given.includes(name));
-  if (cutFlag && (values.seed === undefined || seedCount > 1)) {
+  if (cutFlag === undefined) return false;
+  if (values.seed === undefined || seedCount > 1) {
     throw new UsageError(`--${cutFlag} needs one seed: add --seed N`);
   }
-  return cutFlag;
+  return true;
 }
 
 /**
- * Returns the kinds in `--faults`, and the runs that the search may draw with them.
+ * Returns the runs that the search may draw, and the kinds of faults that `--faults` adds.
  *
  * @throws {UsageError} One of the faults is impossible.
  */
-function readFaults(
+function readRunSpace(
   parsed: Parsed,
   test: RunSpace["test"],
   { isRealTime }: { isRealTime: boolean },
-): { space: RunSpace; added: readonly string[] } {
+): { space: RunSpace; addedKinds: readonly string[] } {
   const impossible = isRealTime ? NOT_IN_REAL_TIME : [];
   const possible = SCRIPT_FAULTS.filter((kind) => !impossible.includes(kind));
-  const added = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
-  const space = createSpace(parsed, test, added);
-  const refused = space.faults.find((kind) => impossible.includes(kind));
-  if (refused !== undefined) {
+  const addedKinds = addedFaults(parsed, SCRIPT_FAULTS, possible) ?? [];
+  const space = createSpace(parsed, test, addedKinds);
+  const impossibleKind = space.faults.find((kind) => impossible.includes(kind));
+  if (impossibleKind !== undefined) {
     throw new UsageError(
-      `real time can't cause the fault ${refused} on this system: leave it out`,
+      `real time can't cause the fault ${impossibleKind} on this system: leave it out`,
     );
   }
-  return { space, added };
+  return { space, addedKinds };
 }
 
 function describeRealTimeSearch(
@@ -191,9 +194,10 @@ function describeRealTimeSearch(
   const reason = lack && !values["real-time"] ? `, as ${lack.reason}` : "";
   const text =
     `running in real time${reason}. A seed repeats only the requests and faults.`;
-  // Every search normally pauses nodes, so the user must know if this system can't.
-  const lacksPauses = NOT_IN_REAL_TIME.includes("pause");
-  if (values.faults !== "all" && !lacksPauses) return text;
+  // The user expects every kind with `--faults all`, and pauses in any search.
+  const lacksExpectedKind = values.faults === "all" ||
+    NOT_IN_REAL_TIME.includes("pause");
+  if (!lacksExpectedKind) return text;
   return `${text} The runs have no ${joinWithAnd(NOT_IN_REAL_TIME)} faults.`;
 }
 
@@ -201,22 +205,23 @@ function describeRealTimeSearch(
  * Describes the runs that a search may draw, with the values that the user has
  * fixed.
  *
- * @param added The kinds in `--faults`.
+ * @param addedKinds The kinds in `--faults`.
  */
 function createSpace(
   { values: { ops }, given }: Parsed,
   test: RunSpace["test"],
-  added: readonly string[],
+  addedKinds: readonly string[],
 ): RunSpace {
-  const refused = WORKLOADS[test.workload]?.refused ?? [];
-  if (added.length > 0 && refused.includes("nemesis")) {
+  const refusedFlags = WORKLOADS[test.workload]?.refused ?? [];
+  // `--nemesis` is the flag for faults in `gyre test`.
+  if (addedKinds.length > 0 && refusedFlags.includes("nemesis")) {
     throw new UsageError(
       `the workload ${test.workload} can't be checked with --faults: leave it out`,
     );
   }
   return {
     test,
-    faults: listFaultKinds(test, added),
+    faults: listFaultKinds(test, addedKinds),
     fixed: {
       requests: ops === undefined
         ? undefined

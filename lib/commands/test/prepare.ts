@@ -1,5 +1,4 @@
 /** Checks a request of `gyre test`, and builds its program. */
-import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { findApplicableLimits } from "../../tools/diagnosis/analysis/summarize.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import type { Lack } from "../../tools/process/native/open.ts";
@@ -7,15 +6,14 @@ import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { startInvocation } from "../../tools/report/invocation.ts";
 import { system } from "../../tools/system/system.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
-import { quoted } from "../../util/shell.ts";
 import { describeRealTime } from "../shared/build.ts";
-import { endOfOptions, withFlags } from "../shared/challenges/arguments.ts";
 import type {
   Needs,
   Request,
   Task,
   Workshop,
 } from "../shared/challenges/command.ts";
+import { withFlags } from "../shared/challenges/edit_request.ts";
 import { computer } from "../shared/computer.ts";
 import { record, type Round } from "../shared/round/round.ts";
 import { TEST } from "../shared/test_options/flags.ts";
@@ -27,9 +25,11 @@ import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import type { GradedTest } from "./run.ts";
 import { readRequestedSamples } from "./samples/command.ts";
 import { simArguments } from "./to_sim.ts";
+import { collectWarnings } from "./warnings.ts";
 import { programsAmong } from "./watch/source_files.ts";
 
 type TestRequest = Request<typeof TEST.flags>;
+type Time = "real-time" | "virtual-time";
 
 /**
  * Turns a request into a test that is ready to run, with its program built.
@@ -42,55 +42,68 @@ export async function prepareTest(
   workshop: Workshop,
   round?: Round,
 ): Promise<Task<GradedTest>> {
-  const { values } = typed.parsed;
-  const { bin = "" } = values;
-  if (values["real-time"] && values["virtual-time"]) {
-    throw new UsageError("use --real-time or --virtual-time, not both");
-  }
+  const { bin = "" } = typed.parsed.values;
+  const isWatched = round !== undefined;
+  const chosenTime = readChosenTime(typed);
   const samples = readRequestedSamples(typed);
-  const hasChosenTime = values["real-time"] || values["virtual-time"];
-  const isTimeOpen = round !== undefined && !hasChosenTime;
-  const triesVirtualTime = isTimeOpen &&
-    await watchesInVirtualTime(bin, workshop);
+  const triesVirtualTime = isWatched && chosenTime === undefined &&
+    await chooseTimeForWatch(bin, workshop) === "virtual-time";
   const request = triesVirtualTime
     ? withFlags(TEST, typed, ["--virtual-time"])
     : typed;
-  // Do this before anything can fail, so that the watch notices the user's fix.
+  // Do this before the program is checked or built, so that the watch notices the user's fix.
   record(round, { kind: "program", path: bin });
 
-  const { parsed, args } = request;
-  const invocation = startInvocation(
-    workshop.gyre,
-    parsed.values.bin,
-    parsed.values,
-  );
+  const { values } = request.parsed;
+  const invocation = startInvocation(workshop.gyre, values.bin, values);
   const command = readCommand(request, workshop, round);
-  const { challenge, strict } = command;
   const test = {
     ...await withBuiltProgram(command, workshop),
     failFast: failsFast(request),
-    stopsIfMalformed: round !== undefined,
+    stopsIfMalformed: isWatched,
   };
   checkPauseIsPossible(test);
+  const graded: GradedTest = {
+    test,
+    samples,
+    args: request.args,
+    grading: { challenge: command.challenge, strict: command.strict },
+    sim: simArguments(request, test),
+    invocation,
+    round,
+    triesVirtualTime,
+  };
+  return createTask(graded, command);
+}
+
+function createTask(
+  graded: GradedTest,
+  { challenge, testCount }: TestCommand,
+): Task<GradedTest> {
+  const { test, samples } = graded;
   const testName = challenge?.id ?? test.workload;
   return {
-    options: {
-      test,
-      samples,
-      args,
-      grading: { challenge, strict },
-      sim: simArguments(request, test),
-      invocation,
-      round,
-      triesVirtualTime,
-    },
+    options: graded,
     test,
     name: samples ? "samples" : testName,
     needs: shareOfMachine(test, challenge),
     processes: test.nodeIds.length,
-    count: command.testCount,
+    count: testCount,
     errorGrade: "failed",
   };
+}
+
+/**
+ * Returns the kind of time that the user has asked for, if any.
+ *
+ * @throws {UsageError} The user has asked for both.
+ */
+function readChosenTime({ parsed: { values } }: TestRequest): Time | undefined {
+  if (values["real-time"] && values["virtual-time"]) {
+    throw new UsageError("use --real-time or --virtual-time, not both");
+  }
+  if (values["real-time"]) return "real-time";
+  return values["virtual-time"] ? "virtual-time" : undefined;
 }
 
 /** Checks the flags and prints their warnings. It also tells a watch about the programs among the arguments. */
@@ -118,18 +131,18 @@ async function findLackOfVirtualTime(bin: string): Promise<Lack | undefined> {
   return await computer.lackOfNative();
 }
 
-/** Decides whether a watch uses virtual time, which it prefers, and tells the user. */
-async function watchesInVirtualTime(
+/** Chooses virtual time if it can run the program, and tells the user about the choice. */
+async function chooseTimeForWatch(
   bin: string,
   workshop: Workshop,
-): Promise<boolean> {
+): Promise<Time> {
   const lack = await findLackOfVirtualTime(bin);
-  workshop.warn(
-    lack
-      ? describeRealTime(lack)
-      : "running in virtual time. For real time, add --real-time",
-  );
-  return lack === undefined;
+  if (lack) {
+    workshop.warn(describeRealTime(lack));
+    return "real-time";
+  }
+  workshop.warn("running in virtual time. For real time, add --real-time");
+  return "virtual-time";
 }
 
 /** Builds the source, if there is one. If virtual time can't run the result, the test uses real time. */
@@ -138,10 +151,12 @@ async function withBuiltProgram(
   { build, warn }: Workshop,
 ): Promise<TestCommand["options"]> {
   if (!source) return options;
-  const bin = await build(source, options.pace ? "virtual-time" : "real-time");
-  const mayHaveFallenBack = options.pace && source.compiler.wasmCommand &&
-    !isWebAssembly(bin);
-  const lack = mayHaveFallenBack ? await computer.lackOfNative() : undefined;
+  const isVirtual = Boolean(options.pace);
+  const bin = await build(source, isVirtual ? "virtual-time" : "real-time");
+  // Virtual time can always run WebAssembly, but the build may have fallen back to native code.
+  const expectsWasm = isVirtual && source.compiler.wasmCommand !== undefined;
+  const isUnexpectedlyNative = expectsWasm && !isWebAssembly(bin);
+  const lack = isUnexpectedlyNative ? await computer.lackOfNative() : undefined;
   if (!lack) return { ...options, bin };
   warn(describeRealTime(lack));
   return { ...options, bin, pace: undefined };
@@ -175,41 +190,9 @@ function shareOfMachine(
 function failsFast(
   { challenge, parsed: { given, values } }: TestRequest,
 ): boolean {
+  // The last of `--fail-fast` and `--no-fail-fast` wins.
   const asked = given.findLast((name) => name.endsWith("fail-fast"));
   if (asked !== undefined) return asked === "fail-fast";
   return challenge !== undefined && !given.includes("workload") &&
     !values.json && !isNamedMaelstrom();
-}
-
-function collectWarnings(
-  command: TestCommand,
-  args: readonly string[],
-): string[] {
-  const warnings = [...command.warnings];
-  const [id = "", ...otherIds] = command.options.nodeIds;
-  if (otherIds.length === 0 && /^\d+$/.test(id)) {
-    warnings.push(
-      `there is one node, with the id "${id}", as in Maelstrom. For a number of nodes, use --node-count ${id}`,
-    );
-  }
-  if (command.hasDefaultWorkload) {
-    warnings.push(describeDefaultWorkload(command, args));
-  }
-  return warnings;
-}
-
-/** Users rarely intend the default workload. They may have put their challenge after the options. */
-function describeDefaultWorkload(
-  { options: { workload, args: programArgs } }: TestCommand,
-  args: readonly string[],
-): string {
-  const usualAdvice =
-    `the workload is ${workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`;
-  const id = programArgs.find((word) => CHALLENGES.has(word));
-  if (id === undefined) return usualAdvice;
-  const index = args.lastIndexOf(id);
-  const isBeforeDashes = index !== -1 && index < endOfOptions(args);
-  if (!isBeforeDashes) return usualAdvice;
-  const meant = [id, ...args.toSpliced(index, 1)].map(quoted).join(" ");
-  return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${workload}. For challenge ${id}, run: gyre test ${meant}`;
 }

@@ -8,7 +8,7 @@ import {
 import type { Machine } from "../../tools/process/machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
 import { lastRun } from "../../tools/report/store/results.ts";
-import { isDiskFull } from "../../tools/report/store/store.ts";
+import { isDiskFull, type Store } from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
 import { progressText } from "../../tools/report/terminal/progress.ts";
@@ -19,12 +19,12 @@ import { hasBlindSpot, joinCoverage } from "../../tools/search/blind_spots.ts";
 import { mayBeDelay } from "../../tools/search/delays.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { quoted } from "../../util/shell.ts";
+import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
 import {
   describeRepeat,
   withoutSwitch,
   withSeed,
-} from "../shared/challenges/arguments.ts";
-import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+} from "../shared/challenges/raw_arguments.ts";
 import { computer } from "../shared/computer.ts";
 import { conclude, type ShownRun } from "../shared/conclude.ts";
 import { record, recordFolders, type Round } from "../shared/round/round.ts";
@@ -67,24 +67,21 @@ export async function runTest(
   graded: GradedTest,
   context: RunContext,
 ): Promise<TaskResult<GradedTest>> {
-  const { test, grading, round } = graded;
+  const { test, round } = graded;
   const start = performance.now();
   const options = { ...test, seed: test.seed ?? randomSeed() };
-  const hasLimits =
-    findApplicableLimits(grading.challenge, options) !== undefined;
   // If the machine is busy before or after a run, that may explain a missed limit.
-  const measuresLoad = hasLimits && !options.pace;
+  const measuresLoad = hasLimits(graded) && !options.pace;
   const wasFreeBefore = measuresLoad && await computer.staysFree();
-  recordFolders(round); // a row may have a thread of its own
+  recordFolders(round); // a table's row may run in a thread that hasn't done this yet
   const machine = await computer.openMachine({
     ...options,
     core: context.core,
   });
   const store = computer.createStore(options.workload);
-  const { directory } = store;
-  record(round, { kind: "began", path: directory });
+  record(round, { kind: "began", path: store.directory });
   const logs = new TimedLogs();
-  const result = await play(options, machine, directory, logs, context);
+  const result = await play(options, machine, store.directory, logs, context);
   // A watch removes a cancelled run anyway.
   if (round && context.signal.aborted) return NOT_RUN;
   if (graded.triesVirtualTime && result.needsRealTime) {
@@ -94,29 +91,62 @@ export async function runTest(
   countFrom(result, logs.lines); // makes all times count from the first request
   const durationMs = performance.now() - start;
   const wasFree = wasFreeBefore && await computer.staysFree();
-  const run: ShownRun = {
+  const played = { options, result, logs, store, durationMs, wasFree };
+  return await concludeTest(graded, played, context);
+}
+
+/** A test that has run, but has no verdict yet. */
+interface PlayedTest {
+  /** The test's options, with the seed of this run. */
+  options: GradedTest["test"] & { seed: number };
+  result: TestResult;
+  logs: TimedLogs;
+  store: Store;
+  durationMs: number;
+  /** Whether the machine's load was measured, and was low both before and after the run. */
+  wasFree: boolean;
+}
+
+/** Diagnoses and stores a run. If a busy machine may explain the verdict, the result offers a retry with the same seed. */
+async function concludeTest(
+  graded: GradedTest,
+  played: PlayedTest,
+  context: RunContext,
+): Promise<TaskResult<GradedTest>> {
+  const { options, result, store } = played;
+  const verdict = await conclude(
+    createShownRun(graded, played),
+    withStoreRecorded(context, graded, store.directory),
+  );
+  if (!mayDependOnLoad(verdict.ending.grade, result, options)) return verdict;
+  return { ...verdict, retry: { ...graded, test: options } };
+}
+
+function createShownRun(
+  graded: GradedTest,
+  { options, result, logs, store, durationMs, wasFree }: PlayedTest,
+): ShownRun {
+  const { grading, invocation } = graded;
+  const subject = { workload: options.workload, challenge: grading.challenge };
+  return {
     ...waysToRepeat(graded, options, result),
     result,
     options,
     grading: { ...grading, command: commandLineOf(graded), wasFree },
     durationMs,
     logs,
-    invocation: graded.invocation,
+    invocation,
     last: result.outcome === "valid"
-      ? lastRun(
-        { workload: options.workload, challenge: grading.challenge },
-        hasLimits,
-      )
+      ? lastRun(subject, hasLimits(graded))
       : undefined,
     blindSpots: listBlindSpots(graded, result),
     openStore: () => store,
   };
-  const verdict = await conclude(
-    run,
-    withStoreRecorded(context, graded, directory),
-  );
-  if (!mayDependOnLoad(verdict.ending.grade, result, options)) return verdict;
-  return { ...verdict, retry: { ...graded, test: options } };
+}
+
+/** Whether a challenge's limits, for example on latency, apply to a test. */
+function hasLimits({ grading, test }: GradedTest): boolean {
+  return findApplicableLimits(grading.challenge, test) !== undefined;
 }
 
 function commandLineOf({ args }: GradedTest): string {

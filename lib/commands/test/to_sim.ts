@@ -8,8 +8,11 @@ import type { TestResult } from "../../tools/runner/result.ts";
 import { SAMPLES_CHECK } from "../../tools/runner/samples/workload_samples.ts";
 import { failureKind, judged } from "../../tools/search/judge.ts";
 import { flagsWithTrait, givenValues } from "../../util/command_line.ts";
-import { envFlags, programArguments } from "../shared/challenges/arguments.ts";
 import type { Request } from "../shared/challenges/command.ts";
+import {
+  envFlags,
+  programArguments,
+} from "../shared/challenges/raw_arguments.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 
 /** A test that fails within this many requests needs no shorter run. */

@@ -14,9 +14,11 @@ import {
   UsageError,
 } from "../../../util/command_line.ts";
 import { withProgramFor } from "../picking/programs.ts";
-import { singleRequest, withArguments, withProgram } from "./arguments.ts";
+import { singleRequest } from "./arguments.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
 import { commonValues } from "./common_values.ts";
+import { withProgram } from "./edit_request.ts";
+import { withArguments } from "./raw_arguments.ts";
 import { readSelection, type Selection } from "./selection.ts";
 
 /** The wait for a reply after `init`, in ms. Each program that ignores unknown types costs this much. */

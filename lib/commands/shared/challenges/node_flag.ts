@@ -7,8 +7,8 @@ import {
   type Flags,
   UsageError,
 } from "../../../util/command_line.ts";
-import { endOfOptions } from "./arguments.ts";
 import { commonValues } from "./common_values.ts";
+import { endOfOptions } from "./raw_arguments.ts";
 
 /**
  * Replaces `--node FILE` with `--bin FILE`.

@@ -11,12 +11,7 @@ import { describeProgram } from "../picking/words.ts";
 import { recordResult, takeNewNotes } from "../round/round.ts";
 import { rowsForVerdict, VERDICT_ROWS } from "../round/screen.ts";
 import { save, savedFlags } from "../saved/requests.ts";
-import {
-  singleRequest,
-  type Start,
-  withFlags,
-  withProgram,
-} from "./arguments.ts";
+import { singleRequest } from "./arguments.ts";
 import type {
   ChallengeCommand,
   Output,
@@ -25,6 +20,7 @@ import type {
   Workshop,
 } from "./command.ts";
 import { commonValues } from "./common_values.ts";
+import { type Start, withFlags, withProgram } from "./edit_request.ts";
 import { type Abridged, runWithVerdict } from "./print_verdict.ts";
 import type { Selection } from "./selection.ts";
 

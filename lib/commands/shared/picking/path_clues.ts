@@ -19,23 +19,26 @@ const WORKLOADS = {
  * Maps words from the challenges' titles to the challenges that they can mean.
  * The first match wins.
  */
-const TITLES: readonly (readonly [RegExp, string])[] = [
-  [/\bsingle/, "3a 5a 6a"],
-  [/\beffic.* (1|i)\b/, "3d"],
-  [/\beffic.* (2|ii)\b/, "3e"],
-  [/\beffic/, "3d 3e 5c"],
-  [/\bfault/, "3c"],
-  [/uncommitted/, "6b"],
-  [/committed/, "6c"],
-  [/\bmulti/, "3b 5b 6b 6c"],
+const TITLES: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/\bsingle/, ["3a", "5a", "6a"]],
+  [/\beffic.* (1|i)\b/, ["3d"]],
+  [/\beffic.* (2|ii)\b/, ["3e"]],
+  [/\beffic/, ["3d", "3e", "5c"]],
+  [/\bfault/, ["3c"]],
+  [/uncommitted/, ["6b"]],
+  [/committed/, ["6c"]],
+  [/\bmulti/, ["3b", "5b", "6b", "6c"]],
 ];
-/**
- * Matches a challenge number. At the start of a path segment, the letters are
- * optional ("3", "challenge 3bc"). Anywhere else, they are required ("3c").
- */
-const NUMBER =
-  /(?<=^|\/ )(?:(?:c|ch|chall?|challenge) ?)?(\d+)(?: ?([a-e]{1,5}))?\b|\b(\d)([a-e]{1,5})\b/g;
-/** Several challenges in a row, such as "3a 3c", "5b and c" or "1 to 4". */
+/** Captures the digits and any letters at the start of a path segment, as in "3" or "challenge 3bc". */
+const LEADING_NUMBER =
+  /(?<=^|\/ )(?:(?:c|ch|chall?|challenge) ?)?(\d+)(?: ?([a-e]{1,5}))?\b/;
+/** Captures the digit and the letters of "3c" anywhere. A digit alone could mean anything there. */
+const INNER_NUMBER = /\b(\d)([a-e]{1,5})\b/;
+const NUMBER = new RegExp(
+  `${LEADING_NUMBER.source}|${INNER_NUMBER.source}`,
+  "g",
+);
+/** Matches several challenges in a row, such as "3a 3c", "5b and c" or "1 to 4". */
 const SERIES =
   /\b\d[a-e]+( (to |and )?(\d[a-e]+|[a-e])\b)+|\b\d[a-e]* (to|and) \d[a-e]*\b/;
 /** Matches Maelstrom workloads that are not among the challenges. */
@@ -115,8 +118,8 @@ export function challengeNumber(id: string): string {
 
 /** Reads the part of a program's path that is below `folder`. */
 export function readPathClues(path: string, folder: string): PathClues {
-  const whole = splitIntoWords(relative(folder, path));
-  const text = dropGenericEnding(whole);
+  const wholeText = splitIntoWords(relative(folder, path));
+  const text = dropGenericEnding(wholeText);
   const matches = findMatches(text);
   const series = findSeries(lastSegmentWithDigit(text));
   const { numbers, ids, isPosition, isContradictory } = series
@@ -124,18 +127,19 @@ export function readPathClues(path: string, folder: string): PathClues {
     : readAsOneChallenge(matches);
   const name = lastSegment(text);
   const lacksClue = !hasClue(name);
-  const isTool = TOOL.test(whole);
+  const isTool = TOOL.test(wholeText);
   return {
     numbers,
     ids,
     numberedIn: matches.numberedIn,
+    // A tool's number says nothing about the numbering of the solutions.
     isPositionOnly: isPosition && !isTool,
     hasWorkload: matches.workloads.length > 0,
     lacksClue,
     isPlain: name.split(" ").every((word) => USUAL_WORD.test(word)),
     isTool,
     isDoubtful: lacksClue || isTool || isContradictory ||
-      OTHER_WORKLOAD.test(whole),
+      OTHER_WORKLOAD.test(wholeText),
   };
 }
 
@@ -167,7 +171,8 @@ function readAsOneChallenge(matches: Matches): Reading {
     Object.keys(WORKLOADS).find((known) => known === digits);
   const parts = namedParts(matches, number ?? "");
   // For a challenge without parts, the digits are the whole id.
-  const ids = partsOfChallenge(number, [digits, ...parts ?? []]);
+  const possibleIds = [digits, ...parts ?? []].filter((id) => id !== undefined);
+  const ids = keepIdsOfChallenge(number, possibleIds);
   const hasUnknownParts = parts !== undefined && ids.length === 0;
   return {
     numbers: number === undefined ? [] : [number, ...workloads],
@@ -184,23 +189,23 @@ export function partsNamedIn(name: string, number: string): string[] {
   const matches = findMatches(text);
   const parts = findSeries(text) ??
     namedParts(matches, matches.digits ?? number);
-  return partsOfChallenge(number, parts ?? []);
+  return keepIdsOfChallenge(number, parts ?? []);
 }
 
 /** Returns the parts that the letters name, as in "3bc", or else those that fit a word of a title. */
 function namedParts(
   { letters, titleIds }: Matches,
   number: string,
-): string[] | undefined {
+): readonly string[] | undefined {
   return letters ? [...letters].map((letter) => number + letter) : titleIds;
 }
 
 /** Keeps the ids that exist, and that belong to the challenge `number`. */
-function partsOfChallenge(
+function keepIdsOfChallenge(
   number: string | undefined,
-  ids: readonly (string | undefined)[],
+  ids: readonly string[],
 ): string[] {
-  return ids.filter((id) => id !== undefined)
+  return ids
     .filter((id) => challengeNumber(id) === number && CHALLENGES.has(id));
 }
 
@@ -245,14 +250,14 @@ interface Matches {
   /** The numbers of the challenges whose workloads appear in the path. */
   workloads: string[];
   /** The challenges that match a title word in the path, such as "fault". */
-  titleIds: string[] | undefined;
+  titleIds: readonly string[] | undefined;
 }
 
 function findMatches(text: string): Matches {
   const last = [...text.matchAll(NUMBER)].at(-1);
   const [, leadingDigits, leadingLetters, innerDigit, innerLetters] = last ??
     [];
-  const [, idsOfTitle] = TITLES.find(([words]) => words.test(text)) ?? [];
+  const [, titleIds] = TITLES.find(([words]) => words.test(text)) ?? [];
   return {
     digits: leadingDigits ?? innerDigit,
     letters: leadingLetters ?? innerLetters ?? LAST_LETTER.exec(text)?.[1],
@@ -260,7 +265,7 @@ function findMatches(text: string): Matches {
     workloads: Object.entries(WORKLOADS)
       .filter(([, words]) => words.test(text))
       .map(([number]) => number),
-    titleIds: idsOfTitle?.split(" "),
+    titleIds,
   };
 }
 
@@ -281,15 +286,15 @@ function findSeries(name: string): string[] | undefined {
   return ids.length > 0 ? ids : undefined;
 }
 
-/** Turns "3ab and c" into "3a", "3b" and "3c". */
+/** Turns "3ab and c" into "3a", "3b" and "3c", and "1 to 4" into "1" and "4". */
 function expandSeries(series: string): string[] {
   const ids: string[] = [];
   let number = "";
   for (const word of series.split(/ (?:to |and )?/)) {
     number = /^\d/.exec(word)?.[0] ?? number;
-    for (const letter of word.match(/[a-e]/g) ?? [""]) {
-      ids.push(number + letter);
-    }
+    const letters = word.match(/[a-e]/g);
+    if (letters) ids.push(...letters.map((letter) => number + letter));
+    else ids.push(number);
   }
   return ids;
 }

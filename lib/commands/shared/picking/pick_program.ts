@@ -139,30 +139,38 @@ function pickUnstartable(id: string, files: readonly NamedFile[]): Picked {
 /** Picks the one trusted file that fits best. Otherwise, it returns only candidates. */
 function pickAmong(id: string, files: readonly NamedFile[]): Picked {
   const fitting = files.filter((file) => fits(file, id));
-  const trusted = fitting.filter((file) =>
-    !file.isDoubtful && (file.hasWorkload || !isInSequence(file, files))
-  );
+  const trusted = fitting.filter((file) => isTrusted(file, files));
   if (trusted.length === 0) return undecided(fitting);
 
-  const isExact = ({ ids }: PathClues) => ids.includes(id);
-  const ofThisPart = trusted.filter((file) => namesPart(file, id));
-  const best = narrowDown(trusted, [
-    isExact,
+  const best = keepBestFits(id, trusted);
+  const rivals = trusted.some(({ ids }) => ids.includes(id))
+    ? []
+    : findFilesOfEarlierPart(id, files);
+  if (rivals.length > 0) return undecided([...best, ...rivals]);
+  const candidates = best.map(({ path }) => path);
+  return { program: onlyItem(candidates), candidates };
+}
+
+/** Whether a file's name is reason enough to pick it. A number alone is not, if it may be a position. */
+function isTrusted(file: NamedFile, files: readonly NamedFile[]): boolean {
+  if (file.isDoubtful) return false;
+  return file.hasWorkload || !isInSequence(file, files);
+}
+
+/** Narrows down the files that fit a challenge. The most important preference comes first. */
+function keepBestFits(
+  id: string,
+  files: readonly NamedFile[],
+): readonly NamedFile[] {
+  const ofThisPart = files.filter((file) => namesPart(file, id));
+  return narrowDown(files, [
+    ({ ids }) => ids.includes(id),
     ({ kind }) => kind === "program",
     // "generate" more likely means a generator of code than the request of challenge 2.
     ({ path }) => !/^generate(\.|$)/.test(basename(path)),
     winsTies,
     (file) => isOriginal(file, ofThisPart),
   ]);
-  const earlierPart = trusted.some(isExact)
-    ? undefined
-    : findEarlierPart(id, files);
-  if (earlierPart !== undefined) {
-    const ofEarlierPart = files.filter(({ ids }) => ids.includes(earlierPart));
-    return undecided([...best, ...ofEarlierPart]);
-  }
-  const candidates = best.map(({ path }) => path);
-  return { program: onlyItem(candidates), candidates };
 }
 
 function undecided(files: readonly NamedFile[]): Picked {
@@ -170,8 +178,8 @@ function undecided(files: readonly NamedFile[]): Picked {
 }
 
 /**
- * In a folder that also contains 04-broadcast or 07-x, the programs are numbered
- * in sequence, so a bare 04 doesn't mean challenge 4.
+ * Whether the programs in a file's folder are numbered in sequence. Next to
+ * 04-broadcast or 07-x, a bare 02 doesn't mean challenge 2.
  */
 function isInSequence(file: PathClues, files: readonly PathClues[]): boolean {
   return files.some(({ isPositionOnly, numberedIn }) =>
@@ -191,30 +199,30 @@ function isOriginal(file: NamedFile, ofPart: readonly NamedFile[]): boolean {
 }
 
 /**
- * Next to kafka-5b, a plain "kafka" could solve 5a or 5c, but hardly both. Gyre
- * uses it for 5a. For 5c, this returns "5b", which makes the choice unclear.
- * If 5a has a program of its own, the plain name is free for the later parts.
+ * Returns the files that make a name without a letter unclear for a later part.
+ * Next to "kafka-5b", a plain "kafka" could solve 5a or 5c, but hardly both. Gyre
+ * uses it for 5a. For 5c, this returns "kafka-5b", and the user must choose.
  */
-function findEarlierPart(
+function findFilesOfEarlierPart(
   id: string,
   files: readonly NamedFile[],
-): string | undefined {
+): NamedFile[] {
   const number = challengeNumber(id);
   const [firstNamedPart] = files.filter(({ isDoubtful }) => !isDoubtful)
     .flatMap(({ ids }) => ids)
     .filter((other) => challengeNumber(other) === number)
     .sort();
-  if (firstNamedPart === undefined) return undefined;
-  const isPlainNameFree = firstNamedPart === `${number}a`;
-  if (isPlainNameFree) return undefined;
-  return firstNamedPart < id ? firstNamedPart : undefined;
+  if (firstNamedPart === undefined || firstNamedPart >= id) return [];
+  // If 5a has a program of its own, the plain name is free for the later parts.
+  if (firstNamedPart === `${number}a`) return [];
+  return files.filter(({ ids }) => ids.includes(firstNamedPart));
 }
 
 /** Whether a file is preferred when several fit equally well. Ties go to the file that needs the least to start. */
 export function winsTies({ path, isDeclared, alias }: Found): boolean {
   // A build may be old.
   if (alias) return false;
-  // Unless it is JavaScript, a manifest's program is TypeScript, or a project that the user must build.
+  // A program from a manifest starts as it is only if it is JavaScript. Any other needs a runner or a build.
   if (isDeclared) return /\.[cm]?js$/.test(path);
   // TypeScript needs a runner, unlike the JavaScript that is compiled from it.
   return !/\.[cm]?ts$/.test(path);

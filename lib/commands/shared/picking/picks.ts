@@ -37,15 +37,11 @@ export async function pickAll(
 ): Promise<Map<string, Picked>> {
   const { bin, files } = folder;
   const byName = ids.map((id) => pickProgram(id, files));
-  // If no name fits any challenge, `--bin` itself may be the program.
-  const usesBin = byName.every(({ candidates }) => candidates.length === 0) &&
-    mayBeOneProgram(folder, named);
-  const commands = await readCommands(folder, usesBin, warn);
-  const usableCommands = commands.filter(({ hasDynamicSettings }) =>
-    !hasDynamicSettings
-  );
-  const hasOnlyCommands = files.length === 0 && usableCommands.length > 0;
-  const isBinForAll = usesBin && !hasOnlyCommands;
+  const fitsNoName = byName.every(({ candidates }) => candidates.length === 0);
+  const mayUseBin = fitsNoName && mayBeOneProgram(folder, named);
+  const commands = await readCommands(folder, mayUseBin, warn);
+  const hasOnlyCommands = files.length === 0 && commands.usable.length > 0;
+  const isBinForAll = mayUseBin && !hasOnlyCommands;
   const hasMainForAll = isMainForAll(files, byName);
 
   function pickWithoutCommands(id: string): Picked {
@@ -55,47 +51,36 @@ export async function pickAll(
   }
 
   const picks = new Map<string, Picked>();
-  let firstSkipped: StatedCommand | undefined;
   for (const id of ids) {
-    const skipped = commands
-      .find((command) =>
-        command.hasDynamicSettings && command.ids.includes(id)
-      );
-    const picked = correctPick(id, pickWithoutCommands(id), {
-      files,
-      usableCommands,
-      skipped,
-    });
-    if (!picked.stated) firstSkipped ??= skipped;
-    picks.set(id, picked);
+    picks.set(id, correctPick(id, pickWithoutCommands(id), files, commands));
   }
-  if (firstSkipped) warn(describeSkipped(firstSkipped));
-  if (!usesBin && named.includes("all")) {
-    addTopProgramAsGuess(picks, named, files, usableCommands);
+  warnOfSkippedCommand(picks, commands, warn);
+  if (!mayUseBin && named.includes("all")) {
+    addTopProgramAsGuess(picks, named, files, commands.usable);
   }
   return picks;
 }
 
-/** The facts that may overrule a pick by name. */
-interface Evidence {
-  files: readonly NamedFile[];
-  /** The repository's commands that Gyre can follow. */
-  usableCommands: StatedCommand[];
-  /** A command for the challenge that Gyre can't follow. */
-  skipped: StatedCommand | undefined;
+/** The repository's `maelstrom test` commands. */
+interface Commands {
+  usable: StatedCommand[];
+  /** Gyre can't follow these, because a script computes their arguments or variables. */
+  skipped: StatedCommand[];
 }
 
 /** Corrects the pick for one challenge with the repository's own commands. */
 function correctPick(
   id: string,
   byName: Picked,
-  { files, usableCommands, skipped }: Evidence,
+  files: readonly NamedFile[],
+  { usable, skipped }: Commands,
 ): Picked {
   const namesExactPart = files
     .some((file) => file.path === byName.program && namesPart(file, id));
-  const picked = pickStated(id, usableCommands, { ...byName, namesExactPart });
+  const picked = pickStated(id, usable, { ...byName, namesExactPart });
   // A skipped command still shows that the challenge has a solution.
-  if (skipped && picked.candidates.length === 0) {
+  const hasSkippedCommand = skipped.some(({ ids }) => ids.includes(id));
+  if (hasSkippedCommand && picked.candidates.length === 0) {
     return { program: undefined, candidates: byName.candidates };
   }
   return picked;
@@ -111,19 +96,25 @@ function mayBeOneProgram(
 }
 
 /**
- * Reads the repository's commands. If `--bin` itself is the program, the commands that
- * start this program get the path of `--bin`, so that both spellings compare as equal.
+ * Reads the repository's commands.
+ *
+ * @param mayUseBin Whether `--bin` itself may be the program. The commands that start this
+ * program then get the path of `--bin`, so that both spellings compare as equal.
  */
 async function readCommands(
   { bin, found, files }: Folder,
-  usesBin: boolean,
+  mayUseBin: boolean,
   warn: (text: string) => void,
-): Promise<StatedCommand[]> {
-  const top = usesBin ? findTopProgram(files) : undefined;
-  const commands = await readStatedCommands(bin, found, warn);
-  return commands.map((command) =>
+): Promise<Commands> {
+  const top = mayUseBin ? findTopProgram(files) : undefined;
+  const asWritten = await readStatedCommands(bin, found, warn);
+  const commands = asWritten.map((command) =>
     command.program === top?.path ? { ...command, program: bin } : command
   );
+  return {
+    usable: commands.filter(({ hasDynamicSettings }) => !hasDynamicSettings),
+    skipped: commands.filter(({ hasDynamicSettings }) => hasDynamicSettings),
+  };
 }
 
 /**
@@ -141,8 +132,22 @@ function isMainForAll(
     .every(({ program }) => program === undefined || program === main.path);
 }
 
-function describeSkipped({ stated: { origin } }: StatedCommand): string {
-  return `skipping the command in ${origin.file}:${origin.line}, because only running it would tell its arguments and variables. If your program needs some, add --env NAME=VALUE or -- ARGUMENTS`;
+/** Warns of the first skipped command whose challenge has no usable one. */
+function warnOfSkippedCommand(
+  picks: ReadonlyMap<string, Picked>,
+  { skipped }: Commands,
+  warn: (text: string) => void,
+): void {
+  for (const [id, { stated }] of picks) {
+    if (stated) continue;
+    const command = skipped.find(({ ids }) => ids.includes(id));
+    if (!command) continue;
+    const { file, line } = command.stated.origin;
+    warn(
+      `skipping the command in ${file}:${line}, because only running it would tell its arguments and variables. If your program needs some, add --env NAME=VALUE or -- ARGUMENTS`,
+    );
+    return;
+  }
 }
 
 /**

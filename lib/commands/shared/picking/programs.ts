@@ -1,5 +1,4 @@
 /** Chooses the program for each challenge from the folder of `--bin`. */
-import { join, relative, resolve } from "node:path";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { programsIn } from "../../../tools/languages/programs.ts";
 import {
@@ -10,7 +9,6 @@ import { sourceAt } from "../../../tools/languages/source.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
-import { resolveProgram, staleBuildOf } from "../program.ts";
 import {
   findMainProgram,
   findTopProgram,
@@ -20,6 +18,7 @@ import {
   pickNamed,
 } from "./main_program.ts";
 import { onlyItem } from "./narrow_down.ts";
+import { preferNewerSource } from "./newer_source.ts";
 import {
   fits,
   listCandidateFiles,
@@ -116,35 +115,9 @@ function mayHaveDefaultProgram(
   // the folder would ignore them.
   const overlooksCandidates = candidates.length > 0 &&
     !candidates.some((path) => sourceAt(path));
-  return !overlooksCandidates || findTopProgram(files) !== undefined;
-}
-
-/**
- * Replaces an old build that Gyre has picked with its source, if Gyre can start
- * that. A build that the user has named with `--bin` stays.
- */
-function preferNewerSource(
-  program: string,
-  bin: string,
-  warn: (text: string) => void,
-): string {
-  if (program === bin) return program;
-  const sourcePath = staleBuildOf(resolve(program))?.source;
-  if (!sourcePath) return program;
-  const source = join(bin, relative(bin, sourcePath));
-  if (!canStart(source)) return program;
-  warn(`${program} is out of date, so Gyre tests ${source}`);
-  return source;
-}
-
-function canStart(path: string): boolean {
-  try {
-    resolveProgram(path, []);
-    return true;
-  } catch (error) {
-    if (error instanceof ProgramError) return false;
-    throw error;
-  }
+  if (!overlooksCandidates) return true;
+  // A folder that is a program itself takes precedence over such files.
+  return findTopProgram(files) !== undefined;
 }
 
 /**
@@ -189,7 +162,7 @@ export interface Programs {
  *
  * @param named The challenges as the user has typed them, possibly with "all".
  * @param command The command as the user types it, for an example in an error.
- * @param hasOthers Whether the table has further rows, whose programs are known.
+ * @param hasKnownRows Whether the table has further rows, whose programs are known.
  * @throws {UsageError} No row has a program.
  */
 export async function programsFor(
@@ -197,7 +170,7 @@ export async function programsFor(
   named: readonly string[],
   bin: string,
   command?: string,
-  hasOthers = false,
+  hasKnownRows = false,
 ): Promise<Programs> {
   if (ids.length === 0) return { picks: [], others: [] };
   const folder = readFolder(bin);
@@ -205,17 +178,17 @@ export async function programsFor(
   const picks = await pickAll(ids, named, folder, warn);
   const hasCandidate = [...picks.values()]
     .some(({ candidates }) => candidates.length > 0);
-  if (!hasCandidate && !hasOthers) {
+  if (!hasCandidate && !hasKnownRows) {
     throw noProgramError(bin, ids, folder.files, command);
   }
   // Several challenges may share a program, which gets only one warning.
-  const newest = memoized((program: string) =>
+  const preferSource = memoized((program: string) =>
     preferNewerSource(program, bin, warn)
   );
   return {
     picks: [...picks.values()].map(({ program, ...picked }) => ({
       ...picked,
-      program: program ? newest(program) : program,
+      program: program ? preferSource(program) : program,
     })),
     others: findUnused(picks, named, folder),
   };
@@ -231,6 +204,7 @@ function findUnused(
   const unsolved = [...picks]
     .filter(([, { candidates }]) => candidates.length === 0)
     .map(([id]) => id);
+  // If `--bin` itself is the program, the files in it are only its pieces.
   const listsAllPrograms = named.includes("all") && !offered.includes(bin);
   const isWorthListing = (file: NamedFile) =>
     (listsAllPrograms && isRunnable(file)) ||

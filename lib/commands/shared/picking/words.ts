@@ -3,7 +3,7 @@ import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import { ProgramError } from "../../../tools/languages/shared/program_errors.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
-import type { Start } from "../challenges/arguments.ts";
+import type { Start } from "../challenges/edit_request.ts";
 import { isProgram, isRunnable } from "./main_program.ts";
 import { fits, type NamedFile, type Stated } from "./pick_program.ts";
 

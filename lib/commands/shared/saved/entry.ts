@@ -16,7 +16,10 @@ export interface Entry {
   args?: string[];
 }
 
-const KEYS: readonly string[] = ["bin", "options", "env", "args"];
+/** The keys that lead to a value in the file, such as `["challenges", "3a", "bin"]`. */
+type KeyPath = readonly string[];
+
+const ENTRY_KEYS: readonly string[] = ["bin", "options", "env", "args"];
 const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
 
 /**
@@ -37,8 +40,8 @@ const MAX_QUOTED = 60;
 
 /** A wrong key or value. The message starts with the key's path. */
 export class Mistake extends Error {
-  constructor(keys: readonly string[], problem: string) {
-    const place = keys.length > 0 ? keys.join(".") : "the file";
+  constructor(path: KeyPath, problem: string) {
+    const place = path.length > 0 ? path.join(".") : "the file";
     super(`${place} ${problem}`);
   }
 }
@@ -60,13 +63,13 @@ export function readEntries(contents: unknown): Map<string, Entry> {
     throw new Mistake([misplaced], 'must be inside "challenges"');
   }
   checkKeys([], top, ["challenges"]);
-  const keys = ["challenges"];
+  const path = ["challenges"];
   const example = '{"1": {"bin": "echo"}}';
-  const challenges = expectObject(keys, top["challenges"] ?? {}, example);
-  checkKeys(keys, challenges, ids);
+  const challenges = expectObject(path, top["challenges"] ?? {}, example);
+  checkKeys(path, challenges, ids);
   const entries = new Map<string, Entry>();
   for (const [id, entry] of Object.entries(challenges)) {
-    entries.set(id, readEntry([...keys, id], entry));
+    entries.set(id, readEntry([...path, id], entry));
   }
   return entries;
 }
@@ -74,86 +77,83 @@ export function readEntries(contents: unknown): Map<string, Entry> {
 /**
  * Checks the entry of one challenge, and returns it.
  *
- * @param keys The path of the value in the file, for errors.
+ * @param path The keys that lead to the entry, for errors.
  */
-function readEntry(keys: readonly string[], value: unknown): Entry {
-  const example = typeof value === "string" ? value : "cmd/echo";
-  const entry = expectObject(
-    keys,
-    value,
-    `{"bin": ${JSON.stringify(example)}}`,
-  );
+function readEntry(path: KeyPath, value: unknown): Entry {
+  // A string in place of an entry is probably the user's program.
+  const exampleBin = typeof value === "string" ? value : "cmd/echo";
+  const example = `{"bin": ${JSON.stringify(exampleBin)}}`;
+  const entry = expectObject(path, value, example);
   const misplaced = SAVED_FLAGS.find((name) => name in entry);
   if (misplaced !== undefined) {
-    throw new Mistake([...keys, misplaced], 'must be inside "options"');
+    throw new Mistake([...path, misplaced], 'must be inside "options"');
   }
-  checkKeys(keys, entry, KEYS);
+  checkKeys(path, entry, ENTRY_KEYS);
   const { bin, options = {}, env = {}, args = [] } = entry;
   if (!isText(bin) || bin === "") {
-    throw wrongType([...keys, "bin"], 'a path, such as "cmd/echo"', bin);
+    throw wrongType([...path, "bin"], 'a path, such as "cmd/echo"', bin);
   }
   if (!Array.isArray(args) || !args.every(isText)) {
     const expected = 'a list of strings, such as ["--mode", "2"]';
-    throw wrongType([...keys, "args"], expected, args);
+    throw wrongType([...path, "args"], expected, args);
   }
-  checkOptions([...keys, "options"], options);
-  checkVariables([...keys, "env"], env);
+  checkOptions([...path, "options"], options);
+  checkVariables([...path, "env"], env);
   // The entry keeps the order of its keys, so that saving another challenge doesn't change its text.
   return { ...entry, bin };
 }
 
-function checkOptions(keys: readonly string[], value: unknown): void {
-  const options = expectObject(keys, value, '{"topology": "tree4"}');
-  const other = Object.keys(options).find((name) =>
+function checkOptions(path: KeyPath, value: unknown): void {
+  const options = expectObject(path, value, '{"topology": "tree4"}');
+  const refusedFlag = Object.keys(options).find((name) =>
     Object.hasOwn(FLAGS, name) && !SAVED_FLAGS.includes(name)
   );
-  if (other !== undefined) {
-    throw new Mistake(
-      [...keys, other],
-      KEYS.includes(other)
-        ? 'must be beside "options"'
-        : `can't be saved: pass --${other} on the command line`,
-    );
+  if (refusedFlag !== undefined) {
+    const problem = ENTRY_KEYS.includes(refusedFlag)
+      ? 'must be beside "options"'
+      : `can't be saved: pass --${refusedFlag} on the command line`;
+    throw new Mistake([...path, refusedFlag], problem);
   }
-  checkKeys(keys, options, SAVED_FLAGS);
+  checkKeys(path, options, SAVED_FLAGS);
   for (const [name, option] of Object.entries(options)) {
     const flag = FLAGS[name];
-    if (flag) checkOption([...keys, name], flag, option);
+    if (flag) checkOption([...path, name], flag, option);
   }
 }
 
 function checkOption(
-  keys: readonly string[],
+  path: KeyPath,
   flag: Flag,
   value: unknown,
 ): void {
   const isSwitch = flag.value === undefined;
   if (isSwitch) {
     if (typeof value === "boolean") return;
-    throw wrongType(keys, "true or false", value);
+    throw wrongType(path, "true or false", value);
   }
   if (typeof value !== "string" && typeof value !== "number") {
-    throw wrongType(keys, "a string or a number", value);
+    throw wrongType(path, "a string or a number", value);
   }
   try {
     flag.parse?.(String(value), "the value");
     // This flag has no parser, because its meaning depends on the number of nodes.
     if (flag === TEST.flags.concurrency) {
-      parseConcurrency(String(value), 1, "the value");
+      const anyNodeCount = 1;
+      parseConcurrency(String(value), anyNodeCount, "the value");
     }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    throw new Mistake(keys, `is wrong: ${error.message}`);
+    throw new Mistake(path, `is wrong: ${error.message}`);
   }
 }
 
-function checkVariables(keys: readonly string[], value: unknown): void {
-  const env = expectObject(keys, value, '{"MODE": "tree"}');
+function checkVariables(path: KeyPath, value: unknown): void {
+  const env = expectObject(path, value, '{"MODE": "tree"}');
   for (const [name, text] of Object.entries(env)) {
     if (!/^[a-z_]\w*$/i.test(name)) {
-      throw new Mistake([...keys, name], "is not the name of a variable");
+      throw new Mistake([...path, name], "is not the name of a variable");
     }
-    if (!isText(text)) throw wrongType([...keys, name], "a string", text);
+    if (!isText(text)) throw wrongType([...path, name], "a string", text);
   }
 }
 
@@ -163,16 +163,16 @@ function isText(value: unknown): value is string {
 }
 
 function expectObject(
-  keys: readonly string[],
+  path: KeyPath,
   value: unknown,
   example: string,
 ): Record<string, unknown> {
   if (isObject(value)) return value;
-  throw wrongType(keys, `an object, such as ${example}`, value);
+  throw wrongType(path, `an object, such as ${example}`, value);
 }
 
 function checkKeys(
-  keys: readonly string[],
+  path: KeyPath,
   object: object,
   known: readonly string[],
 ): void {
@@ -181,16 +181,16 @@ function checkKeys(
   const names = known.map((key) => `"${key}"`);
   const advice = didYouMean(wrong, names) ||
     `: the known keys are ${joinWithAnd(names)}`;
-  throw new Mistake([...keys, wrong], `is unknown${advice}`);
+  throw new Mistake([...path, wrong], `is unknown${advice}`);
 }
 
 function wrongType(
-  keys: readonly string[],
+  path: KeyPath,
   expected: string,
   value: unknown,
 ): Mistake {
   const found = value === undefined
     ? "but is missing"
     : `not ${JSON.stringify(value).slice(0, MAX_QUOTED)}`;
-  return new Mistake(keys, `must be ${expected}, ${found}`);
+  return new Mistake(path, `must be ${expected}, ${found}`);
 }

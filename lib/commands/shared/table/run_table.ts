@@ -8,7 +8,7 @@ import { NOT_RUN } from "../../../tools/report/terminal/command_result.ts";
 import { interruptibly } from "../../../tools/system/interrupt.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { onAbort } from "../../../util/on_abort.ts";
-import { requestFor, withFlags, withProgram } from "../challenges/arguments.ts";
+import { requestFor } from "../challenges/arguments.ts";
 import {
   type ChallengeCommand,
   type Output,
@@ -18,6 +18,7 @@ import {
   worstOf,
 } from "../challenges/command.ts";
 import { commonValues } from "../challenges/common_values.ts";
+import { withFlags, withProgram } from "../challenges/edit_request.ts";
 import { chooseOutput, runAndPrint } from "../challenges/run_one.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
 import { startPrintingFailures } from "../round/failures.ts";

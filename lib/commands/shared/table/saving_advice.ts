@@ -4,12 +4,9 @@ import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
-import {
-  envFlags,
-  leadingChallenges,
-  programArguments,
-} from "../challenges/arguments.ts";
+import { leadingChallenges } from "../challenges/arguments.ts";
 import { commonValues } from "../challenges/common_values.ts";
+import { envFlags, programArguments } from "../challenges/raw_arguments.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
 import { fits, type NamedFile } from "../picking/pick_program.ts";
 import { FILE_NAME } from "../saved/location.ts";

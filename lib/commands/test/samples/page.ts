@@ -49,7 +49,7 @@ class PageReader {
   readonly #samples: CopiedSample[] = [];
   #title = NO_TITLE;
   /** The input whose output is still to come. */
-  #input: { lines: Line[]; label: Line } | undefined;
+  #openInput: { lines: Line[]; label: Line } | undefined;
 
   constructor(lines: readonly Line[]) {
     this.#lines = lines;
@@ -57,10 +57,7 @@ class PageReader {
     const heading = texts.findIndex((text) => FIRST_HEADING.test(text));
     const hasHeading = heading !== -1;
     this.#position = hasHeading ? heading + 1 : 0;
-    const firstLabel = texts.slice(this.#position)
-      .find((text) => INPUT.test(text) || NEXT_HEADING.test(text));
-    const hasLabels = firstLabel !== undefined && INPUT.test(firstLabel);
-    this.#isClipped = hasHeading && !hasLabels;
+    this.#isClipped = hasHeading && !hasInputLabel(texts.slice(this.#position));
   }
 
   read(): CopiedSample[] {
@@ -112,36 +109,37 @@ class PageReader {
     const hasLabel = !isFence(line.text);
     const block = readBlock(this.#lines, this.#position + (hasLabel ? 1 : 0));
     this.#position = block.end;
-    const isInput = this.#isClipped ? !this.#input : INPUT.test(text);
+    // Without labels, inputs and outputs alternate.
+    const isInput = this.#isClipped ? !this.#openInput : INPUT.test(text);
     if (isInput) {
       this.#refuseOpenInput();
-      this.#input = { lines: block.lines, label: line };
+      this.#openInput = { lines: block.lines, label: line };
     } else if (this.#isClipped || hasLabel) {
       this.#addSample(line, block.lines);
     }
   }
 
   #addSample(label: Line, output: readonly Line[]): void {
-    if (!this.#input) {
+    if (!this.#openInput) {
       throw mistakeIn(label, 'this output has no "Input" before it');
     }
-    const sample = sampleFrom(this.#title, this.#input.lines, output);
+    const sample = sampleFrom(this.#title, this.#openInput.lines, output);
     const cutOff = this.#findCutOff();
     if (cutOff) sample.doubts.push(cutOff);
     this.#samples.push(sample);
     this.#title = NO_TITLE;
-    this.#input = undefined;
+    this.#openInput = undefined;
   }
 
   #refuseOpenInput(): void {
-    if (!this.#input) return;
+    if (!this.#openInput) return;
     throw mistakeIn(
-      this.#input.label,
+      this.#openInput.label,
       'this input has no "Expected Output" after it, or a code fence is not closed',
     );
   }
 
-  /** Looks for a message between the end of a sample and the page's next part. */
+  /** Looks for a message between a sample and the page's next part. It suggests that the sample's output was cut off. */
   #findCutOff(): Doubt | undefined {
     for (let index = this.#position;; index++) {
       const line = this.#lines[index];
@@ -152,6 +150,16 @@ class PageReader {
   }
 }
 
+/** Whether the label "Input" comes before the heading that ends the samples. */
+function hasInputLabel(texts: readonly string[]): boolean {
+  for (const text of texts) {
+    if (INPUT.test(text)) return true;
+    if (NEXT_HEADING.test(text)) return false;
+  }
+  return false;
+}
+
+/** Whether a line is a label, a code fence or a heading. */
 function startsPart(text: string): boolean {
   return isLabel(text) || isFence(text) || HEADING.test(text);
 }

@@ -15,7 +15,7 @@ import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { SampleResult } from "../../../tools/runner/samples/check.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import { plural } from "../../../util/plural.ts";
-import { describeRepeat } from "../../shared/challenges/arguments.ts";
+import { describeRepeat } from "../../shared/challenges/raw_arguments.ts";
 import { describeDoubt, relevantDoubt } from "./doubts.ts";
 import type { SampleSet } from "./sample.ts";
 import {

@@ -6,10 +6,7 @@ import {
   searchOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import { parseWithoutHelp, UsageError } from "../../../util/command_line.ts";
-import {
-  singleRequest,
-  withArguments,
-} from "../../shared/challenges/arguments.ts";
+import { singleRequest } from "../../shared/challenges/arguments.ts";
 import type {
   Output,
   Searched,
@@ -20,6 +17,7 @@ import {
   type Abridged,
   runWithVerdict,
 } from "../../shared/challenges/print_verdict.ts";
+import { withArguments } from "../../shared/challenges/raw_arguments.ts";
 import {
   endingOfProgram,
   isFinding,

@@ -18,7 +18,7 @@ import { plural } from "../../../util/plural.ts";
 import {
   withArguments,
   withoutSwitch,
-} from "../../shared/challenges/arguments.ts";
+} from "../../shared/challenges/raw_arguments.ts";
 import type { Self } from "../../shared/commands.ts";
 import { eventsIn, type StepResult } from "../../shared/round/round.ts";
 import { clearScreen, measureScreen } from "../../shared/round/screen.ts";

@@ -7,15 +7,25 @@ import { addToGroup } from "../../../../util/group_by.ts";
 import type { Line } from "./line.ts";
 
 /** Matches the features that may change every recipe. */
-const GLOBAL =
-  /^ *((-|s)?include\s|unexport\b|export *(#|\$|$)|\.(ONESHELL|EXPORT_ALL_VARIABLES|RECIPEPREFIX)\b)|^[^#]*\$[({]eval\s/;
+const GLOBAL_FEATURES = [
+  /^ *(-|s)?include\s/,
+  /^ *unexport\b/,
+  // `export` without a name, or with a computed one, as in `export $(NAMES)`
+  /^ *export *(#|\$|$)/,
+  /^ *\.(ONESHELL|EXPORT_ALL_VARIABLES|RECIPEPREFIX)\b/,
+  // `$(eval …)` outside a comment
+  /^[^#]*\$[({]eval\s/,
+];
 /** Matches the start of a condition, or of a definition with several lines. */
-const BLOCK = /^ *(ifn?(eq|def)|((export|override) +)*define)\b/;
+const BLOCK_START = /^ *(ifn?(eq|def)|((export|override) +)*define)\b/;
 const BLOCK_END = /^ *end(if|ef)\b/;
-/** Captures the keywords in front of a variable, its name, and the rest of a list of names. */
+/**
+ * Matches a definition, such as `export A := 1`, or a declaration, such as `export A B C`.
+ * It captures the keywords and the first name. Only for a declaration, it also captures the further names.
+ */
 const VARIABLE =
   /^( *(?:(?:export|override|private|define|undefine)\s+)*)([\w-]+)(?:\s*[:?+!]*=|([\w ]*)(?:#|$))/;
-/** Captures the targets of a rule, and its prerequisites or its own variable. */
+/** Captures both sides of the colon in a rule, such as `test: build` or `test: BIN = x`. */
 const RULE = /^([^\t#:=][^#:=]*)::?(?![:=])([^#;]*)/;
 /** Matches a recipe that runs Make again, which may override variables. */
 const SUB_MAKE = /^\t.*(\$[({]MAKE[)}]|\bmake\s)/;
@@ -47,7 +57,7 @@ function markBlocks(lines: readonly MakeLine[]): PlacedLine[] {
   const placed: PlacedLine[] = [];
   let depth = 0;
   for (const { text, number } of lines) {
-    if (BLOCK.test(text)) depth++;
+    if (BLOCK_START.test(text)) depth++;
     else if (BLOCK_END.test(text)) depth--;
     placed.push({ text, number, isInBlock: depth > 0 });
   }
@@ -60,22 +70,26 @@ function markBlocks(lines: readonly MakeLine[]): PlacedLine[] {
  */
 function findDoubtfulLines(lines: readonly PlacedLine[]): Set<number> {
   const texts = lines.map(({ text }) => text);
-  const specialTargets = targetsWithVariables(texts);
+  const doubtfulTargets = targetsWithVariables(texts);
   // A pattern or a variable in such a target may stand for any other.
-  const hasWildTarget = [...specialTargets].some((name) => /[%$]/.test(name));
+  const hasWildTarget = [...doubtfulTargets].some((name) => /[%$]/.test(name));
   const doubtsAllLines = hasWildTarget ||
-    texts.some((text) => GLOBAL.test(text));
+    texts.some(hasGlobalFeature);
   const doubtful = new Set<number>();
-  let isInSpecialRule = false;
+  let isInDoubtfulRule = false;
   for (const { text, number, isInBlock } of lines) {
     const [, targets] = RULE.exec(text) ?? [];
     if (targets) {
-      isInSpecialRule = splitWords(targets)
-        .some((target) => specialTargets.has(target));
+      isInDoubtfulRule = splitWords(targets)
+        .some((target) => doubtfulTargets.has(target));
     }
-    if (doubtsAllLines || isInSpecialRule || isInBlock) doubtful.add(number);
+    if (doubtsAllLines || isInDoubtfulRule || isInBlock) doubtful.add(number);
   }
   return doubtful;
+}
+
+function hasGlobalFeature(text: string): boolean {
+  return GLOBAL_FEATURES.some((feature) => feature.test(text));
 }
 
 function findDoubtfulVariables(
@@ -106,10 +120,12 @@ function findDoubtfulVariables(
 function readVariables(
   text: string,
 ): { names: string[]; isPlain: boolean; isExported: boolean } {
-  const [, keywords = "", first = "", others] = VARIABLE.exec(text) ?? [];
+  const [, keywords = "", firstName = "", furtherNames] = VARIABLE.exec(text) ??
+    [];
+  const isDefinition = furtherNames === undefined;
   return {
-    names: splitWords(first + (others ?? "")),
-    isPlain: /^(export +)?$/.test(keywords) && others === undefined,
+    names: splitWords(firstName + (furtherNames ?? "")),
+    isPlain: isDefinition && /^(export +)?$/.test(keywords),
     isExported: keywords.includes("export"),
   };
 }
@@ -126,6 +142,7 @@ function targetsWithVariables(texts: readonly string[]): Set<string> {
   const prerequisites = new Map<string, string[]>();
   for (const text of texts) {
     const [, targets = "", rest = ""] = RULE.exec(text) ?? [];
+    // The "=" in a prerequisite such as `$(SOURCES:.c=.o)` sets nothing.
     const setsVariable = /^[^$]*=/.test(rest);
     for (const target of splitWords(targets)) {
       if (setsVariable) found.add(target);

@@ -55,10 +55,12 @@ export function pickStated(
   if (!isNonEmpty(best)) return pickUnstated(commands, byName);
   const candidates = programsOf(best);
   if (candidates.length > 1) {
+    // The commands disagree, so the names of the files decide if they can.
     return hasSpecificCandidates(byName)
       ? byName
       : { program: undefined, candidates };
   }
+  // A bare command is the least likely to start the program in a special mode.
   const chosen = best.find(isBare) ?? best[0];
   const { program, stated } = chosen;
   const isForAll = servesAllChallenges(chosen, commands, byName);
@@ -85,7 +87,7 @@ function findCommandsFor(
     challengeNumber(ids[0]) === challengeNumber(id)
   );
   const own = related.filter((command) =>
-    refineIds(command, related).includes(id) &&
+    idsMeantBy(command, related).includes(id) &&
     (agrees(command) || mayOverruleName(command, id, byName))
   );
   if (own.length > 0) return own;
@@ -123,11 +125,12 @@ function servesAllChallenges(
   const isUsedForOtherChallenges = commands.some((other) =>
     other.program === program && challengeNumber(other.ids[0]) !== number
   );
-  const isFallbackByName = byName.isForAll ?? false;
-  if (!isProse) return isUsedForOtherChallenges && isFallbackByName;
-  // A README's commands may be copied from the challenges' pages, so any one doubt is enough.
+  const isForAllByName = byName.isForAll ?? false;
+  // A script was written for this repository, so it takes both facts to doubt it.
+  if (!isProse) return isUsedForOtherChallenges && isForAllByName;
+  // A README may only quote the challenges' pages, so one fact is enough.
   const isNamedAfterOtherChallenge = clues.numbers.length > 0;
-  return isUsedForOtherChallenges || isFallbackByName ||
+  return isUsedForOtherChallenges || isForAllByName ||
     isNamedAfterOtherChallenge;
 }
 
@@ -136,7 +139,7 @@ function servesAllChallenges(
  * and 5c. If a file has exactly two different commands for such a pair, the first
  * command means the first part.
  */
-function refineIds(
+function idsMeantBy(
   command: StatedCommand,
   related: readonly StatedCommand[],
 ): string[] {
@@ -165,11 +168,13 @@ function borrowFromOtherPart(
   related: readonly StatedCommand[],
   byName: Picked,
 ): StatedCommand[] {
-  const usable = related.filter(({ program, clues, stated: { args, env } }) => {
-    const settings = [...args, ...Object.values(env ?? {})].join(" ");
+  const usable = related.filter(({ program, clues, stated }) => {
+    const { args, env = {} } = stated;
+    const settings = [...args, ...Object.values(env)].join(" ");
     const selectsPart = partsNamedIn(settings, challengeNumber(id)).length > 0;
     const hasNeutralName = clues.ids.length === 0 && !clues.hasWorkload;
-    return !selectsPart && (program === byName.program || hasNeutralName);
+    const nameFits = program === byName.program || hasNeutralName;
+    return nameFits && !selectsPart;
   });
   const parts = usable.flatMap(({ ids }) => ids).sort();
   if (!isNonEmpty(parts)) return [];
@@ -182,19 +187,35 @@ function pickUnstated(
   commands: readonly StatedCommand[],
   byName: Picked,
 ): Picked {
-  const uses = commands.filter((command) => command.program === byName.program);
   // A program that always gets arguments or variables probably needs some here, too.
-  if (byName.isForAll && uses.length > 0 && !uses.some(isBare)) {
+  if (byName.isForAll && alwaysGetsSettings(byName.program, commands)) {
     return { program: undefined, candidates: [] };
   }
-  // If all commands start one program, and its name fits any challenge, it may solve this one too.
-  const program = onlyItem(programsOf(commands));
-  const isGeneral = (command: StatedCommand) =>
-    isBare(command) && command.clues.numbers.length === 0;
-  if (program && byName.candidates.length === 0 && commands.some(isGeneral)) {
-    return { program, candidates: [program], isForAll: true };
-  }
-  return byName;
+  if (byName.candidates.length > 0) return byName;
+  const program = findSharedProgram(commands);
+  return program ? { program, candidates: [program], isForAll: true } : byName;
+}
+
+/** Whether a program has commands, and none of them is bare. */
+function alwaysGetsSettings(
+  program: string | undefined,
+  commands: readonly StatedCommand[],
+): boolean {
+  const uses = commands.filter((command) => command.program === program);
+  return uses.length > 0 && !uses.some(isBare);
+}
+
+/**
+ * Returns the program that all commands start, if it may solve further challenges. For
+ * that, it needs a bare command, and must not be named after a challenge.
+ */
+function findSharedProgram(
+  commands: readonly StatedCommand[],
+): string | undefined {
+  const fitsAnyChallenge = commands.some((command) =>
+    isBare(command) && command.clues.numbers.length === 0
+  );
+  return fitsAnyChallenge ? onlyItem(programsOf(commands)) : undefined;
 }
 
 function programsOf(commands: readonly StatedCommand[]): string[] {

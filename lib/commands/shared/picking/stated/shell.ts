@@ -18,7 +18,7 @@ const BEFORE_COMMAND = /^(then|else|do|if|\{)$/;
 const BLOCK_START = /^(if|case|do|[({])$/;
 const BLOCK_END = /^(fi|esac|done|\})$/;
 const NEXT_BRANCH = /^(;;|else|elif)$/;
-/** Further variables are ignored, because each block copies all of them. */
+/** Once there are more variables than this, new ones are ignored, because each block copies all of them. */
 const MAX_VARIABLES = 100;
 
 /** A command that starts a program, with its variables filled in. */
@@ -63,7 +63,7 @@ export class Shell {
    *
    * @param reference The text between `${` and `}`.
    */
-  valueOf(reference: string): string {
+  lookUp(reference: string): string {
     const [, name = reference, fallback = UNKNOWN] =
       WITH_DEFAULT.exec(reference) ?? [];
     return this.#values.get(name) ?? fallback;
@@ -89,19 +89,29 @@ export class Shell {
     const { prefix, words } = splitAtProgram(command);
     const assignments = prefix.flatMap(readAssignment);
     const isExport = prefix.includes("export");
+    // In `export A=1 B`, the remaining words are the names of variables.
     const effects = isExport
-      ? words.map((name) => this.#currentValue(name))
+      ? words.map((name) => this.#withCurrentValue(name))
       : this.#effectsOfBuiltIn(words);
     if (!effects) return this.#describeStart(words, assignments);
-    // A guarded command may not run. In a branch of `if`, the end of the block handles that.
+    // A guarded command may not run. But the commands after `then` count as certain,
+    // because the end of their block makes their variables unknown.
     const isCertain = !isGuarded || firstWord === "then";
-    for (const [name, value] of [...assignments, ...effects]) {
+    this.#assign([...assignments, ...effects], { isCertain, isExport });
+    return undefined;
+  }
+
+  /** Sets variables. If it isn't certain that the command runs, their values become unknown. */
+  #assign(
+    assignments: readonly Assignment[],
+    { isCertain, isExport }: { isCertain: boolean; isExport: boolean },
+  ): void {
+    for (const [name, value] of assignments) {
       const isFull = this.#values.size > MAX_VARIABLES;
       if (isFull && !this.#values.has(name)) continue;
       this.#set(name, isCertain ? limited(value) : UNKNOWN);
       if (isExport) this.#exported.add(name);
     }
-    return undefined;
   }
 
   /** Describes the start of a program. The assignments before it apply only to that program. */
@@ -110,29 +120,30 @@ export class Shell {
     assignments: readonly Assignment[],
   ): ProgramStart {
     const exported = [...this.#exported].map((name) =>
-      this.#currentValue(name)
+      this.#withCurrentValue(name)
     );
     const env = Object.fromEntries([...exported, ...assignments]);
-    return { words, cwd: this.valueOf("PWD"), env };
+    return { words, cwd: this.lookUp("PWD"), env };
   }
 
-  #currentValue(name: string): Assignment {
-    return [name, this.valueOf(name)];
+  #withCurrentValue(name: string): Assignment {
+    return [name, this.lookUp(name)];
   }
 
   /** Returns the variables that a command of the shell itself sets, or `undefined` for any other program. */
   #effectsOfBuiltIn(words: readonly string[]): Assignment[] | undefined {
     if (!isNonEmpty(words)) return [];
     const [program, operand = UNKNOWN] = words;
-    const cwd = this.valueOf("PWD");
+    const cwd = this.lookUp("PWD");
     if ((program === "cd" || program === "pushd") && operand !== "-") {
       return [["OLDPWD", cwd], ["PWD", pathFrom(cwd, lastItem(words))]];
     }
     // `cd -` and `popd` return to the previous directory.
     if (program === "cd" || program === "popd") {
-      return [["PWD", pathFrom(cwd, this.valueOf("OLDPWD"))]];
+      return [["PWD", pathFrom(cwd, this.lookUp("OLDPWD"))]];
     }
     if (["for", "read", "unset"].includes(program)) return [[operand, UNKNOWN]];
+    // An empty word starts no program.
     return program === "" ? [] : undefined;
   }
 
@@ -190,6 +201,7 @@ function splitAtProgram(
   return { prefix: command.slice(0, start), words: command.slice(start) };
 }
 
+/** Returns the assignment in a word, or an empty list. Gyre doesn't follow `+=`. */
 function readAssignment(word: string): Assignment[] {
   const [, name, appends, value = ""] = ASSIGNMENT.exec(word) ?? [];
   if (name === undefined) return [];

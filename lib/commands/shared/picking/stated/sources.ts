@@ -6,21 +6,20 @@
 import { posix } from "node:path";
 import type { Found } from "../../../../tools/languages/programs.ts";
 import { onlyItem } from "../narrow_down.ts";
+import { binaryName } from "./binary_name.ts";
 import type { BuildCommand } from "./builds.ts";
 import { isReallyInside, nameIn, readSmallFile } from "./files.ts";
 import { folderOf, ROOT } from "./line.ts";
 import { pathFrom } from "./shell.ts";
 import type { Step } from "./steps.ts";
 
-const { basename, dirname, join, parse } = posix;
+const { basename, dirname, join } = posix;
 /** Matches the end of a path that Gradle or Maven has built. */
 const JVM_OUTPUT = /\/(build\/(install|libs)\/.*|target\/[^/]*\.jar)$/;
 /** Matches JavaScript that is compiled from TypeScript in src/. */
 const TYPESCRIPT_OUTPUT = /\/(dist|build)\/(.*)\.js$/;
 /** Matches the end of a path that stands for its whole crate or package: main.rs, or any Go file. */
 const PACKAGE_FILE = /(\/src)?\/main\.rs$|\/[^/]*\.go$/;
-/** Matches the end of a Go module's path from major version 2 on. Go leaves it out of the binary's name. */
-const MAJOR_VERSION = /\/v([2-9]|[1-9]\d+)$/;
 
 interface Program {
   /** The path on this machine. */
@@ -46,12 +45,8 @@ export class Sources {
       .map(({ path: realPath }) => {
         const path = join(ROOT, nameIn(folder, realPath));
         const packagePath = path.replace(PACKAGE_FILE, "");
-        return {
-          realPath,
-          path,
-          packagePath,
-          binary: this.#binaryName(packagePath),
-        };
+        const binary = binaryName(packagePath, (file) => this.textAt(file));
+        return { realPath, path, packagePath, binary };
       });
   }
 
@@ -76,15 +71,17 @@ export class Sources {
     const direct = this.#programAt(path.replace(JVM_OUTPUT, "")) ??
       this.#programAt(path.replace(TYPESCRIPT_OUTPUT, "/src/$2.ts"));
     if (direct) return direct;
-    // Only a binary is looked up by its name. These files are not built from the repository's programs.
+    // Don't look up a demo or a script by its name, because no program here builds it.
     const isMaelstromDemo = path.includes("/demo/");
     const isTextFile = this.textAt(path) !== "";
     if (isMaelstromDemo || isTextFile) return undefined;
 
-    const binaryFolder = dirname(path).replace(/\/target\/.*/, ""); // for Cargo: the crate
+    // Cargo writes a binary below the folder target/ of its crate.
+    const binaryFolder = dirname(path).replace(/\/target\/.*/, "");
+    const latestBuild = builds.findLast(isEarlier);
     const folders = [
       binaryFolder,
-      builds.findLast(isEarlier)?.source,
+      latestBuild?.source,
       step.cwd,
       folderOf(step.file),
       ROOT,
@@ -144,47 +141,4 @@ export class Sources {
     );
     return (onlyItem(exact) ?? onlyItem(nearby))?.realPath;
   }
-
-  /** Returns the name in Cargo.toml or go.mod, or else that of the folder or the Rust file. */
-  #binaryName(packagePath: string): string | undefined {
-    const declared = this.#nameInCargoToml(packagePath) ??
-      this.#nameInGoMod(packagePath);
-    if (declared) return basename(declared);
-    const { name, ext } = parse(packagePath);
-    return ext === "" || ext === ".rs" ? name : undefined;
-  }
-
-  /** Returns the path of the module in a folder, without its major version. */
-  #nameInGoMod(folder: string): string | undefined {
-    const [, module] = /^module (\S+)/m.exec(this.textAt(`${folder}/go.mod`)) ??
-      [];
-    return module?.replace(MAJOR_VERSION, "");
-  }
-
-  /** Returns the name in the `[[bin]]` of a file, or that of the crate's package. */
-  #nameInCargoToml(packagePath: string): string | undefined {
-    const crate = packagePath.replace(/\/src\/.*/, "");
-    const isWholeCrate = packagePath === crate;
-    const file = isWholeCrate
-      ? "src/main.rs"
-      : packagePath.slice(`${crate}/`.length);
-    const tables = readCargoTables(this.textAt(`${crate}/Cargo.toml`));
-    const binTable = tables.find(({ header, text }) =>
-      header === "[[bin]]" && text.includes(file)
-    );
-    if (binTable) return binTable.name;
-    if (!isWholeCrate) return undefined;
-    return tables.find(({ header }) => header === "[package]")?.name;
-  }
-}
-
-/** Splits a `Cargo.toml` into its tables. It reads only the usual layout, which `cargo new` writes. */
-function readCargoTables(
-  toml: string,
-): { header: string | undefined; name: string | undefined; text: string }[] {
-  return toml.split(/^(?=\[)/m).map((text) => ({
-    header: /^\[+[^\]]*\]+/.exec(text)?.[0],
-    name: /^name *= *["']([^"'\n]*)["']/m.exec(text)?.[1],
-    text,
-  }));
 }

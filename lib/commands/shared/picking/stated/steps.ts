@@ -27,7 +27,7 @@ export function stepReader(
     const steps: Step[] = [];
     let shell = new Shell(file);
     const valueOf = (name: string) => {
-      const value = shell.valueOf(name);
+      const value = shell.lookUp(name);
       budgetLeft -= value.length;
       return value;
     };

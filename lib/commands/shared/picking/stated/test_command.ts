@@ -6,7 +6,7 @@ import {
 } from "../../../../testing/maelstrom/challenges.ts";
 import { toOptionsConfig } from "../../../../util/command_line.ts";
 import { isNonEmpty, type NonEmpty } from "../../../../util/non_empty.ts";
-import { endOfOptions } from "../../challenges/arguments.ts";
+import { endOfOptions } from "../../challenges/raw_arguments.ts";
 import { TEST } from "../../test_options/flags.ts";
 import { challengeNumber, partsNamedIn } from "../path_clues.ts";
 import { UNKNOWN } from "./line.ts";

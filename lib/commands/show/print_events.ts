@@ -1,0 +1,61 @@
+/** Prints the events of a stored run, as a listing or as lines of JSON. */
+import type { Filter } from "../../tools/debugging/filter.ts";
+import { Listing } from "../../tools/debugging/listing.ts";
+import { eachEvent, type OpenRun } from "../../tools/debugging/stored_run.ts";
+import type { StoredEvent } from "../../tools/report/store/messages_file.ts";
+import { BatchedOutput } from "./output.ts";
+
+/** Prints the events that match. It stops reading the run as soon as no later event can match, or stdout is closed. */
+export async function printEvents(
+  run: OpenRun,
+  filter: Filter,
+  { json }: { json: boolean },
+): Promise<BatchedOutput> {
+  const output = new BatchedOutput();
+  const listing = new Listing(filter, (line) => output.add(line), run);
+  let nowMs = -Infinity;
+  function addEvent(event: StoredEvent, line: string): void {
+    nowMs = event.t;
+    if (json) addAsJson(event, line);
+    else listing.add(event);
+  }
+  function addAsJson(event: StoredEvent, line: string): void {
+    const matches = filter.consume(event);
+    if (matches && filter.overlaps(event.t, endOf(event))) {
+      // JSON permits tabs and carriage returns only between its tokens, so spaces can replace them.
+      output.add(withSender(line, event, run).replace(/[\t\r]/g, " "));
+    }
+  }
+  /** Prints the events so far, and returns whether to read on. */
+  async function flushBatch(): Promise<boolean> {
+    const isOpen = await output.flush();
+    return isOpen && !filter.isOver(nowMs);
+  }
+  try {
+    await eachEvent(run, addEvent, flushBatch);
+    listing.flush(Infinity);
+  } finally {
+    await output.flush();
+  }
+  return output;
+}
+
+/** Adds the calls that sent a message to its JSON, because the header with the stacks is not printed. */
+function withSender(
+  json: string,
+  event: StoredEvent,
+  { stacks }: OpenRun,
+): string {
+  if (event.e !== "send" || event.stack === undefined) return json;
+  const stack = stacks?.[event.stack];
+  if (!stack) return json;
+  const withoutLastBrace = json.trimEnd().slice(0, -1);
+  return `${withoutLastBrace},"sentBy":${JSON.stringify(stack)}}`;
+}
+
+/** Returns the time of a message's last arrival, or of a fault's end. */
+function endOf(event: StoredEvent): number {
+  if (event.e === "fault") return event.until ?? Infinity;
+  if (event.e === "send") return event.arrived.at(-1) ?? event.t;
+  return event.t;
+}

@@ -1,0 +1,98 @@
+/** Refuses the flags of `gyre sim` without `--bin` that would fail later, or have no effect. */
+import { appendFileSync, statSync } from "node:fs";
+import { planReplay } from "../../tools/search/nodes/plan.ts";
+import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
+import { errorMessage } from "../../util/describe_error.ts";
+import { refuse } from "./arguments.ts";
+import { type Parsed, SIM } from "./flags.ts";
+
+/** The facts about a search that decide which flags it allows. */
+interface SearchScope {
+  challengeId: string | undefined;
+  /** Whether the search has only one seed. */
+  isSingle: boolean;
+  nodeCount: number | undefined;
+}
+
+/** Throws if a flag doesn't suit the search, or another flag. */
+export function checkCombination(
+  parsed: Parsed,
+  { challengeId, isSingle, nodeCount }: SearchScope,
+): void {
+  const { values, given, labels } = parsed;
+  const { from, to, needs, replay, diagram } = values;
+  refuse(parsed, "only-test", "is only for gyre test");
+  refuse(parsed, "needs-bin", "needs --bin");
+  if (challengeId === undefined) {
+    refuse(parsed, "needs-challenge", "needs a challenge or --bin");
+  } else {
+    refuse(parsed, "not-with-challenge", "can't be used with a challenge");
+  }
+  const [inLink] = flagsWithTrait(SIM.flags, "in-link", given);
+  if (replay !== undefined && inLink !== undefined) {
+    const flag = labels[inLink];
+    throw new UsageError(
+      `--replay can't be combined with ${flag}: the link defines the run`,
+    );
+  }
+  if (!isSingle) {
+    refuse(parsed, "needs-one-seed", "needs one seed: add --seed N");
+  }
+  if (diagram === undefined) {
+    refuse(parsed, "needs-diagram", "needs --diagram FILE");
+  }
+  if (from !== undefined && to !== undefined && from > to) {
+    throw new UsageError(
+      `--from must not be after --to: ${from} is after ${to}`,
+    );
+  }
+  if (needs !== undefined && nodeCount !== undefined && needs > nodeCount) {
+    throw new UsageError(
+      `--needs must be at most the number of nodes (${nodeCount}), not ${needs}`,
+    );
+  }
+}
+
+/** Checks the output files, which this creates, and the link of `--replay`. */
+export async function checkFilesAndLink({ values }: Parsed): Promise<void> {
+  checkWritable("trace", values.trace);
+  checkWritable("diagram", values.diagram);
+  if (values.replay !== undefined) {
+    await checkReplay(values.replay, values.node);
+  }
+}
+
+/**
+ * Checks that an output file is writable, so that the user learns of a problem
+ * before a long run rather than after it.
+ */
+function checkWritable(name: string, file: string | undefined): void {
+  if (file === undefined) return;
+  try {
+    // Windows lets a program open a directory for appending.
+    if (statSync(file, { throwIfNoEntry: false })?.isDirectory()) {
+      throw new Error("EISDIR: it is a directory");
+    }
+    appendFileSync(file, "");
+  } catch (error) {
+    const message = errorMessage(error);
+    throw new UsageError(`--${name} can't be written to '${file}': ${message}`);
+  }
+}
+
+async function checkReplay(
+  link: string,
+  node: string | undefined,
+): Promise<void> {
+  // Only warn, because a project's sim task always passes --node.
+  if (node !== undefined) {
+    console.error(
+      "gyre sim: --node is ignored: --replay runs the link's nodes",
+    );
+  }
+  try {
+    await planReplay(link);
+  } catch (error) {
+    throw new UsageError(`--replay: ${errorMessage(error)}`);
+  }
+}
