@@ -19,7 +19,7 @@ import type { CheckedLimit, Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 
 /** The problems in which something has failed to happen. */
-const OMISSIONS: readonly (FindingKind | undefined)[] = [
+const OMISSIONS: readonly FindingKind[] = [
   "missing-values",
   "kept-callback",
   "wrong-sum",
@@ -27,13 +27,14 @@ const OMISSIONS: readonly (FindingKind | undefined)[] = [
   "none-succeeded",
 ];
 
+/** The kind of source lines that explain a cause, such as "senders" or "stuck". */
 type SourceToShow = typeof ALL_RULES[keyof typeof ALL_RULES]["sourceToShow"];
 
 /** The way in which a run fails. It decides which source lines a repeat looks for. */
 export interface Symptoms {
   /** Runs that fail in the same way have the same key. */
   key: string;
-  /** For a wrong result: the key that the run would have if its messages showed no cause. */
+  /** For a wrong result: the key that the run would have if its cause only collected evidence. */
   unexplainedKey?: string;
   /** Whether the nodes sent too many messages. */
   isFlood?: boolean;
@@ -70,19 +71,21 @@ function describeFailure(run: Case, summary: Summary): Symptoms | undefined {
   const { result } = run;
   const { outcome, rejections, looping } = result;
   const sourceToShow = chooseSourceToShow(run);
+  // The run ended before its checks could find or rule out a problem.
   const isCutShort = outcome === "unknown" && listProblems(result).length === 0;
+  const hasManyMessages = run.table.messagesPerRequest >= STORM_PER_REQUEST;
   const isFlood = sourceToShow === "frequent" ||
-    (isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST);
+    (isCutShort && hasManyMessages);
   if (isFlood) return { key: "flood", isFlood, isOmission: true };
   if (rejections.length > 0) return { key: toFailureKey(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };
 
   const silent = summary.stuck?.nodes[0] ?? findSilentNode(result);
-  // Other causes mean that the node did reply, but in the wrong way.
   if (silent && sourceToShow === "stuck") {
     return describeSilence(silent, result);
   }
-  return describeWrongResult(run, { hasSilentNode: Boolean(silent) });
+  // With any other cause, a node only seems silent: it replied in the wrong way.
+  return describeWrongResult(run, { hasUnusableReply: Boolean(silent) });
 }
 
 /** Returns the kind of source lines that the main cause asks for. Without a cause, they are those of a stuck node. */
@@ -96,7 +99,7 @@ function chooseSourceToShow({ main: cause }: Case): SourceToShow {
  */
 function describeWrongResult(
   run: Case,
-  { hasSilentNode }: { hasSilentNode: boolean },
+  { hasUnusableReply }: { hasUnusableReply: boolean },
 ): Symptoms | undefined {
   const { result, problem } = run;
   if (!problem.check || problem.kind === "unchecked") return undefined;
@@ -105,10 +108,12 @@ function describeWrongResult(
 
   const keys = createKeys(run);
   const keepsCallback = problem.kind === "kept-callback";
-  // The silent node did reply, so nothing is omitted, and nothing is stuck.
-  if (hasSilentNode) return { ...keys, isOmission: false, keepsCallback };
-  const isOmission = OMISSIONS.includes(problem.kind) &&
-    chooseSourceToShow(run) !== "senders";
+  // The node did reply, so nothing is omitted, and nothing is stuck.
+  if (hasUnusableReply) return { ...keys, isOmission: false, keepsCallback };
+  // If the cause blames messages that were sent, their senders are the evidence.
+  const blamesSenders = chooseSourceToShow(run) === "senders";
+  const isOmission = !blamesSenders &&
+    OMISSIONS.some((kind) => kind === problem.kind);
   return { ...keys, isOmission, keepsCallback, ...findFinalSilence(result) };
 }
 
@@ -147,7 +152,11 @@ function createKeys(
   return { key, unexplainedKey };
 }
 
-/** Finds a node that, in addition to a wrong result, never answered a final request. */
+/**
+ * Finds a node that, in addition to a wrong result, never answered a final
+ * request. If the stacks show a node that waits for a lock, that node is blamed
+ * instead.
+ */
 function findFinalSilence(
   result: TestResult,
 ): Pick<Symptoms, "silent" | "waitsForLock"> | undefined {
@@ -164,7 +173,8 @@ function findFinalSilence(
 
 /**
  * Whether two runs fail in the same way. Whether the messages prove a cause
- * depends on the example, so a run without a cause also matches a run with one.
+ * varies between runs, so a cause that only collects evidence matches any other
+ * cause of the same problem.
  */
 export function areAlike(a: Symptoms, b: Symptoms): boolean {
   return a.key === b.key || a.key === b.unexplainedKey ||

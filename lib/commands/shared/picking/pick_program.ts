@@ -4,7 +4,7 @@
  * is the output of a build, and the alias is the path that carries its clues.
  */
 import { basename, extname } from "node:path";
-import type { Found } from "../../../tools/languages/programs.ts";
+import type { Found } from "../../../tools/languages/found.ts";
 import type { NodeCommand } from "../../../tools/languages/runtime.ts";
 import { narrowDown, onlyItem } from "./narrow_down.ts";
 import {

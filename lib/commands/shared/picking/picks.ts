@@ -2,7 +2,7 @@
  * Picks programs by the names of their files. It then corrects those picks with the
  * `maelstrom test` commands in the repository's scripts, Makefiles and READMEs.
  */
-import type { Found } from "../../../tools/languages/programs.ts";
+import type { Found } from "../../../tools/languages/found.ts";
 import { sourceAt } from "../../../tools/languages/source.ts";
 import { findMainProgram, findTopProgram, pickNamed } from "./main_program.ts";
 import { challengeNumber } from "./path_clues.ts";

@@ -1,6 +1,7 @@
 /**
  * Turns the messages that show a failure into arrows: plain data from which the
- * terminal's timeline and the report's diagram are drawn.
+ * terminal's timeline and the report's diagram are drawn. Such messages are
+ * called marked. A message's number `m` is its position in the order of sending.
  */
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import {
@@ -50,7 +51,7 @@ interface Scene {
   /** The focus for the wrong reply, which must keep the values that prove it wrong. */
   wrongReplyFocus: Focus;
   /** The numbers of the failed request, its reply, and the call that it waited for. */
-  essential: readonly (number | undefined)[];
+  essential: readonly number[];
 }
 
 /** Returns an arrow for each marked message, in the order of their sending. */
@@ -59,18 +60,14 @@ export function createArrows(
   senders: Senders | undefined,
 ): Arrow[] {
   const scene = createScene(run, senders);
-  return run.marks.map((mark) => toArrow(mark, scene)).sort((a, b) =>
-    a.m - b.m
-  );
+  const arrows = run.marks.map((mark) => toArrow(mark, scene));
+  return arrows.sort((a, b) => a.m - b.m);
 }
 
 function createScene(run: Examination, senders: Senders | undefined): Scene {
-  const { table, marks, problem, problems: { contrast }, involved } = run;
+  const { table, marks, problems: { contrast }, involved } = run;
   const messages = marks.map(({ m }) => messageAt(table, m));
-  // If two replies only contradict each other, neither is blamed.
-  const suspects = contrast?.found.map(({ operation }) => operation) ??
-    problem.operations;
-  const wrongOperation = suspects?.length === 1 ? suspects[0] : undefined;
+  const wrongOperation = findWrongOperation(run);
   const focus = focusOn(run);
   const wrongReplyFocus = { ...focus, values: contrast?.proof ?? focus.values };
   const request = findFailedRequest(
@@ -78,8 +75,9 @@ function createScene(run: Examination, senders: Senders | undefined): Scene {
     messages,
     table,
   );
-  const awaited = marks.find(({ role }) => role === "last");
-  const essential = [request?.m, request?.reply, awaited?.m];
+  const awaitedCall = marks.find(({ role }) => role === "last");
+  const essential = [request?.m, request?.reply, awaitedCall?.m]
+    .filter((m) => m !== undefined);
   return {
     table,
     messages,
@@ -91,6 +89,16 @@ function createScene(run: Examination, senders: Senders | undefined): Scene {
   };
 }
 
+/** Returns the index of the one operation whose reply is to blame. */
+function findWrongOperation(
+  { problem, problems: { contrast } }: Examination,
+): number | undefined {
+  const suspects = contrast?.found.map(({ operation }) => operation) ??
+    problem.operations;
+  // If two replies only contradict each other, neither is blamed.
+  return suspects?.length === 1 ? suspects[0] : undefined;
+}
+
 function toArrow(mark: Mark, scene: Scene): Arrow {
   const { m, labels, operation } = mark;
   const { table, senders } = scene;
@@ -100,10 +108,6 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
   const focus = isOfWrongOperation && isClient(dest)
     ? scene.wrongReplyFocus
     : scene.focus;
-  // Every label points out a fault, with two exceptions: the number of an
-  // operation that isn't the wrong one, and "may serve another request".
-  const blames = ({ kind }: Label) =>
-    kind === "operation" ? isOfWrongOperation : kind !== "node-call";
   const stack = senders ? lookUpSenderStack(m, senders) : [];
   return {
     m,
@@ -124,9 +128,21 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     isFinal: table.operationOf(message)?.final ?? false,
     isEssential: scene.essential.includes(m),
     labels: labelsWithCount(mark),
-    isBlamed: labels.some(blames),
+    isBlamed: labels.some((label) => isBlaming(label, { isOfWrongOperation })),
     senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
   };
+}
+
+/** Whether a label points out a mistake. Most labels do. */
+function isBlaming(
+  { kind }: Label,
+  { isOfWrongOperation }: { isOfWrongOperation: boolean },
+): boolean {
+  // This label only gives the number of the message's operation.
+  if (kind === "operation") return isOfWrongOperation;
+  // This label only warns that a call "may serve another request".
+  if (kind === "node-call") return false;
+  return true;
 }
 
 /** Adds a label that counts the other messages for which a mark stands. */
@@ -181,7 +197,8 @@ function formatFields(
 /**
  * Returns the values with which a field is compared, so that its short form
  * keeps the differences. These are the field's values in the marked messages of
- * the same type. For a store, they are all marked values of the same key.
+ * the same type. For a store's value, they are all values that the marked
+ * messages read or write under the same key.
  */
 function findVersions(
   field: string,

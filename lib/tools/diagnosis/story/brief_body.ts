@@ -1,4 +1,8 @@
-/** Shortens a message's fields, but keeps the values that matter and those that changed. */
+/**
+ * Shortens a message's fields, but keeps the values that matter and those that
+ * changed. The versions of a value are the values at the same place in related
+ * messages. A change is a difference from one of them.
+ */
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
   contains,
@@ -34,8 +38,12 @@ export interface Focus {
   key: unknown;
 }
 
-/** The entries of a list or a map. `Object.entries` would need many times the memory of a huge list. */
+/**
+ * The entries of a list or a map, as two arrays. The pairs of `Object.entries`
+ * would need many times the memory of a huge list.
+ */
 interface Entries {
+  isList: boolean;
   items: readonly unknown[];
   /** The keys of a map. A list has none. */
   names: readonly string[];
@@ -50,6 +58,7 @@ type Version = Record<string, unknown>;
  */
 export function focusOn(subject: Subject): Focus {
   const { kind, values = [], keys = [] } = subject.problem;
+  // Of a list, only the wrong items matter.
   const wrong = values.some(Array.isArray) ? findWrongValues(subject) : values;
   return {
     values: [...wrong.slice(0, MAX_FOCUSED_VALUES), ...keys.slice(0, 1)],
@@ -103,14 +112,21 @@ export function briefValue(
   const others = versions.filter(isVersion);
   const items = Object.values(value);
   const names = isList ? [] : Object.keys(value);
-  const shown = selectPositions(value, { items, names }, focus, others);
+  const entries = { isList, items, names };
+  const shown = selectPositions(value, entries, focus, others);
   const formatItem = (position: number) => {
-    const inOthers = others.map((other) => other[names[position] ?? position]);
+    const key = keyAt(position, entries);
+    const inOthers = others.map((other) => other[key]);
     return briefValue(items[position], focus, inOthers, depth + 1);
   };
   return isList
     ? formatList(items.length, shown, formatItem)
     : formatMap(names, new Set(shown), formatItem);
+}
+
+/** Returns the name of a map's entry, or the index of a list's item. */
+function keyAt(position: number, { names }: Entries): string | number {
+  return names[position] ?? position;
 }
 
 function isVersion(value: unknown): value is Version {
@@ -168,7 +184,7 @@ function selectPositions(
   const isLongMap = hasKey && formatValue(collection).length > MAX_MAP_LENGTH;
   if (items.length <= MAX_ENTRIES && !isLongMap) return [...items.keys()];
   if (hasKey) return [keyPosition];
-  return selectNotable(entries, values, others, Array.isArray(collection));
+  return selectNotable(entries, values, others);
 }
 
 /** Returns the positions to show of a long collection: those in focus, and those that changed. */
@@ -176,24 +192,22 @@ function selectNotable(
   entries: Entries,
   values: readonly unknown[],
   others: readonly Version[],
-  isList: boolean,
 ): number[] {
-  const all = [...entries.items.keys()];
+  const { isList, items } = entries;
   const kept = new Set([
     ...findFocused(entries, values).slice(-MAX_ENTRIES),
     ...findChanged(entries, others),
   ]);
   // If another version of this list is longer, the count of items already shows
   // the difference.
-  const isPrefix = isList &&
-    others.some((other) => Array.isArray(other) && other.length > all.length);
-  // If no entry stands out, show the first two and the last.
-  if (kept.size === 0 && !isPrefix) return [0, 1, all.length - 1];
+  const hasLongerVersion = isList &&
+    others.some((other) => Array.isArray(other) && other.length > items.length);
+  // If nothing stands out, show the first two entries and the last.
+  if (kept.size === 0 && !hasLongerVersion) return [0, 1, items.length - 1];
   // Also show a gap of one item, which is usually shorter than "<1 item>".
-  const bordersGap = (i: number) => kept.has(i) || i < 0 || i === all.length;
-  const isGapOfOne = (i: number) =>
-    isList && bordersGap(i - 1) && bordersGap(i + 1);
-  return all.filter((i) => kept.has(i) || isGapOfOne(i));
+  const endsGap = (i: number) => kept.has(i) || i < 0 || i === items.length;
+  const isGapOfOne = (i: number) => isList && endsGap(i - 1) && endsGap(i + 1);
+  return [...items.keys()].filter((i) => kept.has(i) || isGapOfOne(i));
 }
 
 /** Returns the positions of the entries that have one of `values` as their key or in their value. */
@@ -214,13 +228,14 @@ function findFocused(
 
 /** Returns the positions at which another version differs. If there are many, it returns the first and the last. */
 function findChanged(
-  { items, names }: Entries,
+  entries: Entries,
   others: readonly Version[],
 ): number[] {
-  const changed = [...items.keys()].filter((i) =>
-    others.some((other) =>
-      canonical(other[names[i] ?? i]) !== canonical(items[i])
-    )
+  const { items } = entries;
+  const differsAt = (position: number, other: Version) =>
+    canonical(other[keyAt(position, entries)]) !== canonical(items[position]);
+  const changed = [...items.keys()].filter((position) =>
+    others.some((other) => differsAt(position, other))
   );
   if (changed.length <= MAX_ENTRIES) return changed;
   return [...changed.slice(0, 1), ...changed.slice(-1)];

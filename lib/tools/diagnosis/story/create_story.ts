@@ -28,7 +28,7 @@ import {
   sizeText,
 } from "../words/remarks.ts";
 import { selectEvents } from "./events.ts";
-import type { RunProgram, Story } from "./story.ts";
+import type { Arrow, RunProgram, Story } from "./story.ts";
 import { listUnchecked, uncheckedNotes } from "./unchecked.ts";
 import { wholeRunLines } from "./whole_run.ts";
 
@@ -43,7 +43,10 @@ export interface FoundLines {
   other?: Examination;
 }
 
-/** Returns the story of the `first` run, or of its repeat if only that has source lines. */
+/**
+ * Returns the story of the `first` run. If the repeat has other messages, the
+ * problems and the events are the repeat's, so that they fit the source lines.
+ */
 export function createStory(
   ended: EndedRun,
   first: Examination,
@@ -52,44 +55,35 @@ export function createStory(
   const { options, search, last } = ended;
   const { summary, result: { history, causedFaults } } = first;
 
-  const run = repeat?.other ?? first;
+  const differingRepeat = repeat?.other;
+  const run = differingRepeat ?? first;
   const stacked: StackedRun = {
     ...run,
     lines: repeat?.lines,
     awaitsLines: options.named !== undefined && first.needsLines,
     first: first.result,
   };
-  const places = STACK_RULES.flatMap((rule) => rule.places?.(stacked) ?? []);
-  const logs = repeat?.other ? [] : ended.logs.lines; // a repeat keeps no logs
+  const logs = differingRepeat ? [] : ended.logs.lines; // a repeat keeps no logs
   const events = selectEvents(run, repeat?.senders, logs);
-  const allPlaces = [
-    ...places,
-    ...events.arrows.flatMap(({ senders }) => senders),
-  ];
+  const { places, caveats } = applyStackRules(stacked, events.arrows);
   const isValid = summary.verdict === "valid";
-  const drawsOperations = run.causes.some(({ kind }) =>
-    ALL_RULES[kind].drawsOperations
-  );
   const requests = search ? requestCount(history) : summary.figures.operations;
   return {
     isSearch: search !== undefined,
     headline: createHeadline(first, ended),
     opening: listOpening(first, ended),
+    // A search has a title only if it has a timeline to show.
     isComplete: search ? search.title === undefined : isValid,
-    run: repeat?.other ? "repeat" : "first",
+    run: differingRepeat ? "repeat" : "first",
     aboutRepeat: describeRepeat(first, repeat, options),
     problems: run.problems,
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
     title: search?.title,
     ...events,
-    drawnOperations: drawsOperations
-      ? run.involved.map(({ index }) => index)
-      : [],
+    drawnOperations: listDrawnOperations(run),
     places,
-    caveats: STACK_RULES.flatMap((rule) =>
-      rule.caveats?.(stacked, allPlaces) ?? []
-    ),
+    caveats,
     functions: repeat?.lines.functions ?? [],
     hasLookedForLines: repeat !== undefined,
     remarks: listRemarks(summary, ended),
@@ -98,6 +92,25 @@ export function createStory(
     last: last ? { limits: last.limits, traffic: last.traffic } : undefined,
     program: describeProgram(ended),
   };
+}
+
+/** Returns the source lines that a run's stacks point to, and the caveats about all lines that the story shows. */
+function applyStackRules(
+  run: StackedRun,
+  arrows: readonly Arrow[],
+): Pick<Story, "places" | "caveats"> {
+  const places = STACK_RULES.flatMap((rule) => rule.places?.(run) ?? []);
+  const allPlaces = [...places, ...arrows.flatMap(({ senders }) => senders)];
+  const caveats = STACK_RULES.flatMap((rule) =>
+    rule.caveats?.(run, allPlaces) ?? []
+  );
+  return { places, caveats };
+}
+
+/** Returns the indices of the problem's operations, if one of its causes asks for a drawing of them. */
+function listDrawnOperations({ causes, involved }: Examination): number[] {
+  const areDrawn = causes.some(({ kind }) => ALL_RULES[kind].drawsOperations);
+  return areDrawn ? involved.map(({ index }) => index) : [];
 }
 
 /** Returns the statements that follow the headline of a search, or of a valid test. */
@@ -137,7 +150,8 @@ function describeRepeat(
   if (!repeat?.other) return [];
   const { headline } = repeat.other.problems;
   const time = repeat.lines.isRealTime ? "real" : "virtual";
-  const start = options.pace
+  const wasInVirtualTime = Boolean(options.pace);
+  const start = wasInVirtualTime
     ? "The rest describes a repeat that differed, but failed in the same way"
     : `The rest describes a repeat in ${time} time, which failed in the same way`;
   return headline === first.problems.headline
@@ -147,7 +161,7 @@ function describeRepeat(
 
 function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   // The terminal has these in its opening, or before the run starts.
-  const remarks = onlyIn("report", [
+  const common = onlyIn("report", [
     ...shortfallNotes(summary, { isSearch: search !== undefined }),
     ...inflatedNotes(summary.inflated),
     ...programNotes(options),
@@ -157,9 +171,9 @@ function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
     const lag = summary.failure
       ? []
       : createNotes("lag", ...lateLines(summary));
-    return [...remarks, ...lag, ...unofficial];
+    return [...common, ...lag, ...unofficial];
   }
-  remarks.push(...search.remarks ?? []);
+  const remarks = [...common, ...search.remarks ?? []];
   // After a failure, the search's own remarks compare it with the challenge.
   const hasFailed = summary.verdict === "invalid" ||
     summary.verdict === "failed";
@@ -187,6 +201,6 @@ function listExtras(run: Examination, { search, logs }: EndedRun): string[] {
   if (search) {
     return search.title ? ["The whole run:", ...wholeRunLines(run, logs)] : [];
   }
-  const endedWithoutPass = !summary.failure && summary.verdict !== "valid";
-  return endedWithoutPass ? [describeCost(summary)] : [];
+  const ranToEnd = !summary.failure;
+  return ranToEnd && summary.verdict !== "valid" ? [describeCost(summary)] : [];
 }

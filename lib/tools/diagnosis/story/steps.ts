@@ -41,7 +41,10 @@ import { isTrouble, type LogLine, logText } from "../words/log_lines.ts";
 /** An event of a timeline. */
 export interface Step {
   atMs: number;
-  /** The number of messages sent before this step. It orders steps with the same time. */
+  /**
+   * Orders steps with the same time. A message's step has the message's number.
+   * Other steps have a value before, between or after those numbers.
+   */
   order: number;
   text: string;
   /** The node that acted, or that got the request or the fault. */
@@ -67,9 +70,13 @@ export interface FoldingKeys {
 
 /** The importance of a step. A timeline that is too long drops the lightest steps first. */
 export const Weight = {
+  /** Routine traffic and logging. */
   plain: 0,
+  /** A loss, an error or a pause. A client's operation weighs as much. */
   unusual: 1,
+  /** A fault, a wait, or a message during one of the problem's operations. */
   related: 2,
+  /** A step that shows the problem itself. */
   evidence: 3,
 } as const;
 export type Weight = typeof Weight[keyof typeof Weight];
@@ -219,17 +226,32 @@ function rejectionSteps({ atUs, nodes: [node], line }: Rejection): Step[] {
 
 /** Returns a step for each operation, and for each other message with its reply. */
 function trafficSteps(run: Examination): Step[] {
-  const { result, table, involved, marks } = run;
+  const { result, table, involved } = run;
+  const weigh = createWeigher(run);
+  const setUpCount = result.setUp?.length ?? 0;
+  return table.messages.slice(setUpCount).flatMap((message) => {
+    const operation = table.operationOf(message);
+    const isRequest = message.request === undefined;
+    if (operation && isRequest) {
+      return operationStep(operation, message, involved);
+    }
+    if (!needsOwnStep(message, run)) return [];
+    return messageStep(message, table.at(message.reply), weigh(message));
+  });
+}
+
+/** Creates a function that returns the weight of a message's step. */
+function createWeigher(
+  { table, involved, marks }: Examination,
+): (message: TracedMessage) => Weight {
   const completed = involved.filter(({ completedAt }) =>
     completedAt < Infinity
   );
   // A reply is shown in the step of its request.
-  const evidence = new Set(
-    marks.filter(({ role }) => role !== "context").map(({ m }) =>
-      messageAt(table, m).request ?? m
-    ),
-  );
-  const weigh = (message: TracedMessage) => {
+  const toShownMessage = (m: number) => messageAt(table, m).request ?? m;
+  const evidenceMarks = marks.filter(({ role }) => role !== "context");
+  const evidence = new Set(evidenceMarks.map(({ m }) => toShownMessage(m)));
+  return (message) => {
     if (evidence.has(message.m)) return Weight.evidence;
     if (completed.some((entry) => isSentDuring(message, entry))) {
       return Weight.related;
@@ -237,15 +259,6 @@ function trafficSteps(run: Examination): Step[] {
     const { type } = (table.at(message.reply) ?? message).body;
     return message.lost || type === "error" ? Weight.unusual : Weight.plain;
   };
-  const setUpCount = result.setUp?.length ?? 0;
-  return table.messages.slice(setUpCount).flatMap((message) => {
-    const operation = table.operationOf(message);
-    if (operation && message.request === undefined) {
-      return operationStep(operation, message, involved);
-    }
-    if (!needsOwnStep(message, run)) return [];
-    return messageStep(message, table.at(message.reply), weigh(message));
-  });
 }
 
 /**
@@ -262,7 +275,8 @@ function needsOwnStep(
   if (isSetUp && history.length > 0) return false;
   const isFirstReply = table.at(request)?.reply === m;
   if (!isFirstReply) return true;
-  // A request's step already shows its first reply, unless the client didn't accept that.
+  // A request's step already shows its first reply, unless the client didn't
+  // accept that reply. The operation then has neither a result nor an error code.
   const operation = table.operationOf(message);
   return operation?.status === "info" && operation.code === undefined;
 }

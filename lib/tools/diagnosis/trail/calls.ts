@@ -68,9 +68,9 @@ export function callMarks(
   const latestFirst = calls.toReversed();
   const isSuccessfulRead = ({ call }: FoldedCall) =>
     classifyCall(call) === "read" && !table.errorOf(call);
-  const others = latestFirst.filter((folded) => !isSuccessfulRead(folded));
-  const toPeers = others.filter(({ call }) => !isStore(call.dest));
-  const toStores = others.filter(({ call }) => isStore(call.dest));
+  const decisive = latestFirst.filter((folded) => !isSuccessfulRead(folded));
+  const toPeers = decisive.filter(({ call }) => !isStore(call.dest));
+  const toStores = decisive.filter(({ call }) => isStore(call.dest));
   const toMarks = ({ call, alike }: FoldedCall) => [
     ...mark(call, classifyCall(call), { alike }),
     ...markPeerReply(call, subject),
@@ -102,10 +102,9 @@ function listCalls(
   const request = table.requestOf(operation);
   if (request === undefined) return [];
   // Calls after the client's timeout may already serve the next request.
+  const timeoutMs = operation.unanswered ? operation.completedAt : Infinity;
   const direct = listCallsDuring(request, ownCalls, subject)
-    .filter(({ sentMs }) =>
-      !operation.unanswered || sentMs < operation.completedAt
-    );
+    .filter(({ sentMs }) => sentMs < timeoutMs);
   // A node may forward the operation to the owner of its key.
   const forwarded = direct
     .filter(({ dest }) => table.roleOf(dest) === "node")
@@ -159,11 +158,12 @@ function listCallsDuring(
   const keepsUnanswered = canDependOnSilentPeer(request, subject);
   const wasAnswered = (call: TracedMessage) =>
     call.reply !== undefined && call.reply < reply.m;
+  // A store may have applied a call even if its answer never came.
+  const mayMatter = (call: TracedMessage) =>
+    wasAnswered(call) || isStore(call.dest) || keepsUnanswered;
   const calls = table.internal
     .filter((call) => isDuringRequest(call) && !table.isAcknowledgement(call))
-    .filter((call) =>
-      keepsUnanswered || isStore(call.dest) || wasAnswered(call)
-    );
+    .filter(mayMatter);
   return key === undefined ? calls : narrowToKey(calls, key, ownCalls, subject);
 }
 
@@ -225,19 +225,25 @@ function foldCalls(
   subject: Subject,
 ): FoldedCall[] {
   const groups = groupBy(calls, (call) => toSimilarityKey(call, subject.table));
-  const folded = [...groups.values()].flatMap((group) => {
-    const examples = selectExamples(group, subject);
-    const rest = group.filter((call) => !examples.includes(call)).map(({ m }) =>
-      m
-    );
-    return examples.map((call, i) => ({ call, alike: i === 0 ? rest : [] }));
-  });
-  return folded.sort((a, b) => a.call.m - b.call.m);
+  return [...groups.values()]
+    .flatMap((group) => foldGroup(group, subject))
+    .sort((a, b) => a.call.m - b.call.m);
+}
+
+/** Returns the examples of some similar calls. The first stands for all calls that are left out. */
+function foldGroup(
+  group: NonEmpty<TracedMessage>,
+  subject: Subject,
+): FoldedCall[] {
+  const examples = selectExamples(group, subject);
+  const omitted = group.filter((call) => !examples.includes(call));
+  const alike = omitted.map(({ m }) => m);
+  return examples.map((call, i) => ({ call, alike: i === 0 ? alike : [] }));
 }
 
 /**
- * Returns a key that is equal for similar calls, which differ only in their
- * values and in the numbers in their keys.
+ * Returns a key that is equal for similar calls. They have the same sender, type
+ * and error, and their keys differ only in numbers, like "log-1" and "log-2".
  */
 function toSimilarityKey(call: TracedMessage, table: MessageTable): string {
   const keyWithoutNumbers = canonical(call.body["key"]).replace(/\d+/g, "");
@@ -273,6 +279,8 @@ function toExchangeKey(call: TracedMessage, table: MessageTable): string {
     isStore(message.dest)
       ? table.contentOf(message)
       : toExactContentKey(message);
-  const reply = table.at(call.reply) ?? call;
-  return `${linkOf(call)} ${toComparisonKey(call)} ${toComparisonKey(reply)}`;
+  const lastMessage = table.at(call.reply) ?? call;
+  return `${linkOf(call)} ${toComparisonKey(call)} ${
+    toComparisonKey(lastMessage)
+  }`;
 }

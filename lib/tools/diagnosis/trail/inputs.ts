@@ -26,7 +26,10 @@ import { lastItem } from "../../../util/non_empty.ts";
  * peer, or one key of a store.
  */
 const MAX_SOURCES = 3;
-/** Maps each of Kafka's reading operations to the one that writes its data. A `txn` both reads and writes. */
+/**
+ * Maps each of Kafka's reading operations to the one that writes its data. Any
+ * other operation, such as `txn`, counts as writing its own data.
+ */
 const WRITE_BY_READ: ReadonlyMap<string, string> = new Map([
   ["poll", "send"],
   ["committed", "commit"],
@@ -82,6 +85,7 @@ function selectKeylessInputs(
   table: MessageTable,
 ): TracedMessage[] {
   const fromPeers = preferRequests(inputs.filter(isBetweenNodes), table);
+  // A node that called a store for this reply didn't rely on earlier answers.
   const fromStores = repliedFromMemory(reply, table)
     ? inputs.filter(({ src }) => isStore(src))
     : [];
@@ -95,10 +99,10 @@ function findValueCarriers(
   subject: Subject,
 ): TracedMessage[] {
   // In a disagreement, only the value in this reply came from this node's inputs.
-  const values = findWrongValues(subject).filter((value) =>
-    subject.problem.kind !== "disagreement" ||
-    containsUnderKey(reply.body, key, value)
-  );
+  const wrongValues = findWrongValues(subject);
+  const values = subject.problem.kind === "disagreement"
+    ? wrongValues.filter((value) => containsUnderKey(reply.body, key, value))
+    : wrongValues;
   const fromPeers = inputs.filter(isBetweenNodes);
   return values.flatMap((value) =>
     fromPeers.findLast(({ body }) => containsUnderKey(body, key, value)) ?? []
@@ -114,6 +118,7 @@ function findLastWrite(
   key: unknown,
   { table, problem, operations }: Subject,
 ): TracedMessage | undefined {
+  // Except in a stale read, a problem's further operations are its writes.
   const namesWrites = problem.kind !== "stale-read" && operations.length !== 1;
   if (namesWrites) return undefined;
   if (!repliedFromMemory(reply, table)) return undefined;
@@ -159,7 +164,8 @@ function selectLatest(
     const key = table.at(request)?.body["key"];
     return key === undefined ? src : `${src} ${key}`;
   };
-  const recent = [...groupBy(inputs, sourceOf).values()]
+  const bySource = groupBy(inputs, sourceOf);
+  const recent = [...bySource.values()]
     .sort((a, b) => byArrival(lastItem(b), lastItem(a)))
     .slice(0, MAX_SOURCES);
   const latest = recent.map((messages) => lastItem(messages));

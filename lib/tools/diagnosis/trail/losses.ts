@@ -1,4 +1,8 @@
-/** Finds the messages that a node never got before it returned a wrong result. */
+/**
+ * Finds the messages that a node never got before it returned a wrong result.
+ * A final read is one at the end of a test, when the nodes have had time to
+ * repeat their lost messages.
+ */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
@@ -20,7 +24,7 @@ import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
-const KINDS_WITH_LACK: readonly (FindingKind | undefined)[] = [
+const KINDS_WITH_LACK: readonly FindingKind[] = [
   "missing-values",
   "stale-read",
   "disagreement",
@@ -30,17 +34,17 @@ const KINDS_WITH_LACK: readonly (FindingKind | undefined)[] = [
 export interface Losses {
   /** The lost messages, which all have the same type and receiver. */
   messages: Readonly<NonEmpty<TracedMessage>>;
-  /** Whether no later message can have replaced them. */
+  /** Whether the wrong result is a final read, and no later message has made up for them. */
   isFinal: boolean;
   /** The amount that a counter lacks, if one of their fields adds up to it. */
   sum?: number | undefined;
-  /** The number of lost messages. With a `sum`, the copies of a message count once. */
+  /** The number of lost messages. Copies count once if the `sum` counts them once. */
   count: number;
 }
 
 /**
  * Finds the losses before `reply`, the wrong reply to `operation`. It prefers
- * losses that no later message can have replaced.
+ * final losses.
  */
 export function findLosses(
   operation: HistoryEntry,
@@ -69,9 +73,18 @@ function splitByType(messages: readonly TracedMessage[]): TracedMessage[][] {
  * other kind of result.
  */
 function lacksSomething({ problem: { kind, values = [] } }: Subject): boolean {
-  if (kind !== "wrong-sum") return KINDS_WITH_LACK.includes(kind);
-  const [result, least] = values;
-  return Number(result) < Number(least);
+  if (kind !== "wrong-sum") {
+    return KINDS_WITH_LACK.some((lack) => lack === kind);
+  }
+  const { result, least } = readWrongSum(values);
+  return result < least;
+}
+
+/** Names the values of a "wrong-sum" problem: a read's result, and the range of the allowed sums. */
+function readWrongSum(
+  [result, least, most]: readonly unknown[],
+): { result: number; least: number; most: number } {
+  return { result: Number(result), least: Number(least), most: Number(most) };
 }
 
 /**
@@ -110,9 +123,8 @@ function findLossesAmong(
 
   const sum = findMissingSum(sent, subject);
   if (sum !== undefined) {
-    // The lost messages add up to the missing amount, so an equal message that
-    // arrived must have carried another addition. A message without such a twin
-    // is the clearer example, so it comes first.
+    // All losses count here, because a twin must have carried another addition.
+    // A message without a twin is the clearer example, so it comes first.
     const messages = lost.sort((a, b) =>
       Number(hasTwin(a)) - Number(hasTwin(b))
     );
@@ -123,7 +135,7 @@ function findLossesAmong(
   if (withoutCopies) return { ...withoutCopies, isFinal: final };
 
   const withoutTwin = lost.filter((message) => !hasTwin(message));
-  return findUnreplacedLosses(withoutTwin, sent, final, table);
+  return findUnrepairedLosses(withoutTwin, sent, final, table);
 }
 
 /**
@@ -144,7 +156,7 @@ function createTwinTest(
  * Returns the losses that no later message has clearly made up for. At a final
  * read, it prefers those after which the sender got no message through.
  */
-function findUnreplacedLosses(
+function findUnrepairedLosses(
   lost: readonly TracedMessage[],
   sent: readonly TracedMessage[],
   isFinalRead: boolean,
@@ -159,8 +171,8 @@ function findUnreplacedLosses(
 }
 
 /**
- * Sorts lost messages by whether a later message may have made up for them. A
- * later message does so if it carries the sender's whole state.
+ * Classifies lost messages by whether a later message may have made up for them.
+ * A later message does so if it carries the sender's whole state.
  * - `lasting`: the losses after which the sender got no message through.
  * - `doubtful`: all losses that were not clearly made up for, including the
  *   lasting ones.
@@ -186,11 +198,15 @@ function compareWithLaterMessages(
   };
 }
 
-/** Finds the messages of which all copies were lost, if those add up to the missing amount. A copy repeats the `msg_id`. */
+/**
+ * Finds the messages of which all copies were lost, if they add up to the
+ * missing amount when each counts once. A copy repeats the `msg_id`.
+ */
 function findSumWithoutCopies(
   sent: readonly TracedMessage[],
   subject: Subject,
 ): Omit<Losses, "isFinal"> | undefined {
+  // A message without an id is a group of its own.
   const copyKeyOf = (message: TracedMessage) =>
     message.body.msg_id === undefined
       ? message
@@ -215,11 +231,11 @@ function findMissingSum(
   sent: readonly TracedMessage[],
   { table, problem: { kind, values = [] } }: Subject,
 ): number | undefined {
-  const [result, least, most] = values;
   if (kind !== "wrong-sum") return undefined;
+  const { result, least, most } = readWrongSum(values);
   // If a range of sums is allowed, the missing amount is unknown.
   if (least !== most) return undefined;
-  const missing = Number(least) - Number(result);
+  const missing = least - result;
   const payloads = sent.filter(isLost).map((lost) => table.payloadOf(lost));
   if (!isNonEmpty(payloads)) return undefined;
   const addsUp = (field: string) =>
@@ -230,7 +246,8 @@ function findMissingSum(
 
 /**
  * Whether a field has the amounts that clients added at each sender, one by one
- * or in batches. Any other small numbers may add up to a missing amount by chance.
+ * or in batches. After additions of 1, 2 and 4, that holds for the amounts 3 and
+ * 4. Any other small numbers may add up to a missing amount by chance.
  */
 function passesOnAdditions(
   field: string,

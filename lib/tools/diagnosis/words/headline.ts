@@ -33,12 +33,12 @@ export function createHeadline(
 ): Headline {
   const { summary, result, problems: { headline: problem, claim } } = run;
   const { verdict } = summary;
-  const isValid = verdict === "valid";
   const line = search
     ? searchLine(search, summary, problem)
     : testLine(summary, claim ?? problem, nodeIds);
-  // The error of a crash is too long for a heading.
-  const crash = isValid ? undefined : findCrash(result);
+  const crash = verdict === "valid" ? undefined : findCrash(result);
+  // If a crash made the run fail, the problem quotes its error, which is too
+  // long for a heading.
   const text = crash && verdict === "failed"
     ? `${crash.node} ${crash.how}`
     : problem;
@@ -50,6 +50,7 @@ export function createHeadline(
   };
 }
 
+/** Returns the terminal's line for a search, which is a use of `gyre sim`. */
 function searchLine(
   search: SearchWords,
   { verdict }: Summary,
@@ -58,7 +59,7 @@ function searchLine(
   return verdict === "valid" ? search.verdict : `${search.verdict}: ${problem}`;
 }
 
-/** Returns the top of a report. */
+/** Returns the top of a report: a short verdict (`word`), the `heading`, and a sentence below it (`rest`). */
 function createHeading(
   summary: Summary,
   text: string,
@@ -95,6 +96,7 @@ function hasReservation(summary: Summary, kind: Reservation["kind"]): boolean {
 /**
  * Writes the headline for a pass that has a gap.
  *
+ * @param word The verdict, such as "Valid".
  * @param claim The claim of the run. It starts with the words of the gap, so
  * the verdict must not repeat them.
  */
@@ -142,20 +144,37 @@ function testLine(
   text: string,
   nodeIds: readonly string[],
 ): string {
-  const { challenge, verdict, passed, stuck } = summary;
-  const { reservations } = endingOf(summary);
   const sentence = capitalized(text, nodeIds);
-  const title = challenge ? CHALLENGES.get(challenge.id)?.title : undefined;
-  if (challenge && title) {
-    const rest = leadsWithGap(summary)
-      ? gapLine("passed", summary, text)
-      : `${verdictWords(summary)}. ${sentence}`;
-    return `Challenge ${challenge.id}, ${title}: ${rest}`;
-  }
+  const challenge = nameChallenge(summary);
+  if (challenge === undefined) return workloadLine(summary, text, sentence);
+  const rest = leadsWithGap(summary)
+    ? gapLine("passed", summary, text)
+    : `${verdictWords(summary)}. ${sentence}`;
+  return `${challenge}: ${rest}`;
+}
+
+/** Returns a name such as "Challenge 1, Echo", if the test is a known challenge. */
+function nameChallenge({ challenge }: Summary): string | undefined {
+  if (!challenge) return undefined;
+  const title = CHALLENGES.get(challenge.id)?.title;
+  return title ? `Challenge ${challenge.id}, ${title}` : undefined;
+}
+
+/**
+ * Returns the terminal's line for a test that is not a challenge.
+ *
+ * @param sentence The capitalized form of `text`.
+ */
+function workloadLine(
+  summary: Summary,
+  text: string,
+  sentence: string,
+): string {
+  const { verdict, passed, stuck } = summary;
   if (stuck) return `${verdictWords(summary)}. ${sentence}`;
   if (!passed) return `${FAILURE_HEADINGS[verdict]}: ${text}`;
   if (leadsWithGap(summary)) return gapLine("Valid", summary, text);
-  const words = passText(reservations, "Valid");
+  const words = passText(endingOf(summary).reservations, "Valid");
   const isUnqualified = words === "Valid";
   return isUnqualified ? `Valid: ${text}` : `${words}. ${sentence}`;
 }

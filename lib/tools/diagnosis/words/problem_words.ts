@@ -67,7 +67,20 @@ export function describeRun(
  * first problem in the headline.
  */
 export function problemWords(result: TestResult): ProblemWords {
+  const words = describeSymptoms(result);
+  const dead = findDeadThread(result);
+  if (dead === undefined) return words;
+  return {
+    ...words,
+    headline: `a thread of ${dead.node} died of ${shortened(dead.text)}`,
+    details: [`The failed check: ${words.headline}.`, ...words.details],
+  };
+}
+
+/** Describes the problems as the checks see them. */
+function describeSymptoms(result: TestResult): ProblemWords {
   const [first] = listProblems(result);
+  // Rejected output takes the first place, and it has no expected value.
   const contrast = first && result.rejections.length === 0
     ? findContrast(first, result.history)
     : undefined;
@@ -76,20 +89,12 @@ export function problemWords(result: TestResult): ProblemWords {
     ...firstLines,
     ...describeCircumstances(result),
   ];
-  const symptom = contrast?.headline ?? text;
-  const words = {
-    headline: symptom,
+  return {
+    headline: contrast?.headline ?? text,
     details,
     contrast,
     others: others.flat(),
     count: others.length,
-  };
-  const dead = findDeadThread(result);
-  if (dead === undefined) return words;
-  return {
-    ...words,
-    headline: `a thread of ${dead.node} died of ${shortened(dead.text)}`,
-    details: [`The failed check: ${symptom}.`, ...details],
   };
 }
 
@@ -105,6 +110,7 @@ function describeProblems(result: TestResult): string[][] {
   if (first === undefined) {
     return failure === undefined ? rejected : [[failure], ...rejected];
   }
+  // Several nodes usually miss the same values, so the first stands for all.
   if (isFromCheck(first, "set") && first.kind === "missing-values") {
     return [...rejected, [describeMissing(first, history)]];
   }
@@ -133,7 +139,8 @@ function describeCircumstances(result: TestResult): string[] {
       `The test ended early (${failure}), so only the replies until then were checked.`,
     );
   }
-  // `describeProblems` leaves out such a finding, and the test stopped before it was decided.
+  // A finding that repeats a rejection isn't listed as a problem. If the test
+  // stopped before the finding was decided, it is mentioned here.
   const isOmittedAndOpen = first?.outcome === "unknown" &&
     repeatsRejection(first, result);
   if (stoppedEarly && isOmittedAndOpen) lines.push(`So far, ${first.text}.`);
@@ -159,12 +166,14 @@ function describeFindings(findings: readonly Finding[]): string[][] {
   return [...texts].map((text) => text.split(/:?\n/));
 }
 
-/** Says how many values a set lacks, with an example. */
+/** Says how many values a set lacks, with an example. The broadcast workload calls its values messages. */
 function describeMissing(
   { nodes = [], values = [], operations }: Finding,
   history: readonly HistoryEntry[],
 ): string {
   const [read] = lookUpOperations(history, operations);
+  // If no final read succeeded, the check uses an earlier one, which can't know
+  // of later additions.
   const earlyRead = read?.final === false ? read : undefined;
   const untilMs = earlyRead?.invokedAt ?? Infinity;
   const additions = history.filter(({ f, status, completedAt }) =>
@@ -188,7 +197,8 @@ function describeMissing(
 export function describeRejections(
   rejections: readonly Rejection[],
 ): string[][] {
-  return [...groupBy(rejections, ({ kind }) => kind).values()].map((group) => {
+  const byKind = groupBy(rejections, ({ kind }) => kind);
+  return [...byKind.values()].map((group) => {
     const [{ text, line }] = group;
     const printers = new Set(group.map(({ nodes }) => nodes[0]));
     const where = printers.size > 1 ? `, in ${printers.size} nodes` : "";

@@ -2,7 +2,9 @@
  * Builds a Go package or file for one of Gyre's targets. The user's files never
  * change: Gyre adds its code through an overlay.
  *
- * Some targets have extras: the race detector, or code at each lock. A probe is
+ * Some targets have extras: the race detector, or code at each lock. That code
+ * either switches to another goroutine, or records which locks are held. An
+ * observed target also counts how often each line runs. A probe is
  * code that reports a node's memory to `gyre leaks`.
  */
 import { dirname, join, resolve, sep } from "node:path";
@@ -65,9 +67,9 @@ interface Job extends BuildOrder {
   host: Record<string, string>;
   /** The variables that build the program. */
   env: Record<string, string>;
-  /** The result of {@linkcode findInputs}. */
+  /** The ways to name the program to `go build`, in the order in which they are tried. */
   choices: readonly Inputs[];
-  /** The GOROOT to build with. */
+  /** The GOROOT to build with: Go's own, or a link to it if an overlay can't replace the files there. */
   root: string;
   /** The new texts of the standard library's files, by their paths. */
   library: ReadonlyMap<string, string>;
@@ -84,27 +86,37 @@ export const compiler: Compiler = {
 };
 
 /**
- * Builds a program, and returns the command for the user. If the program
- * doesn't build with the probe, it is built without.
+ * Builds a program, and returns a description of the build for the user.
  *
  * @throws {BuildFailure} The program doesn't build, or it is WebAssembly and
  * uses a function that needs a native build.
  */
 async function build(order: BuildOrder): Promise<string> {
-  const command = await buildTarget(order).catch(async (error) => {
-    if (!order.isProbed || !(error instanceof BuildFailure)) throw error;
-    const plain = await buildTarget({ ...order, isProbed: false });
-    const reason = firstError(error);
-    return `${plain} but without a probe (adding it failed: ${reason})`;
-  });
+  const command = await buildWithOptionalProbe(order);
   const { target, output } = order;
-  if (!target.startsWith("wasm")) return command;
+  if (!isWasmTarget(target)) return command;
   const missing = missingFunction(output);
   if (missing === undefined) return command;
   throw new BuildFailure(
     "go",
     `it uses ${missing}, which needs a native build`,
   );
+}
+
+/** Builds a program as ordered. If it doesn't build with the probe, it is built without. */
+async function buildWithOptionalProbe(order: BuildOrder): Promise<string> {
+  try {
+    return await buildTarget(order);
+  } catch (error) {
+    if (!order.isProbed || !(error instanceof BuildFailure)) throw error;
+    const command = await buildTarget({ ...order, isProbed: false });
+    const reason = firstError(error);
+    return `${command} but without a probe (adding it failed: ${reason})`;
+  }
+}
+
+function isWasmTarget(target: Target): boolean {
+  return target.startsWith("wasm");
 }
 
 /** Returns the compiler's first error. The lines with "#" only name a package. */
@@ -142,7 +154,7 @@ async function buildTarget(order: BuildOrder): Promise<string> {
  * @param failure The reason for a build without the target's extras.
  */
 function commandText(target: Target, failure?: BuildFailure): string {
-  const command = target.startsWith("wasm") ? WASM_COMMAND : "go build";
+  const command = isWasmTarget(target) ? WASM_COMMAND : "go build";
   const reason = failure && firstError(failure);
   switch (target) {
     case "debug":
@@ -163,7 +175,7 @@ function commandText(target: Target, failure?: BuildFailure): string {
 /** Asks Go for its settings, and finds the files of the program. */
 async function prepare(order: BuildOrder): Promise<Job> {
   const { source, target } = order;
-  const isWasm = target.startsWith("wasm");
+  const isWasm = isWasmTarget(target);
   const settings: Settings = JSON.parse(
     await runTool(source, ["go", "env", "-json", ...SETTINGS]),
   );
@@ -186,28 +198,40 @@ async function prepare(order: BuildOrder): Promise<Job> {
 
 /** Runs `go build` once. */
 async function compile(job: Job, attempt: Attempt): Promise<void> {
-  const { source, output, isProbed, settings, root } = job;
+  const { source, isProbed, settings } = job;
   const files = await changedFiles(job, attempt);
   const inputs: string[] = [...attempt.inputs];
   if (isProbed) {
+    // The probe must be in the program's package. Go finds it there by itself,
+    // unless the inputs list the package's files.
     const [first] = attempt.inputs;
     const isFileList = first.endsWith(".go");
     const probe = `${isFileList ? dirname(first) : first}/gyre_probe.go`;
     files.set(resolve(source.folder, probe), probeSource(settings));
     if (isFileList) inputs.push(probe);
   }
-  const isLinked = root !== settings.GOROOT;
-  const go = isLinked ? join(root, "bin", "go") : "go";
-  // A build that is killed leaves its temporary files, so they go where Gyre removes them.
-  const env = { ...job.env, GOTMPDIR: dirname(output) };
-  // A change of toolchain would reset GOROOT.
-  if (isLinked) Object.assign(env, { GOROOT: root, GOTOOLCHAIN: "local" });
+  const { go, env } = chooseToolchain(job);
   const flags = buildFlags(job, attempt);
   await withOverlay(
     new Map([...files, ...job.library]),
     (overlay) =>
       runTool(source, [go, "build", ...overlay, ...flags, ...inputs], env),
   );
+}
+
+/** Returns the `go` command that builds a job, and its variables. */
+function chooseToolchain(
+  job: Job,
+): { go: string; env: Record<string, string> } {
+  const { output, settings, root } = job;
+  // A build that is killed leaves its temporary files, so they go where Gyre removes them.
+  const env = { ...job.env, GOTMPDIR: dirname(output) };
+  if (root === settings.GOROOT) return { go: "go", env };
+  return {
+    go: join(root, "bin", "go"),
+    // A change of toolchain would reset GOROOT.
+    env: { ...env, GOROOT: root, GOTOOLCHAIN: "local" },
+  };
 }
 
 function buildFlags(
@@ -236,7 +260,7 @@ async function changedFiles(
   const addsCodeAtLocks = hasExtras && (addsSwitches || recordsLocks);
   if (!addsCodeAtLocks) return counted;
   const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
-  // With the same library as the build, Go compiles that only once.
+  // The rewriter gets the build's standard library, so that Go compiles it only once.
   const rewritten = await withOverlay<Map<string, string>>(
     new Map([...counted, ...library]),
     (flags) => rewrite(source, [...flags, ...inputs], { host, target: env }),
@@ -244,7 +268,7 @@ async function changedFiles(
   return new Map([...counted, ...rewritten]);
 }
 
-/** Go refuses to build a module below a `go.work` that doesn't list it. */
+/** Whether a module lies below a `go.work` that doesn't list it. Go refuses to build such a module. */
 async function isOutsideWorkspace(
   source: Source,
   { GOMOD, GOWORK }: Settings,
@@ -254,7 +278,7 @@ async function isOutsideWorkspace(
   return !listed.split("\n").includes(GOMOD);
 }
 
-/** Returns the module cache and the vendor folders. Go's stacks have forward slashes on all systems. */
+/** Returns the module cache and the vendor folders, with forward slashes as in Go's stacks, and with one at the end. */
 function listLibraryFolders({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
   const vendors = [GOMOD, GOWORK].filter(isManifest)
     .map((manifest) => join(dirname(manifest), "vendor"));
@@ -262,6 +286,7 @@ function listLibraryFolders({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
     .map((folder) => join(folder, sep).replaceAll(sep, "/"));
 }
 
+/** Returns the probe's code, with the folders in which it recognizes libraries. */
 function probeSource(settings: Settings): string {
   const folders = listLibraryFolders(settings);
   const list = folders.map((folder) => JSON.stringify(folder)).join();

@@ -15,12 +15,39 @@ const UNLOCK = /^([\w.[\]]+)\.R?Unlock\(\)/;
 /** Matches a statement that leaves its block. An unlock just before it doesn't affect the code below. */
 const LEAVES = /^(return|continue|break|panic)\b/;
 const FUNCTION_START = /\bfunc\b.*\{$/;
-/** Matches an empty line, a comment or a label, whose indentation says nothing about its block. */
+/**
+ * Matches an empty line, a comment or a label, whose indentation says nothing
+ * about its block. "default:" looks like a label, but opens a block.
+ */
 const HAS_NO_DEPTH = /^$|^\/\/|^(?!default:)\w+:$/;
-/** Captures the receiver of a method that gets a copy. */
+/** Captures the receiver of a method that gets a copy: "func (s Server)", but not "func (s *Server)". */
 const VALUE_RECEIVER = /^func \((\w+) \w/;
-/** Matches a call that runs later, when the lock may be gone. */
+/**
+ * Matches a call that runs later, when the lock may be gone. Go may place the
+ * call of a function literal at its closing "}()".
+ */
 const RUNS_LATER = /^(go |defer |\})/;
+
+type LockCall = Pick<HeldLock, "line" | "mutex" | "isShared">;
+
+/** A line of source above an access, in the same function. */
+interface EarlierLine {
+  line: number;
+  /** The text without its indentation. */
+  text: string;
+  /** Whether the line's block surrounds the access. Any other line may not have run. */
+  hasRun: boolean;
+  /** Whether the next line leaves the block. */
+  precedesExit: boolean;
+}
+
+/** The part of a function above an access. */
+interface FunctionTop {
+  /** The function's first line, unless the source has none above the access. */
+  signature: { line: number; text: string } | undefined;
+  /** The lines between the signature and the access, the nearest first. */
+  body: EarlierLine[];
+}
 
 /**
  * Returns the lock that is held at the innermost of the user's frames. It
@@ -51,33 +78,55 @@ function lockAbove(
   line: number,
   released: Set<string>,
 ): Omit<HeldLock, "file"> | undefined {
-  const textAt = (lineNumber: number) => source[lineNumber - 1]?.trim() ?? "";
-  const depthAt = (lineNumber: number) =>
-    source[lineNumber - 1]?.search(/\S/) ?? -1;
-  let held: Omit<HeldLock, "file"> | undefined;
-  // `depth` is the smallest indentation so far. A line with a deeper one is in
-  // a block that doesn't surround the access, so it may not have run.
-  let depth = depthAt(line);
-  for (let lineNumber = line - 1; lineNumber > 0; lineNumber--) {
-    const text = textAt(lineNumber);
+  const { signature, body } = readUpwards(source, line);
+  const held = findNearestLock(body, released);
+  if (held === undefined || signature === undefined) return undefined;
+  const isCopied = copiesMutex(signature.text, held.mutex);
+  return { ...held, copiedAt: isCopied ? signature.line : undefined };
+}
+
+/** Reads the lines above an access, up to the start of its function. */
+function readUpwards(
+  source: readonly string[],
+  accessLine: number,
+): FunctionTop {
+  const textAt = (line: number) => source[line - 1]?.trim() ?? "";
+  const depthAt = (line: number) => source[line - 1]?.search(/\S/) ?? -1;
+  const body: EarlierLine[] = [];
+  let leastDepth = depthAt(accessLine);
+  for (let line = accessLine - 1; line > 0; line--) {
+    const text = textAt(line);
     if (HAS_NO_DEPTH.test(text)) continue;
-    const hasRun = depthAt(lineNumber) <= depth;
-    const opensBlock = depthAt(lineNumber) < depth;
+    const depth = depthAt(line);
+    const opensBlock = depth < leastDepth;
     if (opensBlock && FUNCTION_START.test(text)) {
-      if (held === undefined) return undefined;
-      const isCopied = copiesMutex(text, held.mutex);
-      return { ...held, copiedAt: isCopied ? lineNumber : undefined };
+      return { signature: { line, text }, body };
     }
-    depth = Math.min(depth, depthAt(lineNumber));
+    const hasRun = depth <= leastDepth;
+    const precedesExit = LEAVES.test(textAt(line + 1));
+    body.push({ line, text, hasRun, precedesExit });
+    leastDepth = Math.min(leastDepth, depth);
+  }
+  return { signature: undefined, body };
+}
+
+/** Returns the nearest lock that was certainly taken and not released. Adds the unlocked mutexes to `released`. */
+function findNearestLock(
+  body: readonly EarlierLine[],
+  released: Set<string>,
+): LockCall | undefined {
+  let held: LockCall | undefined;
+  // The loop goes on after a lock is found, to collect all unlocks.
+  for (const { line, text, hasRun, precedesExit } of body) {
     const [, unlocked] = UNLOCK.exec(text) ?? [];
-    const mayAffectAccess = hasRun || !LEAVES.test(textAt(lineNumber + 1));
+    const mayAffectAccess = hasRun || !precedesExit;
     if (unlocked && mayAffectAccess) released.add(unlocked);
     const [, mutex, readPrefix] = LOCK.exec(text) ?? [];
     if (mutex && hasRun && !released.has(mutex)) {
-      held ??= { line: lineNumber, mutex, isShared: readPrefix === "R" };
+      held ??= { line, mutex, isShared: readPrefix === "R" };
     }
   }
-  return undefined;
+  return held;
 }
 
 /** Whether a method's first line declares a value receiver that contains a mutex, such as `s` for "s.mu". */

@@ -15,11 +15,14 @@ import type { Memory } from "../shared/observer.ts";
 import { findMarks, readImage } from "./image.ts";
 import { frameOf, type GoFrame } from "./stacks.ts";
 
-/** The start of the tables' header, for 64-bit pointers and instructions of any length. */
+/** The start of the tables' header, for pointers of 8 bytes and code that is measured in single bytes. */
 const MAGIC = Buffer.from("f1ffffff00000108", "hex");
 /** The header's field with the offset of the names. */
 const HEADER_NAMES = 32;
-/** The positions of words in `runtime.moduledata`. Those after `text` differ between versions. */
+/**
+ * The positions of words in `runtime.moduledata`. Those after `text` differ
+ * between versions, and are searched up to `searchEnd`.
+ */
 const MODULE = {
   names: 1,
   namesLength: 2,
@@ -31,7 +34,7 @@ const MODULE = {
   count: 17,
   lastPc: 21,
   text: 22,
-  end: 48,
+  searchEnd: 48,
 };
 /** The offsets of the fields in `runtime._func`. */
 const FUNCTION = {
@@ -69,7 +72,11 @@ const MIN_NAMED_SHARE = 0.8;
 /** In WebAssembly, each function has this many addresses. */
 const WASM_FUNCTION_SIZE = 1 << 16;
 
-/** Returns the tables of a program; `undefined` if their format is unknown. */
+/**
+ * Returns the tables of a program, or `undefined` if they have no known header.
+ *
+ * @throws {RangeError} The header is known, but the tables' format is not.
+ */
 export function readLineTable(memory: Memory): LineTable | undefined {
   const { start } = memory;
   const image = readImage(memory);
@@ -77,9 +84,8 @@ export function readLineTable(memory: Memory): LineTable | undefined {
     // The module starts with pointers to the header and to the names.
     const header = BigInt(start + at);
     const names = header + image.readBigUint64LE(at + HEADER_NAMES);
-    const module = image.indexOf(
-      Buffer.from(BigUint64Array.of(header, names).buffer),
-    );
+    const pointers = Buffer.from(BigUint64Array.of(header, names).buffer);
+    const module = image.indexOf(pointers);
     if (module !== -1) return new LineTable(image, start, module);
   }
   return undefined;
@@ -87,10 +93,12 @@ export function readLineTable(memory: Memory): LineTable | undefined {
 
 /**
  * Finds the function, the file and the line of an address. The private members
- * work with offsets in the image, and not with addresses.
+ * locate data by its offset in the image, and an instruction by its `codeOffset`
+ * from the start of its function.
  */
 export class LineTable {
   readonly #image: Buffer;
+  /** The address of the image's first byte. */
   readonly #start: number;
   /** The offset of `runtime.moduledata`. */
   readonly #module: number;
@@ -126,7 +134,10 @@ export class LineTable {
   frameSizeAt(address: number): number | undefined {
     const located = this.#functionAt(address);
     if (located === undefined) return undefined;
-    return this.#value(located.record + FUNCTION.frameSizes, located.offset);
+    return this.#value(
+      located.record + FUNCTION.frameSizes,
+      located.codeOffset,
+    );
   }
 
   /** Returns the calls at an instruction, inlined ones first. */
@@ -134,19 +145,19 @@ export class LineTable {
     const located = this.#functionAt(address);
     if (located === undefined) return [];
     const { record } = located;
-    let { offset } = located;
+    let { codeOffset } = located;
     const calls = this.#inlinedCalls(record);
     const indices = record + FUNCTION.tables + INT_BYTES * INLINED.table;
     const frames: GoFrame[] = [];
     // Each inlined call leads to an instruction of its caller.
     while (calls !== undefined) {
-      const index = this.#value(indices, offset);
+      const index = this.#value(indices, codeOffset);
       if (index < 0) break;
       const call = this.#data + calls + index * CALL.size;
-      frames.push(this.#frame(record, offset, call + CALL.name));
-      offset = this.#int(call + CALL.parent);
+      frames.push(this.#frame(record, codeOffset, call + CALL.name));
+      codeOffset = this.#int(call + CALL.parent);
     }
-    return [...frames, this.#frame(record, offset, record + FUNCTION.name)];
+    return [...frames, this.#frame(record, codeOffset, record + FUNCTION.name)];
   }
 
   /**
@@ -159,36 +170,39 @@ export class LineTable {
       this.#int(record + FUNCTION.files) !== 0;
     const frames = this.#records().filter(hasFile)
       .map((record) => this.#frame(record, 0, record + FUNCTION.name));
-    const foreign = new Set(
-      frames.flatMap(({ isOwn, file }) => isOwn ? [] : file),
+    const foreignFiles = new Set(
+      frames.filter(({ isOwn }) => !isOwn).map(({ file }) => file),
     );
-    const folders = new Set(
-      frames.flatMap(({ file = "" }) => foreign.has(file) ? [] : dirname(file)),
+    const mayBeOwn = (file: string) => !foreignFiles.has(file);
+    const ownFolders = new Set(
+      frames.map(({ file }) => file).filter(mayBeOwn).map(dirname),
     );
+    return this.#allFiles()
+      .filter((file) => mayBeOwn(file) && ownFolders.has(dirname(file)));
+  }
+
+  #allFiles(): string[] {
     const start = this.#table(MODULE.files);
     const end = start + this.#word(MODULE.filesLength);
-    return this.#image.toString("utf8", start, end).split("\0")
-      .filter((file) => folders.has(dirname(file)) && !foreign.has(file));
+    return this.#image.toString("utf8", start, end).split("\0");
   }
 
-  #frame(record: number, offset: number, nameField: number): GoFrame {
+  /** Describes an instruction. `nameField` is the offset of the field that names its function, which may be inlined. */
+  #frame(record: number, codeOffset: number, nameField: number): GoFrame {
+    // A function numbers its files within its compilation unit.
     const fileIndex = this.#int(record + FUNCTION.unit) +
-      this.#value(record + FUNCTION.files, offset);
-    return frameOf(
-      this.#text(MODULE.names, nameField),
-      this.#text(
-        MODULE.files,
-        this.#table(MODULE.units) + INT_BYTES * fileIndex,
-      ),
-      this.#value(record + FUNCTION.lines, offset),
-    );
+      this.#value(record + FUNCTION.files, codeOffset);
+    const fileField = this.#table(MODULE.units) + INT_BYTES * fileIndex;
+    const symbol = this.#text(MODULE.names, nameField);
+    const file = this.#text(MODULE.files, fileField);
+    const line = this.#value(record + FUNCTION.lines, codeOffset);
+    return frameOf(symbol, file, line);
   }
 
-  /**
-   * Finds the function that contains an address, by binary search. `offset` is
-   * the distance from the function's start.
-   */
-  #functionAt(address: number): { record: number; offset: number } | undefined {
+  /** Finds the function that contains an address, by binary search. */
+  #functionAt(
+    address: number,
+  ): { record: number; codeOffset: number } | undefined {
     const offsetIn = (index: number) =>
       address - this.#word(MODULE.text) -
       this.#int(this.#entry(index)) * this.#scale;
@@ -201,15 +215,15 @@ export class LineTable {
       if (offsetIn(middle) < 0) high = middle;
       else low = middle;
     }
-    return { record: this.#record(low), offset: offsetIn(low) };
+    return { record: this.#record(low), codeOffset: offsetIn(low) };
   }
 
   /** Finds the module's pointer to the functions' data: the one with which inlined calls have names. */
   #findData(): number {
-    const samples = this.#records().flatMap((record) =>
-      this.#inlinedCalls(record) ?? []
-    ).slice(0, SAMPLES);
-    for (let position = MODULE.text; position < MODULE.end; position++) {
+    const samples = this.#records()
+      .flatMap((record) => this.#inlinedCalls(record) ?? [])
+      .slice(0, SAMPLES);
+    for (let position = MODULE.text; position < MODULE.searchEnd; position++) {
       const data = this.#table(position);
       const named = samples.filter((calls) => this.#hasName(data + calls));
       if (named.length > MIN_NAMED_SHARE * SAMPLES) return data;
@@ -228,37 +242,42 @@ export class LineTable {
 
   /** Returns the offset of a function's inlined calls in the data, if it has any. */
   #inlinedCalls(record: number): number | undefined {
-    const tables = this.#int(record + FUNCTION.tableCount);
+    const tableCount = this.#int(record + FUNCTION.tableCount);
     const dataCount = this.#image.readUint8(record + FUNCTION.dataCount);
-    if (tables <= INLINED.table || dataCount <= INLINED.data) return undefined;
-    const offset = this.#int(
-      record + FUNCTION.tables + INT_BYTES * (tables + INLINED.data),
-    );
+    if (tableCount <= INLINED.table || dataCount <= INLINED.data) {
+      return undefined;
+    }
+    // The offsets of a function's data follow those of its tables.
+    const dataOffsets = record + FUNCTION.tables + INT_BYTES * tableCount;
+    const offset = this.#int(dataOffsets + INT_BYTES * INLINED.data);
     return offset === NO_DATA ? undefined : offset;
   }
 
   /**
-   * Returns the value that a pc-value table has at `offset` in its function, or
+   * Returns the value that a pc-value table has at an instruction, or
    * -1 if it has none. The table is a series of pairs of varints: a change of
    * the value, and the number of bytes of code for which the new value holds.
    *
    * @param tableField The offset of the record's field that points to the
    * table.
    */
-  #value(tableField: number, offset: number): number {
+  #value(tableField: number, codeOffset: number): number {
     if (this.#int(tableField) === 0) return -1;
     let at = this.#table(MODULE.values) + this.#int(tableField);
-    const varint = (): number => {
+    const readVarint = (): number => {
       const byte = this.#image.readUint8(at++);
       return byte < VARINT_BASE
         ? byte
-        : byte - VARINT_BASE + VARINT_BASE * varint();
+        : byte - VARINT_BASE + VARINT_BASE * readVarint();
     };
     let value = -1;
-    for (let end = 0; end <= offset; end += varint()) {
-      const change = varint();
-      if (change === 0 && end > 0) return -1;
+    let coveredBytes = 0;
+    while (coveredBytes <= codeOffset) {
+      const change = readVarint();
+      // A zero ends the table, except in the first pair.
+      if (change === 0 && coveredBytes > 0) return -1;
       value += (change >>> 1) ^ -(change & 1); // the lowest bit is the sign
+      coveredBytes += readVarint();
     }
     return value;
   }

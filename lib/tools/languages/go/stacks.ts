@@ -14,7 +14,7 @@ import {
 } from "../shared/stacks.ts";
 import { lockAround } from "./held_lock.ts";
 
-/** The package of Maelstrom's Go library. */
+/** Matches the package at the start of a symbol of Maelstrom's Go library. */
 export const MAELSTROM = /^\S*\/maelstrom\/demo\/go\./;
 /** The file name of the code that Gyre adds for switches at locks. */
 export const ADDED_FILE = "gyre_switches.go";
@@ -27,11 +27,12 @@ const PROBE_FILE = "gyre_probe.go";
 const PACKAGES =
   "archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|flag|fmt|hash|html|internal|io|iter|log|maps|math|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|text|time|unicode|unique|weak";
 /**
- * Matches a symbol of the standard library. That library may be in any folder,
- * and a user's module may be called "log", so `STANDARD_FILE` must match as
- * well.
+ * Matches a symbol of the standard library, such as "net/http.Get" or the bare
+ * "panic". A user's module may be called "log" too, so `STANDARD_FILE` must
+ * match as well.
  */
 const STANDARD_NAME = RegExp(`^((${PACKAGES})[./]|\\w+$)`);
+/** Matches a file of the standard library, wherever Go is installed. */
 const STANDARD_FILE = RegExp(`(^|/src/)(${PACKAGES})/`);
 /**
  * Matches the files of downloaded modules, vendored modules and generated code.
@@ -69,6 +70,8 @@ const ALLOCATING_CALL = /^runtime\.mallocgc$/;
  */
 export interface GoFrame extends Frame {
   symbol: string;
+  file: string;
+  line: number;
 }
 
 /** The format of Go's panics. */
@@ -88,10 +91,7 @@ export const stacks: StackFormat = {
   waitOf,
   isParked: (lines) => WAITING_STATE.test(readHeading(lines).state),
   running: selectRunning,
-  isPartial: (dump) =>
-    !dump.some((line) =>
-      line === DEADLOCK || line === END_OF_STACKS || END_OF_DUMP.test(line)
-    ),
+  isPartial: (dump) => !dump.some(provesDumpComplete),
   deadlock: DEADLOCK,
 };
 
@@ -103,6 +103,11 @@ export const races: RaceFormat = {
   lockAround,
   framesOf: framesOfAccess,
 };
+
+/** Whether a line shows that a dump has all goroutines. */
+function provesDumpComplete(line: string): boolean {
+  return line === DEADLOCK || line === END_OF_STACKS || END_OF_DUMP.test(line);
+}
 
 /** Returns the name of the library function through which the user's code makes an access. */
 function findLibraryCall(lines: readonly string[]): string | undefined {
@@ -129,16 +134,19 @@ function findPanic(log: readonly string[]): Crash[] {
   if (heading === undefined) return [];
   const dump = log.slice(at + 1);
   // The goroutine that has failed comes first.
-  const [, secondStart] = dump.flatMap((line, i) =>
-    GOROUTINE.test(line) ? i : []
-  );
-  const depth = framesOf(dump.slice(0, secondStart)).length;
+  const depth = framesOf(takeFirstGoroutine(dump)).length;
   return [{
     at,
     text: heading.trim(),
     places: placesOf(framesOf(dump)),
     depth,
   }];
+}
+
+/** Returns the lines before the heading of a dump's second goroutine. */
+function takeFirstGoroutine(dump: readonly string[]): string[] {
+  const starts = dump.flatMap((line, i) => GOROUTINE.test(line) ? i : []);
+  return dump.slice(0, starts[1] ?? dump.length);
 }
 
 function readHeading(
@@ -158,18 +166,23 @@ export function framesOf(lines: readonly string[]): GoFrame[] {
 }
 
 /** Makes a frame of a function's symbol, which may have type arguments. */
-export function frameOf(generic: string, file: string, line: number): GoFrame {
-  const symbol = generic.replace(/\[.*\]/, "");
+export function frameOf(
+  fullSymbol: string,
+  file: string,
+  line: number,
+): GoFrame {
+  const symbol = fullSymbol.replace(/\[.*\]/, "");
   const isStandard = STANDARD_NAME.test(symbol) && STANDARD_FILE.test(file);
   const isThirdParty = MAELSTROM.test(symbol) || THIRD_PARTY_FILE.test(file);
   const isAddedByGyre = file.endsWith(ADDED_FILE) || file.endsWith(PROBE_FILE);
   const isOwn = !isStandard && !isThirdParty && !isAddedByGyre;
-  // The name omits the package, because the frame's file already shows it.
+  // The name omits the package, because the frame's file already shows it:
+  // "example.com/kv/store.(*Log).add" becomes "(*Log).add".
   const name = symbol.replace(/^(.*\/)?[^.]*\./, "");
   return { name, symbol, file, line, isOwn };
 }
 
-/** Names a library's function, such as "sync.Mutex.Lock". */
+/** Names a library's function: "sync.(*Mutex).Lock" becomes "sync.Mutex.Lock". */
 function nameLibraryCall({ symbol }: GoFrame): string {
   return symbol.replace(MAELSTROM, "maelstrom.").replace(/\(\*(\w+)\)/, "$1");
 }
@@ -193,12 +206,18 @@ function canRun(lines: readonly string[]): boolean {
   const frames = framesOf(lines);
   const isInCall = (pattern: RegExp) =>
     frames.some(({ symbol }) => pattern.test(symbol));
-  // A goroutine that has never run stands at the entry of its function, without an offset.
-  const [_heading, _call, innermostPlace = ""] = lines;
-  const isNew = state === "runnable" && !innermostPlace.includes(" +0x") &&
-    frames.slice(1).every(({ name }) => name === "goexit");
-  if (isNew || IDLE_STATE.test(state)) return false;
+  if (hasNeverRun(lines) || IDLE_STATE.test(state)) return false;
   return isInCall(ALLOCATING_CALL) || !isInCall(IDLE_CALL);
+}
+
+/** Whether a goroutine still stands at the entry of its first function. */
+function hasNeverRun(lines: readonly string[]): boolean {
+  if (readHeading(lines).state !== "runnable") return false;
+  const [_heading, _call, innermostPlace = ""] = lines;
+  const isAtEntry = !innermostPlace.includes(" +0x");
+  // Every goroutine's first function returns to `runtime.goexit`.
+  const callers = framesOf(lines).slice(1);
+  return isAtEntry && callers.every(({ name }) => name === "goexit");
 }
 
 /**

@@ -10,18 +10,29 @@ import { asHandler, type Report, type Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";
 import { mapOrigins, type Origin, type Script } from "./source_map.ts";
 
-/** Matches the first line of a function, an arrow function or a method, such as "async read(key) {". */
-export const FUNCTION_START =
-  /\bfunction\b|=>( [{(])?( *\/\/.*)?$|^(?!(if|else|for|while|switch|catch|return|await)\b)(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
+const FUNCTION_KEYWORD = /\bfunction\b/;
+/** Matches an arrow whose body starts on the next line, as in "(key) => {". */
+const OPEN_ARROW = /=>( [{(])?( *\/\/.*)?$/;
+/** Matches the start of a statement that could be mistaken for a method, such as "if (x) {". */
+const STATEMENT = /(if|else|for|while|switch|catch|return|await)\b/;
+/** Matches "async read(key): Value {", or only "read(" if the parameters follow on further lines. */
+const METHOD = /(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
+/** Matches the first line of a function, an arrow function or a method. */
+export const FUNCTION_START = new RegExp([
+  FUNCTION_KEYWORD.source,
+  OPEN_ARROW.source,
+  `^(?!${STATEMENT.source})${METHOD.source}`,
+].join("|"));
 /**
- * Matches code that starts a thread or a process. Their coverage is missing
+ * Matches code that starts a thread or a process, such as "new Worker(" or the
+ * compiled "(0, child_process.fork)(". Their coverage is missing
  * from the report.
  */
 const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
 const AWAIT = /\bawait\b/;
-/** Matches the start of a loop that may be meant to last. */
+/** Matches the start of an open loop: one that may be meant to run forever. */
 const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
 
 /**
@@ -47,6 +58,11 @@ export interface RawReport extends Pick<Report, "runtime" | "writes"> {
   running?: number;
 }
 
+/** A source line, followed by those above it, the nearest first. Line comments are removed. */
+type LinesUpwards = readonly string[];
+
+type SourceReader = (place: Place) => LinesUpwards;
+
 /** A script with the origins of its code. */
 type MappedScript = Script & { origins: Origin[][] };
 
@@ -54,7 +70,7 @@ type MappedScript = Script & { origins: Origin[][] };
 export function translate(raw: RawReport): Report {
   const scripts = raw.scripts
     .map((script) => ({ ...script, origins: mapOrigins(script) }))
-    .filter(({ origins }) => origins.flat().some(([, file]) => file));
+    .filter(hasUserCode);
   const counts = countsOf(scripts);
   const files = counts.map(({ file }) => file);
   const stacks = translateStacks(raw, scripts, files);
@@ -62,6 +78,7 @@ export function translate(raw: RawReport): Report {
   const linesUpTo = createSourceReader();
   const waitsAmong = (indices: number[] = []) =>
     indices.map(stackAt).filter((stack) => isAtAwait(stack, linesUpTo));
+  const { handlers = [] } = raw;
   const areCountsComplete = raw.isFinal &&
     !scripts.some(({ code }) => STARTS_WORKER.test(code));
   return {
@@ -72,11 +89,13 @@ export function translate(raw: RawReport): Report {
     counts: areCountsComplete ? counts : undefined,
     waiting: keepBlocked(waitsAmong(raw.waiting), linesUpTo),
     parked: waitsAmong(raw.parked),
-    handlers: (raw.handlers ?? []).map((
-      [type, index],
-    ) => [type, asHandler(stackAt(index))]),
+    handlers: handlers.map(([type, at]) => [type, asHandler(stackAt(at))]),
     running: raw.running === undefined ? undefined : stacks[raw.running],
   };
+}
+
+function hasUserCode({ origins }: MappedScript): boolean {
+  return origins.flat().some(([, file]) => file);
 }
 
 /** Whether the innermost line of a stack has an `await`. */
@@ -139,20 +158,19 @@ function keepBlocked(
     callers.some(({ file, line }) =>
       file === innermost?.file && line === innermost?.line
     );
-  return waits.filter((stack) =>
-    !stack.map(linesUpTo).some(isIdle) && !isCaller(stack)
-  );
+  const isHealthy = (stack: Stack) => stack.map(linesUpTo).some(isIdle);
+  return waits.filter((stack) => !isHealthy(stack) && !isCaller(stack));
 }
 
-/** Whether the first line sleeps, or awaits something in a loop that may be meant to last. */
-function isIdle(lines: readonly string[]): boolean {
+/** Whether a line awaits input or a timer, or awaits anything in an open loop. */
+function isIdle(lines: LinesUpwards): boolean {
   const [first = ""] = lines;
   if (!AWAIT.test(first)) return false;
   return IDLE_LINE.test(first) || isInOpenLoop(lines);
 }
 
-/** Whether the first line is in an open loop of its function. The other lines are those above it. */
-function isInOpenLoop(lines: readonly string[]): boolean {
+/** Whether a line is in an open loop of its function. */
+function isInOpenLoop(lines: LinesUpwards): boolean {
   // Visit the lines that open the blocks around the first one, up to its function.
   let depth = Infinity;
   for (const text of lines) {
@@ -165,9 +183,6 @@ function isInOpenLoop(lines: readonly string[]): boolean {
   }
   return false;
 }
-
-/** Returns a line and those above it, the nearest first, without comments. */
-type SourceReader = (place: Place) => string[];
 
 /**
  * Creates a reader that reads each file only once, however many calls wait in

@@ -30,12 +30,13 @@ const VARIANT =
   /^original-|(-\d+\..*|-all|-fat|-shaded|-standalone|-jar-with-dependencies)?\.(jar|bat)$/g;
 /**
  * Matches a start script without a main class. Gradle writes such a script for
- * a project that has none.
+ * a project that has none. The script's own arguments, `"$@"` or `%*`, then
+ * follow the class path.
  */
 const NO_MAIN_CLASS = /CLASSPATH%?"[\s\\]*("\$@"|%\*)/;
-/** Captures the main class in a start script. */
+/** Captures the main class in a start script, as in `-classpath "$CLASSPATH" app.Main`. */
 const MAIN_CLASS = /CLASSPATH%?"[\s\\]+([\w.]+)/;
-/** The path of a build in its module. */
+/** Matches the path of a build in its module, such as "target/echo.jar" or "build/install/echo/bin/echo". */
 const BUILD_PATH = /^((target|build.libs).)?[^/\\]+\.jar$|^build.install\b/;
 
 /** The name of a module that a manifest mentions, as in `project(":core")` or `<artifactId>core`. */
@@ -46,6 +47,8 @@ interface BuildSettings {
   /** The folder of the whole project, in which the command runs. */
   root: string;
   command: string;
+  /** The command's Maven phase or Gradle task, such as "package". */
+  task: string;
   /** Whether the code uses Java's preview features, which need a flag at run time too. */
   usesPreview: boolean;
 }
@@ -85,7 +88,7 @@ function commandOf(folder: string): NodeCommand & { file: string } {
   const [build] = findBuilds(folder);
   const settings = readBuildSettings(folder);
   // A jar without its dependencies will do, unless Gradle can make a start script.
-  const canMakeScript = settings.command.endsWith("installDist");
+  const canMakeScript = settings.task === "installDist";
   if (!build || (!build.isComplete && canMakeScript)) {
     throw explainMissingBuild(folder, settings);
   }
@@ -95,14 +98,15 @@ function commandOf(folder: string): NodeCommand & { file: string } {
   return { bin: findJava(), args: [...flags, "-jar", resolve(file)], file };
 }
 
+/** Returns the error for a module that is either not built yet, or builds a jar that can't be started. */
 function explainMissingBuild(
   folder: string,
-  { root, command }: BuildSettings,
+  { root, command, task }: BuildSettings,
 ): ProgramError {
   const [jar] = jarsIn(folder);
-  // Gradle's task "build" leaves a jar without a main class, but a task such as
-  // "installDist" is still to come.
-  const makesPlainJar = / (package|jar)$/.test(command);
+  // If the project has a task such as "installDist", a jar without a main class
+  // only means that the user hasn't run that task yet.
+  const makesPlainJar = task === "package" || task === "jar";
   if (jar === undefined || !makesPlainJar) {
     return new UnreadyProgram(folder, "a build", command, root);
   }
@@ -145,10 +149,7 @@ function findBuilds(folder: string): Build[] {
     const jar = readJar(file);
     return jar ? { file, ...jar } : [];
   });
-  const builds = [...scripts, ...jars].sort((a, b) =>
-    Number(b.isComplete) - Number(a.isComplete) ||
-    builtMs(b.file) - builtMs(a.file)
-  );
+  const builds = [...scripts, ...jars].sort(byPreference);
   const nameOf = ({ file }: Build) => basename(file).replace(VARIANT, "");
   const isSameProgram = (a: Build, b: Build) => {
     if (nameOf(a) === nameOf(b)) return true;
@@ -156,9 +157,15 @@ function findBuilds(folder: string): Build[] {
     if (scripts.includes(a) && scripts.includes(b)) return false;
     return a.mainClass === b.mainClass;
   };
-  return builds.filter((build) =>
-    builds.find((other) => isSameProgram(build, other)) === build
-  );
+  const isBestOfProgram = (build: Build) =>
+    builds.find((other) => isSameProgram(build, other)) === build;
+  return builds.filter(isBestOfProgram);
+}
+
+/** Sorts builds with their dependencies first, and then the newest first. */
+function byPreference(a: Build, b: Build): number {
+  if (a.isComplete !== b.isComplete) return a.isComplete ? -1 : 1;
+  return builtMs(b.file) - builtMs(a.file);
 }
 
 /** Returns the usable start scripts that Gradle's task "installDist" has written. */
@@ -170,6 +177,7 @@ function findStartScripts(folder: string): Build[] {
     .flatMap((file) => {
       const text = textOf(file);
       if (NO_MAIN_CLASS.test(text)) return [];
+      // A script with an unknown main class counts as a program of its own.
       const mainClass = MAIN_CLASS.exec(text)?.[1] ?? file;
       return { file, mainClass, isComplete: true };
     });
@@ -205,11 +213,11 @@ function readBuildSettings(folder: string): BuildSettings {
       ? textOf(join(ancestor, "pom.xml")).includes("<modules>")
       : hasAny(ancestor, GRADLE_SETTINGS);
   const root = ancestorsOf(folder).find(isRoot) ?? folder;
-  const text = [folder, root].map(readManifests).join();
-  const command = isMaven
-    ? `${preferWrapper("mvn", root)} package`
-    : `${preferWrapper("gradle", root)} ${gradleTask(text)}`;
-  return { root, command, usesPreview: text.includes("--enable-preview") };
+  const manifests = [folder, root].map(readManifests).join();
+  const tool = preferWrapper(isMaven ? "mvn" : "gradle", root);
+  const task = isMaven ? "package" : gradleTask(manifests);
+  const usesPreview = manifests.includes("--enable-preview");
+  return { root, command: `${tool} ${task}`, task, usesPreview };
 }
 
 /** Returns the project's wrapper for a tool, such as "./gradlew", if it has one. */

@@ -6,7 +6,6 @@
  */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
-import { isReply } from "../../../testing/explain/messages/linker.ts";
 import { maelstromServices } from "../../../testing/maelstrom/services.ts";
 import { topology } from "../../../testing/maelstrom/topology.ts";
 import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
@@ -24,11 +23,12 @@ import { isTooLarge, type LeakOptions } from "../sample.ts";
 import { failureOf, type NoVerdict } from "../verdict.ts";
 import { HeldReplies } from "./held_replies.ts";
 import type { Activity, Meter } from "./meter.ts";
+import { NetworkFaults } from "./network_faults.ts";
 import { Probes } from "./probes.ts";
 import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
 import type { LineSample } from "./samples.ts";
 import { THRESHOLDS } from "./thresholds.ts";
-import { type MessageKind, Traffic } from "./traffic.ts";
+import { Traffic } from "./traffic.ts";
 
 /** The memory and the message counters of a cluster at one moment. */
 export type Measurement = Omit<
@@ -36,11 +36,6 @@ export type Measurement = Omit<
   "question" | "nodes" | "rounds" | "isQuiet"
 >;
 
-/**
- * The delay between nodes. It ensures that a node gets a value from its client
- * before any peer can forward the value.
- */
-const PEER_DELAY_US = 10_000;
 /**
  * Reads are sent in batches of this size, which takes less real time than
  * sending them one by one.
@@ -70,7 +65,7 @@ export class Cluster {
    * one.
    */
   readonly #allIds: readonly string[];
-  readonly #serviceIds: readonly string[];
+  readonly #faults: NetworkFaults;
   /** Each node has a client of its own. */
   readonly #connections: Connection[] = [];
   readonly #traffic: Traffic;
@@ -78,12 +73,6 @@ export class Cluster {
   #activity: Activity = "start";
   /** The node that has caused a storm: too many messages in one round. */
   #floodingNode: string | undefined;
-  /** Whether the current phase loses messages. */
-  #loses = false;
-  /** The fault that the current phase applies to replies. */
-  #replyFault: Phase["replies"];
-  /** The number of further replies to which that fault applies. */
-  #repliesLeft = 0;
   #lastLossUs = 0;
   /** The number of new values so far. */
   #valuesWritten = 0;
@@ -112,7 +101,13 @@ export class Cluster {
     this.#meter = meter;
     this.#probes = new Probes(options);
     this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
-    this.#serviceIds = Object.keys(services);
+    this.#faults = new NetworkFaults({
+      peerIds: this.#allIds,
+      serviceIds: Object.keys(services),
+      silencesServices: options.silencesServices,
+      onAnswer: () => this.#traffic.counts.answers++,
+      hold: (reply) => this.held.add(reply),
+    });
     this.#traffic = this.#createTraffic(ended);
     const network = new TestNetwork(nodeIds, {
       time: machine.time,
@@ -120,7 +115,7 @@ export class Cluster {
       latency,
       isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
-      delaysUs: (message) => this.#applyFaults(message),
+      delaysUs: (message) => this.#faults.apply(message),
       onSend: (message) => this.#count(message),
       keepsClients: true,
       onRejection({ kind, text }) {
@@ -158,7 +153,7 @@ export class Cluster {
       ended({
         verdict: "unknown",
         reason: "storm",
-        storm: { ...storm, loses: this.#loses },
+        storm: { ...storm, loses: this.#faults.loses },
       });
     });
   }
@@ -204,10 +199,10 @@ export class Cluster {
   async start(): Promise<void> {
     const { nodeIds, load, topology: shape } = this.#options;
     const { time } = this.#machine;
-    const each = (call: (node: string) => Promise<void>) =>
+    const onAllNodes = (call: (node: string) => Promise<void>) =>
       Promise.all(nodeIds.map(call));
-    await each((node) => this.#processes.start(node));
-    await each((node_id) =>
+    await onAllNodes((node) => this.#processes.start(node));
+    await onAllNodes((node_id) =>
       askOnce(this.#network, time, node_id, {
         type: "init",
         node_id,
@@ -216,7 +211,7 @@ export class Cluster {
     );
     const request = load.prepare?.(topology(shape, nodeIds));
     if (request) {
-      await each((node) => askOnce(this.#network, time, node, request));
+      await onAllNodes((node) => askOnce(this.#network, time, node, request));
     }
     for (const node of nodeIds) {
       const client = this.#network.connect(() =>
@@ -229,12 +224,11 @@ export class Cluster {
   /** Sends the requests of one round, and applies the round's faults. */
   async play(round: Round): Promise<void> {
     const { time } = this.#machine;
+    const { pace, nodeIds } = this.#options;
     this.#activity = "rounds";
     this.#traffic.startRound();
     for (const phase of round) {
-      this.#loses = phase.loses;
-      this.#replyFault = phase.replies;
-      this.#repliesLeft = phase.maxReplies ?? THRESHOLDS.late.mostReplies;
+      this.#faults.startPhase(phase);
       await Promise.all([
         time.sleep(PHASE_MS.busy),
         this.#write(phase),
@@ -242,12 +236,10 @@ export class Cluster {
       ]);
       if (phase.releases) await this.held.release(phase.releases);
       const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
-      if (this.#options.pace && pauseMs > 0) await this.#pause(pauseMs);
+      // Only virtual time can skip a pause.
+      if (pace && pauseMs > 0) await this.#pause(pauseMs);
       await time.sleep(PHASE_MS.idle);
-      this.#meter.addVirtualTime(
-        this.#options.nodeIds.length,
-        lengthOf([phase]),
-      );
+      this.#meter.addVirtualTime(nodeIds.length, lengthOf([phase]));
     }
   }
 
@@ -272,10 +264,9 @@ export class Cluster {
    */
   async measure(): Promise<Measurement | undefined> {
     const { time } = this.#machine;
-    const probes = this.#probes;
     const { nodeIds } = this.#options;
     this.#activity = "reports";
-    probes.requestReports();
+    this.#probes.requestReports();
     for (const node of nodeIds) this.#processes.get(node)?.askProbe?.();
     let waitedMs = 0;
     do {
@@ -283,9 +274,17 @@ export class Cluster {
       if (waitedMs > REPORT_TIMEOUT_MS) return undefined;
       await time.sleep(REPORT_CHECK_MS);
     } while (!nodeIds.every((node) => this.#hasReported(node)));
+    return this.#collectMeasurement();
+  }
+
+  /** Combines the probes' latest reports with the handles and the message counters. */
+  #collectMeasurement(): Measurement {
+    const { time } = this.#machine;
+    const probes = this.#probes;
     const { threads, files } = this.#countHandles();
     const bytes = Object.values(probes.live)
       .reduce((sum, held) => sum + held.bytes, 0);
+    // Threads and files become sites too, but don't count towards `bytes`.
     const { handleBytes } = THRESHOLDS;
     probes.add({ unit: "thread" }, threads, threads * handleBytes);
     probes.add({ unit: "open file" }, files, files * handleBytes);
@@ -301,10 +300,10 @@ export class Cluster {
   }
 
   /**
-   * A node may be a wrapper script that starts the real program, and the
-   * wrapper's probe can't see that program's memory. So this waits for the
-   * probe of the program's runtime. If Gyre doesn't know the runtime, any probe
-   * will do.
+   * Whether a node's report has arrived. A node may be a wrapper script that
+   * starts the real program, and the wrapper's probe can't see that program's
+   * memory. So the report must come from the program's runtime. If Gyre doesn't
+   * know the runtime, any probe will do.
    */
   #hasReported(node: string): boolean {
     const runtimes = this.#probes.reported.get(node) ?? [];
@@ -338,6 +337,7 @@ export class Cluster {
     this.#probes.close();
   }
 
+  /** Spreads a phase's writes over its busy time. Each goes to the next node, or to all nodes. */
   async #write({ writes = 0, writesToAll }: Phase): Promise<void> {
     const { nodeIds, load: { leakLoad } } = this.#options;
     const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
@@ -354,6 +354,7 @@ export class Cluster {
     }
   }
 
+  /** Spreads a phase's reads over its busy time, with an equal share for each node. */
   async #read({ reads = 0 }: Phase): Promise<void> {
     const { nodeIds, load: { leakLoad: { repeated } } } = this.#options;
     const count = Math.ceil(reads / nodeIds.length);
@@ -393,56 +394,17 @@ export class Cluster {
     this.#network.send({ src: client, dest: node, body });
   }
 
+  /** Acknowledges a call to the workload's simulated peer. */
   #answerAsPeer({ src, dest, body: { msg_id, ...body } }: Message): void {
-    if (this.#isLost(src, dest) || msg_id === undefined) return;
+    if (this.#faults.isLost(src, dest) || msg_id === undefined) return;
     const reply = { ...body, type: `${body.type}_ok`, in_reply_to: msg_id };
     this.#network.send({ src: dest, dest: src, body: reply });
   }
 
-  /**
-   * Applies the current faults to a message. Returns its delay in µs, or an
-   * empty array if the message is lost or late. Stores late and repeated
-   * replies in `held`.
-   */
-  #applyFaults(message: Message): number[] {
-    const { src, dest, body } = message;
-    if (this.#isLost(src, dest)) return [];
-    const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
-    // A reply goes in the opposite direction of its call.
-    if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
-    this.#traffic.counts.answers++;
-    const fate = this.#repliesLeft > 0 ? this.#replyFault : undefined;
-    this.#repliesLeft--;
-    if (fate === "late" || fate === "repeated") this.held.add(message);
-    return fate === "late" || fate === "lost" ? [] : delays;
-  }
-
-  #arePeers(src: string, dest: string): boolean {
-    const ids = this.#allIds;
-    return src !== dest && ids.includes(src) && ids.includes(dest);
-  }
-
-  #isLost(src: string, dest: string): boolean {
-    return this.#loses && this.#isFaulty(src, dest);
-  }
-
-  /** Whether this run's faults affect the calls from `src` to `dest`. */
-  #isFaulty(src: string, dest: string): boolean {
-    return this.#options.silencesServices
-      ? this.#serviceIds.includes(dest)
-      : this.#arePeers(src, dest);
-  }
-
   #count(message: SentMessage): void {
-    const kind = this.#classify(message);
+    const kind = this.#faults.classify(message);
     if (kind === "lost") this.#lastLossUs = message.sentUs;
     this.#meter.addMessage(message.line.length);
     this.#traffic.count(message, kind);
-  }
-
-  #classify({ src, dest }: SentMessage): MessageKind {
-    if (this.#isLost(src, dest)) return "lost";
-    if (this.#arePeers(src, dest)) return "delivered";
-    return this.#serviceIds.includes(dest) ? "service" : "other";
   }
 }

@@ -2,7 +2,8 @@
  * Combines the results of a leak check into a verdict. The check asks several
  * questions, such as "do lost messages leave memory behind?", and each question
  * has a run of its own. A site is a place that holds memory, usually a source
- * line.
+ * line. A run is clear if it has ruled out a leak. Lingering memory is memory
+ * that a node frees, but only long after a message was lost.
  */
 import { isNonEmpty, lastItem } from "../../../util/non_empty.ts";
 import type { LeakyLibrary } from "../../languages/runtime.ts";
@@ -24,6 +25,7 @@ import { countEvents, hasLostMessages, type Span, spanOf } from "./samples.ts";
 import { visibleBytes } from "./sensitivity.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
+/** The result of a leak check, without the nodes' log. */
 export type Conclusion = Omit<LineResult, "log">;
 
 /**
@@ -80,13 +82,13 @@ function concludeLingering(
 /** Concludes a check that has found no leak. It passes only if it ran to its end, and all runs are clear. */
 function concludeWithoutLeak(
   runs: readonly QuestionRun[],
-  shown: QuestionRun | undefined,
+  undecided: QuestionRun | undefined,
   endReason: NoVerdict | undefined,
   facts: ByLine,
 ): Pick<Conclusion, "verdict" | "byLine"> {
   const withLoss = findRun(runs, "lost");
   const verdict = endReason ??
-    (shown ? explainUndecided(shown) : judgePass(runs));
+    (undecided ? explainUndecided(undecided) : judgePass(runs));
   const data = withLoss && verdict.verdict === "no-leak"
     ? dataSites(withLoss.samples)
     : [];
@@ -129,8 +131,8 @@ function concludeLeak(
   if (silencesServices && followsFaults) leak.needsSilentService = true;
   const library = findBlamedLibrary(run.question, facts.sites);
   const byLine = { ...facts };
-  // A library with a known leak keeps entries without limit, so there is no
-  // table size to rule out.
+  // The number of entries helps the reader to rule out a large table with a
+  // limit. A library with a known leak has no limit.
   if (!library) byLine.entries = estimateEntries(run.judgement.sites, span.to);
   if (leak.needsLoss) byLine.stuck = stuckSites(run.samples);
   const verdict = { ...leak, usesGoLibrary: library?.language === "Go" };
@@ -163,13 +165,14 @@ export function explainUndecided({ judgement }: QuestionRun): NoVerdict {
 function judgePass(runs: readonly QuestionRun[]): NoLeak | NoVerdict {
   const samplesOf = (question: Question) =>
     findRun(runs, question)?.samples ?? [];
-  const healthy = samplesOf("healthy").at(-1);
-  // The pass quotes the run with lost messages, unless nothing was lost there.
-  const usesLoss = !healthy || hasLostMessages(samplesOf("lost"));
-  const samples = samplesOf(usesLoss ? "lost" : "healthy");
+  const lastHealthy = samplesOf("healthy").at(-1);
+  // The pass quotes the run with losses. If that run lost nothing, it quotes the
+  // healthy run, provided there is one.
+  const quotesLosses = !lastHealthy || hasLostMessages(samplesOf("lost"));
+  const samples = samplesOf(quotesLosses ? "lost" : "healthy");
   // Nodes that have stopped answering don't grow either, so that is not a pass.
-  const isSilent = healthy &&
-    healthy.replies < THRESHOLDS.most * healthy.requests;
+  const isSilent = lastHealthy !== undefined &&
+    lastHealthy.replies < THRESHOLDS.most * lastHealthy.requests;
   if (isSilent || !isNonEmpty(samples)) {
     return { verdict: "unknown", reason: "too-few" };
   }

@@ -4,7 +4,7 @@
  * with the placeholder `ROOT`, and "real" paths are those on this machine.
  */
 import { posix } from "node:path";
-import type { Found } from "../../../../tools/languages/programs.ts";
+import type { Found } from "../../../../tools/languages/found.ts";
 import { onlyItem } from "../narrow_down.ts";
 import { binaryName } from "./binary_name.ts";
 import type { BuildCommand } from "./builds.ts";
