@@ -249,7 +249,10 @@ async function session(flags: string, course: Course = {}) {
             console.log(`timeout ${waits.timeoutMs}`);
             await waits.started(42);
             if (course.isUnanswered) {
-              (view as ReplayView).unanswered.set("a", read(0)[0]);
+              const [message] = read(0);
+              // The line that the view prints for the request doesn't matter here.
+              using _silence = captureConsole();
+              view.gave({ message, atMs: 0, request: undefined });
             }
             if (course.cancel === "Ctrl-C") interrupts.signals.emit("SIGINT");
             if (course.cancel === "closed pipe") pipe.stdout.emit("error");

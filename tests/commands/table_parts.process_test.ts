@@ -24,7 +24,7 @@ import {
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";
-import { HOW_TO_PASS } from "../../lib/tools/diagnosis/notes.ts";
+import { HOW_TO_PASS_ARGUMENTS } from "../../lib/tools/diagnosis/notes.ts";
 import {
   NOT_RUN,
   plainResult,
@@ -91,7 +91,7 @@ Deno.test("unsolved: a row runs unless its program refuses it, ignores it, or ne
       result: plainResult("failed", "needs arguments", [
         'The program exited before "init", and printed:',
         ...[..."12345678"].map((line) => `  ${line}`),
-        HOW_TO_PASS,
+        HOW_TO_PASS_ARGUMENTS,
       ]),
     }, {
       program: "c",
@@ -99,7 +99,7 @@ Deno.test("unsolved: a row runs unless its program refuses it, ignores it, or ne
       isOptional: false,
       result: untested("not implemented", [
         "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
-        HOW_TO_PASS,
+        HOW_TO_PASS_ARGUMENTS,
       ]),
     }],
   );

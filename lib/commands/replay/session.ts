@@ -110,7 +110,7 @@ export class Session {
     }
     if (!needsWatch(this.#script)) {
       return await this.#sleep(
-        this.#view.unanswered.size > 0 ? REPLY_MS : CRASH_MS,
+        this.#view.hasUnansweredRequest ? REPLY_MS : CRASH_MS,
       );
     }
     // In the stored run, the node failed some time after its last input.

@@ -3,11 +3,8 @@ import { SERVICES } from "../../core/node/services.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import type { Conditions } from "../../testing/explain/pointers.ts";
 import { Filter } from "../../tools/debugging/filter.ts";
-import {
-  checkNode,
-  openRun,
-  readMessageTable,
-} from "../../tools/debugging/stored_run.ts";
+import { readMessageTable } from "../../tools/debugging/read_messages.ts";
+import { checkNode, openRun } from "../../tools/debugging/stored_run.ts";
 import { readTable } from "../../tools/report/store/tables.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { SHOW, type ShowArguments } from "./flags.ts";

@@ -1,7 +1,8 @@
 /** Prints the events of a stored run, as a listing or as lines of JSON. */
 import type { Filter } from "../../tools/debugging/filter.ts";
 import { Listing } from "../../tools/debugging/listing.ts";
-import { eachEvent, type OpenRun } from "../../tools/debugging/stored_run.ts";
+import { eachEvent } from "../../tools/debugging/read_messages.ts";
+import type { OpenRun } from "../../tools/debugging/stored_run.ts";
 import type { StoredEvent } from "../../tools/report/store/messages_file.ts";
 import { BatchedOutput } from "./output.ts";
 

@@ -1,37 +1,21 @@
 /** Selects the events that `gyre show` prints. */
 import { Linker } from "../../testing/explain/messages/linker.ts";
-import {
-  isClient,
-  typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
-import {
-  contains,
-  isCollection,
-} from "../../testing/explain/messages/relevance.ts";
+import { typeLabelOf } from "../../testing/explain/messages/message.ts";
+import { contains } from "../../testing/explain/messages/relevance.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Conditions } from "../../testing/explain/pointers.ts";
-import { canonical } from "../../util/canonical.ts";
-import { parseUnsafeInteger } from "../../util/exact_json.ts";
 import { logText } from "../diagnosis/words/log_lines.ts";
 import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
-
-/** The value of `--value`. */
-interface WantedValue {
-  text: string;
-  /** Finds the value in a log line. */
-  pattern: RegExp;
-  /**
-   * The JSON values to look for in a message: the text and, for an integer, the
-   * number.
-   */
-  forms: readonly unknown[];
-}
-
-/** The possible first items of a transaction's step, such as `["w", 9, 16]`. */
-const STEP_TYPES: readonly unknown[] = ["r", "w", "append"];
+import {
+  isCoincidence,
+  keysIn,
+  parseValue,
+  type WantedValue,
+  wordPattern,
+} from "./mentions.ts";
 
 /**
  * Decides which events match. It tracks open requests, so it must be given the
@@ -42,11 +26,11 @@ export class Filter {
    * The requests of the selected operations that were sent, but not yet
    * answered.
    */
-  readonly #requests = new Set<StoredMessage>();
+  readonly #openRequests = new Set<StoredMessage>();
   /**
    * The numbers of the selected operations whose replies haven't been seen yet.
    */
-  readonly #unanswered: Set<number>;
+  readonly #unansweredOperations: Set<number>;
   readonly #conditions: Conditions;
   readonly #value: WantedValue | undefined;
   readonly #keyPattern: RegExp | undefined;
@@ -70,7 +54,7 @@ export class Filter {
     this.#conditions = conditions;
     const { value, key } = conditions;
     this.#toMs = conditions.toMs ?? Infinity;
-    this.#unanswered = new Set(conditions.operations);
+    this.#unansweredOperations = new Set(conditions.operations);
     this.#value = value === undefined ? undefined : parseValue(value);
     this.#keyPattern = key === undefined ? undefined : wordPattern(key);
   }
@@ -81,8 +65,8 @@ export class Filter {
    * the time they arrived.
    */
   follows(id: string): boolean {
-    return this.#conditions.ends?.includes(id) ||
-      [...this.#requests].some(({ dest }) => dest === id);
+    if (this.#conditions.ends?.includes(id)) return true;
+    return [...this.#openRequests].some(({ dest }) => dest === id);
   }
 
   /**
@@ -125,7 +109,7 @@ export class Filter {
   }
 
   #startsOperation({ op }: StoredMessage): boolean {
-    return op !== undefined && this.#unanswered.has(op);
+    return op !== undefined && this.#unansweredOperations.has(op);
   }
 
   /**
@@ -141,13 +125,13 @@ export class Filter {
   ): boolean {
     if (!this.#conditions.operations?.length) return true;
     if (event.e === "send" && this.#startsOperation(event)) {
-      this.#requests.add(event);
+      this.#openRequests.add(event);
     }
-    const isOfOperation = [...this.#requests].some(({ dest }) =>
+    const isOfOperation = [...this.#openRequests].some(({ dest }) =>
       concerns(event, dest)
     );
-    if (answered?.op !== undefined && this.#requests.has(answered)) {
-      this.#requests.delete(answered);
+    if (answered?.op !== undefined && this.#openRequests.has(answered)) {
+      this.#openRequests.delete(answered);
       this.#completeOperation(answered.op, event.t);
     }
     return isOfOperation;
@@ -155,13 +139,16 @@ export class Filter {
 
   /** Records the reply to a selected operation. The last such reply ends the time range. */
   #completeOperation(operation: number, t: number): void {
-    this.#unanswered.delete(operation);
-    if (this.#unanswered.size === 0) this.#toMs = Math.min(this.#toMs, t);
+    this.#unansweredOperations.delete(operation);
+    if (this.#unansweredOperations.size === 0) {
+      this.#toMs = Math.min(this.#toMs, t);
+    }
   }
 
   #hasParticipant(event: StoredEvent): boolean {
-    const { ends = [] } = this.#conditions;
-    return ends.length === 0 || ends.some((id) => concerns(event, id));
+    const { ends: participants = [] } = this.#conditions;
+    return participants.length === 0 ||
+      participants.some((id) => concerns(event, id));
   }
 
   #hasType(event: StoredEvent): boolean {
@@ -188,70 +175,10 @@ export class Filter {
 }
 
 /**
- * Whether a value that a client added to a set appears in the message numbered
- * `m` only by coincidence, for example as a counter or an id.
- */
-function isCoincidence(value: string, m: number, table: MessageTable): boolean {
-  const { values } = table;
-  const message = table.at(m);
-  if (!message || !values.has(value)) return false;
-  if (values.findCarriers(value).has(message)) return false;
-  const { dest, body } = message;
-  if (isClient(dest)) {
-    const readValues = [body["messages"], body["value"]].flat().map(String);
-    return !contains(readValues, value);
-  }
-  // The message has the value in no field that is known to carry values. That
-  // is a coincidence if such fields are known at all, and if the message's type
-  // has no other field that may carry values.
-  const knowsValueFields = values.isTraceable && values.valueFields.length > 0;
-  const mayCarryValues = !table.isAcknowledgement(message) &&
-    values.unconfirmedFields.some(({ field }) => field.type === body.type);
-  return knowsValueFields && !mayCarryValues;
-}
-
-function parseValue(text: string): WantedValue {
-  const isInteger = /^-?\d+$/.test(text);
-  const forms = isInteger
-    ? [parseUnsafeInteger(text) ?? Number(text), text]
-    : [text];
-  return { text, pattern: wordPattern(text), forms };
-}
-
-/**
  * Whether an event involves a node, client or service. Network faults, such as
  * partitions, involve all of them.
  */
 function concerns(event: StoredEvent, id: string): boolean {
   if (event.e === "send") return event.src === id || event.dest === id;
   return !("node" in event) || event.node === id;
-}
-
-/**
- * Collects the keys that a message body mentions: the values of the fields
- * `key` and `keys`, the property names of nested maps such as `offsets`, and
- * the keys in a transaction's steps.
- */
-function keysIn(value: unknown, depth = 0): string[] {
-  if (!isCollection(value)) return [];
-  if (Array.isArray(value)) {
-    const [type, key] = value;
-    if (STEP_TYPES.includes(type)) return [String(key)];
-    return value.flatMap((item) => keysIn(item, depth + 1));
-  }
-  return Object.entries(value).flatMap(([field, inner]) => {
-    if (field === "key" || field === "keys") {
-      return [inner].flat().map(canonical);
-    }
-    const innerKeys = keysIn(inner, depth + 1);
-    // At depth 0, the fields are those of the protocol, such as `type`, rather
-    // than keys.
-    return depth > 0 ? [field, ...innerKeys] : innerKeys;
-  });
-}
-
-/** Matches a text that is not part of a longer word or number: 7 in "log_7", but not in "n7", "17" or "0.7". */
-function wordPattern(text: string): RegExp {
-  const escaped = text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-  return new RegExp(`(?<![a-zA-Z\\d]|\\d\\.)${escaped}(?![a-zA-Z\\d]|\\.\\d)`);
 }

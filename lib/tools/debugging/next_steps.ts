@@ -23,19 +23,19 @@ const MAX_LINES = 70;
  */
 export function nextStepsOf(
   result: TestResult,
-  { nodeIds, named }: TestOptions,
-  { blame, filter }: Pick<Diagnosis, "blame" | "filter">,
+  { nodeIds, named: program }: TestOptions,
+  { blame, filter: suggested }: Pick<Diagnosis, "blame" | "filter">,
   logs: TimedLogs = new TimedLogs(),
 ): NextSteps {
   const centreMs = blame?.atMs ?? 0;
-  const blamedNodeFilter = { ends: blame ? [blame.node] : [] };
-  // The diagnosis's filter may match nothing, because the end of a very long
+  const atBlamedNode = { ends: blame ? [blame.node] : [] };
+  // The suggested conditions may match nothing, because the end of a very long
   // run isn't stored. Then fall back to the blamed node's events.
-  const conditions = narrow(filter, centreMs, result, logs) ??
-    narrow(blamedNodeFilter, centreMs, result, logs) ?? {};
+  const conditions = narrow(suggested, centreMs, result, logs) ??
+    narrow(atBlamedNode, centreMs, result, logs) ?? {};
   // A replay needs a program that the user has named, and can't reproduce a
   // race between threads.
-  const canReplay = blame && named && !blame.isRace &&
+  const canReplay = blame && program && !blame.isRace &&
     nodeIds.includes(blame.node);
   return {
     show: toFlags(conditions),
@@ -56,7 +56,7 @@ function narrow(
   const times = listLineTimes(conditions, centreMs, result, logs);
   if (!isNonEmpty(times)) return undefined;
   const nearest = selectNearest(times, centreMs);
-  if (!nearest) return conditions;
+  if (nearest === undefined) return conditions; // all lines fit
   const [fromMs] = nearest;
   const toMs = lastItem(nearest);
   // `--from` is only needed if it cuts off some lines.
@@ -105,12 +105,14 @@ function selectNearest(
   // The suggested --from and --to are rounded to whole ms, and a stack dump can
   // put thousands of lines into one ms. So stop 1 ms short of the first line
   // that doesn't fit, but always keep the nearest line.
+  const [shortest] = distances;
   const fits = (distance: number) =>
-    distance <= firstTooFar - 1 || distance === distances[0];
+    distance <= firstTooFar - 1 || distance === shortest;
   const nearest = times.filter((t) => fits(distanceOf(t)));
   return isNonEmpty(nearest) ? nearest : undefined;
 }
 
+/** Converts conditions to arguments. The time range is widened to whole ms, and given in seconds. */
 function toFlags(
   { ends, operations, types, value, key, fromMs, toMs }: Conditions,
 ): string[] {
@@ -120,8 +122,8 @@ function toFlags(
     type: types?.join(),
     value,
     key,
-    from: fromMs === undefined ? "" : String(Math.floor(fromMs) / 1000),
-    to: toMs === undefined ? "" : String(Math.ceil(toMs) / 1000),
+    from: fromMs === undefined ? undefined : String(Math.floor(fromMs) / 1000),
+    to: toMs === undefined ? undefined : String(Math.ceil(toMs) / 1000),
   };
   return Object.entries(flags).flatMap(([name, text]) =>
     text ? [`--${name}`, text] : []

@@ -15,13 +15,16 @@ import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
-import { eachEvent, type OpenRun } from "./stored_run.ts";
+import { eachEvent } from "./read_messages.ts";
+import type { OpenRun } from "./stored_run.ts";
 
 /**
  * A tiny offset in ms, which sorts an input just after an output with the same
  * time.
  */
 const INSTANT_MS = 1e-6;
+/** The time of an input that was held back forever. */
+const NEVER = Infinity;
 
 /** A stored message with the time of its sending, in ms. */
 export type TimedMessage = StoredMessage & LinkedMessage & { t: number };
@@ -49,6 +52,7 @@ export interface NodeScript {
    * output.
    */
   rejected: string | undefined;
+  /** The node and the symptom that the run's diagnosis points to. */
   blame: Blame | undefined;
   /**
    * The node's messages that are part of the failure: the requests and replies
@@ -70,6 +74,15 @@ export function roleOf({ dest, body }: AddressedBody): string {
   return isAnswer
     ? canonical([dest, body.in_reply_to])
     : canonical([dest, body.type, body["key"]]);
+}
+
+/**
+ * Returns the role that the reply to this request will have; see {@linkcode
+ * roleOf}.
+ */
+export function replyRoleOf({ src, body }: AddressedBody): string {
+  // A node in Go answers a request without an id with `in_reply_to: 0`.
+  return canonical([src, body.msg_id ?? 0]);
 }
 
 /**
@@ -97,20 +110,20 @@ export function createScript(
   const ownEvents = events.filter((event) => isRelevant(event, node));
   const messages = ownEvents.filter((event) => event.e === "send");
   const crashes = ownEvents.filter(({ e }) => e === "fault");
-  const [rejected] = ownEvents.flatMap((event) =>
-    event.e === "rejected" ? event : []
-  );
+  const rejected = ownEvents.find(isRejectedLine);
   const { inputs, outputs } = linkMessages(node, messages);
   holdBack(inputs, outputs, -Infinity); // the first start
   for (const { t } of crashes) holdBack(inputs, outputs, t);
   const marked = selectMarked(blame, inputs, outputs);
   // After a rejected line, the node's output wasn't stored. Stop the replay
-  // there, because later replies couldn't be compared with anything. Inputs that
-  // were held back forever have the time `Infinity`, and are always left out.
-  const endMs = rejected?.t ?? Number.MAX_VALUE;
+  // there, because later replies couldn't be compared with anything.
+  const endMs = rejected?.t ?? Infinity;
+  const delivered = inputs.filter(({ atMs }) =>
+    atMs !== NEVER && atMs <= endMs
+  );
   return {
     node,
-    inputs: inputs.filter(({ atMs }) => atMs <= endMs).sort(byArrival),
+    inputs: delivered.sort(byArrival),
     awaited: selectAwaited(outputs, inputs, marked),
     outputs,
     rejected: rejected?.text,
@@ -124,6 +137,12 @@ function isRelevant(event: StoredEvent, node: string): boolean {
   if (event.e === "send") return event.src === node || event.dest === node;
   if (event.e === "fault") return event.kind === "crash" && event.node === node;
   return event.e === "rejected" && event.node === node;
+}
+
+function isRejectedLine(
+  event: StoredEvent,
+): event is StoredEvent & { text: string } {
+  return event.e === "rejected";
 }
 
 /** Splits a node's messages into inputs and outputs, and links each reply to its request. */
@@ -144,8 +163,9 @@ function linkMessages(
     if (message.src !== node) continue;
     message.request = request;
     outputs.push(message);
-    // A peer may answer a reply, too. A request with the same id has priority,
-    // because some nodes copy the `msg_id` of a peer into their reply.
+    // A peer may answer a reply, so register replies under their `msg_id` too.
+    // Don't overwrite a request: some nodes copy a peer's `msg_id` into their
+    // reply, and that id may equal the id of one of their own requests.
     if (!linker.get(message)) linker.set(message, message);
   }
   return { inputs, outputs };
@@ -157,14 +177,6 @@ function byArrival(a: Input, b: Input): number {
 }
 
 /**
- * Returns the role that the reply to this request will have; see {@linkcode
- * roleOf}.
- */
-export function replyRoleOf({ src, body }: AddressedBody): string {
-  return canonical([src, body.msg_id ?? 0]);
-}
-
-/**
  * Selects the node's messages that are part of the failure; see {@linkcode
  * NodeScript.marked}.
  */
@@ -173,17 +185,21 @@ function selectMarked(
   inputs: readonly Input[],
   outputs: readonly TimedMessage[],
 ): Set<TimedMessage> {
-  const { operations = [], messages = [] } = blame ?? {};
+  if (blame === undefined) return new Set();
+  // The header of a stored run is accepted without these lists.
+  const { operations = [], messages: causeNumbers = [] } = blame;
+  const showsCause = ({ m }: TimedMessage) => causeNumbers.includes(m);
+  const startsFailedOperation = ({ op }: TimedMessage) =>
+    op !== undefined && operations.includes(op);
   const received = inputs.map(({ message }) => message)
-    .filter(({ m, op }) =>
-      messages.includes(m) || (op !== undefined && operations.includes(op))
-    );
-  const replyRoles = received.filter(({ src }) => isClient(src)).map(
-    replyRoleOf,
-  );
+    .filter((message) => showsCause(message) || startsFailedOperation(message));
+
+  const clientRequests = received.filter(({ src }) => isClient(src));
+  const replyRoles = clientRequests.map(replyRoleOf);
+  const answersMarked = (output: TimedMessage) =>
+    isClient(output.dest) && replyRoles.includes(roleOf(output));
   const sent = outputs.filter((output) =>
-    messages.includes(output.m) ||
-    (isClient(output.dest) && replyRoles.includes(roleOf(output)))
+    showsCause(output) || answersMarked(output)
   );
   return new Set([...received, ...sent]);
 }
@@ -201,7 +217,7 @@ function holdBack(
   outputs: readonly TimedMessage[],
   downMs: number,
 ): void {
-  const firstOutputMs = outputs.find(({ t }) => t > downMs)?.t ?? Infinity;
+  const firstOutputMs = outputs.find(({ t }) => t > downMs)?.t ?? NEVER;
   for (const input of inputs) {
     const isEarly = downMs < input.atMs && input.atMs <= firstOutputMs;
     if (isEarly && !isClient(input.message.src)) {

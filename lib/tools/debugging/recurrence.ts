@@ -79,11 +79,12 @@ export function mayReplace(
   stored: TimedMessage,
   body: TracedBody,
 ): boolean {
-  const isOfCause = script.marked.has(stored) &&
+  const needsLostValue = script.marked.has(stored) &&
     carriesLostValue(script, stored);
-  return !isOfCause || carriesLostValue(script, { ...stored, body });
+  return !needsLostValue || carriesLostValue(script, { ...stored, body });
 }
 
+/** Whether a message to a peer or a service contains the lost value. */
 function carriesLostValue(
   script: NodeScript,
   { dest, body }: AddressedBody,
@@ -100,16 +101,21 @@ export class Recurrence {
   /** The errors in the node's log. The caller adds the log's lines. */
   readonly errors: LogErrors = new LogErrors();
   /** The wrong line to look for, if that is the symptom. */
-  readonly misprint: WrongLine | undefined;
+  readonly #wrongLine: WrongLine | undefined;
   readonly #script: NodeScript;
   readonly #sent: AddressedBody[] = [];
 
   constructor(script: NodeScript) {
     this.#script = script;
     const symptom = symptomOf(script);
-    this.misprint = symptom?.kind === "misprint"
+    this.#wrongLine = symptom?.kind === "misprint"
       ? new WrongLine(symptom.text, script)
       : undefined;
+  }
+
+  /** Whether the symptom is a wrong line, and the node has printed it again. */
+  get hasMisprinted(): boolean {
+    return this.#wrongLine?.hasRecurred ?? false;
   }
 
   /**
@@ -118,7 +124,7 @@ export class Recurrence {
    */
   recordOutput(line: string, message?: AddressedBody): void {
     if (message) this.#sent.push(message);
-    this.misprint?.consume(line);
+    this.#wrongLine?.consume(line);
   }
 
   /**
@@ -128,14 +134,15 @@ export class Recurrence {
     { hasExited, wasWatched, wasMisled }: ReplayCourse,
   ): boolean | undefined {
     const symptom = symptomOf(this.#script);
+    if (symptom === undefined) return undefined;
     // A message that hasn't come by now counts as missing only if the node had
     // enough time, and has tried nothing new.
-    const provesAbsence = wasWatched && !this.#hasNewType();
-    switch (symptom?.kind) {
+    const provesAbsence = wasWatched && !this.#hasSentNewType();
+    switch (symptom.kind) {
       case "crash":
         return hasExited && this.#hasLogged(symptom.text);
       case "misprint":
-        return this.misprint?.hasRecurred;
+        return this.hasMisprinted;
       case "messages":
         return wasMisled ? undefined : this.#repeatsMarked();
       case "silence":
@@ -146,6 +153,7 @@ export class Recurrence {
     }
   }
 
+  /** Whether the node's log has the stored crash's error. Numbers, such as addresses, may differ. */
   #hasLogged(crashError: string): boolean {
     const logged = this.errors.crashReason()?.text ?? "";
     return withoutNumbers(logged) === withoutNumbers(crashError);
@@ -187,7 +195,7 @@ export class Recurrence {
    * run. That may be part of a fix, which can't work here because the replay
    * has no replies for it.
    */
-  #hasNewType(): boolean {
+  #hasSentNewType(): boolean {
     const storedTypes = new Set(
       this.#script.outputs.map(({ body }) => body.type),
     );

@@ -54,13 +54,13 @@ export interface ReplayListener {
   /**
    * The node should have sent `stored` by now, but hasn't.
    *
-   * @param surplus The latest request since the last input that matches no
+   * @param unpaired The latest request since the last input that matches no
    * stored message, if any.
    * @param timeoutMs The time until the replay gives up.
    */
   late(
     stored: TimedMessage,
-    surplus: AddressedBody | undefined,
+    unpaired: AddressedBody | undefined,
     timeoutMs: number,
   ): void;
 }
@@ -110,17 +110,16 @@ export class Replay {
   #isCancelled = false;
   /** Resolves when the node sends its next message. */
   #nextMessage = deferred<void>();
+  /** Resolves when the replay is cancelled, or the process exits. */
   readonly #end = deferred<void>();
   /** The index of the first message in `script.awaited` that isn't due yet. */
   #dueIndex = 0;
   /** The time of the latest input in the stored run. */
-  #nowMs = 0;
-  /**
-   * The requests that the node has sent. The first `#earlierCount` of them came
-   * before the latest input.
-   */
+  #lastInputMs = 0;
+  /** The requests that the node has sent. */
   readonly #requests: AddressedBody[] = [];
-  #earlierCount = 0;
+  /** The number of requests that the node had sent before the latest input. */
+  #requestsBeforeInput = 0;
 
   constructor(
     script: NodeScript,
@@ -150,8 +149,8 @@ export class Replay {
   async run(): Promise<ReplayEnd> {
     try {
       const missing = await this.#play();
-      const surplus = this.#unpairedRequests(0).find(({ dest }) =>
-        SERVICES.has(dest)
+      const surplus = this.#requests.find((request) =>
+        SERVICES.has(request.dest) && this.#isUnpaired(request)
       );
       const early = missing && surplus
         ? this.#findStoredAfter(missing, surplus)
@@ -184,36 +183,35 @@ export class Replay {
     for (const input of this.#script.inputs) {
       const { src, body } = input.message;
       // Nothing is due before the first "init", because no process runs yet.
-      const due = this.#process
-        ? this.#takeDue(input.atMs, input.message.m)
-        : [];
+      const due = this.#process ? this.#takeDue(input) : [];
       const missing = await this.#awaitAll(due);
       if (missing || this.isOver) return missing;
-      if (isClient(src) && body.type === "init") await this.#start();
-      else if (isClient(src) && due.length === 0) {
-        await this.#sleep(Math.min(SETTLE_MS, input.atMs - this.#nowMs));
+      const isFromClient = isClient(src);
+      if (isFromClient && body.type === "init") {
+        await this.#start();
+      } else if (isFromClient && due.length === 0) {
+        const storedPauseMs = input.atMs - this.#lastInputMs;
+        await this.#sleep(Math.min(SETTLE_MS, storedPauseMs));
       }
       if (this.isOver) return undefined;
       this.#give(input);
     }
-    const missing = await this.#awaitAll(this.#takeDue(Infinity));
+    const missing = await this.#awaitAll(this.#takeDue());
     if (missing || this.isOver) return missing;
     await Promise.race([this.#waits.finished(), this.#end.promise]);
     return undefined;
   }
 
   /**
-   * Takes the next awaited messages that were sent before the time `beforeMs`,
-   * or before the message numbered `beforeNumber`. The number orders messages
-   * that have the same time.
+   * Takes the next awaited messages that the node had sent before an input.
+   * Without an input, it takes all the rest.
    */
-  #takeDue(beforeMs: number, beforeNumber = 0): TimedMessage[] {
-    const { awaited } = this.#script;
+  #takeDue(input?: Input): TimedMessage[] {
     const due: TimedMessage[] = [];
     for (;;) {
-      const next = awaited[this.#dueIndex];
-      const isDue = next && (next.t < beforeMs || next.m < beforeNumber);
-      if (!isDue) return due;
+      const next = this.#script.awaited[this.#dueIndex];
+      if (next === undefined) return due;
+      if (input && !precedes(next, input)) return due;
       due.push(next);
       this.#dueIndex++;
     }
@@ -230,36 +228,33 @@ export class Replay {
     for (const stored of messages) {
       // Allow the time that the stored run took between the latest input and
       // this message.
-      const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
-      if (await this.#pairUntil(stored, lateMs)) continue;
+      const lateAtMs = startMs + stored.t - this.#lastInputMs + LATE_MS;
+      if (await this.#pairUntil(stored, lateAtMs)) continue;
       if (this.isOver) return stored;
       const timeoutMs = this.#waits.timeoutMs ?? this.#defaultTimeoutMs(stored);
-      const surplus = this.#unpairedRequests(this.#earlierCount).at(-1);
-      this.#listener.late(stored, surplus, timeoutMs);
-      if (!await this.#pairUntil(stored, lateMs + timeoutMs)) return stored;
+      const recent = this.#requests.slice(this.#requestsBeforeInput);
+      const unpaired = recent.findLast((request) => this.#isUnpaired(request));
+      this.#listener.late(stored, unpaired, timeoutMs);
+      if (!await this.#pairUntil(stored, lateAtMs + timeoutMs)) return stored;
     }
     return undefined;
   }
 
   /**
+   * Returns the time to wait for a late message, unless the user has set one.
    * A replay skips the pauses between inputs, so a timer of the node can be
    * late by the sum of all pauses so far.
    */
   #defaultTimeoutMs({ body }: TimedMessage): number {
     if (body.type === "init_ok") return INIT_MS;
     const [firstInput] = this.#script.inputs;
-    const pausesMs = firstInput ? this.#nowMs - firstInput.atMs : 0;
+    const pausesMs = firstInput ? this.#lastInputMs - firstInput.atMs : 0;
     return Math.min(MIN_TIMEOUT_MS + pausesMs, MAX_TIMEOUT_MS);
   }
 
-  /**
-   * Returns the node's requests from index `start` on that match no stored
-   * message.
-   */
-  #unpairedRequests(start: number): AddressedBody[] {
-    return this.#requests.slice(start).filter((request) =>
-      !this.#pairing.isPaired(request)
-    );
+  /** Whether a request of the node matches no stored message. */
+  #isUnpaired(request: AddressedBody): boolean {
+    return !this.#pairing.isPaired(request);
   }
 
   /** Waits until the node repeats a stored message, and returns whether it did so by `untilMs`. */
@@ -289,14 +284,18 @@ export class Replay {
   }
 
   #give(input: Input): void {
-    const { message: { m: id, src, dest, body: stored }, request } = input;
-    // The node's request may have another id than in the stored run.
-    const sent = request && this.#pairing.bodies.get(request);
-    const body = sent ? { ...stored, in_reply_to: sent.msg_id } : stored;
-    this.#nowMs = input.atMs;
-    this.#earlierCount = this.#requests.length;
+    const { m: id, src, dest } = input.message;
+    const body = this.#adaptBody(input);
+    this.#lastInputMs = input.atMs;
+    this.#requestsBeforeInput = this.#requests.length;
     this.#listener.gave(input);
     this.#process?.send(stringifyExact({ id, src, dest, body }));
+  }
+
+  /** Returns an input's body. A reply gets the id of the node's new request, which may differ from the stored id. */
+  #adaptBody({ message: { body }, request }: Input): object {
+    const newRequest = request && this.#pairing.bodies.get(request);
+    return newRequest ? { ...body, in_reply_to: newRequest.msg_id } : body;
   }
 
   /**
@@ -304,18 +303,18 @@ export class Replay {
    * the stored run.
    */
   async #start(): Promise<void> {
-    await this.#stop(0);
+    await this.#stop(0); // a crash leaves no time to clean up
     const { bin: file, args, env } = this.#program;
     this.#folder ??= createRunFolder();
-    const place = nodeWorkplaceIn(this.#folder);
+    const workplace = nodeWorkplaceIn(this.#folder);
     // A process that is being stopped still prints lines and reports its exit.
     // Ignore these events.
     const isCurrent = () => this.#process === process;
     const process: LineProcess = await LineProcess.start({
       file,
       args,
-      env: { ...place.env, ...env },
-      cwd: place.cwd,
+      env: { ...workplace.env, ...env },
+      cwd: workplace.cwd,
       onLine: (line) => {
         if (isCurrent()) this.#read(line);
       },
@@ -348,4 +347,9 @@ export class Replay {
     this.#pairing.offer(parsed.message);
     this.#nextMessage.resolve();
   }
+}
+
+/** Whether a node sent a message before it got an input. The messages' numbers order them if their times are equal. */
+function precedes(output: TimedMessage, input: Input): boolean {
+  return output.t < input.atMs || output.m < input.message.m;
 }

@@ -4,21 +4,19 @@
  *
  * A message is "marked" if it is part of the stored run's failure. A message's
  * "role" is a key that is equal for corresponding messages of the two runs.
+ * Lines that are far from the failure are "folded", that is, left out.
  */
 import { SERVICES } from "../../core/node/services.ts";
 import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
-import { isNonEmpty } from "../../util/non_empty.ts";
-import { plural } from "../../util/plural.ts";
 import {
   gotText,
   plainText,
   sentText,
 } from "../diagnosis/words/event_words.ts";
 import { logText, repeatsMessage } from "../diagnosis/words/log_lines.ts";
-import { exitText, type ProcessExit } from "../process/machine.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { parseLine } from "../runner/parse_line.ts";
 import { Folding } from "./folding.ts";
@@ -34,11 +32,12 @@ import { contentOf } from "./pairing.ts";
 import { isRepeatOf, Recurrence, type ReplayCourse } from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
 import {
-  describeDifference,
-  describeOutcome,
-  describeStored,
-  nameRequest,
-} from "./replay_words.ts";
+  describeResult,
+  isAsStored,
+  type OutputCounts,
+  type ReplayResult,
+} from "./replay_result.ts";
+import { describeDifference, describeStored } from "./replay_words.ts";
 import { WrongLine } from "./wrong_line.ts";
 
 /**
@@ -46,9 +45,6 @@ import { WrongLine } from "./wrong_line.ts";
  * taken from the stored run.
  */
 const NO_TIME = " ".repeat(11);
-
-/** The longest excerpt of a crash's error, in characters. */
-const MAX_ERROR_LENGTH = 2 * MAX_QUOTED_LINE_LENGTH;
 
 /** Options of a {@linkcode ReplayView}. */
 export interface ReplayViewOptions {
@@ -70,13 +66,18 @@ export class ReplayView implements ReplayListener {
    */
   readonly #rejected: WrongLine | undefined;
   /** The marked messages that the node has not sent again yet. */
-  readonly #expected: Set<TimedMessage>;
+  readonly #unrepeated: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
   /** The first stored message of each role, for comparing replies. */
-  readonly #stored: ReadonlyMap<string, AddressedBody>;
+  readonly #storedByRole: ReadonlyMap<string, AddressedBody>;
   /** The clients' unanswered requests, by the role of the expected reply. */
-  readonly unanswered: Map<string, TimedMessage> = new Map();
-  readonly #counts = { replies: 0, different: 0, misprinted: 0, ignored: 0 };
+  readonly #unanswered = new Map<string, TimedMessage>();
+  readonly #counts: OutputCounts = {
+    replies: 0,
+    different: 0,
+    misprinted: 0,
+    ignored: 0,
+  };
   /** The first stored message whose place a request with another content has taken. */
   #firstReplaced: TimedMessage | undefined;
   /** The number of inputs so far. */
@@ -99,13 +100,18 @@ export class ReplayView implements ReplayListener {
     this.#rejected = rejected === undefined
       ? undefined
       : new WrongLine(rejected, script);
-    this.#expected = new Set(awaited.filter((output) => marked.has(output)));
-    this.#stored = indexByRole(script);
+    this.#unrepeated = new Set(awaited.filter((output) => marked.has(output)));
+    this.#storedByRole = indexByRole(script);
   }
 
   /** Whether the failure is a wrong line, and the node has printed it again. */
   get hasMisprinted(): boolean {
-    return this.#recurrence.misprint?.hasRecurred ?? false;
+    return this.#recurrence.hasMisprinted;
+  }
+
+  /** Whether a client is still waiting for a reply. */
+  get hasUnansweredRequest(): boolean {
+    return this.#unanswered.size > 0;
   }
 
   /** Prints a line that is never folded. */
@@ -116,24 +122,28 @@ export class ReplayView implements ReplayListener {
   gave(input: Input): void {
     const { message, atMs } = input;
     if (isClient(message.src)) {
-      this.unanswered.set(replyRoleOf(message), message);
+      this.#unanswered.set(replyRoleOf(message), message);
     }
     this.#givenCount++;
     this.#lines.moveTo(input);
     const { label } = this.#labels.add(message);
     const isMarked = this.#script.marked.has(message);
-    const marker = isMarked ? this.#marker(message.op) : "";
+    const marker = isMarked ? this.#marker({ operation: message.op }) : "";
     this.#lines.add(timedLine(atMs, label + gotText(message)) + marker);
   }
 
   sent(message: AddressedBody, printed: string): void {
     this.#recurrence.recordOutput(printed, message);
     const role = roleOf(message);
-    const request = this.unanswered.get(role);
+    const request = this.#unanswered.get(role);
     this.#printSent(message, printed, request);
     if (!request) return;
-    this.unanswered.delete(role);
-    this.#compareReply(request, message.body, this.#stored.get(role)?.body);
+    this.#unanswered.delete(role);
+    this.#compareReply(
+      request,
+      message.body,
+      this.#storedByRole.get(role)?.body,
+    );
   }
 
   /**
@@ -149,13 +159,16 @@ export class ReplayView implements ReplayListener {
   ): void {
     const linked = this.#labels.add(message);
     const line = NO_TIME + plainText(linked.label + sentText(linked));
-    const expected = [...this.#expected].find((stored) =>
+    const repeated = [...this.#unrepeated].find((stored) =>
       this.#isDue(stored) && isRepeatOf(this.#script, stored, message)
     );
-    if (expected) this.#expected.delete(expected);
+    if (repeated) this.#unrepeated.delete(repeated);
     const isRejected = this.#rejected?.consume(printed);
-    if (expected || isRejected) {
-      this.#lines.show(line + this.#marker(request?.op, expected?.lost));
+    if (repeated || isRejected) {
+      const wasLost = Boolean(repeated?.lost);
+      this.#lines.show(
+        line + this.#marker({ operation: request?.op, wasLost }),
+      );
     } else if (request) {
       this.#lines.add(line);
     } else {
@@ -163,6 +176,7 @@ export class ReplayView implements ReplayListener {
     }
   }
 
+  /** Counts a reply to a client, and prints how it differs from the stored reply. */
   #compareReply(
     request: TimedMessage,
     reply: TracedBody,
@@ -197,11 +211,21 @@ export class ReplayView implements ReplayListener {
     return !SERVICES.has(dest) || next === undefined || t <= next.atMs;
   }
 
-  /** Returns the marker to append to a line that is part of the failure. */
-  #marker(operation: number | undefined, lost?: string): string {
+  /**
+   * Returns the marker to append to a line that is part of the failure.
+   *
+   * @param options.operation The operation that the message starts or answers.
+   * @param options.wasLost Whether the stored run's network lost the message.
+   */
+  #marker(
+    { operation, wasLost = false }: {
+      operation: number | undefined;
+      wasLost?: boolean;
+    },
+  ): string {
     const isFailing = operation !== undefined &&
       operation === this.#script.blame?.operations[0];
-    const part = lost ? "the lost message" : "part of the failure";
+    const part = wasLost ? "the lost message" : "part of the failure";
     const text = isFailing ? "the failing operation" : part;
     return `  ${this.#paint(`<- ${text}`, "invalid")}`;
   }
@@ -228,13 +252,13 @@ export class ReplayView implements ReplayListener {
 
   late(
     stored: TimedMessage,
-    surplus: AddressedBody | undefined,
+    unpaired: AddressedBody | undefined,
     timeoutMs: number,
   ): void {
     this.#lines.reveal();
     this.note(`Waiting for ${describeStored(stored)}.`);
-    if (surplus) {
-      const request = sentText(surplus);
+    if (unpaired) {
+      const request = sentText(unpaired);
       this.note(
         `This time, ${request}, and the stored run has no reply to that here.`,
       );
@@ -255,103 +279,31 @@ export class ReplayView implements ReplayListener {
     end: ReplayEnd,
     { wasWatched = false }: Partial<Pick<ReplayCourse, "wasWatched">> = {},
   ): boolean {
-    const { missing, exit, isCancelled } = end;
-    const { different, misprinted } = this.#counts;
-    const isSame = !exit && !missing && different + misprinted === 0 &&
-      !isCancelled;
-    if (exit) this.#noteExit(exit);
-    // An extra request is only worth mentioning if something else differs.
-    this.#noteDepartures(isSame ? { ...end, surplus: undefined } : end);
-    this.#noteReplies();
-    this.#noteOutcome(end, {
-      hasExited: exit !== undefined,
+    const hasRecurred = end.isCancelled ? undefined : this.#hasRecurred({
+      hasExited: end.exit !== undefined,
       wasWatched,
       wasMisled: this.#firstReplaced !== undefined,
     });
-    return isSame;
+    const result: ReplayResult = {
+      ...end,
+      counts: this.#counts,
+      lastInput: this.#script.inputs[this.#givenCount - 1],
+      crashError: this.#recurrence.errors.crashReason()?.text,
+      firstReplaced: this.#firstReplaced,
+      firstDifferent: this.#firstDifferent,
+      neverAnswered: this.#listNeverAnswered(),
+      hasRecurred,
+    };
+    if (end.exit) this.#lines.reveal();
+    for (const line of describeResult(this.#script, result)) this.note(line);
+    return isAsStored(result);
   }
 
-  #noteExit(exit: ProcessExit): void {
-    const lastInput = this.#script.inputs[this.#givenCount - 1];
-    const last = lastInput ? ` after message ${lastInput.message.m}` : "";
-    const error = this.#recurrence.errors.crashReason()?.text;
-    this.#lines.reveal();
-    this.note(`${this.#node} ${exitText(exit)}${last}.`);
-    if (error) {
-      this.note(`Its log says: ${error.slice(0, MAX_ERROR_LENGTH)}`);
-    }
-  }
-
-  /**
-   * Prints the points at which the node's messages departed from the stored
-   * run.
-   */
-  #noteDepartures(
-    { missing, surplus, early }: ReplayEnd,
-  ): void {
-    if (missing) {
-      const place = describeStored(missing);
-      this.note(
-        `${this.#node} has left the stored run at ${place}. This time, it did not.`,
-      );
-    }
-    if (surplus) {
-      const reason = early
-        ? `the stored run has that request only later, as message ${early.m}, and a replay keeps the stored order`
-        : "a replay has only those of the stored run";
-      this.note(`${sentText(surplus)}, and got no reply: ${reason}.`);
-    }
-    if (this.#firstReplaced) {
-      this.note(
-        `From message ${this.#firstReplaced.m} on, ${this.#node} got stored replies to requests that had another content.`,
-      );
-    }
-  }
-
-  #noteReplies(): void {
-    const silent = [...this.unanswered]
-      .filter(([role]) => !this.#stored.has(role))
+  /** Returns the clients' requests that have a reply in neither run. */
+  #listNeverAnswered(): TimedMessage[] {
+    return [...this.#unanswered]
+      .filter(([role]) => !this.#storedByRole.has(role))
       .map(([_role, request]) => request);
-    if (isNonEmpty(silent)) {
-      const requests = plural(silent.length, "request");
-      const first = nameRequest(silent[0]);
-      this.note(
-        `As in the stored run, there was no reply to ${requests}. The first is ${first}.`,
-      );
-    }
-    const { replies, different } = this.#counts;
-    const same = replies - different;
-    const first = this.#firstDifferent
-      ? ` The first of these is for ${nameRequest(this.#firstDifferent)}.`
-      : "";
-    this.note(
-      `Replies to clients: ${same} as in the stored run, ${different} different.${first}`,
-    );
-  }
-
-  /**
-   * Prints whether the failure has occurred again, and how much that proves.
-   */
-  #noteOutcome(end: ReplayEnd, course: ReplayCourse): void {
-    const { missing, exit, surplus, isCancelled } = end;
-    // After a crash or Ctrl-C, the node may just have had no time for a message.
-    const hasSkippedMessage = missing !== undefined && !exit &&
-      (!isCancelled || surplus !== undefined);
-    const hasDeparted = this.#counts.different > 0 || hasSkippedMessage;
-    const { wasMisled } = course;
-    const hasRecurred = isCancelled ? undefined : this.#hasRecurred(course);
-    const isFaithful = !hasDeparted && !wasMisled && this.#counts.ignored === 0;
-    const failure = describeOutcome(this.#script, { hasRecurred, isFaithful });
-    if (failure && !isCancelled) this.note(failure);
-    if (hasDeparted && !surplus) {
-      this.note(
-        "Differences come from changes to the program, or from its clock, threads and random numbers. A replay skips the pauses between inputs.",
-      );
-    }
-    if (hasDeparted || wasMisled || hasRecurred === false) {
-      this.note("Only a new run can check a fix.");
-    }
-    if (isCancelled) this.note("The replay was interrupted.");
   }
 
   /** Whether the failure has occurred again, or `undefined` if the replay can't tell. */

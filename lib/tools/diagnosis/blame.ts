@@ -1,4 +1,7 @@
-/** Decides where to start debugging: the node for `gyre replay`, and the filter for `gyre show`. */
+/**
+ * Decides where to start debugging. The blame names the node for `gyre replay`,
+ * and the filter selects the events for `gyre show`.
+ */
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
@@ -38,10 +41,10 @@ export function assignBlame(
   run: Case,
   summary: Summary,
 ): { blame?: Blame; filter: Conditions } {
-  const blameAndFilter = findBlame(run, summary);
-  if (!blameAndFilter) return { filter: filterByLimits(summary) };
-  const { filter = filterByBlame(blameAndFilter, run.result), ...blame } =
-    blameAndFilter;
+  const found = findBlame(run, summary);
+  if (!found) return { filter: filterByLimits(summary) };
+  const { filter: ownFilter, ...blame } = found;
+  const filter = ownFilter ?? filterByBlame(blame, run.result);
   const isRace = STACK_RULES.some((rule) => rule.isRace?.(run, blame));
   return { blame: isRace ? { ...blame, isRace } : blame, filter };
 }
@@ -64,8 +67,9 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
   const exit = findExit(result);
   if (exit) {
     const symptom: ReplayCheck = { kind: "crash", text: exit.text };
-    // The time of an exit is on the machine's clock, which starts before the first request.
-    return { ...blameNode(exit.node, exit.t - startUs / 1000), symptom };
+    // An exit's time counts from the machine's start, but a blame's from the first request.
+    const atMs = exit.t - startUs / 1000;
+    return { ...blameNode(exit.node, atMs), symptom };
   }
   if (rejection) return blameOutput(rejection, result);
   return blameCauseOrError(run);
@@ -108,13 +112,15 @@ function blameHint(
 
 /** Blames the node whose output Maelstrom doesn't accept. */
 function blameOutput(rejection: Rejection, { history }: TestResult): Blame {
-  // Only a line that made Maelstrom ignore its node has a time.
-  const { nodes: [node], operations = [], atUs = 0, goneClient } = rejection;
+  const { nodes: [node], operations = [], atUs, goneClient } = rejection;
+  // A late reply names no operation, but the client that had timed out.
   const operation = history.findLast((entry) =>
     entry.index === operations[0] || clientOf(entry) === goneClient
   );
+  // Only a line that made Maelstrom ignore its node has a time.
+  const printedMs = atUs === undefined ? 0 : atUs / 1000;
   return {
-    ...blameNode(node, operation?.invokedAt ?? atUs / 1000),
+    ...blameNode(node, operation?.invokedAt ?? printedMs),
     operations: operation ? [operation.index] : [],
     symptom: chooseReplayCheck(rejection, operation),
   };
@@ -151,15 +157,22 @@ function blameCause(cause: AnyCause, subject: Subject): BlameWithFilter {
  * or an endless loop. The time of the last message is then the best clue.
  */
 function blameWithoutCause(result: TestResult): Blame | undefined {
-  const { looping, stacks, messages, history } = result;
-  const last = messages.at(-1);
-  const setUpEnds = last && history.length === 0 ? [last.src, last.dest] : [];
-  const nodeInSetUp = setUpEnds.find((id) => !isClient(id));
   const nodeOfProblem = listProblems(result)[0]?.nodes?.[0];
-  const nodeWithStacks = stacks?.[0]?.node;
-  const node = looping ?? nodeOfProblem ?? nodeWithStacks ?? nodeInSetUp;
+  const nodeWithStacks = result.stacks?.[0]?.node;
+  const node = result.looping ?? nodeOfProblem ?? nodeWithStacks ??
+    findNodeInSetUp(result);
   if (node === undefined) return undefined;
+  const last = result.messages.at(-1);
   return blameNode(node, last ? last.sentUs / 1000 : 0);
+}
+
+/** Returns the node of the last message, if the run ended before its first operation. */
+function findNodeInSetUp(
+  { messages, history }: TestResult,
+): string | undefined {
+  const last = messages.at(-1);
+  if (last === undefined || history.length > 0) return undefined;
+  return [last.src, last.dest].find((id) => !isClient(id));
 }
 
 /** Returns a filter for the blamed operations, or else for the blamed node. */
@@ -167,11 +180,11 @@ function filterByBlame(
   blame: Blame,
   { history, rejections }: TestResult,
 ): Conditions {
-  const operations = blame.operations.slice(0, MAX_OPERATIONS).sort((a, b) =>
-    a - b
-  );
+  const shown = blame.operations.slice(0, MAX_OPERATIONS);
+  const operations = shown.sort((a, b) => a - b);
   const entries = lookUpOperations(history, operations);
   if (!isNonEmpty(entries)) return { ends: [blame.node] };
+  // A rejected line may be the reply, so the range must not end before it.
   const lacksReply = entries.some(({ unanswered }) => unanswered) &&
     rejections.length === 0;
   if (!lacksReply) return { operations };
@@ -196,6 +209,7 @@ function filterByLimits({ limits, traffic }: Summary): Conditions {
     return { value: String(value), toMs: startMs + totalMs };
   }
   if (frequent === undefined) return {};
+  // Narrow the messages down to those that spread one typical value.
   const value = typical ? String(typical.value) : undefined;
   return { types: [frequent.type], value, fromMs: typical?.startMs ?? 0 };
 }

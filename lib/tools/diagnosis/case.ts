@@ -3,31 +3,28 @@
  * operations behind that problem, and the causes that the run's messages show.
  */
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { findCauses } from "../../testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import { explainRetryLoop } from "../../testing/explain/detectors/endless_retry.ts";
-import { findLateInput } from "../../testing/explain/detectors/late_input.ts";
-import { findProgramFlood } from "../../testing/explain/detectors/storm.ts";
 import {
   createSubject,
   lookUpOperations,
   type Subject,
 } from "../../testing/explain/messages/subject.ts";
-import { isNonEmpty } from "../../util/non_empty.ts";
-import type { Rejection } from "../runner/network.ts";
-import { parseLine } from "../runner/parse_line.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { findExit } from "./analysis/node_error.ts";
 import { listProblems } from "./analysis/problems.ts";
-import { messageAt } from "./message_at.ts";
 import { findOwners, type Owners } from "./owners.ts";
+import { findProgramCauses } from "./program_causes.ts";
 import { followTrail, NO_TRAIL, type Trail } from "./trail/trail.ts";
 
 /** The largest number of a problem's operations that are examined. */
 const MAX_FAILED = 3;
 
-/** A run of either engine, with its first wrong output, or else its first problem or hint. */
+/**
+ * A test of a program or a simulation. Its problem is its first wrong output, or
+ * else its first finding or hint.
+ */
 export interface Case extends Subject {
   result: TestResult;
   /** The causes that the messages show. In a valid run, they are only risks. */
@@ -48,15 +45,14 @@ export interface Case extends Subject {
 
 /** Analyses the messages of a run. */
 export function buildCase(result: TestResult): Case {
-  const { history, rejections: [rejection] } = result;
+  const { history, rejections } = result;
   const subject = toSubject(result);
   const causes = listCauses(result, subject);
-  const hasCrashOrWrongOutput = rejection !== undefined ||
+  const hasCrashOrWrongOutput = rejections.length > 0 ||
     findExit(result) !== undefined;
   const main = hasCrashOrWrongOutput ? undefined : findMainCause(causes);
 
-  const firstProblem = rejection ?? listProblems(result)[0] ?? result.hints[0];
-  const problem: Case["problem"] = { check: "", ...firstProblem };
+  const problem = findFirstProblem(result);
   const indices = problem.operations?.slice(0, MAX_FAILED);
   const operations = lookUpOperations(history, indices);
   const run = { ...subject, problem, operations };
@@ -67,6 +63,13 @@ export function buildCase(result: TestResult): Case {
   const owners = findOwners(subject.table);
   const trail = needsTrail ? followTrail(run, owners) : NO_TRAIL;
   return { ...run, result, causes, main, trail, owners };
+}
+
+/** Returns the problem with which the verdict starts. Its `check` is empty unless a checker has found it. */
+function findFirstProblem(result: TestResult): Case["problem"] {
+  const first = result.rejections[0] ?? listProblems(result)[0] ??
+    result.hints[0];
+  return { check: "", ...first };
 }
 
 /**
@@ -96,6 +99,7 @@ export function isProven({ kind, isOnlyObservation }: AnyCause): boolean {
 
 /** Whether a cause says that the nodes sent too many messages. */
 export function isFlood({ kind }: AnyCause): boolean {
+  // Exactly the rules for floods show the source lines that sent the most messages.
   return ALL_RULES[kind].sourceToShow === "frequent";
 }
 
@@ -126,66 +130,12 @@ export function listCauses(
   }
   const causes = result.causes ?? findProgramCauses(result, subject);
   // Shrinking removes requests but not background messages, so a short run can
-  // look like a storm. Report a storm there only if the run has no verdict.
+  // look like a flood. Report a flood there only if the run has no verdict.
   const isRatioMeaningful = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
+    // A rule may revise its cause, or drop it as irrelevant.
     const { weigh } = ALL_RULES[cause.kind];
     if (!weigh) return cause;
     return weigh(cause, subject, { isRatioMeaningful }) ?? [];
   });
-}
-
-/** Finds the causes in a test of a program. */
-function findProgramCauses(result: TestResult, subject: Subject): AnyCause[] {
-  const { rejections } = result;
-  // Don't look for other causes if wrong output explains the failure.
-  const isExplained = isNonEmpty(rejections) &&
-    rejections.some((rejection) => explainsProblem(rejection, subject));
-  return isExplained
-    ? findOverdueCauses(rejections[0], result, subject)
-    : findCauses(ALL_RULES, subject);
-}
-
-/** Whether a node's rejected output is enough to explain the run's problem. */
-function explainsProblem(
-  { kind, nodes, operations = [] }: Rejection,
-  { problem }: Subject,
-): boolean {
-  // After an invalid line, the node's output is ignored, so missing messages prove nothing.
-  if (kind === "invalid-output") return true;
-  if (kind === "misread-output") return nodes[0] === problem.nodes?.[0];
-  return operations.some((index) => index === problem.operations?.[0]);
-}
-
-/**
- * Explains a reply that was rejected because its client had timed out. It uses
- * only the messages up to that reply, because the node's later output was
- * ignored.
- */
-function findOverdueCauses(
-  { goneClient, nodes: [src], atUs: sentUs = 0, line }: Rejection,
-  result: TestResult,
-  wholeRun: Subject,
-): AnyCause[] {
-  if (!goneClient || result.outcome === "valid") return [];
-  const parsed = parseLine(line);
-  // A long line is stored only in part, and can't be parsed.
-  if ("problem" in parsed) return [];
-  const before = result.messages.filter((message) => message.sentUs <= sentUs);
-  const overdue = { sentUs, line, ...parsed.message, src };
-  const table = tableOf({ ...result, messages: [...before, overdue] });
-  const subject = createSubject(table, [], {
-    isTruncated: wholeRun.isTruncated,
-  });
-
-  // The rejected line is not among the test's messages, so a cause can't show it.
-  const withStoredMessages = <Cause extends AnyCause>(cause: Cause): Cause => ({
-    ...cause,
-    messages: cause.messages
-      .filter((message) => message !== table.messages.at(-1))
-      .map(({ m }) => messageAt(wholeRun.table, m)),
-  });
-  return [findProgramFlood(subject), findLateInput(subject)]
-    .filter((cause) => cause !== undefined)
-    .map(withStoredMessages);
 }

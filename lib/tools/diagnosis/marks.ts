@@ -34,16 +34,12 @@ import type {
 } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
+import { type CopyLookup, createCopyLookup } from "./lost_copies.ts";
 import { messageAt } from "./message_at.ts";
-import { waitingMarks } from "./node_facts.ts";
 import { listOwnedCalls } from "./owners.ts";
-import {
-  type BlamedCase,
-  chooseMessages,
-  type Copies,
-  lostCopies,
-} from "./selection.ts";
+import { type BlamedCase, chooseMessages } from "./selection.ts";
 import { classifyCall } from "./trail/calls.ts";
+import { waitingMarks } from "./waiting_marks.ts";
 
 /** The label of a message that the network has lost. */
 export const LOST: Label = { kind: "lost", text: "lost" };
@@ -61,7 +57,7 @@ export function markFailure(run: BlamedCase): Mark[] {
   const { cause, table, trail } = run;
   const evidence = markEvidence(cause?.messages ?? []);
   const leads = markLeads(run, evidence);
-  const copiesOf = lostCopies(table);
+  const copiesOf = createCopyLookup(table);
   const chosen = chooseMessages(run, { leads, evidence }, copiesOf);
   const context = [...chosen].flatMap((m) => mark(table.at(m), "context"));
   const marks = [...trail.marks, ...leads, ...evidence, ...context]
@@ -101,12 +97,14 @@ function markLeads(run: BlamedCase, evidence: readonly Mark[]): Mark[] {
 function mergeMarks(
   marks: NonEmpty<Mark>,
   run: BlamedCase,
-  copiesOf: Copies,
+  copiesOf: CopyLookup,
 ): Mark {
   const { m, role } = marks[0];
   const message = messageAt(run.table, m);
   const operation = run.table.operationOf(message) ?? run.owners.get(message);
   const labels = collectLabels(message, marks, run);
+  // A mark may already name the messages that it stands for. Otherwise, it
+  // stands for the lost copies of its message.
   const markWithAlike = marks.find((given) => given.alike?.length);
   const alike = markWithAlike?.alike ??
     copiesOf(m).filter((copy) => copy !== m);
@@ -123,14 +121,18 @@ function collectLabels(
   run: BlamedCase,
 ): Label[] {
   const givenLabels = marks.flatMap((given) => given.labels);
-  const byText = new Map(givenLabels.map((label) => [label.text, label]));
-  const labels = [...labelDefect(message, run), ...byText.values()];
+  const labels = [...labelDefect(message, run), ...withoutRepeats(givenLabels)];
   if (isLost(message)) labels.push(LOST);
   const isCall = CALL_ROLES.includes(marks[0].role);
   if (isCall && mayServeOtherRequest(message, run)) {
     labels.push(MAY_SERVE_OTHER);
   }
   return labels.length > 0 ? labels : labelOperation(message, run);
+}
+
+function withoutRepeats(labels: readonly Label[]): Label[] {
+  const byText = new Map(labels.map((label) => [label.text, label]));
+  return [...byText.values()];
 }
 
 /**
@@ -150,8 +152,10 @@ function mayServeOtherRequest(
 export function storedMark(
   { m, role, labels, operation, alike = [] }: Mark,
 ): StoredMark {
-  const label = labels.map(({ text }) => text).join(", ") || undefined;
-  return { m, role, label, operation, more: alike.length || undefined };
+  const joined = labels.map(({ text }) => text).join(", ");
+  const label = joined === "" ? undefined : joined;
+  const more = alike.length === 0 ? undefined : alike.length;
+  return { m, role, label, operation, more };
 }
 
 /**
@@ -159,6 +163,7 @@ export function storedMark(
  * same sender, receiver and type.
  */
 function markEvidence(messages: readonly TracedMessage[]): Mark[] {
+  // A message that has arrived is its own key, and so forms its own group.
   const groupKeyOf = (message: TracedMessage) =>
     isLost(message) ? `${linkOf(message)} ${message.body.type}` : message;
   const groups = [...groupBy(messages, groupKeyOf).values()];
@@ -185,10 +190,11 @@ function isFailedRead(
   operation: HistoryEntry,
   { cause, operations }: BlamedCase,
 ): boolean {
-  if (operation === operations[0]) return true;
+  const [reportedRead] = operations;
+  if (operation === reportedRead) return true;
   // The cause may concern another node's read than the one that the checker reported.
-  return operation === cause?.operations?.[1] &&
-    !operations.includes(operation);
+  const [_addition, otherRead] = cause?.operations ?? [];
+  return operation === otherRead && !operations.includes(operation);
 }
 
 /** Names the reply to one of the problem's operations, except for the addition that a read lacks. */

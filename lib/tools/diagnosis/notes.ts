@@ -25,20 +25,20 @@ import { fixNotes, fixText } from "./words/fix_words.ts";
 import { createNotes, type Note } from "./words/note.ts";
 
 /** The advice for a program that has printed its usage. */
-export const HOW_TO_PASS =
+export const HOW_TO_PASS_ARGUMENTS =
   "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
 
-/** Returns the notes on a failure, in the order in which they are shown. */
+/**
+ * Returns the notes on a failure, in the order in which they are shown.
+ *
+ * @param bin The path of the program, which reveals its language.
+ */
 export function failureNotes(run: Case, bin: string): Note[] {
   const { result, causes } = run;
-  const isHint = ({ kind }: AnyCause) => ALL_RULES[kind].label === "Hint";
-  const hintsLast = causes.toSorted((a, b) =>
-    Number(isHint(a)) - Number(isHint(b))
-  );
   const notes = [
     ...mistakeNotes(result),
     ...lossNotes(run.trail),
-    ...hintsLast.flatMap((cause) => causeNotes(cause, result)),
+    ...putHintsLast(causes).flatMap((cause) => causeNotes(cause, result)),
     ...nodeNotes(run),
     ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),
     ...languageNotes(run, bin),
@@ -48,6 +48,12 @@ export function failureNotes(run: Case, bin: string): Note[] {
   // and only have lost the thread that runs it.
   const hasDeadThread = findDeadThread(result) !== undefined;
   return hasDeadThread ? notes.filter(({ label }) => label !== "Fix") : notes;
+}
+
+function putHintsLast(causes: readonly AnyCause[]): AnyCause[] {
+  const isHint = ({ kind }: AnyCause) => ALL_RULES[kind].label === "Hint";
+  const others = causes.filter((cause) => !isHint(cause));
+  return [...others, ...causes.filter(isHint)];
 }
 
 /**
@@ -68,6 +74,7 @@ function rankNote({ kind, label }: Note): number {
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isOnlyObservation, remedy } = cause;
   const { label, describe } = ALL_RULES[kind];
+  // A rule without a label shows only its messages.
   if (label === undefined) return [];
   if (label === "Hint") return [causeHint(cause)];
   const formatTime = result ? formatPreciseSeconds : formatSeconds;
@@ -103,6 +110,7 @@ function lossNotes({ losses }: Trail): Note[] {
   return [{ label: "Seen", kind: "lost-inputs", text: describeLosses(losses) }];
 }
 
+/** Describes the lost messages. They have a `sum` if their amounts add up to what a counter lacks. */
 function describeLosses({ messages: [first], count, sum }: Losses): string {
   const type = formatType(first);
   const loss = count === 1
@@ -115,8 +123,10 @@ function describeLosses({ messages: [first], count, sum }: Losses): string {
 
 /** Names a pitfall of the program's own language. */
 function languageNotes({ result, causes }: Case, bin: string): Note[] {
-  const pitfall = result.rejections[0]?.pitfall ??
-    causes.map(({ kind }) => ALL_RULES[kind].pitfall).find(Boolean);
+  const [pitfallOfCause] = causes.flatMap(({ kind }) =>
+    ALL_RULES[kind].pitfall ?? []
+  );
+  const pitfall = result.rejections[0]?.pitfall ?? pitfallOfCause;
   if (!pitfall) return [];
   const text = runtimeAt(bin)?.advice?.[pitfall];
   return text ? [{ label: "Hint", kind: "pitfall", text }] : [];
@@ -124,12 +134,13 @@ function languageNotes({ result, causes }: Case, bin: string): Note[] {
 
 /** Returns the fix for a mistake that the node's error or the problem itself names. */
 function adviceNotes(run: Case): Note[] {
-  const crash = findExit(run.result)?.text ?? "";
-  if (run.history.length === 0 && USAGE.test(crash)) {
-    return createNotes("usage", HOW_TO_PASS);
-  }
+  const crashError = findExit(run.result)?.text ?? "";
+  const hasPrintedUsage = run.history.length === 0 && USAGE.test(crashError);
+  if (hasPrintedUsage) return createNotes("usage", HOW_TO_PASS_ARGUMENTS);
   // A node that never answered "init" may have caught its error, and logged it.
-  const error = run.problem.kind === "no-set-up" ? loggedText(run) : crash;
+  const error = run.problem.kind === "no-set-up"
+    ? findLoggedText(run)
+    : crashError;
   const [fix] = allAdvice("fixFor").flatMap((fixFor) => fixFor(error) ?? []);
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
@@ -137,7 +148,7 @@ function adviceNotes(run: Case): Note[] {
 }
 
 /** Returns the error in the log of the problem's node, or "" if there is none. */
-function loggedText({ problem, result }: Case): string {
+function findLoggedText({ problem, result }: Case): string {
   const node = problem.nodes?.[0];
   if (node === undefined) return "";
   return result.warnings[node]?.text ?? "";

@@ -4,7 +4,8 @@
  * The candidates are listed in groups, by importance, and each group is taken
  * if it still fits on the screen. A message is identified by its number, `m`. A
  * shrunken run is a failed run from which a search has removed as many requests
- * and faults as it could.
+ * and faults as it could. The trail is the chain of messages that led to a
+ * wrong result.
  */
 import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
@@ -12,20 +13,20 @@ import { listExchange } from "../../testing/explain/causes/marks.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import {
-  byArrival,
   isClient,
-  isInternal,
-  isLost,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
-import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
-import type { Subject } from "../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Blame, Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { findCrash } from "./analysis/node_error.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
 import { type Case, isFlood } from "./case.ts";
+import {
+  findErrorMoment,
+  lastMessagesBefore,
+  withoutSetUp,
+} from "./last_messages.ts";
+import type { CopyLookup } from "./lost_copies.ts";
 import { messageAt } from "./message_at.ts";
 import { listOwnedCalls } from "./owners.ts";
 
@@ -41,9 +42,6 @@ export const MAX_OPERATIONS = 4;
 const MAX_LOSSES = 4;
 /** Each operation takes at least one message, so no later one could fit on the screen. */
 const MAX_SCANNED_OPERATIONS = MAX_MESSAGES;
-/** The number of a node's last inputs, and of its last outputs, that are shown before an error. */
-const MAX_LAST = 3;
-
 /** A case, with the cause, the node and the operations that its marks should show. */
 export interface BlamedCase extends Case {
   cause: AnyCause | undefined;
@@ -55,10 +53,7 @@ export interface BlamedCase extends Case {
 /** The numbers of messages that are shown together or not at all. */
 type Group = readonly number[];
 
-/**
- * The messages that may be shown, besides those of the trail that led to a
- * wrong result.
- */
+/** The messages that may be shown, besides those of the trail. */
 interface Candidates {
   /** The messages that may lead to the faulty code. */
   leads: readonly Mark[];
@@ -66,32 +61,11 @@ interface Candidates {
   evidence: readonly Mark[];
 }
 
-/** Returns the numbers of a message and, if it was lost, of its lost copies. */
-export type Copies = (m: number) => readonly number[];
-
-/** Creates a lookup of lost copies, which searches the table only once for each content. */
-export function lostCopies(table: MessageTable): Copies {
-  const cache = new Map<number, number[]>();
-  return (m) => {
-    const message = messageAt(table, m);
-    if (!isLost(message)) return [m];
-    const cached = cache.get(m);
-    if (cached) return cached;
-    const content = toExactContentKey(message);
-    const isCopy = (other: TracedMessage) =>
-      isLost(other) && other.src === message.src &&
-      other.dest === message.dest && toExactContentKey(other) === content;
-    const copies = table.messages.filter(isCopy).map((copy) => copy.m);
-    for (const copy of copies) cache.set(copy, copies);
-    return copies;
-  };
-}
-
 /** Returns the numbers of the most important messages that fit on a screen. */
 export function chooseMessages(
   run: BlamedCase,
   candidates: Candidates,
-  copiesOf: Copies,
+  copiesOf: CopyLookup,
 ): Set<number> {
   const { result, table, blame } = run;
   const groups = failureGroups(run, candidates);
@@ -103,11 +77,8 @@ export function chooseMessages(
   }
   const chosen = takeFitting(groups, table, copiesOf);
   if (chosen.size > 0) return chosen;
-  return takeFitting(
-    lastMessagesBefore(blame, run).map(alone),
-    table,
-    copiesOf,
-  );
+  const fallback = lastMessagesBefore(blame, run).map(alone);
+  return takeFitting(fallback, table, copiesOf);
 }
 
 /**
@@ -118,27 +89,33 @@ export function chooseMessages(
 function isMostlyNoise(
   { result, history, problem, operations }: BlamedCase,
 ): boolean {
+  // A probe is a request that Gyre sends once the faults have ended.
   const isRefusedLate = operations.some((entry) =>
     entry.probe && isRefused(entry)
   );
   const isUnrelatedToLosses = result.rejections.length > 0 ||
     problem.kind === "data-race" || isRefusedLate;
-  const requests = history.filter(({ final }) => !final);
-  return isUnrelatedToLosses && requests.length > MAX_OPERATIONS;
+  return isUnrelatedToLosses && withoutFinal(history).length > MAX_OPERATIONS;
+}
+
+/** Leaves out the final operations, which only check the state at the end of a run. */
+function withoutFinal(history: readonly HistoryEntry[]): HistoryEntry[] {
+  return history.filter(({ final }) => !final);
 }
 
 /** Takes each group that fits beside the earlier ones. One lost message stands for its copies. */
 function takeFitting(
   groups: readonly Group[],
   table: MessageTable,
-  copiesOf: Copies,
+  copiesOf: CopyLookup,
 ): Set<number> {
   let chosen = new Set<number>();
   for (const group of groups) {
     const extended = new Set(chosen);
     for (const m of group) {
       if (extended.size > MAX_MESSAGES) break;
-      if (!copiesOf(m).some((copy) => extended.has(copy))) extended.add(m);
+      const isShown = copiesOf(m).some((copy) => extended.has(copy));
+      if (!isShown) extended.add(m);
     }
     if (fitsOnScreen(extended, table)) chosen = extended;
   }
@@ -169,11 +146,14 @@ function failureGroups(
   const toGroup = cause && isFlood(cause) ? alone : exchange;
   const evidenceGroups = evidence.map(toGroup);
   const operations = [...racingOperations(run), ...run.involved];
+  const errorMoment = findErrorMoment(run.result, run.blame);
+  // The role "last" marks a call after which a client got no reply.
+  const lastCalls = leads.filter(({ role }) => role === "last");
   const essential = [
-    ...lastMessagesBefore(findErrorMoment(run), run).map(alone),
+    ...lastMessagesBefore(errorMoment, run).map(alone),
     ...evidenceGroups.slice(0, LEADING_EVIDENCE),
     ...operations.map((entry) => clientExchange(entry, table)),
-    ...leads.filter(({ role }) => role === "last").map(exchange),
+    ...lastCalls.map(exchange),
   ];
   if (trail.marks.length > 0) {
     const trailExchanges = trail.operations.map((entry) =>
@@ -181,17 +161,24 @@ function failureGroups(
     );
     return [...essential, ...trailExchanges, ...trail.marks.map(exchange)];
   }
-  // Further messages of one role and type probably come from the same line of code.
+  return [
+    ...essential,
+    ...onePerSourceLine(leads, table).map(exchange),
+    ...evidenceGroups.slice(LEADING_EVIDENCE),
+    ...leads.map(toGroup),
+  ];
+}
+
+/**
+ * Keeps the first lead of each role and message type. The others probably come
+ * from the same line of code.
+ */
+function onePerSourceLine(leads: readonly Mark[], table: MessageTable): Mark[] {
   const leadsByLine = groupBy(
     leads.filter(isWorthTracing),
     ({ m, role }) => `${role} ${messageAt(table, m).body.type}`,
   );
-  return [
-    ...essential,
-    ...[...leadsByLine.values()].map(([first]) => exchange(first)),
-    ...evidenceGroups.slice(LEADING_EVIDENCE),
-    ...leads.map(toGroup),
-  ];
+  return [...leadsByLine.values()].map(([first]) => first);
 }
 
 /**
@@ -202,17 +189,17 @@ function failureGroups(
 function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   const { table, history, cause, owners } = run;
   if (racingOperations(run).length > 0) return [];
-  const requests = history.filter(({ final }) => !final);
+  const requests = withoutFinal(history);
   const requestGroups = requests.length <= MAX_OPERATIONS
     ? requests.map((entry) => clientExchange(entry, table))
     : [];
-  const isExplained = cause !== undefined && isProvenKind(cause.kind) &&
+  const isExplained = cause !== undefined && canProveCause(cause.kind) &&
     evidence.length > 0;
   if (isExplained) return requestGroups;
 
   const messages = withoutSetUp(table.messages, table);
   const wholeRun = messages.map(({ m }) => m);
-  // Unlike `isLost`, this includes a message of which only one copy was lost.
+  // This includes a duplicated message of which only one copy was lost.
   const losses = messages.filter(({ lost }) => lost).slice(0, MAX_LOSSES);
   const scanned = history.slice(0, MAX_SCANNED_OPERATIONS);
   const operationsWithCalls = scanned.map((entry) => [
@@ -227,8 +214,8 @@ function shrunkenGroups(run: BlamedCase, { evidence }: Candidates): Group[] {
   ];
 }
 
-/** Whether the rule for a kind of finding states a cause, and not just a hint. */
-function isProvenKind(kind: AnyCause["kind"]): boolean {
+/** Whether the rule for a kind of finding can prove a cause, and gives more than a hint or an observation. */
+function canProveCause(kind: AnyCause["kind"]): boolean {
   return ALL_RULES[kind].label === "Cause";
 }
 
@@ -261,8 +248,8 @@ function racingOperations(
 ): HistoryEntry[] {
   const place = result.threadSwitch?.place;
   if (place === undefined) return [];
-  const served = history.filter(({ node, final }) =>
-    node === place.node && !final
+  const served = withoutFinal(history).filter(({ node }) =>
+    node === place.node
   );
   // A race takes two operations.
   const failed = served.filter((entry) => involved.includes(entry));
@@ -276,53 +263,4 @@ function racingOperations(
   // If no wait overlaps two operations, the first wait is the best guess.
   const racing = overlapping ?? servedByWait[0] ?? [];
   return racing.slice(0, MAX_OPERATIONS);
-}
-
-type Moment = Pick<Blame, "node" | "atMs">;
-
-/** Returns the moment of a crash, the blamed node's uncaught error, or a rejected output. */
-function findErrorMoment({ result, blame }: BlamedCase): Moment | undefined {
-  const { rejections: [rejection], threadError } = result;
-  const crash = findCrash(result);
-  if (crash) return crash;
-  if (threadError && (!blame || blame.node === threadError.node)) {
-    return threadError;
-  }
-  if (rejection?.atUs === undefined) return undefined;
-  return { node: rejection.nodes[0], atMs: rejection.atUs / 1000 };
-}
-
-/** Returns the last messages that a node got until a moment, the latest first, and then those that it sent. */
-function lastMessagesBefore(
-  moment: Moment | undefined,
-  { table, isTruncated }: Subject,
-): TracedMessage[] {
-  if (moment === undefined) return [];
-  const { node } = moment;
-  // The times of messages are whole µs.
-  const untilMs = Math.round(moment.atMs * 1000) / 1000;
-  // If the trace ends before the moment, it lacks the node's last messages.
-  const endOfTraceMs = table.messages.at(-1)?.sentMs ?? 0;
-  if (isTruncated && untilMs > endOfTraceMs) return [];
-  const isEarlier = ({ src, dest, sentMs, arrivedMs }: TracedMessage) => {
-    if (dest === node) return arrivedMs <= untilMs;
-    return src === node && sentMs <= untilMs;
-  };
-  const earlier = withoutSetUp(table.messages.filter(isEarlier), table);
-  const inputs = earlier.filter(({ dest }) => dest === node).sort(byArrival);
-  const outputs = earlier.filter(({ src }) => src === node);
-  return [inputs, outputs].flatMap((list) => list.slice(-MAX_LAST).reverse());
-}
-
-/** Leaves out the messages of the set-up, if an operation follows them. */
-function withoutSetUp(
-  messages: readonly TracedMessage[],
-  table: MessageTable,
-): readonly TracedMessage[] {
-  const hasOperation = (message: TracedMessage) =>
-    table.operationOf(message) !== undefined;
-  if (!messages.some(hasOperation)) return messages;
-  return messages.filter((message) =>
-    isInternal(message) || hasOperation(message)
-  );
 }

@@ -9,7 +9,8 @@ import { readArguments } from "../../support/test_command.ts";
 import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";
-import { eachEvent, openRun } from "../../../lib/tools/debugging/stored_run.ts";
+import { eachEvent } from "../../../lib/tools/debugging/read_messages.ts";
+import { openRun } from "../../../lib/tools/debugging/stored_run.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { writeMessages } from "../../../lib/tools/report/store/messages_file.ts";
 import {

@@ -2,11 +2,10 @@
 import { join, sep } from "node:path";
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import {
-  checkNode,
   eachEvent,
-  openRun,
   readMessageTable,
-} from "../../../lib/tools/debugging/stored_run.ts";
+} from "../../../lib/tools/debugging/read_messages.ts";
+import { checkNode, openRun } from "../../../lib/tools/debugging/stored_run.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { send } from "./events.ts";

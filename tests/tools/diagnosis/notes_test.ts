@@ -7,8 +7,8 @@ import {
   listCautions,
   mistakeHints,
 } from "../../../lib/tools/diagnosis/hints.ts";
-import { waitingMarks } from "../../../lib/tools/diagnosis/node_facts.ts";
-import { HOW_TO_PASS } from "../../../lib/tools/diagnosis/notes.ts";
+import { waitingMarks } from "../../../lib/tools/diagnosis/waiting_marks.ts";
+import { HOW_TO_PASS_ARGUMENTS } from "../../../lib/tools/diagnosis/notes.ts";
 import type { Note } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import type { Step } from "../../testing/checkers/history.ts";
@@ -92,7 +92,9 @@ Deno.test("hints: a message before init is a caution, and no mistake", () => {
 
 Deno.test("notes: a program that prints its usage gets advice only if it never served a request", () => {
   const usage = crashed("usage: node FILE");
-  assertEquals(textsOf("usage", notesIn(nothing, usage)), [HOW_TO_PASS]);
+  assertEquals(textsOf("usage", notesIn(nothing, usage)), [
+    HOW_TO_PASS_ARGUMENTS,
+  ]);
   assertEquals(
     textsOf("usage", notesIn((run) => run.operation({ f: "echo" }), usage)),
     [],

@@ -1,7 +1,8 @@
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { eachEvent, openRun } from "../../../lib/tools/debugging/stored_run.ts";
+import { eachEvent } from "../../../lib/tools/debugging/read_messages.ts";
+import { openRun } from "../../../lib/tools/debugging/stored_run.ts";
 import {
   createStore,
   StoreError,

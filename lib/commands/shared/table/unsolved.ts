@@ -3,7 +3,7 @@
  * This module sends it one request of each workload, and ends the rows of the challenges
  * that it doesn't solve yet, so that those don't count as failures.
  */
-import { HOW_TO_PASS } from "../../../tools/diagnosis/notes.ts";
+import { HOW_TO_PASS_ARGUMENTS } from "../../../tools/diagnosis/notes.ts";
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import {
   type PlainResult,
@@ -39,7 +39,7 @@ const REFUSES_ALL = {
   isOptional: false,
   result: untested("not implemented", [
     "The program treats all these requests like a made-up type. To see how, test one challenge by name.",
-    HOW_TO_PASS,
+    HOW_TO_PASS_ARGUMENTS,
   ]),
 } as const satisfies Partial<Row>;
 
@@ -115,7 +115,7 @@ function finalFieldsFor(knowledge: Knowledge): Partial<Row> | undefined {
         ...knowledge.lines.slice(0, MAX_USAGE_LINES).map((line) =>
           `  ${plainText(line)}`
         ),
-        HOW_TO_PASS,
+        HOW_TO_PASS_ARGUMENTS,
       ];
       return {
         untestedReason: "not-started",

@@ -1,4 +1,8 @@
-/** The lines below the verdict of `gyre test --samples`. */
+/**
+ * Writes the lines below the verdict of `gyre test --samples`. A sample is an
+ * exercise's input with its expected output. A doubt is a line of a sample that
+ * looks wrong, for example because it was copied badly.
+ */
 import { formatValue } from "../../../testing/explain/phrases.ts";
 import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
@@ -42,7 +46,10 @@ export function tableRow(result: Judged): string[] {
   return [String(number), outcome + qualifier, name];
 }
 
-/** Returns the reservations of a pass: requests that got no reply or an error, where the samples don't list a reply. */
+/**
+ * Returns the reasons for which a pass proves less than it should. They concern
+ * requests whose reply no sample lists, and that got no reply or an error.
+ */
 export function replyReservations(results: readonly Judged[]): Reservation[] {
   const count = results.flatMap(({ unanswered }) => unanswered).length;
   const errors = results.flatMap(({ unhandled }) => unhandled);
@@ -59,30 +66,34 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 export function describeSample(result: Judged, isVerbose: boolean): string[] {
   const { number, difference, doubt, uncompared, unanswered, exit, log } =
     result;
-  const paragraph = (heading: string, body: readonly string[]) => [
-    "",
-    `Sample ${number}: ${heading}`,
-    ...body.map((line) => `  ${line}`),
-  ];
   if (difference) {
     const evidence = evidenceLines(result);
-    if (doubt) evidence.push(doubtText(doubt));
-    return paragraph(`${failureText(result)}.`, evidence);
+    if (doubt) evidence.push(adviseOnDoubt(doubt));
+    return formatParagraph(number, `${failureText(result)}.`, evidence);
   }
   const lines: string[] = [];
   const hasCrashed = exit && exit.code !== 0;
   if (hasCrashed && unanswered.length > 0) {
     const heading = `the program ${exitText(exit)}, and a reply is missing.`;
-    lines.push(...paragraph(heading, logLines(log)));
+    lines.push(...formatParagraph(number, heading, logLines(log)));
   }
   if (isVerbose && uncompared.length > 0) {
     const messages = uncompared.map((line) => wholeLine(line));
-    lines.push(...paragraph("not compared:", messages));
+    lines.push(...formatParagraph(number, "not compared:", messages));
   }
   return lines;
 }
 
-function doubtText(doubt: Doubt): string {
+function formatParagraph(
+  sampleNumber: number,
+  heading: string,
+  body: readonly string[],
+): string[] {
+  const indented = body.map((line) => `  ${line}`);
+  return ["", `Sample ${sampleNumber}: ${heading}`, ...indented];
+}
+
+function adviseOnDoubt(doubt: Doubt): string {
   const flaw = describeDoubt(doubt);
   if (doubt.blamesFile) {
     return `The sample may be at fault: ${flaw}. Compare that line with the exercise, and correct or remove it.`;
@@ -92,41 +103,57 @@ function doubtText(doubt: Doubt): string {
     : `Note: ${flaw}. Check that the exercise has that, too.`;
 }
 
-/** Says what Gyre has left out or added. */
+/**
+ * Says what Gyre has left out or added.
+ *
+ * @param skippedFiles The files that belong to no sample.
+ */
 export function collectRemarks(
   results: readonly Judged[],
-  skipped: readonly string[],
+  skippedFiles: readonly string[],
   isVerbose: boolean,
 ): string[] {
-  const remarks: string[] = [];
+  return [
+    uncomparedRemark(results, isVerbose),
+    harmlessDoubtRemark(results),
+    addedArgumentsRemark(results),
+    skippedFilesRemark(skippedFiles),
+  ].filter((remark) => remark !== undefined);
+}
+
+function uncomparedRemark(
+  results: readonly Judged[],
+  isVerbose: boolean,
+): string | undefined {
   const count = results.flatMap(({ uncompared }) => uncompared).length;
-  if (count > 0) {
-    const [verb, them] = count === 1 ? ["was", "it"] : ["were", "them"];
-    const messages = plural(count, "further message");
-    const advice = isVerbose ? "" : ` To see ${them}, add --verbose.`;
-    remarks.push(
-      `${messages} ${verb} not compared, because a sample may list only the start of the output.${advice}`,
-    );
+  if (count === 0) return undefined;
+  const [verb, them] = count === 1 ? ["was", "it"] : ["were", "them"];
+  const messages = plural(count, "further message");
+  const advice = isVerbose ? "" : ` To see ${them}, add --verbose.`;
+  return `${messages} ${verb} not compared, because a sample may list only the start of the output.${advice}`;
+}
+
+/** Mentions the first input that looks wrong although its sample has passed. */
+function harmlessDoubtRemark(results: readonly Judged[]): string | undefined {
+  for (const { outcome, doubt } of results) {
+    if (outcome !== "passed" || doubt === undefined) continue;
+    // Such a line was not piped in, and gets a hint of its own.
+    if (doubt.flaw.kind === "outside-sample") continue;
+    return `${describeDoubt(doubt)}. Gyre piped it in as it is.`;
   }
-  const badInput = results.find(({ outcome, doubt }) =>
-    outcome === "passed" && doubt && doubt.flaw.kind !== "outside-sample"
-  )?.doubt;
-  if (badInput) {
-    remarks.push(`${describeDoubt(badInput)}. Gyre piped it in as it is.`);
-  }
+  return undefined;
+}
+
+function addedArgumentsRemark(results: readonly Judged[]): string | undefined {
   const added = addedArguments(results);
-  if (added) {
-    remarks.push(
-      `Gyre added ${added}, because your node otherwise starts with a random msg_id.`,
-    );
-  }
-  if (skipped.length > 0) {
-    const names = listFiles(skipped);
-    remarks.push(
-      `Skipped ${names}: the files of a sample have names such as input-1.jsonl and expected-1.txt.`,
-    );
-  }
-  return remarks;
+  if (!added) return undefined;
+  return `Gyre added ${added}, because your node otherwise starts with a random msg_id.`;
+}
+
+function skippedFilesRemark(files: readonly string[]): string | undefined {
+  if (files.length === 0) return undefined;
+  const names = listFiles(files);
+  return `Skipped ${names}: the files of a sample have names such as input-1.jsonl and expected-1.txt.`;
 }
 
 /** Returns each kind of hint at most once, for the first sample that has it. */
@@ -137,7 +164,7 @@ export function collectHints(results: readonly Judged[]): string[] {
     ...firstOf(unansweredHint),
     ...firstOf(unhandledHint),
     ...firstOf(emptySampleHint),
-    ...firstOf(cutOffHint),
+    ...firstOf(outsideLineHint),
     ...exitHints(results),
     ...firstOf(extraLineHint),
   ];
@@ -167,24 +194,29 @@ function emptySampleHint(result: Judged): string | undefined {
     : undefined;
 }
 
-function cutOffHint({ outcome, doubt }: Judged): string | undefined {
-  const isCutOff = doubt?.flaw.kind === "outside-sample";
-  if (outcome !== "passed" || !isCutOff) return undefined;
+/** Points out a line that seems to be output, but was read as lying outside the sample. */
+function outsideLineHint({ outcome, doubt }: Judged): string | undefined {
+  const isOutside = doubt?.flaw.kind === "outside-sample";
+  if (outcome !== "passed" || !isOutside) return undefined;
   const flaw = describeDoubt(doubt);
   return `${flaw}. If it is part of the output, remove the text before it`;
 }
 
-function describeRequest({ type, line }: Request, sample: number): string {
+function describeRequest(
+  { type, line }: Request,
+  sampleNumber: number,
+): string {
   const name = escapeInvisible(formatValue(type));
-  return `the request ${name} in line ${line} of sample ${sample}`;
+  return `the request ${name} in line ${line} of sample ${sampleNumber}`;
 }
 
 /** Explains why a line beyond the expected output has failed a sample. */
 function extraLineHint({ difference, outcome }: Judged): string | undefined {
   if (!difference || outcome === "unclear") return undefined;
-  const { expected, found = "", allowsMessages } = difference;
+  const { expected, found, allowsMessages } = difference;
   if (expected !== undefined) return undefined;
-  if (!readMessage(found)) {
+  const isMessage = found !== undefined && readMessage(found) !== undefined;
+  if (!isMessage) {
     return "Gyre checks all of stdout, so print logs to stderr";
   }
   return allowsMessages

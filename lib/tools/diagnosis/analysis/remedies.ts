@@ -3,9 +3,11 @@
  * such as a node's crash message or an error code.
  */
 import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import { isNonZeroId } from "../../../testing/explain/messages/linker.ts";
 import {
   clientOf,
   isBetweenNodes,
+  type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
@@ -13,10 +15,13 @@ import { ErrorCode } from "../../../util/errors.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { findExit } from "./node_error.ts";
 
-/** Matches the error of Maelstrom's library for Go, and captures the type of the message. */
+/**
+ * Matches an error of Maelstrom's library for Go, and captures the reply's type,
+ * as in `No handler for {"body":{"type":"broadcast_ok"}}`.
+ */
 const UNHANDLED_REPLY = /No handler for .*"type": ?"(\w+_ok)"/;
 
-/** Matches the name of error 20 in any spelling, such as "KeyDoesNotExist". */
+/** Matches the name of error 20, as in "key does not exist" or "KeyDoesNotExist". */
 const MISSING_KEY = /key ?does ?not ?exist/i;
 
 /** Returns the remedy that a node's crash, a late reply or an error code suggests. */
@@ -65,10 +70,13 @@ function remedyUnhandledReply(
   const isFromPeers = replies.length > 0 && replies.every(isBetweenNodes);
   if (!isFromPeers || requests.length === 0) return undefined;
   // Go's library reads an id of 0 as a missing one.
-  const hasInReplyTo = replies.some(({ body }) => body.in_reply_to);
+  const hasInReplyTo = replies.some(({ body }) =>
+    isNonZeroId(body.in_reply_to)
+  );
   if (hasInReplyTo) return undefined;
-  const withId = requests.filter(({ body }) => body.msg_id);
+  const withId = requests.filter(({ body }) => isNonZeroId(body.msg_id));
   if (withId.length === 0) return { kind: "handle-reply", type };
+  // If only some requests have an id, either mistake is possible.
   const allHaveIds = withId.length === requests.length;
   return allHaveIds ? { kind: "add-in-reply-to", type } : undefined;
 }
@@ -81,16 +89,20 @@ function waitedForPeer(result: TestResult, table: MessageTable): boolean {
   const [rejection] = result.rejections;
   // Only a reply that came after its client's timeout has a `goneClient`.
   if (rejection?.goneClient === undefined) return false;
-  const { goneClient, atUs: repliedUs = 0 } = rejection;
-  const add = result.history.findLast((entry) =>
+  const { goneClient, atUs: repliedUs } = rejection;
+  if (repliedUs === undefined) return false;
+  const addition = result.history.findLast((entry) =>
     clientOf(entry) === goneClient
   );
-  if (!add?.unanswered || add.f !== "add") return false;
-  const endMs = Math.min(repliedUs / 1000, add.completedAt);
+  if (!addition?.unanswered || addition.f !== "add") return false;
+  const endMs = Math.min(repliedUs / 1000, addition.completedAt);
+  const isLostToPeer = (message: TracedMessage) =>
+    message.src === addition.node && message.lost && isBetweenNodes(message);
+  const isWhileClientWaited = ({ sentMs }: TracedMessage) =>
+    addition.invokedAt <= sentMs && sentMs < endMs;
   return table.messages.some((message) =>
-    message.src === add.node && message.lost && isBetweenNodes(message) &&
-    add.invokedAt <= message.sentMs && message.sentMs < endMs &&
-    table.carries(message, add.value)
+    isLostToPeer(message) && isWhileClientWaited(message) &&
+    table.carries(message, addition.value)
   );
 }
 
@@ -103,10 +115,13 @@ function remedyMissingKey(
   node: string,
   untilMs = Infinity,
 ): Remedy | undefined {
+  const hasArrived = ({ dest, arrivedMs }: TracedMessage) =>
+    dest === node && Number.isFinite(arrivedMs) && arrivedMs <= untilMs;
+  const isMissingKeyError = ({ src, body }: TracedMessage) =>
+    table.roleOf(src) === "service" &&
+    body["code"] === ErrorCode.keyDoesNotExist;
   const error = table.messages.findLast((message) =>
-    message.dest === node && table.roleOf(message.src) === "service" &&
-    Number.isFinite(message.arrivedMs) && message.arrivedMs <= untilMs &&
-    message.body["code"] === ErrorCode.keyDoesNotExist
+    hasArrived(message) && isMissingKeyError(message)
   );
   const request = table.at(error?.request);
   if (request === undefined) return undefined;

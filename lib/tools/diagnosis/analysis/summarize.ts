@@ -50,6 +50,13 @@ export interface Grading {
 /** The largest number of rejected outputs in a summary. */
 const MAX_REJECTED = 20;
 
+/** The figures that a challenge limits, in the order in which they are reported. */
+const LIMITED_FIGURES: readonly (keyof Limits)[] = [
+  "messagesPerOperation",
+  "medianLatencyMs",
+  "maximumLatencyMs",
+];
+
 const NO_LIMITS: Pick<Summary, "limits" | "inflated"> = { limits: [] };
 
 /** The facts for a summary that a run's result doesn't have. */
@@ -71,30 +78,23 @@ export function summarizeTest(
   { durationMs, hasMistake }: Circumstances,
 ): Summary {
   const { workload, nodeIds } = options;
-  const { command, seed = options.seed, challenge, strict, wasFree = false } =
-    grading;
+  const { command, seed = options.seed, challenge, strict } = grading;
   const testWorkload = WORKLOADS[workload]?.create(options);
   const hasStableLatencies = testWorkload?.hasStableLatencies ?? false;
   const figures = computeFigures(result, { hasStableLatencies });
   const isValid = result.outcome === "valid";
 
-  const showsLatencies = isValid && hasStableLatencies;
-  // A short run has too few requests for meaningful figures, so neither limits
-  // nor lag matter.
-  const hasFewRequests = result.isShort || result.stoppedEarly;
-  const late = hasFewRequests
-    ? undefined
-    : findLateRun(result, options, { wasFree, showsLatencies });
+  const late = findRelevantLag(result, options, grading, {
+    hasStableLatencies,
+  });
+  // A short run has too few requests for meaningful figures.
   const { limits, inflated } = isValid && !result.isShort
     ? judgeLimits(figures, challenge, options, late)
     : NO_LIMITS;
-  const missed = limits.filter(({ met }) => !met);
 
   const stuck = findStuckNodes(result);
   const failsStrictly = strict && (hasMistake || stuck !== undefined);
-  const passesChecks = isValid && !failsStrictly;
-  const isUndecided = passesChecks && missed.length > 0 &&
-    missed.every(({ doubtful }) => doubtful);
+  const grade = isValid && !failsStrictly ? gradeLimits(limits) : "failed";
   return {
     command,
     seed,
@@ -104,7 +104,7 @@ export function summarizeTest(
     nodeCount: nodeIds.length,
     strict,
     verdict: result.outcome,
-    passed: passesChecks && missed.length === 0,
+    passed: grade === "passed",
     failure: result.failure,
     stoppedEarly: result.stoppedEarly,
     findings: result.findings,
@@ -118,10 +118,34 @@ export function summarizeTest(
     limits,
     inflated,
     late,
-    undecided: isUndecided ? true : undefined,
+    undecided: grade === "undecided" ? true : undefined,
     durationMs: Math.round(durationMs),
     virtualMs: options.pace ? Math.round(result.elapsedMs) : undefined,
   };
+}
+
+/**
+ * Finds out whether Gyre fell behind its schedule. That doesn't matter in a run
+ * with too few requests for meaningful figures.
+ */
+function findRelevantLag(
+  result: TestResult,
+  options: TestOptions,
+  { wasFree = false }: Grading,
+  { hasStableLatencies }: { hasStableLatencies: boolean },
+): LateRun | undefined {
+  if (result.isShort || result.stoppedEarly) return undefined;
+  const showsLatencies = result.outcome === "valid" && hasStableLatencies;
+  return findLateRun(result, options, { wasFree, showsLatencies });
+}
+
+/** Grades a test by its limits. It is undecided if Gyre's lag may explain every miss. */
+function gradeLimits(
+  limits: readonly CheckedLimit[],
+): "passed" | "failed" | "undecided" {
+  const missed = limits.filter(({ met }) => !met);
+  if (missed.length === 0) return "passed";
+  return missed.every(({ doubtful }) => doubtful) ? "undecided" : "failed";
 }
 
 /** Finds the facts that make a valid run prove less than it should. */
@@ -191,8 +215,7 @@ function checkLimits(
   late: LateRun | undefined,
 ): CheckedLimit[] {
   const values = limitedFigures(figures);
-  const names = Object.keys(limits) as (keyof Limits)[];
-  return names.map((figure): CheckedLimit => {
+  return LIMITED_FIGURES.map((figure): CheckedLimit => {
     const value = values[figure];
     const limit = limits[figure];
     const met = value !== undefined && value < limit;

@@ -44,15 +44,19 @@ export const LOGS: Expectations = {
 
 /** Returns the offsets and messages of one log that a send or a poll revealed. */
 function listPairs({ f, value, result }: HistoryEntry, key: unknown): Pair[] {
-  // The checker reports other problems only for results of the right shape.
+  // The casts are safe, because the checker reports a result of the wrong shape
+  // as "malformed-result", whose rule doesn't call this function.
   if (f === "send") return [[result as number, value]];
   if (f !== "poll") return [];
-  return Object(result)[`${key}`] ?? [];
+  const pairsByKey = result as Record<string, Pair[]> | undefined;
+  return pairsByKey?.[String(key)] ?? [];
 }
 
 /** Returns the offset from which a poll asked for a log, or `undefined` if it didn't ask for that log. */
 function requestedOffset(poll: HistoryEntry, key: unknown): number | undefined {
-  return Object(poll.value)[`${key}`];
+  // Gyre's own clients create the value of a poll.
+  const offsetsByKey = poll.value as Record<string, number> | undefined;
+  return offsetsByKey?.[String(key)];
 }
 
 function pairsWithMessage(
@@ -61,7 +65,9 @@ function pairsWithMessage(
   message: unknown,
 ): Pair[] {
   const text = canonical(message);
-  return listPairs(entry, key).filter((pair) => canonical(pair[1]) === text);
+  return listPairs(entry, key).filter(([, stored]) =>
+    canonical(stored) === text
+  );
 }
 
 /** Returns a reply with the part of it that shows a pair. The reply to a send has only the offset. */
@@ -162,7 +168,8 @@ function findSharedOffset(breach: Breach): Expectation | undefined {
   const { first, other, key, values: [message, rivalMessage] } = breach;
   const rivals = pairsWithMessage(other, key, rivalMessage);
   for (const pair of pairsWithMessage(first, key, message)) {
-    const rival = rivals.find(([offset]) => offset === pair[0]);
+    const [offset] = pair;
+    const rival = rivals.find(([rivalOffset]) => rivalOffset === offset);
     if (rival === undefined) continue;
     return {
       ...describeSharedOffset(breach, pair, rival),
@@ -214,25 +221,36 @@ function findMissingMessage(breach: Breach): Expectation | undefined {
   const [missing] = pairsWithMessage(source, key, message);
   if (poll.f !== "poll" || !missing) return undefined;
   const [missingOffset] = missing;
-  const pairs = listPairs(poll, key);
-  const requested = requestedOffset(poll, key);
-  const wasRequested = requested !== undefined && requested <= missingOffset;
-  const hasOffset = pairs.some(([offset]) => offset === missingOffset);
-  if (!wasRequested || hasOffset) return undefined;
+  if (!skipsOffset(poll, key, missingOffset)) return undefined;
 
+  const pairs = listPairs(poll, key);
   const before = pairs.findLast(([offset]) => offset < missingOffset);
   const after = pairs.find(([offset]) => offset > missingOffset);
   const neighbours = [before, after].filter((pair) => pair !== undefined);
   const next = after ? brief(after) : "nothing";
-  const start = isFromCheck(breach, "unseen")
+  const gap = before ? `${next} after ${brief(before)}` : next;
+  // The check "unseen" looks at all polls together, and the others at one poll.
+  const omission = isFromCheck(breach, "unseen")
     ? "no poll returned"
     : "a poll left out";
   return {
-    headline: `${start} message ${brief(message)} of key ${brief(key)}`,
+    headline: `${omission} message ${brief(message)} of key ${brief(key)}`,
     expected: brief(missing),
     rule:
       `${source.f}_ok gave that message the offset ${missingOffset}, in operation ${source.index}`,
-    found: [[poll, before ? `${next} after ${brief(before)}` : next]],
+    found: [[poll, gap]],
     proof: neighbours.map(([offset]) => offset),
   };
+}
+
+/** Whether a poll's reply lacks an offset, although the poll asked for it or for a lower one. */
+function skipsOffset(
+  poll: HistoryEntry,
+  key: unknown,
+  wanted: number,
+): boolean {
+  const requested = requestedOffset(poll, key);
+  const wasRequested = requested !== undefined && requested <= wanted;
+  return wasRequested &&
+    !listPairs(poll, key).some(([offset]) => offset === wanted);
 }

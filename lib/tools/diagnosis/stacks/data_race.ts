@@ -1,6 +1,7 @@
 /**
  * Turns the reports of a node's race detector into notes and marked source
- * lines.
+ * lines. A repeat is a second run of a failed test, without the race detector,
+ * in which Gyre looks for source lines.
  */
 import type { Blame } from "../../../testing/explain/pointers.ts";
 import { alignColumns } from "../../../util/columns.ts";
@@ -12,12 +13,16 @@ import type { TestResult } from "../../runner/result.ts";
 import type { Race } from "../../runner/threads/races.ts";
 import { findExit } from "../analysis/node_error.ts";
 import { listProblems } from "../analysis/problems.ts";
+import type { Case } from "../case.ts";
 import type { SourceMark } from "../story/story.ts";
 import { hint, type Note } from "../words/note.ts";
 import { raceFixText } from "../words/race_fix.ts";
 import { fileAndLine, shortName } from "../words/place_words.ts";
 import { MAX_PLACES, stackMarks, unblamed } from "./places.ts";
-import type { StackRule } from "./rule.ts";
+import type { StackedRun, StackRule } from "./rule.ts";
+
+/** The largest number of races that are marked in the source beside another failure. */
+const MAX_SEPARATE_RACES = 1;
 
 const CAUSE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
@@ -37,54 +42,61 @@ const IN_FIRST_RUN: Note = {
  * failure, it is reported as a separate bug.
  */
 export const DATA_RACE: StackRule = {
-  notes({ result: { races = [] }, problem }) {
-    const [firstRace] = races;
-    if (firstRace === undefined) return [];
-    const kind = "data-race";
-    const fix = `${raceFixText(firstRace)}.`;
-    if (problem.kind !== kind) {
-      const race = raceText(firstRace);
-      const text = `${race}, which may be a separate bug. Fix: ${fix}`;
-      return [{
-        kind,
-        label: "Also",
-        text,
-        evidence: describeUnmarked(races, 1),
-      }];
-    }
-    const evidence = describeUnmarked(races, MAX_PLACES);
-    return [
-      { kind, label: "Cause", text: CAUSE, evidence },
-      { kind: "lock-both", label: "Fix", text: fix },
-    ];
-  },
+  notes: raceNotes,
   mistakes: (result) => hint("data-race", raceLines(result, "")),
-  places({ result }) {
-    const { races = [] } = result;
-    const [problem] = listProblems(result);
-    const markRaces = (count: number) =>
-      races.slice(0, count).flatMap((race, i) =>
-        accessMarks(race, i + 1, races.length)
-      );
-    // A data race beside another failure may have nothing to do with it.
-    const isMainProblem = problem === undefined || problem.kind === "data-race";
-    return isMainProblem ? markRaces(MAX_PLACES) : unblamed(markRaces(1));
-  },
-  caveats({ result: { races = [] }, first: firstRun }) {
-    // A repeat has no race detector. A valid run has shown its races as a hint.
-    const isUnshown = firstRun.outcome !== "valid" && races.length === 0;
-    const evidence = isUnshown ? raceLines(firstRun) : [];
-    if (evidence.length > 0) return [{ ...IN_FIRST_RUN, evidence }];
-    const step = findStepForLines(races);
-    if (!step) return [];
-    const text = `For the files and lines of a data race, ${step}.`;
-    return [{ kind: "no-lines", text, only: "report" }];
-  },
+  places: ({ result }) => raceMarks(result),
+  caveats: raceCaveats,
   hasLines: ({ problem }) => problem.kind === "data-race",
   isRace: ({ result, problem }, blame) =>
     problem.kind === "data-race" || overlapsWithRace(blame, result) ||
     hasCrashedOfRace(result),
 };
+
+function raceNotes({ result: { races = [] }, problem }: Case): Note[] {
+  const [firstRace] = races;
+  if (firstRace === undefined) return [];
+  const fix = `${raceFixText(firstRace)}.`;
+  if (problem.kind !== "data-race") {
+    const race = raceText(firstRace);
+    const text = `${race}, which may be a separate bug. Fix: ${fix}`;
+    const evidence = describeUnmarked(races, MAX_SEPARATE_RACES);
+    return [{ kind: "data-race", label: "Also", text, evidence }];
+  }
+  const evidence = describeUnmarked(races, MAX_PLACES);
+  return [
+    { kind: "data-race", label: "Cause", text: CAUSE, evidence },
+    { kind: "lock-both", label: "Fix", text: fix },
+  ];
+}
+
+function raceMarks(result: TestResult): SourceMark[] {
+  const { races = [] } = result;
+  const [problem] = listProblems(result);
+  const markFirst = (count: number) =>
+    races.slice(0, count).flatMap((race, i) =>
+      accessMarks(race, i + 1, races.length)
+    );
+  // A data race beside another failure may have nothing to do with it.
+  const isMainProblem = problem === undefined || problem.kind === "data-race";
+  return isMainProblem
+    ? markFirst(MAX_PLACES)
+    : unblamed(markFirst(MAX_SEPARATE_RACES));
+}
+
+/** Mentions the races that only the first run has shown, or else says how to get the lines of a race. */
+function raceCaveats(
+  { result: { races = [] }, first: firstRun }: StackedRun,
+): Note[] {
+  // If the verdict describes a repeat, `races` is empty. A valid first run has
+  // already shown its races as a hint.
+  const isUnshown = firstRun.outcome !== "valid" && races.length === 0;
+  const evidence = isUnshown ? raceLines(firstRun) : [];
+  if (evidence.length > 0) return [{ ...IN_FIRST_RUN, evidence }];
+  const step = findStepForLines(races);
+  if (!step) return [];
+  const text = `For the files and lines of a data race, ${step}.`;
+  return [{ kind: "no-lines", text, only: "report" }];
+}
 
 /**
  * Whether a runtime ended a node because of a race, as Go does after concurrent
@@ -92,8 +104,9 @@ export const DATA_RACE: StackRule = {
  */
 function hasCrashedOfRace(result: TestResult): boolean {
   const exit = findExit(result);
-  return exit !== undefined &&
-    all("races").some(({ crash }) => crash?.test(exit.text));
+  if (exit === undefined) return false;
+  const raceDetectors = all("races");
+  return raceDetectors.some(({ crash }) => crash?.test(exit.text));
 }
 
 /**
@@ -162,7 +175,7 @@ export function raceLines(
   { races = [] }: Pick<TestResult, "races">,
   indent = "  ",
 ): string[] {
-  // The logs of other seeds are not stored.
+  // A race has a seed only if it is from another run, whose logs are not stored.
   const logged = races.filter(({ seed }) => seed === undefined);
   const lines: string[] = [];
   for (const race of races) {

@@ -21,6 +21,7 @@ import { fileAndLine } from "../words/place_words.ts";
 import { stackMarks, unblamed } from "./places.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
 
+/** An error without its time. The times of a repeat don't apply to the original run. */
 type UntimedError = Omit<ThreadError, "atMs">;
 
 /** A node's process has ended. */
@@ -50,16 +51,18 @@ export const UNCAUGHT_ERROR: StackRule = {
     if (!error) return [];
     return [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }];
   },
-  periods: (result) =>
-    findCrash(result)
-      ? []
-      : errorPeriods(result.threadError, "has an uncaught error"),
-  places: (run) =>
-    isElsewhere(run)
-      ? []
-      : errorMarks(errorWithLines(run), findCrash(run.result)),
-  hasLines: ({ result: { threadError: error } }, { silent }) =>
-    error?.node === silent && hasStack(error),
+  periods(result) {
+    // The timeline shows only one error, and a crash matters more.
+    if (findCrash(result)) return [];
+    return errorPeriods(result.threadError, "has an uncaught error");
+  },
+  places(run) {
+    if (isElsewhere(run)) return [];
+    return errorMarks(findUncaughtError(run), findCrash(run.result));
+  },
+  // The error's stack explains the failure if its node is the one that didn't reply.
+  hasLines: ({ result: { threadError: error } }, { silent: silentNode }) =>
+    hasStack(error) && error?.node === silentNode,
 };
 
 /** A node has caught and logged an error instead of replying. */
@@ -80,7 +83,7 @@ export const LOGGED_ERROR: StackRule = {
  */
 export const ERROR_ELSEWHERE: StackRule = {
   places: (run) =>
-    isElsewhere(run) ? unblamed(errorMarks(errorWithLines(run))) : [],
+    isElsewhere(run) ? unblamed(errorMarks(findUncaughtError(run))) : [],
 };
 
 function hasStack(error: UntimedError | undefined): boolean {
@@ -91,7 +94,7 @@ function hasStack(error: UntimedError | undefined): boolean {
  * Returns the run's uncaught error if its stack is known, or else the repeat's
  * uncaught error.
  */
-function errorWithLines(
+function findUncaughtError(
   { result, lines }: StackedRun,
 ): UntimedError | undefined {
   return hasStack(result.threadError) ? result.threadError : lines?.uncaught;
@@ -100,9 +103,10 @@ function errorWithLines(
 /** Whether the blame falls on another node than the one with the uncaught error. */
 function isElsewhere(run: StackedRun): boolean {
   return run.blame !== undefined &&
-    run.blame.node !== errorWithLines(run)?.node;
+    run.blame.node !== findUncaughtError(run)?.node;
 }
 
+/** Returns the timeline's event for an error, such as "n1 crashes at main.go:12". */
 function errorPeriods(error: ThreadError | undefined, verb: string): Period[] {
   if (error === undefined) return [];
   const { node, atMs: fromMs, stack: [place] = [] } = error;
@@ -160,10 +164,14 @@ export function repeatErrorNotes({ result, lines }: StackedRun): Note[] {
  * @param atMs The time of the error, if the note should have it.
  */
 export function errorNote({ node, text }: UntimedError, atMs?: number): Note {
-  let intro = `a thread or task of ${node} had an uncaught error or a panic`;
-  if (atMs !== undefined) {
-    intro += atMs < 0 ? " during the set-up" : ` at ${formatSeconds(atMs)}`;
-  }
+  const when = atMs === undefined ? "" : ` ${describeTime(atMs)}`;
+  const intro =
+    `a thread or task of ${node} had an uncaught error or a panic${when}`;
   const whole = `${intro}: ${shortened(text)}`;
   return { label: "Seen", kind: "thread-error", text: whole, intro };
+}
+
+/** Times count from the first request, so those of the set-up are negative. */
+function describeTime(atMs: number): string {
+  return atMs < 0 ? "during the set-up" : `at ${formatSeconds(atMs)}`;
 }

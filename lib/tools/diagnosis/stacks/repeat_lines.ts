@@ -1,26 +1,21 @@
 /**
- * Turns the source lines that a repeat has found into marks, or explains why
- * there are none. A repeat is a second run of a failed test, in which Gyre
- * records stacks and counts lines. It finds the lines that sent the failure's
- * messages, the lines at which nodes wait, and the code that never ran.
+ * Turns the source lines that a repeat has found into marks. A repeat is a
+ * second run of a failed test, in which Gyre records stacks and counts lines.
+ * It finds the lines that sent the failure's messages, the lines at which nodes
+ * wait, and the code that never ran.
  */
 import { formatValue } from "../../../testing/explain/phrases.ts";
 import { formatThousands } from "../../../util/format_thousands.ts";
-import { joinWithAnd } from "../../../util/join_with_and.ts";
-import { RUNTIMES } from "../../languages/runtimes.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
-import type { Place } from "../../languages/shared/place.ts";
-import {
-  type Block,
-  type FrequentLine,
-  hasPlaces,
-  type Lack,
-  type SentBy,
-  type SourceLines,
-  type StuckAt,
+import type {
+  Block,
+  FrequentLine,
+  SentBy,
+  SourceLines,
+  StuckAt,
 } from "../analysis/source_lines.ts";
 import type { SourceMark } from "../story/story.ts";
-import { createNotes, type Note } from "../words/note.ts";
+import { explainMissingLines } from "./missing_lines.ts";
 import {
   flagIfChanged,
   MAX_CALLS,
@@ -31,8 +26,8 @@ import {
 import type { StackRule } from "./rule.ts";
 
 /** The largest number of places, besides the blocks that never ran. */
-const MAX_PLACES = 5;
-/** A line that sent this share of a flood is blamed, even if another sent more. */
+const MAX_SHOWN_PLACES = 5;
+/** A line that sent this share of the nodes' messages is blamed, even if another sent more. */
 const MAJOR_SHARE = 0.1;
 
 /**
@@ -40,9 +35,6 @@ const MAJOR_SHARE = 0.1;
  * of callers. So the first item's caller comes between the second and the third item.
  */
 const RANK_PER_CALLER = 1.5;
-
-const NO_REPEAT =
-  "Gyre has not looked for lines: it skips that in a table, and after Ctrl-C. The command “Repeat this run” looks for them.";
 
 /** A stack to show, with the label and the texts for its innermost call. */
 interface Item extends Remark {
@@ -61,40 +53,14 @@ export const REPEAT_LINES: StackRule = {
     const items = fitItems(listItems(lines));
     return [...items.flatMap(itemMarks), ...lines.neverRan.map(blockMark)];
   },
-  caveats({ lines, awaitsLines }, places) {
-    if (lines) return lackNotes(lines, places);
-    return awaitsLines
-      ? [{ kind: "no-lines", text: NO_REPEAT, only: "report" }]
-      : [];
-  },
+  caveats: explainMissingLines,
 };
-
-/** Says why a repeat has added no lines, or what its lines can't show. */
-function lackNotes(
-  lines: SourceLines,
-  places: readonly Place[],
-): Note[] {
-  const reason = lines.lack ? describeLack(lines.lack, lines) : undefined;
-  if (hasPlaces(lines)) {
-    if (!reason) return [];
-    return createNotes(
-      "no-counts",
-      `Not checked for code that never ran: ${reason}.`,
-    );
-  }
-  if (places.some(({ line }) => line)) {
-    if (!reason) return [];
-    return createNotes("no-lines", `No further lines: ${reason}.`);
-  }
-  const why = reason ??
-    "a repeat showed no handler or sender of these messages";
-  return createNotes("no-lines", `No lines of your code: ${why}.`);
-}
 
 function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {
   const marks = repeatMarks(stack, remark)
     .map((mark) => ({
       ...mark,
+      // A handler's place is its first line, so show the code that follows.
       looksAhead: mark.isHandler,
       isInTimeline: remark.isInTimeline,
     }));
@@ -176,7 +142,7 @@ function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
   return { kind, label, text: `${text}, ${after}`, brief, stack };
 }
 
-/** Shortens the stacks of items, and drops whole items, until `MAX_PLACES` places remain. */
+/** Shortens the stacks of items, and drops whole items, until `MAX_SHOWN_PLACES` places remain. */
 function fitItems(items: readonly Item[]): Item[] {
   const places = items.flatMap((item, position) =>
     item.stack.slice(0, MAX_CALLS).map((place, depth) => ({
@@ -185,7 +151,10 @@ function fitItems(items: readonly Item[]): Item[] {
       rank: position + RANK_PER_CALLER * depth,
     }))
   );
-  const kept = places.sort((a, b) => a.rank - b.rank).slice(0, MAX_PLACES);
+  const kept = places.sort((a, b) => a.rank - b.rank).slice(
+    0,
+    MAX_SHOWN_PLACES,
+  );
   const keptStackOf = (item: Item) =>
     kept.filter((entry) => entry.item === item).map(({ place }) => place);
   return items
@@ -229,43 +198,4 @@ function describeMessage(
         ? `The first copy of the wrong output of ${src}`
         : `The wrong output of ${src}`;
   }
-}
-
-function describeLack(lack: Lack, { isRealTime }: SourceLines): string {
-  const repeat = `a repeat in ${isRealTime ? "real" : "virtual"} time`;
-  switch (lack.kind) {
-    case "language":
-      return `Gyre finds them only in ${listObservableLanguages()}`;
-    case "source":
-      return "for that, --bin must name the source";
-    case "virtual-time":
-      return `they need a repeat in virtual time, but ${lack.reason}`;
-    case "build":
-      return `the build for a repeat failed (${lack.reason})`;
-    case "error":
-      return `Gyre could not repeat the run (${lack.reason})`;
-    case "passed":
-      return `${repeat} passed, so the failure may depend on timing`;
-    case "other-failure":
-      return `${repeat} failed in another way`;
-    case "no-cause":
-      return isRealTime
-        ? `${repeat} failed without this cause`
-        : `${repeat} failed without this cause; add --virtual-time`;
-    case "tool":
-      return lack.reason;
-    case "no-verdict":
-      return `${repeat} had no verdict`;
-    case "slow":
-      return `${repeat} took too long`;
-    case "interrupted":
-      return "the repeat was interrupted";
-    case "no-report":
-      return "Gyre could not observe this program in a repeat";
-  }
-}
-
-function listObservableLanguages(): string {
-  const observable = RUNTIMES.filter(({ observer }) => observer);
-  return joinWithAnd(observable.map(({ name }) => name).sort());
 }

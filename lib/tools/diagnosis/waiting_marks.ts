@@ -1,0 +1,45 @@
+/**
+ * Marks the calls that a node made while a client waited in vain for its reply.
+ * A call is a node's request to a peer or a service.
+ */
+import { mark } from "../../testing/explain/causes/marks.ts";
+import {
+  explainMissingReply,
+  findUnansweredRequest,
+} from "../../testing/explain/detectors/missing_reply.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
+import type { Mark } from "../../testing/explain/pointers.ts";
+import { type Case, isProven } from "./case.ts";
+
+/**
+ * Marks the calls that may explain why a client got no reply: the last call of
+ * the chain that its request started. If that call succeeded, it also marks the
+ * last call that failed while the client waited.
+ */
+export function waitingMarks(run: Case): Mark[] {
+  const { table, main, operations: [failed] } = run;
+  if (run.problem.kind === "no-set-up") return setUpMarks(run);
+  if (!failed?.unanswered) return [];
+  // A proven cause has its own marks. Without any main cause, as after a crash,
+  // the calls prove nothing.
+  if (!main || isProven(main)) return [];
+  const [_request, chainEnd] = explainMissingReply(run)?.messages ?? [];
+  const failedCall = table.internal.findLast((call) =>
+    isSentDuring(call, failed) && call.sentMs < failed.completedAt &&
+    table.errorOf(call)
+  );
+  const isStuckAtChainEnd = chainEnd &&
+    (!chainEnd.reply || table.errorOf(chainEnd));
+  const calls = isStuckAtChainEnd ? [chainEnd] : [failedCall, chainEnd];
+  return calls.flatMap((call) => mark(call, "last"));
+}
+
+/** Marks an unanswered request of the set-up, and the last call that its node made instead of replying. */
+function setUpMarks(run: Case): Mark[] {
+  const request = findUnansweredRequest(run);
+  if (!request || request.reply !== undefined) return [];
+  const last = run.table.internal.findLast(({ m, src }) =>
+    src === request.dest && m > request.m
+  );
+  return last ? [...mark(request, "context"), ...mark(last, "last")] : [];
+}
