@@ -1,4 +1,10 @@
-/** Finds the interpreters of scripts that the system can't start. */
+/**
+ * Finds the interpreters of scripts that the system can't start.
+ *
+ * In this file, `words` are the words after a script's `#!`, such as
+ * `["/usr/bin/env", "python3", "-u"]`. Its `command` is those words without
+ * `env`. `language` describes the scripts of its language, if Gyre knows that.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { parse, posix } from "node:path";
@@ -16,7 +22,7 @@ import {
 } from "./program_file.ts";
 
 /** The advice on how to let Maelstrom start a script on Windows. */
-const ON_WINDOWS = "a .cmd file that starts it";
+const WINDOWS_ADVICE = "a .cmd file that starts it";
 
 /**
  * Matches `env` itself, one of its options, or a variable, such as
@@ -52,34 +58,34 @@ export function findInterpreter(
   env: Variables = {},
 ): InterpretedScript | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
-  const scripts = all("scripts").find(({ files }) => files.test(path));
+  const language = all("scripts").find(({ files }) => files.test(path));
   const words = splitFirstLine(firstLine(path));
   // Only `env` itself can apply the variables of a first line.
   const setsVariables = !isWindows && words.some((word) => VARIABLE.test(word));
-  if (scripts?.launch && !setsVariables) {
-    return launchAsProject(path, scripts.launch, words, env);
+  if (language?.launch && !setsVariables) {
+    return launchAsProject(path, language.launch, words, env);
   }
   const script = isWindows
-    ? interpretOnWindows(path, scripts, words)
-    : interpretOnPosix(path, scripts, words);
+    ? interpretOnWindows(path, language, words)
+    : interpretOnPosix(path, language, words);
   if (script === undefined) return undefined;
-  if (scripts === undefined || setsVariables) return script;
-  return preferProjectInterpreter(script, path, scripts, words, env);
+  if (language === undefined || setsVariables) return script;
+  return preferProjectInterpreter(script, path, language, words, env);
 }
 
 /** Replaces a script's usual interpreter with the copy of its project, if there is one. */
 function preferProjectInterpreter(
   script: InterpretedScript,
   path: string,
-  scripts: Scripts,
+  language: Scripts,
   words: readonly string[],
   env: Variables,
 ): InterpretedScript {
   const [name, ...options] = withoutEnv(words);
   // If the first line names a version or a path, the user has chosen the
   // interpreter.
-  if (name !== undefined && !findScriptsRunBy(name)) return script;
-  const own = findProjectInterpreter(path, scripts, env);
+  if (name !== undefined && !findLanguageRunBy(name)) return script;
+  const own = findProjectInterpreter(path, language, env);
   if (own === undefined) return script;
   return {
     interpreter: shownPath(own),
@@ -112,17 +118,23 @@ function launchAsProject(
   words: readonly string[],
   env: Variables,
 ): InterpretedScript | undefined {
-  const named = withoutEnv(words);
-  // Unlike macOS, Linux passes all words after `env` as one, unless the first
-  // is -S.
-  const followsBareEnv = named.length === words.length - 1;
-  const isPassedAsOneWord = process.platform === "linux" && followsBareEnv &&
-    named.length > 1;
-  const isStartable = named.length > 0 && !isPassedAsOneWord && !isWindows &&
-    !problemWithProgram(path);
-  const launched = launch({ path, named, isStartable, locate, env });
+  const command = withoutEnv(words);
+  const isStartable = isUsableFirstLine(words) && !problemWithProgram(path);
+  const launched = launch({ path, named: command, isStartable, locate, env });
   if (launched === undefined) return undefined;
   return { ...launched, forMaelstrom: adviseOnLaunch(path, launched) };
+}
+
+/** Whether this system reads the words after `#!` as their author means them. */
+function isUsableFirstLine(words: readonly string[]): boolean {
+  const command = withoutEnv(words);
+  if (isWindows || command.length === 0) return false;
+  // Unlike macOS, Linux passes all words after `env` as one, unless the first
+  // is -S. So `env deno run` looks for a program named "deno run".
+  const followsBareEnv = command.length === words.length - 1;
+  const isPassedAsOneWord = process.platform === "linux" && followsBareEnv &&
+    command.length > 1;
+  return !isPassedAsOneWord;
 }
 
 /**
@@ -132,7 +144,7 @@ function adviseOnLaunch(path: string, { firstLine: command }: Launch): string {
   if (command === undefined) {
     return "a script that starts it with the options of its project";
   }
-  if (isWindows) return ON_WINDOWS;
+  if (isWindows) return WINDOWS_ADVICE;
   const steps: string[] = [];
   const line = toFirstLine(command);
   if (line !== firstLine(path)) steps.push(`the first line ${line}`);
@@ -154,38 +166,39 @@ function toFirstLine(command: readonly string[]): string {
 }
 
 /**
- * Chooses an interpreter for a script that can't be started as it is.
- *
- * @param words The words after `#!`.
+ * Chooses an interpreter for a script in a known language that lacks `#!`, or
+ * the permission to be executed.
  */
 function interpretOnPosix(
   path: string,
-  scripts: Scripts | undefined,
+  language: Scripts | undefined,
   words: readonly string[],
 ): InterpretedScript | undefined {
-  const [bin, ...rest] = words;
-  const isStartable = bin !== undefined && isExecutable(statSync(path));
-  if (!scripts || isStartable) return undefined;
-  const [interpreter, ...args] = scripts.interpreter;
+  const [bin, ...binArgs] = words;
+  const hasFirstLine = bin !== undefined;
+  const isStartable = hasFirstLine && isExecutable(statSync(path));
+  if (!language || isStartable) return undefined;
+  const [usual, ...usualArgs] = language.interpreter;
   const chmod = `chmod +x ${shownPath(path)}`;
-  // The script's own choice counts, unless that is just the usual one, or
-  // missing.
-  if (bin && existsSync(bin) && words.at(-1) !== interpreter) {
+  // The first line decides if it asks for more than the usual interpreter, and
+  // its program is installed.
+  const asksForUsual = words.at(-1) === usual;
+  if (hasFirstLine && !asksForUsual && existsSync(bin)) {
     return {
       interpreter: words.join(" "),
       bin,
-      args: [...rest, path],
+      args: [...binArgs, path],
       forMaelstrom: chmod,
     };
   }
-  const line = toFirstLine(scripts.interpreter);
-  const adviceWithoutLine = scripts.forMaelstrom ??
+  const line = toFirstLine(language.interpreter);
+  const adviceWithoutLine = language.forMaelstrom ??
     `the first line ${line}, and ${chmod}`;
   return {
-    interpreter,
-    bin: locate(interpreter),
-    args: [...args, path],
-    forMaelstrom: bin === undefined ? adviceWithoutLine : chmod,
+    interpreter: usual,
+    bin: locate(usual),
+    args: [...usualArgs, path],
+    forMaelstrom: hasFirstLine ? chmod : adviceWithoutLine,
   };
 }
 
@@ -195,31 +208,32 @@ function interpretOnPosix(
  */
 export function interpretOnWindows(
   path: string,
-  scripts: Scripts | undefined,
+  language: Scripts | undefined,
   words: readonly string[],
 ): InterpretedScript | undefined {
-  const named = withoutEnv(words);
-  const usual = scripts?.interpreter ?? [];
-  const [program, ...args] = named.length > 0 ? named : usual;
+  const command = withoutEnv(words);
+  const hasCommand = command.length > 0;
+  const usual = language?.interpreter ?? [];
+  const [program, ...args] = hasCommand ? command : usual;
   if (program === undefined) return undefined;
   const name = posix.basename(program);
   // Python has other names on Windows.
-  const aliases = findScriptsRunBy(name)?.aliases ?? [name];
+  const aliases = findLanguageRunBy(name)?.aliases ?? [name];
   const script = {
     args: [...args, path],
-    forMaelstrom: ON_WINDOWS,
+    forMaelstrom: WINDOWS_ADVICE,
   };
   for (const interpreter of aliases) {
     const bin = locate(interpreter);
     if (bin !== undefined) return { ...script, interpreter, bin };
   }
   // The line may name a version, such as python3.11, which Windows doesn't have
-  // by that name.
-  if (scripts && named.length > 0) return interpretOnWindows(path, scripts, []);
+  // by that name. Try again as if the script had no such line.
+  if (language && hasCommand) return interpretOnWindows(path, language, []);
   return { ...script, interpreter: aliases.join(" or "), bin: undefined };
 }
 
-function findScriptsRunBy(name: string): Scripts | undefined {
+function findLanguageRunBy(name: string): Scripts | undefined {
   return all("scripts").find(({ interpreter, aliases }) =>
     interpreter[0] === name || aliases?.includes(name)
   );
@@ -233,7 +247,7 @@ function locate(name: string): string | undefined {
   const { execPath } = process;
   const ownPath = parse(execPath).name === name ? execPath : undefined;
   const path = findProgram(name) ?? ownPath;
-  const printsPath = findScriptsRunBy(name)?.printsPath;
+  const printsPath = findLanguageRunBy(name)?.printsPath;
   if (path === undefined || printsPath === undefined) return path;
   const reported = askForPath(path, printsPath);
   if (reported) return reported;
@@ -242,7 +256,10 @@ function locate(name: string): string | undefined {
   return isWindows ? undefined : path;
 }
 
-/** Asks an interpreter for its own path, by running `input` in it. */
+/**
+ * Asks an interpreter for its own path, by running `input` in it. The path is
+ * the last line of the output, because a shim may print other lines first.
+ */
 function askForPath(bin: string, input: string): string | undefined {
   const { file, args, ...quoting } = system.commandOf(bin, []);
   const { status, stdout } = spawnSync(file, args, {

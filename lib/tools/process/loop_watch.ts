@@ -3,6 +3,10 @@
  * memory, to log or to read the clock. It watches a guest: a program that runs
  * in virtual time, a slice at a time. "Output" means messages on stdout, and
  * "log" means stderr.
+ *
+ * A guest counts as looping if it exceeds one of three limits without output:
+ * on its CPU time, on the size of its log, or on the time for which it ignores a
+ * request. Lower thresholds only mark it as a suspect, to explain a failure.
  */
 import { EndlessLoop, type Guest } from "./guest.ts";
 import type { ProcessOptions } from "./machine.ts";
@@ -15,10 +19,10 @@ const MAX_SILENT_MS = 10_000;
  */
 const MAX_STARTING_MS = 60_000;
 /**
- * The count of CPU time restarts after this much virtual time, in µs. A loop
- * that lets time pass faster can be simulated.
+ * The count of CPU time restarts after this much virtual time, in µs. A guest
+ * that gets this far within the CPU limit is slow, but doesn't block the test.
  */
-const PERIOD_US = 1e6;
+const CPU_PERIOD_US = 1e6;
 /**
  * Reading CPU time is slow, so it counts only after this much real time, in ms.
  */
@@ -58,8 +62,8 @@ const MAX_IGNORED_US = 6e6;
  */
 const MAX_GAP_US = 100_000;
 /**
- * A guest that polls by design begins to do so by the time it has answered
- * "init" and "topology".
+ * The number of replies during set-up: to "init" and "topology". A guest that
+ * still waits after them doesn't poll by design.
  */
 const SET_UP_OUTPUTS = 2;
 
@@ -68,8 +72,8 @@ const LOOK_FOR_LOOP = "Look for a loop that never ends";
 type WatchOptions = Pick<ProcessOptions, "checkForStall" | "hasRequest">;
 
 /**
- * Adds up the CPU time and the log of a guest without output. A busy machine
- * makes no difference.
+ * Runs a guest, and checks the limits after each run. None of them is in real
+ * time, so a busy machine doesn't make a guest fail.
  */
 export class LoopWatch {
   readonly #guest: Guest;
@@ -92,6 +96,7 @@ export class LoopWatch {
   #outputs = 0;
   /** The time of the guest's last write to stdout. */
   #outputUs = 0;
+  /** Whether the guest has shown that it normally waits, instead of polling. */
   #hasWaitedAfterSetUp = false;
   /** The end of the guest's last wait; `Infinity` while it waits. */
   #busySinceUs = Infinity;
@@ -107,8 +112,8 @@ export class LoopWatch {
   }
 
   /**
-   * Whether the guest is still logging or computing, so that new input is not
-   * the reason.
+   * Whether the guest may already be in a loop. Input that arrives now can't
+   * be the cause of that loop.
    */
   get isOccupied(): boolean {
     return this.#loggedBytes > SUSPECT_BYTES ||
@@ -117,8 +122,9 @@ export class LoopWatch {
   }
 
   /**
-   * Whether the guest seems to be in a loop. Its other threads may have gone on
-   * sending.
+   * Whether the guest seems to be in a loop: it has fallen silent, or it used to
+   * wait and no longer does. In the second case, its other threads may have
+   * gone on sending.
    */
   get isSpinning(): boolean {
     if (this.#fellSilent) return true;
@@ -177,23 +183,33 @@ export class LoopWatch {
    * @throws {EndlessLoop}
    */
   run(calls: number, nowUs: number): number | undefined {
-    this.#restartIfDue(nowUs);
-    if (this.#busySinceUs < nowUs && this.#options.hasRequest?.()) {
-      this.#ignoredUs += Math.min(nowUs - this.#nowUs, MAX_GAP_US);
-    }
-    this.#nowUs = nowUs;
-    this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
+    this.#startPeriodIfDue(nowUs);
+    this.#recordRunStart(nowUs);
     const untilNs = this.#runTimed(calls);
-    this.#restartIfDue(nowUs); // output during the run has ended the period
-    if (untilNs !== undefined && !this.#guest.isHeldUp?.()) {
-      this.#busySinceUs = Infinity;
-      this.#hasWaitedAfterSetUp = this.#outputs >= SET_UP_OUTPUTS;
-      this.#resetSilence();
-    }
+    this.#startPeriodIfDue(nowUs); // output during the run has ended the period
+    // A wait that Gyre imposes can also occur in the middle of a loop.
+    const waitsByChoice = untilNs !== undefined && !this.#guest.isHeldUp?.();
+    if (waitsByChoice) this.#recordWait();
     this.#checkLimits();
     return untilNs;
   }
 
+  #recordRunStart(nowUs: number): void {
+    const wasBusy = this.#busySinceUs < nowUs;
+    if (wasBusy && this.#options.hasRequest?.()) {
+      this.#ignoredUs += Math.min(nowUs - this.#nowUs, MAX_GAP_US);
+    }
+    this.#nowUs = nowUs;
+    this.#busySinceUs = Math.min(this.#busySinceUs, nowUs);
+  }
+
+  #recordWait(): void {
+    this.#busySinceUs = Infinity;
+    this.#hasWaitedAfterSetUp = this.#outputs >= SET_UP_OUTPUTS;
+    this.#resetSilence();
+  }
+
+  /** Runs the guest, and adds up the real time and CPU time that it uses. */
   #runTimed(calls: number): number | undefined {
     const guest = this.#guest;
     const cpuBeforeMs = this.isComputing ? guest.cpuMs?.() : undefined;
@@ -201,7 +217,7 @@ export class LoopWatch {
     const untilNs = guest.run(calls);
     this.#realMs += performance.now() - startMs;
     if (cpuBeforeMs !== undefined && guest.cpuMs) {
-      // The sum falls when one of its processes ends.
+      // A guest's CPU time falls when one of its processes ends.
       this.#cpuMs += Math.max(0, guest.cpuMs() - cpuBeforeMs);
     }
     return untilNs;
@@ -229,17 +245,17 @@ export class LoopWatch {
     }
     const maxCpuMs = this.#outputs > 0 ? MAX_SILENT_MS : MAX_STARTING_MS;
     if (this.#cpuMs >= maxCpuMs) {
-      this.#giveUp("test it in real time, with gyre test");
+      this.#failAsTooSlow("test it in real time, with gyre test");
     }
     const isStalled = this.isComputing && this.#options.checkForStall?.();
     if (isStalled && this.#cpuMs >= SUSPECT_CPU_MS) {
-      this.#giveUp("raise --stall-seconds");
+      this.#failAsTooSlow("raise --stall-seconds");
     }
   }
 
-  #restartIfDue(nowUs: number): void {
+  #startPeriodIfDue(nowUs: number): void {
     if (nowUs < this.#periodEndUs) return;
-    this.#periodEndUs = nowUs + PERIOD_US;
+    this.#periodEndUs = nowUs + CPU_PERIOD_US;
     this.#realMs = 0;
     this.#cpuMs = 0;
   }
@@ -249,7 +265,7 @@ export class LoopWatch {
    *
    * @param ifSlow The advice for a node that is correct but slow.
    */
-  #giveUp(ifSlow: string): never {
+  #failAsTooSlow(ifSlow: string): never {
     const seconds = Math.round(this.#cpuMs / 1000);
     throw new EndlessLoop(
       `computes for ${seconds} s without sending a message`,

@@ -1,6 +1,6 @@
 /**
  * Connects a guest, which is a program that runs only when it is told to, to
- * the time of a test. The guest runs in turns of a limited number of system
+ * the time of a test. The guest runs in slices of a limited number of system
  * calls.
  */
 import { Buffer } from "node:buffer";
@@ -53,7 +53,7 @@ const MIN_CALLS = 16;
  */
 const MAX_DUMP_BYTES = 400_000;
 /** The maximum length of an input in a failure. */
-const MAX_SHOWN = 200;
+const MAX_SHOWN_INPUT = 200;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
 
 /** The surroundings of a {@linkcode VirtualProcess}. */
@@ -95,18 +95,20 @@ export class VirtualProcess implements NodeProcess {
   readonly #watch: LoopWatch;
   /** The input that has arrived while the guest was busy. */
   #input = "";
-  /** The time at which the guest gets that input. */
+  /** The time at which the guest gets that input; `Infinity` if there is none. */
   #inputUs = Infinity;
   #endsInput = false;
   /** The last lines that the guest got before it began to compute. */
   #lastInput = "";
-  /** The guest's next turn. */
+  /** The guest's next slice. */
   #next: { us: number; cancel(): void } | undefined;
-  /** The number of system calls in that turn. */
+  /** The number of system calls in that slice. */
   #calls = MAX_CALLS;
   #logBytes = 0;
+  /** The guest's exit, if it has ended by itself. */
   #exit: ProcessExit | undefined;
   #isPaused = false;
+  /** Whether the guest has been released, after its exit or a kill. */
   #isOver = false;
 
   constructor(
@@ -162,12 +164,12 @@ export class VirtualProcess implements NodeProcess {
 
   send(line: string): void {
     this.#input += line + "\n";
-    this.#expectInput();
+    this.#scheduleInput();
   }
 
   endInput(): void {
     this.#endsInput = true;
-    this.#expectInput();
+    this.#scheduleInput();
   }
 
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
@@ -201,16 +203,17 @@ export class VirtualProcess implements NodeProcess {
   /**
    * Asks the program to print its stacks, and waits for them.
    *
-   * @param loops Whether the program is in an {@linkcode EndlessLoop}.
+   * @param isInEndlessLoop Whether the program is in an {@linkcode EndlessLoop}.
    */
-  dumpStacks(loops = false): void {
+  dumpStacks(isInEndlessLoop = false): void {
     try {
       if (this.#isOver) return;
-      const canPrint = this.#guest.askForStacks?.(loops);
+      const canPrint = this.#guest.askForStacks?.(isInEndlessLoop);
       if (!canPrint) return;
-      if (!loops && this.#watch.isSpinning) this.#options.onLoop?.();
+      // An `EndlessLoop` has been reported already, but a mere suspect has not.
+      if (!isInEndlessLoop && this.#watch.isSpinning) this.#options.onLoop?.();
       this.#output.divert();
-      this.#awaitStacks(loops);
+      this.#awaitStacks(isInEndlessLoop);
     } catch (error) {
       // The test has its verdict already, so a failure here only costs the
       // stacks.
@@ -224,40 +227,47 @@ export class VirtualProcess implements NodeProcess {
   }
 
   /** Runs the guest on its own clock, as the test's time has stopped. */
-  #awaitStacks(loops: boolean): void {
+  #awaitStacks(isInEndlessLoop: boolean): void {
     const clock = this.#clock;
     const endBytes = this.#logBytes + MAX_DUMP_BYTES;
     const endNs = clock.ns + DUMP_MS * 1e6;
     // A loop may go on afterwards, and its slices take long in real time.
-    const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
+    const endMs = isInEndlessLoop
+      ? performance.now() + MAX_COMPUTE_MS
+      : Infinity;
     while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
       if (performance.now() > endMs) return;
       // Go sleeps before it prints its stacks. A slice must take time, as it
       // does in a test, or that sleep would never end beside a busy thread.
       const sliceEndNs = clock.ns + SLICE_US * 1000;
-      const calls = loops ? MIN_CALLS : MAX_CALLS;
+      const calls = isInEndlessLoop ? MIN_CALLS : MAX_CALLS;
       const untilNs = this.#guest.run(calls) ?? sliceEndNs;
       clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
     }
   }
 
-  #expectInput(): void {
+  /** Schedules the delivery of input after a random delay, unless one is scheduled. */
+  #scheduleInput(): void {
     if (this.#inputUs !== Infinity) return;
     const busyUs = this.#busyMs * 1000 * this.#delays.exponential();
     this.#inputUs = this.#time.nowUs() + Math.ceil(busyUs);
     this.#runAt(this.#inputUs);
   }
 
+  /** Schedules a slice, unless an earlier one is scheduled. */
   #runAt(earliestUs: number): void {
     // The guest is busy until the test has caught up with its clock.
     const us = Math.max(earliestUs, this.#clock.usAt(this.#clock.ns));
     const scheduledUs = this.#next?.us ?? Infinity;
     if (this.#isOver || us >= scheduledUs) return;
     this.#next?.cancel();
-    this.#next = { us, cancel: this.#time.schedule(us, () => this.#run()) };
+    this.#next = {
+      us,
+      cancel: this.#time.schedule(us, () => this.#runSlice()),
+    };
   }
 
-  #run(): void {
+  #runSlice(): void {
     this.#next = undefined;
     if (this.#isPaused) return;
     const nowUs = this.#time.nowUs();
@@ -272,23 +282,28 @@ export class VirtualProcess implements NodeProcess {
     try {
       untilNs = this.#watch.run(calls, nowUs);
     } catch (error) {
-      if (error instanceof Unsupported) return this.#giveUp(error);
-      return this.#giveUp(new Unsupported(`can't be simulated: ${error}`));
+      return this.#giveUp(toUnsupported(error));
     }
     onRun?.(performance.now() - startMs, hasInput);
     if (this.#exit !== undefined) return this.#end(this.#exit);
-    if (untilNs === undefined) return this.#runAt(nowUs + SLICE_US);
+    if (untilNs === undefined) this.#runAt(nowUs + SLICE_US); // still busy
+    else this.#sleepUntil(untilNs, nowUs);
+  }
+
+  /** Lets a waiting guest sleep until its timer is due, or it gets input. */
+  #sleepUntil(untilNs: number, nowUs: number): void {
     this.#calls = MAX_CALLS;
     const untilUs = Math.min(this.#clock.usAt(untilNs), this.#inputUs);
     this.#runAt(Math.max(nowUs + 1, untilUs));
   }
 
+  /** Reports that the guest can't be simulated, and kills it. */
   #giveUp(error: Unsupported): void {
     const sentences = [error.message];
     if (error instanceof EndlessLoop) {
       // Each line ends with a line break, so the last part is empty.
       const input = this.#lastInput.split("\n").at(-2) ?? "";
-      const line = excerpt(input, 0, MAX_SHOWN);
+      const line = excerpt(input, 0, MAX_SHOWN_INPUT);
       if (line) sentences.push(`Its last input before that was ${line}`);
       this.#options.onLoop?.();
       this.dumpStacks(true);
@@ -318,4 +333,9 @@ export class VirtualProcess implements NodeProcess {
     this.#options.onExit?.(exit);
     this.#ended.resolve(exit);
   }
+}
+
+function toUnsupported(error: unknown): Unsupported {
+  if (error instanceof Unsupported) return error;
+  return new Unsupported(`can't be simulated: ${error}`);
 }

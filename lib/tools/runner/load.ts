@@ -22,25 +22,28 @@ import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
 
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
-const FINAL_MS = 10_000;
+const FINAL_LIMIT_MS = 10_000;
 /**
  * Timers count whole ms, so a request may be sent this much too early, in µs.
  */
 const EARLY_US = 500;
-/** The mean pause before a repeated final request, in ms. */
-const FINAL_PAUSE_MS = 200;
+/** The mean pause before a follow-up to the final requests, in ms. */
+const FOLLOW_UP_PAUSE_MS = 200;
 /**
  * A scripted request is left out if its client or node is not ready within this
  * time, in ms.
  */
-const MAX_WAIT_MS = 6000;
+const MAX_QUEUED_MS = 6000;
 
 /**
  * The results of reads are kept until all results together have this many
  * elements. Final reads are always kept.
  */
 const MAX_ELEMENTS = 20_000_000;
-/** The result of a read whose elements were too many to keep. */
+/**
+ * Replaces the result of a read whose elements were too many to keep. Its
+ * identity tells it from an empty result.
+ */
 const NOT_KEPT: readonly unknown[] = [];
 
 /** Whether a history has the results of all operations. */
@@ -62,6 +65,13 @@ interface Worker {
    * opens a new client.
    */
   fatalEntry?: HistoryEntry | undefined;
+}
+
+/** A scripted request that is due, but has not been sent yet. */
+interface QueuedRequest {
+  request: ScriptedRequest;
+  /** The request is left out after this time. */
+  untilUs: number;
 }
 
 /** The environment of {@linkcode Load}. */
@@ -97,6 +107,7 @@ export class Load {
   #workers: Worker[] = [];
   /** The number of elements in the results so far. */
   #elementCount = 0;
+  /** The index of the next operation. */
   #nextIndex = 0;
   /**
    * The time at which the next request is due; `undefined` if none is to come.
@@ -108,14 +119,11 @@ export class Load {
   #lacksClient = false;
   /** The index of the worker whose turn is next. */
   #turn = 0;
-  /**
-   * The scripted requests that are due, each with the time at which it is left
-   * out.
-   */
-  #queued: { request: ScriptedRequest; untilUs: number }[] = [];
+  #queued: QueuedRequest[] = [];
+  /** Cancels the timer of each scripted request. */
   #cancelScript: (() => void)[] = [];
   /** One callback for each pending `#until`, which tests its condition. */
-  readonly #waiting = new Set<() => void>();
+  readonly #conditionChecks = new Set<() => void>();
 
   constructor(options: TestOptions, context: LoadContext) {
     this.#options = options;
@@ -147,8 +155,9 @@ export class Load {
 
   /** Ends the requests to a node that was killed, as no reply can come. */
   killed(node: string): void {
-    for (const { client, node: asked } of this.#workers) {
-      if (asked === node && client.isBusy) client.timeoutEvent();
+    for (const worker of this.#workers) {
+      const { client } = worker;
+      if (worker.node === node && client.isBusy) client.timeoutEvent();
     }
   }
 
@@ -170,7 +179,7 @@ export class Load {
    */
   async finish(): Promise<void> {
     const { time, workload } = this.#context;
-    const untilUs = time.nowUs() + FINAL_MS * 1000;
+    const untilUs = time.nowUs() + FINAL_LIMIT_MS * 1000;
     const operations = workload.final?.(this.history) ?? [];
     const { script, nodeIds } = this.#options;
     // One client per node keeps a scripted run small.
@@ -178,16 +187,17 @@ export class Load {
       ? this.#workers.slice(0, nodeIds.length)
       : this.#workers;
     await Promise.all(
-      workers.map((worker) => this.#finish(worker, operations, untilUs)),
+      workers.map((worker) => this.#finishWorker(worker, operations, untilUs)),
     );
   }
 
   /**
    * Sends one worker's final requests.
    *
-   * @param untilUs The time limit, not counting the pauses before retries.
+   * @param untilUs The time limit for follow-ups. The pauses before retries
+   * extend it.
    */
-  async #finish(
+  async #finishWorker(
     worker: Worker,
     operations: readonly Operation[],
     untilUs: number,
@@ -198,13 +208,13 @@ export class Load {
     const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
     let pausedUs = 0;
     for (const operation of operations) {
-      let entry = await this.#askFinal(worker, operation);
+      let entry = await this.#sendFinal(worker, operation);
       // A node may refuse a request for a while, such as during an election.
       for (let retries = 0; retries < maxRetries; retries++) {
         if (!entry || !isRefused(entry)) break;
         await this.#sleepUntil(time.nowUs() + pauseUs);
         pausedUs += pauseUs;
-        entry = await this.#askFinal(worker, operation, { probe: true });
+        entry = await this.#sendFinal(worker, operation, { probe: true });
       }
     }
     await this.#sendFollowUps(worker, untilUs + pausedUs);
@@ -220,15 +230,18 @@ export class Load {
     while (worker.fatalEntry === undefined) {
       const operation = workload.nextFinal?.(worker.client.id);
       if (operation === undefined) return;
-      const dueUs = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
+      const dueUs = time.nowUs() + random.int(2 * FOLLOW_UP_PAUSE_MS * 1000);
       if (dueUs > untilUs) return;
       await this.#sleepUntil(dueUs);
-      await this.#askFinal(worker, operation);
+      await this.#sendFinal(worker, operation);
     }
   }
 
-  /** Sends a final request, and returns its history entry once it has ended. */
-  #askFinal(
+  /**
+   * Sends a final request, and returns its history entry once it has ended.
+   * `probe` marks a retry.
+   */
+  #sendFinal(
     worker: Worker,
     operation: Operation,
     { probe = false } = {},
@@ -251,12 +264,16 @@ export class Load {
     return new Promise((resolve) => {
       const check = () => {
         if (!holds()) return;
-        this.#waiting.delete(check);
+        this.#conditionChecks.delete(check);
         resolve();
       };
-      this.#waiting.add(check);
+      this.#conditionChecks.add(check);
       check();
     });
+  }
+
+  #checkConditions(): void {
+    for (const check of this.#conditionChecks) check();
   }
 
   #scheduleScript(requests: readonly ScriptedRequest[]): void {
@@ -265,7 +282,7 @@ export class Load {
     this.#cancelScript = requests.map((request) => {
       const us = startUs + Math.round(request.atMs * 1000);
       return time.schedule(us, () => {
-        this.#queued.push({ request, untilUs: us + MAX_WAIT_MS * 1000 });
+        this.#queued.push({ request, untilUs: us + MAX_QUEUED_MS * 1000 });
         this.#sendQueued();
       });
     });
@@ -276,21 +293,21 @@ export class Load {
    */
   #sendQueued(): void {
     const { time } = this.#context;
-    const stillQueued = [];
+    const stillQueued: QueuedRequest[] = [];
     for (const queued of this.#queued) {
       const { request, untilUs } = queued;
       const worker = this.#workers[request.client];
       if (!worker) throw new Error(`There is no client ${request.client}`);
       if (time.nowUs() > untilUs) continue;
       if (this.#isIdle(worker)) {
-        this.origins.set(this.#nextIndex, request);
+        this.origins.set(this.#nextIndex, request); // `#send` takes this index
         this.#send(worker, new Random(request.seed, "operation"));
       } else {
         stillQueued.push(queued);
       }
     }
     this.#queued = stillQueued;
-    for (const check of this.#waiting) check();
+    this.#checkConditions();
   }
 
   #send(worker: Worker, random: Random): void {
@@ -323,8 +340,7 @@ export class Load {
       this.#lacksClient = worker === undefined;
       if (worker === undefined) return; // a client that becomes idle calls this again
       this.#send(worker, random);
-      // The gap is uniform between 0 and twice its mean.
-      this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
+      this.#dueUs = fromUs + drawGapUs(rate, random);
     }
   }
 
@@ -353,12 +369,14 @@ export class Load {
       const idle = workers.filter(isIdle);
       return idle.length === 0 ? undefined : random.pick(idle);
     }
-    const worker = workers.find((next, i) => i >= this.#turn && isIdle(next)) ??
-      workers.find(isIdle);
+    const fromTurnOn = workers.find((worker, i) =>
+      i >= this.#turn && isIdle(worker)
+    );
+    const chosen = fromTurnOn ?? workers.find(isIdle);
     // The extra turn is that of Maelstrom's nemesis, which causes faults. On
     // that turn, the first idle client sends.
-    if (worker) this.#turn = (this.#turn + 1) % (workers.length + 1);
-    return worker;
+    if (chosen) this.#turn = (this.#turn + 1) % (workers.length + 1);
+    return chosen;
   }
 
   #connect(): Client {
@@ -387,21 +405,31 @@ export class Load {
   }
 
   #onEnded(entry: HistoryEntry): void {
-    if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
-      const id = clientOf(entry);
-      const worker = this.#workers.find(({ client }) => client.id === id);
-      if (worker) worker.fatalEntry = entry;
-    }
-    if (Array.isArray(entry.result) && !entry.final) {
-      this.#elementCount += entry.result.length;
-      if (entry.f === "read" && this.#elementCount > MAX_ELEMENTS) {
-        entry.result = NOT_KEPT;
-      }
-    }
+    this.#recordIfFatal(entry);
+    this.#limitKeptElements(entry);
+    // The client is still handling the entry, so its next request must wait.
     queueMicrotask(() => {
-      for (const check of this.#waiting) check();
+      this.#checkConditions();
       this.#sendDue();
     });
+  }
+
+  /** Marks a worker for a new client if a failed request has ended its old one. */
+  #recordIfFatal(entry: HistoryEntry): void {
+    if (entry.status === "ok") return;
+    if (this.#context.workload.keepsClient(entry)) return;
+    const id = clientOf(entry);
+    const worker = this.#workers.find(({ client }) => client.id === id);
+    if (worker) worker.fatalEntry = entry;
+  }
+
+  /** Counts the elements of a result, and drops a read beyond `MAX_ELEMENTS`. */
+  #limitKeptElements(entry: HistoryEntry): void {
+    if (!Array.isArray(entry.result) || entry.final) return;
+    this.#elementCount += entry.result.length;
+    if (entry.f === "read" && this.#elementCount > MAX_ELEMENTS) {
+      entry.result = NOT_KEPT;
+    }
   }
 
   /**
@@ -422,4 +450,13 @@ export class Load {
     worker.client = this.#connect();
     return worker.client;
   }
+}
+
+/**
+ * Draws the gap between two requests, uniformly between 0 and twice its mean.
+ *
+ * @param rate The number of requests per second.
+ */
+function drawGapUs(rate: number, random: Random): number {
+  return Math.round(random.fraction() * 2e6 / rate);
 }

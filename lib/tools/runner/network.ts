@@ -85,7 +85,7 @@ export interface TestNetworkOptions {
   services: Readonly<Record<string, Service>>;
   /**
    * Returns the extra delay of each copy of a message between nodes and
-   * services, in µs.
+   * services, in µs. An empty list loses the message.
    */
   delaysUs?: ((message: Message) => number[]) | undefined;
   /** Returns the time for which a service holds back a reply, in µs. */
@@ -119,6 +119,7 @@ interface Parcel {
 /** The maximum length of a line in a rejection. */
 export const MAX_SHOWN = 1000;
 
+/** The consequence of a line that Gyre rejects, although Maelstrom may not. */
 const OWN_LIMIT =
   "That is Gyre's limit, and it ignores the node's later output";
 const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
@@ -159,9 +160,10 @@ export class TestNetwork {
   /** The nodes that were killed, and have not started again. */
   readonly #killed = new Set<string>();
   #nextClient = 0;
-  #nextId = 0;
-  #arrivals = 0;
-  #printed = 0;
+  #nextMessageId = 0;
+  #arrivalCount = 0;
+  /** The number of lines that all nodes have printed. */
+  #lineCount = 0;
 
   constructor(nodeIds: readonly string[], options: TestNetworkOptions) {
     this.#options = options;
@@ -235,13 +237,11 @@ export class TestNetwork {
    * Sends the message in a line that a node has printed, or rejects the line.
    */
   fromNode(node: string, line: string): void {
-    const printed = this.#printed++;
+    const printed = this.#lineCount++;
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) {
-      const isOwnLimit = parsed.problem === TOO_DEEP_DESCRIPTION;
-      const effect = isOwnLimit ? OWN_LIMIT : undefined;
-      return this.#reject(node, line, parsed.problem, {}, effect);
+      return this.#rejectSyntax(node, line, parsed.problem);
     }
     const { message, rest } = parsed;
     const problem = this.#findAddressProblem(message, node);
@@ -267,19 +267,30 @@ export class TestNetwork {
     );
   }
 
-  /** Sends a message. It gets the next `id`, as in Maelstrom. */
+  /**
+   * Sends a message. It gets the next `id`, as in Maelstrom.
+   *
+   * @param printed See {@linkcode SentMessage.printed}.
+   */
   send({ src, dest, body }: Message, printed?: number): void {
-    const { time, latency, random, delaysUs } = this.#options;
-    const message = { id: this.#nextId++, src, dest, body };
-    const sentUs = time.nowUs();
-    const line = stringifyExact(message);
+    const message = { id: this.#nextMessageId++, src, dest, body };
+    const sent = this.#createRecord(message, printed);
+    this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);
+    if (mailbox === undefined) this.#arrive({ sent, message }); // at a client
+    else this.#post({ sent, message }, mailbox);
+  }
+
+  #createRecord(message: Message, printed: number | undefined): SentMessage {
+    const { src, dest, body } = message;
+    const sentUs = this.#options.time.nowUs();
+    const line = stringifyExact(message);
     // Keeping the body saves parsing the line later. Nodes and services have
     // mailboxes, and never change a body. Clients may change the bodies that
     // they send or receive.
-    const isReusable = mailbox !== undefined && this.#mailboxes.has(src);
+    const isReusable = this.#mailboxes.has(dest) && this.#mailboxes.has(src);
     const kept = isReusable ? body : copyIfFlat(body);
-    const sent: SentMessage = {
+    return {
       sentUs,
       src,
       dest,
@@ -287,24 +298,32 @@ export class TestNetwork {
       printed,
       body: kept && parsesExactly(line) ? kept : undefined,
     };
-    this.#options.onSend(sent);
-    if (mailbox === undefined) return this.#arrive({ sent, message });
-    const latencyMs = isClient(src)
-      ? 0
-      : Math.floor(drawLatencyUs(latency, random) / 1000);
-    const parcel = { sent, message };
-    if (delaysUs === undefined || isClient(src)) {
-      return mailbox.put(parcel, sentUs + latencyMs * 1000);
-    }
+  }
+
+  /** Puts a message into its receiver's mailbox, with latency, loss and delays. */
+  #post(parcel: Parcel, mailbox: Mailbox<Parcel>): void {
+    const { time, latency, random, delaysUs } = this.#options;
+    const { sent, message } = parcel;
+    const { src, sentUs } = sent;
+    if (isClient(src)) return mailbox.put(parcel, sentUs);
+    // As in Maelstrom, latencies are whole ms.
+    const latencyUs = Math.floor(drawLatencyUs(latency, random) / 1000) * 1000;
+    if (delaysUs === undefined) return mailbox.put(parcel, sentUs + latencyUs);
     const delays = delaysUs(message);
     if (delays.length === 0) sent.lost = "loss";
     // A delayed message waits outside the mailbox, where it would hold up all
     // others.
-    const put = () => mailbox.put(parcel, time.nowUs() + latencyMs * 1000);
+    const put = () => mailbox.put(parcel, time.nowUs() + latencyUs);
     for (const us of delays) {
       if (us === 0) put();
       else time.schedule(sentUs + us, put);
     }
+  }
+
+  #rejectSyntax(node: string, line: string, problem: string): void {
+    const isOwnLimit = problem === TOO_DEEP_DESCRIPTION;
+    if (isOwnLimit) this.#reject(node, line, problem, {}, OWN_LIMIT);
+    else this.#reject(node, line, problem);
   }
 
   #rejectAddress(
@@ -326,6 +345,11 @@ export class TestNetwork {
     );
   }
 
+  /**
+   * Rejects a line, and ignores its node from now on.
+   *
+   * @param effect The consequence in Maelstrom, as a sentence.
+   */
   #reject(
     node: string,
     line: string,
@@ -339,6 +363,7 @@ export class TestNetwork {
     this.#ignore(node, line, text, facts);
   }
 
+  /** Ignores a node from now on, and reports the line that has caused that. */
   #ignore(
     node: string,
     line: string,
@@ -403,7 +428,7 @@ export class TestNetwork {
     }
     if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
     else sent.againUs = time.nowUs();
-    sent.turn ??= this.#arrivals++;
+    sent.turn ??= this.#arrivalCount++;
     this.#options.onArrive?.(sent);
     if (write) {
       write(sent.line, src);
@@ -421,12 +446,13 @@ export class TestNetwork {
     const { src, dest, body } = message;
     const reply = service.handle(message);
     if (reply === undefined) return;
-    // Maelstrom's services answer a request without an id with `null`.
+    // Maelstrom's services answer a request without an id with `null`. `Body`
+    // doesn't allow that, because Gyre's own nodes never send it.
     const in_reply_to = (body.msg_id ?? null) as number;
     const send = () =>
       this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
-    const us = holdsUs?.(message, reply);
-    if (us) time.schedule(time.nowUs() + us, send);
+    const heldUs = holdsUs?.(message, reply);
+    if (heldUs) time.schedule(time.nowUs() + heldUs, send);
     else send();
   }
 }
@@ -446,6 +472,8 @@ function copyIfFlat(body: Body): Body | undefined {
 /**
  * Describes a part of a message that Maelstrom reads in another way than its
  * sender means it.
+ *
+ * @param rest The text after the message in its line.
  */
 function describeMisreading(
   { dest, body }: Message,

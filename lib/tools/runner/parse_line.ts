@@ -12,6 +12,7 @@ export type ParsedLine =
   | { problem: string };
 
 const ONLY_MESSAGES = "only messages may go to stdout; print logs to stderr";
+/** Matches the start of an object or array. Brackets in other text don't nest. */
 const STARTS_NESTING = /^\s*[{[]/;
 /**
  * Matches a message that a language has printed in its own syntax, such as
@@ -31,11 +32,11 @@ export function parseLine(line: string): ParsedLine {
   const whole = tryParseExact(line);
   if (whole !== undefined) return toParsedLine(whole, "");
   // Maelstrom reads the first object of a line, and ignores the rest.
-  const start = firstObject(line);
-  if (start === undefined) return { problem: describeInvalidJson(line) };
-  const value = tryParseExact(start);
+  const objectText = firstObject(line);
+  if (objectText === undefined) return { problem: describeInvalidJson(line) };
+  const value = tryParseExact(objectText);
   if (value === undefined) return { problem: describeInvalidJson(line) };
-  return toParsedLine(value, line.slice(start.length).trim());
+  return toParsedLine(value, line.slice(objectText.length).trim());
 }
 
 function toParsedLine(value: unknown, rest: string): ParsedLine {
@@ -46,40 +47,54 @@ function toParsedLine(value: unknown, rest: string): ParsedLine {
     return { problem: `a line that is no message: ${ONLY_MESSAGES}` };
   }
   const problem = findAddressProblem("src", value["src"]) ??
-    findAddressProblem("dest", value["dest"]) ?? findFieldProblem(value);
+    findAddressProblem("dest", value["dest"]) ??
+    findUnknownFieldProblem(value) ??
+    findIdProblem(value["id"]) ??
+    findBodyProblem(value["body"]);
   if (problem !== undefined) return { problem };
+  // Any other body has passed as an empty one.
   if (!isJsonObject(value["body"])) value["body"] = {};
   // The envelope is valid now. Like Maelstrom, this accepts a body without a
   // type.
   return { message: value as unknown as Message, rest };
 }
 
-function findAddressProblem(field: string, id: unknown): string | undefined {
-  if (typeof id === "string") return undefined;
-  return id === undefined
+function findAddressProblem(
+  field: "src" | "dest",
+  address: unknown,
+): string | undefined {
+  if (typeof address === "string") return undefined;
+  return address === undefined
     ? `a message without '${field}'`
     : `a message whose '${field}' is not a string`;
 }
 
-function findFieldProblem(
+function findUnknownFieldProblem(
   message: Record<string, unknown>,
 ): string | undefined {
   for (const key in message) {
-    if (key === "src" || key === "dest" || key === "body" || key === "id") {
-      continue;
-    }
+    const isKnown = key === "src" || key === "dest" || key === "body" ||
+      key === "id";
+    if (isKnown) continue;
     return `a message with the field '${key}' beside 'src', 'dest' and 'body'`;
   }
-  const { id = 0, body } = message;
-  if (!Number.isInteger(id) && typeof id !== "bigint") {
-    return "a message whose 'id' is not an integer: leave it out";
-  }
+  return undefined;
+}
+
+/** The network sets each message's `id`, but Maelstrom still checks its type. */
+function findIdProblem(id: unknown): string | undefined {
+  const isInteger = Number.isInteger(id) || typeof id === "bigint";
+  if (id === undefined || isInteger) return undefined;
+  return "a message whose 'id' is not an integer: leave it out";
+}
+
+function findBodyProblem(body: unknown): string | undefined {
   return isJsonObject(body) || isEmptyBody(body)
     ? undefined
     : "a message whose 'body' is not an object";
 }
 
-/** Maelstrom takes `null`, `""` and `[]` for an empty body. */
+/** Maelstrom takes a missing body, `null`, `""` and `[]` for an empty one. */
 function isEmptyBody(body: unknown): boolean {
   if (Array.isArray(body)) return body.length === 0;
   return body === undefined || body === null || body === "";

@@ -34,6 +34,12 @@ export interface LineOutcome {
   hasConfirmed: boolean;
 }
 
+/**
+ * The result of checking late and repeated replies: the question that has found
+ * a leak, or else a summary. It is `undefined` if the check doesn't apply.
+ */
+type ReplyFinding = QuestionRun | LateReplies | undefined;
+
 /** A complete leak check with one number of nodes. */
 export class LineRun {
   readonly #options: LeakOptions;
@@ -46,9 +52,11 @@ export class LineRun {
   readonly #questionRuns: QuestionRun[] = [];
   readonly #meter: Meter = new Meter();
   #hasStarted = false;
+  /** The nodes' log in the question that has ended last. */
   #log: readonly string[] = [];
   /** The node errors of the latest cluster that had any. */
   #errors: NodeErrors | undefined;
+  /** The stacks of the first nodes that were stuck. */
   #stacks: LeakResult["stacks"];
 
   /**
@@ -71,22 +79,43 @@ export class LineRun {
    */
   async run(suspect?: QuestionRun): Promise<LineOutcome> {
     this.#abandoned.then((reason) => this.#end.stop(reason));
-    // In real time, the nodes are mostly idle, so all checks run at once.
     const isRealTime = !this.#options.pace;
-    const concurrentReplyCheck = isRealTime
-      ? this.#checkLateReplies()
-      : undefined;
-    if (isRealTime) await this.#askAtOnce(suspect);
-    else await this.#askInTurn(suspect);
+    const conclusion = isRealTime
+      ? await this.#runInRealTime(suspect)
+      : await this.#runInVirtualTime(suspect);
+    return this.#toOutcome(conclusion);
+  }
 
-    let result = conclude(this.#questionRuns, this.#end.reason, this.#options);
-    if (result.verdict.verdict === "no-leak") {
-      const outcome = await (concurrentReplyCheck ?? this.#checkLateReplies());
-      if (outcome) result = this.#addLateReplies(result, outcome);
+  /** Runs all checks at once, because the nodes are mostly idle in real time. */
+  async #runInRealTime(suspect: QuestionRun | undefined): Promise<Conclusion> {
+    const replyCheck = this.#checkLateReplies();
+    await this.#askAtOnce(suspect);
+    let conclusion = this.#concludeQuestions();
+    if (isPass(conclusion)) {
+      conclusion = this.#addLateReplies(conclusion, await replyCheck);
+    }
+    // After any other verdict, the check of replies may still have nodes.
+    this.#end.stop();
+    await replyCheck;
+    return conclusion;
+  }
+
+  /** Runs one check after the other. */
+  async #runInVirtualTime(
+    suspect: QuestionRun | undefined,
+  ): Promise<Conclusion> {
+    await this.#askInTurn(suspect);
+    let conclusion = this.#concludeQuestions();
+    if (isPass(conclusion)) {
+      const finding = await this.#checkLateReplies();
+      conclusion = this.#addLateReplies(conclusion, finding);
     }
     this.#end.stop();
-    await concurrentReplyCheck;
-    return this.#toOutcome(result);
+    return conclusion;
+  }
+
+  #concludeQuestions(): Conclusion {
+    return conclude(this.#questionRuns, this.#end.reason, this.#options);
   }
 
   #toOutcome(conclusion: Conclusion): LineOutcome {
@@ -134,9 +163,12 @@ export class LineRun {
   /** Lists the questions that apply to this cluster, starting with `first`. */
   #listQuestions(first?: Question): Question[] {
     const { nodeIds, load: { peer }, silencesServices } = this.#options;
+    // An extra run with silent services is only about their missing replies.
     if (silencesServices) return ["lost"];
-    if (nodeIds.length === 1 && !peer) return ["healthy"];
-    return [...new Set(first ? [first, ...QUESTIONS] : QUESTIONS)];
+    const canLoseMessages = nodeIds.length > 1 || Boolean(peer);
+    if (!canLoseMessages) return ["healthy"];
+    const others = QUESTIONS.filter((question) => question !== first);
+    return first ? [first, ...others] : others;
   }
 
   async #ask(
@@ -157,11 +189,9 @@ export class LineRun {
   }
 
   /**
-   * Checks late and repeated replies, if messages can be lost at all. The check
-   * has its own stop signal, so that a failing node doesn't replace the verdict
-   * of the other questions.
+   * Checks late and repeated replies, if messages can be lost at all.
    */
-  async #checkLateReplies(): Promise<QuestionRun | LateReplies | undefined> {
+  async #checkLateReplies(): Promise<ReplyFinding> {
     if (!this.#listQuestions().includes("lost")) return undefined;
     const withLoss = this.#questionRuns.find(({ question }) =>
       question === "lost"
@@ -169,33 +199,36 @@ export class LineRun {
     return await checkLateReplies(
       this.#options,
       withLoss?.samples ?? [],
-      async (steps) => {
-        const end = new Stop();
-        this.#end.stopped.then(() => end.stop(this.#end.reason));
-        const { errors } = await this.#play(steps, end);
-        // A node whose input thread has died keeps no replies, but must not
-        // pass.
-        const error = errors?.threadError;
-        if (error) end.stop(failureOf(errorNote(error, error.atMs).text));
-        return end.reason;
-      },
+      (steps) => this.#playSeparately(steps),
     );
   }
 
-  /** Records the outcome of the late replies, and returns the revised pass. */
-  #addLateReplies(
-    pass: Conclusion,
-    outcome: QuestionRun | LateReplies,
-  ): Conclusion {
-    if (outcome instanceof QuestionRun) {
-      this.#questionRuns.push(outcome);
+  /**
+   * Runs steps with their own stop signal, so that a failing node doesn't
+   * replace the verdict of the other questions. Returns the failure, if any.
+   */
+  async #playSeparately(steps: Steps): Promise<NoVerdict | undefined> {
+    const end = new Stop();
+    this.#end.stopped.then(() => end.stop(this.#end.reason));
+    const { errors } = await this.#play(steps, end);
+    // A node whose input thread has died keeps no replies, but must not pass.
+    const error = errors?.threadError;
+    if (error) end.stop(failureOf(errorNote(error, error.atMs).text));
+    return end.reason;
+  }
+
+  /** Records a finding on late replies, and returns the revised conclusion. */
+  #addLateReplies(pass: Conclusion, finding: ReplyFinding): Conclusion {
+    if (finding === undefined) return pass;
+    if (finding instanceof QuestionRun) {
+      this.#questionRuns.push(finding);
       return conclude(this.#questionRuns, undefined, this.#options);
     }
-    const verdict = findDoubt(outcome) ?? pass.verdict;
+    const verdict = findDoubt(finding) ?? pass.verdict;
     return {
       ...pass,
       verdict,
-      byLine: { ...pass.byLine, lateReplies: outcome },
+      byLine: { ...pass.byLine, lateReplies: finding },
     };
   }
 
@@ -223,4 +256,8 @@ export class LineRun {
     }
     return await clusters.close();
   }
+}
+
+function isPass({ verdict }: Conclusion): boolean {
+  return verdict.verdict === "no-leak";
 }

@@ -35,6 +35,9 @@ import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 /** Starts a new cluster. */
 export type OpenCluster = () => Promise<Cluster>;
 
+/** A short step adds this fraction to the rounds so far. Others double them. */
+const SHORT_STEP_SHARE = 1 / 4;
+
 /** The rounds between two samples. */
 interface Step {
   count: number;
@@ -97,6 +100,8 @@ export class QuestionRun {
     const usual = roundOf(question, load.leakLoad);
     const controls: Cluster[] = [];
     for (const _ of controlsOf(question, usual)) controls.push(await open());
+    // The usual round of a question without controls has only reads, so the
+    // nodes need some data first.
     if (controls.length === 0) {
       await cluster.use(() => cluster.play(firstRoundOf(question)));
     }
@@ -108,7 +113,9 @@ export class QuestionRun {
     if (problem) return problem;
     // In real time, memory that is freed very late is already reported as a
     // leak.
-    if (question === "lost" && pace && this.judgement.state === "clear") {
+    const isVirtualTime = Boolean(pace);
+    const isClear = this.judgement.state === "clear";
+    if (question === "lost" && isVirtualTime && isClear) {
       this.lingering = await findLingering(cluster, this.samples, usual);
     }
     return undefined;
@@ -126,12 +133,14 @@ export class QuestionRun {
     knownLeaks: readonly string[],
   ): Promise<NoVerdict | undefined> {
     const hasControl = clusters.length > 1;
+    // With a control, the fault itself is under test, so the quiet rounds omit
+    // it too.
     const quiet = withoutRequests(hasControl ? withoutFaults(usual) : usual);
 
     for (let step = this.#planStep(usual); step; step = this.#planStep(usual)) {
       const round = step.isQuiet ? quiet : usual;
-      const rounds = [round, ...controlsOf(this.question, round)];
-      const measured = await measureAll(clusters, rounds, step.count);
+      const roundOfEach = [round, ...controlsOf(this.question, round)];
+      const measured = await measureAll(clusters, roundOfEach, step.count);
       if ("verdict" in measured) return measured;
       this.#addSample(step, measured);
       const { state, sites } = this.judgement;
@@ -150,7 +159,7 @@ export class QuestionRun {
     const sample: LineSample = {
       question: this.question,
       nodes: nodeIds.length,
-      rounds: this.#rounds + count,
+      rounds: this.#roundsSoFar + count,
       isQuiet,
       ...own,
       live: this.#mergeByLargest([own]),
@@ -162,7 +171,7 @@ export class QuestionRun {
     this.judgement = judge(this.samples);
   }
 
-  get #rounds(): number {
+  get #roundsSoFar(): number {
     return this.samples.at(-1)?.rounds ?? 0;
   }
 
@@ -186,30 +195,33 @@ export class QuestionRun {
    * question has its answer.
    */
   #planStep(round: Round): Step | undefined {
-    const { state } = this.judgement;
-    const rounds = this.#rounds;
-    const quarter = Math.ceil(rounds / 4);
-    // "level" needs only a short confirmation. Open or steady growth needs a
-    // run that is twice as long.
-    if (state === "level") return { count: quarter, isQuiet: false };
-    if (state === "open" || (state === "steady" && !this.#hasGrownEnough())) {
-      return { count: Math.max(1, rounds), isQuiet: false };
+    const doubling = { count: Math.max(1, this.#roundsSoFar), isQuiet: false };
+    switch (this.judgement.state) {
+      case "open":
+        return doubling;
+      case "steady":
+        return this.#hasGrownEnough() ? this.#planQuietStep(round) : doubling;
+      case "level": // this needs only a short confirmation
+        return { count: this.#shortStepCount, isQuiet: false };
+      default:
+        return undefined;
     }
-    return state === "steady" ? this.#planQuietStep(round) : undefined;
+  }
+
+  get #shortStepCount(): number {
+    return Math.ceil(this.#roundsSoFar * SHORT_STEP_SHARE);
   }
 
   /** Chooses the rounds without requests, which tell a backlog from a leak. */
   #planQuietStep(round: Round): Step {
-    const rounds = this.#rounds;
     // The quiet rounds must cover a whole deadline, because a timeout that
-    // counts ticks doesn't advance while the nodes are suspended. To detect
-    // growth over time, they must also double the run's length, because hash
-    // tables grow in jumps.
-    const count = Math.max(
-      Math.ceil(deadlineOf(this.#options) / lengthOf(round)),
-      this.samples[0]?.control ? Math.ceil(rounds / 4) : rounds,
-    );
-    return { count, isQuiet: true };
+    // counts ticks doesn't advance while the nodes are suspended.
+    const forTimeouts = Math.ceil(deadlineOf(this.#options) / lengthOf(round));
+    // Without a control, they must also detect growth over time. For that, they
+    // double the run's length, because hash tables grow in jumps.
+    const hasControl = this.samples[0]?.control !== undefined;
+    const forGrowth = hasControl ? this.#shortStepCount : this.#roundsSoFar;
+    return { count: Math.max(forTimeouts, forGrowth), isQuiet: true };
   }
 
   /**
@@ -223,21 +235,12 @@ export class QuestionRun {
     const [before, last] = latest;
     // A library with a known leak has no size limit to rule out.
     if (sites.some((id) => isInLeakyLibrary(id, last))) return true;
-    const { bytes, threads, files } = last;
-    const doubled = {
-      bytes: 2 * bytes,
-      threads: 2 * threads,
-      files: 2 * files,
-    };
-    if (isTooLarge(doubled)) return true;
-    // Entries that expire also grow steadily at first. Run until their expiry
-    // would have slowed the growth noticeably.
-    // If growth stops at the deadline, the second half of a run of this length
-    // is slower than the first by the factor `speed.least`.
-    const flatMs = 2 * deadlineOf(this.#options) / (1 + THRESHOLDS.speed.least);
-    if (last.ms < flatMs) return false;
-    return estimateEntries(sites, before) >= this.#options.tableLimit ||
-      !this.#hasTimeToDouble();
+    if (isTooLargeToDouble(last)) return true;
+    if (last.ms < timeToRevealExpiry(deadlineOf(this.#options))) return false;
+    // The sites have kept growing after `before`, so they have passed its size.
+    const exceedsTableLimit =
+      estimateEntries(sites, before) >= this.#options.tableLimit;
+    return exceedsTableLimit || !this.#hasTimeToDouble();
   }
 
   /**
@@ -247,25 +250,54 @@ export class QuestionRun {
     const [start = 0] = this.#spentShares;
     const [older, previous, now] = lastThree(this.#spentShares) ??
       [start, start, start];
-    // The next doubling can cost more than twice as much as the last one, for
-    // example if the nodes send all their data in each message.
-    const lastCost = now - previous;
-    const rise = lastCost === 0 ? 0 : lastCost / (previous - older);
-    const nextCost = lastCost * Math.max(2, rise);
-    return now + nextCost - start <= THRESHOLDS.timeShare * (1 - start);
+    const nextCost = predictNextCost(previous - older, now - previous);
+    const budget = THRESHOLDS.timeShare * (1 - start);
+    return now + nextCost - start <= budget;
   }
 }
 
-/** Lets each cluster play its own round `count` times, and measures them. */
+function isTooLargeToDouble({ bytes, threads, files }: LineSample): boolean {
+  return isTooLarge({
+    bytes: 2 * bytes,
+    threads: 2 * threads,
+    files: 2 * files,
+  });
+}
+
+/**
+ * Returns the length of a run, in ms, that tells a leak from entries that expire
+ * at the deadline. Those also grow steadily at first. In a run of this length,
+ * they grow in the second half at only `speed.least` times their earlier speed.
+ */
+function timeToRevealExpiry(deadlineMs: number): number {
+  return 2 * deadlineMs / (1 + THRESHOLDS.speed.least);
+}
+
+/**
+ * Predicts the cost of the next doubling from the last two. It can rise by more
+ * than a factor of 2, for example if the nodes send all their data in each
+ * message.
+ */
+function predictNextCost(earlierCost: number, lastCost: number): number {
+  if (lastCost === 0) return 0;
+  return lastCost * Math.max(2, lastCost / earlierCost);
+}
+
+/**
+ * Lets each cluster play its own round `count` times, and measures them.
+ *
+ * @param roundOfEach One round for each cluster, in the same order.
+ */
 async function measureAll(
   clusters: Readonly<NonEmpty<Cluster>>,
-  rounds: readonly Round[],
+  roundOfEach: readonly Round[],
   count: number,
 ): Promise<NonEmpty<Measurement> | NoVerdict> {
   const reports = await Promise.all(
-    clusters.map((cluster, index) =>
-      cluster.use(() => cluster.measureAfter(count, inTurn(rounds, index)))
-    ),
+    clusters.map((cluster, index) => {
+      const round = inTurn(roundOfEach, index);
+      return cluster.use(() => cluster.measureAfter(count, round));
+    }),
   );
   const silent = clusters.find((_, index) => reports[index] === undefined);
   const measured = reports.filter((report) => report !== undefined);

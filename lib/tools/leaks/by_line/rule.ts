@@ -57,6 +57,12 @@ export type Judgement =
 
 type ThreeSamples = [LineSample, LineSample, LineSample];
 
+/** A site that grows steadily, and its latest speed in bytes per round. */
+interface SteadySite {
+  id: string;
+  speed: number;
+}
+
 /** The samples of a run, and the growth that the last two of them have shown. */
 interface Trend {
   samples: readonly LineSample[];
@@ -92,7 +98,9 @@ function judgeSteadyGrowth(
 ): Judgement | undefined {
   const steady = findSteady(samples).map(({ id }) => id);
   const mayHaveMoved = growth.mayHaveMoved || earlierGrowth.mayHaveMoved;
-  const leaking = steady.filter((id) => !mayHaveMoved || !mayBeData(id, last));
+  const leaking = mayHaveMoved
+    ? steady.filter((id) => !mayBeData(id, last))
+    : steady;
   if (leaking.length > 0) return { state: "steady", sites: leaking };
   if (steady.length > 0 && growth.hasMoved && earlierGrowth.hasMoved) {
     return { state: "like-data", sites: steady };
@@ -111,7 +119,7 @@ function judgeOtherGrowth(
   return rising.length > 0 ? { state: "open", sites: rising } : undefined;
 }
 
-/** A run with too few faults can't pass. It goes on until it has had its rounds. */
+/** A run with too few faults can't pass. It goes on for up to `THRESHOLDS.rounds`. */
 function judgeShortfall(
   { samples, latest: [, , last] }: Trend,
 ): Judgement | undefined {
@@ -130,6 +138,7 @@ function judgeLevel(
   return { state: isSettled ? "clear" : "level", sites: growth.sites };
 }
 
+/** Returns the growth up to the last sample. A single sample shows none. */
 function latestGrowth(samples: readonly LineSample[]): Growth {
   const earlier = samples.slice(0, -1);
   const last = samples.at(-1);
@@ -139,11 +148,9 @@ function latestGrowth(samples: readonly LineSample[]): Growth {
 
 /**
  * Returns the sites that have grown with the last two samples at about the same
- * speed, and their latest speed.
+ * speed.
  */
-function findSteady(
-  samples: readonly LineSample[],
-): { id: string; speed: number }[] {
+function findSteady(samples: readonly LineSample[]): SteadySite[] {
   const latest = lastThree(samples);
   if (!latest) return [];
   const [older, previous, last] = latest;
@@ -153,8 +160,8 @@ function findSteady(
     .filter((id) => earlierIds.includes(id))
     .map((id) => ({ id, speed: speedOf([id], previous, last) }))
     .filter(({ id, speed }) => {
-      const change = speed / speedOf([id], older, previous);
-      return change >= least && change <= most;
+      const factor = speed / speedOf([id], older, previous);
+      return factor >= least && factor <= most;
     });
 }
 
@@ -166,13 +173,11 @@ function findStillRising(samples: readonly LineSample[]): string[] {
   const latest = lastTwo(samples);
   if (!latest) return [];
   const [previous, last] = latest;
-  const steadyEarlier = samples.flatMap((_, count) =>
-    findSteady(samples.slice(0, count))
-  );
-  const rising = steadyEarlier
-    .filter(({ id, speed }) =>
-      speedOf([id], previous, last) > THRESHOLDS.little * speed
-    )
+  const earlierStages = samples.map((_, count) => samples.slice(0, count));
+  const keepsSomeSpeed = ({ id, speed }: SteadySite) =>
+    speedOf([id], previous, last) > THRESHOLDS.little * speed;
+  const rising = earlierStages.flatMap(findSteady)
+    .filter(keepsSomeSpeed)
     .map(({ id }) => id);
   const isAtItsLargest = (id: string) =>
     samples.slice(0, -1).every((earlier) => gainOf([id], earlier, last) > 0);
@@ -214,10 +219,11 @@ function judgeAfterQuiet(
   [previous, busy, quiet]: ThreeSamples,
 ): Judgement {
   const { sites: steady } = judge(samples.slice(0, -1));
-  const drained = steady.filter((id) =>
-    gainOf([id], busy, quiet) <
-      -THRESHOLDS.little * gainOf([id], previous, busy)
-  );
+  const drained = steady.filter((id) => {
+    const busyGain = gainOf([id], previous, busy);
+    const quietLoss = -gainOf([id], busy, quiet);
+    return quietLoss > THRESHOLDS.little * busyGain;
+  });
   // If a backlog has drained, ignore tables too: they keep their capacity when
   // they are emptied.
   const sites = drained.length === 0
@@ -229,8 +235,8 @@ function judgeAfterQuiet(
 }
 
 /**
- * Decides whether requests or time drive a growth, unless the speed is in
- * between.
+ * Decides what drives a growth: time if it goes on without requests, and
+ * requests if it nearly stops. Returns `undefined` for a speed in between.
  *
  * @param share The speed without requests, as a fraction of that with them.
  */

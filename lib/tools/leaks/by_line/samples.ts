@@ -1,7 +1,8 @@
 /**
  * The samples of a leak check with probes, and the quantities derived from
  * them. A sample has the live memory of each site, which is a place that holds
- * memory, usually a source line.
+ * memory, usually a source line. Each sample belongs to a question, such as "do
+ * lost messages leave memory behind?".
  */
 import type { Site } from "../../languages/runtime.ts";
 import type { Counts, Sample } from "../sample.ts";
@@ -20,11 +21,13 @@ export interface LineSample extends Sample {
   /** The number of requests with new data. */
   writes: number;
   /**
-   * The number of replies from peers, or with `silencesServices` from services.
+   * The number of replies from peers. In a run that silences the services, it
+   * counts their replies instead.
    */
   answers: number;
   /** The number of replies that have arrived late, or a second time. */
   released: number;
+  /** The memory of each site, by the site's id. */
   live: Live;
   /**
    * The memory of a control cluster, which gets the same requests without the
@@ -63,6 +66,7 @@ export function lastThree<T>(items: readonly T[]): [T, T, T] | undefined {
   return first === undefined || !others ? undefined : [first, ...others];
 }
 
+/** A measure of a site's size. */
 export type Quantity = "objects" | "bytes";
 
 /**
@@ -73,6 +77,7 @@ export function isNeverData(site: Site): boolean {
   return site.unit !== undefined || leakyLibraryOf(site) !== undefined;
 }
 
+/** Returns the site with an id, if the cluster or its control has memory there. */
 export function siteOf(id: string, sample: LineSample): Site | undefined {
   return (sample.live[id] ?? sample.control?.[id])?.site;
 }
@@ -83,14 +88,15 @@ export function mayBeData(id: string, sample: LineSample): boolean {
   return site === undefined || !isNeverData(site);
 }
 
+/** Whether a site belongs to a library that is known to leak RPC callbacks. */
 export function isInLeakyLibrary(id: string, sample: LineSample): boolean {
   const site = siteOf(id, sample);
   return site !== undefined && leakyLibraryOf(site) !== undefined;
 }
 
 /**
- * Returns the size of a site. If the site may hold data, its size in the
- * control cluster is subtracted.
+ * Returns the size of a site without its legitimate data, which
+ * {@linkcode dataOf} defines.
  */
 export function levelOf(
   id: string,
@@ -102,8 +108,11 @@ export function levelOf(
 
 /**
  * Returns how much of a site counts as legitimate data: its size in the
- * control cluster, or 0 if it can't hold data. Late and repeated replies are
- * never blamed for memory that also grows without them.
+ * control cluster.
+ *
+ * Threads and the like are never data, so the result for them is 0. Questions
+ * about late or repeated replies are the exception: they must not blame those
+ * replies for anything that also grows without them.
  */
 export function dataOf(
   id: string,
@@ -146,7 +155,7 @@ export function gainOf(
 
 /**
  * Counts the lost RPCs in a span, or all lost messages if none has asked for a
- * reply.
+ * reply. In `Counts`, these are `rpcs` and `unanswered`.
  */
 export function countLost(
   { from, to }: { from: Counts; to: Counts },
@@ -165,6 +174,7 @@ export function countRequests({ from, to }: Span): number {
   return writes > 0 ? writes : to.requests - from.requests;
 }
 
+/** Whether any message was lost up to one of the samples. */
 export function hasLostMessages(samples: readonly LineSample[]): boolean {
   return samples.some(({ unanswered }) => unanswered > 0);
 }

@@ -1,8 +1,11 @@
 /**
- * Chooses the thread of a node that runs next. Only the seed, or the plan of an
- * experiment on thread switches, decides. A hold delays one thread so that
- * others overtake it. Runs with interleaving have holds, and choose among
- * threads at random.
+ * Chooses the thread of a node that runs next, in a repeatable way. A hold
+ * delays one thread so that others overtake it. There are three kinds of run:
+ *
+ * - In a usual run, the threads take turns, and have no holds.
+ * - With interleaving, the seed chooses threads and holds, to provoke races.
+ * - In an experiment, a thread runs until it blocks. The experiment's plan
+ *   chooses the holds, to find the lock at which a race needs one.
  */
 import type { LockSites } from "../../languages/runtime.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
@@ -22,7 +25,7 @@ const SWITCH_ONE_IN = 4;
  * With interleaving, a thread is held up at one of this many system calls. The
  * seed picks a number for each node.
  */
-const HOLD_ONE_IN = [2, 4, 8];
+const HOLD_AT_CALL_ONE_IN_CHOICES = [2, 4, 8];
 
 /** The scheduler of one traced node. */
 export class Scheduler {
@@ -31,18 +34,20 @@ export class Scheduler {
   readonly #holds: Record<"call" | "lock", Holds>;
   readonly #experiment: NodeExperiment | undefined;
   /**
-   * In an experiment: the thread that runs until it blocks, even across the
-   * node's turns.
+   * In an experiment: the thread that runs until it blocks, even if other nodes
+   * run in between.
    */
   #current: Thread | undefined;
+  /** The number of turns so far. A thread's `lastTurn` is one of these numbers. */
   #turns = 0;
 
   constructor(node: TracedNode, pace: Pace, experiment?: NodeExperiment) {
     this.#experiment = experiment;
     this.#node = node;
     this.#pace = pace;
+    const holdAtCallOneIn = node.order.pick(HOLD_AT_CALL_ONE_IN_CHOICES);
     this.#holds = {
-      call: new Holds(node.order, pace.busyMs, node.order.pick(HOLD_ONE_IN)),
+      call: new Holds(node.order, pace.busyMs, holdAtCallOneIn),
       lock: new Holds(node.order, pace.busyMs, HOLD_AT_LOCK_ONE_IN),
     };
   }
@@ -58,7 +63,8 @@ export class Scheduler {
   }
 
   /**
-   * Returns a thread that can run, if there is one.
+   * Fires the timers that are due, and returns a thread that can run, if there
+   * is one.
    *
    * @param last The thread that has just stopped.
    */
@@ -81,7 +87,9 @@ export class Scheduler {
     if (last !== undefined && this.#decideToContinue(last)) return last;
     const ready = skipYielded(threads.filter((thread) => canRun(thread, ns)));
     if (ready.length > 1) return this.#pick(ready);
-    return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
+    if (ready.length === 1) return ready[0];
+    // Some waits end only when no other thread can run.
+    return threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
   }
 
   /**
@@ -93,12 +101,16 @@ export class Scheduler {
     if (!this.#experiment) {
       return drawLockAddresses(lockSites, this.#node.order);
     }
-    const all = lockSites.flat();
-    this.#experiment.recordSiteCount(all.length);
-    return this.#experiment.sites.flatMap((site) => all[site] ?? []);
+    const addresses = lockSites.flat();
+    this.#experiment.recordSiteCount(addresses.length);
+    // The plan may be for another of the node's programs, which has more locks.
+    return this.#experiment.sites.flatMap((index) => addresses[index] ?? []);
   }
 
-  /** Decides on a thread that is about to take a lock. */
+  /**
+   * May hold up a thread that is about to take a lock. An experiment may instead
+   * stall the whole node, or ask for the thread's stack.
+   */
   atLock(thread: Thread, breakpoints: Breakpoints): void {
     if (!this.#experiment) return this.#drawHold(thread, "lock");
     const { clock, tasks } = this.#node;
@@ -109,9 +121,17 @@ export class Scheduler {
     );
     if (decision === undefined) return;
     const { action, ns } = decision;
-    if (action === "hold") thread.heldUntilNs = clock.ns + ns;
-    else if (action === "stall") clock.ns += ns;
-    else acceptSignal(thread, SIGNAL.SIGTRAP);
+    switch (action) {
+      case "hold":
+        thread.heldUntilNs = clock.ns + ns;
+        break;
+      case "stall":
+        clock.ns += ns;
+        break;
+      case "print": // the runtime prints the stack when it gets the trap
+        acceptSignal(thread, SIGNAL.SIGTRAP);
+        break;
+    }
   }
 
   /**
@@ -120,9 +140,11 @@ export class Scheduler {
    */
   #pick(ready: readonly Thread[]): Thread {
     if (this.#pace.interleaves) return this.#node.order.pick(ready);
-    const thread = ready.reduce((a, b) => b.lastTurn < a.lastTurn ? b : a);
-    thread.lastTurn = ++this.#turns;
-    return thread;
+    const longestWaiting = ready.reduce((a, b) =>
+      b.lastTurn < a.lastTurn ? b : a
+    );
+    longestWaiting.lastTurn = ++this.#turns;
+    return longestWaiting;
   }
 
   /** Decides whether a thread keeps running. This may start a hold. */

@@ -45,8 +45,14 @@ import type { Vdso } from "./vdso.ts";
 import { Watchdog } from "./watchdog.ts";
 import { REGISTERS } from "./x86_64.ts";
 
-/** The duration of a write to stdout with `favoursMain`, in ns. */
+/**
+ * The duration of a write to stdout with `favoursMain`, in ns. It lets the main
+ * thread exit before another thread has printed its reply.
+ */
 const SLOW_WRITE_NS = 1e6;
+
+/** The event of a stop for a signal, or at the end of a system call. */
+const NO_EVENT = 0;
 
 /** The parts of a traced program that a {@linkcode Stepper} needs. */
 export interface StepperContext {
@@ -112,7 +118,7 @@ export class Stepper {
 
   /** Lets a thread run to its next stop, unless its system call has to wait. */
   step(thread: Thread, callNs: number = CALL_NS): void {
-    const outcome = decide(thread, callNs);
+    const outcome = advanceCall(thread, callNs);
     if (thread.isGone) return;
     if (isWait(outcome)) {
       thread.wait = outcome;
@@ -124,9 +130,8 @@ export class Stepper {
       thread.set(REGISTERS.result, outcome);
       thread.storeRegisters();
     }
-    if (thread !== thread.process.goMonitor?.thread) {
-      thread.process.breakpoints?.update(thread);
-    }
+    const isGoMonitor = thread === thread.process.goMonitor?.thread;
+    if (!isGoMonitor) thread.process.breakpoints?.update(thread);
     this.#vdso.publish();
     const stopsAtEnd = thread.after !== undefined || this.stopsAtAllCalls;
     thread.resume(thread.signal, stopsAtEnd ? "any call" : "next stop");
@@ -150,7 +155,8 @@ export class Stepper {
     thread.singleStep();
     const status = this.#awaitStop(thread);
     const isTrap = !hasEnded(status) && signalOf(status) === SIGNAL.SIGTRAP;
-    if (isTrap && eventOf(status) === 0) return true;
+    const hasStepped = isTrap && eventOf(status) === NO_EVENT;
+    if (hasStepped) return true;
     this.#handleStop(thread, status);
     return eventOf(status) === INTERRUPTED && !thread.wait;
   }
@@ -174,7 +180,7 @@ export class Stepper {
   #awaitStop(thread: Thread): Status {
     let watchdog: Watchdog | undefined;
     for (;;) {
-      const status = thread.tryWait();
+      const status = thread.tryWait(); // `undefined` after a tick
       const isHidden = status !== undefined &&
         this.#recordObservedStop(thread, status);
       if (isHidden) {
@@ -197,7 +203,11 @@ export class Stepper {
     }
   }
 
-  /** `execve`, or a kill from outside, ends a process's other threads, and waits until they are collected. */
+  /**
+   * Collects the threads that an `execve`, or a kill from outside, has ended.
+   * The kernel reports no stop of `thread` before that. It reports the process's
+   * first thread last, so that one is left out.
+   */
   #collectEndedSiblings(thread: Thread): void {
     for (const other of this.#tasks.threadsOf(thread.process).slice(1)) {
       if (other !== thread && other.tryCollect()) this.#tasks.remove(other);
@@ -212,7 +222,7 @@ export class Stepper {
     if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
     else if (event === EVENT.SECCOMP) this.#stoppedAtCall(thread);
     else if (event === EVENT.EXEC) this.#stoppedAtExec(thread);
-    else if (event !== 0) addStartedTask(thread, event);
+    else if (event !== NO_EVENT) addStartedTask(thread, event);
     else if (signal === CALL_ENDED) changeResult(thread);
     else this.#stoppedAtSignal(thread, signal);
   }
@@ -244,10 +254,12 @@ export class Stepper {
   }
 
   /**
-   * Returns the filter for the node's first program, and makes its stdin
-   * non-blocking if that is safe. Whenever a read blocks, Go hands its
-   * processor to another thread, which takes about six stops. A run that looks
-   * for races needs those stops to hold threads up.
+   * Returns the seccomp filter for the node's first program, which selects the
+   * system calls that stop.
+   *
+   * It also makes stdin non-blocking if that is safe, to save time: whenever a
+   * read blocks, Go hands its processor to another thread, which takes about six
+   * stops. A run that looks for races keeps those stops, to hold threads up.
    */
   #setUpFilter(thread: Thread): Uint8Array {
     if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
@@ -278,9 +290,10 @@ export class Stepper {
 
   #handleEnd(thread: Thread, status: Status): void {
     this.#tasks.remove(thread);
-    if (thread.tid === thread.process.pid) {
-      this.#tasks.ended(thread.process, status);
-    } else if (fatalSignalOf(status) !== 0) this.#tasks.collect(thread.process);
+    const isFirstThread = thread.tid === thread.process.pid;
+    const killsProcess = fatalSignalOf(status) !== 0;
+    if (isFirstThread) this.#tasks.ended(thread.process, status);
+    else if (killsProcess) this.#tasks.collect(thread.process);
     else wakeJoiners(thread);
   }
 }
@@ -297,8 +310,13 @@ function changeResult(thread: Thread): void {
   thread.after = undefined;
 }
 
-/** Decides on the system call that a thread stands at or waits in, if any. */
-function decide(thread: Thread, callNs: number): Outcome {
+/**
+ * Handles the system call that a thread stands at, or ends its wait in one.
+ * Returns `undefined` if the thread is in no call.
+ *
+ * @param callNs The virtual time that a new call takes.
+ */
+function advanceCall(thread: Thread, callNs: number): Outcome {
   const { wait, isAtCall } = thread;
   thread.isAtCall = false;
   thread.wait = undefined;

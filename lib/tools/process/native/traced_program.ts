@@ -3,8 +3,9 @@
  * to the next. A thread whose system call would block stays stopped until the
  * call can go on.
  *
- * `stepper.ts` explains stops and ticks. An observer records the source line
- * behind each message.
+ * A stop is any point at which `ptrace` hands a thread to Gyre. A tick is a
+ * periodic signal that interrupts Gyre's wait for a stop. An observer is code
+ * inside the program that records the source line behind each message.
  */
 import type { Coverage } from "../../languages/runtime.ts";
 import type { Guest, GuestHost } from "../guest.ts";
@@ -45,13 +46,15 @@ const MAX_PREEMPT_MS = 2000;
  */
 const HEAD_START_NS = 500_000;
 
+/** Runs one node's processes under `ptrace`, in virtual time. */
 export class TracedProgram implements Guest {
   readonly #host: GuestHost;
   readonly #node: TracedNode;
   readonly #scheduler: Scheduler;
   readonly #streams: Streams;
   readonly #vdso: Vdso;
-  readonly #start: FreeStart;
+  /** Lets an observed interpreter start in no virtual time. */
+  readonly #freeStart: FreeStart;
   readonly #settings: TraceSettings;
   /** The node's first process. */
   readonly #root: Process;
@@ -93,7 +96,7 @@ export class TracedProgram implements Guest {
     if (settings.reports) this.#observation = new Observation(settings.reports);
     this.#scheduler = new Scheduler(node, pace, host.experiment);
     this.#vdso = new Vdso(host.clock);
-    this.#start = new FreeStart(this.#vdso);
+    this.#freeStart = new FreeStart(this.#vdso);
     this.#firstThread = node.tasks.addProcess(pid, node);
     this.#root = this.#firstThread.process;
     this.#stepper = new Stepper({
@@ -102,7 +105,7 @@ export class TracedProgram implements Guest {
       settings,
       scheduler: this.#scheduler,
       vdso: this.#vdso,
-      freeStart: this.#start,
+      freeStart: this.#freeStart,
       observation: this.#observation,
     });
   }
@@ -120,14 +123,15 @@ export class TracedProgram implements Guest {
 
   run(calls: number): number | undefined {
     try {
-      return this.#run(calls);
+      return this.#runTurn(calls);
     } catch (error) {
-      this.#streams.moveBytes(); // the next node must not get its output
+      // Nodes share their output pipes, so this node's bytes must not stay there.
+      this.#streams.moveBytes();
       throw error;
     }
   }
 
-  #run(calls: number): number | undefined {
+  #runTurn(calls: number): number | undefined {
     if (this.#stepper.isStillShell) {
       // The shell is not stopped: it goes on to `execve`.
       this.#streams.releaseShell();
@@ -144,14 +148,14 @@ export class TracedProgram implements Guest {
         thread = this.#scheduler.readyMain() ?? thread;
       }
       if (thread !== undefined) {
-        const isFree = this.#start.takeStop();
+        const isFree = this.#freeStart.takeStop();
         if (!isFree) callsLeft--;
         this.#stepper.step(thread, isFree ? 0 : CALL_NS);
         thread.process.goMonitor?.stopped(thread);
       } else if (this.#streams.moveBytes()) {
         callsLeft--; // a thread may be able to go on now
       } else {
-        this.#start.end();
+        this.#freeStart.end();
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
       }
@@ -162,6 +166,7 @@ export class TracedProgram implements Guest {
   }
 
   isHeldUp(): boolean {
+    // After a turn, a thread without a wait is one that the scheduler holds up.
     return this.#node.tasks.threads.some(({ wait }) => !wait || wait.isImposed);
   }
 
@@ -212,7 +217,11 @@ export class TracedProgram implements Guest {
     return hasAsked;
   }
 
-  /** Waits for a thread that came to no stop. If a tick preempts it, it goes on to the start of its loop. */
+  /**
+   * Waits for a spinner: a thread that computes without coming to a stop. If a
+   * tick preempts it, it goes on to the start of its loop, where its stack
+   * shows that loop.
+   */
   #stopSpinner(spinner: Thread): void {
     this.#stepper.finishStep(spinner);
     if (spinner === this.#stepper.preempted && !spinner.wait) {
@@ -221,8 +230,8 @@ export class TracedProgram implements Guest {
   }
 
   /**
-   * Sends a process the signal of its observer, or else that for its stacks.
-   * Returns whether it has one.
+   * Sends a process the signal for its observer's report, or else that for its
+   * stacks. Returns `false` if its runtime has neither signal.
    *
    * @param spinner The thread that never comes to a stop, if any.
    */
@@ -273,11 +282,11 @@ export class TracedProgram implements Guest {
         clock.ns = dueNs;
         continue;
       }
-      const from = thread.get(REGISTERS.instruction);
+      const startAddress = thread.get(REGISTERS.instruction);
       this.#stepper.step(thread);
       thread.process.goMonitor?.stopped(thread);
       // On a busy machine, the tick may come before the thread has got a core.
-      const hasMoved = thread.get(REGISTERS.instruction) !== from;
+      const hasMoved = thread.get(REGISTERS.instruction) !== startAddress;
       if (thread === this.#stepper.preempted && hasMoved) {
         thread.heldUntilNs = clock.ns + HEAD_START_NS;
         return;

@@ -1,6 +1,7 @@
 /**
  * A WebAssembly program as a guest: a program that runs only when its test
- * tells it to. The program itself runs on a worker thread.
+ * tells it to. The program itself runs on a worker thread. The two threads share
+ * a channel with pipes and values, and a `Turn` says why the program has paused.
  */
 import process from "node:process";
 import {
@@ -14,6 +15,7 @@ import { type Guest, type GuestHost, Unsupported } from "../guest.ts";
 import type { NodeExperiment } from "../lock_experiment.ts";
 import type { ProcessExit, Usage } from "../machine.ts";
 import { type Launch, TRAPPED, Turn, Value } from "./channel.ts";
+import type { Pipe } from "./pipe.ts";
 import type { Thread } from "./thread.ts";
 
 /** The next step for a program that can't run here, in real time either. */
@@ -46,10 +48,12 @@ export class WasiGuest implements Guest {
   /** The input that is not in the pipe yet. */
   readonly #input: Uint8Array[] = [];
   #inputEnds = false;
+  /** Whether a goroutine has been held up at a lock. */
   #wasHeld = false;
   #wasAskedForStacks = false;
-  /** The times at the last call of `cpuMs`, and its result, in ms. */
-  #measured: { cpu: number; real: number; sum: number } | undefined;
+  /** The clocks at the last call of `cpuMs`. */
+  #lastReading: { processCpuMs: number; realMs: number } | undefined;
+  #estimatedCpuMs = 0;
 
   constructor(
     thread: GuestThread,
@@ -85,7 +89,8 @@ export class WasiGuest implements Guest {
     while (this.#waitsForPipe(turn)) turn = this.#resume();
     clock.ns = channel.get(Value.nowNs);
     this.#wasHeld = channel.is(Value.wasHeld);
-    if (turn === Turn.idle) this.#reportEnd();
+    const hasEnded = turn === Turn.idle;
+    if (hasEnded) this.#reportEnd();
     if (turn === Turn.atLock && experiment) {
       this.#decideAtLock(experiment);
       return clock.ns;
@@ -107,15 +112,24 @@ export class WasiGuest implements Guest {
   /** Applies the experiment to a goroutine at a lock. */
   #decideAtLock(experiment: NodeExperiment): void {
     const { channel } = this.#thread;
+    // All locks count as one site, and only a hash of the stack tells them apart.
     const place = { file: "", site: 0, stack: [channel.get(Value.place)] };
     experiment.recordSiteCount(1);
     const decision = experiment.atLock(place, this.#runtime?.name);
     channel.set(Value.holdNs, 0);
     if (decision === undefined) return;
     const { action, ns } = decision;
-    if (action === "hold") channel.set(Value.holdNs, ns);
-    else if (action === "stall") this.#host.clock.ns += ns;
-    else channel.set(Value.holdNs, HOLD_IMPORT.printStack);
+    switch (action) {
+      case "hold":
+        channel.set(Value.holdNs, ns);
+        break;
+      case "stall":
+        this.#host.clock.ns += ns;
+        break;
+      case "print": // the program takes this special duration as the request
+        channel.set(Value.holdNs, HOLD_IMPORT.printStack);
+        break;
+    }
   }
 
   usage(): Usage {
@@ -130,21 +144,30 @@ export class WasiGuest implements Guest {
    */
   cpuMs(): number {
     const { user, system } = process.cpuUsage();
-    const [cpu, real] = [(user + system) / 1000, performance.now()];
-    const last = this.#measured ?? { cpu, real, sum: 0 };
-    const sum = last.sum + Math.min(cpu - last.cpu, real - last.real);
-    this.#measured = { cpu, real, sum };
-    return sum;
+    const now = {
+      processCpuMs: (user + system) / 1000,
+      realMs: performance.now(),
+    };
+    const last = this.#lastReading ?? now;
+    this.#lastReading = now;
+    this.#estimatedCpuMs += Math.min(
+      now.processCpuMs - last.processCpuMs,
+      now.realMs - last.realMs,
+    );
+    return this.#estimatedCpuMs;
   }
 
   askProbe(): void {
     this.#thread.channel.add(Value.reports, 1);
   }
 
+  /**
+   * WebAssembly has no signals. Instead, the program's next poll or reading of
+   * the clock fails, which makes some runtimes print their stacks.
+   */
   askForStacks(): boolean {
-    if (!this.#runtime?.stacks?.followsFailedCall || !this.#thread.isRunning) {
-      return false;
-    }
+    const canPrint = this.#runtime?.stacks?.followsFailedCall;
+    if (!canPrint || !this.#thread.isRunning) return false;
     this.#thread.channel.set(Value.failsCall, 1);
     this.#wasAskedForStacks = true;
     return true;
@@ -164,24 +187,31 @@ export class WasiGuest implements Guest {
     this.#thread.kill();
   }
 
+  /** Runs the program until it pauses, and returns the reason. */
   #resume(): Turn {
-    const { stdout, stderr, dialled } = this.#thread.channel;
+    const loopAdvice = this.#runtime?.stacks
+      ? LOOK_AT_NATIVE_STACK
+      : LOOK_FOR_LOOP;
     this.#fillStdin();
     try {
-      return this.#thread.resume(
-        this.#runtime?.stacks ? LOOK_AT_NATIVE_STACK : LOOK_FOR_LOOP,
-      );
+      return this.#thread.resume(loopAdvice);
     } finally {
-      // Text decoders don't accept shared memory.
-      if (stderr.length > 0) this.#host.log(stderr.read().slice());
-      if (stdout.length > 0) this.#host.output(stdout.read().slice());
-      if (dialled.length > 0) {
-        const name = new TextDecoder().decode(dialled.read().slice());
-        this.#host.refused({ kind: "address", name, isProbe: false });
-      }
+      this.#drainPipes();
     }
   }
 
+  /** Passes on the program's output, and the address that it has tried to dial. */
+  #drainPipes(): void {
+    const { stdout, stderr, dialled } = this.#thread.channel;
+    if (stderr.length > 0) this.#host.log(readCopy(stderr));
+    if (stdout.length > 0) this.#host.output(readCopy(stdout));
+    if (dialled.length > 0) {
+      const name = readText(dialled);
+      this.#host.refused({ kind: "address", name, isProbe: false });
+    }
+  }
+
+  /** Moves as much input into the pipe as fits. The input ends only after all of it. */
   #fillStdin(): void {
     const { channel } = this.#thread;
     for (let bytes = this.#input[0]; bytes; bytes = this.#input[0]) {
@@ -195,15 +225,22 @@ export class WasiGuest implements Guest {
     channel.set(Value.inputEnds, Number(this.#inputEnds));
   }
 
-  #reportEnd(): void {
+  /** Throws if the program was ended for something that can't be simulated. */
+  #throwIfUnsupported(): void {
     const { channel } = this.#thread;
-    const action = new TextDecoder().decode(channel.unsupported.read().slice());
+    const action = readText(channel.unsupported);
+    // If the program has yielded without end, a symbol in its file may show why.
     const cause = this.#runtime?.advice?.yielding;
     const keptYielding = channel.is(Value.keptYielding);
     if (keptYielding && cause && this.#file.has(cause.symbol)) {
       throw new Unsupported(`${action}. ${cause.reason}`, WITHOUT_WASI);
     }
     if (action !== "") throw new Unsupported(action, WITHOUT_WASI);
+  }
+
+  #reportEnd(): void {
+    this.#throwIfUnsupported();
+    const { channel } = this.#thread;
     // The program clears the flag when its call fails, and then prints stacks.
     if (this.#wasAskedForStacks && !channel.is(Value.failsCall)) {
       this.#host.log(new TextEncoder().encode(`${END_OF_STACKS}\n`));
@@ -211,4 +248,13 @@ export class WasiGuest implements Guest {
     const code = channel.get(Value.exitCode);
     this.#host.exited(code === TRAPPED ? ABORTED : { code, signal: null });
   }
+}
+
+/** Empties a pipe into a copy, because text decoders don't accept shared memory. */
+function readCopy(pipe: Pipe): Uint8Array {
+  return pipe.read().slice();
+}
+
+function readText(pipe: Pipe): string {
+  return new TextDecoder().decode(readCopy(pipe));
 }

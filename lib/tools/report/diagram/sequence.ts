@@ -18,13 +18,23 @@ const MIDDLE = 50;
  */
 const TIES = { end: -2, fault: -1, message: 0, thread: 1 };
 
+type Edge = "start" | "end";
+
+/** The parts that all rows have. */
+interface Frame {
+  /** The row's time, or "" if the row above has the same. */
+  time: string;
+  /** The bars and bands of the periods that pass through the row. */
+  background: Html[];
+}
+
 /**
  * A row of the diagram: a message, or the start or end of a period. `tie` is a
  * value of `TIES`.
  */
 type Row =
   & { atMs: number; tie: number }
-  & ({ arrow: Arrow } | { period: Period; edge: "start" | "end" });
+  & ({ arrow: Arrow } | { period: Period; edge: Edge });
 
 /** Draws the messages in their order, and the periods between them. Time is not to scale. */
 export function sequence(
@@ -41,14 +51,12 @@ export function sequence(
       drawPeriod(period, lanes, edgeOf(period, row))
     );
     const time = formatEventTime(row.atMs);
-    const newTime = time === previousTime ? "" : time;
+    const frame = { time: time === previousTime ? "" : time, background };
     previousTime = time;
-    const opening =
-      markup`<time>${newTime}</time><span class="track">${background}`;
     if ("arrow" in row) {
-      drawn.push(arrowRow(row.arrow, opening, lanes));
+      drawn.push(drawArrowRow(row.arrow, frame, lanes));
     } else {
-      drawn.push(periodRow(row.period, row.edge, opening, lanes));
+      drawn.push(drawPeriodRow(row.period, row.edge, frame, lanes));
       if (row.edge === "end" || row.period.isMoment) active.delete(row.period);
     }
   }
@@ -83,7 +91,7 @@ function listRows(
  * Returns the CSS class "start" or "end" if a period starts or ends in a row,
  * and otherwise "".
  */
-function edgeOf(period: Period, row: Row): string {
+function edgeOf(period: Period, row: Row): Edge | "" {
   return "period" in row && row.period === period ? row.edge : "";
 }
 
@@ -95,16 +103,16 @@ function edgeOf(period: Period, row: Row): string {
 function drawPeriod(
   { kind, node, drops = {} }: Period,
   lanes: Lanes,
-  edge: string,
+  edge: Edge | "",
 ): Html {
   if (node !== undefined) {
     const x = lanes.xOf(node);
     return markup`<i class="bar ${kind} ${edge}" style="left:${x}%"></i>`;
   }
+  const isDropped = (src: string, dest: string) =>
+    Object.hasOwn(drops, dest) && drops[dest]?.includes(src);
   const separates = (a: string, b: string) =>
-    Object.entries(drops).some(([dest, from]) =>
-      (dest === a && from.includes(b)) || (dest === b && from.includes(a))
-    );
+    isDropped(a, b) || isDropped(b, a);
   const walls = lanes.names.map((name, i) => {
     const left = lanes.names[i - 1];
     if (left === undefined || !separates(left, name)) return "";
@@ -113,46 +121,54 @@ function drawPeriod(
   return markup`<i class="band"></i>${walls}`;
 }
 
-/**
- * Renders the row in which a period starts or ends.
- *
- * @param opening The row's time, and its open track with the active periods.
- */
-function periodRow(
+/** Draws a row's time, and its track with the content in front of the periods. */
+function drawFrame({ time, background }: Frame, content: Content): Html {
+  return markup`<time>${time}</time><span class="track">${background}${content}</span>`;
+}
+
+/** Draws the row in which a period starts or ends. */
+function drawPeriodRow(
   { kind, node, text, end }: Period,
-  edge: "start" | "end",
-  opening: Html,
+  edge: Edge,
+  frame: Frame,
   lanes: Lanes,
 ): Html {
   const x = node === undefined ? MIDDLE : lanes.xOf(node);
   const label = caption(x, edge === "end" ? end?.text : text);
-  return markup`<div class="step ${kind}">${opening}${label}</span></div>\n`;
+  return markup`<div class="step ${kind}">${drawFrame(frame, label)}</div>\n`;
 }
 
-/**
- * Renders the row of one message, which the reader can select.
- *
- * @param opening The row's time, and its open track with the active periods.
- */
-function arrowRow(arrow: Arrow, opening: Html, lanes: Lanes): Html {
-  const { m, src, dest, type, fields, isBlamed } = arrow;
-  const remark = describeRole(arrow);
-  const spoken = [`${src} to ${dest}: ${type} ${fields}`, remark]
-    .filter(Boolean).join(", ");
+/** Draws the row of one message, which the reader can select. */
+function drawArrowRow(arrow: Arrow, frame: Frame, lanes: Lanes): Html {
+  const { m: messageNumber, src, dest, type, fields, isBlamed } = arrow;
+  const role = describeRole(arrow);
+  const summary = `${src} to ${dest}: ${type} ${fields}`;
+  const spoken = role ? `${summary}, ${role}` : summary;
+  const content = drawFrame(frame, [
+    drawArrowCaption(arrow, role, lanes),
+    drawArrow(arrow, lanes),
+  ]);
+  const tone = isBlamed ? "blamed" : "";
+  return markup`<label class="step ${tone}">
+<input type="radio" name="shown" value="${messageNumber}" aria-label="${spoken}">${content}</label>\n`;
+}
+
+function drawArrowCaption(
+  { src, dest, type, fields }: Arrow,
+  role: string,
+  lanes: Lanes,
+): Html {
   // If all clients share a lane, only the caption can tell them apart.
   const client = [src, dest].find(isClient);
   const prefix = client && lanes.sharesClients ? `${client}: ` : "";
-  const emphasis = remark ? markup`<em>${remark}</em>` : "";
-  const label = caption(
+  const emphasis = role ? markup`<em>${role}</em>` : "";
+  return caption(
     (lanes.xOf(src) + lanes.xOf(dest)) / 2,
     markup`<span>${prefix}<b>${type}</b> ${fields}</span>${emphasis}`,
   );
-  const shape = drawArrow(arrow, lanes);
-  const tone = isBlamed ? "blamed" : "";
-  return markup`<label class="step ${tone}">
-<input type="radio" name="shown" value="${m}" aria-label="${spoken}">${opening}${label}${shape}</span></label>\n`;
 }
 
+/** Describes a message's part in the failure. Returns "" if it has none. */
 function describeRole({ src, operation, labels }: Arrow): string {
   const texts = labels.map(({ text }) => text);
   // Verdicts name operations by their numbers, so the diagram has those too.
@@ -164,7 +180,8 @@ function describeRole({ src, operation, labels }: Arrow): string {
 function drawArrow({ src, dest, isReply, isLost }: Arrow, lanes: Lanes): Html {
   const [from, to] = [lanes.xOf(src), lanes.xOf(dest)];
   // A lost message ends half a lane before its receiver.
-  const end = isLost ? to - Math.sign(to - from) * lanes.toPercent(0.5) : to;
+  const shortening = isLost ? lanes.toPercent(0.5) : 0;
+  const end = to - Math.sign(to - from) * shortening;
   const classes = [
     directionOf(from, to),
     isReply ? "reply" : "",
@@ -175,12 +192,12 @@ function drawArrow({ src, dest, isReply, isLost }: Arrow, lanes: Lanes): Html {
   return markup`<i class="arrow ${classes}" style="left:${left}%;width:${width}%"></i>`;
 }
 
-function directionOf(from: number, to: number): string {
+function directionOf(from: number, to: number): "self" | "right" | "left" {
   if (from === to) return "self";
   return from < to ? "right" : "left";
 }
 
-/** Places a text near `x`, but keeps it inside the diagram. */
+/** Places a text near `x`, in % of the width. The style sheet keeps it inside the diagram. */
 function caption(x: number, text: Content): Html {
   return markup`<span class="caption" style="--x:${x}"><span>${text}</span></span>`;
 }

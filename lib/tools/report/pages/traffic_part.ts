@@ -5,7 +5,11 @@
 import type { Route } from "../../../testing/explain/messages/spread.ts";
 import { type Content, escape, Html, markup } from "../../../util/html.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import { figureLines, lackLines, msText } from "../text/traffic_lines.ts";
+import {
+  analysisGapLines,
+  figureLines,
+  msText,
+} from "../text/traffic_lines.ts";
 import { preformatted } from "./first_screen.ts";
 
 /** The sizes of the chart, in px. The margins hold the labels. */
@@ -31,7 +35,7 @@ export function trafficParts(
     : "Messages by type";
   const types = figureLines("messagesPerOperation", traffic);
   return {
-    [title]: preformatted([...types, ...lackLines(traffic)]),
+    [title]: preformatted([...types, ...analysisGapLines(traffic)]),
     "The paths of values": routePart(traffic),
   };
 }

@@ -1,4 +1,7 @@
-/** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
+/**
+ * Writes `messages.jsonl`: the messages, faults and log lines of a run, in the
+ * order of time. In each line, `e` is the kind of event, and `t` is its time.
+ */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { AddressedBody } from "../../../testing/explain/messages/linker.ts";
@@ -27,7 +30,7 @@ export const REPEAT_FILE = "repeat.jsonl";
 export const FORMAT = 1;
 /** The number of characters in one write. Larger strings each need fresh pages of memory. */
 const BATCH_LENGTH = 32_768;
-/** This encodes several times as fast as `writeFileSync` does in Deno. */
+/** In Deno, this encodes text several times as fast as `writeFileSync` does. */
 const ENCODER = new TextEncoder();
 
 /** The first line of the file. */
@@ -80,6 +83,7 @@ export interface StoredMessage extends AddressedBody {
    * have the same time.
    */
   turn?: number;
+  /** The reason why the message got lost, such as "partition". */
   lost?: string;
   /** The operation that a client's request starts. */
   op?: number;
@@ -99,26 +103,40 @@ export type StoredEvent =
     | { e: "fault"; until: number | null } & WithoutTimes<Fault>
   );
 
+/** Removes the times from each member of a union of faults. */
 type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
   : never;
 
-/**
- * An event other than a message, with the number of messages sent before it.
- * That number places it among messages that have the same time.
- */
-type OtherEvent = readonly [event: StoredEvent, sent: number];
+/** An event other than a message. */
+interface OtherEvent {
+  event: StoredEvent;
+  /**
+   * The number of messages sent before it, which places it among the messages
+   * that have the same time.
+   */
+  sentBefore: number;
+}
 
-/** Writes a run's messages, with the stacks of their `senders` if those are known. */
+/** The values of `sentBefore` for the first and last events of a moment. */
+const BEFORE_ALL = -1;
+const AFTER_ALL = Infinity;
+
+/** Options of {@linkcode writeMessages}. */
+interface WriteOptions {
+  /** The calls that sent the messages, if they are known. */
+  senders?: Senders | undefined;
+  /** The name of the file. The default is {@linkcode MESSAGES_FILE}. */
+  name?: string;
+}
+
+/** Writes the file into a run's directory. */
 export function writeMessages(
   directory: string,
   result: TestResult,
   logs: TimedLogs,
   { nodeIds, named }: TestOptions,
   { challenge, blame, marks }: Pick<RunHeader, "challenge" | "blame" | "marks">,
-  { senders, name = MESSAGES_FILE }: {
-    senders?: Senders | undefined;
-    name?: string;
-  } = {},
+  { senders, name = MESSAGES_FILE }: WriteOptions = {},
 ): void {
   const others = listOtherEvents(result, logs);
   const header: RunHeader = {
@@ -145,8 +163,8 @@ export function writeMessages(
 function listPipeEvents({ pipeEvents }: TestResult): PipeEvent[] {
   return pipeEvents.filter(({ e }) => e !== "exit").map((event) => {
     const { t, e, node, text } = event;
-    const start = text ? shorten(text, MAX_QUOTED_LINE_LENGTH) : text;
-    return { t, e, node, text: start };
+    const shortened = text ? shorten(text, MAX_QUOTED_LINE_LENGTH) : text;
+    return { t, e, node, text: shortened };
   });
 }
 
@@ -194,39 +212,53 @@ function* formatEvents(
 ): Generator<string> {
   const messages = (result.setUp ?? []).concat(result.messages);
   const table = tableOf(result);
-  let next = 0;
+  let othersDone = 0;
   for (const [m, message] of messages.entries()) {
     const t = message.sentUs / 1000;
-    for (; next < others.length; next++) {
-      const [event, sent] = others[next]!;
-      if (event.t > t || (event.t === t && sent > m)) break;
-      yield JSON.stringify(event);
+    let other = others[othersDone];
+    while (other && precedesMessage(other, t, m)) {
+      yield JSON.stringify(other.event);
+      other = others[++othersDone];
     }
     if (t < fromMs) continue;
     const request = isClient(message.src) ? table.at(m) : undefined;
-    const entry = request ? table.operationOf(request) : undefined;
-    yield messageLine(message, m, entry?.index, senders?.byMessage[m]);
+    const operation = request ? table.operationOf(request) : undefined;
+    yield messageLine(message, m, operation?.index, senders?.byMessage[m]);
   }
-  for (const [event] of others.slice(next)) yield JSON.stringify(event);
+  for (const { event } of others.slice(othersDone)) yield JSON.stringify(event);
 }
 
-/** Returns the log lines, faults and rejections in order. At one time, faults come first and rejections last. */
+/** Whether an event comes before message number `m`, which was sent at `t`. */
+function precedesMessage(
+  { event, sentBefore }: OtherEvent,
+  t: number,
+  m: number,
+): boolean {
+  return event.t === t ? sentBefore <= m : event.t < t;
+}
+
+/** Returns the log lines, faults and rejected lines in the order of time. */
 function listOtherEvents(
   { causedFaults, rejections }: TestResult,
   logs: TimedLogs,
 ): OtherEvent[] {
-  const events: OtherEvent[] = logs.lines.map((
-    { atMs: t, node, text, sent = 0 },
-  ) => [{ t, e: "log", node, text }, sent]);
+  const others: OtherEvent[] = [];
+  const add = (event: StoredEvent, sentBefore: number) =>
+    others.push({ event, sentBefore });
+  for (const { atMs: t, node, text, sent = 0 } of logs.lines) {
+    add({ t, e: "log", node, text }, sent);
+  }
   for (const { at: t, ...fault } of plainFaults(causedFaults)) {
-    events.push([{ t, e: "fault", ...fault }, -1]);
+    add({ t, e: "fault", ...fault }, BEFORE_ALL);
   }
-  for (const { atUs, nodes, line: text } of rejections) {
+  for (const { atUs, nodes: [node], line: text } of rejections) {
+    // A line that was only misread has no time. The file has its message.
     if (atUs === undefined) continue;
-    const node = nodes[0];
-    events.push([{ t: atUs / 1000, e: "rejected", node, text }, Infinity]);
+    add({ t: atUs / 1000, e: "rejected", node, text }, AFTER_ALL);
   }
-  return events.sort(([a, aSent], [b, bSent]) => a.t - b.t || aSent - bSent);
+  return others.sort((a, b) =>
+    a.event.t - b.event.t || a.sentBefore - b.sentBefore
+  );
 }
 
 /**
@@ -247,7 +279,7 @@ function messageLine(
   if (turn !== undefined) fields += `,"turn":${turn}`;
   if (lost !== undefined) fields += `,"lost":${JSON.stringify(lost)}`;
   if (stack !== undefined) fields += `,"stack":${stack}`;
-  // The rest of the line has "src", "dest" and "body", and the closing brace.
+  // `line` is `{"id":…,"src":…,"dest":…,"body":…}`. The file omits the id.
   const rest = line.slice(line.indexOf('"src"'));
   return `{${fields},${rest}`;
 }

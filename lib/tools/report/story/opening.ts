@@ -15,7 +15,11 @@ import {
   shortfallNotes,
 } from "../../diagnosis/words/remarks.ts";
 import { limitLines } from "../text/limits_table.ts";
-import { figureLines, lackLines, serviceLines } from "../text/traffic_lines.ts";
+import {
+  analysisGapLines,
+  figureLines,
+  serviceLines,
+} from "../text/traffic_lines.ts";
 
 const PARTIAL_LATENCIES =
   "These latencies count only successful reads. They don't show that all nodes got the messages.";
@@ -71,7 +75,10 @@ function figureTable(run: Diagnosed): string[] {
   }
   const official = challenge ? CHALLENGES.get(challenge.id) : undefined;
   if (traffic && official?.showsServiceRequestCount) {
-    return [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)];
+    return [
+      ...serviceLines(traffic, last?.traffic),
+      ...analysisGapLines(traffic),
+    ];
   }
   return gap ? [] : latencyLines(figures);
 }

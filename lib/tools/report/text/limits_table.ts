@@ -9,11 +9,11 @@ import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import {
+  analysisGapLines,
   COLUMN_WIDTHS,
   differenceLines,
   FIGURE_LAYOUT,
   figureLines,
-  lackLines,
 } from "./traffic_lines.ts";
 
 /** The figures that a challenge may limit, in the order of all tables. */
@@ -57,7 +57,7 @@ export function limitLines(
   });
   const missed = limits.filter(({ met }) => !met);
   const caveats = traffic && missed.length > 0
-    ? [...differenceLines(missed, traffic), ...lackLines(traffic)]
+    ? [...differenceLines(missed, traffic), ...analysisGapLines(traffic)]
     : [];
   return [heading, ...lines, ...caveats];
 }

@@ -19,19 +19,23 @@ import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 
-/** A longer name of a type is cut, in characters. */
-const MAX_NAME = 40;
+/** A message type's label is cut after this many characters. */
+const MAX_LABEL_LENGTH = 40;
 /**
- * A route names at most this many nodes that delayed its value. Each must
- * account for at least `KEEPER_SHARE` of the total time.
+ * The most keepers that a route names. A keeper is a node that has delayed the
+ * value noticeably.
  */
 const MAX_KEEPERS = 3;
+/** A keeper accounts for at least this fraction of its route's time. */
 const KEEPER_SHARE = 0.05;
 /**
  * If a latency is below this fraction of the time that its value took to reach
  * all nodes, a note explains the difference.
  */
-const NEARLY = 0.9;
+const MUCH_SHORTER_SHARE = 0.9;
+
+/** The width of the counts in the table of message types, in characters. */
+const AMOUNT_WIDTH = 5;
 
 /** The layout of the tables that compare figures with those of the last run. */
 export const FIGURE_LAYOUT = { indent: "  ", gap: "", alignsRight: true };
@@ -43,10 +47,14 @@ export function figureLines(
   figure: keyof Limits,
   traffic: TrafficFigures,
 ): string[] {
-  if (figure === "messagesPerOperation") return typeLines(traffic);
-  return figure === "medianLatencyMs"
-    ? routeLines("A typical value", traffic.typical)
-    : routeLines("The slowest value", traffic.slowest);
+  switch (figure) {
+    case "messagesPerOperation":
+      return typeLines(traffic);
+    case "medianLatencyMs":
+      return routeLines("A typical value", traffic.typical);
+    case "maximumLatencyMs":
+      return routeLines("The slowest value", traffic.slowest);
+  }
 }
 
 /**
@@ -77,14 +85,17 @@ export function differenceLines(
 }
 
 function isMuchShorter(latencyMs: number | undefined, route: Route): boolean {
-  return latencyMs !== undefined && latencyMs < route.totalMs * NEARLY;
+  return latencyMs !== undefined &&
+    latencyMs < route.totalMs * MUCH_SHORTER_SHARE;
 }
 
 /**
  * Returns notes on gaps in the analysis: the values couldn't be found in the
  * messages, or not all messages were kept.
  */
-export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
+export function analysisGapLines(
+  { hasValues, untilMs }: TrafficFigures,
+): string[] {
   const lines: string[] = [];
   if (hasValues === false) {
     lines.push(
@@ -105,7 +116,7 @@ function typeLines({ types, operations }: TrafficFigures): string[] {
   });
   const rows = alignColumns(cells, {
     gap: " ",
-    widths: [undefined, 5],
+    widths: [undefined, AMOUNT_WIDTH],
     alignsRight: true,
   });
   return types.map((type, i) => rows[i] + describeUse(type));
@@ -128,10 +139,10 @@ function routeLines(subject: string, route: Route | undefined): string[] {
   if (route === undefined || !isNonEmpty(route.hops)) return [];
   const { value, hops } = route;
   const totalMs = Math.round(route.totalMs);
-  const length = `${msText(totalMs)} and ${plural(hops.length, "hop")}`;
-  const way = [hops[0].src, ...hops.map(({ dest }) => dest)].join(" → ");
+  const cost = `${msText(totalMs)} and ${plural(hops.length, "hop")}`;
+  const path = [hops[0].src, ...hops.map(({ dest }) => dest)].join(" → ");
   return [
-    `${subject}, ${value}, reached all nodes in ${length}: ${way}.`,
+    `${subject}, ${value}, reached all nodes in ${cost}: ${path}.`,
     describeDelays(hops, totalMs),
   ];
 }
@@ -141,25 +152,38 @@ function describeDelays(hops: Route["hops"], totalMs: number): string {
   const waitedMs = Math.round(hops.reduce((sum, hop) => sum + hop.keptMs, 0));
   const travelled = msText(totalMs - waitedMs);
   const waited = `${msText(waitedMs)} (${formatPercent(waitedMs, totalMs)})`;
-  const start =
+  const division =
     `It spent ${travelled} on the network, and waited in nodes for ${waited}`;
-  const keepers = hops
-    .filter(({ keptMs }) => keptMs >= Math.max(1, totalMs * KEEPER_SHARE))
-    .sort((a, b) => b.keptMs - a.keptMs).slice(0, MAX_KEEPERS)
-    .map(({ src, keptMs }, i) =>
-      `${src} ${i === 0 ? "kept it " : ""}for ${msText(keptMs)}`
-    );
-  return keepers.length > 0
-    ? `${start}: ${joinWithAnd(keepers)}.`
-    : `${start}.`;
+  const keepers = findKeepers(hops, totalMs);
+  if (keepers.length === 0) return `${division}.`;
+  return `${division}: ${describeKeepers(keepers)}.`;
+}
+
+/** Returns the hops whose senders kept the value longest, the slowest first. */
+function findKeepers(hops: Route["hops"], totalMs: number): Route["hops"] {
+  // A delay below 1 ms could be printed as "0 ms".
+  const leastMs = Math.max(1, totalMs * KEEPER_SHARE);
+  return hops
+    .filter(({ keptMs }) => keptMs >= leastMs)
+    .sort((a, b) => b.keptMs - a.keptMs)
+    .slice(0, MAX_KEEPERS);
+}
+
+/** Returns a text such as "n1 kept it for 90 ms and n4 for 40 ms". */
+function describeKeepers(keepers: Route["hops"]): string {
+  const phrases = keepers.map(({ src, keptMs }, i) => {
+    const time = msText(keptMs);
+    return i === 0 ? `${src} kept it for ${time}` : `${src} for ${time}`;
+  });
+  return joinWithAnd(phrases);
 }
 
 /** Compares the requests to services, and the messages between nodes, with those of the last run. */
 export function serviceLines(
-  now: TrafficFigures,
+  current: TrafficFigures,
   last: TrafficFigures | undefined,
 ): string[] {
-  const runs = last ? [now, last] : [now];
+  const runs = last ? [current, last] : [current];
   const heading = ["per operation", "this run"];
   if (last) heading.push("last run");
   const labels = runs.flatMap(({ types }) => types)
@@ -199,21 +223,23 @@ function requestRows(
 
 function typeLabel({ service, type }: MessageTypeStats): string {
   const name = plainText(service ? `${service} ${type}` : type);
-  return excerpt(name, 0, MAX_NAME);
+  return excerpt(name, 0, MAX_LABEL_LENGTH);
 }
 
 /**
  * Formats a count per operation, or the plain count if there is no number of
- * operations, as in a short run.
+ * operations, as in a short run. A mean that would round to zero becomes, for
+ * example, "<0.1".
  */
 function formatAmount(count: number, operations = 0, digits = 1): string {
   if (operations === 0) return String(count);
   const least = 10 ** -digits;
   const mean = count / operations;
-  return count > 0 && mean < least / 2 ? `<${least}` : mean.toFixed(digits);
+  const roundsToZero = count > 0 && mean < least / 2;
+  return roundsToZero ? `<${least}` : mean.toFixed(digits);
 }
 
-/** Formats a percentage, without ever rounding it to 0 % or 100 %. */
+/** Formats a percentage. Only none is "0 %", and only all is "100 %". */
 function formatPercent(part: number, whole: number): string {
   const share = whole === 0 ? 0 : Math.round(100 * part / whole);
   if (share === 0 && part > 0) return "<1 %";

@@ -1,6 +1,8 @@
 /**
  * Writes the text of a leak check with probes that has found no leak, including
  * its blind spots: the kinds of leak that the check could not have seen.
+ *
+ * Memory "lingers" if it is freed, but only long after its message was lost.
  */
 import {
   isNonEmpty,
@@ -27,7 +29,7 @@ import { describeStay } from "./facts.ts";
 const MAX_DATA_SITES = 2;
 
 /**
- * Puts a pass into words, with what the run could not check.
+ * Puts a pass into words, with its blind spots.
  *
  * @param withLoss The samples of the run in which messages were lost.
  * @param unchecked The bugs that this workload can't reveal.
@@ -39,9 +41,9 @@ export function describePass(
   unchecked: readonly string[],
 ): LeakText {
   const { leakedWith, lingering } = run;
-  const statements: LeakStatement[] = lingering
-    ? [{ sites: lingering.sites }]
-    : [];
+  const statements: LeakStatement[] = [];
+  // The headline introduces these sites.
+  if (lingering) statements.push({ sites: lingering.sites });
   statements.push(
     ...describeSilentServices(run),
     ...describeLateReplies(run),
@@ -59,6 +61,10 @@ export function describePass(
   };
 }
 
+/**
+ * Completes the headline "No leak: …". The pass's `messages` are the lost
+ * messages, or the requests if nothing was lost.
+ */
 function describeClaim(
   { messages, smallestLeak }: NoLeak,
   { nodes, lingering }: ByLine,
@@ -89,9 +95,10 @@ function describeSensitivity(
 ): string {
   const { rpcs, unanswered } = lastItem(samples);
   const each = `less than ${counted(bytes, "byte")} each`;
-  if (rpcs === 0 || rpcs >= THRESHOLDS.most * unanswered) return each;
-  const forRpc = rounded(Math.ceil(visibleBytes(samples) / rpcs));
-  return `${each}, or ${forRpc} for each of their ${counted(rpcs, "RPC")}`;
+  const areMostlyRpcs = rpcs >= THRESHOLDS.most * unanswered;
+  if (rpcs === 0 || areMostlyRpcs) return each;
+  const bytesPerRpc = rounded(Math.ceil(visibleBytes(samples) / rpcs));
+  return `${each}, or ${bytesPerRpc} for each of their ${counted(rpcs, "RPC")}`;
 }
 
 /**
@@ -174,7 +181,10 @@ function describePeerBlindSpot(
   withLoss: readonly LineSample[],
 ): string {
   if (hasLostMessages(withLoss)) return "a single peer that stays down";
-  const reason = cleared.length < QUESTIONS.length
+  // A pass has cleared every question that was asked. Only a single node is
+  // asked fewer than all.
+  const isSingleNode = cleared.length < QUESTIONS.length;
+  const reason = isSingleNode
     ? "there is only one node"
     : "the nodes sent each other nothing";
   return `lost messages between nodes (${reason})`;
@@ -196,26 +206,51 @@ function listReplyBlindSpots(
   run: ByLine,
   withLoss: readonly LineSample[],
 ): string[] {
-  const { lateReplies: ofPeers, withSilentServices: services } = run;
   const spots: string[] = [];
-  const add = (senders: string, reason: string) =>
-    spots.push(`late or repeated replies of ${senders} (${reason})`);
-  if (ofPeers?.unchecked) {
-    add("peers", describeExtraRunFailure(ofPeers.unchecked));
-  } else if (ofPeers?.count === 0 && hasLostMessages(withLoss)) {
-    add("peers", "none of their messages had an 'in_reply_to'");
+  const forPeers = explainUncheckedPeerReplies(run, withLoss);
+  if (forPeers) spots.push(`late or repeated replies of peers (${forPeers})`);
+  const forServices = explainUncheckedServiceReplies(run);
+  if (forServices) {
+    spots.push(`late or repeated replies of services (${forServices})`);
   }
-  if (services?.lateReplies?.unchecked) {
-    add("services", describeExtraRunFailure(services.lateReplies.unchecked));
-  } else if (services?.verdict.verdict === "unknown") {
-    add("services", "they come after that run");
+  if (countCheckedReplies(run) > 0) spots.push(describeUntriedDelays(run));
+  return spots;
+}
+
+function explainUncheckedPeerReplies(
+  { lateReplies }: ByLine,
+  withLoss: readonly LineSample[],
+): string | undefined {
+  if (lateReplies === undefined) return undefined;
+  const { unchecked, count } = lateReplies;
+  if (unchecked) return describeExtraRunFailure(unchecked);
+  // Without any messages between nodes, another blind spot covers the replies.
+  if (count === 0 && hasLostMessages(withLoss)) {
+    return "none of their messages had an 'in_reply_to'";
   }
-  if (countCheckedReplies(run) === 0) return spots;
+  return undefined;
+}
+
+function explainUncheckedServiceReplies(
+  { withSilentServices }: ByLine,
+): string | undefined {
+  if (withSilentServices === undefined) return undefined;
+  const { lateReplies, verdict } = withSilentServices;
+  if (lateReplies?.unchecked) {
+    return describeExtraRunFailure(lateReplies.unchecked);
+  }
+  // "That run" refers to the blind spot before this one, on silent services.
+  return verdict.verdict === "unknown" ? "they come after that run" : undefined;
+}
+
+/**
+ * Names the delays that the check of late replies has left out. It delays them
+ * by seconds in real time, and by minutes in virtual time.
+ */
+function describeUntriedDelays({ isRealTime }: ByLine): string {
+  if (!isRealTime) return "replies that are only seconds late";
   const seconds = THRESHOLDS.late.leastMs / 1000;
-  const otherDelays = run.isRealTime
-    ? `replies that miss a timeout of more than ${seconds} s`
-    : "replies that are only seconds late";
-  return [...spots, otherDelays];
+  return `replies that miss a timeout of more than ${seconds} s`;
 }
 
 /** Says why an extra run, such as that with silent services, has no result. */

@@ -17,12 +17,12 @@ import { leakyLibraryOf } from "../probes.ts";
 /** The largest number of sites that a verdict lists. */
 export const MAX_SITES = 5;
 /**
- * Objects above this average size are probably tables, so their size is shown
+ * Objects above this average size are probably collections, so their size is shown
  * instead of their number.
  */
 const MAX_OBJECT_BYTES = 1000;
 /** Matches "example.com/rpc.(*Client)", and captures the type. */
-const GO_PACKAGE = /^.*\/\w+\.\(\*(\w+)\)/;
+const GO_RECEIVER = /^.*\/\w+\.\(\*(\w+)\)/;
 /** Matches the start of "tokio::sync::Mutex::lock". */
 const RUST_MODULES = /^([a-z_]+::)+/;
 
@@ -54,23 +54,20 @@ export function siteRows(
   sites: readonly GrownSite[],
   after?: string,
 ): { site: GrownSite; growth: string }[] {
-  const groups = groupBy(withoutRepeats(sites), (site) => {
-    const { file, line, name, unit, variable } = site;
-    return JSON.stringify([
-      file,
-      line,
-      name,
-      unit,
-      variable,
-      describeDependency(site),
-    ]);
-  });
+  const groups = groupBy(withoutRepeats(sites), rowKeyOf);
   return [...groups.values()].map(addUp).map((site, index) => {
     let growth = describeGrowth(site);
     if (index === 0 && after) growth += ` after ${after}`;
     if (namesDependency(site)) growth += `, inside ${describeDependency(site)}`;
     return { site, growth };
   });
+}
+
+/** Returns a key that is equal for sites that share a row. */
+function rowKeyOf(site: Site): string {
+  const { file, line, name, unit, variable } = site;
+  const dependency = describeDependency(site);
+  return JSON.stringify([file, line, name, unit, variable, dependency]);
 }
 
 function addUp(sites: Readonly<NonEmpty<GrownSite>>): GrownSite {
@@ -89,24 +86,29 @@ function namesDependency(site: Site): boolean {
 }
 
 /**
- * Drops the site for a table's entries if the callbacks in that table are also
- * reported, so that the leak isn't listed twice.
+ * Drops the site for a collection's entries if another site counts the same
+ * entries with a unit, such as "callback", so that the leak isn't listed twice.
  */
 export function withoutRepeats(sites: readonly GrownSite[]): GrownSite[] {
-  const hasCallbacks = (table: Site) =>
-    sites.some((other) =>
-      other.unit && other.variable === table.variable &&
-      siteLocation(other) === siteLocation(table)
-    );
-  return sites.filter((site) => !isEntryCount(site) || !hasCallbacks(site));
+  const withUnit = sites.filter(({ unit }) => unit);
+  const isRepeat = (site: Site) =>
+    isEntryCount(site) && withUnit.some((other) => isSameVariable(site, other));
+  return sites.filter((site) => !isRepeat(site));
 }
 
-/** Whether a site counts the entries of a table in a variable. */
+function isSameVariable(a: Site, b: Site): boolean {
+  return a.variable === b.variable && siteLocation(a) === siteLocation(b);
+}
+
+/** Whether a site counts the entries of a collection in a variable. */
 function isEntryCount({ variable, unit }: Site): boolean {
   return Boolean(variable) && !unit;
 }
 
-/** Returns a place such as "node.py:12", or else the name of a class. */
+/**
+ * Returns a place such as "node.py:12". Without a file, that is the name of a
+ * class, or else "the process".
+ */
 export function siteLocation({ file, line, name }: Site): string {
   if (!file) return name ?? "the process";
   return line === undefined ? basename(file) : `${basename(file)}:${line}`;
@@ -128,39 +130,34 @@ function describeCode(site: Site, mayQuote: (site: Site) => boolean): string {
 }
 
 /**
- * Says where to look for the cause of a leak. Returns nothing if the first site
- * already names a variable, or has no location.
+ * Says where to look for the cause of a leak, judging by the first site.
+ * Returns one statement or none.
  */
-export function nextStep(sites: readonly GrownSite[]): string[] {
-  const [site] = sites;
-  if (site === undefined || site.variable) return [];
+export function nextStep([first]: readonly GrownSite[]): string[] {
+  const advice = first ? adviseOn(first) : undefined;
+  return advice === undefined ? [] : [advice];
+}
+
+function adviseOn(site: Site): string | undefined {
+  // A variable already is the holder that the user must find.
+  if (site.variable) return undefined;
   if (isClass(site)) {
-    return [
-      "Gyre counts the objects of each class: look for the field or collection that still refers to them.",
-    ];
+    return "Gyre counts the objects of each class: look for the field or collection that still refers to them.";
   }
   if (site.unit === "goroutine") {
-    return [
-      "Gyre shows where the goroutines wait: look for a wait that never ends.",
-    ];
+    return "Gyre shows where the goroutines wait: look for a wait that never ends.";
   }
   if (site.unit === "task") {
-    return [
-      "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.",
-    ];
+    return "Gyre shows where the tasks were started: look for a task that never ends, or a handle that is kept.";
   }
   if (site.dependency) {
     // Either side may hold the memory: a parser returns what it allocates to
     // its caller, while an RPC client may keep it.
     const place = describeDependency(site);
-    return [
-      `The memory was allocated inside ${place}. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`,
-    ];
+    return `The memory was allocated inside ${place}. Either your code keeps what it got from there, or ${site.dependency} keeps it: then look for a way to cancel or remove it.`;
   }
-  if (!site.file) return [];
-  return [
-    "Gyre shows where the memory was allocated: look for what still refers to it.",
-  ];
+  if (!site.file) return undefined;
+  return "Gyre shows where the memory was allocated: look for what still refers to it.";
 }
 
 /**
@@ -175,7 +172,7 @@ function isClass({ file, name, variable }: Site): boolean {
  * maelstrom-node".
  */
 function describeDependency({ calls = "", dependency = "" }: Site): string {
-  const name = calls.replace(GO_PACKAGE, "$1").replace(RUST_MODULES, "");
+  const name = calls.replace(GO_RECEIVER, "$1").replace(RUST_MODULES, "");
   return name ? `${name} of ${dependency}` : dependency;
 }
 
@@ -185,6 +182,7 @@ function describeGrowth(site: GrownSite): string {
     return `${rounded(objects)} ${objects === 1 ? "entry" : "entries"}`;
   }
   if (unit) return counted(objects, unit);
+  // A probe that only samples reports 0 objects, so its sites show their size.
   const hasSmallObjects = bytes < objects * MAX_OBJECT_BYTES;
   return hasSmallObjects ? counted(objects, "object") : amount("bytes", bytes);
 }

@@ -1,6 +1,9 @@
 /**
  * System calls that start, name, end and collect threads and processes.
- * Programs see only virtual ids.
+ * Programs see only virtual ids: `id` is virtual, and `pid` and `tid` are real.
+ *
+ * A handler returns the call's result, a wait, `REAL` to let the kernel perform
+ * the call, or a function that changes the kernel's result afterwards.
  */
 import { PARENT_ID } from "../../process_ids.ts";
 import { libc } from "../libc.ts";
@@ -31,10 +34,9 @@ const ALL_SIGNALS = -1n;
 /** Adds the thread or process that a thread has just started. */
 export function addStartedTask(parent: Thread, event: number): void {
   const { node, process } = parent;
-  const message = new Uint8Array(8);
-  libc.ptraceInto(PTRACE.GETEVENTMSG, parent.tid, 0n, message);
-  const tid = viewOf(message).getInt32(0, true);
+  const tid = readStartedTid(parent);
   parent.loadRegisters();
+  // `fork` and `vfork` have no flags.
   const isClone = parent.get(REGISTERS.call) === CLONE.call;
   const flags = isClone ? parent.int(CLONE.flags) : 0;
   const child = flags & CLONE_THREAD
@@ -42,6 +44,7 @@ export function addStartedTask(parent: Thread, event: number): void {
     : node.tasks.addProcess(tid, node, process);
   child.waitFully();
   if (child.process === process) process.hasThreads = true;
+  // The child's virtual id replaces the real one, in memory and as the result.
   if (flags & CLONE_PARENT_SETTID) {
     parent.write(parent.long(CLONE.parentTid), ints(child.id));
   }
@@ -52,7 +55,14 @@ export function addStartedTask(parent: Thread, event: number): void {
   if (event === EVENT.VFORK) waitUntil(parent, () => child.process.hasLeft);
 }
 
-/** Keeps a thread stopped, whatever signals it gets. */
+/** Asks the kernel for the id of the task that a thread has just started. */
+function readStartedTid(parent: Thread): number {
+  const message = new Uint8Array(8);
+  libc.ptraceInto(PTRACE.GETEVENTMSG, parent.tid, 0n, message);
+  return viewOf(message).getInt32(0, true);
+}
+
+/** Keeps a thread stopped until a condition holds, whatever signals it gets. */
 function waitUntil(thread: Thread, isReady: () => boolean): Outcome {
   thread.wait = {
     untilNs: Infinity,
@@ -94,6 +104,7 @@ function findProcess(thread: Thread, id: number): Process | undefined {
  *
  * @param position The position of the argument with the child's id.
  * @param id That id; 0 or less for any child.
+ * @param flags The call's options, such as `WNOHANG`.
  */
 function awaitChild(
   thread: Thread,
@@ -106,7 +117,7 @@ function awaitChild(
   const listWanted = () =>
     [...thread.process.children].filter((child) => wantsAny || child.id === id);
   const findRealPid = () => {
-    if (wantsAny) return thread.int(position);
+    if (wantsAny) return thread.int(position); // the argument stays as it is
     const [child] = listWanted();
     return child?.pid ?? id; // the kernel reports an unknown child
   };
@@ -122,17 +133,58 @@ function awaitChild(
   };
 }
 
-/** Forgets a child that has been collected. Returns its id. */
+/**
+ * Forgets a child that has been collected, and returns its virtual id. Any
+ * other value, such as 0 or an error number, is returned unchanged.
+ */
 function forgetChild({ process }: Thread, pid: number): number {
   const child = findChild(process, pid);
   if (child !== undefined) process.children.delete(child);
   return child?.id ?? pid;
 }
 
+/** Zeroes a child's resource usage, which would differ from run to run. */
+function hideUsage(thread: Thread, address: number): void {
+  thread.write(address, new Uint8Array(RUSAGE_SIZE));
+}
+
+/** Handles `wait4(pid, status, options, usage)`. */
+function wait4(thread: Thread): Outcome {
+  const id = thread.int(0);
+  const flags = thread.int(2);
+  const usageAddress = thread.long(3);
+  return awaitChild(thread, 0, id, flags, (pid) => {
+    if (pid > 0) hideUsage(thread, usageAddress);
+    return forgetChild(thread, pid);
+  });
+}
+
+/** Handles `waitid(idType, id, info, options, usage)`. */
+function waitid(thread: Thread): Outcome {
+  const namesOneChild = thread.int(0) === P_PID;
+  const id = namesOneChild ? thread.int(1) : 0;
+  const infoAddress = thread.long(2);
+  const flags = thread.int(3);
+  const usageAddress = thread.long(4);
+  return awaitChild(thread, 1, id, flags, (result) => {
+    if (result !== 0) return result;
+    const info = thread.read(infoAddress, SIGINFO.size);
+    const pid = viewOf(info).getInt32(SIGINFO.pid, true);
+    hideRealValues(thread, info);
+    thread.write(infoAddress, info);
+    hideUsage(thread, usageAddress);
+    const collectsChild = (flags & WNOWAIT) === 0;
+    if (collectsChild) forgetChild(thread, pid);
+    return result;
+  });
+}
+
+/** The handlers, by the name of their system call. */
 export const PROCESS_CALLS: Handlers = {
   getpid: ({ process }) => process.id,
   gettid: ({ id }) => id,
   getppid: ({ process }) => process.parent?.id ?? PARENT_ID,
+  // The kernel must perform this call. Only its result, the thread's id, changes.
   set_tid_address: ({ id }) => () => id,
   // Process groups exist only here, so that all processes stay in the real one.
   getpgrp: ({ process }) => process.group,
@@ -146,12 +198,14 @@ export const PROCESS_CALLS: Handlers = {
   setpgid(thread) {
     const process = findProcess(thread, thread.int(0));
     if (process === undefined) return -ERRNO.ESRCH;
-    process.group = thread.int(1) || process.id;
+    const group = thread.int(1);
+    process.group = group === 0 ? process.id : group;
     return 0;
   },
   prlimit64(thread) {
-    if (thread.int(0) === 0) return REAL;
-    const process = findProcess(thread, thread.int(0));
+    const id = thread.int(0);
+    if (id === 0) return REAL; // the caller's own limits
+    const process = findProcess(thread, id);
     return process ? withArgument(thread, 0, process.pid) : -ERRNO.ESRCH;
   },
   exit(thread) {
@@ -164,22 +218,6 @@ export const PROCESS_CALLS: Handlers = {
     thread.isExiting = true;
     return REAL;
   },
-  wait4: (thread) =>
-    awaitChild(thread, 0, thread.int(0), thread.int(2), (pid) => {
-      if (pid > 0) thread.write(thread.long(3), new Uint8Array(RUSAGE_SIZE));
-      return forgetChild(thread, pid);
-    }),
-  waitid(thread) {
-    const id = thread.int(0) === P_PID ? thread.int(1) : 0;
-    return awaitChild(thread, 1, id, thread.int(3), (result) => {
-      if (result !== 0) return result;
-      const info = thread.read(thread.long(2), SIGINFO.size);
-      const pid = viewOf(info).getInt32(SIGINFO.pid, true);
-      hideRealValues(thread, info);
-      thread.write(thread.long(2), info);
-      thread.write(thread.long(4), new Uint8Array(RUSAGE_SIZE));
-      if ((thread.int(3) & WNOWAIT) === 0) forgetChild(thread, pid);
-      return result;
-    });
-  },
+  wait4,
+  waitid,
 };
