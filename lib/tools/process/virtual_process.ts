@@ -52,6 +52,12 @@ const MIN_CALLS = 16;
  * call for each word.
  */
 const MAX_DUMP_BYTES = 400_000;
+/**
+ * A guest may use this much CPU time for its stacks, in ms. A test can end before
+ * it has noticed an endless loop, and that loop would need hours to use up the
+ * virtual time.
+ */
+const MAX_DUMP_CPU_MS = 10_000;
 /** The maximum length of an input in a failure. */
 const MAX_SHOWN_INPUT = 200;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
@@ -235,13 +241,17 @@ export class VirtualProcess implements NodeProcess {
     const endMs = isInEndlessLoop
       ? performance.now() + MAX_COMPUTE_MS
       : Infinity;
+    const readCpuMs = () => this.#guest.cpuMs?.() ?? 0;
+    let usedCpuMs = 0;
     while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
-      if (performance.now() > endMs) return;
+      if (performance.now() > endMs || usedCpuMs > MAX_DUMP_CPU_MS) return;
       // Go sleeps before it prints its stacks. A slice must take time, as it
       // does in a test, or that sleep would never end beside a busy thread.
       const sliceEndNs = clock.ns + SLICE_US * 1000;
       const calls = isInEndlessLoop ? MIN_CALLS : MAX_CALLS;
+      const cpuBeforeMs = readCpuMs();
       const untilNs = this.#guest.run(calls) ?? sliceEndNs;
+      usedCpuMs += readCpuMs() - cpuBeforeMs;
       clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
     }
   }

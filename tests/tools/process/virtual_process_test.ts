@@ -386,6 +386,19 @@ Deno.test("a loop gets few calls at a time for its stacks, and at most 5 s of re
   assertEquals(slices, [16, 16, 16]);
 });
 
+Deno.test("a loop that nobody has noticed gets at most 10 s of CPU time for its stacks, however busy the machine", async () => {
+  using clock = stopClock();
+  let slices = 0;
+  const { process } = start(() => ({
+    askForStacks: () => true,
+    cpuMs: () => 60_000 + 4000 * slices,
+    run: () => void (slices++, clock.skip(60_000)),
+  }));
+  process.dumpStacks();
+  await process.stop();
+  assertEquals(slices, 3);
+});
+
 Deno.test("virtual time goes on after it has run out of events", async () => {
   const time = new VirtualTime();
   await time.sleep(1);
