@@ -4,16 +4,20 @@
 import { join } from "node:path";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { IN_REAL_TIME } from "../process/guest.ts";
-import {
-  type ClockFault,
-  exitText,
-  type Machine,
-  type NodeProcess,
-  type ProcessExit,
-  type ProcessOptions,
+import type {
+  ClockFault,
+  Machine,
+  NodeProcess,
+  ProcessExit,
+  ProcessOptions,
 } from "../process/machine.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
+import {
+  crashFailureText,
+  describeCrash,
+  findFatalError,
+} from "./crash_words.ts";
 import { LogErrors, type LoggedError, type ThreadError } from "./log_errors.ts";
 import { LoggedMistakes } from "./logged_mistakes.ts";
 import type { TestNetwork } from "./network.ts";
@@ -21,8 +25,6 @@ import type { TestOptions } from "./options.ts";
 import type { NodeCrash, NodeErrors } from "./result.ts";
 import { StartGate } from "./start_gate.ts";
 import { ThreadEvidence } from "./threads/evidence.ts";
-import { REPORT_BORDER } from "./threads/races.ts";
-import { excerpt } from "../../util/shorten.ts";
 
 /**
  * The wait for a silent node, in ms: once before its input is closed, and once
@@ -31,13 +33,6 @@ import { excerpt } from "../../util/shorten.ts";
 const OVERTIME_MS = 3500;
 /** The interval of checks for a silent node's output, in ms. */
 const POLL_MS = 5;
-/** The maximum length of a message in a failure. */
-const MAX_SHOWN = 200;
-/** The default limit of Go's `bufio.Scanner` for a line. */
-const SCANNER_MAX_BYTES = 64 * 1024;
-/** The exit code of a program that its race detector has ended. */
-const RACE_EXIT_CODE = 66;
-const EARLY_END = 'ended by itself, with code 0, without answering "init"';
 
 /** The environment of {@linkcode Processes}. */
 export interface ProcessesContext {
@@ -80,7 +75,9 @@ export class Processes {
    * The nodes that Gyre has ended on purpose, so that their exit is no crash.
    */
   readonly #ended = new Set<string>();
+  /** The closed inputs and the crashes, as events of the trace. */
   readonly #events: TraceEvent[] = [];
+  /** The latest line that was written to each node's stdin. */
   readonly #lastInputs = new Map<string, string>();
   /** The errors of each node's latest process. */
   readonly #errors = new Map<string, LogErrors>();
@@ -88,8 +85,10 @@ export class Processes {
   #withThreadError:
     | { node: string; atMs: number; errors: LogErrors }
     | undefined;
+  /** The first crash of any node. */
   #crash: NodeCrash | undefined;
-  #heldBack: string | undefined;
+  #heldBackLine: string | undefined;
+  /** Whether the test has ended, so that no output or exit counts any more. */
   #isOver = false;
 
   constructor(options: TestOptions, context: ProcessesContext) {
@@ -102,7 +101,7 @@ export class Processes {
    * restart.
    */
   get heldBack(): Message | undefined {
-    return this.#heldBack ? JSON.parse(this.#heldBack) : undefined;
+    return this.#heldBackLine ? JSON.parse(this.#heldBackLine) : undefined;
   }
 
   /** Returns the latest process of a node. */
@@ -162,7 +161,9 @@ export class Processes {
       logFile: logFileIn(logDirectory, node),
       onLine: (line) => {
         if (this.#isOver) return;
-        if (this.starts(node) === 1) this.#heldBack ??= input.gate.firstWaiting;
+        if (this.starts(node) === 1) {
+          this.#heldBackLine ??= input.gate.firstWaiting;
+        }
         input.hasRequest = false;
         input.gate.open();
         errors.sentMs = machine.time.nowUs() / 1000;
@@ -204,6 +205,7 @@ export class Processes {
     };
   }
 
+  /** Kills a node as a fault, so that its exit is no crash. */
   kill(node: string): void {
     this.#ended.add(node);
     this.#context.network.nodes.delete(node);
@@ -248,16 +250,16 @@ export class Processes {
     const process = this.#processOf(node);
     const isSilent = () =>
       process.unfinished === "" && !network.isIgnored(node) && !hasSent();
-    const wait = async () => {
+    const waitForOutput = async () => {
       const untilUs = time.nowUs() + OVERTIME_MS * 1000;
       while (isSilent() && time.nowUs() < untilUs) await time.sleep(POLL_MS);
     };
-    await wait();
+    await waitForOutput();
     if (!isSilent()) return;
     this.#ended.add(node);
     this.#events.push({ t: time.nowUs() / 1000, e: "eof", node });
     process.endInput();
-    await wait();
+    await waitForOutput();
   }
 
   /**
@@ -345,24 +347,24 @@ export class Processes {
 
   /** Records the unexpected end of a process, and fails the test. */
   #reportCrash(node: string, exit: ProcessExit, errors: LogErrors): void {
-    const isEarlyEnd = exit.code === 0 && errors.sentMs === -Infinity;
-    const how = isEarlyEnd ? EARLY_END : `crashed: it ${exitText(exit)}`;
+    const { machine, failed } = this.#context;
     const { log } = this.#processOf(node);
-    const error = findFatalError(exit, log, errors);
-    const noError = log.length > 0
-      ? "its log shows no reason"
-      : "it wrote nothing to stderr";
-    const text = error?.text ?? noError;
-    const stack = error?.stack ?? [];
-    const atMs = this.#context.machine.time.nowUs() / 1000;
-    this.#events.push({ t: atMs, e: "exit", node, text: error?.text ?? "" });
-    this.#crash ??= { node, atMs, how, text, stack, isEarlyEnd };
-
-    const line = this.#lastInputs.get(node);
-    const input = line && !isEarlyEnd
-      ? `. Its last input was ${describeLastInput(line, text)}`
-      : "";
-    this.#context.failed(`${node} ${how}: ${text}${input}`);
+    const fatalError = findFatalError(exit, log, errors);
+    const hasSent = errors.sentMs > -Infinity;
+    const atMs = machine.time.nowUs() / 1000;
+    const crash = {
+      node,
+      atMs,
+      ...describeCrash({ exit, log, fatalError, hasSent }),
+    };
+    this.#crash ??= crash;
+    this.#events.push({
+      t: atMs,
+      e: "exit",
+      node,
+      text: fatalError?.text ?? "",
+    });
+    failed(crashFailureText(crash, this.#lastInputs.get(node)));
   }
 }
 
@@ -372,26 +374,4 @@ export function logFileIn(
   name: string,
 ): string | undefined {
   return directory ? join(directory, `${name}.log`) : undefined;
-}
-
-function findFatalError(
-  exit: ProcessExit,
-  log: readonly string[],
-  errors: LogErrors,
-): LoggedError | undefined {
-  const isHalted = exit.code === RACE_EXIT_CODE && log.at(-1) === REPORT_BORDER;
-  return isHalted
-    ? { text: "its race detector ended it" }
-    : errors.crashReason();
-}
-
-/**
- * Quotes the last input of a crashed node, or gives its length if that explains
- * the error.
- */
-function describeLastInput(line: string, error: string): string {
-  const bytes = new TextEncoder().encode(line).length;
-  return error.includes("Scanner: token too long") && bytes >= SCANNER_MAX_BYTES
-    ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
-    : excerpt(line, 0, MAX_SHOWN);
 }

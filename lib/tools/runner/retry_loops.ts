@@ -108,22 +108,21 @@ export class RetryLoops {
     target.loops ??= { loose: new Map(), exact: new Map() };
     const looseLoops = target.loops.loose;
     const exactLoops = getOrInsert(target.loops.exact, from, () => new Map());
-    // The node has only lost a race against an equal request.
+    // If an equal request has succeeded, this one has only lost a race, so the
+    // node's loose loop starts anew.
     if (target.succeeded.has(from)) looseLoops.delete(request.src);
-    const exact = this.#continueOrStartLoop(
+    const exactDelayUs = this.#countFailure(
       exactLoops,
       "exact",
       request,
       nowUs,
     );
-    const exactDelayUs = this.#countFailure(exact, nowUs);
-    const loose = this.#continueOrStartLoop(
+    const looseDelayUs = this.#countFailure(
       looseLoops,
       "loose",
       request,
       nowUs,
     );
-    const looseDelayUs = this.#countFailure(loose, nowUs);
     return Math.max(exactDelayUs, looseDelayUs);
   }
 
@@ -133,14 +132,21 @@ export class RetryLoops {
     return getOrInsert(byKey, toValueId(body["key"]), createTarget);
   }
 
-  /** Counts a failure, and returns the wait for its reply, in µs. */
-  #countFailure(loop: RetryLoop, nowUs: number): number {
+  /** Counts a failed request in its node's loop, and returns the wait for its reply, in µs. */
+  #countFailure(
+    loops: LoopsByNode,
+    kind: keyof RetryPatterns,
+    request: Message,
+    nowUs: number,
+  ): number {
+    const loop = this.#continueOrStartLoop(loops, kind, request, nowUs);
     loop.tries++;
     const isPolling = nowUs - loop.lastUs >= PAUSE_US;
     if (loop.tries <= FREE_TRIES || isPolling) {
       loop.lastUs = nowUs;
       return 0;
     }
+    // The node's next pause starts only when it gets the delayed reply.
     loop.lastUs = nowUs + HOLD_US;
     this.slowed ??= loop;
     if (nowUs - loop.firstUs > TIMEOUT_US && !this.#reported.has(loop)) {
@@ -226,7 +232,8 @@ function removeIdleLoops(loops: LoopsByNode, nowUs: number): void {
 /**
  * Returns an id that equal JSON values share. Numbers and most strings are
  * their own ids, which is fast. Any other id is the JSON of a list with the
- * value.
+ * value, such as `[true]`. Strings that start with "[" get that form too, so
+ * that no ids collide. A missing value counts as `null`.
  */
 function toValueId(value: unknown): ValueId {
   if (value === undefined) return "[null]";

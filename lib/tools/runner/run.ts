@@ -109,7 +109,7 @@ export class TestRun {
    */
   readonly #ready = new Set<string>();
   /** Rejects when the test can't go on. */
-  readonly #failure = deferred<never>();
+  readonly #earlyEnd = deferred<never>();
   /** The time of the first request; 0 before it. */
   #startUs = 0;
   /**
@@ -117,17 +117,21 @@ export class TestRun {
    * counts, too.
    */
   #isUnsupported = false;
+  /** The duration of the load, which is the phase in which clients send requests. */
   #loadMs = 0;
-  #lag: Lag | undefined;
+  /** Gyre's own delays during the load. They are measured only in real time. */
+  #loadLag: Lag | undefined;
   /** Ends the measurement of Gyre's own delays in all phases. */
-  #endLag: (() => Lag) | undefined;
+  #endTotalLag: (() => Lag) | undefined;
+  /** The time at which the recovery ends, once it has begun. */
   #recoveredUs: number | undefined;
   /** Resolves when the test may stop, because it will fail anyway. */
-  readonly #certain = deferred<true>();
+  readonly #failureIsCertain = deferred<true>();
   #earlyChecks: EarlyChecks | undefined;
+  /** Set if a phase was ended early, because a failure was certain. */
   #stoppedEarly: true | undefined;
   #samples: SampleResult[] = [];
-  readonly #stopped = new AbortController();
+  readonly #stopController = new AbortController();
 
   /**
    * Prepares a test without starting any process.
@@ -140,7 +144,7 @@ export class TestRun {
     this.#machine = machine;
     this.#time = machine.time;
     this.#output = output;
-    this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
+    this.#earlyEnd.promise.catch(() => {}); // it may reject while nothing awaits it
     this.#workload = createWorkload(options.workload, options);
     this.#nemesis = this.#createNemesis();
     this.#traffic = this.#createTraffic();
@@ -197,7 +201,7 @@ export class TestRun {
         this.#processes.kill(node);
         this.#load.killed(node);
       },
-      restart: (node) => this.#restart(node).catch(this.#failure.reject),
+      restart: (node) => this.#restart(node).catch(this.#earlyEnd.reject),
       setClock: (node, fault) => this.#processes.setClock(node, fault),
     };
     const { script, latency } = this.#options;
@@ -247,17 +251,17 @@ export class TestRun {
 
   /** Ends the test early, as failed. */
   cancel(reason: string): void {
-    this.#failure.reject(new TestFailure(reason));
+    this.#earlyEnd.reject(new TestFailure(reason));
   }
 
   /** Ends the test early, without a verdict. */
   abandon(reason: string): void {
-    this.#failure.reject(new NoVerdict(reason));
+    this.#earlyEnd.reject(new NoVerdict(reason));
   }
 
   /** Ends the test early, and checks the history so far. */
   cutShort(reason: string): void {
-    this.#failure.reject(new CutShort(reason));
+    this.#earlyEnd.reject(new CutShort(reason));
   }
 
   /** Runs the test. No process outlives it. */
@@ -272,13 +276,13 @@ export class TestRun {
   }
 
   async #runNodes(): Promise<TestResult> {
-    if (this.#options.failFast) this.#earlyChecks = this.#createChecks();
-    if (!this.#options.pace) this.#endLag = watchLag(this.#time);
+    if (this.#options.failFast) this.#earlyChecks = this.#createEarlyChecks();
+    if (!this.#options.pace) this.#endTotalLag = watchLag(this.#time);
     try {
-      await Promise.race([this.#play(), this.#failure.promise]);
+      await Promise.race([this.#play(), this.#earlyEnd.promise]);
       // From here on, ending the test would only hide a request that hangs.
       this.#traffic.allowLoops();
-      const coverage = this.#coverage();
+      const coverage = this.#listCoverage();
       const resent = await this.#resend();
       await this.#dumpStacks(this.#listSuspectNodes(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
@@ -290,7 +294,10 @@ export class TestRun {
         return this.#finalizeResult([], error.message);
       }
       if (!(error instanceof SetUpFailure)) throw error;
-      return this.#finalizeResult(await this.#examine(error), error.message);
+      return this.#finalizeResult(
+        await this.#examineSetUpFailure(error),
+        error.message,
+      );
     } finally {
       await this.#stop();
     }
@@ -330,13 +337,13 @@ export class TestRun {
    * Returns the kinds of bugs that each node could show. In real time, finding
    * that out reads the nodes' programs, so it is done only for a search.
    */
-  #coverage(): (Coverage | undefined)[] {
+  #listCoverage(): (Coverage | undefined)[] {
     const { nodeIds, script, pace } = this.#options;
     if (!script && !pace) return [];
     return nodeIds.map((node) => this.#processes.get(node)?.coverage?.());
   }
 
-  /** Plays all phases of the test. */
+  /** Plays the phases in order: samples, set-up, load, recovery and final requests. */
   async #play(): Promise<void> {
     const { nodeIds, timeLimitMs, waitMs } = this.#options;
     await this.#runSamples();
@@ -346,20 +353,21 @@ export class TestRun {
     this.#startUs = this.#time.nowUs();
     this.#nemesis.start();
     this.#load.start();
-    const endLag = this.#options.pace ? undefined : watchLag(this.#time);
+    const endLoadLag = this.#options.pace ? undefined : watchLag(this.#time);
     this.#earlyChecks?.untilCertain()
       .then(() => this.#time.sleep(AFTERMATH_MS))
-      .then(() => this.#certain.resolve(true), this.#failure.reject);
+      .then(() => this.#failureIsCertain.resolve(true), this.#earlyEnd.reject);
+    // Once the output of every node is ignored, further requests are pointless.
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
     await this.#waitOrStopEarly(
       Promise.race([this.#time.sleep(timeLimitMs), Promise.all(allIgnored)]),
     );
     this.#loadMs = this.progress.nowMs;
-    this.#lag = endLag?.();
+    this.#loadLag = endLoadLag?.();
     // A partition lasts while clients wait for their last replies.
     await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
     this.#nemesis.heal();
-    if (this.#workload.final !== undefined) await this.#finish();
+    if (this.#workload.final !== undefined) await this.#sendFinalRequests();
   }
 
   async #runSamples(): Promise<void> {
@@ -367,7 +375,7 @@ export class TestRun {
       this.#workload.samples ?? [],
       this.#options,
       { ...this.#output, machine: this.#machine },
-      this.#stopped.signal,
+      this.#stopController.signal,
     ).catch((error) => {
       throw error instanceof MachineError
         ? new TestFailure(error.message)
@@ -380,7 +388,7 @@ export class TestRun {
     throw new NoVerdict(`the program ${action}`);
   }
 
-  #createChecks(): EarlyChecks | undefined {
+  #createEarlyChecks(): EarlyChecks | undefined {
     return createEarlyChecks(this.#options, {
       time: this.#time,
       workload: this.#workload,
@@ -396,7 +404,7 @@ export class TestRun {
    */
   async #waitOrStopEarly(phase: Promise<unknown>): Promise<void> {
     this.#stoppedEarly ??= await Promise.race([
-      this.#certain.promise,
+      this.#failureIsCertain.promise,
       phase.then(() => undefined),
     ]);
   }
@@ -414,7 +422,7 @@ export class TestRun {
   }
 
   /** Lets the nodes recover, and then sends the final requests, once. */
-  async #finish(): Promise<void> {
+  async #sendFinalRequests(): Promise<void> {
     const { nodeIds } = this.#options;
     // If the output of all nodes is ignored, no recovery can help.
     const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
@@ -450,7 +458,7 @@ export class TestRun {
     // them.
     const hang = await Promise.race([
       resender.findHang(history),
-      this.#failure.promise.catch(() => undefined),
+      this.#earlyEnd.promise.catch(() => undefined),
     ]);
     rejections.splice(rejectionCount); // later rejections don't count
     const answeredAgain = [...resender.answered];
@@ -469,7 +477,9 @@ export class TestRun {
    * Returns the finding of a node that has not replied, after gathering
    * evidence on it.
    */
-  async #examine({ silent, message: text }: SetUpFailure): Promise<Finding[]> {
+  async #examineSetUpFailure(
+    { silent, message: text }: SetUpFailure,
+  ): Promise<Finding[]> {
     if (silent === undefined) return [];
     const { kept } = this.#traffic.messages;
     const asked = kept.findLastIndex(({ dest }) => dest === silent);
@@ -479,7 +489,7 @@ export class TestRun {
       const watching = this.#processes.watchSilence(silent, hasSent);
       // The set-up has already failed. A further failure only ends the search
       // for evidence.
-      await Promise.race([watching, this.#failure.promise]).catch(() => {});
+      await Promise.race([watching, this.#earlyEnd.promise]).catch(() => {});
     }
     await this.#dumpStacks([silent]);
     const kind = "no-set-up";
@@ -534,8 +544,8 @@ export class TestRun {
       messageCount: messages.count,
       messagesBetweenNodes: messages.betweenNodes,
       loadMs: this.#loadMs,
-      lag: this.#lag,
-      longestLagMs: this.#endLag?.().longestMs,
+      lag: this.#loadLag,
+      longestLagMs: this.#endTotalLag?.().longestMs,
       elapsedMs: this.#time.nowUs() / 1000,
     };
     shiftTimes(result, this.#startUs);
@@ -549,7 +559,7 @@ export class TestRun {
   }
 
   async #stop(): Promise<void> {
-    this.#stopped.abort();
+    this.#stopController.abort();
     this.#earlyChecks?.end();
     this.#time.stop();
     await this.#processes.stop();

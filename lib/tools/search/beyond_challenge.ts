@@ -15,11 +15,11 @@ import { Seeds } from "./seeds.ts";
 /** The number of seeds that are tried within the challenge's limits. */
 const SEEDS = 60;
 /** The time after which no further seed starts, in ms. */
-const MAX_MS = 10_000;
+const LAST_START_MS = 10_000;
 /** The time after which even running seeds are dropped, in ms. */
-const END_MS = 15_000;
+const DEADLINE_MS = 15_000;
 /** The flag that leaves out the faults that no challenge has. */
-const PARTITIONS = { faults: "partition" };
+const ONLY_PARTITIONS = { faults: "partition" };
 
 /** The challenge of a search. */
 export interface SearchedChallenge extends ChosenChallenge {
@@ -57,9 +57,10 @@ export interface ComparisonContext {
  */
 export async function beyondChallenge(
   run: Played,
-  { id, changed, clientsPerNode, addedFaults }: SearchedChallenge,
+  challenge: SearchedChallenge,
   context: ComparisonContext,
 ): Promise<Beyond> {
+  const { id, changed, clientsPerNode, addedFaults } = challenge;
   if (changed.length > 0) {
     const flags = joinWithAnd(changed.map((name) => `--${name}`));
     return {
@@ -67,27 +68,51 @@ export async function beyondChallenge(
     };
   }
   if (hasOnlyRaces(run.result)) return {};
-  const clients = countPeakClients(run);
-  const faults = addedFaults.filter((kind) =>
-    run.result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
-  );
-  const isCrowded = clients > clientsPerNode;
-  if (!isCrowded && faults.length === 0) return {};
+  const extraFaults = listExtraFaults(run, addedFaults);
+  const differences = [
+    ...listExtraClients(run, clientsPerNode),
+    ...extraFaults,
+  ];
+  if (differences.length === 0) return {};
   const within = await searchWithin(run, 1, context);
   if (within.outcome !== "passed") return {};
-  const inRun = faults.map((kind) => `the fault ${kind}`);
-  const inChallenge = faults.map((kind) => `no ${kind}`);
-  if (isCrowded) {
-    inRun.unshift(`${clients} clients on one node`);
-    inChallenge.unshift(`${plural(clientsPerNode, "client")} per node`);
-  }
-  const text = `This run has ${joinWithAnd(inRun)}. ` +
-    `Challenge ${id} has ${
-      joinWithAnd(inChallenge)
-    }, and ${within.summary} that way.`;
-  if (faults.length === 0) return { remarks: [text] };
+  const runHas = joinWithAnd(differences.map(({ inRun }) => inRun));
+  const challengeHas = joinWithAnd(
+    differences.map(({ inChallenge }) => inChallenge),
+  );
+  const text = `This run has ${runHas}. ` +
+    `Challenge ${id} has ${challengeHas}, and ${within.summary} that way.`;
+  if (extraFaults.length === 0) return { remarks: [text] };
   const command = context.searchWith({ faults: undefined });
   return { opening: [text, `To search without added faults: ${command}`] };
+}
+
+/** One way in which a run exceeds its challenge, as two phrases that follow "has". */
+interface Difference {
+  inRun: string;
+  inChallenge: string;
+}
+
+/** Returns a difference if a node of the run serves more clients than the challenge has. */
+function listExtraClients(run: Played, clientsPerNode: number): Difference[] {
+  const clients = countPeakClients(run);
+  if (clients <= clientsPerNode) return [];
+  return [{
+    inRun: `${clients} clients on one node`,
+    inChallenge: `${plural(clientsPerNode, "client")} per node`,
+  }];
+}
+
+/** Returns a difference for each of the user's added faults that the run has caused. */
+function listExtraFaults(
+  { result: { causedFaults } }: Played,
+  addedFaults: readonly string[],
+): Difference[] {
+  return addedFaults
+    .filter((kind) =>
+      causedFaults.some(({ scripted }) => scripted?.kind === kind)
+    )
+    .map((kind) => ({ inRun: `the fault ${kind}`, inChallenge: `no ${kind}` }));
 }
 
 /**
@@ -104,7 +129,7 @@ export async function beyondPartitions(
   if (within.outcome === "unknown") return undefined;
   if (within.outcome === "failed") {
     const command = context.searchWith({
-      ...PARTITIONS,
+      ...ONLY_PARTITIONS,
       seed: `${within.seed}`,
     });
     return {
@@ -114,13 +139,12 @@ export async function beyondPartitions(
   if (!await passesWithOnlyPartitions(run, context.engine)) return undefined;
   const faults = kinds.length === 1 ? "a fault" : "faults";
   const list = kinds.join(", ");
+  const command = context.searchWith(ONLY_PARTITIONS);
   return {
     condition:
       ` under ${faults} that Maelstrom's challenges don't have (${list})`,
     opening: [
-      `With only partitions, ${within.summary}: ${
-        context.searchWith(PARTITIONS)
-      }`,
+      `With only partitions, ${within.summary}: ${command}`,
     ],
   };
 }
@@ -134,7 +158,7 @@ export function partitionsHint(
   { searchWith }: ComparisonContext,
 ): string[] {
   if (listOtherFaultKinds(run).length === 0) return [];
-  const command = searchWith(PARTITIONS);
+  const command = searchWith(ONLY_PARTITIONS);
   return [
     `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${command}`,
   ];
@@ -180,13 +204,19 @@ async function searchWithin(
   { engine, width }: ComparisonContext,
 ): Promise<WithinResult> {
   if (!engine.withinChallenge) return { outcome: "unknown" };
-  const limits = { firstSeed, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
+  const limits = {
+    firstSeed,
+    seeds: SEEDS,
+    maxMs: LAST_START_MS,
+    playsAll: false,
+  };
   const plan = { ...limits, demands, cut: undefined };
   const seeds = new Seeds(plan, engine.withinChallenge());
-  const timeout = AbortSignal.timeout(END_MS);
+  const timeout = AbortSignal.timeout(DEADLINE_MS);
   const shown = await seeds.run(width, () => {}, timeout);
   const { passed, failed, onlyRaced } = seeds;
-  if (failed.length > onlyRaced) {
+  const hasBrokenCheck = failed.length > onlyRaced;
+  if (hasBrokenCheck) {
     if (!shown || !failureKind(shown.result)) return { outcome: "unknown" };
     return { outcome: "failed", seed: shown.seed };
   }
@@ -226,8 +256,9 @@ function countPeakClients(
   const countWaiting = ({ node, invokedAt }: HistoryEntry) =>
     entries.filter((other) => other.node === node && waitsAt(invokedAt, other))
       .length;
-  const open = entries.map(countWaiting).reduce((a, b) => Math.max(a, b), 0);
-  // An operation with an unknown outcome stays open, although its client goes
-  // on.
-  return Math.min(open, Math.ceil(concurrency / nodeIds.length));
+  const peak = entries.map(countWaiting).reduce((a, b) => Math.max(a, b), 0);
+  // The peak may be too high: an operation with an unknown outcome seems to
+  // wait until its timeout, although its client may have gone on earlier.
+  const clientsPerNode = Math.ceil(concurrency / nodeIds.length);
+  return Math.min(peak, clientsPerNode);
 }

@@ -12,9 +12,8 @@ import {
   listBuildWarnings,
   type Reservation,
 } from "../diagnosis/analysis/reservations.ts";
-import { hasBlindSpot } from "./blind_spots.ts";
-import { describePass, type Pass } from "./pass.ts";
-import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
+import type { SearchWords } from "../diagnosis/examine.ts";
+import { type Statement, statementLines } from "../diagnosis/words/note.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import {
@@ -24,12 +23,15 @@ import {
   type ComparisonContext,
   partitionsHint,
 } from "./beyond_challenge.ts";
+import { hasBlindSpot } from "./blind_spots.ts";
 import type { Engine, Played, Smallest, Statistics } from "./engine.ts";
 import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
+import { describePass, type Pass } from "./pass.ts";
 import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
 import { Seeds } from "./seeds.ts";
+import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
 import {
   failureWords,
   noVerdictWords,
@@ -38,8 +40,6 @@ import {
   realTimeLine,
   stepText,
 } from "./words.ts";
-import { type Statement, statementLines } from "../diagnosis/words/note.ts";
-import type { SearchWords } from "../diagnosis/examine.ts";
 
 /**
  * After a search without a race detector has passed, runs with a detector keep
@@ -100,7 +100,9 @@ export class Search {
   readonly #startedAt: number = performance.now();
   /** The lines before the verdict. */
   readonly #preface: string[] = [];
+  /** The present step, which the progress line shows. */
   #step = "";
+  /** The kinds of bugs that a passed search could not have found. */
   #blindSpots: readonly string[] = [];
 
   constructor(plan: SearchPlan, context: SearchContext) {
@@ -109,20 +111,17 @@ export class Search {
     this.#seeds = new Seeds(plan, context.engine);
   }
 
+  /** Runs the search. Returns the run to show, or the final result if there is no such run. */
   async run(): Promise<SearchResult | FoundRun> {
     const timer = setInterval(() => this.#showStep(this.#step), PROGRESS_MS);
     const end = await this.#search().finally(() => clearInterval(timer));
-    const { firstSeed, noVerdictGrade } = this.#plan;
-    const { signal, engine } = this.#context;
     const { passed, failed } = this.#seeds;
-    const { verdict } = end;
-    const verdictGrade = verdict === "unknown" ? noVerdictGrade : verdict;
-    const grade: Grade = signal.aborted ? "interrupted" : verdictGrade;
+    const grade = this.#grade(end.verdict);
     const facts: SearchFacts = {
       preface: this.#preface,
       blindSpots: this.#blindSpots,
-      verdict,
-      seeds: { first: firstSeed, passed, failed },
+      verdict: end.verdict,
+      seeds: { first: this.#plan.firstSeed, passed, failed },
     };
     if ("lines" in end) {
       const { lines, reservations } = end;
@@ -133,11 +132,16 @@ export class Search {
     const { run: played, words } = end;
     const flags = {
       seed: String(played.seed),
-      ...engine.flagsOf(played),
+      ...this.#context.engine.flagsOf(played),
       "must-succeed": played.demands.mustSucceed,
     };
     const elapsedMs = this.#elapsedMs();
     return { played, words, flags, elapsedMs, searched: { facts, grade } };
+  }
+
+  #grade(verdict: TestResult["outcome"]): Grade {
+    if (this.#context.signal.aborted) return "interrupted";
+    return verdict === "unknown" ? this.#plan.noVerdictGrade : verdict;
   }
 
   async #search(): Promise<EndWithText | EndWithRun> {
@@ -145,13 +149,13 @@ export class Search {
     const seeds = this.#seeds;
     const showProgress = () => this.#showStep(progressText(seeds, this.#plan));
     showProgress();
-    const first = await this.#unlessInterrupted(seeds.run(width, showProgress));
-    const chosen = first?.result.outcome === "valid"
-      ? await this.#unlessInterrupted(this.#searchRaces(first))
-      : first;
-    const isInterrupted = chosen === undefined ||
-      (engine.isRealTime && signal.aborted);
-    if (isInterrupted) {
+    let chosen = await this.#unlessInterrupted(seeds.run(width, showProgress));
+    if (chosen?.result.outcome === "valid") {
+      chosen = await this.#unlessInterrupted(this.#searchForRaces(chosen));
+    }
+    // In real time, the interruption itself may have made the run fail.
+    const mayBeDisturbed = engine.isRealTime && signal.aborted;
+    if (chosen === undefined || mayBeDisturbed) {
       const passed = plural(seeds.passed, "passed seed");
       const summary = `Interrupted after ${passed}.`;
       return { verdict: "unknown", lines: [summary], reservations: [] };
@@ -174,14 +178,18 @@ export class Search {
     }
     this.#preface.push(...statistics?.lines ?? []);
     if (outcome === "valid") return this.#concludeNoWrite(chosen);
-    const others = seeds.failed.filter((seed) => seed !== chosen.seed);
-    if (this.#plan.playsAll && others.length > 0) {
-      this.#preface.push(`Other seeds that did not pass: ${others.join(", ")}`);
-    }
+    this.#preface.push(...this.#describeOtherFailures(chosen));
     if (statistics) this.#preface.push("");
     return outcome === "unknown"
       ? this.#concludeNoVerdict(chosen)
       : await this.#concludeFailure(chosen);
+  }
+
+  /** Returns a line with the other seeds that failed, if the search has played all seeds. */
+  #describeOtherFailures(chosen: Played): string[] {
+    const others = this.#seeds.failed.filter((seed) => seed !== chosen.seed);
+    if (!this.#plan.playsAll || others.length === 0) return [];
+    return [`Other seeds that did not pass: ${others.join(", ")}`];
   }
 
   /**
@@ -189,20 +197,22 @@ export class Search {
    * has a race, returns that run and switches the search to the detector's
    * engine.
    */
-  async #searchRaces(passed: Played): Promise<Played> {
+  async #searchForRaces(passed: Played): Promise<Played> {
     const { forRaces, signal } = this.#context;
     const engine = await forRaces?.();
     if (engine === undefined) return passed;
     const demands = { strict: false, onlyRaces: true };
     const limits = { ...CROWDED, seeds: Infinity, maxMs: RACES_MS, demands };
-    const seeds = new Seeds({ ...this.#plan, ...limits }, engine);
-    const chosen = await seeds.run(MAX_RUNS, () => {});
+    const raceSeeds = new Seeds({ ...this.#plan, ...limits }, engine);
+    const chosen = await raceSeeds.run(MAX_RUNS, () => {});
     signal.throwIfAborted();
     const { coverage, races } = this.#seeds;
-    if (coverage && seeds.coverage?.detectsRaces) coverage.detectsRaces = true;
+    if (coverage && raceSeeds.coverage?.detectsRaces) {
+      coverage.detectsRaces = true;
+    }
     if (!chosen || chosen.result.outcome === "valid") return passed;
-    for (const [key, race] of seeds.races) races.set(key, race);
-    this.#seeds.revoke(seeds.failed);
+    for (const [key, race] of raceSeeds.races) races.set(key, race);
+    this.#seeds.revoke(raceSeeds.failed);
     this.#context = { ...this.#context, engine };
     return chosen;
   }
@@ -253,19 +263,20 @@ export class Search {
     return { verdict: "unknown", lines: [summary, ...advice], reservations };
   }
 
+  /**
+   * Ends a search that has failed: shrinks the run, looks for the thread switch
+   * that it needs, and compares it with milder runs.
+   */
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
     this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
-    const second = await this.#playAgain(chosen);
-    const shrinks = this.#mayShrink(chosen, second);
+    const repeated = await this.#playAgain(chosen);
+    const shrinks = this.#mayShrink(chosen, repeated);
     const smallest = shrinks ? await this.#shrink(chosen) : undefined;
     const small = smallest?.small ?? chosen;
     const isCutShort = smallest?.isCutShort ?? false;
 
-    const again = small === chosen ? second : await this.#playAgain(small);
-    const isRepeatable = again !== undefined && isSameRun(small.result, again);
-    const seeksSwitch = this.#context.engine.isRealTime || isRepeatable;
-    const withSwitch = seeksSwitch ? await this.#findSwitch(small) : undefined;
-    const shown = withSwitch ?? small;
+    const again = small === chosen ? repeated : await this.#playAgain(small);
+    const shown = await this.#findSwitch(small, again) ?? small;
 
     const compared = shrinks
       ? await this.#compareWithMilderRuns(small)
@@ -281,15 +292,15 @@ export class Search {
    * must not have cut the run already. A run that can be played again must have
    * failed in the same way then.
    *
-   * @param second The result of playing the run again, if that was done.
+   * @param repeated The result of playing the run again, if that was done.
    */
-  #mayShrink(chosen: Played, second: TestResult | undefined): boolean {
+  #mayShrink(chosen: Played, repeated: TestResult | undefined): boolean {
     const { cut, shrinkMs } = this.#plan;
     if (cut || shrinkMs <= 0) return false;
     // Slow runs and runs in real time aren't played again before shrinking.
     if (this.#context.engine.isRealTime || chosen.isSlow) return true;
-    return second !== undefined &&
-      failureKind(second) === failureKind(chosen.result);
+    return repeated !== undefined &&
+      failureKind(repeated) === failureKind(chosen.result);
   }
 
   /**
@@ -335,15 +346,22 @@ export class Search {
   /**
    * Looks for the thread switch that a failure needs. Skips that if the report
    * already has source lines: for a data race, or for a crash in a run with a
-   * race.
+   * race. In virtual time, it also skips a run that doesn't repeat exactly.
+   *
+   * @param again The result of playing the run again, if that was done.
    */
-  async #findSwitch(run: Played): Promise<Played | undefined> {
+  async #findSwitch(
+    run: Played,
+    again: TestResult | undefined,
+  ): Promise<Played | undefined> {
     const { engine, signal } = this.#context;
+    const isRepeatable = again !== undefined && isSameRun(run.result, again);
+    if (!engine.isRealTime && !isRepeatable) return undefined;
     const { races = [], crash } = run.result;
     const hasCrashStack = (crash?.stack?.length ?? 0) > 0;
-    const hasLines = hasOnlyRaces(run.result) ||
+    const showsSourceLines = hasOnlyRaces(run.result) ||
       (races.length > 0 && hasCrashStack);
-    if (!engine.findSwitch || hasLines) return undefined;
+    if (!engine.findSwitch || showsSourceLines) return undefined;
     this.#showStep(
       `Seed ${run.seed} fails. Testing whether it needs a thread switch`,
     );

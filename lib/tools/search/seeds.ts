@@ -115,18 +115,19 @@ export class Seeds {
     const notable = new NotableRuns(this.#plan);
     const successes = this.#createSuccesses(width);
     const firstPlayed = deferred<void>();
-    await Promise.all(Array.from({ length: width }, async (_, lane) => {
-      // The first seed decides whether the others wait. That must not depend on
-      // the number of cores.
-      const { warmUp, isRealTime } = this.#engine;
-      if (lane > 0 && warmUp && !isRealTime) await firstPlayed.promise;
+    const { warmUp, isRealTime } = this.#engine;
+    // The first seed decides whether the others wait for the nodes to serve.
+    // That must not depend on the number of cores, so it runs alone.
+    const isFirstAlone = warmUp !== undefined && !isRealTime;
+
+    /** Plays seeds from the queue, one after the other. */
+    const playLane = async (lane: number) => {
+      if (lane > 0 && isFirstAlone) await firstPlayed.promise;
       for (const seed of queue.take()) {
+        const isWanted: IsWanted = (hasStarted) =>
+          queue.isWanted(seed, hasStarted);
         const played = await unlessDropped(
-          this.#playSeed(
-            seed,
-            successes,
-            (hasStarted) => queue.isWanted(seed, hasStarted),
-          ),
+          this.#playSeed(seed, successes, isWanted),
         );
         firstPlayed.resolve();
         if (played === undefined) return;
@@ -139,7 +140,10 @@ export class Seeds {
         }
         onEnded();
       }
-    }));
+    };
+    await Promise.all(
+      Array.from({ length: width }, (_, lane) => playLane(lane)),
+    );
     this.failed.sort((a, b) => a - b);
     return notable.choose();
   }
@@ -185,8 +189,8 @@ export class Seeds {
   }
 
   /**
-   * Plays a seed. It also fails if it has a type of request that never
-   * succeeds.
+   * Plays a seed. If it has a type of request that never succeeds, plays it
+   * again with the demand that this type succeeds, so that the run fails.
    */
   async #playSeed(
     seed: number,
@@ -211,8 +215,8 @@ export class Seeds {
   async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
     const { cut: fixedCut, demands, firstSeed } = this.#plan;
     const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
-    const testsStart = seed !== firstSeed && seed % EARLY_EVERY === 0;
     if (fixedCut) return play(fixedCut);
+    const testsStart = seed !== firstSeed && seed % EARLY_EVERY === 0;
     if (testsStart) return play({});
     if (this.#waitMs) return play({ waitMs: this.#waitMs });
     const played = await play({});
@@ -239,12 +243,14 @@ export class Seeds {
     return waitMs;
   }
 
+  /** Lets the engine measure the nodes' start, only once for all seeds. */
   async #warmUp(): Promise<WarmUp | undefined> {
     this.#warmingUp ??= this.#engine.warmUp?.();
     this.warmUp = await this.#warmingUp;
     return this.warmUp;
   }
 
+  /** Plays a trial. If the node's code stops the worker, the error names the seed, unless there is only one. */
   async #play(trial: Trial, isWanted?: IsWanted): Promise<Played> {
     const { seeds } = this.#plan;
     try {
@@ -266,9 +272,9 @@ export class Seeds {
         `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${problem}`;
       this.hints.set(`unconfirmed ${seed}`, { seed, text });
     }
-    const strict = checkHints(result, ". That fails only with --strict");
-    this.hasMistake ||= strict.length > 0;
-    for (const note of [...strict, ...listCautions(result)]) {
+    const mistakes = checkHints(result, ". That fails only with --strict");
+    this.hasMistake ||= mistakes.length > 0;
+    for (const note of [...mistakes, ...listCautions(result)]) {
       keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
   }
@@ -298,11 +304,13 @@ export class Seeds {
     const gap = workload
       ? findGap(workload, history, options.nodeIds)
       : undefined;
+    const lacksFinalRead = gap?.kind === "no-final-read";
     const isLowest = seed < (this.unread?.seed ?? Infinity);
-    if (gap?.kind === "no-final-read" && isLowest) this.unread = { seed, gap };
+    if (lacksFinalRead && isLowest) this.unread = { seed, gap };
     if (!needsSuccesses(this.#plan)) return;
-    // A gap in the final reads may hide that evidence is missing, too.
-    const missing = gap?.kind === "no-final-read"
+    // `findGap` returns only one gap, so a missing final read may hide that no
+    // write has succeeded either.
+    const missing = lacksFinalRead
       ? workload?.missingEvidence?.(history)
       : gap?.kind;
     if (missing === "no-write" || !history.some(isOk)) this.withoutWrites++;

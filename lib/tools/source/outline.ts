@@ -6,13 +6,20 @@
 
 /** Matches the start of a comment's line, but not a private method such as `#send(`. */
 const COMMENT = /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\())/;
-/** Matches a label such as `outer:`, whose indentation says nothing about the nesting. */
+/**
+ * Matches a label such as `outer:`, whose indentation says nothing about the
+ * nesting. Keywords such as `else:` look alike, but open blocks.
+ */
 const LABEL = /^(?!(else|try|except|finally|default):)\w+:$/;
-/** Matches a line that belongs to the block above it, such as `}` or the `) {` of a long signature. */
-const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
+/**
+ * Matches a line that belongs to the block above it: `}`, the `) {` of a long
+ * signature, Ruby's `end` or Rust's `where`. `} else` opens a block of its own.
+ */
+const CONTINUES_BLOCK = /^([)\]{]|\}(?! else)|(end|where)$)/;
 
-// An unclosed block comment or raw string extends to the end of the file.
-// Otherwise, each of many such starts would search the whole file again.
+// An unclosed block comment or raw string extends to the end of the file, which
+// `(?![^])` matches. Otherwise, each of many such starts would search the whole
+// file again.
 const BLOCK_COMMENT = /^[ \t]*\/\*[^]*?(?:\*\/|(?![^]))/;
 const RUST_RAW_STRING = /\br#"[^]*?(?:"#|(?![^]))/;
 const TRIPLE_QUOTED_STRING = /"""[^]*?"""|'{3}[^]*?'{3}/;
@@ -57,11 +64,9 @@ export class Outline {
   readonly #lines: readonly Line[];
 
   constructor(text: string) {
-    // Turn the continuation lines of long strings and comments into line
-    // comments.
-    const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
+    const code = maskLongTexts(text);
     // The empty line at index 0 makes each index a line number.
-    this.#lines = ["", ...code.split("\n")].map(readLine);
+    this.#lines = ["", ...code.split("\n")].map(parseLine);
     linkParents(this.#lines);
     linkEnds(this.#lines);
   }
@@ -96,7 +101,7 @@ export class Outline {
 
   /** Returns the first line of the chain of calls that a line such as `.await` continues. */
   chainStart(line: number): number {
-    // The chain is indented, unless it follows the arguments of a long call.
+    // The arguments of a call in the chain are indented further than `line`.
     const isInside = (other: number) =>
       INSIDE_CHAIN.test(this.text(other)) ||
       this.#depth(other) > this.#depth(line);
@@ -128,7 +133,12 @@ export class Outline {
   }
 }
 
-function readLine(source: string, number: number): Line {
+/** Replaces all but the first line of each long string or comment with `//`. */
+function maskLongTexts(text: string): string {
+  return text.replace(LONG_TEXT, (match) => match.replace(/\n.*/g, "\n//"));
+}
+
+function parseLine(source: string, number: number): Line {
   const text = source.trim();
   const hasCode = !isCommentOrLabel(text) && !ONLY_BRACKETS.test(text);
   return { text, depth: source.search(/\S/), hasCode, parent: 0, end: number };
@@ -149,7 +159,8 @@ function linkParents(lines: readonly Line[]): void {
     const { text, depth, hasCode } = line;
     const parentAt = open.findLastIndex((opener) => opener.depth < depth);
     line.parent = open[parentAt]?.number ?? 0;
-    // A long condition or signature may end on a line of its own.
+    // A line such as `): void {` only ends a long signature or condition, whose
+    // first line stays the opener.
     if (hasCode && !text.startsWith(")")) {
       open.length = parentAt + 1;
       open.push({ number, depth });
@@ -164,17 +175,17 @@ function linkParents(lines: readonly Line[]): void {
 function linkEnds(lines: readonly Line[]): void {
   /** The lines whose blocks have not ended yet, the outermost first. */
   const open: Line[] = [];
-  let previous = 0;
+  let lastCodeLine = 0;
   for (const [number, line] of lines.entries()) {
     const { text, depth } = line;
     if (text === "" || isCommentOrLabel(text)) continue;
-    const continues = CONTINUES.test(text);
+    const continues = CONTINUES_BLOCK.test(text);
     const lastKept = open.findLastIndex((opener) =>
       opener.depth < depth || (opener.depth === depth && continues)
     );
-    for (const ended of open.splice(lastKept + 1)) ended.end = previous;
+    for (const ended of open.splice(lastKept + 1)) ended.end = lastCodeLine;
     open.push(line);
-    previous = number;
+    lastCodeLine = number;
   }
-  for (const ended of open) ended.end = previous;
+  for (const ended of open) ended.end = lastCodeLine;
 }

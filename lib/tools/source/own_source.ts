@@ -80,15 +80,15 @@ export function readOwnSource(
     if (!isOwnSource(path, program) || !stats.isFile()) return "foreign";
     if (stats.size > MAX_BYTES) return "large";
     const builtMs = findBuildTime(path, program);
-    const isNewerThanBuild = builtMs !== undefined && stats.mtimeMs > builtMs;
+    const isNewerThanBuild = typeof builtMs === "number" &&
+      stats.mtimeMs > builtMs;
     if (isNewerThanBuild || isDuringCommand(stats.mtimeMs, program)) {
       return "changed";
     }
-    const text = new TextDecoder().decode(readFileSync(path));
     return {
       language: extname(path).slice(1),
-      lines: text.replace(/\r?\n$/, "").split(/\r?\n/).map(printableLine),
-      mayDiffer: builtMs === undefined,
+      lines: readLines(path).map(printableLine),
+      mayDiffer: builtMs === "unknown",
     };
   } catch (error) {
     // Quotes are optional, so no error may end the report.
@@ -97,13 +97,19 @@ export function readOwnSource(
   }
 }
 
+/** Reads the lines of a file. A line break at its end starts no further line. */
+function readLines(path: string): string[] {
+  const text = new TextDecoder().decode(readFileSync(path));
+  return text.replace(/\r?\n$/, "").split(/\r?\n/);
+}
+
 /** Whether a path is a source file in the project of the tested program. */
 function isOwnSource(path: string, { named, bin }: RunProgram): boolean {
   if (!SOURCE_FILE.test(path) || !isOwnFile(path)) return false;
   // `--bin` may name an interpreter, and an argument its script.
   const scripts = named?.args.filter((arg) => SOURCE_FILE.test(arg)) ?? [];
-  return [named?.bin ?? bin, ...scripts]
-    .some((program) => isInProject(path, program));
+  const entryPoints = [named?.bin ?? bin, ...scripts];
+  return entryPoints.some((entryPoint) => isInProject(path, entryPoint));
 }
 
 /**
@@ -128,28 +134,29 @@ export function isForeign({ file }: Place, program: RunProgram): boolean {
 function locate(file: string, { named, bin }: RunProgram): string {
   if (file.startsWith("file:")) return fileURLToPath(file);
   if (isAbsolute(file)) return file;
-  return ancestorsOf(resolve(named?.bin ?? bin))
-    .map((folder) => join(folder, file)).find(isFile) ?? file;
+  const folders = ancestorsOf(resolve(named?.bin ?? bin));
+  const candidates = folders.map((folder) => join(folder, file));
+  return candidates.find(isFile) ?? file;
 }
 
 /**
- * Returns the time of the build that contains a file. It is `Infinity` if the run has
- * used the file itself, or Gyre has just built it. It is `undefined` if a script has
- * started an unknown build.
+ * Returns the time of the build that contains a file, in ms. Returns "current"
+ * if the run has used the file itself, or Gyre has just built it. Returns
+ * "unknown" if the program is a script, which may start any build.
  */
 function findBuildTime(
   path: string,
   { bin, named, staleBuild }: RunProgram,
-): number | undefined {
+): number | "current" | "unknown" {
   if (staleBuild) return changedMs(staleBuild.file);
   const isCompiled = BUILT_BY_USER.test(path) ||
     all("compiler").some(({ files }) => files.test(path));
-  if (!isCompiled) return Infinity;
+  if (!isCompiled) return "current";
   const isBuiltByGyre = named && sourceAt(named.bin) !== undefined;
-  if (isBuiltByGyre) return Infinity;
-  const file = named && isFile(named.bin) ? named.bin : bin;
-  const isScript = firstLine(file).startsWith("#!");
-  return isScript ? undefined : changedMs(file);
+  if (isBuiltByGyre) return "current";
+  const executable = named && isFile(named.bin) ? named.bin : bin;
+  const isScript = firstLine(executable).startsWith("#!");
+  return isScript ? "unknown" : changedMs(executable);
 }
 
 /** Cuts a long line, and replaces the characters that could disguise code. */

@@ -25,7 +25,7 @@ import { isWithin, type Span } from "./span.ts";
  * A function is left out unless this many of its lines fit. The first function
  * gets that many lines even on a full screen.
  */
-const LEAST_LINES = 3;
+const MIN_LINES = 3;
 /**
  * No renderer joins more than this many lines into one row. A huge function can
  * therefore be rejected without measuring it.
@@ -95,13 +95,14 @@ export class Sheet {
     const draft = this.#getOrCreateDraft(place);
     if (draft === undefined) return true;
     const lines = this.#rankLines(draft, part ?? draft.definition);
-    const least = lines.slice(0, LEAST_LINES);
+    const minimum = lines.slice(0, MIN_LINES);
     const [firstDraft] = this.#drafts.values();
-    const isOwedLines = draft === firstDraft && draft.chosen.size < LEAST_LINES;
-    if (isOwedLines) addLines(draft, least);
-    if (!this.#addIfFitting(draft, least)) return false;
-    for (const at of lines.slice(LEAST_LINES)) {
-      if (!this.#addIfFitting(draft, [at])) return false;
+    const isOwedLines = draft === firstDraft && draft.chosen.size < MIN_LINES;
+    // The first function gets its minimum even if that overfills the sheet.
+    if (isOwedLines) addLines(draft, minimum);
+    if (!this.#addIfFitting(draft, minimum)) return false;
+    for (const line of lines.slice(MIN_LINES)) {
+      if (!this.#addIfFitting(draft, [line])) return false;
     }
     return true;
   }
@@ -115,7 +116,7 @@ export class Sheet {
     for (const draft of shown) {
       const { functions } = draft.source;
       const nonBlank = functions.ownLines(draft.definition)
-        .filter((at) => functions.outline.text(at) !== "");
+        .filter((line) => functions.outline.text(line) !== "");
       this.#addIfFitting(draft, nonBlank);
     }
   }
@@ -157,8 +158,8 @@ export class Sheet {
       ...inside.map(({ line }) => line),
       ...essentialLines(source.functions, span, mainMark?.line),
     ]);
-    // Without a mark, the lines keep the order of the file.
-    const [anchor = { line: 0 }] = inside;
+    const [anchor] = inside;
+    if (anchor === undefined) return [...lines].sort((a, b) => a - b);
     return [...lines].sort((a, b) =>
       distanceFrom(anchor, a) - distanceFrom(anchor, b)
     );
@@ -188,16 +189,18 @@ export class Sheet {
    * the mark before it, so it is visible only together with that mark.
    */
   #visibleMarks(): Set<SourceMark> {
-    const onSheet = new Set<SourceMark | undefined>(
+    const onSheet = new Set<SourceMark>(
       this.#shownDrafts().flatMap(({ marks, chosen }) =>
         marks.filter(({ line }) => chosen.has(line))
       ),
     );
-    return new Set(
-      this.#marks.filter((mark, i, all) =>
-        onSheet.has(mark) && (mark.kind !== "caller" || onSheet.has(all[i - 1]))
-      ),
-    );
+    const isVisible = (mark: SourceMark, i: number) => {
+      if (!onSheet.has(mark)) return false;
+      if (mark.kind !== "caller") return true;
+      const callee = this.#marks[i - 1];
+      return callee !== undefined && onSheet.has(callee);
+    };
+    return new Set(this.#marks.filter(isVisible));
   }
 
   /** Adds either all of the lines or none, and returns whether it has added them. */
@@ -258,19 +261,20 @@ function hasLine<T extends Quotable>(place: T): place is T & { line: number } {
   return place.line !== undefined;
 }
 
+/** Replaces the draft's set, so that the old one can be restored, and cached measurements expire. */
 function addLines(draft: Draft, lines: readonly number[]): void {
   draft.chosen = new Set([...draft.chosen, ...lines]);
 }
 
 /**
- * Returns the distance of line `at` from a mark. The lines before a mark lead
+ * Returns the distance of a line from a mark. The lines before a mark lead
  * up to it, so the lines after it count as twice as far. With `looksAhead`, it
  * is the other way round.
  */
 function distanceFrom(
-  { line, looksAhead = false }: Pick<MarkWithLine, "line" | "looksAhead">,
-  at: number,
+  mark: MarkWithLine,
+  line: number,
 ): number {
-  const isPreferred = looksAhead ? at > line : at <= line;
-  return Math.abs(at - line) * (isPreferred ? 1 : 2);
+  const isPreferred = mark.looksAhead ? line > mark.line : line <= mark.line;
+  return Math.abs(line - mark.line) * (isPreferred ? 1 : 2);
 }

@@ -61,10 +61,10 @@ export class FailureCode {
       }),
     );
     // The code around a branch may parse the request, or build the reply.
-    const around = onLeads.flatMap(({ file, from: line }) =>
+    const enclosing = onLeads.flatMap(({ file, from: line }) =>
       this.#text.functionAt({ file, line }) ?? []
     );
-    return withoutDuplicates([...onLeads, ...around])
+    return withoutDuplicates([...onLeads, ...enclosing])
       .slice(0, MAX_PARTS)
       .flatMap((part) => this.#text.withoutBranches(part).slice(0, MAX_PIECES))
       .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
@@ -75,10 +75,10 @@ export class FailureCode {
     return this.#helpers.strip(stack);
   }
 
-  /** Returns the line in the handler of a request through which a message was sent, if there is one. */
+  /** Returns the call in a request's handler that led to sending message number `m`, if there is one. */
   callInHandler(request: TracedMessage, m: number): Place | undefined {
     const handlers = this.#findHandlers(request);
-    return this.#index.wholeOf(m).find(({ file, line = 0 }) =>
+    return this.#index.wholeStackOf(m).find(({ file, line = 0 }) =>
       handlers.some((part) => part.file === file && isWithin(line, part))
     );
   }
@@ -120,24 +120,23 @@ export class FailureCode {
   /** Returns the functions that seem to send messages, although no node has sent one through them. */
   #findUnusedSenders(request: TracedMessage): Part[] {
     const stacks = new Set(
-      this.#run.table.messages.map(({ m }) => this.#index.wholeOf(m)),
+      this.#run.table.messages.map(({ m }) => this.#index.wholeStackOf(m)),
     );
-    const used = new Set(
-      [...stacks].flat()
-        .flatMap((place) => this.#text.functionAt(place) ?? []).map(idOf),
-    );
+    const usedFunctions = [...stacks].flat()
+      .flatMap((place) => this.#text.functionAt(place) ?? []);
+    const usedIds = new Set(usedFunctions.map(idOf));
     // The file that prints the messages is a library, unless it also has the request's handler.
     const [handler] = this.#findHandlers(request);
-    const [printer] = this.#index.wholeOf(request.reply);
+    const [printer] = this.#index.wholeStackOf(request.reply);
     const isLibrary = (file: string) =>
       file === printer?.file && file !== handler?.file;
     return this.#text.senders()
-      .filter((part) => !isLibrary(part.file) && !used.has(idOf(part)));
+      .filter((part) => !isLibrary(part.file) && !usedIds.has(idOf(part)));
   }
 
   /** Returns the parts on the stack that sent message number `m`, without helpers. */
   #findSenders(m: number | undefined): Part[] {
-    return this.withoutHelpers(this.#index.ofMessage(m))
+    return this.withoutHelpers(this.#index.trimmedStackOf(m))
       .flatMap((place) => this.#text.partAt(place) ?? [])
       .filter(({ file }) => !this.#helpers.hasFile(file));
   }
@@ -149,28 +148,35 @@ export class FailureCode {
    */
   #findHandlers({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
-    const answered = table.messages.filter((request) =>
-      !table.errorOf(request) && this.#index.wholeOf(request.reply).length > 0
-    );
+    const answered = this.#listAnsweredRequests();
     const similarRequest = answered.find((request) =>
       request.body.type === body.type && isClient(request.src) === isClient(src)
     );
-    const replying = this.#findSenders(similarRequest?.reply);
-    const nearFile = replying[0]?.file ??
+    const fromStack = this.#findSenders(similarRequest?.reply);
+    const nearFile = fromStack[0]?.file ??
       this.#findMainFile(similarRequest ?? answered.at(-1));
-    const named = this.#text.handlersOf(typeLabelOf(body), nearFile);
+    const fromText = this.#text.handlersOf(typeLabelOf(body), nearFile);
     // A stack is certain, so it wins if the text has several candidates.
-    if (replying.length > 0 && named.length > 1) return replying;
-    const handlers = [...named, ...replying];
+    if (fromStack.length > 0 && fromText.length > 1) return fromStack;
+    const handlers = [...fromText, ...fromStack];
     if (handlers.length > 0) return handlers;
     const isAnsweredInLoop = similarRequest !== undefined &&
       table.operationOf(similarRequest) !== undefined;
     return isAnsweredInLoop ? this.#findMainLoops() : [];
   }
 
+  /** Returns the requests that got a successful reply whose stack is known. */
+  #listAnsweredRequests(): TracedMessage[] {
+    const { table } = this.#run;
+    return table.messages.filter((request) =>
+      !table.errorOf(request) &&
+      this.#index.wholeStackOf(request.reply).length > 0
+    );
+  }
+
   /** Returns the file of the outermost call that sent the reply to a request, or "" if it is unknown. */
   #findMainFile(request: TracedMessage | undefined): string {
-    return this.#index.wholeOf(request?.reply).at(-1)?.file ?? "";
+    return this.#index.wholeStackOf(request?.reply).at(-1)?.file ?? "";
   }
 
   /** Returns the loops that read the input, except for one-liners and those in the files of helpers. */

@@ -26,7 +26,7 @@ export class Helpers {
     this.#index = index;
     this.#files = new Set(index.sites.helperFiles());
     const receiverByStack = new Map(
-      table.messages.map(({ m, dest }) => [index.wholeOf(m), dest]),
+      table.messages.map(({ m, dest }) => [index.wholeStackOf(m), dest]),
     );
 
     for (const loop of text.loops()) this.#parts.add(idOf(loop));

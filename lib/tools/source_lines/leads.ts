@@ -28,10 +28,13 @@ import type { Failed } from "../diagnosis/examine.ts";
  */
 type Verb = "sent" | "handled" | "could-send";
 
-/** The code that did something with a message, that runs in the background, or that reads the input. */
+/** A pointer to some code of the node. */
 export type Lead =
+  /** The code that did something with a message. */
   | { verb: Verb; message: TracedMessage }
+  /** The code that runs in threads and timers. */
   | "background"
+  /** The main loop, which reads the input. */
   | "loop";
 
 /** Maps each kind of read to the operation that writes its data. */
@@ -45,18 +48,16 @@ const WRITERS: ReadonlyMap<string, string> = new Map([
 export function findLeads(run: Failed): Lead[] {
   const blamed = findBlamedMarks(run);
   const blamedLeads = blamed.flatMap((mark) => markLeads(mark, run));
+  const [mainMark] = blamed;
   // The messages prove a wrong use of a store, so no other code matters.
-  if (blamed[0]?.role === "access") {
-    const served = findServedOperation(blamed[0], run);
+  if (mainMark?.role === "access") {
+    const served = findServedOperation(mainMark, run);
     return [...blamedLeads, ...handlerLeads(served, run)];
   }
 
   const failed = findFailedOperations(run);
   // A request of the set-up is no operation, so it is not among the failed ones.
   const unanswered = leadTo("handled", findUnansweredRequest(run));
-  const reapers: Lead[] = isFromCheck(run.problem, "callbacks")
-    ? ["background"]
-    : [];
   const lastResorts: Lead[] = unanswered.length > 0 ? ["loop"] : [
     ...writerLeads(failed, run),
     ...unusedSenderLeads(failed, run),
@@ -64,7 +65,7 @@ export function findLeads(run: Failed): Lead[] {
   ];
   return [
     ...unanswered,
-    ...reapers,
+    ...reaperLeads(run),
     ...blamedLeads,
     ...upstreamLeads(failed, run),
     ...refusalLeads(failed, run),
@@ -72,6 +73,11 @@ export function findLeads(run: Failed): Lead[] {
     ...run.marks.flatMap((mark) => markLeads(mark, run)),
     ...lastResorts,
   ];
+}
+
+/** Leads to the background work if the check of callbacks has failed, because a timer must remove expired ones. */
+function reaperLeads({ problem }: Failed): Lead[] {
+  return isFromCheck(problem, "callbacks") ? ["background"] : [];
 }
 
 /** Leads to the code that wrote and spread the data, if a wrong reply only repeats its node's input. */
@@ -94,7 +100,10 @@ function refusalLeads(
     .flatMap((entry) => leadTo("sent", table.replyTo(entry)));
 }
 
-/** Returns the marks of store accesses, then those of lost messages, then those of carriers. */
+/**
+ * Returns the marks that blame a message: first accesses to a store, then lost
+ * messages, and then messages that carried the value in question.
+ */
 function findBlamedMarks({ marks }: Failed): Mark[] {
   const withRoles = (...roles: Role[]) =>
     marks.filter(({ role }) => roles.includes(role));
@@ -121,7 +130,9 @@ function findWrite(
   read: HistoryEntry,
   { history }: Failed,
 ): HistoryEntry | undefined {
-  return history.find(({ f }) => f === WRITERS.get(read.f));
+  const writer = WRITERS.get(read.f);
+  if (writer === undefined) return undefined;
+  return history.find(({ f }) => f === writer);
 }
 
 /** Returns the operation for which a node has called a store. */
@@ -146,6 +157,7 @@ function handlerLeads(
   return entry ? leadTo("handled", table.requestOf(entry)) : [];
 }
 
+/** Leads to the sender of a marked message, and to its handler if it has reached a node. */
 function markLeads(mark: Mark, { table }: Failed): Lead[] {
   const message = table.at(mark.m);
   if (message === undefined) return [];
@@ -178,9 +190,8 @@ function unusedSenderLeads(
  * the first operation succeeded, it adds the background work, and the handlers
  * of the set-up, which names the peers.
  */
-function replicationLeads(
-  { table, symptoms, operations: [first], result: { setUp = [] } }: Failed,
-): Lead[] {
+function replicationLeads(run: Failed): Lead[] {
+  const { table, symptoms, operations: [first] } = run;
   const byType = groupBy(
     table.internal.filter(isBetweenNodes),
     ({ body }) => body.type,
@@ -190,11 +201,18 @@ function replicationLeads(
     ...leadTo("handled", message),
   ]);
   if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
-  const setUpHandlers = table.messages.slice(0, setUp.length)
-    .filter(({ src, dest }) => isClient(src) && dest === first.node)
+  return [...exchanges, "background", ...setUpLeads(first.node, run)];
+}
+
+/** Leads to a node's handlers of the set-up, the latest first: `topology` before `init`. */
+function setUpLeads(
+  node: string,
+  { table, result: { setUp = [] } }: Failed,
+): Lead[] {
+  return table.messages.slice(0, setUp.length)
+    .filter(({ src, dest }) => isClient(src) && dest === node)
     .reverse()
     .flatMap((request) => leadTo("handled", request));
-  return [...exchanges, "background", ...setUpHandlers];
 }
 
 /**
@@ -210,10 +228,10 @@ function repeatsInput(
   if (problem.kind === "wrong-order") return false;
   // A node that never got a value can't have it in its set.
   if (isFromCheck(problem, "set")) return !marks.some(deliversValue);
-  const { request } = reply;
-  if (request === undefined) return false;
+  const { request: requestM, m: replyM } = reply;
+  if (requestM === undefined) return false;
   const inputs = table.internal
-    .filter(({ m, dest }) => request < m && m < reply.m && dest === entry.node)
+    .filter(({ m, dest }) => requestM < m && m < replyM && dest === entry.node)
     .map(({ body }) => dataOf(body));
   return inputs.length > 0 && hasSameMistake(inputs, problem);
 }
@@ -224,10 +242,13 @@ function hasSameMistake(
   { kind, values: [wrongValue] = [] }: Failed["problem"],
 ): boolean {
   if (kind === "missing-values") {
+    // Only an input with a list of values could have had the missing one.
     const hasLists = inputs.flatMap(Object.values).some(isCollection);
     return hasLists && !contains(inputs, wrongValue);
   }
   if (contains(inputs, wrongValue)) return true;
+  if (kind !== "wrong-sum") return false;
+  // A counter's node may only have added up the counts that it has read.
   const sum = inputs.reduce((total, { value = 0 }) => total + Number(value), 0);
-  return kind === "wrong-sum" && sum === wrongValue;
+  return sum === wrongValue;
 }

@@ -4,36 +4,29 @@
  * lines at which nodes are stuck, and the functions to quote.
  */
 import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
-import {
-  isClient,
-  typeLabelOf,
-} from "../../testing/explain/messages/message.ts";
+import { typeLabelOf } from "../../testing/explain/messages/message.ts";
 import type {
   FrequentLine,
   Senders,
   SentBy,
   SourceLines,
-  StuckAt,
   Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
-import { hadFlood } from "../diagnosis/case.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { isWorthTracing } from "../diagnosis/selection.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { FailureCode } from "./failure_code.ts";
-import { lastProcess, type ObservedRun } from "./observed_run.ts";
+import type { ObservedRun } from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import { quoter } from "./quoter.ts";
-import { handlerOf, SenderIndex } from "./senders.ts";
+import { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
-import { findWaitingSender, openRequests } from "./waiting_senders.ts";
+import { findStuck, findUnreleasedLocks } from "./stuck.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
-/** The number of unanswered requests whose senders are looked for. */
-const MAX_OPEN = 2;
 
 /** A failed run with the reports of its observers. */
 export type Repeat = ObservedRun & Failed;
@@ -45,10 +38,10 @@ export interface Places {
 }
 
 /** Collects the source lines that a repeat shows. */
-export function findPlaces(examined: Repeat, files: SourceFiles): Places {
-  const index = new SenderIndex(examined);
+export function findPlaces(repeat: Repeat, files: SourceFiles): Places {
+  const index = new SenderIndex(repeat);
   const { stacks, byMessage } = index.all();
-  const run = splitMarksByLine(examined, { stacks, byMessage });
+  const run = splitMarksByLine(repeat, { stacks, byMessage });
   const failureCode = new FailureCode(run, index, files);
   const addSourceText = quoter(run, files);
 
@@ -76,7 +69,8 @@ export function findPlaces(examined: Repeat, files: SourceFiles): Places {
       uncaught: uncaught && quoteStack(uncaught),
       unreleased: findUnreleasedLocks(run)?.map(quoteStack),
       neverRan: [],
-      // A file that is newer than the program gets no source text.
+      // This drops the blocks of a file that is newer than the program, because
+      // they get no source text.
       functions: failureCode.blocks().map(addSourceText)
         .filter((block) => block.code),
     },
@@ -102,7 +96,16 @@ function findBlamedSends(
     const [src] = rejection.nodes;
     return [{ role: "rejected", src, ...index.ofRejection(rejection) }];
   }
-  const setUpRequest = run.problem.kind === "no-set-up"
+  return findMarkedSends(run, index, failureCode);
+}
+
+/** Returns the calls that sent the marked messages. */
+function findMarkedSends(
+  run: Repeat,
+  index: SenderIndex,
+  failureCode: FailureCode,
+): SentBy[] {
+  const unansweredSetUp = run.problem.kind === "no-set-up"
     ? findUnansweredRequest(run)
     : undefined;
   return run.marks.filter(isWorthTracing).flatMap(({ m, role, operation }) => {
@@ -111,10 +114,11 @@ function findBlamedSends(
     const { src, dest, body } = message;
     // If a node never answered its set-up request, show the call in that handler
     // from which this message was sent. The handler has not returned from it.
-    const call = setUpRequest && failureCode.callInHandler(setUpRequest, m);
+    const call = unansweredSetUp &&
+      failureCode.callInHandler(unansweredSetUp, m);
     const stack = call
       ? [call]
-      : failureCode.withoutHelpers(index.ofMessage(m));
+      : failureCode.withoutHelpers(index.trimmedStackOf(m));
     return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
   });
 }
@@ -135,57 +139,6 @@ function findFrequentSends(
     });
 }
 
-function findStuck(
-  run: Repeat,
-  index: SenderIndex,
-  files: SourceFiles,
-): StuckAt[] {
-  const { isFlood, silent } = run.symptoms;
-  const open = isFlood ? [] : openRequests(run).slice(0, MAX_OPEN);
-  const senders = open.flatMap((request) =>
-    findWaitingSender(run, index, files, request) ?? []
-  );
-  // In a loop of retries, a thread waits for each reply only briefly.
-  const threads = silent && !hadFlood(run) ? listThreads(run, silent) : [];
-  return [...senders, ...threads, ...findSilentHandler(run)];
-}
-
-/** Returns the threads of a node that were computing at the end, or else its blocked handlers. */
-function listThreads(run: ObservedRun, node: string): StuckAt[] {
-  const running = findRunningStacks(run, node);
-  if (running) {
-    return running.map((stack) => ({ node, isRunning: true, stack }));
-  }
-  const waiting = lastProcess(run, node)?.report?.waiting ?? [];
-  return waiting.map((stack) => ({ node, isRunning: false, stack }));
-}
-
-/** Returns the stacks of a node's computing threads, or `undefined` if it wasn't computing. */
-function findRunningStacks(
-  run: ObservedRun,
-  node: string,
-): readonly Stack[] | undefined {
-  const reported = lastProcess(run, node)?.report?.running;
-  if (reported) return [reported];
-  const { looping, stacks: dumps } = run.result;
-  if (looping !== node) return undefined;
-  // A runtime that is observed from outside has printed its own stacks.
-  return dumps?.find((dump) => dump.node === node)?.running;
-}
-
-/** Returns the handler of the story's first request that has arrived and got no reply. */
-function findSilentHandler(run: Repeat): StuckAt[] {
-  const marked = run.marks.flatMap(({ m }) => run.table.at(m) ?? []);
-  for (const { src, dest: node, body, reply, arrivals } of marked) {
-    if (!isClient(src) || arrivals === 0 || reply !== undefined) continue;
-    const process = lastProcess(run, node);
-    if (process === undefined) continue;
-    const stack = handlerOf(process, body.type);
-    if (stack) return [{ node, isRunning: false, stack, handles: body.type }];
-  }
-  return [];
-}
-
 /** Returns an uncaught error with a line, preferably of the blamed node. */
 function findUncaught(
   { result: { threadError }, processes, blame }: Repeat,
@@ -198,17 +151,6 @@ function findUncaught(
     .map(({ node, text, stack = [] }) => ({ node, text, stack }))
     .filter(({ stack }) => stack.length > 0);
   return errors.find(({ node }) => node === blame?.node) ?? errors[0];
-}
-
-/**
- * Returns the locks that were never released. They matter only in a node that
- * has stopped answering.
- */
-function findUnreleasedLocks(run: Repeat): SourceLines["unreleased"] {
-  const { silent: node } = run.symptoms;
-  if (!node) return undefined;
-  return lastProcess(run, node)?.report?.unreleased
-    ?.map((place) => ({ node, stack: [place] }));
 }
 
 /**

@@ -18,12 +18,13 @@ import { keyOf } from "./place_key.ts";
 import type { SourceFiles } from "./source_files.ts";
 
 /** Matches after a name that is called, as in `load(` or `load[T](`. */
-const IS_CALLED = /(?:\[\w+\])?\(/;
+const AFTER_CALLED_NAME = /(?:\[\w+\])?\(/;
 /** Matches after a name that is passed on, as in `Thread(target=self.gossip)` or `"read": total,`. */
-const IS_PASSED = /(?<=(?:target=|, |: |\()[\w.]+)(?:[,)]|$)/;
+const AFTER_PASSED_NAME = /(?<=(?:target=|, |: |\()[\w.]+)(?:[,)]|$)/;
 /** Captures the `.` or `::` before such a name, and the name. */
 const REFERENCE = new RegExp(
-  String.raw`(\.|::)?\b(\w+)(?=${IS_CALLED.source}|${IS_PASSED.source})`,
+  String
+    .raw`(\.|::)?\b(\w+)(?=${AFTER_CALLED_NAME.source}|${AFTER_PASSED_NAME.source})`,
   "g",
 );
 /** Matches the first line of a method: `func (s *Server)`, `fn poll(&self` or `async poll(`. */
@@ -31,9 +32,11 @@ const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
 /** Matches an arrow function or a lambda. */
 const CLOSURE = /=>|\blambda\b/;
 /** Matches a line that starts a thread, a task or a timer. */
-const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
+const STARTS_TASK =
+  /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
 /** Matches a line that waits for some time. */
 const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
+/** Matches a call such as `send(`, `sendTo(`, `rpc(` or `SyncRPC(`. */
 const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
 const READS_INPUT = /\bstdin\b|\binput\(\)/i;
 /** Matches a line with a condition, a loop or the handling of an error. */
@@ -42,8 +45,8 @@ const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 const UNFINISHED = /[,([{]$/;
 /** A plain function has at most this many statements. */
 const MAX_PLAIN_STATEMENTS = 2;
-/** A name with more definitions than this is too ambiguous to follow. */
-const MAX_NAMESAKES = 2;
+/** A name or a type with more candidates than this is too ambiguous to follow. */
+const MAX_CANDIDATES = 2;
 
 /** A function, a branch of a dispatcher, or the loop of a script. */
 export interface Part extends Definition {
@@ -73,7 +76,7 @@ export class ProgramText {
   readonly #branches: Part[] = [];
   /** The outermost branch around each line, by the key of its place. */
   readonly #branchAt = new Map<string, Part>();
-  /** Caches, without which a long file would take quadratic time. */
+  // Without these two caches, a long file would take quadratic time.
   readonly #resolvedNames = new Map<string, Part[]>();
   readonly #essentialTexts = new Map<string, string[]>();
 
@@ -122,7 +125,7 @@ export class ProgramText {
     return chooseNearest(best, nearFile);
   }
 
-  /** Returns the functions that a part calls or passes on. It doesn't call the handlers that it registers. */
+  /** Returns the functions that a part calls or passes on, except for the handlers that it registers. */
   calleesOf(part: Part): Part[] {
     // A handler of one line shares that line with its own registration.
     const isOneLiner = part.from === part.to;
@@ -135,7 +138,7 @@ export class ProgramText {
   background(): Part[] {
     return this.#lines.flatMap((code) => {
       if (SLEEPS.test(code.text)) return this.#functionAround(code);
-      return STARTS.test(code.text) ? this.#findStarted(code) : [];
+      return STARTS_TASK.test(code.text) ? this.#findStarted(code) : [];
     });
   }
 
@@ -149,7 +152,11 @@ export class ProgramText {
     return this.#functionsMatching(READS_INPUT);
   }
 
-  /** Cuts the branches of a dispatcher out of a part, but keeps their conditions. A handler stays whole. */
+  /**
+   * Cuts the branches of a dispatcher out of a part, and returns the pieces
+   * between them. Each piece ends with the first line of the next branch, which
+   * has its condition. A handler stays whole.
+   */
   withoutBranches(part: Part): Part[] {
     if (part.handles) return [part];
     const { outline } = this.#sources(part.file).functions;
@@ -204,26 +211,27 @@ export class ProgramText {
   /** Returns the handlers in lines such as `n.Handle("read", s.sum)` and `"read": total,`. */
   #findRegistered(type: string): Part[] {
     return this.#lines
-      .filter(({ text }) =>
-        REGISTRATION.exec(text)?.[1] === type || text.startsWith(`"${type}": `)
-      )
+      .filter(({ text }) => registersType(text, type))
       .flatMap((code) => {
         const { file, text } = code;
         // `Functions` doesn't list Python's lambdas or the closures in a table,
         // so quote the code around such a handler.
         const isInlineHandler = CLOSURE.test(text);
         if (isInlineHandler) return this.#functionAround(code);
-        return this.#findNamedIn(text.slice(text.indexOf(type)), file);
+        // The names before the type belong to the registration itself.
+        const fromType = text.slice(text.indexOf(type));
+        return this.#findNamedIn(fromType, file);
       });
   }
 
   /**
-   * Whether a function is named after a type, as `on_read` is. A function with
-   * just the type's name counts only if it has a decorator.
+   * Whether a function is named after a type, as `on_read` is. A name that
+   * doesn't look like a handler's, such as `read`, counts only below a decorator.
    */
   #isNamedAfter({ file, from, name = "" }: Part, type: string): boolean {
     if (!mentionsType(name, type)) return false;
-    return isHandlerName(name) || this.#textAt(file, from - 1).startsWith("@");
+    const hasDecorator = this.#textAt(file, from - 1).startsWith("@");
+    return isHandlerName(name) || hasDecorator;
   }
 
   /** Returns the code that a line starts: the closure that it opens, or else the functions that it names. */
@@ -286,6 +294,12 @@ export class ProgramText {
   }
 }
 
+/** Whether a line registers a handler for a type, by a call or as an entry of a table. */
+function registersType(text: string, type: string): boolean {
+  const [, registeredType] = REGISTRATION.exec(text) ?? [];
+  return registeredType === type || text.startsWith(`"${type}": `);
+}
+
 /** Prefers the parts in a file, and then those in its folder. Returns none if too many are left. */
 function chooseNearest(parts: readonly Part[], nearFile: string): Part[] {
   const inFile = parts.filter(({ file }) => file === nearFile);
@@ -293,5 +307,5 @@ function chooseNearest(parts: readonly Part[], nearFile: string): Part[] {
     dirname(file) === dirname(nearFile)
   );
   const nearest = [inFile, inFolder].find(isNonEmpty) ?? parts;
-  return nearest.length <= MAX_NAMESAKES ? [...nearest] : [];
+  return nearest.length <= MAX_CANDIDATES ? [...nearest] : [];
 }

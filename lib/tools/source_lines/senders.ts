@@ -52,11 +52,16 @@ export function handlerOf(
   return report?.handlers?.find(([handled]) => handled === type)?.[1];
 }
 
+function hasStack({ stack }: PrintedLine): boolean {
+  return stack !== undefined && stack.length > 0;
+}
+
 /** The stacks of all messages in one run. */
 export class SenderIndex {
+  /** The types of the messages that were sent through each call. */
   readonly sites = new CallSites();
   readonly #lines: readonly PrintedLine[];
-  /** The messages by their numbers, which count those of the set-up. */
+  /** The messages by their numbers. Those of the set-up come first. */
   readonly #messages: readonly SentMessage[];
   readonly #trim = memoized((stack: Stack) => this.sites.trim(stack));
 
@@ -67,26 +72,19 @@ export class SenderIndex {
     ));
     this.#messages = (result.setUp ?? []).concat(result.messages);
     this.#labelLines(tableOf(result));
-
-    const [rejection] = result.rejections;
-    const lines = this.#messages.flatMap((sent) => this.#lineOf(sent) ?? []);
-    const rejected = rejection && this.#findRejectedLine(rejection);
-    if (rejected) lines.push(rejected);
-    for (const [stack, group] of groupBy(lines, (line) => line.stack)) {
-      if (stack) this.sites.add(stack, group.map(({ type }) => type));
-    }
+    this.#recordCallSites(result.rejections[0]);
   }
 
   /**
    * Returns the calls that distinguish a message from the others, without
    * shared helpers and the main loop. The stack is empty if it is unknown.
    */
-  ofMessage(m: number | undefined): Stack {
+  trimmedStackOf(m: number | undefined): Stack {
     return this.#trimmedStack(this.#lineOfNumber(m));
   }
 
   /** Returns all calls that sent a message, even those that every message shares. */
-  wholeOf(m: number | undefined): Stack {
+  wholeStackOf(m: number | undefined): Stack {
     return this.#lineOfNumber(m)?.stack ?? [];
   }
 
@@ -101,8 +99,7 @@ export class SenderIndex {
     const firstCopy = this.#lines.find(({ process, text }) =>
       process === line.process && text === line.text
     );
-    const hasOwnStack = line.stack !== undefined && line.stack.length > 0;
-    if (hasOwnStack || firstCopy === line) {
+    if (hasStack(line) || firstCopy === line) {
       return { stack: this.#trimmedStack(line) };
     }
     return { stack: this.#trimmedStack(firstCopy), isEarlierCopy: true };
@@ -135,7 +132,7 @@ export class SenderIndex {
     const stacks: Stack[] = [];
     const indices = new Map<string, number>();
     const byMessage = this.#messages.map((_, m) => {
-      const stack = this.ofMessage(m);
+      const stack = this.trimmedStackOf(m);
       if (stack.length === 0) return undefined;
       return getOrInsert(indices, keyOf(...stack), () => {
         stacks.push(stack);
@@ -153,9 +150,19 @@ export class SenderIndex {
       line.type = typeLabelOf(message.body);
       // Gyre's library sends the reply that a handler has returned, so no call of the user's is on the stack.
       const request = table.requestAnsweredBy(message);
-      if (request && !line.stack?.length) {
+      if (request && !hasStack(line)) {
         line.stack = handlerOf(line.process, request.body.type) ?? line.stack;
       }
+    }
+  }
+
+  /** Adds the stacks of all messages to `sites`, and that of the rejected line. */
+  #recordCallSites(rejection: Rejection | undefined): void {
+    const lines = this.#messages.flatMap((sent) => this.#lineOf(sent) ?? []);
+    const rejected = rejection && this.#findRejectedLine(rejection);
+    if (rejected) lines.push(rejected);
+    for (const [stack, group] of groupBy(lines, (line) => line.stack)) {
+      if (stack) this.sites.add(stack, group.map(({ type }) => type));
     }
   }
 
@@ -172,7 +179,8 @@ export class SenderIndex {
     }
     return this.#lines.find(({ process, text, type }) => {
       // An earlier line with the same text may have been accepted.
-      if (kind === "invalid-output" && type) return false;
+      const wasAccepted = Boolean(type);
+      if (kind === "invalid-output" && wasAccepted) return false;
       return process.node === node && excerpt(text, 0, MAX_SHOWN) === shown;
     });
   }
@@ -181,7 +189,7 @@ export class SenderIndex {
     return m === undefined ? undefined : this.#lineOf(this.#messages[m]);
   }
 
-  /** The messages of clients and services have no line. */
+  /** Returns the printed line of a message. The messages of clients and services have none. */
   #lineOf(message: SentMessage | undefined): PrintedLine | undefined {
     const position = message?.printed;
     return position === undefined ? undefined : this.#lines[position];

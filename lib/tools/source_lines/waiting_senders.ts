@@ -16,13 +16,21 @@ import type { Failed } from "../diagnosis/examine.ts";
 import { findStalledRequest } from "../diagnosis/stacks/mutual_wait.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
-import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
+import {
+  lastProcess,
+  type ObservedProcess,
+  type ObservedRun,
+  observerOf,
+} from "./observed_run.ts";
 import { keyOf } from "./place_key.ts";
 import type { SenderIndex } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 
-/** Matches a line whose wait ends by itself, such as `<-ticker.C` or `event.wait(1)`. */
-const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
+/**
+ * Matches a line whose wait ends by itself, such as `sleep(1)`, `time.After(d)`,
+ * `<-ticker.C`, `asyncio.wait_for(…)` or `event.wait(1)`.
+ */
+const TIMED_WAIT = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
 
 /** A waiting thread, with its stack split at the function that has sent a request. */
 interface Wait {
@@ -44,8 +52,8 @@ export function openRequests(run: Failed): TracedMessage[] {
  * Returns the place at which the sender of a request waits. Gyre doesn't know
  * which thread sent a message. So a wait counts if it follows the send in the
  * same function, and if the number of threads that wait there equals the number
- * of unanswered requests from that line. After a stuck node's last message, a
- * wait with a time limit counts too.
+ * of unanswered requests from that line. A wait with a time limit counts only
+ * if the request is the last one of a node that has stopped answering.
  */
 export function findWaitingSender(
   run: ObservedRun & Failed,
@@ -59,14 +67,15 @@ export function findWaitingSender(
   const observer = observerOf(report);
   if (observer === undefined) return undefined;
   const acceptsTimed = request === findLastOfStuckNode(run);
-  const { parked = [], sleeping = [] } = report;
-  const reported = acceptsTimed ? [...parked, ...sleeping] : parked;
-  const threads = dump?.parked ?? reported;
-
-  for (const call of index.wholeOf(m)) {
-    const sent = run.table.messages.filter((message) =>
-      message.src === node && hasCall(index.wholeOf(message.m), call)
+  // The stacks that the runtime has printed itself replace the observer's.
+  const threads = dump?.parked ?? listReportedThreads(report, acceptsTimed);
+  const listSentThrough = (call: Place) =>
+    run.table.messages.filter((message) =>
+      message.src === node && hasCall(index.wholeStackOf(message.m), call)
     );
+
+  for (const call of index.wholeStackOf(m)) {
+    const sent = listSentThrough(call);
     // Skip a call that also replies to clients. It is a shared helper, or the
     // main loop, which also waits in a healthy node.
     if (sent.some(({ dest }) => isClient(dest))) continue;
@@ -75,7 +84,7 @@ export function findWaitingSender(
     );
     const waits = findWaitsAfter(call, threads, files, observer.functionStart)
       .filter((wait) => acceptsTimed || !isTimed(wait, files));
-    const stack = findSharedStack(waits, unanswered.length);
+    const stack = findStackWithWaiters(waits, unanswered.length);
     if (stack) {
       return { node, isRunning: false, stack, sent: typeLabelOf(body) };
     }
@@ -83,8 +92,16 @@ export function findWaitingSender(
   return undefined;
 }
 
+/** Returns the stacks of the threads that an observer has seen waiting. */
+function listReportedThreads(
+  { parked = [], sleeping = [] }: NonNullable<ObservedProcess["report"]>,
+  includesSleeping: boolean,
+): readonly Stack[] {
+  return includesSleeping ? [...parked, ...sleeping] : parked;
+}
+
 /** Returns the outer stack of the first place at which exactly `count` threads wait. */
-function findSharedStack(
+function findStackWithWaiters(
   waits: readonly Wait[],
   count: number,
 ): Stack | undefined {
@@ -94,8 +111,9 @@ function findSharedStack(
 }
 
 /**
- * Returns a stuck node's last request if it is open, or if its reply has
- * arrived, because the node may not have read that.
+ * Returns the last request of a node that has stopped answering, if the node
+ * may still wait for it. That includes a request whose reply has arrived,
+ * because the node may not have read the reply.
  */
 function findLastOfStuckNode(
   { result, table, symptoms: { silent } }: Failed,
@@ -150,6 +168,6 @@ function findWaitsAfter(
 
 function isTimed({ inner }: Wait, files: SourceFiles): boolean {
   return inner.some(({ file = "", line = 0 }) =>
-    TIMED.test(files(file).functions.outline.text(line))
+    TIMED_WAIT.test(files(file).functions.outline.text(line))
   );
 }

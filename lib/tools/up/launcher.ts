@@ -5,6 +5,7 @@ import type { ProcessExit } from "../process/machine.ts";
 import type { Settings } from "../../protocols/raft/settings.ts";
 import { LAUNCHER } from "../../protocols/raft/status.ts";
 import { decode, type Message } from "../../core/rpc/message.ts";
+import { errorMessage } from "../../util/describe_error.ts";
 import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
@@ -60,13 +61,15 @@ export class Launcher {
   #watch: ReplicaWatch | undefined;
   /** Whether the current process has answered `init`. */
   #isInitialized = false;
+  /** The number of messages that were dropped because the node didn't read its input. */
   #dropped = 0;
   #dropLogTimer: ReturnType<typeof setTimeout> | undefined;
   #startedAt = 0;
+  /** The pause before the latest restart, or 0 before the first crash. */
   #pauseMs = 0;
   #restartTimer: ReturnType<typeof setTimeout> | undefined;
   #silenceTimer: ReturnType<typeof setTimeout> | undefined;
-  #isRestarted = false;
+  #hasRunBefore = false;
   #isStopping = false;
   #onReady: () => void = () => {};
 
@@ -87,7 +90,7 @@ export class Launcher {
       subjects,
       options.id,
       (line) => {
-        if (options.admits(line, this.#endpoint)) this.#receive(line);
+        if (options.admits(line, this.#endpoint)) this.#deliver(line);
       },
       options.nodeIds,
     );
@@ -116,30 +119,25 @@ export class Launcher {
    */
   async start(isRestarted: boolean): Promise<void> {
     if (this.#isStopping) return;
-    this.#isRestarted = isRestarted;
+    this.#hasRunBefore = isRestarted;
     await this.#launch();
-    await this.#endpoint.open(); // after `init` has been written
+    // `init` must be the node's first message, so others are accepted only now.
+    await this.#endpoint.open();
   }
 
   /** Ends the node. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     this.#endpoint.close();
-    for (
-      const timer of [
-        this.#restartTimer,
-        this.#silenceTimer,
-        this.#dropLogTimer,
-      ]
-    ) {
-      clearTimeout(timer);
-    }
+    clearTimeout(this.#restartTimer);
+    clearTimeout(this.#silenceTimer);
+    clearTimeout(this.#dropLogTimer);
     await this.#process?.stop();
   }
 
   async #launch(): Promise<void> {
     const { id, nodeIds, file, args, print } = this.#options;
-    const isRestarted = this.#isRestarted;
+    const isRestarted = this.#hasRunBefore;
     const isNew = this.#options.isNew && !isRestarted;
     this.#watch = new ReplicaWatch({
       ...this.#options,
@@ -150,7 +148,7 @@ export class Launcher {
       file,
       args,
       onLine: (line) => {
-        if (line.trim() !== "") this.#send(line);
+        if (line.trim() !== "") this.#handleOutput(line);
       },
       onLog: print,
       onExit: (exit) => this.#handleExit(exit),
@@ -212,7 +210,7 @@ export class Launcher {
    * Passes a message on to the node. While the node's process is down, requests
    * get an error.
    */
-  #receive(line: string): void {
+  #deliver(line: string): void {
     if (this.#process !== undefined) return this.#write(line);
     this.#endpoint.refuse(line, notRunning(this.#options.id));
   }
@@ -221,26 +219,34 @@ export class Launcher {
    * Handles a line of the node's stdout: routes a message, or logs why the line
    * is dropped.
    */
-  #send(line: string): void {
+  #handleOutput(line: string): void {
     const { id, print } = this.#options;
-    const start = line.slice(0, QUOTED_LENGTH);
+    const quoted = line.slice(0, QUOTED_LENGTH);
     let message: Message;
     try {
       message = decode(line);
     } catch (error) {
-      return print(`not a message: ${(error as Error).message}: ${start}`);
+      return print(`not a message: ${errorMessage(error)}: ${quoted}`);
     }
     const { src, dest, body } = message;
     if (dest === INIT_SENDER) return this.#handleInitReply(message);
     if (dest === LAUNCHER) return this.#watch?.handleStatus(body);
     if (src !== id) {
-      return print(`sent a message as ${src}, which is dropped: ${start}`);
+      return print(`sent a message as ${src}, which is dropped: ${quoted}`);
     }
+    this.#publish(line, message);
+  }
+
+  /** Sends a node's message to its receiver, through NATS. */
+  #publish(line: string, message: Message): void {
+    const { dest, body } = message;
+    // Only the sender of a request is told if nobody receives it.
     const msgId = body.in_reply_to === undefined ? body.msg_id : undefined;
     try {
       this.#endpoint.send(line, { dest, msgId });
     } catch (error) {
-      this.#reject(message, error as RpcError);
+      // `send` reports each of its refusals as an `RpcError`.
+      this.#reportUnsendable(message, error as RpcError);
     }
   }
 
@@ -250,25 +256,29 @@ export class Launcher {
       return this.#options.print(`init failed: ${JSON.stringify(body)}`);
     }
     this.#isInitialized = true;
-    this.#isRestarted = true; // for the next process
+    this.#hasRunBefore = true; // for the next process
     this.#onReady();
   }
 
   /** Tells the node, or the receiver of its reply, that a message can't be sent. */
-  #reject({ dest, body }: Message, { code, message: text }: RpcError): void {
+  #reportUnsendable(
+    { dest, body }: Message,
+    { code, message: text }: RpcError,
+  ): void {
     const { id, print } = this.#options;
+    // Without a connection every message fails, which would flood the log.
     if (code !== ErrorCode.temporarilyUnavailable) {
       print(`a message to ${dest} can't be sent: ${text}`);
     }
     const error = { type: "error", code, text };
-    if (body.in_reply_to === undefined) {
-      if (body.msg_id === undefined) return;
-      const reply = { ...error, in_reply_to: body.msg_id };
+    const { msg_id, in_reply_to } = body;
+    const isReply = in_reply_to !== undefined;
+    if (!isReply && msg_id !== undefined) {
+      const reply = { ...error, in_reply_to: msg_id };
       this.#write(JSON.stringify({ src: dest, dest: id, body: reply }));
-    } else if (code === ErrorCode.malformedRequest) {
+    } else if (isReply && code === ErrorCode.malformedRequest) {
       // The reply is unsendable, but its request may have had an effect. So
       // report `crash`, which leaves the outcome open.
-      const { in_reply_to } = body;
       this.#endpoint.reply(dest, {
         ...error,
         code: ErrorCode.crash,

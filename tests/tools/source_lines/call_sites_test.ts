@@ -158,6 +158,10 @@ Deno.test("senders: a reply without a stack of its own gets the line that has re
   }];
   const fields = { handlers: [["add", [at(8)]], ["read", [at(9)]]] };
   const reply = textOf("c1", { type: "read_ok", in_reply_to: 1 });
-  assertEquals(indexOf([reply], [0], { before, fields }).wholeOf(1), [at(9)]);
-  assertEquals(indexOf([reply], [1], { before, fields }).wholeOf(1), [at(1)]);
+  assertEquals(indexOf([reply], [0], { before, fields }).wholeStackOf(1), [
+    at(9),
+  ]);
+  assertEquals(indexOf([reply], [1], { before, fields }).wholeStackOf(1), [
+    at(1),
+  ]);
 });

@@ -35,7 +35,7 @@ function shown(...writes: [types: string, stack: string][]) {
     result: { messages, rejections: [], history: [] },
   } as unknown as ObservedRun);
   return messages.map((_, m) =>
-    index.ofMessage(m).map(({ file, line }) => `${file}:${line}`).join(" ")
+    index.trimmedStackOf(m).map(({ file, line }) => `${file}:${line}`).join(" ")
   );
 }
 

@@ -41,7 +41,7 @@ const FOLLOW_SECONDS = 5;
  * Capturing stacks is slow, so when a flood of messages is played again to
  * capture them, it ends at this share of the usual limit.
  */
-const OBSERVED_FLOOD = 0.05;
+const OBSERVED_FLOOD_SHARE = 0.05;
 /**
  * The time between checks that a run is still wanted, in ms. It is long enough
  * for short runs to finish, because dropping a run costs a new worker.
@@ -68,7 +68,7 @@ export class NodeEngine implements Engine {
   readonly #workers: Workers<Task>;
   readonly #tables = new Tables();
   /** The output lines that name the files of a diagram with several pages. */
-  #pages: string[] = [];
+  #pageLines: string[] = [];
 
   constructor(settings: NodeSettings, workers: Workers<Task>) {
     this.#settings = settings;
@@ -78,26 +78,32 @@ export class NodeEngine implements Engine {
   async play(trial: Trial, isWanted: IsWanted = () => true): Promise<Played> {
     const { isSingle, logLevel } = this.#settings;
     const choices = this.#toChoices(trial);
-    const isFirst = isSingle && this.#tables.isEmpty;
+    // A single seed may be played again, to repeat or shrink it. Only its first
+    // run gives the log, the trace and the diagram.
+    const inFull = isSingle && this.#tables.isEmpty;
     const task: Task = {
       task: "run",
       choices,
-      inFull: isFirst,
-      logLevel: isFirst ? logLevel : undefined,
+      inFull,
+      logLevel: inFull ? logLevel : undefined,
     };
-    const ran = await this.#useWhile(
+    const answer = await this.#useWhile(
       isWanted,
       (worker) =>
         worker.ask<RunResult>(task).catch((error) =>
           diagnoseHang(worker, choices, error)
         ),
     );
-    if ("hang" in ran) return this.#recordHangingRun(trial, ran.hang);
+    if ("hang" in answer) return this.#recordHangingRun(trial, answer.hang);
 
     // A replayed link has its own seed, which replaces the trial's seed.
-    const { seed, result, logs, notes, nodes, clientsPerNode, counted } = ran;
+    const { seed, result, logs, notes, nodes, clientsPerNode, counted } =
+      answer;
     this.#tables.add(counted);
-    if (isFirst) this.#writeTraceAndDiagram(ran.trace);
+    if (inFull) {
+      this.#writeTrace(answer.trace);
+      this.#writeDiagram(answer.trace);
+    }
     const options = this.#testOptions(seed, counted.workload, nodes);
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
     const { cut, demands } = trial;
@@ -145,11 +151,16 @@ export class NodeEngine implements Engine {
   observerOf(
     run: Played,
   ): (() => Promise<ObservedRun | undefined>) | undefined {
+    // Gyre's own nodes have no source lines to show.
+    if (run.hangs || this.#settings.choices.node === undefined) {
+      return undefined;
+    }
     const { failure, endlessLoop } = run.result;
     // A lower limit would end a loop of retries before it counts as endless.
-    const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
+    const floodShare = failure && !endlessLoop
+      ? OBSERVED_FLOOD_SHARE
+      : undefined;
     const choices = { ...this.#toChoices(run), twice: false, floodShare };
-    if (run.hangs || choices.node === undefined) return undefined;
     // This run only adds detail, so no error in it may change the verdict.
     return () =>
       this.#workers.use((worker) =>
@@ -157,6 +168,7 @@ export class NodeEngine implements Engine {
       ).catch(() => undefined);
   }
 
+  /** Returns the flags that select a run. `undefined` removes a flag from the user's command. */
   flagsOf({ cut }: Trial): Record<string, string | undefined> {
     const { nodes, requests, faults } = cut;
     const { replay, challenge } = this.#settings.choices;
@@ -202,7 +214,7 @@ export class NodeEngine implements Engine {
         twice: choices.twice,
       });
     return {
-      lines: [...this.#pages, ...lines, ...missing],
+      lines: [...this.#pageLines, ...lines, ...missing],
       passes: missing.length === 0,
     };
   }
@@ -241,28 +253,42 @@ export class NodeEngine implements Engine {
     };
   }
 
-  /**
-   * Writes the trace and the diagram. A long diagram continues in further
-   * files.
-   */
-  #writeTraceAndDiagram(trace: string[]): void {
-    const { traceFile, diagramFile: file, diagram } = this.#settings;
+  #writeTrace(trace: string[]): void {
+    const { traceFile } = this.#settings;
     if (traceFile) writeFileSync(traceFile, trace.join("\n") + "\n");
-    if (!file) return;
-    let pages;
-    try {
-      pages = diagrams(trace, diagram);
-    } catch (error) {
-      const usage = usageText(error);
-      throw usage === undefined ? error : new UsageError(usage);
-    }
-    pages.forEach((svg, i) => {
-      // The second page of "run.svg" is "run-2.svg".
-      const name = i === 0 ? file : file.replace(/(\.\w+)?$/, `-${i + 1}$1`);
-      writeFileSync(name, svg);
-      if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
-    });
   }
+
+  /** Writes the diagram. A long diagram continues in further files. */
+  #writeDiagram(trace: string[]): void {
+    const { diagramFile, diagram } = this.#settings;
+    if (!diagramFile) return;
+    const pages = drawPages(trace, diagram);
+    for (const [i, svg] of pages.entries()) {
+      const page = i + 1;
+      const file = fileOfPage(diagramFile, page);
+      writeFileSync(file, svg);
+      if (pages.length > 1) this.#pageLines.push(`Diagram ${page}: ${file}`);
+    }
+  }
+}
+
+/**
+ * Draws the pages of a diagram as SVG.
+ *
+ * @throws {UsageError} The user's options for the diagram are invalid.
+ */
+function drawPages(trace: string[], options: DiagramOptions): string[] {
+  try {
+    return diagrams(trace, options);
+  } catch (error) {
+    const usage = usageText(error);
+    throw usage === undefined ? error : new UsageError(usage);
+  }
+}
+
+/** Numbers each page after the first: page 2 of "run.svg" is "run-2.svg". */
+function fileOfPage(file: string, page: number): string {
+  return page === 1 ? file : file.replace(/(\.\w+)?$/, `-${page}$1`);
 }
 
 /**
@@ -277,16 +303,24 @@ async function diagnoseHang(
   if (!(error instanceof WorkerError)) throw error;
   if (error.kind === "forbidden") error.message = `the node ${error.message}`;
   if (error.kind !== "stalled") throw error;
-  let last = "none: no node had started";
+  const lastStep = await findLastStep(worker, choices);
+  return { hang: `${error.message}. Last step: ${lastStep}` };
+}
+
+/** Runs a seed with a worker that announces each step, and returns the last one before the stall. */
+async function findLastStep(
+  worker: WatchedWorker<Task>,
+  choices: Choices,
+): Promise<string> {
+  let lastStep = "none: no node had started";
   const seconds = Math.min(worker.stallSeconds, FOLLOW_SECONDS);
   try {
     await worker.ask({ task: "follow", choices }, (answer) => {
-      if ("alive" in answer) last = answer.alive ?? last;
+      if ("alive" in answer) lastStep = answer.alive ?? lastStep;
     }, seconds);
-    last =
-      "unknown, as it did not hang again. Two runs of the seed differ: see --twice";
-  } catch (secondError) {
-    if (!isStall(secondError)) throw secondError;
+  } catch (error) {
+    if (isStall(error)) return lastStep;
+    throw error;
   }
-  return { hang: `${error.message}. Last step: ${last}` };
+  return "unknown, as it did not hang again. Two runs of the seed differ: see --twice";
 }

@@ -2,13 +2,10 @@
  * Plans the simulation of a seed: its workload, cluster and faults. The user's
  * flags fix some of these, and the rest are drawn at random from the seed.
  */
-import { NODE_DEFAULTS, type NodeOptions } from "../../../core/node/options.ts";
+import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import {
-  type BytesOptions,
   decodeLink,
   type FaultKind,
-  type Latency,
-  Random,
   Simulation,
   type SimulationOptions,
   TOPOLOGY_SHAPES,
@@ -30,30 +27,19 @@ import {
 import { errorMessage } from "../../../util/describe_error.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
+import {
+  drawByteLimits,
+  drawFaultKinds,
+  drawLatency,
+  drawLowLimit,
+  drawOutline,
+  drawSize,
+  drawTimeouts,
+  drawUseOfBytes,
+  type Outline,
+} from "./draws.ts";
 import { load, type NodeModule, toModuleUrl } from "./load.ts";
 import { scenarioNamed } from "./scenario_named.ts";
-
-/**
- * The maximum length of a message in bytes, unless its workload has longer
- * ones.
- */
-const USUAL_MESSAGE_BYTES = 1024;
-/**
- * The maximum length of a message in bytes, for workloads with long messages.
- * This is no field of a scenario, because users spread scenarios into a
- * simulation's options.
- */
-const LONG_MESSAGES: Readonly<Record<string, number>> = {
-  "g-set": 16_384,
-  broadcast: 16_384,
-  "txn-list-append": 40_000,
-  "txn-list-append-proxy": 32_768,
-  "txn-rw-register": 16_384,
-  kafka: 32_768,
-  "lin-kv": 40_000,
-  "kafka-raft": 40_000,
-  "txn-rw-register-raft": 40_000,
-};
 
 /**
  * The fault that lowers `maxPending`. Only Gyre's own nodes get it without
@@ -62,20 +48,11 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
 export const LOW_LIMIT = "max-pending";
 const LOW_MAX_PENDING = 10;
 
-/** The probabilities of a seed's draws. */
-const CHANCES = {
-  crowded: 0.02,
-  /** This applies to each kind of fault. */
-  fault: 0.4,
-  bytes: 0.25,
-  bytesIfCrowded: 0.6,
-  sevenNodes: 0.1,
-  manyOperations: 0.1,
-  rareReaps: 0.2,
-  exactDeadlines: 0.5,
-  lowLimit: 0.2,
-};
+/** The number of clients in a run with many RPCs at once. */
 const CROWDED_CLIENTS = 200;
+
+const WORKLOAD_ADVICE =
+  'use --workload NAME, or export const workload = "echo"';
 
 /** The user's choices. The seed chooses the rest. */
 export interface Choices {
@@ -93,6 +70,7 @@ export interface Choices {
   /** The URL to load instead of `node`, if the runtime needs a translation. */
   nodeUrl?: string;
   nodes?: number | undefined;
+  /** The number of healthy nodes that must make progress after the faults. */
   needs?: number | undefined;
   operations?: number | undefined;
   topology?: TopologyShape | undefined;
@@ -146,40 +124,21 @@ function chooseScenario(
   if (named !== undefined) return builtIn(named);
   if (node === undefined) return builtIn(drawn);
   const { setUp, workload } = node;
-  if (typeof workload === "string" && Object.hasOwn(SCENARIOS, workload)) {
-    return builtIn(workload);
+  if (workload === undefined) {
+    throw new Error(`it exports no 'workload': ${WORKLOAD_ADVICE}`);
   }
-  if (workload === undefined || typeof workload === "string") {
-    const reason = workload === undefined
-      ? "it exports no 'workload'"
-      : `there is no workload '${workload}'`;
-    throw new Error(
-      `${reason}: use --workload NAME, or export const workload = "echo"`,
-    );
+  if (typeof workload === "string") {
+    if (Object.hasOwn(SCENARIOS, workload)) return builtIn(workload);
+    throw new Error(`there is no workload '${workload}': ${WORKLOAD_ADVICE}`);
   }
   try {
     new Simulation({ seed: 0, setUp, workload }); // checks the workload
   } catch (error) {
     throw new Error(`Invalid 'workload' export: ${errorMessage(error)}`);
   }
-  // A user's workload may have state, so it must not generate operations that
-  // are then left out.
+  // Unlike a built-in workload, this one doesn't get `withFewerKinds`. It may
+  // have state, so it must not generate operations that are then left out.
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
-}
-
-/** The first draws for a seed's run, on which the later ones depend. */
-interface Outline {
-  /**
-   * The source of the later draws. Reordering them changes every seed's run.
-   */
-  random: Random;
-  workload: string;
-  /**
-   * Whether the run has many RPCs at once, whose replies arrive as they expire.
-   * Then the table of pending RPCs has several segments, and the reaper needs
-   * many slices.
-   */
-  isCrowded: boolean;
 }
 
 /**
@@ -199,50 +158,44 @@ export async function plan(choices: Choices): Promise<Planned> {
   return planChallenge(choices, choices.challenge, node);
 }
 
+/** Plans a run without a challenge. The order of the draws must not change. */
 function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   const { seed, needs } = choices;
-  const random = new Random(seed, "scenario");
-  const anyWorkload = random.pick(Object.keys(SCENARIOS));
-  const isCrowded = random.chance(CHANCES.crowded);
-  const drawnWorkload = isCrowded ? "callbacks" : anyWorkload;
-  const scenario = chooseScenario(choices, node, drawnWorkload);
+  const drawn = drawOutline(seed);
+  const scenario = chooseScenario(choices, node, drawn.workload);
   const workload = scenario.name;
-  const isReplicated = RAFT_WORKLOADS.has(workload);
-  const outline = { random, workload, isCrowded };
+  const outline = { ...drawn, workload };
 
   const { nodes, operations, burst } = drawSize(outline, seed);
   const latency = drawLatency(outline);
   const timeouts = drawTimeouts(outline, latency);
-  const maxPending = drawMaxPending(outline, choices);
-  // Users' nodes may not detect duplicate requests.
-  const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
-  const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
-    drawFaultKinds(outline, kinds);
-  const byteLimits = drawByteLimits(outline);
-  const drewBytes = drawUseOfBytes(outline, nodes);
-  const usesBytes = choices.bytes ?? drewBytes;
-  const topology = random.pick(TOPOLOGY_SHAPES);
+  const maxPending = chooseMaxPending(outline, choices);
+  const faults = chooseFaults(outline, choices, scenario);
+  const bytes = chooseBytes(outline, choices, nodes);
+  const topology = outline.random.pick(TOPOLOGY_SHAPES);
 
-  const linked = {
+  const basics = {
     seed,
     operations: choices.operations ?? operations,
     network: { latency },
   };
   const createOwnNodes = () =>
-    isReplicated ? seededReplicas(workload, linked) : scenarioNamed(workload);
+    RAFT_WORKLOADS.has(workload)
+      ? seededReplicas(workload, basics)
+      : scenarioNamed(workload);
   const { setUp, crashes } = node ?? createOwnNodes();
   return {
     workload,
     faults,
     options: {
-      ...linked,
+      ...basics,
       setUp,
       workload: scenario.workload,
       nodes: choices.nodes ?? Math.max(nodes, needs ?? 1),
       ...(needs === undefined ? {} : { needs }),
       burst,
-      ...(isCrowded ? { clients: CROWDED_CLIENTS } : {}),
-      bytes: usesBytes ? byteLimits : undefined,
+      ...(outline.isCrowded ? { clients: CROWDED_CLIENTS } : {}),
+      bytes,
       faults,
       crashes,
       checks: scenario.checks,
@@ -254,90 +207,39 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   };
 }
 
-function drawLatency({ random, isCrowded }: Outline): Latency {
-  return {
-    distribution: random.pick(["constant", "uniform", "exponential"]),
-    meanMs: random.pick(isCrowded ? [20, 50, 100] : [0, 1, 5, 20, 100]),
-  };
-}
-
-/** Draws whether messages are sent as bytes. */
-function drawUseOfBytes(
-  { random, isCrowded }: Outline,
-  nodes: number,
-): boolean {
-  const chance = isCrowded ? CHANCES.bytesIfCrowded : CHANCES.bytes;
-  // With seven nodes, a seed with bytes would take as long as thirty others.
-  return random.chance(chance) && nodes < 7;
-}
-
-/** Draws some of `kinds`. A crowded run always gets "busy", if that is among them. */
-function drawFaultKinds(
-  { random, isCrowded }: Outline,
-  kinds: readonly FaultKind[],
-): FaultKind[] {
-  return kinds.filter((kind) =>
-    random.chance(CHANCES.fault) || (isCrowded && kind === "busy")
-  );
-}
-
-function drawSize(
-  { random, workload, isCrowded }: Outline,
-  seed: number,
-): { nodes: number; operations: number; burst: number } {
-  const nodes = 1 + random.int(5);
-  const fewOperations = 20 + random.int(131);
-  if (isCrowded) {
-    return { nodes: Math.ceil(nodes / 3), operations: 3000, burst: 3000 };
-  }
-  const hasSeven = RAFT_WORKLOADS.has(workload) &&
-    new Random(seed, "seven").chance(CHANCES.sevenNodes);
-  return {
-    nodes: hasSeven ? 7 : nodes,
-    operations: random.chance(CHANCES.manyOperations) ? 1000 : fewOperations,
-    burst: random.pick([1, 1, 1, 30, 200]),
-  };
-}
-
-function drawTimeouts(
-  { random, workload, isCrowded }: Outline,
-  { distribution, meanMs }: Latency,
-): Pick<NodeOptions, "rpcTimeoutMs" | "reapIntervalMs" | "inputGraceMs"> {
-  const patientMs = random.pick(isCrowded ? [100] : [100, 500, 2000, 2000.5]);
-  const reapIntervalMs = random.chance(CHANCES.rareReaps) ? 500 : undefined;
-  const inputGraceMs = random.pick([2000, 2000, 20]);
-  // With constant latencies and rare reaps, replies arrive exactly at their
-  // deadlines.
-  const isExact = random.chance(CHANCES.exactDeadlines) &&
-    reapIntervalMs !== undefined &&
-    distribution === "constant" && meanMs > 0;
-  // With a shorter timeout, requests that need RPCs might never succeed.
-  const leastMs = workload === "callbacks" ? 0 : 5 * meanMs;
-  const rpcTimeoutMs = isExact ? 2 * meanMs : Math.max(patientMs, leastMs);
-  return { rpcTimeoutMs, reapIntervalMs, inputGraceMs };
-}
-
-function drawMaxPending(
-  { random, workload, isCrowded }: Outline,
-  { node, faults }: Choices,
-): number {
-  const drewLow = random.chance(CHANCES.lowLimit);
+function chooseMaxPending(outline: Outline, { node, faults }: Choices): number {
+  const drewLow = drawLowLimit(outline);
   const isAskedFor = faults?.includes(LOW_LIMIT) ?? false;
   const isLow = isAskedFor || (drewLow && node === undefined);
   // Many requests at once that each need an RPC would all be refused.
-  const mayBeFull = !isCrowded || workload === "callbacks";
+  const mayBeFull = !outline.isCrowded || outline.workload === "callbacks";
   return isLow && mayBeFull ? LOW_MAX_PENDING : NODE_DEFAULTS.maxPending;
 }
 
-function drawByteLimits(
-  { random, workload, isCrowded }: Outline,
-): BytesOptions {
-  const messageBytes = LONG_MESSAGES[workload] ?? USUAL_MESSAGE_BYTES;
-  // There must be room for replies to all clients of a crowded run. Otherwise
-  // some might never get one.
-  const tight = isCrowded ? 40_000 : 2 * messageBytes;
-  const maxOutputBytes = random.pick([tight, 524_288]);
-  return { maxLineBytes: 70_000, maxOutputBytes };
+/** Returns the kinds of faults that the user has named, or else draws some. */
+function chooseFaults(
+  outline: Outline,
+  { node, faults }: Choices,
+  scenario: NamedScenario,
+): FaultKind[] {
+  if (faults) return faults.filter((kind) => kind !== LOW_LIMIT);
+  // Gyre's own replicas detect duplicate requests, but a user's may not.
+  const isUsersReplica = node !== undefined &&
+    RAFT_WORKLOADS.has(scenario.name);
+  const kinds = isUsersReplica ? WITHOUT_DUPLICATION : scenario.faults;
+  return drawFaultKinds(outline, kinds);
+}
+
+/** Returns the limits on bytes, or `undefined` if messages are not sent as bytes. */
+function chooseBytes(
+  outline: Outline,
+  choices: Choices,
+  nodes: number,
+): SimulationOptions["bytes"] {
+  const limits = drawByteLimits(outline);
+  const drewBytes = drawUseOfBytes(outline, nodes);
+  const usesBytes = choices.bytes ?? drewBytes;
+  return usesBytes ? limits : undefined;
 }
 
 function planChallenge(

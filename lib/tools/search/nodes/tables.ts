@@ -19,10 +19,10 @@ import {
   SOMETIMES,
   type Sometimes,
 } from "../../../testing/sim/mod.ts";
+import { alignColumns } from "../../../util/columns.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Planned } from "./plan.ts";
-import { alignColumns } from "../../../util/columns.ts";
 
 const COLUMNS = [
   "seeds",
@@ -37,8 +37,9 @@ const COLUMNS = [
   "failed",
   "unknown",
 ] as const;
-/** The titles of columns that differ from the names in the library. */
-const TITLES: Readonly<Partial<Record<typeof COLUMNS[number], string>>> = {
+type Column = typeof COLUMNS[number];
+/** The titles of the columns that aren't printed under their own names. */
+const TITLES: Readonly<Partial<Record<Column, string>>> = {
   rpcs: "RPCs",
   reaped: "timed out",
   late: "late replies",
@@ -46,9 +47,19 @@ const TITLES: Readonly<Partial<Record<typeof COLUMNS[number], string>>> = {
   failed: "ops failed",
   unknown: "ops unknown",
 };
-type Row = Record<typeof COLUMNS[number], number>;
+type Row = Record<Column, number>;
+/** The start of the name of a workload's row. The row of a fault has none. */
+const WORKLOAD_PREFIX = "workload ";
 /** The name of the row with the totals. */
 const ALL = "all";
+const MESSAGES_HEADING = [
+  "messages per operation",
+  "operations",
+  "all",
+  "between nodes",
+  "with services",
+];
+const LATENCIES_HEADING = ["latency in ms", "count", "median", "p99", "max"];
 
 interface TableOptions {
   /** Whether to add the table of rare events. */
@@ -139,11 +150,11 @@ function faultLines(
 export class Tables {
   /** The number of seeds in the tables. */
   #seeds = 0;
-  #last: SeedResult | undefined;
+  #lastSeed: SeedResult | undefined;
   readonly #outcomes = { pass: 0, fail: 0, undecided: 0 };
   readonly #rows: Map<string, Row> = new Map();
   readonly #measured: Map<string, Measured> = new Map();
-  readonly #sometimes: Map<Sometimes, number> = new Map();
+  readonly #rareEvents: Map<Sometimes, number> = new Map();
 
   get isEmpty(): boolean {
     return this.#seeds === 0;
@@ -155,22 +166,30 @@ export class Tables {
   }
 
   add(result: SeedResult): void {
-    this.#last = result;
+    this.#lastSeed = result;
     this.#outcomes[result.outcome]++;
-    const { workload, faults, counts, sometimes } = result;
     this.#seeds++;
-    const kinds = faults.length === 0 ? ["(no fault)"] : [...faults];
-    for (const name of [`workload ${workload}`, ...kinds, ALL]) {
+    this.#addCounts(result);
+    this.#addRareEvents(result);
+    this.#addMeasurements(result);
+  }
+
+  /** Adds a seed to the rows of its workload and of each of its faults, and to the total. */
+  #addCounts({ workload, faults, counts }: SeedResult): void {
+    const faultNames = faults.length === 0 ? ["(no fault)"] : faults;
+    for (const name of [WORKLOAD_PREFIX + workload, ...faultNames, ALL]) {
       const row = getOrInsert(this.#rows, name, createRow);
       for (const column of COLUMNS) {
         row[column] += column === "seeds" ? 1 : counts[column];
       }
     }
+  }
+
+  #addRareEvents({ sometimes }: SeedResult): void {
     for (const event of Object.keys(SOMETIMES) as Sometimes[]) {
-      const before = this.#sometimes.get(event) ?? 0;
-      this.#sometimes.set(event, before + sometimes[event]);
+      const before = this.#rareEvents.get(event) ?? 0;
+      this.#rareEvents.set(event, before + sometimes[event]);
     }
-    this.#addMeasurements(result);
   }
 
   #addMeasurements({ workload, metrics, latencies }: SeedResult): void {
@@ -191,12 +210,14 @@ export class Tables {
     }
   }
 
+  /** Returns the output lines for a single seed: its faults, the tables and its checks. */
   describeOnlySeed(options: TableOptions): string[] {
-    if (this.#last === undefined) return [];
-    const { above, below } = this.#last;
+    if (this.#lastSeed === undefined) return [];
+    const { above, below } = this.#lastSeed;
     return [...above, ...this.#formatTables(options), ...below];
   }
 
+  /** Returns the output lines for many seeds: the tables, and the number of failures. */
   describeSeeds(
     options: TableOptions & { seconds: number; twice?: boolean | undefined },
   ): string[] {
@@ -214,13 +235,14 @@ export class Tables {
    * Returns a line about the rare events that never happened, if there are any.
    */
   describeMissingEvents(): string[] {
-    const names = [...this.#sometimes].filter(([, count]) => count === 0)
+    const names = [...this.#rareEvents].filter(([, count]) => count === 0)
       .map(([event]) => `${event} (${SOMETIMES[event]})`);
     if (names.length === 0) return [];
     const seeds = plural(this.#seeds, "seed");
     return [`Rare events that never happened in ${seeds}: ${names.join("; ")}`];
   }
 
+  /** Returns the lines of all tables, with blank lines between and around them. */
   #formatTables({ countsRareEvents }: TableOptions): string[] {
     if (this.isEmpty) return [];
     const tables = [this.#formatCounts(), this.#formatMetrics()];
@@ -229,9 +251,9 @@ export class Tables {
   }
 
   #formatRareEvents(): string {
-    return table([
+    return formatTable([
       ["rare events", "count"],
-      ...[...this.#sometimes].map(([event, count]) => [event, String(count)]),
+      ...[...this.#rareEvents].map(([event, count]) => [event, String(count)]),
     ]);
   }
 
@@ -252,19 +274,19 @@ export class Tables {
   /** Returns tables of the messages per operation and of the latencies. */
   #formatMetrics(): string {
     const workloads = [...this.#measured].sort(([a], [b]) => a < b ? -1 : 1);
-    const messages = workloads.filter(([, { operations }]) => operations > 0)
-      .map(([workload, measured]) => messagesRow(workload, measured));
-    const latencies = workloads.flatMap(([workload, measured]) =>
-      [...measured.latencies].filter(([, list]) => list.length > 0)
-        .map(([name, list]) =>
-          latencyRow(`${workload} ${name}`, summarize(list))
-        )
-    );
-    const perOperation = ["messages per operation", "operations", "all"];
-    return [
-      [[...perOperation, "between nodes", "with services"], ...messages],
-      [["latency in ms", "count", "median", "p99", "max"], ...latencies],
-    ].filter(hasRowsBelowHeading).map(table).join("\n\n");
+    const messages = [MESSAGES_HEADING];
+    const latencies = [LATENCIES_HEADING];
+    for (const [workload, measured] of workloads) {
+      if (measured.operations > 0) {
+        messages.push(messagesRow(workload, measured));
+      }
+      for (const [type, times] of measured.latencies) {
+        if (times.length === 0) continue;
+        latencies.push(latencyRow(`${workload} ${type}`, summarize(times)));
+      }
+    }
+    const tables = [messages, latencies].filter(hasRowsBelowHeading);
+    return tables.map(formatTable).join("\n\n");
   }
 }
 
@@ -273,25 +295,37 @@ function hasRowsBelowHeading(rows: readonly unknown[]): boolean {
 }
 
 function createRow(): Row {
-  return Object.fromEntries(COLUMNS.map((column) => [column, 0])) as Row;
+  return {
+    seeds: 0,
+    messages: 0,
+    lost: 0,
+    rpcs: 0,
+    replied: 0,
+    reaped: 0,
+    cancelled: 0,
+    late: 0,
+    ok: 0,
+    failed: 0,
+    unknown: 0,
+  };
 }
 
 /** Sorts workloads first, then faults, and then the total. */
 function compareRowNames(a: string, b: string): number {
   const rank = (name: string) => {
     if (name === ALL) return 2;
-    return name.startsWith("workload") ? 0 : 1;
+    return name.startsWith(WORKLOAD_PREFIX) ? 0 : 1;
   };
   return rank(a) - rank(b) || (a < b ? -1 : 1);
 }
 
 function countsTable(
   title: string,
-  columns: readonly (keyof Row)[],
+  columns: readonly Column[],
   rows: readonly (readonly [name: string, row: Row])[],
 ): string {
   const cellsOf = (row: Row) => columns.map((column) => String(row[column]));
-  return table([
+  return formatTable([
     [title, ...columns.map((column) => TITLES[column] ?? column)],
     ...rows.map(([name, row]) => [name, ...cellsOf(row)]),
   ]);
@@ -315,6 +349,6 @@ function latencyRow(
   return [name, String(count), ...times];
 }
 
-function table(rows: readonly (readonly string[])[]): string {
+function formatTable(rows: readonly (readonly string[])[]): string {
   return alignColumns(rows, { alignsRight: true }).join("\n");
 }

@@ -12,18 +12,12 @@
  * itself, or by chance. So a switch counts only if many timings fail with it,
  * and none fails if the whole node or the network is slow instead.
  */
-import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { Random } from "../../../util/random.ts";
-import type { Coverage, Frame, StackFormat } from "../../languages/runtime.ts";
-import { RUNTIMES } from "../../languages/runtimes.ts";
-import { framesAt } from "../../languages/shared/native_frames.ts";
-import type { Place } from "../../languages/shared/place.ts";
+import type { Coverage } from "../../languages/runtime.ts";
 import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
 import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
-import { parseStacks } from "../../runner/threads/stacks.ts";
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
-import { sourceLine } from "../../source/source_line.ts";
 import type { Played } from "../engine.ts";
 import {
   type Experiments,
@@ -32,13 +26,20 @@ import {
   OutOfTime,
   type Variant,
 } from "./experiments.ts";
+import { type Survey, surveyPlaces } from "./lock_survey.ts";
+import {
+  describePlace,
+  type OutcomeOnNode,
+  replayForFrames,
+} from "./switch_place.ts";
 
 /** The number of timings that must not fail without any switch. */
 const CONTROLS = 12;
 /** Each place is tried with at least this many timings. */
 const MIN_ROUNDS = 10;
 /**
- * Few places get more timings, so that all together get about this many runs.
+ * If there are few places, each gets more timings, so that all of them together
+ * get about this many runs.
  */
 const MIN_TRIALS = 150;
 /**
@@ -52,8 +53,6 @@ const CONFIRMATIONS = 7;
 const MAX_MISSES = 60;
 /** A timing is played with holds, with stalls, and with a slow network. */
 const RUNS_PER_TIMING = 3;
-/** The largest number of frames that are shown for a place. */
-const MAX_FRAMES = 3;
 const OUT_OF_TIME =
   "Gyre ran out of time while it tested whether the failure needs a thread switch.";
 
@@ -62,14 +61,6 @@ const OUT_OF_TIME =
  * returns its path.
  */
 export type BuildWithLines = () => Promise<string | undefined>;
-
-/** The places at which the threads of a run take locks. */
-interface Survey {
-  places: LockPlace[];
-  stacks: StackFormat | undefined;
-  /** The user's frames at each place, unless the runtime prints them itself. */
-  frames: Map<LockPlace, Frame[]>;
-}
 
 /**
  * Returns the run to show for a failure, or `undefined` if it needs no switch.
@@ -99,13 +90,15 @@ async function isolateSwitch(
   const survey = await surveyPlaces(experiments);
   const unit = survey.stacks?.unit ?? "thread";
   const place = await findPlace(experiments, survey);
-  // Even without a single place, the confirmation must show that switches matter.
+  if (!place) {
+    // No single place suffices, so confirm only that switches matter.
+    await confirm(experiments, (timing) => holdAtRandomSites(survey, timing));
+    return withSwitch(failing, { unit });
+  }
   const confirmed = await confirm(
     experiments,
-    (timing) =>
-      place ? holdAt(place, timing) : holdAtRandomSites(survey, timing),
+    (timing) => holdAt(place, timing),
   );
-  if (!place) return withSwitch(failing, { unit });
   const shown = await narrowToOneNode(experiments, confirmed);
   if (!shown) return withSwitch(failing, { unit });
   const knownFrames = place.frame ? [place.frame] : survey.frames.get(place);
@@ -149,61 +142,10 @@ async function ruleOutOtherCauses(
   );
 }
 
+/** Whether a program is known to have no threads, or no locks at which to hold them up. */
 function cannotSwitch(coverage: Coverage | undefined): boolean {
   return coverage?.machine === "traced" &&
     (!coverage.hasThreads || coverage.locks === "none-found");
-}
-
-/**
- * Lists the places that the user's code reaches. Each run can watch only a few
- * sites.
- */
-async function surveyPlaces(experiments: Experiments): Promise<Survey> {
-  const { count } = DEBUG_REGISTERS;
-  const watching = (batch: number): Variant => (
-    { sites: range(count).map((i) => batch * count + i), timing: 0 }
-  );
-  const first = await experiments.play(watching(0));
-  const batches = range(Math.ceil(first.record.siteCount / count)).slice(1);
-  const records = [first, ...await experiments.playAll(batches.map(watching))]
-    .map(({ record }) => record);
-  const places = records.flatMap((record) => [...record.places.values()]);
-  if (places.length === 0) throw new NoSwitch();
-  const runtimeNames = records.map(({ runtime }) => runtime);
-  const stacks = RUNTIMES.find(({ name }) => runtimeNames.includes(name))
-    ?.stacks;
-  const runtimePrintsFrames = stacks?.followsTrap;
-  const frames = await resolveOwnFrames(runtimePrintsFrames ? [] : places);
-  // A library's own threads take many locks. Without symbols, they can't be
-  // told apart.
-  const own = places.filter((place) => frames.get(place)?.length);
-  return { places: own.length > 0 ? own : places, stacks, frames };
-}
-
-async function resolveOwnFrames(
-  places: readonly LockPlace[],
-): Promise<Survey["frames"]> {
-  const own: Survey["frames"] = new Map();
-  const compiled = places.filter(({ frame }) => frame === undefined);
-  for (const [file, group] of groupBy(compiled, (place) => place.file)) {
-    const framesByAddress = await framesAt(
-      file,
-      group.flatMap(({ stack }) => stack),
-    );
-    for (const place of group) {
-      const frames = place.stack.flatMap((address) =>
-        framesByAddress.get(address) ?? []
-      );
-      // Beside frames with lines, the others belong to code that the compiler
-      // has added.
-      const hasLines = frames.some(({ isOwn, line }) => isOwn && line);
-      own.set(
-        place,
-        frames.filter(({ isOwn, line }) => isOwn && (line || !hasLines)),
-      );
-    }
-  }
-  return own;
 }
 
 /** Returns a place at which holding threads up has made the run fail. */
@@ -246,30 +188,33 @@ async function findLastReached(
 /**
  * Plays new timings, each with holds, with stalls and with a slow network.
  * Returns those that have failed only with the holds.
+ *
+ * @throws {NoSwitch} Too few timings fail, or one fails without a hold.
  */
 async function confirm(
   experiments: Experiments,
   variantOf: (timing: number) => Variant,
 ): Promise<Outcome[]> {
   const confirmed: Outcome[] = [];
-  const atOnce = Math.floor(experiments.width / RUNS_PER_TIMING);
+  const timingsAtOnce = Math.floor(experiments.width / RUNS_PER_TIMING);
   // The search for a place has used the timings below `MIN_TRIALS`.
   let nextTiming = MIN_TRIALS;
   while (confirmed.length < CONFIRMATIONS) {
     const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
     if (nextTiming > lastHit + MAX_MISSES) throw new NoSwitch();
-    const variants = range(atOnce).map((i) => variantOf(nextTiming + i));
+    const variants = range(timingsAtOnce).map((i) => variantOf(nextTiming + i));
     const outcomes = await experiments.playAll(variants.flatMap(withControls));
     // The third outcome needs no check: `playAll` throws if a control fails.
     while (outcomes.length > 0) {
       const [held, stalled] = outcomes.splice(0, RUNS_PER_TIMING);
       if (held?.fails && stalled?.passes) confirmed.push(held);
     }
-    nextTiming += atOnce;
+    nextTiming += timingsAtOnce;
   }
   return confirmed;
 }
 
+/** Returns the runs of one timing: with holds, with stalls, and with a slow network. */
 function withControls(variant: Variant): Variant[] {
   return [
     variant,
@@ -285,7 +230,7 @@ function withControls(variant: Variant): Variant[] {
 async function narrowToOneNode(
   experiments: Experiments,
   confirmed: readonly Outcome[],
-): Promise<(Outcome & { node: string }) | undefined> {
+): Promise<OutcomeOnNode | undefined> {
   for (const { variant, record } of confirmed) {
     const control = await experiments.play({ ...variant, action: undefined });
     if (!control.passes) continue;
@@ -299,61 +244,6 @@ async function narrowToOneNode(
     }
   }
   return undefined;
-}
-
-/**
- * Plays a variant again, and lets the runtime print the stack at its place. The
- * runtime knows inlined calls, even in a stripped program.
- */
-async function replayForFrames(
-  experiments: Experiments,
-  variant: Variant,
-): Promise<readonly Frame[]> {
-  const { run, record } = await experiments.play({
-    ...variant,
-    action: "print",
-  });
-  const [firstWait] = record.waits;
-  if (firstWait === undefined) return []; // no thread has reached the place
-  const { node, fromMs } = firstWait;
-  // The log may have earlier stacks. A node's clock is at most 1 ms ahead of
-  // its log.
-  const sinceMs = fromMs - startMsOf(run) - 1;
-  const lines = run.logs.filter((line) =>
-    line.node === node && line.atMs >= sinceMs
-  );
-  return parseStacks(node, lines.map(({ text }) => text))?.threads[0] ?? [];
-}
-
-function describePlace(
-  { node, run, record }: Outcome & { node: string },
-  frames: readonly Place[],
-): NonNullable<ThreadSwitch["place"]> {
-  const sinceStart = (ms: number) =>
-    Math.round((ms - startMsOf(run)) * 1000) / 1000;
-  const shown = withoutClosureCalls(frames).slice(0, MAX_FRAMES);
-  return {
-    node,
-    frames: shown.map(({ name, file, line }) => (
-      { name, file, line, code: sourceLine(file, line) }
-    )),
-    waits: record.waits.map(({ fromMs, untilMs }) => (
-      { fromMs: sinceStart(fromMs), untilMs: sinceStart(untilMs) }
-    )),
-  };
-}
-
-/**
- * Drops the inner frames of a closure that is called from the line that defines
- * it. The frames in between add nothing.
- */
-function withoutClosureCalls(frames: readonly Place[]): readonly Place[] {
-  const [innermost] = frames;
-  if (!innermost?.line) return frames;
-  const outermostCall = frames.findLastIndex(({ file, line }) =>
-    file === innermost.file && line === innermost.line
-  );
-  return frames.slice(outermostCall);
 }
 
 function holdAt(place: LockPlace, timing: number): Variant {
@@ -374,10 +264,6 @@ function holdAtRandomSites({ places }: Survey, timing: number): Variant {
 
 function withSwitch(run: Played, threadSwitch: ThreadSwitch): Played {
   return { ...run, result: { ...run.result, threadSwitch } };
-}
-
-function startMsOf({ result: { startUs = 0 } }: Played): number {
-  return startUs / 1000;
 }
 
 function range(length: number): number[] {
