@@ -156,9 +156,7 @@ export function guardLoops(code: string, name: string): string {
   typescript.parse(code).iterate({
     enter({ type, node, from }) {
       if (!/^(For|While|Do)Statement$/.test(type.name)) return;
-      const body = type.name === "DoStatement"
-        ? node.firstChild?.nextSibling
-        : node.lastChild;
+      const body = findLoopBody(node);
       if (!body) return;
       const { line } = placeAt(code, from);
       if (body.name === "Block") {
@@ -176,4 +174,12 @@ export function guardLoops(code: string, name: string): string {
     end = at;
   }
   return guarded + code.slice(end);
+}
+
+function findLoopBody(loop: SyntaxNode): SyntaxNode | undefined {
+  if (loop.name !== "DoStatement") return loop.lastChild ?? undefined;
+  // The body follows the keyword `do` and any comments.
+  let body = loop.firstChild?.nextSibling;
+  while (body?.type.isSkipped) body = body.nextSibling;
+  return body ?? undefined;
 }

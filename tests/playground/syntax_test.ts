@@ -115,3 +115,9 @@ do {
   run((line: number) => lines.push(line), 0);
   assertEquals(lines, [1, 1, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, 8, 8, 9, 9]);
 });
+
+Deno.test("strip: a comment after `do` isn't the body of the loop", () => {
+  const stripped = strip("do /* a */ // b\n{ f(); } while (g());", "guard");
+  assert("script" in stripped);
+  assert(stripped.script.includes("{guard(1); f(); }"));
+});
