@@ -88,11 +88,15 @@ function findEnclosingFunction(
   node: SyntaxNode,
 ): { from: number; isAsync: boolean } | undefined {
   let around = node.parent;
-  while (around !== null && !FUNCTION.test(around.name)) around = around.parent;
-  return around === null ? undefined : {
-    from: around.from,
-    isAsync: around.getChild("async") !== null,
-  };
+  while (around !== null && !isFunction(around)) around = around.parent;
+  if (around === null) return undefined;
+  return { from: around.from, isAsync: around.getChild("async") !== null };
+}
+
+function isFunction(node: SyntaxNode): boolean {
+  // A method of an object, as in `{ get(key) {} }`, is a property with parameters.
+  if (node.name === "Property") return node.getChild("ParamList") !== null;
+  return FUNCTION.test(node.name);
 }
 
 /** Names the quote, bracket or keyword that is missing, if that is certain. */

@@ -121,3 +121,12 @@ Deno.test("strip: a comment after `do` isn't the body of the loop", () => {
   assert("script" in stripped);
   assert(stripped.script.includes("{guard(1); f(); }"));
 });
+
+Deno.test("strip: await belongs to the method of an object, not to the function around it", () => {
+  const valid = strip("() => ({ async a() { await b(); } });", "guard");
+  assert("script" in valid);
+  assertEquals(valid.suspect, undefined);
+  const invalid = strip("async () => ({\n  a() { await b(); } });", "guard");
+  assert("script" in invalid);
+  assertEquals(invalid.suspect?.line, 2);
+});
