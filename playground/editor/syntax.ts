@@ -7,12 +7,14 @@ import { parser } from "@lezer/javascript";
 const typescript = parser.configure({ dialect: "ts" });
 
 /** Matches a string literal that has its closing quote. */
-const STRING = /^(["'])(?:\\[^]|(?!\1)[^\\\n])*\1$/;
+const CLOSED_STRING = /^(["'])(?:\\[^]|(?!\1)[^\\\n])*\1$/;
 /** Matches a keyword that can only start a statement. */
-const STATEMENT = /^(const|let|return|if|for|while|throw|try)\b/;
+const STATEMENT_KEYWORD = /^(const|let|return|if|for|while|throw|try)\b/;
 /** Matches the names of the syntax nodes for functions. */
 const FUNCTION =
   /^(ArrowFunction|Function(Expression|Declaration)|MethodDeclaration)$/;
+/** Matches the names of the syntax nodes for loops. */
+const LOOP = /^(For|While|Do)Statement$/;
 /** The closing bracket for each kind of opening syntax node. */
 const CLOSING: Readonly<Record<string, string>> = {
   "{": "}",
@@ -56,7 +58,7 @@ export function firstSyntaxError(code: string): Place | undefined {
 function isMistake(node: SyntaxNode, code: string): boolean {
   switch (node.name) {
     case "String":
-      return !STRING.test(code.slice(node.from, node.to));
+      return !CLOSED_STRING.test(code.slice(node.from, node.to));
     case "TemplateString":
       return lacksEnd(node);
     case "AwaitExpression":
@@ -83,7 +85,10 @@ function lacksEnd({ lastChild }: SyntaxNode): boolean {
     !lastChild.prevSibling?.lastChild?.type.isError;
 }
 
-/** Returns the start of the function that contains an expression, and whether it is async. */
+/**
+ * Returns the start of the innermost function around an expression, and whether
+ * that function is async.
+ */
 function findEnclosingFunction(
   node: SyntaxNode,
 ): { from: number; isAsync: boolean } | undefined {
@@ -108,10 +113,9 @@ function describeMistake(
   if (mistake.name !== "AwaitExpression") {
     return "This string has no closing quote";
   }
-  const { line } = placeAt(
-    code,
-    findEnclosingFunction(mistake)?.from ?? mistake.from,
-  );
+  const enclosing = findEnclosingFunction(mistake);
+  if (enclosing === undefined) return undefined;
+  const { line } = placeAt(code, enclosing.from);
   return `“await” only works in an async function: write “async” before the function in line ${line}`;
 }
 
@@ -134,18 +138,27 @@ function describeMissingBracket(
  * rather than a comma or an operator.
  */
 function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
-  const previous = code.slice(0, error.from).trimEnd();
-  const next = code.slice(error.from).trimStart();
-  const gap = code.slice(previous.length, code.length - next.length);
   // A new statement can't be inside parentheses.
-  const startsStatement = gap.includes("\n") &&
-    (previous.endsWith("}") || STATEMENT.test(next));
-  if (closing === ")" && startsStatement) return true;
+  if (closing === ")" && startsStatement(code, error.from)) return true;
+  // The parser has found more contents of the bracket after the error.
   if (error.nextSibling) return false;
+  const next = code.slice(error.from).trimStart();
   // The bracket's contents end at another closing bracket, at the end of the
   // code, or at a semicolon within parentheses.
   return /^(?:[)\]}]|$)/.test(next) ||
     (closing === ")" && next.startsWith(";"));
+}
+
+/**
+ * Whether a statement seems to start at an offset: there is a line break, which
+ * follows a block or precedes a keyword such as `return`.
+ */
+function startsStatement(code: string, offset: number): boolean {
+  const previous = code.slice(0, offset).trimEnd();
+  const next = code.slice(offset).trimStart();
+  const gap = code.slice(previous.length, code.length - next.length);
+  if (!gap.includes("\n")) return false;
+  return previous.endsWith("}") || STATEMENT_KEYWORD.test(next);
 }
 
 /**
@@ -156,10 +169,10 @@ function mustClose(closing: string, error: SyntaxNode, code: string): boolean {
  * @param name The name of the function to call with the loop's line.
  */
 export function guardLoops(code: string, name: string): string {
-  const insertions: { at: number; text: string }[] = [];
+  const insertions: Insertion[] = [];
   typescript.parse(code).iterate({
     enter({ type, node, from }) {
-      if (!/^(For|While|Do)Statement$/.test(type.name)) return;
+      if (!LOOP.test(type.name)) return;
       const body = findLoopBody(node);
       if (!body) return;
       const { line } = placeAt(code, from);
@@ -171,13 +184,23 @@ export function guardLoops(code: string, name: string): string {
       }
     },
   });
-  let guarded = "";
+  return insertAll(code, insertions);
+}
+
+/** A text to insert at an offset of the original code. */
+interface Insertion {
+  at: number;
+  text: string;
+}
+
+function insertAll(code: string, insertions: readonly Insertion[]): string {
+  let result = "";
   let end = 0;
-  for (const { at, text } of insertions.sort((a, b) => a.at - b.at)) {
-    guarded += code.slice(end, at) + text;
+  for (const { at, text } of insertions.toSorted((a, b) => a.at - b.at)) {
+    result += code.slice(end, at) + text;
     end = at;
   }
-  return guarded + code.slice(end);
+  return result + code.slice(end);
 }
 
 function findLoopBody(loop: SyntaxNode): SyntaxNode | undefined {

@@ -53,15 +53,16 @@ export const file = signal<File>(
 );
 
 /**
- * The lessons' and links' code that was opened. These files never change,
- * because the user edits a copy.
+ * The originals that the user has opened. They never change, because the user
+ * edits a copy.
  */
 export const originals = signal<readonly File[]>([]);
 
-/** All files, for a menu. */
+/** All files, for a menu. The file in the editor is listed only once. */
 export const allFiles = computed(() => {
   const all = [...originals.value, file.value, ...Object.values(files.value)];
-  return [...new Map(all.map((entry) => [entry.id, entry])).values()];
+  const byId = new Map(all.map((entry) => [entry.id, entry]));
+  return [...byId.values()];
 });
 
 /** Opens the code of a lesson or link. */
@@ -72,7 +73,7 @@ function openOriginal(original: File): void {
 }
 
 /** Whether the file in the editor is stored, so that the user can rename and delete it. */
-export const isOwn = computed(() => file.value.id in files.value);
+export const isOwn = computed(() => isStored(file.value.id));
 
 function isNameTaken(name: string): boolean {
   return allFiles.value.some((other) => other.name === name);
@@ -97,7 +98,10 @@ effect(() => {
   if (recipe.value.source === file.value.code) ranId.value = file.value.id;
 });
 
-/** Whether the run uses the code in the editor, or an earlier version of it. */
+/**
+ * The state of the file in the editor: the run uses its code ("running"), an
+ * earlier version of it ("changed"), or other code ("not running").
+ */
 export const runState = computed(() => {
   const { source } = recipe.value;
   if (source === undefined) return "not running";
@@ -140,7 +144,10 @@ export function fileFor(workload: string): File {
   };
 }
 
-/** Returns a new file with the example for a workload. */
+/**
+ * Returns a new file with the example for a workload. If the user already has a
+ * file for that workload, the new one gets another id and name.
+ */
 export function newFile(workload: string): File {
   const first = fileFor(workload);
   if (!isStored(first.id)) return first;
@@ -163,7 +170,7 @@ export function isStored(id: string | undefined): boolean {
   return id !== undefined && id in files.value;
 }
 
-/** Opens a file in the editor. */
+/** Opens a file in the editor. A stored version takes precedence over `next`. */
 export function openFile(next: File): void {
   file.value = files.value[next.id] ?? next;
 }
@@ -172,7 +179,7 @@ export function openFile(next: File): void {
  * Opens a file, and assigns it to `workload` if it was for another one. That
  * change is stored.
  */
-export function openFor(next: File, workload: string): void {
+export function openForWorkload(next: File, workload: string): void {
   openFile(next);
   if (baseWorkload(file.value.workload) === baseWorkload(workload)) return;
   file.value = { ...file.value, workload };
@@ -207,7 +214,7 @@ export function openSource(source: string, workload: string): void {
   }
 }
 
-/** Opens the better code of a lesson, if it has any. */
+/** Opens a lesson's "better" code, which fixes the lesson's mistake, if it has any. */
 export function openBetter(lesson: Lesson): void {
   const { id, run: { workload, source }, better } = lesson;
   if (better === undefined || source === undefined) return;
@@ -227,11 +234,10 @@ export function openBetter(lesson: Lesson): void {
  * @returns The id of the file that has the new code, which may be a new copy.
  */
 export function edit(code: string): string {
-  const { id, name, workload, lesson, code: oldCode } = file.value;
-  if (code === oldCode) return id;
+  const { id, name, workload, lesson } = file.value;
+  if (code === file.value.code) return id;
   const isOriginal = originals.value.some((original) => original.id === id);
-  const storedCode = files.value[id]?.code ?? oldCode;
-  const hasConflict = storedCode !== oldCode;
+  const hasConflict = isChangedInOtherTab(file.value);
   if (hasConflict) {
     notice.value = {
       tone: "plain",
@@ -239,17 +245,28 @@ export function edit(code: string): string {
         `Another tab has changed “${name}”, too. Your version is now a copy.`,
     };
   }
-  const edited: File = { id, name, workload, code };
+  const identity = isOriginal || hasConflict
+    ? createCopyIdentity(name)
+    : { id, name };
+  // `before` is left out, so an edit ends the highlighting of differences.
+  const edited: File = { ...identity, workload, code };
   if (lesson !== undefined) edited.lesson = lesson;
-  if (isOriginal || hasConflict) {
-    edited.id = createCopyId();
-    edited.name = uniqueName(`My copy of ${name.replace(LINK_PREFIX, "")}`);
-  }
   const hasRun = ranId.value === id;
   file.value = edited;
   if (hasRun) ranId.value = edited.id;
   storeFiles([...otherFiles(), edited].slice(-MAX_FILES));
   return edited.id;
+}
+
+function isChangedInOtherTab({ id, code }: File): boolean {
+  const storedFile = files.value[id];
+  return storedFile !== undefined && storedFile.code !== code;
+}
+
+/** Returns the id and name for a copy of the file with this name. */
+function createCopyIdentity(name: string): Pick<File, "id" | "name"> {
+  const plainName = name.replace(LINK_PREFIX, "");
+  return { id: createCopyId(), name: uniqueName(`My copy of ${plainName}`) };
 }
 
 /** Renames the file in the editor, unless the name is empty or taken. */

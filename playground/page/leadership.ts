@@ -18,10 +18,11 @@ import {
 /** The effect of the last change. */
 export type Leadership =
   | Stuck
-  /** The change has cut links or stopped a follower, but the leader stays. */
+  /** The change has cut links or hindered a follower, but the leader stays. */
   | {
     step: "majority";
     leader: string;
+    /** The hindered follower and its problem. */
     lost: Loss | undefined;
     /** The nodes that have begun later terms, but can't reach the leader. */
     ahead?: readonly string[];
@@ -31,6 +32,7 @@ export type Leadership =
    * leader. `hasHeard` says whether the leader has noticed.
    */
   | { step: "deposed"; leader: string; hasHeard: boolean }
+  /** The last leader no longer leads, and no other has been elected yet. */
   | {
     step: "election";
     /** The old leader and its problem, unless it is healthy. */
@@ -39,7 +41,7 @@ export type Leadership =
     preCandidates: readonly string[];
     candidates: readonly string[];
   }
-  /** The leader was elected after the change. */
+  /** The leader was elected after the change. `lost` is about the old leader. */
   | { step: "elected"; leader: string; term: number; lost: Loss | undefined }
   /** Nodes that were out of reach are back. */
   | {
@@ -53,6 +55,7 @@ export type Leadership =
   }
   /** A follower's clock is fast, so that its timeouts are short. */
   | { step: "hasty"; leader: string; node: string }
+  /** A node was restarted, and the leader stays. */
   | { step: "restarted"; leader: string; node: string };
 
 /** The facts from which the effect of the last change follows. */
@@ -93,6 +96,7 @@ export function findLeadership(
   if (latest === undefined) return undefined;
   const awaySinceMs = findAbsence(change, changes.slice(0, -1))?.atMs;
   const situation = { frame, change, changedMs, awaySinceMs, latest, previous };
+  // The order matters: each function assumes that the earlier ones don't apply.
   return findDeposition(situation) ?? findElection(situation) ??
     findNewLeader(situation) ?? findEffectOnFollowers(situation) ??
     findHealing(situation);
@@ -112,8 +116,10 @@ function findDeposition(
   { frame, changedMs, awaySinceMs, latest }: Situation,
 ): Leadership | undefined {
   const { node: leader, term, atMs: electedMs } = latest;
-  const areOthersBack = awaySinceMs !== undefined && electedMs < changedMs;
-  if (!areOthersBack || findLoss(leader, frame)) return undefined;
+  const areOthersBack = awaySinceMs !== undefined;
+  const hasLedBeforeChange = electedMs < changedMs;
+  if (!areOthersBack || !hasLedBeforeChange) return undefined;
+  if (findLoss(leader, frame)) return undefined;
   if (listAhead(largestGroup(frame), term).length === 0) return undefined;
   const hasHeard = frame.nodes.some((node) =>
     node.id === leader && hasLaterTerm(node, term)
@@ -200,18 +206,22 @@ function findAbsence(
   change: Intervention,
   earlier: readonly Intervention[],
 ): Intervention | undefined {
+  // "slow" counts too, because the same kind of change makes a node fast again.
   if (change.kind === "resume" || change.kind === "slow") {
     return earlier.findLast((other) =>
       "node" in other && other.node === change.node
     );
   }
   if (change.kind !== "mend" && !connectsAll(change)) return undefined;
-  const sinceConnected = earlier.slice(earlier.findLastIndex(connectsAll) + 1);
+  // The absence began with the first cut since all nodes were last connected.
+  const lastConnected = earlier.findLastIndex(connectsAll);
+  const sinceConnected = earlier.slice(lastConnected + 1);
   return sinceConnected.find(({ kind }) =>
     kind === "partition" || kind === "cut"
   );
 }
 
+/** Whether a change heals the network, by putting all nodes into one group. */
 function connectsAll(change: Intervention): boolean {
   return change.kind === "partition" && change.groups.length === 1;
 }

@@ -1,4 +1,9 @@
-/** The current lesson, and the progress of the user. */
+/**
+ * The current lesson, and the progress of the user.
+ *
+ * A finished lesson can be "replayed", which shows the same run again, or
+ * "repeated" with its "better" code, which fixes the lesson's mistake.
+ */
 import { computed, effect, signal } from "@preact/signals";
 import type { NodeView } from "../frame.ts";
 import type { Lesson, Mistake } from "../lessons/lesson.ts";
@@ -39,8 +44,18 @@ export const runsBetter = computed((): boolean => {
 });
 /** The ids of the lessons that the user has completed. */
 export const lessonsDone = signal<ReadonlySet<string>>(
-  new Set(stored<string[]>("lessons") ?? []),
+  new Set(readLessonsDone()),
 );
+
+function readLessonsDone(): string[] {
+  return stored<string[]>("lessons") ?? [];
+}
+
+/** Stores that a lesson is completed, and keeps those that other tabs have stored. */
+function markLessonDone(id: string): void {
+  lessonsDone.value = new Set([...lessonsDone.value, ...readLessonsDone(), id]);
+  store("lessons", [...lessonsDone.value]);
+}
 
 /** The mistake that the run of a lesson shows, once the lesson is done or closed. */
 export const mistake = computed((): Mistake | undefined => {
@@ -56,16 +71,18 @@ export const mistake = computed((): Mistake | undefined => {
  */
 function lessonWithMistake(): Lesson | undefined {
   if (lesson.value) return isDone.value ? lesson.value : undefined;
+  // `ownLesson` is the lesson that the run came from.
   const closed = ownLesson.value;
   return closed?.run.source === recipe.value.source ? closed : undefined;
 }
 
 /** The nodes whose text shows a mistake. */
-export const warnings = computed((): readonly NodeView[] =>
-  textFrame.value?.nodes.filter(({ id, alert }) =>
+export const warnings = computed((): readonly NodeView[] => {
+  const nodes = textFrame.value?.nodes ?? [];
+  return nodes.filter(({ id, alert }) =>
     alert || mistake.value?.nodes.includes(id)
-  ) ?? []
-);
+  );
+});
 
 /** Starts a lesson. */
 export async function beginLesson(next: Lesson): Promise<void> {
@@ -89,7 +106,10 @@ const LEAD_IN_MS = 2000;
 /** Whether a finished lesson is being played again, up to its answer. */
 const isReplaying = signal(false);
 
-/** Plays the lesson again from shortly before its action. */
+/**
+ * Plays the lesson again from shortly before the user's first action, or before
+ * the answer if the task needs no action.
+ */
 export async function watchAgain(): Promise<void> {
   const atMs = interventions.value[0]?.atMs ?? doneMs.value;
   if (lesson.value === undefined || atMs === undefined) return;
@@ -110,7 +130,7 @@ effect(() => {
   pause();
 });
 
-/** Shows the text of a lesson, without a new run. */
+/** Shows the text of a lesson, without a new run. `undefined` closes the lesson. */
 export function showLesson(next: Lesson | undefined): void {
   lesson.value = next;
   guess.value = undefined;
@@ -134,13 +154,7 @@ effect(() => {
   if (!current.isDone(seen)) return;
   doneMs.value = seen.frame.nowMs;
   pause();
-  const inOtherTabs = stored<string[]>("lessons") ?? [];
-  lessonsDone.value = new Set([
-    ...lessonsDone.value,
-    ...inOtherTabs,
-    current.id,
-  ]);
-  store("lessons", [...lessonsDone.value]);
+  markLessonDone(current.id);
 });
 
 // Says what the better code has changed, once the picture shows it.
@@ -148,7 +162,8 @@ effect(() => {
   const { fixed, task = [] } = lesson.value ?? {};
   const nowMs = textFrame.value?.nowMs ?? 0;
   if (fixed === undefined || !isRepeating.value) return;
-  // The difference shows some time after the user's action, or else after the answer.
+  // The difference shows some time after the user's action, or else after the
+  // answer. The parts of a task that aren't text are buttons for actions.
   const hasAction = task.some((part) => typeof part !== "string");
   const fromMs = hasAction ? interventions.value.at(-1)?.atMs : doneMs.value;
   if (fromMs === undefined || nowMs < fromMs + fixed.afterMs) return;

@@ -39,13 +39,16 @@ const SEARCH_MS = 2000;
 const LONG_SEARCH_MS = 20_000;
 /**
  * If a link's time is at most this many ms before a violation, the link shows
- * the wrong reply. Otherwise, it shows an earlier cause.
+ * the wrong reply. Otherwise, it shows an earlier message that is evidence.
  */
 const REPLY_MS = 1000;
 /** A link's time is rounded, so it counts as a violation's time within this distance, in ms. */
 const TOLERANCE_MS = 1;
 /** A run that lasts at most this many ms plays at a lower speed. */
 const SHORT_RUN_MS = 10_000;
+/** The speeds at which runs play by default, as fractions of real time. */
+const SHORT_RUN_SPEED = 0.1;
+const LONG_RUN_SPEED = 0.25;
 
 /** Opens the page. */
 export async function openPage(): Promise<void> {
@@ -54,15 +57,15 @@ export async function openPage(): Promise<void> {
   try {
     link = await readAddress();
   } catch (error) {
-    await openFirstRun(view);
+    await openDefaultRun(view);
     const text = `${errorMessage(error)}. This is another run.`;
     notice.value = { tone: "bad", text };
     return;
   }
-  await (link ? openLink(link, view) : openFirstRun(view));
+  await (link ? openLink(link, view) : openDefaultRun(view));
 }
 
-async function openFirstRun(view: View | undefined): Promise<void> {
+async function openDefaultRun(view: View | undefined): Promise<void> {
   restoreAndTrackView(view);
   await begin(OPENING);
   playing.value = !reducesMotion();
@@ -81,10 +84,8 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
     if (isFound) return;
   }
 
-  const first = await begin(
-    run,
-    atMs === undefined ? { step: 0 } : { atMs, step },
-  );
+  const start = atMs === undefined ? { step: 0 } : { atMs, step };
+  const first = await begin(run, start);
   if (first === undefined) {
     if (run.source !== undefined) tab.value = "code"; // to show the error
     return;
@@ -94,10 +95,19 @@ async function openLink(link: Link, view: View | undefined): Promise<void> {
     playing.value = true;
     return;
   }
-  if (lessonOfRun !== undefined || atMs !== undefined) return;
-  // A link without a time, such as one from the command line, is usually about a failure.
-  if (await goToFirstViolation(SEARCH_MS)) return;
-  if (!reducesMotion()) playing.value = true;
+  // A lesson, or a link to a certain time, stays paused.
+  if (lessonOfRun === undefined && atMs === undefined) {
+    await showViolationOrPlay();
+  }
+}
+
+/**
+ * Goes to the run's first violation, or else plays the run. A link without a
+ * time, such as one from the command line, is usually about a failure.
+ */
+async function showViolationOrPlay(): Promise<void> {
+  const isFound = await goToFirstViolation(SEARCH_MS);
+  if (!isFound && !reducesMotion()) playing.value = true;
 }
 
 /** Opens the file, the lesson and the tab, and sets the speed. */
@@ -131,6 +141,7 @@ function chooseLesson(
 
 /** Opens a link to a violation, or to its cause. Returns whether the violation was found. */
 async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
+  // Showing a violation may switch tabs, so the link's tab is restored at the end.
   const linkedTab = tab.value;
   if (await begin(run) === undefined) return false;
   notice.value = { tone: "plain", text: "Looking for the wrong answer…" };
@@ -154,15 +165,20 @@ async function openViolation({ run, atMs = 0, step }: Link): Promise<boolean> {
  * selection, so it is guessed from the link's time.
  */
 function selectMessageAt(atMs: number, violation: Broken): Promise<void> {
+  // The evidence is the first message that the explanation refers to, by its
+  // number `m`.
   const evidence = violation.details.find((part) =>
     typeof part === "object" && "m" in part
   );
-  return evidence && atMs < violation.atMs - REPLY_MS
+  const isBeforeReply = atMs < violation.atMs - REPLY_MS;
+  return evidence && isBeforeReply
     ? showEvidence(violation.event, evidence.m)
     : showCause(violation.event);
 }
 
 /** Returns a speed at which a run takes a minute or two. */
 function defaultSpeed({ options }: LinkedRun): number {
-  return activeUntil(options) <= SHORT_RUN_MS ? 0.1 : 0.25;
+  return activeUntil(options) <= SHORT_RUN_MS
+    ? SHORT_RUN_SPEED
+    : LONG_RUN_SPEED;
 }

@@ -10,7 +10,7 @@ import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
 import { drawDiagram } from "../worker/diagram.ts";
-import { countsOf } from "../worker/frame_of.ts";
+import { countsOf } from "../worker/node_view.ts";
 import { MAX_ROWS, Recorder } from "../worker/recorder.ts";
 import { ClientBoxes } from "./client_boxes.ts";
 import type { Recording } from "./recording.ts";

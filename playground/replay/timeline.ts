@@ -3,7 +3,7 @@ import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
 import type { TraceEvent } from "../../lib/testing/trace/event.ts";
 import type { Cut, Flying, NodeState } from "../frame.ts";
 import { classifyError } from "../worker/error_of.ts";
-import { termOf } from "../worker/frame_of.ts";
+import { termOf } from "../worker/flying.ts";
 
 /**
  * The shortest time for which a message is shown in flight, in ms. A message

@@ -32,10 +32,13 @@ import { playCode, testCode } from "./run_code.ts";
 
 /** The prefix of an `<option>` value that creates a file, as in "new echo". */
 const NEW_FILE = "new ";
+/** The value of `explained` that opens the introduction, instead of an API name. */
+const INTRODUCTION = "";
 
 /** The "Code" tab: a toolbar, the editor, the code's error and its output. */
 export function Code(): VNode {
   const box = useRef<HTMLDivElement>(null);
+  // The run may also use an earlier version of the file.
   const isInRun = runState.value !== "not running";
   const error = isInRun ? codeError.value : undefined;
   const isLoading = useEditor(box, error);
@@ -92,8 +95,6 @@ function useEditor(
 }
 
 function Toolbar({ isLoading }: { isLoading: boolean }): VNode {
-  const toggleHelp = () =>
-    explained.value = explained.value === undefined ? "" : undefined;
   return (
     <div class="row">
       <FileChoice />
@@ -125,7 +126,14 @@ function Toolbar({ isLoading }: { isLoading: boolean }): VNode {
   );
 }
 
+function toggleHelp(): void {
+  const isOpen = explained.value !== undefined;
+  explained.value = isOpen ? undefined : INTRODUCTION;
+}
+
+/** The menu that opens an existing file, or creates one for a workload. */
 function FileChoice(): VNode {
+  // A variant of a workload uses the same code, so it needs no entry.
   const baseWorkloads = WORKLOADS.filter((name) => baseWorkload(name) === name);
   const open = (value: string) => {
     const existing = allFiles.value.find(({ id }) => id === value);
@@ -157,10 +165,11 @@ function FileChoice(): VNode {
 /** Says whether the code in the editor runs. */
 function describeState(): string {
   if (isOff.value) return "not running";
-  if (runState.value !== "running" || playing.value) return runState.value;
-  if (codeError.value !== undefined || notice.value?.violation !== undefined) {
-    return "stopped";
-  }
+  if (runState.value !== "running") return runState.value;
+  if (playing.value) return "running";
+  const hasProblem = codeError.value !== undefined ||
+    notice.value?.violation !== undefined;
+  if (hasProblem) return "stopped";
   return textFrame.value?.ended ? "finished" : "paused";
 }
 

@@ -1,9 +1,10 @@
 /**
- * The legend below the network. It lists only the symbols that the picture has
- * shown in this run.
+ * The legend below the network. It lists only the symbols that matter in the
+ * current run.
  */
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { NodeView } from "../frame.ts";
 import { busy, panels, recipe, textFrame, types } from "../page/model.ts";
@@ -21,16 +22,26 @@ const MAX_TYPES = 5;
  * Returns whether a condition has held at any time in this run. That keeps
  * entries in the legend, which would be hard to read if they came and went.
  */
-function useSeen(holds: boolean): boolean {
-  const seenInRun = useRef<unknown>(undefined);
+function useHasEverHeld(holds: boolean): boolean {
+  // The last run in which the condition held. Each run has its own recipe object.
+  const seenInRun = useRef<LinkedRun | undefined>(undefined);
   // While a run loads, the frame still belongs to the previous run.
   if (holds && !busy.value) seenInRun.current = recipe.value;
   return seenInRun.current === recipe.value;
 }
 
+/** The CSS classes that change the shape of a dot, which is a filled circle by default. */
+type DotKind =
+  | ""
+  | "reply"
+  | "reply dashed"
+  | "square"
+  | "square reply"
+  | "pale";
+
 /** The symbol of a message, or of a node. */
 export function Dot(
-  { colour, kind = "" }: { colour: string; kind?: string },
+  { colour, kind = "" }: { colour: string; kind?: DotKind },
 ): VNode {
   return <span class={`dot ${kind}`} style={{ "--of": colour }} />;
 }
@@ -50,19 +61,19 @@ export function TypeEntries(
   const { soft } = palette.value;
   const colour = (type: string) =>
     colourOf({ type, term: undefined }, types.value, palette.value);
+  const listedTypes = hasTerms ? [] : nodeTypes.slice(0, MAX_TYPES);
   return (
     <>
-      {hasTerms || nodeTypes.length === 0
-        ? (
-          <li>
-            <Dot colour={soft} /> message
-          </li>
-        )
-        : nodeTypes.slice(0, MAX_TYPES).map((type) => (
-          <li key={type}>
-            <Dot colour={colour(type)} /> {MEANINGS.get(type) ?? type}
-          </li>
-        ))}
+      {listedTypes.length === 0 && (
+        <li>
+          <Dot colour={soft} /> message
+        </li>
+      )}
+      {listedTypes.map((type) => (
+        <li key={type}>
+          <Dot colour={colour(type)} /> {MEANINGS.get(type) ?? type}
+        </li>
+      ))}
       <li>
         <Dot colour={soft} kind="reply" /> reply
       </li>
@@ -84,7 +95,9 @@ export function ClientEntry({ text }: { text: string }): VNode {
 /** The entries for error replies and lost messages. */
 export function FailureEntries(): VNode {
   const { flying = [] } = textFrame.value ?? {};
-  const hasErrors = useSeen(flying.some(({ error }) => error !== undefined));
+  const hasErrors = useHasEverHeld(
+    flying.some(({ error }) => error !== undefined),
+  );
   return (
     <>
       {hasErrors && (
@@ -116,6 +129,7 @@ export function PartitionEntry(): VNode {
 export function Legend(): VNode {
   const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const hasTerms = nodes.some(({ term }) => term !== undefined);
+  // A cut between two groups is drawn as a border, and any other as a cut line.
   const isLineCut = cuts.some(({ src, dest }) =>
     groupOf(src) === groupOf(dest)
   );
@@ -146,11 +160,11 @@ function WaitingEntries(): VNode {
   const frame = textFrame.value;
   // A single client needs no entry, because its box says in words that it
   // waits.
-  const hasWaited = useSeen(
+  const hasWaited = useHasEverHeld(
     frame !== undefined && frame.clients.length > 1 &&
       frame.clients.some((id) => findLongWait(id, frame)),
   );
-  const hasGivenUp = useSeen((frame?.unanswered.length ?? 0) > 0);
+  const hasGivenUp = useHasEverHeld((frame?.unanswered.length ?? 0) > 0);
   return (
     <>
       {hasWaited && (
@@ -174,14 +188,16 @@ function WaitingEntries(): VNode {
 function NodeEntries(
   { nodes, hasTerms }: { nodes: readonly NodeView[]; hasTerms: boolean },
 ): VNode {
-  const { soft, waiting, timer, how } = palette.value;
+  const { soft, waiting, timer } = palette.value;
   const hasTimers = nodes.some(({ timers }) => timers !== undefined);
-  const areTimersRequests = useSeen(
+  const areTimersRequests = useHasEverHeld(
     nodes.some(({ timers }) => timers?.some(({ isRequest }) => isRequest)),
   );
   const timerMeaning = hasTerms ? "time until an election" : "timer";
+  // This includes pre-candidates.
   const hasCandidate = nodes.some(({ role }) => role?.endsWith("candidate"));
-  const hasCallbacks = !hasTimers &&
+  // The rings show a node's timers if it has any, and otherwise its requests.
+  const hasRequestRings = !hasTimers &&
     nodes.some(({ counts }) => counts.pending + counts.replied > 0);
   return (
     <>
@@ -203,19 +219,25 @@ function NodeEntries(
           <Dot colour={soft} kind="reply dashed" /> wants to lead
         </li>
       )}
-      {hasCallbacks && (
-        <>
-          <li>
-            <Ring colour={waiting} /> request waiting
-          </li>
-          <li>
-            <Ring colour={how.replied} /> answered
-          </li>
-          <li>
-            <Ring colour={how.reaped} /> timed out
-          </li>
-        </>
-      )}
+      {hasRequestRings && <RequestEntries />}
+    </>
+  );
+}
+
+/** The entries for the rings of a node's requests, and for how they end. */
+function RequestEntries(): VNode {
+  const { waiting, how: endings } = palette.value;
+  return (
+    <>
+      <li>
+        <Ring colour={waiting} /> request waiting
+      </li>
+      <li>
+        <Ring colour={endings.replied} /> answered
+      </li>
+      <li>
+        <Ring colour={endings.reaped} /> timed out
+      </li>
     </>
   );
 }

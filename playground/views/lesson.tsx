@@ -38,19 +38,9 @@ import { unbroken } from "./unbroken.ts";
 export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
   const hasGuessed = guess.value !== undefined;
   const section = useRef<HTMLElement>(null);
+  useEffect(() => focusTop(elementOf(section)), [lesson]);
   useEffect(() => {
-    const element = elementOf(section);
-    element.scrollTop = 0;
-    // On a phone, the whole page may have been scrolled.
-    if (element.parentElement) element.parentElement.scrollTop = 0;
-    element.focus({ preventScroll: true });
-  }, [lesson]);
-  useEffect(() => {
-    if (!hasGuessed) return;
-    // Scroll to the part that has just appeared, which is the last one before
-    // the legend.
-    const legend = elementOf(section).lastElementChild;
-    legend?.previousElementSibling?.scrollIntoView({ block: "nearest" });
+    if (hasGuessed) scrollToNewestStage(elementOf(section));
   }, [hasGuessed, isDone.value, tab.value]);
   const offersPlay = hasGuessed && !playing.value && !isDone.value &&
     !isActionDue(lesson);
@@ -63,7 +53,7 @@ export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
       onMouseDown={(event) => {
         // The second click of a double click on "Next lesson" would select text
         // in the new lesson.
-        if (event.detail > 1) event.preventDefault();
+        if (isRepeatedClick(event)) event.preventDefault();
       }}
     >
       <header>
@@ -93,16 +83,37 @@ export function LessonPanel({ lesson }: { lesson: Lesson }): VNode {
   );
 }
 
+/** Scrolls to the top of the panel, and gives it the keyboard's focus. */
+function focusTop(panel: HTMLElement): void {
+  panel.scrollTop = 0;
+  // On a phone, the whole page may have been scrolled.
+  if (panel.parentElement) panel.parentElement.scrollTop = 0;
+  panel.focus({ preventScroll: true });
+}
+
+/** Scrolls to the stage that has just appeared, which is the last one before the legend. */
+function scrollToNewestStage(panel: HTMLElement): void {
+  const legend = panel.lastElementChild;
+  legend?.previousElementSibling?.scrollIntoView({ block: "nearest" });
+}
+
+/** Whether a click is the second or a later one of a quick series. */
+function isRepeatedClick({ detail: clickCount }: MouseEvent): boolean {
+  return clickCount > 1;
+}
+
 /**
  * Whether the user should now press a button in the task. "Play" is hidden
  * then, so that it doesn't compete with that button.
  */
 function isActionDue({ task }: Lesson): boolean {
   const controls = task.filter((part) => typeof part !== "string");
-  // The task's buttons are due up to the first one that doesn't pause the run.
+  // The user presses the buttons in order, until one of them lets the run play.
   // Each pressed button adds one intervention.
-  const dueCount = controls.findIndex(({ pauses }) => !pauses) + 1;
-  if (interventions.value.length < dueCount) return true;
+  const pressedCount = interventions.value.length;
+  const firstPlaying = controls.findIndex(({ pauses }) => !pauses);
+  if (pressedCount <= firstPlaying) return true;
+  // The run also pauses for an awaited button, once its action is possible.
   const frame = textFrame.value;
   if (frame === undefined) return false;
   return controls.some(({ isAwaited, act }) =>
@@ -110,6 +121,7 @@ function isActionDue({ task }: Lesson): boolean {
   );
 }
 
+/** The question, with a button for each answer. */
 function Guess(
   { question: { text, answers, right } }: { question: Question },
 ): VNode {
@@ -128,9 +140,9 @@ function Guess(
             })}
             aria-pressed={isChosen}
             disabled={isDone.value}
-            onClick={({ detail }) => {
+            onClick={(event) => {
               // The second click of a double click was meant for "Next lesson".
-              if (detail < 2) guess.value = index;
+              if (!isRepeatedClick(event)) guess.value = index;
             }}
           >
             {answer}
@@ -141,6 +153,7 @@ function Guess(
   );
 }
 
+/** The explanation after the task, with buttons for what to do next. */
 function Answer({ lesson }: { lesson: Lesson }): VNode {
   const next = LESSONS[LESSONS.indexOf(lesson) + 1];
   const isBetterShown = tab.value === "code" && runsBetter.value;
@@ -176,7 +189,7 @@ function Answer({ lesson }: { lesson: Lesson }): VNode {
           </button>
         )}
       </p>
-      {!next && <Project />}
+      {!next && <Invitation />}
     </div>
   );
 }
@@ -199,20 +212,7 @@ function showBetterCode(lesson: Lesson): void {
 /**
  * The invitation to write a node of one's own, at the end of the last lesson.
  */
-function Project(): VNode {
-  const startOwnNode = () => {
-    addHistoryEntry();
-    showLesson(undefined);
-    const ownFile = fileFor("echo");
-    openFile(ownFile);
-    tab.value = "code";
-    begin({ ...ownRun(ownFile.workload), source: ownFile.code })
-      .then(togglePlay);
-    // On a phone, the editor is below the network.
-    requestAnimationFrame(() =>
-      document.querySelector(".panel")?.scrollIntoView()
-    );
-  };
+function Invitation(): VNode {
   return (
     <div class="project">
       <p>
@@ -226,5 +226,20 @@ function Project(): VNode {
       </p>
       <pre tabIndex={0}>deno task new ../my-node</pre>
     </div>
+  );
+}
+
+/** Closes the lesson, and runs the user's node for the simplest workload. */
+function startOwnNode(): void {
+  addHistoryEntry();
+  showLesson(undefined);
+  const ownFile = fileFor("echo");
+  openFile(ownFile);
+  tab.value = "code";
+  const run = { ...ownRun(ownFile.workload), source: ownFile.code };
+  begin(run).then(togglePlay);
+  // On a phone, the editor is below the network.
+  requestAnimationFrame(() =>
+    document.querySelector(".panel")?.scrollIntoView()
   );
 }

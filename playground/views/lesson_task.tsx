@@ -32,25 +32,28 @@ const LEADING_MARK = /^[.,]/;
 /** Shows a lesson's task as a paragraph with its controls. */
 export function Task({ lesson: { id, task } }: { lesson: Lesson }): VNode {
   const firstControl = task.findIndex((part) => typeof part !== "string");
+  const parts = task.map((part, index) => {
+    if (typeof part === "string") {
+      return unbroken(part.replace(LEADING_MARK, ""));
+    }
+    return (
+      <span class="kept" key={`${id} ${index}`}>
+        <ControlButton control={part} isFirst={index === firstControl} />
+        {findLeadingMark(task[index + 1])}
+      </span>
+    );
+  });
   return (
     <p class="task">
-      <b>{isDone.value ? "✓" : "Find out:"}</b> {task.map((part, index) => {
-        if (typeof part === "string") {
-          return unbroken(part.replace(LEADING_MARK, ""));
-        }
-        const next = task[index + 1];
-        const mark = typeof next === "string"
-          ? LEADING_MARK.exec(next)?.[0]
-          : undefined;
-        return (
-          <span class="kept" key={`${id} ${index}`}>
-            <ControlButton control={part} isFirst={index === firstControl} />
-            {mark}
-          </span>
-        );
-      })}
+      <b>{isDone.value ? "✓" : "Find out:"}</b> {parts}
     </p>
   );
+}
+
+function findLeadingMark(
+  part: string | Control | undefined,
+): string | undefined {
+  return typeof part === "string" ? LEADING_MARK.exec(part)?.[0] : undefined;
 }
 
 /**
@@ -77,7 +80,9 @@ function ControlButton(
     if (isDone.value) return true;
     if (shown && action && isInEffect(action, shown)) return true;
     if (isFirst) return false;
-    return state.value === "ready" ? !wasPossible : action === undefined;
+    if (state.value === "ready") return !wasPossible;
+    // A control that is done can act again, but only while its action is possible.
+    return action === undefined;
   };
   const onClick = async ({ detail }: MouseEvent) => {
     if (detail === 2) return; // a double click
@@ -113,6 +118,7 @@ function useControl(
   // whenever the action is impossible for a moment.
   const wasPossible = useRef(false);
   wasPossible.current ||= action !== undefined;
+  // An awaited control pauses the run as soon as the user can click it.
   useEffect(() => {
     if (control.isAwaited && wasPossible.current && state.value === "ready") {
       pause();
@@ -122,6 +128,7 @@ function useControl(
   useEffect(() => {
     if (repeated.value > 0) state.value = "waits";
   }, [repeated.value]);
+  // A waiting control tries its action in each frame.
   useEffect(() => {
     if (state.value !== "waits" || shown === undefined) return;
     if (action === undefined) playUntilPossible(shown);
@@ -131,9 +138,10 @@ function useControl(
 }
 
 function playUntilPossible({ nowMs }: Frame): void {
-  // The clients have stopped sending requests, so the action won't become
-  // possible any more. Start again from the beginning.
-  if (nowMs >= activeUntil(recipe.value.options)) seek({ step: 0 });
+  // Once the clients have stopped sending requests, the action won't become
+  // possible any more, so the run starts again from the beginning.
+  const haveClientsStopped = nowMs >= activeUntil(recipe.value.options);
+  if (haveClientsStopped) seek({ step: 0 });
   else if (!playing.value) togglePlay();
 }
 
@@ -165,9 +173,13 @@ function isInEffect(
     );
   }
   if (action.kind !== "partition" || action.groups.length < 2) return false;
+  const { groups } = action;
   // Each node is cut off from every node outside its group.
-  const cutsNeeded = action.groups
-    .reduce((sum, { length }) => sum + length * (nodes.length - length), 0);
+  let cutsNeeded = 0;
+  for (const group of groups) {
+    const outsiders = nodes.length - group.length;
+    cutsNeeded += group.length * outsiders;
+  }
   return cuts.length === cutsNeeded &&
-    cuts.every(({ src, dest }) => !areInOneGroup(action.groups, src, dest));
+    cuts.every(({ src, dest }) => !areInOneGroup(groups, src, dest));
 }

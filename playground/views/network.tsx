@@ -5,7 +5,7 @@
 import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
-import type { WaitingClient } from "../frame.ts";
+import type { Frame, WaitingClient } from "../frame.ts";
 import {
   interventions,
   isOff,
@@ -59,6 +59,7 @@ function StepText(): VNode | null {
   for (const [index, change] of changes.entries()) {
     if (change.step !== step) continue;
     if (isReplaced(change, changes[index + 1])) continue;
+    // If the change dropped or delayed a message, the panels describe that message.
     const message = panels.value?.changed[index];
     sentences.push(`Then: ${describeChange(change, message)}.`);
   }
@@ -88,9 +89,9 @@ export function Stage(): VNode {
     const place = toStagePoint(event);
     const object = isOnCanvas(event) ? objectAt(place) : undefined;
     isOverObject.value = object !== undefined;
-    pointedAt.value = object?.kind === "message" && !menuOpen.value
-      ? { m: object.m, at: place }
-      : undefined;
+    // Pointing at a message shows its bubble, unless a menu is open.
+    const showsBubble = object?.kind === "message" && !menuOpen.value;
+    pointedAt.value = showsBubble ? { m: object.m, at: place } : undefined;
   };
   const onPointerLeave = () => {
     isOverObject.value = false;
@@ -151,11 +152,11 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
   const shown = textFrame.value;
   const isService = things.value.services.includes(id);
   const isOnlyClient = onlyClient(things.value) === id;
-  // A client that the user has made send a request shows at once that it waits.
+  // The user watches a client after sending a request through it.
   const isWatched = interventions.value
     .some((change) => change.kind === "ask" && change.client === id);
-  const minWaitMs = isWatched ? 0 : undefined;
-  const request = shown ? findLongWait(id, shown, minWaitMs) : undefined;
+  const request = shown && findShownRequest(id, shown, isWatched);
+  // In a recording, clients may share a box, which shows the latest sender.
   const name = recorded.value?.senders[id] ?? id;
   const gaveUp = shown?.unanswered.includes(id) === true;
   return (
@@ -179,6 +180,20 @@ function Box({ id, place }: { id: string; place: Point }): VNode {
       {gaveUp && <sup>✗</sup>}
     </span>
   );
+}
+
+/**
+ * Returns the request that a client is shown to wait for. A watched client shows
+ * it at once, and any other only after a long wait.
+ */
+function findShownRequest(
+  client: string,
+  frame: Frame,
+  isWatched: boolean,
+): WaitingClient | undefined {
+  return isWatched
+    ? findLongWait(client, frame, 0)
+    : findLongWait(client, frame);
 }
 
 function describeWait({ node, isLost }: WaitingClient): string {

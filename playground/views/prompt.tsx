@@ -5,6 +5,7 @@
 import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
+import type { Frame } from "../frame.ts";
 import { file, lastFile, openFile, runState } from "../page/files.ts";
 import { ownLesson } from "../page/links.ts";
 import {
@@ -19,7 +20,7 @@ import {
   tab,
   textFrame,
 } from "../page/model.ts";
-import { opening } from "../page/opening.ts";
+import { type Opening, opening } from "../page/opening.ts";
 import { hasTouchPointer } from "../page/device.ts";
 import { runToEnd } from "../page/run.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
@@ -44,12 +45,11 @@ export function Prompt(): VNode {
   if (busy.value && targetMs !== undefined) {
     return <p class="soft">Going to {formatMs(targetMs)}…</p>;
   }
+  // The commentary stays while a change reloads the run.
   if (busy.value && situation === undefined) {
     return <p class="soft">Loading…</p>;
   }
-  const showsIdleCode = tab.value === "code" &&
-    runState.value === "not running" && file.value.lesson === undefined;
-  if (showsIdleCode) {
+  if (showsIdleCode()) {
     return (
       <p>
         Press “Run” to watch “{file.value.name}”, or “Test” for its result.
@@ -72,11 +72,26 @@ export function Prompt(): VNode {
       </p>
     );
   }
+  return <Commentary situation={situation} frame={textFrame.value} />;
+}
+
+/** Whether the editor shows code that doesn't run, and that isn't from a lesson. */
+function showsIdleCode(): boolean {
+  return tab.value === "code" && runState.value === "not running" &&
+    file.value.lesson === undefined;
+}
+
+/** The commentary on a Raft run, followed by the user's next change. */
+function Commentary(
+  { situation, frame }: { situation: Opening; frame: Frame },
+): VNode {
   const [next] = comingChanges();
+  // The invitation to crash the leader mentions coming changes itself.
+  const isInvitation = situation.step === "crash";
   return (
     <div class="told">
-      <RaftStory situation={situation} frame={textFrame.value} />
-      {next && situation.step !== "crash" && (
+      <RaftStory situation={situation} frame={frame} />
+      {next && !isInvitation && (
         <small>
           Your next change follows at {describeMoment(next)}:{" "}
           {describeChange(next, undefined)}
@@ -95,9 +110,8 @@ function comingChanges(): Intervention[] {
 /** Whether a recent change keeps some of Gyre's nodes from their hub, which is the first node. */
 function isHubUnreachable(): boolean {
   const { source, workload } = recipe.value;
-  if (source !== undefined || !WORKLOADS_WITH_HUB.includes(workload)) {
-    return false;
-  }
+  const runsUserCode = source !== undefined;
+  if (runsUserCode || !WORKLOADS_WITH_HUB.includes(workload)) return false;
   const { nodes = [], nowMs = 0 } = textFrame.value ?? {};
   const changedMs = changesUntil(nowMs).at(-1)?.atMs;
   if (changedMs === undefined) return false;
@@ -122,6 +136,7 @@ function generalHint(): string {
   if (hasRandomFaults && panels.value?.faults.length === 0) {
     return "Random faults will come later. At a higher speed, you see them sooner.";
   }
+  // The run's lesson is offered as the next one until the user completes it.
   const isUncompletedLesson = ownLesson.value !== undefined &&
     ownLesson.value === nextLesson.value;
   if (isUncompletedLesson && interventions.value.length === 0) {

@@ -1,11 +1,14 @@
-/** The sentences about elections and healed partitions in a run of Gyre's Raft. */
+/**
+ * The sentences about elections and healed partitions in a run of Gyre's Raft.
+ * An "orange ring" is a node's election timer, as the page draws it.
+ */
 import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Frame } from "../frame.ts";
 import { type Loss, votesNeeded } from "../page/voters.ts";
 import { changesUntil, panels } from "../page/model.ts";
 import type { Opening } from "../page/opening.ts";
 
-/** The variant of {@linkcode Opening} with the given `step`. */
+/** One state of the commentary on a Raft run, such as `Step<"election">`. */
 export type Step<Name extends Opening["step"]> = Opening & { step: Name };
 
 /** The time within which nodes that are back have usually caught up, in ms. */
@@ -43,7 +46,7 @@ export function describeElection(
 ): string {
   if (candidates.length > 0) {
     const needed = inWords(votesNeeded(frame));
-    const start = nodesAsk(candidates);
+    const start = withVerbAsk(candidates);
     const text =
       `${start} the others for their votes. A leader needs ${needed}.`;
     return candidates.length > 1
@@ -52,13 +55,14 @@ export function describeElection(
   }
   if (preCandidates.length > 0) {
     const whom = preCandidates.length === 1 ? "it" : "them";
-    const start = nodesAsk(preCandidates);
+    const start = withVerbAsk(preCandidates);
     return `${start} whether the others would vote for ${whom}.`;
   }
   return describeSilence(lost, frame);
 }
 
-function nodesAsk(nodes: readonly string[]): string {
+/** Starts a sentence with "n1 asks" or "n1 and n2 ask". */
+function withVerbAsk(nodes: readonly string[]): string {
   return `${joinWithAnd(nodes)} ${nodes.length === 1 ? "asks" : "ask"}`;
 }
 
@@ -84,18 +88,20 @@ export function isCatchingUp({ nowMs }: Frame): boolean {
 
 /** Describes the time after all nodes were connected again. */
 export function describeHealing(
-  { leader, term, isNew, old }: Step<"healed">,
+  { leader, term, isNew: isNewLeader, old: oldLeader }: Step<"healed">,
   frame: Frame,
 ): string {
-  if (old !== undefined) {
-    return `${old} still believes that it leads, until any message tells it of term ${term}, in which ${leader} leads.`;
+  if (oldLeader !== undefined) {
+    return `${oldLeader} still believes that it leads, until any message tells it of term ${term}, in which ${leader} leads.`;
   }
-  const fateOfWrite = isNew ? describeStrandedWrite(leader, frame) : undefined;
+  const fateOfWrite = isNewLeader
+    ? describeStrandedWrite(leader, frame)
+    : undefined;
   if (fateOfWrite !== undefined) return fateOfWrite;
   if (!isCatchingUp(frame)) {
     return `${leader} leads, and has brought the others up to date.`;
   }
-  return isNew
+  return isNewLeader
     ? `${leader} leads now, and its log replaces what differs in the others’.`
     : `${leader} still leads, and sends the others what they have missed.`;
 }
@@ -108,8 +114,8 @@ function describeStrandedWrite(
   leader: string,
   frame: Frame,
 ): string | undefined {
-  const write = panels.value?.asked.findLast(({ f, node }) =>
-    f === "write" && node !== leader
+  const write = panels.value?.asked.findLast((request) =>
+    request.f === "write" && request.node !== leader
   );
   if (write === undefined) return undefined;
   const isAnswered = write.outcome === "answered";
@@ -117,6 +123,8 @@ function describeStrandedWrite(
     const remark = isAnswered ? "" : ": no answer doesn’t mean no";
     return `Gyre retries requests: ${write.node} has passed the write of ${write.client} on to ${leader}. So it happens after all${remark}.`;
   }
-  if (isAnswered || isCatchingUp(frame)) return undefined;
+  if (isAnswered) return undefined;
+  // While nodes catch up, the write may still be passed on.
+  if (isCatchingUp(frame)) return undefined;
   return `The write of ${write.client} was never committed, and is lost.`;
 }

@@ -10,7 +10,7 @@ import {
   isOwn,
   isStored,
   openFile,
-  openFor,
+  openForWorkload,
 } from "../page/files.ts";
 import { showLesson } from "../page/lesson.ts";
 import { addHistoryEntry, ownLesson } from "../page/links.ts";
@@ -200,7 +200,7 @@ async function startRun(
     openFile(fittingFile(chosen.workload));
     run = { ...chosen, ...TEXTBOOK };
   } else {
-    openFor(nodeFile, chosen.workload);
+    openForWorkload(nodeFile, chosen.workload);
     if (!isStored(nodeFile.id)) tab.value = "code"; // the user has yet to write it
     run = { ...chosen, source: nodeFile.code };
   }

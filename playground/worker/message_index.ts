@@ -15,6 +15,9 @@ const MAX_BODY_LENGTH = 160;
 /** The maximum number of lost messages in a frame. */
 const MAX_LOST = 40;
 const IN_FLIGHT: Fate = "on its way";
+/** The fractions of its way that a lost message is shown to have covered. */
+const HALF_WAY = 0.5;
+const WHOLE_WAY = 1;
 
 /** The arrival or loss of a message, or of one of its copies. */
 export interface Ending {
@@ -22,11 +25,13 @@ export interface Ending {
   line: number;
   atMs: number;
   fate: Fate;
+  /** A remark on the fate, such as "partition" for a loss. */
   why: string | undefined;
 }
 
 /** A message that was sent. Its body is parsed only when it is needed. */
 interface Sent {
+  /** The message's number. */
   m: number;
   /** The index of the trace line that records this event. */
   line: number;
@@ -34,6 +39,9 @@ interface Sent {
   json: string;
   endings: Ending[];
 }
+
+/** The fields of a client's operation that identify its reply. */
+type Operation = Pick<HistoryEntry, "process" | "node" | "completedAt">;
 
 /** The messages that match a filter. */
 export interface MessageList {
@@ -49,12 +57,15 @@ export interface MessageList {
 export class MessageIndex {
   /** The messages by their numbers. */
   readonly #sent: Sent[] = [];
+  /** The losses, in the order of the trace. */
   readonly #losses: { sent: Sent; ending: Ending }[] = [];
 
+  /** Adds message number `m`, with the index and text of the trace line that sends it. */
   addSent(m: number, line: number, json: string): void {
     this.#sent[m] = { m, line, json, endings: [] };
   }
 
+  /** Adds the arrival or loss of message number `m`. */
   addEnding(m: number, ending: Ending): void {
     const sent = this.#sent[m];
     if (sent === undefined) return;
@@ -62,6 +73,7 @@ export class MessageIndex {
     if (ending.fate === "lost") this.#losses.push({ sent, ending });
   }
 
+  /** Whether any message was lost. */
   hasLosses(lineCount: number): boolean {
     const [first] = this.#losses;
     return first !== undefined && first.ending.line < lineCount;
@@ -89,12 +101,8 @@ export class MessageIndex {
   }
 
   /** Returns the number of an operation's reply; `undefined` if there was none. */
-  findReply(
-    { process, node, completedAt }: Pick<
-      HistoryEntry,
-      "process" | "node" | "completedAt"
-    >,
-  ): number | undefined {
+  findReply({ process, node, completedAt }: Operation): number | undefined {
+    // A process such as "c1.0" belongs to the client "c1".
     const [client] = process.split(".");
     return this.#sent.find((sent) => {
       if (!sent.endings.some(({ atMs }) => atMs === completedAt)) return false;
@@ -109,8 +117,7 @@ export class MessageIndex {
    */
   listLost(from: number, to: number, nowMs: number): Lost[] {
     const lost: Lost[] = [];
-    for (let i = this.#losses.length - 1; i >= 0; i--) {
-      const { sent, ending } = this.#losses[i]!;
+    for (const { sent, ending } of backwards(this.#losses)) {
       const { line, atMs } = ending;
       if (line >= to) continue;
       const isOld = line < from && atMs < nowMs;
@@ -139,6 +146,14 @@ export class MessageIndex {
   }
 }
 
+/** Yields the items of an array from last to first, without copying the array. */
+function* backwards<T extends object>(items: readonly T[]): Generator<T> {
+  for (let i = items.length - 1; i >= 0; i--) {
+    const item = items[i];
+    if (item !== undefined) yield item;
+  }
+}
+
 function parse({ json }: Sent): SendEvent {
   return JSON.parse(json);
 }
@@ -146,10 +161,11 @@ function parse({ json }: Sent): SendEvent {
 function toLost(sent: Sent, { atMs, why }: Ending): Lost {
   const { t: sentMs, m, src, dest } = parse(sent);
   const isDropped = why === "dropped";
-  // These losses happen in the network. Any other lost message has reached
-  // a receiver that was down.
-  const isMidway = sentMs === atMs || isDropped || why === "partition";
-  return { m, src, dest, atMs, part: isMidway ? 0.5 : 1, isDropped };
+  const isLostAtOnce = sentMs === atMs;
+  const isLostInNetwork = isLostAtOnce || isDropped || why === "partition";
+  // Any other lost message has reached a receiver that was down.
+  const part = isLostInNetwork ? HALF_WAY : WHOLE_WAY;
+  return { m, src, dest, atMs, part, isDropped };
 }
 
 function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
@@ -160,15 +176,22 @@ function toRow(sent: Sent, lineCount: number, maxLength: number): MessageRow {
     atMs,
     src,
     dest,
-    type: body["preVote"] === true
-      ? body.type.replace("requestVote", "preVote")
-      : body.type,
+    type: shownTypeOf(body),
     isReply: looksLikeReply(body),
     error: classifyError(body),
     fate: ending?.fate ?? IN_FLIGHT,
     why: ending?.why,
     body: truncate(JSON.stringify(body), maxLength),
   };
+}
+
+/**
+ * Returns the type to show for a message. Raft's pre-votes are sent as
+ * "requestVote" and "requestVoteReply", but shown as "preVote" and "preVoteReply".
+ */
+function shownTypeOf(body: SendEvent["body"]): string {
+  const isPreVote = body["preVote"] === true;
+  return isPreVote ? body.type.replace("requestVote", "preVote") : body.type;
 }
 
 /** Returns the last ending of a message. If it has arrived more than once, `why` says how often. */
@@ -190,20 +213,26 @@ function searchableText(sent: Sent, lineCount: number): string {
   const { fate = IN_FLIGHT, why = "" } = lastEnding(sent, lineCount) ?? {};
   // A search for "preVote" must not find real votes.
   const json = withPreVote(sent.json).replace('"preVote":false', "");
-  return `${json.slice(json.indexOf('"src"'))} ${fate} ${why}`.toLowerCase();
+  // The time and the number precede "src" in a trace line.
+  const message = json.slice(json.indexOf('"src"'));
+  return `${message} ${fate} ${why}`.toLowerCase();
 }
 
 /** Returns a pattern for each word of a filter. */
 function parseFilter(filter: string): RegExp[] {
   // The page shows JSON with spaces after colons and commas, but the trace has none.
   const compact = filter.toLowerCase().replace(/([:,])\s+/g, "$1");
-  return compact.split(/\s+/).filter(Boolean).map((word) => {
-    // A number matches neither a part of another number, nor the id of a message.
-    const isNumber = /^\d+$/.test(word);
-    const before = isNumber ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
-    const after = /\d$/.test(word) ? "(?!\\d)" : "";
-    // Inside a string, the trace does have the spaces that were removed above.
-    const parts = word.split(/(?<=[:,])/).map((part) => RegExp.escape(part));
-    return new RegExp(before + parts.join(" *") + after);
-  });
+  const words = compact.split(/\s+/).filter((word) => word !== "");
+  return words.map(createWordPattern);
+}
+
+function createWordPattern(word: string): RegExp {
+  // "1" matches neither "21" nor "n1", nor the id of a message.
+  const isNumber = /^\d+$/.test(word);
+  const before = isNumber ? '(?<!\\w|"msg_id":|"in_reply_to":)' : "";
+  // "n1" doesn't match "n10".
+  const after = /\d$/.test(word) ? "(?!\\d)" : "";
+  // "a,b" also matches "a, b", because strings in the trace keep their spaces.
+  const parts = word.split(/(?<=[:,])/).map((part) => RegExp.escape(part));
+  return new RegExp(before + parts.join(" *") + after);
 }

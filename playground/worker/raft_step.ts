@@ -1,6 +1,7 @@
 /**
  * Describes in plain sentences what a Raft node has decided in a single step of
  * the simulation. A node's "ring" is its election timer, as the page draws it.
+ * In a "pre-vote", a node asks who would vote for it, before it begins a term.
  */
 import type { Entry } from "../../lib/protocols/raft/messages.ts";
 import type { Snapshot } from "../../lib/testing/sim/mod.ts";
@@ -10,7 +11,7 @@ import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
 import { describeEntry } from "./raft_logs.ts";
 import { lastTermOf, replicaOf } from "./replica.ts";
-import { parseEvent } from "./trace_event.ts";
+import { type KnownEvent, parseEvent } from "./trace_event.ts";
 
 interface VoteRequest {
   type: "requestVote";
@@ -42,6 +43,9 @@ interface Append {
  */
 type Received = VoteRequest | VoteReply | Append;
 
+/** A message with its body as JSON. */
+type Message = Pick<MessageRow, "src" | "dest" | "body">;
+
 /** A step, seen from one node: its state before and after, and its messages. */
 interface Step {
   node: string;
@@ -60,14 +64,11 @@ interface Step {
  */
 export function describeRaftStep(
   lines: readonly string[],
-  getMessage: (
-    m: number,
-  ) => Pick<MessageRow, "src" | "dest" | "body"> | undefined,
+  getMessage: (m: number) => Message | undefined,
   from: Pick<Snapshot, "nodes">,
   to: Pick<Snapshot, "nodes">,
 ): string {
   const events = lines.map(parseEvent);
-  const sends = events.filter((event) => event.e === "send");
   const arrival = events.find((event) => event.e === "recv");
   const message = arrival ? getMessage(arrival.m) : undefined;
   const sender = to.nodes.find(({ id }) => id === message?.src);
@@ -77,12 +78,8 @@ export function describeRaftStep(
     const before = replicaOf(from.nodes[i]);
     const after = replicaOf(to.nodes[i]);
     if (before === undefined || after === undefined) continue;
-    const received: Received | undefined = message?.dest === node
-      ? { ...JSON.parse(message.body), src: message.src }
-      : undefined;
-    const sent = sends.filter(({ src }) => src === node).map(({ body }) =>
-      body
-    );
+    const received = message?.dest === node ? toReceived(message) : undefined;
+    const sent = listBodiesSentBy(node, events);
     const step = { node, before, after, received, sent };
     if (received && sender?.state === "down") {
       sentences.push(`${sender.id} sent this message before it crashed.`);
@@ -90,6 +87,19 @@ export function describeRaftStep(
     sentences.push(describeDecision(step), describeLogChange(step));
   }
   return sentences.filter((sentence) => sentence !== undefined).join(" ");
+}
+
+function toReceived({ src, body }: Message): Received {
+  return { ...JSON.parse(body), src };
+}
+
+function listBodiesSentBy(
+  node: string,
+  events: readonly KnownEvent[],
+): TracedBody[] {
+  return events.flatMap((event) =>
+    event.e === "send" && event.src === node ? [event.body] : []
+  );
 }
 
 function describeDecision(step: Step): string | undefined {
@@ -124,6 +134,7 @@ function describeRefusedVote(step: Step, request: VoteRequest): string {
   const { node, before, after } = step;
   const { src, term, preVote, lastLogTerm, lastLogIndex } = request;
   const ownLastTerm = lastTermOf(before) ?? 0;
+  // Only a leader creates entries, so the term of an entry has had a leader.
   if (ownLastTerm >= term) {
     return `The request of ${src} is late: term ${ownLastTerm} has a leader already.`;
   }
@@ -149,6 +160,7 @@ function explainTakenTerm(
   { node, after }: Step,
   { term, preVote }: VoteRequest,
 ): string {
+  // A pre-vote asks about a future term, so it also fails in that very term.
   const hasBegun = after.term > term || (preVote && after.term === term);
   if (hasBegun) return `term ${after.term} has already begun`;
   if (after.votedFor === undefined) return `term ${term} has a leader already`;
@@ -160,7 +172,8 @@ function explainTakenTerm(
 function describeRoleChange(step: Step): string | undefined {
   const { node, before, after: { role, term } } = step;
   if (role === "preCandidate") {
-    return role !== before.role || hasRetried(step)
+    const isNewAttempt = role !== before.role || hasRetried(step);
+    return isNewAttempt
       ? `${node}’s ring has run out: it asks who would vote for it.`
       : undefined;
   }
@@ -170,6 +183,7 @@ function describeRoleChange(step: Step): string | undefined {
     return `${node} has a majority, and leads in term ${term}.`;
   }
   if (role === "candidate") {
+    // After a pre-vote, an earlier step has said that the ring has run out.
     const subject = before.role === "preCandidate"
       ? node
       : `${node}’s ring has run out: it`;
@@ -258,9 +272,8 @@ function describeLogChange(step: Step): string | undefined {
   const last = after.entries.at(-1);
   const firstNew = before.lastIndex + 1;
   if (last === undefined || last.index < firstNew) return undefined;
-  const contents = last.index === firstNew
-    ? ` (${describeEntry(last.entry)})`
-    : "";
+  const isSingle = last.index === firstNew;
+  const contents = isSingle ? ` (${describeEntry(last.entry)})` : "";
   return `${node} stores ${describeRange(firstNew, last.index)}${contents}.`;
 }
 

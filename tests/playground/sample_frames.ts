@@ -6,7 +6,7 @@ import type {
   NodeView,
 } from "../../playground/frame.ts";
 import type { MessageDetails, Panels } from "../../playground/panels.ts";
-import { countsOf } from "../../playground/worker/frame_of.ts";
+import { countsOf } from "../../playground/worker/node_view.ts";
 
 export function sampleNode(
   id: string,

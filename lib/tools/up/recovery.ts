@@ -3,9 +3,9 @@
  * continues from the journal of one node, under a new cluster id.
  *
  * The value of `--recover` names that node (the "source") and the failed
- * cluster (the "old cluster"). The new cluster is the "successor". A "stranger"
- * is a node that runs in any cluster but the old one. Each value is meant for
- * one failure, and is "spent" once the cluster has served clients again.
+ * cluster (the "old cluster"). The new cluster is the "successor". Each value
+ * is meant for one failure, and is "spent" once the cluster has served clients
+ * again.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { journalsIn } from "../../protocols/raft/file_journal.ts";
@@ -21,12 +21,6 @@ import {
   findRecoverySource,
 } from "../../protocols/raft/successor.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
-import {
-  clusterOf,
-  examineClusters,
-  type RaftCluster,
-  recoverySourceOf,
-} from "../../protocols/nats/election.ts";
 import type {
   NodeState,
   Presence,
@@ -36,6 +30,7 @@ import {
   isSpent,
   type RecoverValue,
 } from "../../protocols/nats/recover_value.ts";
+import { decideStep, examineOldCluster, type Step } from "./recovery_step.ts";
 import type { SpentValuesOptions } from "./spent_values.ts";
 
 /** The time between two checks of the other nodes, in ms. */
@@ -48,6 +43,7 @@ const GRACE_MS = 2000;
 
 /** A node that is about to start, and its surroundings. */
 export interface RecoveryOptions extends SpentValuesOptions {
+  /** The value of `--recover`. Its `id` is that of the source. */
   source: RecoverValue;
   nodeIds: readonly string[];
   /** Returns the announcements of all running nodes. */
@@ -66,124 +62,6 @@ export function describeWait(
   return `${text}. Another cluster runs on ${others}: to give up its data, stop it, then use new directories there`;
 }
 
-/** Examines the old cluster as if the waiting nodes had started with their journals. */
-function examineOldCluster(
-  { cluster }: RecoverValue,
-  running: readonly Presence[],
-): RaftCluster | undefined {
-  const started = running.map(({ journal: raft, ...node }) =>
-    raft ? { ...node, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : node
-  );
-  return examineClusters(started).find(({ id }) => id === cluster);
-}
-
-/** The next step of a node with `--recover`. */
-type Step =
-  /** The old cluster can elect a leader, so the node keeps its journal. */
-  | "keep"
-  /** A successor runs already, and the node joins it. */
-  | "join"
-  /** The value was for an earlier failure. */
-  | "spent"
-  /** The source may found the successor. */
-  | "recover"
-  /** The source may found the successor once `GRACE_MS` has passed. */
-  | "soon"
-  /** All nodes run, and neither the source's data nor a successor exists. */
-  | "fail"
-  | RecoveryWait;
-
-/**
- * Decides the next step of a node that has a journal of the old cluster, or of
- * a source that has no data.
- */
-export function stepOf(
-  own: Presence,
-  source: RecoverValue,
-  running: readonly Presence[],
-): Step {
-  const { cluster } = source;
-  if (examineOldCluster(source, running)?.canElect) return "keep";
-  if (isSpent(source, [own])) return "spent";
-  const hasSuccessor = running.some((node) =>
-    recoverySourceOf(node)?.cluster === cluster
-  );
-  if (hasSuccessor) return "join";
-  return own.journal
-    ? stepWithJournal(own, source, running)
-    : stepWithoutJournal(own, source, running);
-}
-
-/**
- * Decides the next step of a source that has no data. Such a source can only
- * join another cluster.
- */
-function stepWithoutJournal(
-  own: Presence,
-  source: RecoverValue,
-  running: readonly Presence[],
-): Step {
-  const strangers = findStrangers(own, source, running);
-  if (strangers.length > 0) return "join";
-  const awaited = findUnreported(own, running);
-  const missing = awaited.length;
-  return missing > 0 ? { missing, awaited, strangers } : "fail";
-}
-
-/** Decides for a node of the old cluster. A recovery needs the consent of the source and a majority. */
-function stepWithJournal(
-  own: Presence,
-  source: RecoverValue,
-  running: readonly Presence[],
-): Step {
-  const { nodeIds } = own;
-  const { cluster, number } = source;
-  const strangers = findStrangers(own, source, running);
-  // A node with a journal consents by having the same `--recover`. A node
-  // without data has nothing to lose, so it consents by waiting to join.
-  const consents = (node: Presence) =>
-    node.journal
-      ? node.source?.cluster === cluster && node.source.number === number
-      : node.id !== source.id && Boolean(node.replica?.waiting);
-  const awaited = nodeIds.filter((id) => !runsAs(running, id, consents));
-  if (awaited.includes(source.id)) {
-    return { missing: 1, awaited: [source.id], strangers };
-  }
-  // A majority suffices, so a minority of the nodes may stay away.
-  const minority = Math.floor((nodeIds.length - 1) / 2);
-  const missing = awaited.length - minority;
-  if (missing > 0) return { missing, awaited, strangers };
-  return findUnreported(own, running).length > 0 ? "soon" : "recover";
-}
-
-/** Returns the ids of the other nodes that have not yet announced their data. */
-function findUnreported(own: Presence, running: readonly Presence[]): string[] {
-  const hasReported = (node: Presence) =>
-    node.id === own.id || Boolean(node.replica || node.journal);
-  return own.nodeIds.filter((id) => !runsAs(running, id, hasReported));
-}
-
-/** Returns the ids of the nodes that run in a cluster other than the old one. */
-function findStrangers(
-  { nodeIds }: Presence,
-  { cluster }: RecoverValue,
-  running: readonly Presence[],
-): string[] {
-  // A node whose cluster is still unknown is no stranger.
-  const isInOtherCluster = (node: Presence) =>
-    (clusterOf(node) ?? cluster) !== cluster;
-  return nodeIds.filter((id) => runsAs(running, id, isInOtherCluster));
-}
-
-/** Whether a running node has this id and passes the test. */
-function runsAs(
-  running: readonly Presence[],
-  id: string,
-  test: (node: Presence) => boolean,
-): boolean {
-  return running.some((node) => node.id === id && test(node));
-}
-
 /**
  * Prepares the journal of a node with `--recover` before the node starts. Nodes
  * other than the source keep their journals until the successor exists.
@@ -194,6 +72,10 @@ export class Recovery {
   readonly #options: RecoveryOptions;
   /** The state in the node's journal, if it has one. */
   readonly #stored: RaftState | undefined;
+  /** The part of `GRACE_MS` that is left. */
+  #graceLeftMs = GRACE_MS;
+  /** The last line about waiting, which is not printed twice in a row. */
+  #lastWaitText = "";
 
   /**
    * Reads the node's journal, without changing it.
@@ -231,49 +113,72 @@ export class Recovery {
    * step.
    */
   async #awaitDecision(): Promise<void> {
-    const { id, source, directory, running, print } = this.#options;
-    const noData = `--recover finds no data of ${id} in ${directory}`;
-    const prefix = this.state.journal ? "" : `${noData}, and `;
-    let graceMs = GRACE_MS;
-    let logged = "";
+    const { id, source, running } = this.#options;
     while (true) {
       const nodes = running();
       const own = nodes.find((node) => node.id === id);
       if (own === undefined) return; // the node has been evicted
-      const step = stepOf(own, source, nodes);
+      const step = decideStep(own, source, nodes);
       this.state.recovery = typeof step === "object" ? step : undefined;
-      switch (step) {
-        case "fail":
-          throw new Error(
-            `${noData}: choose another node or directory, or leave it out`,
-          );
-        case "keep":
-          return this.#skip(
-            "the running nodes can elect a leader: leave it out",
-          );
-        case "spent":
-          return; // `SpentValues` has logged the reason
-        case "join":
-          return this.#join();
-        case "soon":
-        case "recover": {
-          graceMs -= POLL_MS;
-          const isDue = step === "recover" || graceMs < 0;
-          // The other nodes keep polling until the successor exists.
-          if (id !== source.id || !isDue) break;
-          const newest = examineOldCluster(source, [own, ...nodes])?.recover;
-          return this.#createSuccessor(newest);
-        }
-        default: {
-          const text = prefix + describeWait(step);
-          if (text !== logged) print(text);
-          logged = text;
-        }
-      }
+      const mayStart = this.#takeStep(step, own, nodes);
+      if (mayStart) return;
       await delay(POLL_MS, undefined, { ref: false });
     }
   }
 
+  /** Takes the step of one poll. Returns whether the node may start. */
+  #takeStep(step: Step, own: Presence, nodes: readonly Presence[]): boolean {
+    switch (step) {
+      case "fail":
+        throw new Error(
+          `${this.#describeNoData()}: choose another node or directory, or leave it out`,
+        );
+      case "keep":
+        this.#skip("the running nodes can elect a leader: leave it out");
+        return true;
+      case "spent":
+        return true; // `SpentValues` has logged the reason
+      case "join":
+        this.#join();
+        return true;
+      case "soon":
+        this.#graceLeftMs -= POLL_MS;
+        return this.#graceLeftMs < 0 && this.#recoverIfSource(own, nodes);
+      case "recover":
+        return this.#recoverIfSource(own, nodes);
+      default:
+        this.#printWait(step);
+        return false;
+    }
+  }
+
+  /**
+   * Creates the successor and returns `true` if this node is the source. The
+   * other nodes keep polling until the successor exists.
+   */
+  #recoverIfSource(own: Presence, nodes: readonly Presence[]): boolean {
+    const { id, source } = this.#options;
+    if (id !== source.id) return false;
+    // `own` comes first, so that an equally new journal doesn't count as newer.
+    const suggested = examineOldCluster(source, [own, ...nodes])?.recover;
+    // The suggested value, such as "n2@k3x9", names the node with the newest journal.
+    this.#createSuccessor(suggested?.split("@")[0]);
+    return true;
+  }
+
+  #printWait(wait: RecoveryWait): void {
+    const prefix = this.state.journal ? "" : `${this.#describeNoData()}, and `;
+    const text = prefix + describeWait(wait);
+    if (text !== this.#lastWaitText) this.#options.print(text);
+    this.#lastWaitText = text;
+  }
+
+  #describeNoData(): string {
+    const { id, directory } = this.#options;
+    return `--recover finds no data of ${id} in ${directory}`;
+  }
+
+  /** Logs why `--recover` has no effect. */
   #skip(reason: string): void {
     this.#options.print(`--recover has no effect, as ${reason}`);
   }
@@ -309,10 +214,9 @@ export class Recovery {
   /**
    * Replaces the node's journal with the first journal of the successor.
    *
-   * @param newest The value of `--recover` ("NODE@…") that would name the
-   * newest journal, for the warning.
+   * @param newestNode The node with the newest journal, for the warning.
    */
-  #createSuccessor(newest: string | undefined): void {
+  #createSuccessor(newestNode: string | undefined): void {
     const { id, directory, nodeIds, print } = this.#options;
     const old = this.#read();
     journalsIn(directory)(id).setAside(
@@ -321,7 +225,6 @@ export class Recovery {
     );
     this.state.journal = toRaftState(this.#read());
     const { lastIndex, lastTerm } = old.stored.log;
-    const newestNode = newest?.split("@")[0];
     const newer = newestNode === undefined || newestNode === id
       ? ""
       : `, although that of ${newestNode} is newer`;

@@ -20,9 +20,11 @@ import {
   type RecoverValue,
   type Spent,
 } from "../../protocols/nats/recover_value.ts";
+import { errorMessage } from "../../util/describe_error.ts";
 
 /** Options of {@linkcode SpentValues}. */
 export interface SpentValuesOptions {
+  /** The node's id. */
   id: string;
   /** The directory of the journals. */
   directory: string;
@@ -62,7 +64,7 @@ export class SpentValues {
       Object.assign(this.numbers, JSON.parse(line));
     } catch (error) {
       if (source?.id !== id) return; // the other nodes will supply the numbers
-      const { message } = error as Error;
+      const message = errorMessage(error);
       throw new Error(
         `--recover can't read ${this.#path} (${message}): leave the option out, or remove the file if the value is for the present failure`,
       );
@@ -74,14 +76,14 @@ export class SpentValues {
    * spent if its cluster serves. Changes are written to the file.
    */
   observe(own: Presence, running: readonly Presence[]): void {
-    for (const { spent } of trustedNodes(own, running)) this.#add(spent);
+    for (const { spent } of trustedNodes(own, running)) this.#raise(spent);
     const { source, print } = this.#options;
     if (source === undefined || this.#isExplained) return;
     // `gyre status` suggests a number only after the previous number is spent,
     // so `number - 1` is spent in any case.
     const { cluster, number } = source;
-    const last = seesServing(own, source, running) ? number : number - 1;
-    this.#add({ [cluster]: last });
+    const hasServed = isServing(own, source, running);
+    this.#raise({ [cluster]: hasServed ? number : number - 1 });
     if (!isSpent(source, [{ spent: this.numbers }])) return;
     this.#isExplained = true;
     const value = formatRecoverValue(source);
@@ -94,7 +96,7 @@ export class SpentValues {
    * Raises the stored numbers to the given ones, and rewrites the file if any
    * has changed.
    */
-  #add(numbers: Spent = {}): void {
+  #raise(numbers: Spent = {}): void {
     const higher = Object.entries(numbers)
       .filter(([cluster, number]) => number > (this.numbers[cluster] ?? 0));
     if (higher.length === 0) return;
@@ -102,7 +104,7 @@ export class SpentValues {
     try {
       new FileJournal(this.#path).replace(JSON.stringify(this.numbers));
     } catch (error) {
-      const { message } = error as Error;
+      const message = errorMessage(error);
       this.#options.print(
         `can't write ${this.#path} (${message}): remove --recover from all nodes, as it could act again after a restart`,
       );
@@ -124,34 +126,52 @@ function trustedNodes(
   const isSource = own.source?.id === own.id;
   // Neither of these has to join a successor.
   if (hasLeader || isSource) return running;
-  // A node that is still starting may be in any cluster.
-  const isKnown = ({ replica, journal }: Presence) =>
-    Boolean(replica || journal);
+  if (!hasReported(own) || seesSuccessor(own, running)) return [];
+  return running.filter(hasReported);
+}
+
+/**
+ * Whether a node has announced its data. Until then, it may be in any cluster,
+ * including a successor.
+ */
+function hasReported({ replica, journal }: Presence): boolean {
+  return Boolean(replica || journal);
+}
+
+/** Whether a running node is in a successor of the cluster of `own`. */
+function seesSuccessor(own: Presence, running: readonly Presence[]): boolean {
+  // A node announces its journal while `--recover` delays its start. Its cluster
+  // is then the one that `--recover` names.
   const cluster = own.journal ? own.source?.cluster : clusterOf(own);
-  const hasSuccessor = cluster !== undefined &&
-    running.some((node) => recoverySourceOf(node)?.cluster === cluster);
-  return isKnown(own) && !hasSuccessor ? running.filter(isKnown) : [];
+  if (cluster === undefined) return false;
+  return running.some((node) => recoverySourceOf(node)?.cluster === cluster);
 }
 
 /**
  * Whether the cluster that a value names serves clients, or `own` is in a
  * successor that does.
  */
-function seesServing(
+function isServing(
   own: Presence,
   { cluster }: RecoverValue,
   running: readonly Presence[],
 ): boolean {
   // Check the node's own state first, because it knows its leader up to a
-  // second before the others announce theirs. A leader alone is not enough: a
-  // successor serves only once a majority has joined.
-  const { leader, log } = own.replica?.raft ?? {};
-  const memberCount = log?.members.length ?? 0;
-  const hasMajority = 2 * memberCount > own.nodeIds.length;
-  const isInClusterOrSuccessor = () =>
-    clusterOf(own) === cluster || recoverySourceOf(own)?.cluster === cluster;
-  if (leader && hasMajority && isInClusterOrSuccessor()) return true;
+  // second before the others announce theirs.
+  const isInClusterOrSuccessor = clusterOf(own) === cluster ||
+    recoverySourceOf(own)?.cluster === cluster;
+  if (isInClusterOrSuccessor && hasLeaderAndMajority(own)) return true;
   return examineClusters(running).some(({ id, serves }) =>
     serves && id === cluster
   );
+}
+
+/**
+ * Whether a node's own state shows that its cluster serves. A leader alone is
+ * not enough: a successor serves only once a majority has joined.
+ */
+function hasLeaderAndMajority({ replica, nodeIds }: Presence): boolean {
+  const raft = replica?.raft;
+  if (!raft?.leader || !raft.log) return false;
+  return raft.log.members.length > nodeIds.length / 2;
 }

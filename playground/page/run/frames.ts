@@ -24,6 +24,7 @@ import { display, type Urgency } from "./display.ts";
 import { endNotice, showCodeError, showViolationHere } from "./notices.ts";
 import { PanelUpdater } from "./panel_updater.ts";
 
+/** Keeps the panels in step with the frames that are shown. */
 export const panelUpdater: PanelUpdater = new PanelUpdater({
   pause,
   seek,
@@ -38,6 +39,7 @@ export const panelUpdater: PanelUpdater = new PanelUpdater({
 let loading: Promise<Frame | undefined> | undefined;
 /** The point to go to when the worker has finished the current seek. */
 let nextTarget: Point | undefined;
+/** Resolves when the last target is reached; `undefined` if no seek is under way. */
 let seeking: Promise<void> | undefined;
 
 /** Updates the panels. */
@@ -53,6 +55,7 @@ export function show(next: Frame, urgency: Urgency = "now"): void {
   // updated now.
   const isUrgent = urgency === "now" || !playing.value;
   display(next, isUrgent ? "now" : "soon");
+  // The panels report errors in the user's code, so an error can't wait either.
   const isDue = panelUpdater.isDue || next.hasError || !playing.value;
   if (isUrgent || isDue) refreshPanels();
   if (isDue) writeAddressSoon(interventions.value);
@@ -84,7 +87,7 @@ export async function showWhenReady(
 export async function showFailure(error: unknown): Promise<void> {
   playing.value = false;
   busy.value = false;
-  if (error instanceof StuckError) return await recover();
+  if (error instanceof StuckError) return await restartStuckRun();
   if (!(error instanceof SessionError)) throw error;
   const { message, line, column, printed } = error;
   if (recipe.value.source === undefined) {
@@ -98,7 +101,7 @@ export async function showFailure(error: unknown): Promise<void> {
  * Starts the run again in a new worker, shortly before the point where the
  * previous worker got stuck.
  */
-async function recover(): Promise<void> {
+async function restartStuckRun(): Promise<void> {
   const last = frame.value;
   const problem = last === undefined
     ? "The code doesn't end"
@@ -117,7 +120,8 @@ async function recover(): Promise<void> {
  */
 export async function waitUntilLoaded(): Promise<boolean> {
   await loading;
-  return loading === undefined || frame.value !== undefined;
+  const isRecording = loading === undefined;
+  return isRecording || frame.value !== undefined;
 }
 
 /** Options of {@linkcode load}. */
@@ -141,13 +145,7 @@ export async function load(
   // Terminate a busy worker, which would otherwise first finish its work for
   // the previous run.
   if (busy.value || remote.isBusy) remote.end(new ReplacedError());
-  busy.value = true;
-  soughtMs.value = "atMs" in to && to.atMs > 0 ? to.atMs : undefined;
-  codeError.value = undefined;
-  notice.value = undefined;
-  violations.value = [];
-  reachedMs.value = 0;
-  panelUpdater.forgetError();
+  showLoading(to);
   loading = showWhenReady(loadInWorker(withInterventions(changes), to));
   const first = await loading;
   if (!isCurrent()) return undefined;
@@ -160,13 +158,26 @@ export async function load(
   return first;
 }
 
+/** Shows that a run is loading, and clears the results of the previous one. */
+function showLoading(to: Point): void {
+  busy.value = true;
+  // The page names the target time, unless it is the start of the run.
+  soughtMs.value = "atMs" in to && to.atMs > 0 ? to.atMs : undefined;
+  codeError.value = undefined;
+  notice.value = undefined;
+  violations.value = [];
+  reachedMs.value = 0;
+  panelUpdater.forgetError();
+}
+
 async function loadInWorker(run: LinkedRun, to: Point): Promise<Frame> {
   if (run.source === undefined) return remote.call("load", run, to, undefined);
   const { script, suspect } = await compile(run.source);
   try {
     return await remote.call("load", run, to, script);
   } catch (error) {
-    // Browsers don't say where a syntax error is.
+    // Browsers don't say where a syntax error is, so add the position that the
+    // compiler suspects.
     const isSyntaxError = error instanceof SessionError &&
       error.line === undefined && error.message.startsWith("SyntaxError");
     if (!isSyntaxError) throw error;

@@ -39,10 +39,12 @@ export class PanelUpdater {
   /** The first frame of a run that was opened at the time in its link. */
   linkedFrame: Frame | undefined;
   readonly #controls: RunControls;
+  /** The `performance.now()` at which the last update began. */
   #updatedAt = 0;
   #pending: Promise<void> | undefined;
   /** Whether another update was requested during the pending one. */
   #isStale = false;
+  /** Whether the worker is preparing for fast seeking. */
   #isPreparing = false;
   /** Identifies the last error in the user's code, so that it pauses the run only once. */
   #lastErrorKey: string | undefined;
@@ -70,8 +72,8 @@ export class PanelUpdater {
   }
 
   /**
-   * Asks the worker for the panels, and shows them. If a request is already
-   * under way, another one follows it.
+   * Asks the worker for the panels, and shows them. If an update is already
+   * under way, another one follows it, unless the run is playing by then.
    *
    * @param options.mayBeLong Whether the workload's checker may run even if it
    * takes long.
@@ -89,13 +91,14 @@ export class PanelUpdater {
       const next = await remote.call("panels", query);
       if (isCurrent()) await this.#show(next);
     } catch (error) {
-      this.#isStale = false;
+      this.#isStale = false; // another update would fail in the same way
       if (isCurrent()) await this.#controls.showFailure(error);
     }
     this.#pending = undefined;
     update.resolve();
-    if (playing.value) return;
-    if (this.#isStale || frame.value?.step !== step) this.refresh();
+    if (playing.value) return; // a later frame causes the next update
+    const hasMoved = frame.value?.step !== step;
+    if (this.#isStale || hasMoved) this.refresh();
     else await this.#useIdleTime(isCurrent);
   }
 
@@ -115,8 +118,9 @@ export class PanelUpdater {
    * already passed the error, so it goes back.
    */
   async #stopAt(error: Failure): Promise<void> {
-    const { atMs = Infinity } = error;
-    const isPast = playing.value && atMs < (frame.value?.nowMs ?? 0);
+    const { atMs } = error;
+    const nowMs = frame.value?.nowMs ?? 0;
+    const isPast = playing.value && atMs !== undefined && atMs < nowMs;
     this.#controls.pause();
     if (isPast) await this.#controls.seek({ atMs });
     showCodeError(error);
@@ -140,14 +144,7 @@ export class PanelUpdater {
     // Forget how far the run had played past the answer, because that depends
     // on the machine's speed.
     if (atWrongAnswer !== undefined) reachedMs.value = atWrongAnswer.nowMs;
-    // Restore the previous notice if nothing has replaced ours, or if it is
-    // about an error in the code, which explains the wrong answer.
-    if (notice.value === searching || isAboutCode(before)) {
-      notice.value = before;
-    } else {
-      // Any error in the code happened after the wrong answer.
-      codeError.value = undefined;
-    }
+    endSearchNotice(searching, before);
     if (linked === undefined) return;
     await this.#controls.seek(pointOf(linked));
     if (linked.ended) notice.value ??= endNotice(linked);
@@ -170,8 +167,12 @@ export class PanelUpdater {
     this.#isPreparing = false;
     // Preparing moves the simulation, so the panels may have been computed at
     // another step.
-    if (hasWorked && isIdle()) return await this.refresh();
+    if (hasWorked && isIdle()) await this.refresh();
+    else this.#scheduleSlowCheck(isIdle);
+  }
 
+  /** Runs a postponed check after `IDLE_MS`, unless the run moves meanwhile. */
+  #scheduleSlowCheck(isIdle: () => boolean): void {
     if (!panels.value?.isCheckDue || playing.value) return;
     const step = frame.value?.step;
     setTimeout(() => {
@@ -181,7 +182,9 @@ export class PanelUpdater {
   }
 }
 
+/** Returns the notice that is shown during the search for the first wrong answer. */
 function searchNotice(): Notice {
+  // `isOwn` marks the checks of the workload, as opposed to those of the library.
   const verdict = panels.value?.verdicts.find(({ isOwn, outcome }) =>
     isOwn && outcome === "broken"
   );
@@ -190,4 +193,21 @@ function searchNotice(): Notice {
     text: verdict?.said ?? "Some answers are wrong",
     details: ["Looking for the first wrong answer…"],
   };
+}
+
+/**
+ * Decides what to show after the search. Usually, a notice about the wrong
+ * answer has replaced `searching`, and stays.
+ *
+ * @param before The notice from before the search.
+ */
+function endSearchNotice(searching: Notice, before: Notice | undefined): void {
+  const isStillShown = notice.value === searching;
+  // An error in the code takes precedence, because it explains the wrong answer.
+  if (isStillShown || isAboutCode(before)) {
+    notice.value = before;
+  } else {
+    // Any error in the code happened after the wrong answer.
+    codeError.value = undefined;
+  }
 }

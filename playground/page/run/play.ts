@@ -37,6 +37,7 @@ const EXTENSION_MS = 30_000;
 
 /** Whether a call that advances the simulation is pending. */
 let isAdvancing = false;
+/** The `performance.now()` of the last such call. */
 let advancedAt = 0;
 
 /** Advances the run while it plays. Call it for each animation frame. */
@@ -56,6 +57,7 @@ export function tick(elapsedMs: number): void {
     .finally(() => isAdvancing = false);
 }
 
+/** Returns the next time of the picture, which waits for a worker that falls behind. */
 function nextShownMs(simulatedMs: number, elapsedMs: number): number {
   const leadMs = Math.max(MIN_SIMULATED_LEAD_MS, MAX_LEAD_MS * speed.value);
   const wantedMs = shownMs.value + elapsedMs * speed.value;
@@ -71,7 +73,9 @@ export async function togglePlay(): Promise<void> {
   while (panelUpdater.pending && hasEndedBadly()) await panelUpdater.pending;
   if (frame.value?.ended) {
     const end = endNotice(frame.value);
-    if (!end.ended) {
+    // A notice has the flag `ended` if it offers to extend the run.
+    const canExtend = end.ended === true;
+    if (!canExtend) {
       notice.value = end;
       return;
     }
@@ -93,6 +97,7 @@ export function runToEnd(): void {
   if (!playing.value) togglePlay();
   const unsubscribe = playing.subscribe((isPlaying) => {
     if (isPlaying) return;
+    // Keep a speed that the user has chosen meanwhile.
     if (speed.value === Infinity) speed.value = speedBefore;
     // `subscribe` calls this function at once, before `unsubscribe` is
     // assigned.
@@ -100,7 +105,10 @@ export function runToEnd(): void {
   });
 }
 
-/** Pauses until {@linkcode release}, or until the next intervention. */
+/**
+ * Pauses while the user chooses what to change. The run continues after
+ * {@linkcode release}, or after the next intervention.
+ */
 export function hold(): void {
   if (!playing.value) return;
   pause();

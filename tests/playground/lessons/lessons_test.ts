@@ -16,7 +16,7 @@ import {
 import firstLinks from "../../testing/sim/first_links.json" with {
   type: "json",
 };
-import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { countsOf } from "../../../playground/worker/node_view.ts";
 import { canonical } from "../../../lib/util/canonical.ts";
 import {
   cutsBetween,

@@ -177,9 +177,9 @@ Deno.test("files: a new file has the example, and doesn't replace the user's fir
 
 Deno.test("files: a file remembers another workload, but not another variant of its own", async () => {
   await using page = new FakePage();
-  files.openFor(sample("a"), "echo-proxy");
+  files.openForWorkload(sample("a"), "echo-proxy");
   assertEquals([file.value, stored(page)], [sample("a"), {}]);
-  files.openFor(sample("a"), "kafka");
+  files.openForWorkload(sample("a"), "kafka");
   assertEquals(stored(page), { a: { ...sample("a"), workload: "kafka" } });
 });
 

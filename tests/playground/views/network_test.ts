@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { OPENING } from "../../../playground/runs.ts";
 import { withBreakableFields } from "../../../playground/views/unbroken.ts";
-import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { countsOf } from "../../../playground/worker/node_view.ts";
 import { replaced } from "../../support/replaced.ts";
 import {
   cutsBetween,

@@ -7,7 +7,7 @@ import { MAX_LOG_LINES } from "../../../playground/log_line.ts";
 import type { PanelQuery } from "../../../playground/panels.ts";
 import { createRun, OPENING, WORKLOADS } from "../../../playground/runs.ts";
 import { newValue, requestsOf } from "../../../playground/views/requests.ts";
-import { countsOf } from "../../../playground/worker/frame_of.ts";
+import { countsOf } from "../../../playground/worker/node_view.ts";
 import { sampleBroken, sampleMessage, sampleNodes } from "../sample_frames.ts";
 import { ECHO, failWith, model, OWN, run } from "../state/fake_page.ts";
 import { RenderedPage } from "./rendered_page.ts";

@@ -9,8 +9,8 @@ import { listUserRequests } from "../../../playground/worker/asked.ts";
 import {
   createFrame,
   listServices,
-  termOf,
 } from "../../../playground/worker/frame_of.ts";
+import { termOf } from "../../../playground/worker/flying.ts";
 import { readShown } from "../../../playground/worker/shown.ts";
 import { StepHistory } from "../../../playground/worker/step_history.ts";
 import { nodeSnapshot, operation, send, snapshot, toTrace } from "./samples.ts";

@@ -1,7 +1,7 @@
 /** The steps of a node with `--recover n1@old`. */
 import { assertEquals } from "@std/assert";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
-import { stepOf } from "../../../lib/tools/up/recovery.ts";
+import { decideStep } from "../../../lib/tools/up/recovery_step.ts";
 import { announced } from "./announcements.ts";
 
 const source = { id: "n1", cluster: "old", number: 1 };
@@ -67,7 +67,7 @@ for (const [states, expected] of Object.entries(CASES)) {
     const running = states.split(" ")
       .flatMap((state, i) => nodeIn(state, ids[i]!, `${ids}`));
     const steps = running.filter(({ replica }) => !replica)
-      .map((own) => stepOf(own, source, running))
+      .map((own) => decideStep(own, source, running))
       .map((step) =>
         typeof step === "string" ? step : `${step.missing} of ${step.awaited}`
       );
