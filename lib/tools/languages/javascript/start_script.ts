@@ -73,8 +73,9 @@ function takeVariables(
 ): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const word of takeWhile(words, [VARIABLE, LAUNCHER])) {
-    const [name, value] = splitAtEquals(word);
-    if (value !== undefined) variables[name] = resolveIfFile(value, folder);
+    if (!VARIABLE.test(word)) continue;
+    const [name, value = ""] = splitAtEquals(word);
+    variables[name] = resolveIfFile(value, folder);
   }
   return variables;
 }

@@ -97,6 +97,11 @@ posixTest(
   },
 );
 
+Deno.test("a launcher's flag with a value is not a variable", () => {
+  const command = parseCommand("A=1 npx --package=tsx tsx a", folderWith({}));
+  assertEquals(command?.env, { A: "1" });
+});
+
 posixTest(
   "a script needs a runtime only if it uses that without a check",
   () => {
