@@ -21,9 +21,10 @@ const MANAGERS = {
   pnpm: ["pnpm-lock.yaml"],
   yarn: ["yarn.lock"],
 };
-/** A string, which the group keeps, or a comment or a trailing comma of JSONC. */
-const JSONC =
-  /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\/|,(?=(?:\s|\/\/.*\n)*[\]}])/g;
+/** Matches a comment. It also captures strings, so that their text is skipped. */
+const COMMENT = /("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g;
+/** Matches a comma before a closing bracket. It captures strings, too. */
+const TRAILING_COMMA = /("(?:[^"\\]|\\.)*")|,(?=\s*[\]}])/g;
 /** The name of a script in a path or a command. */
 const SCRIPT = /[\w./-]+\.[cm]?[jt]s\b/g;
 /** A compiler's output. The group is its path in the source folder, without the extension. */
@@ -163,6 +164,7 @@ export function installed(
  * Reads a file of JSON with comments. A missing or damaged file has no fields.
  */
 export function manifestAt(path: string): Record<string, unknown> {
-  const json = textOf(path).replace(JSONC, "$1");
+  const withoutComments = textOf(path).replace(COMMENT, "$1");
+  const json = withoutComments.replace(TRAILING_COMMA, "$1");
   return orElse(() => Object(JSON.parse(json)), {}); // the interpreter reports a damaged manifest
 }

@@ -97,6 +97,15 @@ posixTest(
   },
 );
 
+Deno.test("any comment may follow a trailing comma in a manifest", () => {
+  for (const comment of ["/* c */", "// c\n", "// c\r\n"]) {
+    const folder = folderWith({
+      "deno.jsonc": `{ "tasks": { "a": "//,}", ${comment} } }`,
+    });
+    assertEquals(projectOf(join(folder, "a.ts")).scripts, { a: "//,}" });
+  }
+});
+
 Deno.test("a launcher's flag with a value is not a variable", () => {
   const command = parseCommand("A=1 npx --package=tsx tsx a", folderWith({}));
   assertEquals(command?.env, { A: "1" });
