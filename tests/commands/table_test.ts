@@ -13,13 +13,15 @@ import {
 } from "../../lib/commands/shared/round/screen.ts";
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
-  cutToWidth,
   type EndedRow,
   endingOfTest,
   type Row,
   summaryOfRow,
-  withLabels,
 } from "../../lib/commands/shared/table/row.ts";
+import {
+  cutToWidth,
+  withLabels,
+} from "../../lib/commands/shared/table/row_labels.ts";
 import {
   packResult,
   unpackResult,

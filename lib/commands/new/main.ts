@@ -32,34 +32,41 @@ const NEXT_STEPS: Readonly<
   },
 };
 
-/** Runs `gyre new`, and returns its exit code. */
+/**
+ * Runs `gyre new`, and returns its exit code.
+ *
+ * @param readOwnPackage Returns the files of Gyre that a project with a copy gets.
+ */
 export function main(
   args: readonly string[],
   self: Self,
-  readOwn: (version: string) => Files = ownPackage,
+  readOwnPackage: (version: string) => Files = ownPackage,
 ): Promise<number> {
   return runCommand(NEW, args, ({ values, positionals, rest }) => {
-    const dir = resolve(userDirectory(), onlyName([...positionals, ...rest]));
+    const name = requireOneDirectory([...positionals, ...rest]);
+    const dir = resolve(userDirectory(), name);
     const ownRuntime = "Deno" in globalThis ? "deno" : "node";
     const runtime = values.runtime ?? ownRuntime;
-    const link = runtime === "deno" && !values.copy ? CHECKOUT : undefined;
+    const prefersLink = runtime === "deno" && !values.copy;
+    // If Gyre doesn't run from a checkout, every project gets a copy.
+    const linkedCheckout = prefersLink ? CHECKOUT : undefined;
     const createFiles = () =>
-      link
-        ? linkedProject(dir, link)
-        : projectWithCopy(runtime, readOwn(self.version));
+      linkedCheckout
+        ? linkedProject(dir, linkedCheckout)
+        : projectWithCopy(runtime, readOwnPackage(self.version));
     const problem = writeProject(dir, createFiles);
     if (problem !== undefined) {
       console.error(`gyre new: ${problem}`);
       return 1;
     }
-    console.log(
-      `${describeNextSteps(dir, runtime)}\n\n${describeSourceOfGyre(link)}`,
-    );
+    const nextSteps = describeNextSteps(dir, runtime);
+    const sourceOfGyre = describeSourceOfGyre(linkedCheckout);
+    console.log(`${nextSteps}\n\n${sourceOfGyre}`);
     return 0;
   });
 }
 
-function onlyName(names: readonly string[]): string {
+function requireOneDirectory(names: readonly string[]): string {
   const [name] = names;
   if (!name) throw new UsageError("DIR is missing, as in: gyre new my-node");
   if (names.length === 1) return name;
@@ -77,13 +84,13 @@ function describeNextSteps(dir: string, runtime: Runtime): string {
 }
 
 /** Says where a project takes Gyre from: a linked checkout, or else its copy. */
-function describeSourceOfGyre(link: string | undefined): string {
-  if (link === undefined) {
+function describeSourceOfGyre(linkedCheckout: string | undefined): string {
+  if (linkedCheckout === undefined) {
     return `The project has its own copy of Gyre in gyre/.
 Commit that folder, and the project works wherever it is cloned.`;
   }
-  const clone = resolve(link);
-  return `The project links to the clone ${clone}, and doesn't work without it.
+  const path = resolve(linkedCheckout);
+  return `The project links to the clone ${path}, and doesn't work without it.
 For a project that works wherever it is cloned, create one with --copy.`;
 }
 

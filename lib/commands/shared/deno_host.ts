@@ -43,9 +43,10 @@ function beforeCommand(name: string, main: ImportMeta): number | undefined {
     // `deno task compile` bundles everything into JavaScript. A TypeScript
     // entry point means a plain `deno compile`, which leaves out the commands.
     return main.url.endsWith(".ts")
-      ? refuse(`has no command '${name}'`)
+      ? reportPlainBinary(`has no command '${name}'`)
       : undefined;
   }
+  // A remote module has no folder, and needs no permission to read one.
   const canLoad = main.dirname === undefined ||
     isGranted({ name: "read", path: main.dirname });
   if (canLoad || Deno.stdin.isTerminal()) return undefined;
@@ -56,9 +57,9 @@ function beforeCommand(name: string, main: ImportMeta): number | undefined {
 }
 
 /** Prints what the binary of a plain `deno compile` can't do, and returns the exit code. */
-function refuse(lack: string): number {
+function reportPlainBinary(limitation: string): number {
   console.error(
-    `gyre: this binary ${lack}, as deno compile alone built it: run deno task compile, and use dist/gyre`,
+    `gyre: this binary ${limitation}, as deno compile alone built it: run deno task compile, and use dist/gyre`,
   );
   return 2;
 }
@@ -75,20 +76,20 @@ async function beforeNode(
   const journal = findJournal(args);
   if (Deno.build.standalone) {
     if (journal && !isGranted({ name: "write", path: journal })) {
-      return refuse("may not write the files of --journal");
+      return reportPlainBinary("may not write the files of --journal");
     }
-    if (isGranted({ name: "env" }) && isGranted({ name: "read" })) {
-      await loadProbe();
-    }
+    const canLoadProbe = isGranted({ name: "env" }) &&
+      isGranted({ name: "read" });
+    if (canLoadProbe) await loadProbe();
   }
   for (const name of PERMISSIONS) {
-    if (journal && (name === "read" || name === "write")) continue;
-    Deno.permissions.revokeSync({ name });
+    const isForJournal = journal && (name === "read" || name === "write");
+    if (!isForJournal) Deno.permissions.revokeSync({ name });
   }
   return undefined;
 }
 
-/** Returns the value of `--journal`. */
+/** Returns the folder in `--journal DIR` or `--journal=DIR`. */
 function findJournal(args: readonly string[]): string | undefined {
   for (const [index, arg] of args.entries()) {
     if (arg.split("=")[0] !== "--journal") continue;
@@ -113,5 +114,7 @@ async function loadProbe(): Promise<void> {
   const { createRequire } = await import("node:module");
   const probeFile = requestFile.replace(/\w+$/, "gyre_probe.cjs");
   const code = Deno.readTextFileSync(probeFile);
-  new Function("require", code)(createRequire(requestFile));
+  // The probe is a CommonJS module, so it expects a function `require`.
+  const runProbe = new Function("require", code);
+  runProbe(createRequire(requestFile));
 }

@@ -95,12 +95,12 @@ function explainClusters(
   if (isRecovering) return clusters.map(describeCluster);
   const [first] = clusters;
   const isSplit = clusters.length > 1;
-  if (!isSplit && canServe) return [];
-  if (!isSplit && !first.serves) {
-    const { size } = new Set(nodes.map(({ id }) => id));
-    return [describeCluster(first), ...explainElection(first, size)];
-  }
-  return describeWithRecovery(clusters, nodes);
+  if (isSplit) return describeWithRecovery(clusters, nodes);
+  if (canServe) return [];
+  // The Raft cluster has a leader, so there is no election to explain.
+  if (first.serves) return describeWithRecovery(clusters, nodes);
+  const nodeCount = new Set(nodes.map(({ id }) => id)).size;
+  return [describeCluster(first), ...explainElection(first, nodeCount)];
 }
 
 /** Lists clusters with their values for `--recover`, and says what to do if none can elect a leader. */
@@ -134,15 +134,15 @@ function describeCluster({ id, nodes, entries, serves }: RaftCluster): string {
   return `cluster ${id} ${verb} on ${members}: last entry ${entries}`;
 }
 
-/** Says why the only cluster, of `size` nodes, doesn't serve, and what to do. */
+/** Says why the only cluster, of `nodeCount` nodes, doesn't serve, and what to do. */
 function explainElection(
   { needed, votes, canElect, recover }: RaftCluster,
-  size: number,
+  nodeCount: number,
 ): string[] {
   const ids = Object.keys(votes);
-  if (ids.length === 0) return []; // earlier versions don't report their members
+  if (ids.length === 0) return []; // nodes with an older Gyre don't report their members
   const able = ids.filter((id) => votes[id] === "able");
-  if (canElect) return [explainMissingLeader(able, size)];
+  if (canElect) return [explainMissingLeader(able, nodeCount)];
   const obstacles = Object.entries(votes).flatMap(([id, vote]) =>
     vote === "able" ? [] : `  ${id} ${OBSTACLES[vote]}`
   );
@@ -160,14 +160,18 @@ function explainElection(
 /**
  * Explains why a cluster has no leader at the moment.
  *
- * @param able The members that can vote. They suffice for an election.
+ * @param able The members that can vote. They are a majority of the Raft cluster's
+ * members, but not all nodes need to be members.
  */
-function explainMissingLeader(able: readonly string[], size: number): string {
-  if (able.length > size / 2) {
+function explainMissingLeader(
+  able: readonly string[],
+  nodeCount: number,
+): string {
+  if (able.length > nodeCount / 2) {
     return "enough members can vote: an election is in progress, or too few nodes reach each other";
   }
   const running = joinWithAnd(able);
-  return `requests need a majority of the ${size} nodes, but the only running members are on ${running}: start the other nodes`;
+  return `requests need a majority of the ${nodeCount} nodes, but the only running members are on ${running}: start the other nodes`;
 }
 
 /** Uses the largest unit that gives at least 2, as in "90 min". */

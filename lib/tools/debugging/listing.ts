@@ -131,29 +131,38 @@ export class Listing {
   #addMessage(message: StoredMessage & { t: number }): void {
     const linked = this.#labels.add(message);
     if (!this.#filter.consume(message)) return;
-    const { t, src, dest, arrived, turn = 0 } = message;
+    const { t, src, dest, arrived } = message;
     const annotation = this.#annotate(message);
-    if (this.#filter.follows(dest) && arrived.length > 0) {
-      const text = linked.label + gotText(message) + annotation;
-      // The heap orders arrivals with the same time by `id`, and `turn` is the
-      // order in which the network delivered them. The heap assigns `position`.
-      for (const atMs of arrived) {
-        this.#arrivals.push({ id: turn, position: -1, text }, atMs);
-      }
-      if (!this.#filter.follows(src)) return;
+    const showsArrival = this.#filter.follows(dest) && arrived.length > 0;
+    if (showsArrival) {
+      this.#queueArrivals(
+        message,
+        linked.label + gotText(message) + annotation,
+      );
     }
+    // The arrival replaces the sending, unless the filter follows both nodes.
+    if (showsArrival && !this.#filter.follows(src)) return;
     const sending = sentText(linked) + describeDelivery(message);
     this.#printEvent(t, linked.label + sending + annotation);
   }
 
+  /** Queues a line for each arrival of a message. A duplicated message has several. */
+  #queueArrivals({ arrived, turn = 0 }: StoredMessage, text: string): void {
+    // The heap orders arrivals with the same time by `id`, and `turn` is the
+    // order in which the network delivered them. The heap assigns `position`.
+    for (const atMs of arrived) {
+      this.#arrivals.push({ id: turn, position: -1, text }, atMs);
+    }
+  }
+
   /** Returns the end of a message's line: the source line that sent it, and its part in the failure. */
-  #annotate({ m, stack, lost }: StoredMessage): string {
+  #annotate({ m: messageId, stack, lost }: StoredMessage): string {
     const place = stack === undefined ? undefined : this.#places[stack];
-    const label = this.#marks.find((mark) => mark.m === m && mark.label)?.label;
+    const mark = this.#marks.find(({ m, label }) => m === messageId && label);
     const placeText = place ? `  [${place}]` : "";
-    // The line of a lost message already says that it was lost, so the label
+    // The line of a lost message already says that it was lost, so the mark
     // would only repeat that.
-    return label && !lost ? `${placeText}  <- ${label}` : placeText;
+    return mark && !lost ? `${placeText}  <- ${mark.label}` : placeText;
   }
 
   #printEvent(t: number, text: string): void {

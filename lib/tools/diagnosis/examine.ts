@@ -102,20 +102,17 @@ export type Failed = Examination & { symptoms: Symptoms };
 export function examine(ended: EndedRun): Examination {
   const { result, options } = ended;
   const run = buildCase(result);
-  const { summary, notes } = gradeWithNotes(run, ended);
+  const runNotes = writeNotes(run, ended);
+  const summary = grade(ended, runNotes);
   const { blame, filter } = assignBlame(run, summary);
   const symptoms = findSymptoms(run, summary);
-  const stuckRequest = run.history.find(({ unanswered, node }) =>
-    unanswered && summary.stuck?.nodes.includes(node)
-  );
+  const stuckRequest = findStuckRequest(run, summary);
   const blamed = toBlamedCase(run, blame, stuckRequest);
   const slowestRoute = symptoms?.isSlow ? summary.traffic?.slowest : undefined;
   const marks = slowestRoute
     ? slowestMarks(slowestRoute)
     : markFailure(focusOnStuckRequest(blamed, stuckRequest));
-  const stacks = result.outcome === "valid"
-    ? result.stacks?.find(({ node }) => node === stuckRequest?.node)
-    : findTellingStacks(result);
+  const stacks = selectStacks(result, stuckRequest);
   const needsLines = symptoms !== undefined &&
     !STACK_RULES.some((rule) => rule.hasLines?.(run, symptoms));
   const problems = describeRun(result, summary, options);
@@ -123,7 +120,7 @@ export function examine(ended: EndedRun): Examination {
     ...blamed,
     summary,
     problems,
-    notes,
+    notes: runNotes.notes,
     marks,
     filter,
     symptoms,
@@ -132,24 +129,62 @@ export function examine(ended: EndedRun): Examination {
   };
 }
 
-/** Grades a run and writes its notes. These belong together, because a hint can fail a strict test. */
-function gradeWithNotes(
-  run: Case,
+/** Returns the first request that a stuck node left unanswered. */
+function findStuckRequest(
+  { history }: Case,
+  { stuck }: Summary,
+): HistoryEntry | undefined {
+  return history.find(({ unanswered, node }) =>
+    unanswered && stuck?.nodes.includes(node)
+  );
+}
+
+/** Chooses the stacks to show. A valid run shows only those of a stuck node. */
+function selectStacks(
+  result: TestResult,
+  stuckRequest: HistoryEntry | undefined,
+): Stacks | undefined {
+  if (result.outcome !== "valid") return findTellingStacks(result);
+  return result.stacks?.find(({ node }) => node === stuckRequest?.node);
+}
+
+/** The notes of a run, and their effect on its grade. */
+interface RunNotes {
+  notes: Note[];
+  /** The texts of the notes, if the run is valid. */
+  hints: string[];
+  /** Whether a hint shows a mistake of a node. */
+  hasMistake: boolean;
+}
+
+/** Writes the hints of a valid run, or else the notes that explain its failure. */
+function writeNotes(run: Case, { result, options }: EndedRun): RunNotes {
+  if (result.outcome !== "valid") {
+    return {
+      notes: failureNotes(run, options.bin),
+      hints: [],
+      hasMistake: false,
+    };
+  }
+  const mistakes = mistakeHints(run);
+  const notes = [
+    ...mistakes,
+    ...listCautions(result),
+    ...replicationNotes(result),
+  ];
+  const hints = notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"));
+  return { notes, hints, hasMistake: mistakes.length > 0 };
+}
+
+/** Grades a run. That needs its notes, because a hint can fail a strict test. */
+function grade(
   { result, options, grading, durationMs, search }: EndedRun,
-): { summary: Summary; notes: Note[] } {
-  const isValid = result.outcome === "valid";
-  const mistakes = isValid ? mistakeHints(run) : [];
-  const hasMistake = mistakes.length > 0;
-  const notes = isValid
-    ? [...mistakes, ...listCautions(result), ...replicationNotes(result)]
-    : failureNotes(run, options.bin);
+  { hints, hasMistake }: RunNotes,
+): Summary {
   const graded = summarizeTest(result, options, grading, {
     durationMs,
     hasMistake,
   });
-  const hints = isValid
-    ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
-    : [];
   const { staleBuild } = options;
   const ownReservations = graded.passed
     ? listReservations({
@@ -160,7 +195,7 @@ function gradeWithNotes(
     })
     : listBuildWarnings(options);
   const reservations = search?.reservations ?? ownReservations;
-  return { summary: { ...graded, hints, reservations }, notes };
+  return { ...graded, hints, reservations };
 }
 
 /**
@@ -184,7 +219,7 @@ function toBlamedCase(
 /**
  * Narrows a case down to the request that a stuck node left unanswered. The
  * verdict leads with that node, so the trail of an earlier wrong read would
- * only distract.
+ * only distract. A case without such a trail stays as it is.
  */
 function focusOnStuckRequest(
   run: BlamedCase,

@@ -38,11 +38,20 @@ const SKIPPED =
 /** Matches a path with the word "test" or "spec". */
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
 /**
- * Matches the output folders in a path, such as "build/" or "bin/Debug/net8.0/".
- * They don't identify a program.
+ * Matches the output of Cabal, Stack, Swift or .NET, with all its subfolders, as in
+ * "bin/Debug/net8.0".
  */
-const OUTPUT =
-  /(?<=^|\/)((dist-newstyle|\.stack-work|\.build|bin(?=\/(debug|release)))\/.*|_build\/\w+|zig-out|(cmake-)?build[^/]*|out|dist|target|bin|debug|release)\//gi;
+const NESTED_OUTPUT =
+  /(dist-newstyle|\.stack-work|\.build|bin(?=\/(debug|release)))\/.*/;
+/** Matches other output folders, such as "cmake-build-debug" or Dune's "_build/default". */
+const PLAIN_OUTPUT =
+  /_build\/\w+|zig-out|(cmake-)?build[^/]*|out|dist|target|bin|debug|release/;
+/** Matches the output folders in a path. They don't identify a program. */
+const OUTPUT_FOLDERS = new RegExp(
+  `(?<=^|/)(${NESTED_OUTPUT.source}|${PLAIN_OUTPUT.source})/`,
+  "gi",
+);
+/** Matches libraries and object files, which may have the execute bit, too. */
 const LIBRARY = /\.(so[.\d]*|dylib|dll|o|cmxs)$/;
 /** The first bytes of an executable on each system. All others use ELF. */
 const MAGIC: Readonly<Record<string, string>> = {
@@ -75,13 +84,20 @@ export function executablesIn(folder: string): Executable[] {
   const newestFirst = ownFiles(folder).filter(isExecutable)
     .sort((a, b) => builtMs(b) - builtMs(a));
   const builds = groupBy(newestFirst, (path) => withoutOutput(folder, path));
-  return [...builds].map(([program, [path]]) => {
-    // The folder "id-generation" is a better name than its program "idgeneration".
-    const parent = dirname(program);
-    const isNamedAfterParent = relative(folder, parent) !== "" &&
-      isSourceOf(parent, program);
-    return { path, alias: isNamedAfterParent ? parent : program };
-  });
+  return [...builds].map(([program, [newest]]) => ({
+    path: newest,
+    alias: chooseAlias(program, folder),
+  }));
+}
+
+/**
+ * Prefers the name of a subfolder after which a program is named. "id-generation" is
+ * a better name than "id-generation/idgeneration".
+ */
+function chooseAlias(program: string, folder: string): string {
+  const parent = dirname(program);
+  const isInSubfolder = relative(folder, parent) !== "";
+  return isInSubfolder && isSourceOf(parent, program) ? parent : program;
 }
 
 /**
@@ -141,10 +157,8 @@ export function isSourceOf(source: string, executable: string): boolean {
 
 /** Returns "uniqueids" for both "unique-ids/main.c" and "UniqueIds.exe". */
 function programName(path: string): string {
-  const stem = path.toLowerCase().replace(/\.(exe|out)$/, "").replace(
-    FOREIGN,
-    "",
-  );
+  const withoutBinaryExtension = path.toLowerCase().replace(/\.(exe|out)$/, "");
+  const stem = withoutBinaryExtension.replace(FOREIGN, "");
   const withoutMain = stem.replace(/[/\\](main|program)$/, "");
   return basename(withoutMain).replace(/[-_]/g, "");
 }
@@ -156,11 +170,8 @@ function countMains({ root, sources }: BuildTool): number {
 
 /** Lists the files below a folder, without dependencies and tests. */
 export function ownFiles(folder: string): string[] {
-  return filesIn(
-    folder,
-    MAX_DEPTH,
-    (subfolder) => SKIPPED.test(basename(subfolder)),
-  )
+  const isSkipped = (subfolder: string) => SKIPPED.test(basename(subfolder));
+  return filesIn(folder, MAX_DEPTH, isSkipped)
     .filter((path) => !TEST.test(relative(folder, path)));
 }
 
@@ -170,7 +181,7 @@ export function ownFiles(folder: string): string[] {
  */
 export function withoutOutput(folder: string, path: string): string {
   const inner = relative(folder, path).replaceAll("\\", "/");
-  return join(folder, inner.replace(OUTPUT, ""));
+  return join(folder, inner.replace(OUTPUT_FOLDERS, ""));
 }
 
 /**
@@ -184,6 +195,7 @@ export function isExecutable(path: string): boolean {
       : (statSync(path).mode & EXECUTE_BITS) !== 0;
     if (!mayRun || LIBRARY.test(path) || !isFile(path)) return false;
     const start = readFileStart(path).toString("latin1", 0, FORMAT_BYTES);
+    // With an extension, the file is the source of an escript, not a build.
     if (ESCRIPT.test(start)) return parse(path).ext === "";
     if (!start.startsWith(MAGIC[process.platform] ?? ELF_MAGIC)) return false;
     const runtime = runtimeOf(programFile(path, () => readFileSync(path)));

@@ -9,14 +9,17 @@ import { all } from "./runtimes.ts";
 /** The text of a larger file is not read. */
 const MAX_BYTES = 1_000_000;
 const EXECUTE_BITS = 0o111;
-/** The first line of a script that is not for a shell. Shell scripts usually start tests. */
+/**
+ * Matches a line with `#!` that names no shell. A shell script usually starts the
+ * tests, and is not a node itself.
+ */
 const INTERPRETED = /^#!(?!.*[ /]((ba|z|da|fi)?sh|nix-shell)\b)/;
 /** The extensions of files that can be started as they are. */
 const STARTABLE = /\.(sh|exe|cmd|bat|wasm)$/;
 /** A statement that imports modules, such as `from lib import Node` or `require("./node")`. */
 const IMPORT =
   /^\s*(?:import|from|require\w*|Code\.require_file)[ (].*|\b(?:require\(|from )["'].*/gm;
-/** The ways in which a script reads stdin. */
+/** Matches the ways to read stdin, including `open(0)` and Bun's `for await (line of console)`. */
 const INPUT = /stdin|\binput\(|fileinput|\b(open|read\w*)\(0\b| of console\)/i;
 /** The names of libraries that read stdin for a script. */
 const NODE_LIBRARY = /^node$|maelstrom|gyre/i;
@@ -51,8 +54,9 @@ export function readSourceFile(path: string): SourceFile | undefined {
   if (contents === undefined) return undefined;
   const { text, isExecutable } = contents;
 
-  const isProgram = language?.main?.test(text) ||
-    (isExecutable && INTERPRETED.test(text));
+  const hasMain = language?.main?.test(text) ?? false;
+  const isExecutableScript = isExecutable && INTERPRETED.test(text);
+  const isProgram = hasMain || isExecutableScript;
   if (isScript(path)) {
     const kind = isProgram ? "program" : "script";
     return { path, kind, ...examineScript(path, text) };
@@ -104,7 +108,7 @@ function readContents(
   try {
     const stats = statSync(path);
     if (!stats.isFile()) return undefined;
-    // Windows has no such mode, and there Gyre reads the line with #! itself.
+    // Windows has no execute bit. There, Gyre starts any file that has a line with #!.
     const isExecutable = (stats.mode & EXECUTE_BITS) !== 0 ||
       process.platform === "win32";
     const needsText = stats.size <= MAX_BYTES && (main || isExecutable);

@@ -13,9 +13,9 @@ import { joinRound } from "../../../lib/commands/test/watch/join.ts";
 import { Memory } from "../../../lib/commands/test/watch/memory.ts";
 import { RoundProcess } from "../../../lib/commands/test/watch/round_process.ts";
 import {
+  findProjectFolder,
   listSources,
   programsAmong,
-  projectOf,
 } from "../../../lib/commands/test/watch/source_files.ts";
 import { Sources } from "../../../lib/commands/test/watch/sources.ts";
 import {
@@ -199,7 +199,7 @@ posixTest(
     };
     for (const [program, project] of Object.entries(projects)) {
       assertEquals(
-        projectOf(join(folder, program)),
+        findProjectFolder(join(folder, program)),
         project && join(folder, project),
         program,
       );

@@ -24,7 +24,7 @@ import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { mayNotLoad } from "./substitute.ts";
 import { openingRows, restWithin, wholeRest } from "./verdict_rows.ts";
 
-/** A result that is printed in place of a whole verdict, and the rows that it may take. */
+/** A result that is printed in place of the full verdict, and the screen rows that it may take. */
 export interface Abridged extends Pick<Output, "rows"> {
   result: CommandResult;
 }
@@ -33,7 +33,8 @@ export interface Abridged extends Pick<Output, "rows"> {
  * Prints the opening at once, and the rest when the source lines are found. The
  * user can interrupt both the run and the search for source lines.
  *
- * @param abridge Returns `undefined` if the whole verdict is wanted.
+ * @param abridge Returns a shorter result to print instead, or `undefined` to
+ * print the verdict in full.
  * @param onResult Is called once, before any search for source lines.
  */
 export async function runWithVerdict<T extends Flags, Options>(
@@ -53,8 +54,10 @@ export async function runWithVerdict<T extends Flags, Options>(
       signal,
       isRow,
       note: (line) => status.note(line),
-      progress: (text) =>
-        status.show(label && !opening ? `${label}: ${text}` : text),
+      progress(text) {
+        const needsLabel = label && !opening;
+        status.show(needsLabel ? `${label}: ${text}` : text);
+      },
       started() {},
       blocks: listening.stop,
       tellsStory: (verdict) => !abridge(verdict) && !mayNotLoad(verdict, task),
@@ -71,8 +74,12 @@ export async function runWithVerdict<T extends Flags, Options>(
     })
   ).finally(() => status.end());
   report(result);
-  if (opening) printRest(command, result, output, opening);
-  else printWhole(command, abridge(result) ?? { result }, output);
+  if (opening) {
+    printRest(command, result, output, opening);
+  } else {
+    const shown = abridge(result) ?? { result };
+    printBothParts(command, shown, output);
+  }
   return result;
 }
 
@@ -85,16 +92,17 @@ function once<T>(callback: (value: T) => void): (value: T) => void {
   };
 }
 
-function printWhole<T extends Flags, Options>(
+function printBothParts<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   { result, rows }: Abridged,
   output: Output,
 ): void {
   const fitted = { ...output, rows: rows ?? output.rows };
-  printRest(command, result, fitted, printOpening(result, fitted));
+  const opening = printOpening(result, fitted);
+  printRest(command, result, fitted, opening);
 }
 
-/** Prints the opening, and returns its rows. JSON has no opening. */
+/** Prints the opening, and returns its lines. JSON has no opening. */
 function printOpening(
   result: CommandResult,
   output: Output,
@@ -105,7 +113,10 @@ function printOpening(
   return lines;
 }
 
-/** Prints the story and the details, or else the JSON. */
+/**
+ * Prints the JSON, or as much of the rest as fits in `output.rows`, or else all of
+ * it. In each format, the error of a command that could not run goes to stderr.
+ */
 function printRest<T extends Flags, Options>(
   { line, gyre, closingLines }: ChallengeCommand<T, Options>,
   result: CommandResult,
@@ -123,7 +134,8 @@ function printRest<T extends Flags, Options>(
     if (json) console.log(stringifyExact(json));
     for (const detail of details) console.error(detail);
   } else if (rows !== undefined) {
-    print(restWithin(result, rows - rowsOf(opening, style), style));
+    const rowsLeft = rows - rowsOf(opening, style);
+    print(restWithin(result, rowsLeft, style));
   } else if (opening.length > 0) {
     const closing = closingLines?.(result) ?? [];
     print(wholeRest(result, [...details, ...closing], style));

@@ -24,7 +24,7 @@ import { type Start, withFlags, withProgram } from "./edit_request.ts";
 import { type Abridged, runWithVerdict } from "./print_verdict.ts";
 import type { Selection } from "./selection.ts";
 
-/** Returns the grade of the last run. */
+/** Prepares and runs the selected challenge or workload. Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   selection: Selection<T>,
@@ -52,17 +52,19 @@ export function chooseOutput<T extends Flags, Options>(
   const { json: isJson = false, verbose: isVerbose = false } = commonValues(
     parsed,
   );
+  // A round of a watch must fit on the screen.
+  const mustFit = round && !isVerbose;
   return {
     isJson,
     isVerbose,
     isRow: tableRows > 0,
-    rows: round && !isVerbose ? rowsForVerdict(tableRows) : undefined,
+    rows: mustFit ? rowsForVerdict(tableRows) : undefined,
   };
 }
 
 /**
- * Runs a task as often as it asks for, and prints each verdict. In a watch, a
- * short search comes first.
+ * Runs a task `count` times, or until a run doesn't pass, and prints each verdict.
+ * In a watch, a short search over seeds comes first.
  *
  * @returns The last result, and the finding of that search.
  */
@@ -77,9 +79,9 @@ export async function runAndPrint<T extends Flags, Options>(
   const searched = await command.search?.(prepared, workshop, output);
   const task = searched?.task ?? prepared;
   const finding = searched?.finding;
-  const isScreenTaken = finding !== undefined && output.rows !== undefined;
+  const findingFillsScreen = finding !== undefined && output.rows !== undefined;
   const abridge = (result: CommandResult) =>
-    isScreenTaken ? abridgeBelow(finding, result) : undefined;
+    findingFillsScreen ? abridgeBelow(finding, result) : undefined;
   const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
   for (let runsLeft = task.count ?? 1;; runsLeft--) {
@@ -123,6 +125,16 @@ async function prepare<T extends Flags, Options>(
   const savedEntry = id === undefined ? undefined : saved.entries.get(id);
   const savedOptions = savedFlags(line, parsed, savedEntry);
   const request = withFlags(line, typed, savedOptions);
+  const savedProgram = id === undefined ? undefined : programs.get(id);
+  if (savedProgram || savedOptions.length > 0) {
+    const description = describeProgram({
+      program: savedProgram?.bin ?? bin,
+      saved: savedProgram,
+      options: savedOptions,
+    });
+    warn(`with ${saved.path}, challenge ${id} is ${description}`);
+  }
+
   const prepareWith = async (program: string, start?: Start) => {
     const complete = withProgram(request, program, start);
     const task = await command.prepare(complete, workshop);
@@ -132,16 +144,6 @@ async function prepare<T extends Flags, Options>(
     }
     return task;
   };
-  const savedProgram = id === undefined ? undefined : programs.get(id);
-  if (savedProgram || savedOptions.length > 0) {
-    const text = describeProgram({
-      program: savedProgram?.bin ?? bin,
-      saved: savedProgram,
-      options: savedOptions,
-    });
-    warn(`with ${saved.path}, challenge ${id} is ${text}`);
-  }
-  return savedProgram
-    ? await prepareWith(savedProgram.bin, savedProgram)
-    : await withProgramFor(id, bin, prepareWith, warn);
+  if (savedProgram) return await prepareWith(savedProgram.bin, savedProgram);
+  return await withProgramFor(id, bin, prepareWith, warn);
 }

@@ -9,7 +9,10 @@ import {
   withPlainSpaces,
 } from "../../../util/characters.ts";
 
-/** The place in the grammar, named after what must come next. A "first" key or item may also be missing. */
+/**
+ * The place in the grammar, named after the token that comes next. At "first-item",
+ * "first-key" and "comma", a closing bracket may come instead.
+ */
 type Place =
   | "value"
   | "first-item"
@@ -40,6 +43,7 @@ export interface Scan {
 const GAP = /[ \t\r\n\p{Z}\p{Cf}]*/uy;
 const SYMBOL_OR_LITERAL =
   /[{}[\]:,]|true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+/** The straight quote, and the curly ones that may replace it. */
 const QUOTES = '"“”„‟';
 /** A curly quote ends only a string that starts with one. In other strings, it is text. */
 const STRAIGHT_CONTENT = contentUpTo('"');
@@ -93,7 +97,10 @@ function consumeGap(text: string, scan: Scan): void {
 }
 
 interface Token {
-  /** Its text with straight quotes. It is empty if no token starts there. */
+  /**
+   * The text with straight quotes, which is as long as the original. It is empty
+   * if no valid token starts at the offset.
+   */
   json: string;
   hasCurlyQuotes?: boolean;
   isUnclosed?: boolean;
@@ -106,7 +113,8 @@ function tokenAt(text: string, offset: number): Token {
   const hasCurlyQuotes = text[offset] !== '"';
   const pattern = hasCurlyQuotes ? CURLY_CONTENT : STRAIGHT_CONTENT;
   const content = matchAt(pattern, text, offset + 1);
-  return isQuote(text[offset + 1 + content.length])
+  const contentEnd = offset + 1 + content.length;
+  return isQuote(text[contentEnd])
     ? { json: `"${content}"`, hasCurlyQuotes }
     : { json: `"${content}`, isUnclosed: true };
 }
@@ -156,5 +164,6 @@ function startValue(token: string, closers: string[]): Place | undefined {
     closers.push("]");
     return "first-item";
   }
-  return ["", "}", "]", ":", ","].includes(token) ? undefined : "comma";
+  const isScalar = !["", "}", "]", ":", ","].includes(token);
+  return isScalar ? "comma" : undefined;
 }

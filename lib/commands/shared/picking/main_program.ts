@@ -23,7 +23,7 @@ export function pickNamed(id: string, files: readonly NamedFile[]): Picked {
   if (picked.program || !main) return picked;
   // If the main program isn't named after a challenge, it may import the files
   // that are, so those don't compete with it.
-  const hasRival = main.numbers.length > 0 &&
+  const hasRival = hasChallengeInName(main) &&
     files.some((other) => other !== main && fits(other, id));
   if (hasRival) return picked;
   return { program: main.path, candidates: [main.path], isForAll: true };
@@ -31,19 +31,25 @@ export function pickNamed(id: string, files: readonly NamedFile[]): Picked {
 
 /**
  * Returns a folder's only program, or the one that its manifest names. Returns
- * `undefined` if another program there is named after a challenge.
+ * `undefined` if that is only a helper tool, or if another solution there is named
+ * after a challenge.
  */
 export function findMainProgram(
   files: readonly NamedFile[],
 ): NamedFile | undefined {
   const programs = files.filter(isProgram);
-  const main = onlyItem(
-    narrowDown(programs, [({ isDeclared }) => isDeclared === true, winsTies]),
-  );
+  const isInManifest = ({ isDeclared }: NamedFile) => isDeclared === true;
+  const main = onlyItem(narrowDown(programs, [isInManifest, winsTies]));
+  if (main === undefined || main.isTool) return undefined;
   const hasRival = programs.some((file) =>
-    file !== main && file.numbers.length > 0 && !file.isTool
+    file !== main && hasChallengeInName(file) && !file.isTool
   );
-  return hasRival || main?.isTool ? undefined : main;
+  return hasRival ? undefined : main;
+}
+
+/** Whether a file's path points to a challenge, as "broadcast.py" points to 3. */
+function hasChallengeInName({ numbers }: NamedFile): boolean {
+  return numbers.length > 0;
 }
 
 /** Returns the program that the folder itself is, as a Go package or a crate can be. */
@@ -94,7 +100,10 @@ export function exactProgram(bin: string): string {
 export function scriptIn(folder: string, id: string): string | undefined {
   if (sourceAt(folder)) return undefined;
   const files = namedFilesIn(folder);
-  // A file with an alias is the output of a build, and a program that is a folder needs one.
-  const isBuilt = files.some(({ path, alias }) => alias || !isFile(path));
-  return isBuilt ? undefined : pickNamed(id, files).program;
+  // Only the output of a build has an alias.
+  const hasBuildOutput = files.some(({ alias }) => alias);
+  // A program that is a folder must be built.
+  const needsBuild = files.some(({ path }) => !isFile(path));
+  if (hasBuildOutput || needsBuild) return undefined;
+  return pickNamed(id, files).program;
 }

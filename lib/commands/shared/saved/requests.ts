@@ -38,12 +38,11 @@ export function savedFlags<T extends Flags>(
     line.name === TEST.name || SHARED_OPTIONS.includes(name);
   return Object.entries(entry?.options ?? {})
     .filter(([name]) => isUsed(name) && !isOverridden(name))
-    .filter(([, value]) => value !== false)
     .flatMap(([name, value]) => formatFlag(name, value));
 }
 
 function formatFlag(name: string, value: string | number | boolean): string[] {
-  if (value === true) return [`--${name}`];
+  if (typeof value === "boolean") return value ? [`--${name}`] : [];
   const text = String(value);
   // As a word of its own, such a value would look like the next flag.
   return text.startsWith("-") ? [`--${name}=${text}`] : [`--${name}`, text];
@@ -76,9 +75,19 @@ export function save<T extends Flags>(
   const variables = findNewSecrets(entries, before);
   if (variables.length > 0) warn(describeSecrets(variables, path));
   writeSaved(path, entries);
-  const ids = [...entries.keys()];
-  const unsaved = requests[0].parsed.given
-    .filter((name) => ![...SAVED_FLAGS, "bin", "env", "save"].includes(name))
+  return describeSaved([...entries.keys()], requests[0].parsed.given, path);
+}
+
+/** Says which challenges were saved, and which of the given flags were not. */
+function describeSaved(
+  ids: readonly string[],
+  givenFlags: readonly string[],
+  path: string,
+): string {
+  // An entry has fields of its own for --bin and --env.
+  const handled = [...SAVED_FLAGS, "bin", "env", "save"];
+  const unsaved = givenFlags
+    .filter((name) => !handled.includes(name))
     .map((name) => `--${name}`);
   const noun = ids.length === 1 ? "challenge" : "challenges";
   const rest = unsaved.length > 0 ? `, without ${joinWithAnd(unsaved)}` : "";
@@ -104,7 +113,7 @@ function findNewSecrets(
   return [...new Set(names)];
 }
 
-/** The file has a list as the user types it, separated by commas. */
+/** Turns a list into the text that the user would type, such as "n1,n2". Other values stay as they are. */
 function toSavedValue(value: unknown): unknown {
   return Array.isArray(value) ? value.join() : value;
 }

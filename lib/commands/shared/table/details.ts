@@ -3,35 +3,26 @@ import {
   isUnchecked,
   statementLines,
 } from "../../../tools/diagnosis/words/note.ts";
-import {
-  type CommandResult,
-  runOf,
-} from "../../../tools/report/terminal/command_result.ts";
-import {
-  detailsLines,
-  filesLines,
-  nextStepLines,
-} from "../../../tools/report/terminal/details.ts";
-import { resultText } from "../../../tools/report/terminal/result_text.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import {
   type EndedRow,
+  hasValidTest,
   outcomeOfRow,
-  sameCrashAs,
-  summarize,
+  type RowOutcome,
   summaryOfRow,
-  withLabels,
 } from "./row.ts";
+import { describeRow } from "./row_details.ts";
+import { withLabels } from "./row_labels.ts";
 
 /** The number of lines that longer details keep at their start and at their end. */
 const KEPT_LINES = { first: 6, last: 10 };
 /** Leaving out fewer lines than this is not worth the line that says so. */
 const MIN_OMITTED_LINES = 3;
-/** The sections follow the outcomes of their rows in this order. An "open" row has no verdict. */
-const SECTION_ORDER = ["failed", "open", "passed"];
+/** The sections follow the outcomes of their rows in this order. */
+const SECTION_ORDER: readonly RowOutcome[] = ["failed", "open", "passed"];
 
 export interface DetailsLayout {
   /** The shell command that starts Gyre. */
@@ -67,16 +58,16 @@ export function tableDetails(
   if (storeDetails === undefined) return complete;
 
   const shown = chooseSections(sections);
-  const hidden = findAbridgedRows(rows, shown, gyre, columns);
+  const abridged = findAbridgedRows(rows, shown, gyre, columns);
   const lines = shown.map((section) =>
     formatSection({ ...section, text: omitMiddle(section.text) })
   );
-  if (hidden.length === 0) return { lines, isShort: true };
+  if (abridged.length === 0) return { lines, isShort: true };
 
   const command = storeDetails();
   if (command === undefined) return complete;
   return {
-    lines: [...lines, "", ...closingLines(hidden, command)],
+    lines: [...lines, "", ...closingLines(abridged, command)],
     isShort: true,
   };
 }
@@ -126,17 +117,14 @@ function createSections(
  * only name a command such as `npm install`, because they are short.
  */
 function chooseSections(sections: readonly Section[]): Section[] {
-  const first = sections.find(({ rows }) => !hasPassed(rows[0]));
+  const first = sections.find(({ rows }) => !hasValidTest(rows[0]));
   return sections.filter((section) =>
-    section === first || needsCommand(section.rows[0])
+    section === first || awaitsSetUp(section.rows[0])
   );
 }
 
-function hasPassed({ result }: EndedRow): boolean {
-  return result.ending.grade === "valid";
-}
-
-function needsCommand({ untestedReason, result }: EndedRow): boolean {
+/** Whether a row's program can start only after the user has run a command. */
+function awaitsSetUp({ untestedReason, result }: EndedRow): boolean {
   return untestedReason === "not-started" && result.ending.grade === "unknown";
 }
 
@@ -159,19 +147,25 @@ function omitMiddle(text: string): string {
   return lines.join("\n");
 }
 
-/** Says what the first pass among some rows did not check, and how to get their details. */
-function closingLines(hidden: readonly EndedRow[], command: string): string[] {
-  const ids = hidden.filter((row) => !hasPassed(row)).map(({ id }) => id);
+/** Returns the last lines of abridged details: what the passes did not check, and the command that prints the rest. */
+function closingLines(
+  abridged: readonly EndedRow[],
+  command: string,
+): string[] {
+  const ids = abridged.filter((row) => !hasValidTest(row)).map(({ id }) => id);
   const subject = ids.length > 0
     ? `the details of ${joinWithAnd(ids)}`
     : "the notes on the rows that passed";
   return [
-    ...uncheckedLines(hidden.filter(hasPassed)),
+    ...uncheckedLines(abridged.filter(hasValidTest)),
     `For ${subject}: ${command}`,
   ];
 }
 
-/** Says what the first pass did not check, and names its row if the others differ. */
+/**
+ * Repeats the first note about the things that a passing test did not check. The
+ * line starts with the row's id, unless all rows have the same note.
+ */
 function uncheckedLines(passed: readonly EndedRow[]): string[] {
   const uncheckedBy = ({ result }: EndedRow) =>
     statementLines(result.lines.filter(isUnchecked)).join();
@@ -180,37 +174,4 @@ function uncheckedLines(passed: readonly EndedRow[]): string[] {
   const text = uncheckedBy(first);
   const isCommon = passed.every((row) => uncheckedBy(row) === text);
   return [isCommon ? text : `${first.id}: ${text}`];
-}
-
-function describeRow(row: EndedRow, gyre: string | undefined): string[] {
-  // Rows with the same crash get the same text, so that they share a section.
-  const first = sameCrashAs(row);
-  if (first) return describeRow(first, gyre);
-  const { result, unconfirmed, mayBeDelayed, sameErrorAs } = row;
-  const verdict = resultText(result, sameErrorAs?.id);
-  // The table already has the first line of a pass.
-  const lines = hasPassed(row)
-    ? [...verdict.slice(1), ...filesLines(runOf(result)?.stored)]
-    : [...verdict, ...detailsLines(result), ...nextStepLines(result, gyre)];
-  if (gyre && result.kind === "run" && result.forLines) {
-    lines.push(
-      `To run it again, and look for the lines of your code: ${gyre} ${result.forLines}`,
-    );
-  }
-  if (result.kind === "error") lines.push(result.error);
-  if (hasPassed(row) && mayBeDelayed) {
-    lines.push(
-      "Other challenges ran at the same time, so a busy machine may be the reason for the unanswered requests. To be sure, run this challenge alone.",
-    );
-  }
-  if (unconfirmed) lines.push(...describeUnconfirmed(unconfirmed));
-  return lines;
-}
-
-function describeUnconfirmed(result: CommandResult): string[] {
-  const details = [summarize(result), ...detailsLines(result)];
-  return [
-    "An earlier run beside other challenges did not pass. The cause is a busy machine or a rare bug:",
-    ...details.map((line) => `  ${line}`),
-  ];
 }

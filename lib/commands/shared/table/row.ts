@@ -1,4 +1,4 @@
-/** One row of a table of challenges: its state, its label, and the summary of its result. */
+/** One row of a table of challenges: its state, and the summary of its result. */
 import {
   type Ending,
   type Grade,
@@ -14,13 +14,7 @@ import {
   runOf,
   verdictOf,
 } from "../../../tools/report/terminal/command_result.ts";
-import { alignColumns } from "../../../util/columns.ts";
-import { type ChosenProgram, describeProgram } from "../picking/words.ts";
-
-/** A long path may take this share of the width, so that it leaves room for the result. */
-const MAX_PROGRAM_SHARE = 0.6;
-/** The width of the column with the challenges' ids. */
-const ID_WIDTH = 4;
+import type { ChosenProgram } from "../picking/words.ts";
 
 /** The reservation of a pass that follows an unconfirmed failure. */
 const UNCONFIRMED = { kind: "unconfirmed" } as const;
@@ -29,7 +23,7 @@ const UNCONFIRMED = { kind: "unconfirmed" } as const;
 export interface Row extends ChosenProgram {
   /** The challenge, such as "3c". */
   id: string;
-  /** Whether the program is only the folder's general one, and the user hasn't named the challenge. */
+  /** Whether the program would be picked for any challenge, and the user hasn't named this one. */
   mayBeUnsolved?: boolean | undefined;
   /** Whether the program may not even be a node. */
   isGuess?: boolean | undefined;
@@ -76,42 +70,9 @@ export function hasEnded(row: Row): row is EndedRow {
   return row.result !== undefined;
 }
 
-/** Returns each row with the start of its line: its challenge and its program, in columns. */
-export function withLabels<R extends Row>(
-  rows: readonly R[],
-  columns = Infinity,
-): { row: R; label: string }[] {
-  const maxWidth = Math.floor(columns * MAX_PROGRAM_SHARE);
-  const cells = rows.map((row) => {
-    if (row.program === undefined) return [`${row.id}  `];
-    return [row.id, `${cutToWidth(describeProgram(row), maxWidth)}   `];
-  });
-  const layout = { gap: "", widths: [ID_WIDTH], keepsPadding: true };
-  const labels = alignColumns(cells, layout);
-  return rows.map((row, index) => ({ row, label: labels[index] ?? row.id }));
-}
-
-/** Unlike `shorten`, this counts the ellipsis towards the width. */
-export function cutToWidth(text: string, width: number): string {
-  if (text.length <= width) return text;
-  return `${text.slice(0, Math.max(0, width - 1))}…`;
-}
-
-/** Merges neighbouring rows that have no program. */
-export function mergeEmptyRows<R extends Row>(rows: readonly R[]): R[] {
-  const merged: R[] = [];
-  for (const row of rows) {
-    const last = merged.at(-1);
-    const isAlike = row.untestedReason === "no-program" &&
-      last?.untestedReason === row.untestedReason &&
-      last.isOptional === row.isOptional;
-    if (isAlike) {
-      merged[merged.length - 1] = { ...row, id: `${last.id}, ${row.id}` };
-    } else {
-      merged.push(row);
-    }
-  }
-  return merged;
+/** Whether a row's test has passed. The short search of a watch may still have failed. */
+export function hasValidTest({ result }: EndedRow): boolean {
+  return result.ending.grade === "valid";
 }
 
 /** Returns the ending of a row's test. A pass gets a reservation if an earlier run has failed beside other rows. */
@@ -141,7 +102,7 @@ export function summaryOfRow(row: EndedRow): string {
     return `failed: a node crashed with the same error as in ${first.id}`;
   }
   const summary = summarize(result);
-  if (result.ending.grade !== "valid") return summary;
+  if (!hasValidTest(row)) return summary;
   if (finding) return "failed the short search, but passed the test";
   return unconfirmed ? `${summary} (${reservationText(UNCONFIRMED)})` : summary;
 }
@@ -158,8 +119,10 @@ export function sameCrashAs(
   return runOf(result)?.nodeError?.isCrash ? sameErrorAs : undefined;
 }
 
-/** Sorts rows into three kinds. An "open" row has no verdict, and a pass with reservations counts as "passed". */
-export function outcomeOfRow(row: EndedRow): "failed" | "open" | "passed" {
+/** An "open" row has no verdict. A pass with reservations counts as "passed". */
+export type RowOutcome = "failed" | "open" | "passed";
+
+export function outcomeOfRow(row: EndedRow): RowOutcome {
   const { grade } = endingOfRow(row);
   if (grade === "valid") return "passed";
   return grade === "unknown" || grade === "interrupted" ? "open" : "failed";

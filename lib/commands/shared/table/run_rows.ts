@@ -39,7 +39,7 @@ interface Work<Options> {
   retry?: Options | undefined;
   /** The pass with the most important reservation so far. It stands for all runs of the row. */
   weakestPass?: TaskResult<Options>;
-  /** Whether another row ran at the same time. */
+  /** Whether another row ran during this row's latest turn. */
   hasShared?: boolean;
 }
 
@@ -51,6 +51,7 @@ interface RowJob<Options> extends Job {
 /** The context, and all rows of the table. */
 type TableContext<Options> = RowsContext<Options> & { rows: readonly Row[] };
 
+/** Runs a task once, either in this thread or in another. */
 type Run<Options> = (
   task: Task<Options>,
   context: RunContext,
@@ -66,10 +67,10 @@ export async function runRows<Options>(
 ): Promise<void> {
   const context = { ...given, rows: [...tasks.keys()] };
   const { command, threads, maxJobs, signal } = context;
-  const works = [...tasks].map(([row, task]): Work<Options> => (
+  const workItems = [...tasks].map(([row, task]): Work<Options> => (
     { row, task, runsLeft: task.count ?? 1 }
   ));
-  const jobs = works.flatMap((work) => createJob(work, context) ?? []);
+  const jobs = workItems.flatMap((work) => createJob(work, context) ?? []);
   if (maxJobs > 1 && jobs.length > 1) {
     const room = { ...context.measureMachine(), maxJobs, signal };
     const markShared = ({ work }: RowJob<Options>) => {
@@ -77,7 +78,7 @@ export async function runRows<Options>(
     };
     await sideBySide(jobs, room, markShared).finally(() => threads.end());
   }
-  for (const work of works) {
+  for (const work of workItems) {
     if (hasEnded(work.row) || signal.aborted) continue;
     work.hasShared = false;
     await runRow(
@@ -122,6 +123,8 @@ async function runRow<Options>(
     progress: (text) => view.progress(row, text),
     started() {},
   });
+  // A result has `retry` if a busy machine could explain it. `work.retry` is
+  // set only if that result is a failure.
   row.mayBeDelayed = work.hasShared && result.retry !== undefined;
   const needsRepeatAlone = work.hasShared && work.retry !== undefined;
   if (needsRepeatAlone) row.unconfirmed = result;
@@ -130,7 +133,11 @@ async function runRow<Options>(
   onEnded();
 }
 
-/** Returns the first result that is no pass, or else the weakest pass. */
+/**
+ * Runs a task until it fails, or has passed as often as it must. Returns the
+ * failure, or else the weakest pass. It records its progress in `work`, so that a
+ * later call continues with the run that failed.
+ */
 async function runWhilePassing<Options>(
   work: Work<Options>,
   run: Run<Options>,
@@ -156,10 +163,12 @@ function settle(row: Row, result: CommandResult, rows: readonly Row[]): void {
   row.sameErrorAs = error ? findFirstWithError(error, rows) : undefined;
   row.result = result;
   const { grade } = result.ending;
-  const isConfirmed = grade !== "valid" && grade !== "interrupted";
-  if (isConfirmed) row.unconfirmed = undefined;
+  const hasFailed = grade !== "valid" && grade !== "interrupted";
+  // A final failure replaces an earlier one that the load might have explained.
+  if (hasFailed) row.unconfirmed = undefined;
 }
 
+/** Returns the row that prints an error. Later rows with that error only refer to it. */
 function findFirstWithError(
   { text, isCrash }: NodeError,
   rows: readonly Row[],

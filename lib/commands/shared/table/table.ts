@@ -16,17 +16,15 @@ import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import { type DetailsLayout, tableDetails } from "./details.ts";
 import {
-  cutToWidth,
   type EndedRow,
   endingOfRow,
   endingOfTest,
-  mergeEmptyRows,
   outcomeOfRow,
   type Row,
   shadeOfRow,
   summaryOfRow,
-  withLabels,
 } from "./row.ts";
+import { cutToWidth, mergeEmptyRows, withLabels } from "./row_labels.ts";
 
 /** The options of {@linkcode tableLines}. */
 export interface TableLayout extends DetailsLayout {

@@ -6,14 +6,8 @@ import {
   paintFor,
 } from "../../../tools/report/terminal/verdict_colour.ts";
 import { describeProgram } from "../picking/words.ts";
-import {
-  hasEnded,
-  mergeEmptyRows,
-  type Row,
-  shadeOfRow,
-  summaryOfRow,
-  withLabels,
-} from "./row.ts";
+import { hasEnded, type Row, shadeOfRow, summaryOfRow } from "./row.ts";
+import { mergeEmptyRows, withLabels } from "./row_labels.ts";
 
 /** The shortest time between two updates for progress, in ms. */
 const UPDATE_MS = 200;

@@ -18,24 +18,34 @@ export interface Block {
 
 /** Reads the block that starts at the index `from`, or after blank lines there. */
 export function readBlock(lines: readonly Line[], from: number): Block {
-  const textAt = (index: number) => lines[index]?.text ?? "";
-  let first = from;
-  while (first < lines.length && isBlank(textAt(first))) first++;
-  const isFenced = isFence(textAt(first));
-  const start = isFenced ? first + 1 : first;
+  let start = from;
+  while (start < lines.length && isBlank(textAt(lines, start))) start++;
+  const block = isFence(textAt(lines, start))
+    ? readFencedBlock(lines, start)
+    : readPlainBlock(lines, start);
+  return { lines: joinIfSpread(withoutBlankEnd(block.lines)), end: block.end };
+}
+
+/** Reads the lines between two fences, including blank ones. */
+function readFencedBlock(lines: readonly Line[], opening: number): Block {
+  let closing = opening + 1;
+  while (closing < lines.length && !isFence(textAt(lines, closing))) closing++;
+  return { lines: lines.slice(opening + 1, closing), end: closing + 1 };
+}
+
+/** Reads a block without a fence, and drops its blank lines. */
+function readPlainBlock(lines: readonly Line[], start: number): Block {
   const endsAt = (index: number) =>
-    isFenced
-      ? isFence(textAt(index))
-      : endsPlainBlock(textAt(index), textAt(index + 1));
+    endsPlainBlock(textAt(lines, index), textAt(lines, index + 1));
   let end = start;
   while (end < lines.length && !endsAt(end)) end++;
-  const block = lines.slice(start, end).filter(({ text }) =>
-    isFenced || !isBlank(text)
-  );
-  return {
-    lines: joinIfSpread(withoutBlankEnd(block)),
-    end: isFenced ? end + 1 : end,
-  };
+  const filled = lines.slice(start, end).filter(({ text }) => !isBlank(text));
+  return { lines: filled, end };
+}
+
+/** Returns the text of a line, or "" after the end of the page. */
+function textAt(lines: readonly Line[], index: number): string {
+  return lines[index]?.text ?? "";
 }
 
 /** Joins the lines of a block that is one indented JSON object, even if that object is no message. */
@@ -50,12 +60,15 @@ function joinIfSpread(block: Line[]): Line[] {
 function endsPlainBlock(text: string, next: string): boolean {
   if (isData(text)) return false;
   if (isBlank(text)) return !isBlank(next) && !isData(next);
-  // The line above a timeout is the title of the next sample.
+  // A line such as "Timeout: 5000 ms" has the title of the next sample above it.
   const isTitle = withoutMarkup(next).search(TIMEOUT) === 0;
   return isTitle || HEADING.test(text) || isLabel(text);
 }
 
-/** Whether a line is JSON, or starts like a message. If a damaged message ended its block, the sample would lose it unnoticed. */
+/**
+ * Whether a line is JSON, or starts like a message. A damaged message must stay in
+ * its block, so that Gyre can point it out.
+ */
 function isData(text: string): boolean {
   return opensObject(text) || isJson(text);
 }

@@ -33,6 +33,7 @@ type Flaw =
   | { kind: "outside-sample" }
   | { kind: "pattern" };
 
+/** A line, and its position in the sample. */
 interface Place {
   line: Line;
   /** The line's number in the expected output, counted from 1. Lines of the input have none. */
@@ -48,8 +49,8 @@ export interface Doubt extends Place {
 
 /** Matches a message, even after a line number, a bullet or other markup. */
 const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
-/** The end of a string that stands for any text. Some exercises write it for a value that varies. */
-const PATTERN = '.*"';
+/** Ends a string such as "id-.*". Some exercises write that for a value that varies. */
+const WILDCARD = '.*"';
 
 /**
  * Finds the signs that a sample itself is wrong, for example after copying.
@@ -71,7 +72,7 @@ export function findDoubts(
     ...findDamage(outputPlaces, repairs),
     ...findDamage(inputPlaces, repairs),
     ...findStrayReplies(input, outputPlaces),
-    ...findPatterns(outputPlaces),
+    ...findWildcards(outputPlaces),
   ];
 }
 
@@ -84,9 +85,9 @@ function findDamage(
   const doubts: Doubt[] = [];
   for (const place of places) {
     const { text } = place.line;
-    // An exercise could send bad input on purpose, but none that we know does.
     const syntaxFlaw = findSyntaxFlaw(text, hasMessages);
     if (syntaxFlaw) {
+      // The file gets the blame, since no known exercise has bad syntax on purpose.
       doubts.push({ ...place, flaw: syntaxFlaw, blamesFile: true });
     }
     for (const { character, kind } of oddCharacters(text)) {
@@ -105,7 +106,8 @@ function isLikelyDamage(
   repairs: ReadonlySet<OddKind>,
 ): boolean {
   if (kind === "undecodable" || repairs.has(kind)) return true;
-  // Outside of JSON, nothing would show that copying has added a space.
+  // In JSON, copying would also have left odd spaces between the values, and those
+  // would be among the repairs. Plain text has no such sign, so suspect the copy.
   return kind !== "quote" && !isJson(line);
 }
 
@@ -124,12 +126,17 @@ function findStrayReplies(
   }).map((place) => ({ ...place, flaw, blamesFile: true }));
 }
 
-function findPatterns(places: readonly Place[]): Doubt[] {
+function findWildcards(places: readonly Place[]): Doubt[] {
   const flaw = { kind: "pattern" } as const;
-  return places.filter(({ line }) => line.text.includes(PATTERN))
+  return places.filter(({ line }) => line.text.includes(WILDCARD))
     .map((place) => ({ ...place, flaw, blamesFile: false }));
 }
 
+/**
+ * Returns the flaw of a line that should be a message, but isn't one.
+ *
+ * @param hasMessages Whether any line of the same input or output is a message.
+ */
 function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
   if (isButton(text)) return { kind: "button" };
   if (!LIKE_MESSAGE.test(text)) {
@@ -140,7 +147,7 @@ function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
   return error ? { kind: "broken-json", error } : undefined;
 }
 
-/** Returns a doubt if a line after a sample is a whole message. A page's footer may have cut it off. */
+/** Returns a doubt if a line after a sample is a whole message. A page's footer may have separated it from its sample. */
 export function doubtAfterSample(line: Line): Doubt | undefined {
   const isWhole = LIKE_MESSAGE.test(line.text) && /\bdest\b/.test(line.text);
   if (!isWhole) return undefined;
@@ -162,10 +169,10 @@ export function relevantDoubt(
       flaw.kind !== "odd-character"
     );
   }
+  const mayCauseDifference = (doubt: Doubt) =>
+    isOutsideOutput(doubt) || doubt.outputLine === difference.line;
   return doubts.find(({ blamesFile }) => blamesFile) ??
-    doubts.find((doubt) =>
-      isOutsideOutput(doubt) || doubt.outputLine === difference.line
-    );
+    doubts.find(mayCauseDifference);
 }
 
 /** Describes a doubt, starting with its file and line. */

@@ -4,6 +4,7 @@ import {
   type Ending,
   type Grade,
 } from "../../../tools/diagnosis/analysis/ending.ts";
+import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
 import {
   type Statement,
@@ -40,16 +41,12 @@ export function samplesVerdict(
   options: TestOptions,
   { program, isVerbose = false }: Pick<Invocation, "program" | "isVerbose">,
 ): CheckResult {
-  const { pace, seed, date } = options;
+  const { seed, date } = options;
   const judged = judge(run);
   const grade = gradeOf(judged, run);
   const passed = grade === "valid";
   const hints = collectHints(judged);
-  const reservations = replyReservations(judged);
-  if (hints.length > 0) {
-    reservations.push({ kind: "risk", hints: hints.length });
-  }
-  const ending = checkEnding(grade, options, reservations);
+  const ending = checkEnding(grade, options, listReservations(judged, hints));
   const summary = summarize(ending, judged, run);
   const lines: Statement[] = [
     summary,
@@ -60,7 +57,8 @@ export function samplesVerdict(
   ];
   if (passed) lines.push(uncheckedNote(describeUnchecked(options)));
   // Only a run in virtual time can be repeated exactly.
-  const timing = pace ? { seed, date } : {};
+  const isRepeatable = isInVirtualTime(options);
+  const timing = isRepeatable ? { seed, date } : {};
   const json = {
     kind: "samples",
     program,
@@ -71,7 +69,7 @@ export function samplesVerdict(
     skipped: run.skipped,
     hints,
   };
-  const repeat = pace ? describeRepeat(seed, date) : undefined;
+  const repeat = isRepeatable ? describeRepeat(seed, date) : undefined;
   return {
     kind: "check",
     ending,
@@ -84,7 +82,20 @@ export function samplesVerdict(
   };
 }
 
-/** A sample whose output differs has failed, unless its file is probably at fault. It is then "unclear". */
+function isInVirtualTime({ pace }: TestOptions): boolean {
+  return Boolean(pace);
+}
+
+function listReservations(
+  judged: readonly Judged[],
+  hints: readonly string[],
+): Reservation[] {
+  const reservations = replyReservations(judged);
+  if (hints.length === 0) return reservations;
+  return [...reservations, { kind: "risk", hints: hints.length }];
+}
+
+/** Gives each sample its outcome. A sample whose output differs has failed, unless its file is probably at fault. It is then "unclear". */
 function judge({ samples, results }: SamplesRun): Judged[] {
   return results.map((result, index) => {
     const { difference } = result;
@@ -121,8 +132,8 @@ function summarize(
     : `Valid: ${all} passed${mainQualifier(reservations)}.`;
 }
 
-function describeUnchecked({ pace }: TestOptions): string {
-  const races = pace
+function describeUnchecked(options: TestOptions): string {
+  const races = isInVirtualTime(options)
     ? "; races that change the order of lines (they need real time)"
     : "";
   return `any other input${races}. Only these samples ran, and the task may have more tests`;

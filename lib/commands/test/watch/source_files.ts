@@ -16,10 +16,16 @@ import { FILE_NAME } from "../../shared/saved/location.ts";
 /** A watch looks this many levels below a project's folder. */
 const MAX_DEPTH = 10;
 
-/** Folders with output or other people's code, and those of Gyre's runs. */
+/**
+ * Matches hidden folders, those with output or other people's code, and those of
+ * Gyre's runs, such as "20250101T120000.000Z".
+ */
 const SKIPPED =
   /^(\..*|node_modules|vendor|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|gyre-run-.*|\d{8}T[\d.]+Z)$/;
-/** Headers, shell scripts and `go.sum`. A build doesn't write `go.sum`, unlike most lock files, and a change there can fix a build. */
+/**
+ * Matches headers, shell scripts and `go.sum`. A change in `go.sum` can fix a build.
+ * Other lock files are not watched, because a build may write them.
+ */
 const OTHER_SOURCE = /\.(h|hpp|sh)$|^go\.sum$/;
 /** The output of a build, although Gyre starts such files like scripts. */
 const BUILD_OUTPUT = /\.(jar|dll)$/;
@@ -28,7 +34,7 @@ const MANIFESTS = [...all("compiler"), ...all("projects")]
   .flatMap(({ manifests }) => manifests);
 const SOURCE_PATTERNS = [
   ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
-  FOREIGN,
+  FOREIGN, // the languages that Gyre doesn't build
   OTHER_SOURCE,
 ];
 
@@ -79,8 +85,9 @@ function followLink(
 ): string | undefined {
   const target = orElse(() => realpathSync(link), undefined);
   if (target === undefined) return undefined;
-  const isKnown = seen.has(target) || isInside(target, folder);
-  if (isKnown || SKIPPED.test(basename(target))) return undefined;
+  const leadsToParent = isInside(target, folder);
+  const isSkipped = SKIPPED.test(basename(target));
+  if (leadsToParent || isSkipped || seen.has(target)) return undefined;
   seen.add(target);
   return target;
 }
@@ -93,19 +100,24 @@ function isSource(path: string): boolean {
 }
 
 /**
- * Returns the folder from which a program may import: its repository, its module
- * or workspace, or else the working directory. Outside the working directory, the last
- * resort is the program's own folder. An installed program has none.
+ * Returns the folder from which a program may import. That is the first of:
+ * 1. its repository;
+ * 2. its outermost module or workspace;
+ * 3. the working directory, if the program is inside it;
+ * 4. the program's own folder.
+ *
+ * Returns `undefined` for an installed program, such as /usr/bin/python3.
  */
-export function projectOf(program: string): string | undefined {
+export function findProjectFolder(program: string): string | undefined {
   const isInCwd = isInside(".", program);
   const isInstalled = !isInCwd && isFile(program) && !isSource(program);
   if (isInstalled) return undefined;
   const folders = ancestorsOf(isFile(program) ? dirname(program) : program);
   // Some people keep their whole home in Git.
-  const belowHome = folders.filter((folder) => !isInside(folder, homedir()));
-  const repository = belowHome.find((folder) => hasAny(folder, [".git"]));
-  const outermostModule = belowHome.findLast((folder) =>
+  const containsHome = (folder: string) => isInside(folder, homedir());
+  const candidates = folders.filter((folder) => !containsHome(folder));
+  const repository = candidates.find((folder) => hasAny(folder, [".git"]));
+  const outermostModule = candidates.findLast((folder) =>
     hasAny(folder, MANIFESTS)
   );
   const fallback = isInCwd ? resolve(".") : folders[0];

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { orElse } from "../../../util/or_else.ts";
 import { FILE_NAME } from "../../shared/saved/location.ts";
 import { pairedFiles } from "../samples/files.ts";
-import { listSources, projectOf } from "./source_files.ts";
+import { findProjectFolder, listSources } from "./source_files.ts";
 
 /** The shortest time between two listings, in ms. */
 const INTERVAL_MS = 100;
@@ -52,7 +52,7 @@ export class Sources {
     if (this.#programs.has(path)) return;
     const before = this.#list();
     this.#programs.add(path);
-    const project = projectOf(path);
+    const project = findProjectFolder(path);
     if (project !== undefined) this.#folders.add(project);
     for (const [file, state] of this.#list()) {
       if (!before.has(file) && state.changedMs <= sinceMs) {

@@ -44,7 +44,8 @@ const REAL: Surroundings = {
 /**
  * Runs rounds until the user interrupts.
  *
- * @param args The arguments of each round, apart from its seed.
+ * @param args The user's arguments. Each round gets them without `--watch`, and
+ * with a seed if they have none.
  */
 export async function watch(
   self: Self,
@@ -82,12 +83,13 @@ interface Terminal {
 /** Runs one round for each change. A round searches and tests once, in a process of its own. */
 class Watch {
   readonly #self: Self;
+  /** The path of the file in which a round records its events. */
   readonly #journal: string;
   readonly #sources: Sources;
   readonly #surroundings: Surroundings;
   readonly #memory = new Memory();
   /** The process of the next round, which has started ahead of time. */
-  #next: ReturnType<Surroundings["startRound"]>;
+  #nextRound: ReturnType<Surroundings["startRound"]>;
   /** Ends the current wait for a change. */
   #wakeUp = new AbortController();
 
@@ -100,7 +102,7 @@ class Watch {
     this.#surroundings = surroundings;
     this.#sources = sources;
     this.#self = self;
-    this.#next = surroundings.startRound(self);
+    this.#nextRound = surroundings.startRound(self);
     this.#journal = journal;
   }
 
@@ -121,7 +123,7 @@ class Watch {
     const terminal = { ownsScreen, hasKeyboard: stopReading !== undefined };
     await this.#playRounds(args, fixedSeed, terminal, signal);
     stopReading?.();
-    await this.#next.end();
+    await this.#nextRound.end();
   }
 
   /** Plays a round now and after each change, until `signal` aborts. */
@@ -133,24 +135,25 @@ class Watch {
   ): Promise<void> {
     let seed = randomSeed();
     while (!signal.aborted) {
-      const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
+      const seedArgs = fixedSeed === undefined ? ["--seed", String(seed)] : [];
+      // A change during the round cancels it.
       const change = this.#nextChange();
-      const results = await this.#play(withArguments(args, added), change);
+      const results = await this.#play(withArguments(args, seedArgs), change);
       if (signal.aborted) break;
-      this.#next = this.#surroundings.startRound(this.#self);
+      this.#nextRound = this.#surroundings.startRound(this.#self);
       if (results) this.#printEnd(results, { hasKeyboard });
 
       const files = await change;
       if (signal.aborted) break;
       this.#memory.addChanges(files);
-      // The same seed shows whether a change has fixed a failure.
-      const keepsSeed = files.length > 0 &&
-        this.#memory.facts.failed.length > 0;
-      if (!keepsSeed) seed = randomSeed();
-      if (ownsScreen) clearScreen();
-      else console.error("");
-      console.error(`──── ${describeReason(files, fixedSeed ?? seed)} ────`);
+      if (!this.#mayHaveFixedFailure(files)) seed = randomSeed();
+      printHeading(describeReason(files, fixedSeed ?? seed), { ownsScreen });
     }
+  }
+
+  /** Whether the user has changed files after a failure. Only the same seed can then confirm a fix. */
+  #mayHaveFixedFailure(changedFiles: readonly string[]): boolean {
+    return changedFiles.length > 0 && this.#memory.facts.failed.length > 0;
   }
 
   /** Resolves with the changed files. After Enter or Ctrl-C, there are none. */
@@ -166,22 +169,22 @@ class Watch {
   ): Promise<StepResult[] | undefined> {
     const round = { ...this.#memory.facts, args, journal: this.#journal };
     const startMs = Date.now();
-    const isWhole = await this.#next.play(round, cancellation);
+    const hasFinished = await this.#nextRound.play(round, cancellation);
     const events = eventsIn(this.#journal);
     rmSync(this.#journal, { force: true });
     for (const event of events) {
       if (event.kind === "program") this.#sources.add(event.path, startMs);
       if (event.kind === "folder") removeRunFolder(event.path);
     }
-    this.#memory.learn(events, isWhole);
-    return isWhole
+    this.#memory.learn(events, hasFinished);
+    return hasFinished
       ? events.filter((event) => event.kind === "result")
       : undefined;
   }
 
   #printEnd(
     results: readonly StepResult[],
-    { hasKeyboard }: { hasKeyboard: boolean },
+    { hasKeyboard }: Pick<Terminal, "hasKeyboard">,
   ): void {
     const paint = paintFor(process.stderr, process.env);
     const files = plural(this.#sources.count, "file");
@@ -189,6 +192,16 @@ class Watch {
     const status = paint(`${TEST.name}: watching ${files}. ${keys}`, "soft");
     console.error(`${status}\n${lastLine(results, paint)}`);
   }
+}
+
+/** Separates a new round from the previous one. */
+function printHeading(
+  text: string,
+  { ownsScreen }: Pick<Terminal, "ownsScreen">,
+): void {
+  if (ownsScreen) clearScreen();
+  else console.error("");
+  console.error(`──── ${text} ────`);
 }
 
 /** Says why a round starts. Without changed files, the user has pressed Enter. */

@@ -42,6 +42,7 @@ export function findLoggedError(
   result: TestResult,
 ): LoggedError & { node: string } | undefined {
   const [problem] = listProblems(result);
+  // A final read may be missing although no request in the history timed out.
   const lacksReply = problem?.kind === "no-final-read" ||
     findSilentNode(result) !== undefined;
   // An uncaught error explains a missing reply better.
@@ -50,7 +51,8 @@ export function findLoggedError(
     ...error,
     node,
   }));
-  return errors.find(({ node }) => node === problem?.nodes?.[0]) ?? errors[0];
+  const namedNode = problem?.nodes?.[0];
+  return errors.find(({ node }) => node === namedNode) ?? errors[0];
 }
 
 /**
@@ -60,6 +62,7 @@ export function findLoggedError(
 export function toFailureKey(result: TestResult): string {
   const [rejection] = result.rejections;
   const [finding] = listProblems(result);
+  // A line that Gyre has rejected comes first, as it may have caused the finding.
   const problem = rejection ?? finding;
   const earlyEnd = finding ? "" : describeEarlyEnd(result);
   const parts = [earlyEnd, problem?.kind, summarizeMalformedReply(problem)];
@@ -74,15 +77,18 @@ function describeEarlyEnd(result: TestResult): string {
   return result.failure ?? "";
 }
 
+/** The fields that a finding and a rejected line have in common. */
+interface ProblemFacts extends Pick<Finding, "type" | "keys" | "values"> {
+  kind?: string | undefined;
+}
+
 /**
  * Returns the facts that tell malformed replies apart, or none for another problem. Two
  * replies show the same bug if they lack the same fields, and their other values have
  * the same types.
  */
 function summarizeMalformedReply(
-  problem:
-    | Pick<Finding, "type" | "keys" | "values"> & { kind?: string | undefined }
-    | undefined,
+  problem: ProblemFacts | undefined,
 ): unknown[] {
   if (problem?.kind !== "malformed-reply") return [];
   const { type, keys, values = [] } = problem;

@@ -45,8 +45,9 @@ export function findStuckNodes(result: TestResult): Stuck | undefined {
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const waitsForLock = nodes.some((node) => findLockWaits(result, node));
   // Another failure matters more, unless a deadlock has left nothing to check.
-  const isTotalDeadlock = waitsForLock && unansweredFinals.length > 0 &&
-    !finals.some(({ status }) => status === "ok");
+  const lacksFinalState = unansweredFinals.length > 0 &&
+    finals.every(({ status }) => status !== "ok");
+  const isTotalDeadlock = waitsForLock && lacksFinalState;
   const leadsVerdict = result.outcome === "valid" || isTotalDeadlock;
   return leadsVerdict ? { nodes, waitsForLock } : undefined;
 }
@@ -75,8 +76,9 @@ export function findTellingStacks(result: TestResult): Stacks | undefined {
   // An ignored node only seems to be stuck, whereas an endless loop is real.
   if (hasIgnoredNode(result) && !result.looping) return undefined;
   const stuck = listStuckStacks(result);
-  return stuck.find(({ node }) => node === result.looping) ??
-    stuck.find(({ waits }) => waits.length > 0) ?? stuck[0];
+  const looping = stuck.find(({ node }) => node === result.looping);
+  const blocked = stuck.find(({ waits }) => waits.length > 0);
+  return looping ?? blocked ?? stuck[0];
 }
 
 /**
@@ -87,17 +89,31 @@ export function findTellingStacks(result: TestResult): Stacks | undefined {
  */
 export function listStuckStacks(result: TestResult): Stacks[] {
   const { stacks = [], history, causedFaults, failure } = result;
-  const timedOut = history.filter(({ unanswered }) => unanswered);
-  const firstOperation = listProblems(result)[0]?.operations?.[0];
-  const firstNode = timedOut.find(({ index }) => index === firstOperation)
-    ?.node;
+  const firstNode = findFirstProblemTimeout(result)?.node;
   const completedWithFaults = causedFaults.length > 0 && failure === undefined;
-  const missedFinalRequest = (id: string) =>
-    timedOut.some(({ node, final }) => node === id && final);
-  const isStuck = (id: string) =>
-    !completedWithFaults || missedFinalRequest(id);
+  const isStuck = (node: string) =>
+    !completedWithFaults || missedFinalRequest(history, node);
   return [
     ...stacks.filter(({ node }) => node === firstNode),
     ...stacks.filter(({ node }) => node !== firstNode && isStuck(node)),
   ];
+}
+
+/** Returns the first operation of the first problem, if that operation got no reply. */
+function findFirstProblemTimeout(result: TestResult): HistoryEntry | undefined {
+  const [problem] = listProblems(result);
+  const operation = problem?.operations?.[0];
+  return result.history.find(({ index, unanswered }) =>
+    unanswered && index === operation
+  );
+}
+
+/** Whether a node has left one of the requests at the end of a test unanswered. */
+export function missedFinalRequest(
+  history: readonly HistoryEntry[],
+  node: string,
+): boolean {
+  return history.some((entry) =>
+    entry.node === node && entry.final && entry.unanswered
+  );
 }

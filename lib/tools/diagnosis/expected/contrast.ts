@@ -94,24 +94,28 @@ function findExpectation(
   const [first, second] = lookUpOperations(history, operations.slice(0, 2));
   if (!first || !kind) return undefined;
   const rules = selectRules(finding, first);
-  // A register may correctly answer with an error, so its rule covers errors.
-  if (first.status !== "ok" && rules !== REGISTER) return expectSuccess(first);
+  // A register may correctly answer with an error, such as a failed compare-and-set.
+  const rulesCoverErrors = rules === REGISTER;
+  if (first.status !== "ok" && !rulesCoverErrors) return expectSuccess(first);
   // A user's own checker may leave out the values.
   if (!values) return undefined;
+  const rule = rules?.[kind];
+  // Some problems involve only one operation.
   const other = second ?? first;
-  return rules?.[kind]?.({ check, first, other, key: keys[0], values });
+  return rule?.({ check, first, other, key: keys[0], values });
 }
 
+/** Chooses a workload's rules. Logs and transactions share names of checks, so the operation decides. */
 function selectRules(
   finding: Finding,
-  { f }: HistoryEntry,
+  { f: operationName }: HistoryEntry,
 ): Expectations | undefined {
-  if (f === "txn") {
+  if (operationName === "txn") {
     return isFromCheck(finding, ...TRANSACTION_CHECKS)
       ? TRANSACTIONS
       : undefined;
   }
-  const isAboutLog = LOG_OPERATIONS.includes(f) &&
+  const isAboutLog = LOG_OPERATIONS.includes(operationName) &&
     isFromCheck(finding, ...LOG_CHECKS);
   return isAboutLog ? LOGS : RULES_BY_CHECK.get(finding.check);
 }
@@ -129,7 +133,8 @@ function expectSuccess(entry: HistoryEntry): Expectation | undefined {
 
 /** Names an operation, as in "operation 4, final read at n1". */
 function describeOrigin(entry: HistoryEntry, key: unknown): string {
-  const { index, node, final, f, request = { type: f } } = entry;
+  const { index, node, final } = entry;
+  const request = entry.request ?? { type: entry.f };
   const fields = key === undefined
     ? ""
     : briefFields(request, { key, values: [key] });

@@ -50,20 +50,23 @@ export function findStalledRequest(
 }
 
 function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
+  // A node whose output is ignored only seems to be silent.
   if (hasIgnoredNode(result)) return [];
   const timedOut = result.history.filter(({ unanswered }) => unanswered);
   const nodes = [...new Set(timedOut.map(({ node }) => node))];
   const cycle = nodes.map((node) => findCycle(result, node)).find(Boolean);
   if (cycle === undefined) return [];
+  return [{ label, kind: "mutual-wait", text: describeCycle(cycle) }];
+}
+
+function describeCycle(cycle: readonly TracedMessage[]): string {
   const senders = joinWithAnd(cycle.map(({ src }) => src));
   const sends = joinWithAnd(
     cycle.map((request) =>
       `${request.src} sent ${formatType(request)} to ${request.dest}`
     ),
   );
-  const text =
-    `${senders} seem to wait for each other's replies: ${sends}. These messages arrived, but the nodes have sent nothing since. A node must answer others while it waits.`;
-  return [{ label, kind: "mutual-wait", text }];
+  return `${senders} seem to wait for each other's replies: ${sends}. These messages arrived, but the nodes have sent nothing since. A node must answer others while it waits.`;
 }
 
 /** Follows each node's last request to its receiver. Returns the requests if they lead back to the first node. */
@@ -89,11 +92,13 @@ function awaitsReply(request: TracedMessage, result: TestResult): boolean {
   if (!isPending) return false;
   // If the node has kept working after an earlier unanswered message of this
   // type, it doesn't wait for such replies.
-  const hasSkippedReplyBefore = tableOf(result).internal.some((
-    { src, body, reply, sentMs },
-  ) =>
-    src === request.src && body.type === request.body.type &&
-    reply === undefined && sentMs < request.sentMs - REACTION_MS
+  const isAlike = ({ src, body }: TracedMessage) =>
+    src === request.src && body.type === request.body.type;
+  // Requests within one reaction belong to the same wait, as in a broadcast.
+  const isEarlier = ({ sentMs }: TracedMessage) =>
+    sentMs < request.sentMs - REACTION_MS;
+  const hasSkippedReplyBefore = tableOf(result).internal.some((message) =>
+    isAlike(message) && isEarlier(message) && message.reply === undefined
   );
   return !hasSkippedReplyBefore;
 }

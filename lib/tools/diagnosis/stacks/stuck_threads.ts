@@ -4,7 +4,7 @@ import { plural } from "../../../util/plural.ts";
 import type { Frame } from "../../languages/runtime.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
-import { findTellingStacks } from "../analysis/stuck.ts";
+import { findTellingStacks, missedFinalRequest } from "../analysis/stuck.ts";
 import { type Case, hadFlood } from "../case.ts";
 import type { SourceMark } from "../story/story.ts";
 import { hint } from "../words/note.ts";
@@ -37,8 +37,10 @@ export const STUCK_THREADS: StackRule = {
     const waits = showsWaits(stacks, causes) ? waitMarks(stacks) : [];
     return [...loops, ...waits];
   },
-  hasLines({ result: { looping, stacks = [] } }, { silent }) {
-    if (looping === undefined || looping !== silent) return false;
+  // If the node that didn't reply is in an endless loop, its stacks already show
+  // the source lines, and the run needs no repeat to find them.
+  hasLines({ result: { looping, stacks = [] } }, { silent: silentNode }) {
+    if (looping === undefined || looping !== silentNode) return false;
     return stacks.some(({ node, threads, running = threads }) =>
       node === looping && running.length > 0
     );
@@ -53,12 +55,8 @@ function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
 
 /** Shows the blocked threads of a node that left a final request unanswered. */
 function blockedLines({ stacks = [], history }: TestResult): string[] {
-  const missedFinalRequest = (id: string) =>
-    history.some(({ node, final, unanswered }) =>
-      node === id && final && unanswered
-    );
   const blocked = stacks.find(({ node, waits }) =>
-    waits.length > 0 && missedFinalRequest(node)
+    waits.length > 0 && missedFinalRequest(history, node)
   );
   if (blocked === undefined) return [];
   const [heading, ...rows] = waitLines(blocked, "");
@@ -87,7 +85,8 @@ function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
   const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
   return [...byLine.values()].slice(0, MAX_PLACES).flatMap((group) => {
     const { frame, call, isLock } = group[0];
-    return stackMarks(isLock ? callsTo(frame, threads) : [frame], {
+    const frames = isLock ? findLockCalls(frame, threads) : [frame];
+    return stackMarks(frames, {
       kind: "waits",
       label: "Waits here",
       text: `${plural(group.length, unit)} of ${node}, in ${call}`,
@@ -100,9 +99,10 @@ function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
  * Returns the call that waits for a lock, and its caller. Among the threads at
  * that line, it picks the deepest, which is the most likely to hold the lock already.
  */
-function callsTo(lock: Frame, threads: Stacks["threads"]): Frame[] {
-  const [deepest = [lock]] = threads
+function findLockCalls(lock: Frame, threads: Stacks["threads"]): Frame[] {
+  const deepestFirst = threads
     .filter(([top]) => top?.file === lock.file && top?.line === lock.line)
     .sort((a, b) => b.length - a.length);
+  const deepest = deepestFirst[0] ?? [lock];
   return deepest.filter(({ name }) => !GO_STATEMENT.test(name)).slice(0, 2);
 }

@@ -20,10 +20,10 @@ import type { StackRule } from "./rule.ts";
  * take one. "block" and "clock" don't match. Not every switch is at a lock:
  * Gyre also delays goroutines before channel and atomic operations.
  */
-const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
+const MAY_TAKE_LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
 
 /** The advice for a place without a line. */
-const FOR_SWITCH_LINE =
+const MISSING_LINE_ADVICE =
   "For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.";
 
 /** The largest number of waits in a diagram. */
@@ -47,10 +47,11 @@ export const THREAD_SWITCH: StackRule = {
         `The run fails if a ${unit} of ${place.node} waits ${where} this line, and passes if none does`,
     });
   },
-  caveats: ({ result: { threadSwitch } }) =>
-    threadSwitch?.place && !threadSwitch.place.frames[0]?.line
-      ? [{ kind: "no-lines", text: FOR_SWITCH_LINE, only: "report" }]
-      : [],
+  caveats({ result: { threadSwitch } }) {
+    const place = threadSwitch?.place;
+    if (!place || hasSourceLine(place.frames)) return [];
+    return [{ kind: "no-lines", text: MISSING_LINE_ADVICE, only: "report" }];
+  },
   hasLines: ({ result }) => result.threadSwitch?.place !== undefined,
   isRace: ({ result }) => result.threadSwitch !== undefined,
 };
@@ -71,7 +72,9 @@ function switchNote(
   }
   const { frames } = place;
   const code = frames[0]?.code;
-  const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
+  // Most delays are before a lock, so assume one if the source is unknown.
+  const isAtLock = !code || MAY_TAKE_LOCK.test(code);
+  const step = isAtLock ? "took a lock" : "used shared state";
   const when = hasPauses
     ? "at a line where Python can switch threads"
     : `just before it ${step}`;
@@ -94,38 +97,57 @@ function evidenceLines(frames: Stack): string[] {
     ...indentedTable(rows),
     "  The run fails if it waits only there, and passes if it doesn't.",
   ];
-  if (!frames[0]?.line) lines.push(`  ${FOR_SWITCH_LINE}`);
+  if (!hasSourceLine(frames)) lines.push(`  ${MISSING_LINE_ADVICE}`);
   return lines;
 }
 
-/**
- * Returns the waits to draw in a timeline. The wait that spans the most shown
- * messages is always drawn. A further wait must span at least one message.
- */
+/** Whether the source line of the innermost call is known. */
+function hasSourceLine([innermost]: Stack): boolean {
+  return Boolean(innermost?.line);
+}
+
+/** Returns the waits to draw in a timeline with some messages. */
 function waitPeriods(
   { threadSwitch }: TestResult,
   messages: readonly TracedMessage[],
 ): Period[] {
   if (!threadSwitch?.place) return [];
-  const { unit, place: { node, frames: [frame], waits } } = threadSwitch;
+  const { unit, place } = threadSwitch;
+  const [frame] = place.frames;
   const where = frame ? nameFrame(frame, "a lock") : "a lock";
+  return selectWaits(place.waits, messages).map(({ fromMs, untilMs }) => {
+    const ms = Number((untilMs - fromMs).toPrecision(2));
+    const text = `a ${unit} waits ${ms} ms at ${where}`;
+    const end = {
+      atMs: untilMs - ROUNDING_MS,
+      text: `the wait of ${ms} ms ends`,
+    };
+    return { kind: "wait", fromMs, node: place.node, text, end };
+  });
+}
+
+/** The time during which a thread was delayed. */
+interface Wait {
+  fromMs: number;
+  untilMs: number;
+}
+
+/**
+ * Selects the wait that spans the most messages. A further wait is selected only if
+ * it spans at least one message.
+ */
+function selectWaits(
+  waits: readonly Wait[],
+  messages: readonly TracedMessage[],
+): Wait[] {
   const times = messages.map(({ sentMs }) => sentMs);
-  const countMessagesDuring = ({ fromMs, untilMs }: typeof waits[number]) =>
+  const countMessagesDuring = ({ fromMs, untilMs }: Wait) =>
     times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
   const busiestFirst = waits.toSorted((a, b) =>
     countMessagesDuring(b) - countMessagesDuring(a)
   );
   return busiestFirst.slice(0, MAX_WAITS)
-    .filter((wait, i) => i === 0 || countMessagesDuring(wait) > 0)
-    .map(({ fromMs, untilMs }) => {
-      const ms = Number((untilMs - fromMs).toPrecision(2));
-      const text = `a ${unit} waits ${ms} ms at ${where}`;
-      const end = {
-        atMs: untilMs - ROUNDING_MS,
-        text: `the wait of ${ms} ms ends`,
-      };
-      return { kind: "wait", fromMs, node, text, end };
-    });
+    .filter((wait, i) => i === 0 || countMessagesDuring(wait) > 0);
 }
 
 /** Describes where a thread was held up, for the timeline of a whole run. */

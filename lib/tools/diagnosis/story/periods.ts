@@ -29,7 +29,7 @@ export function selectPeriods(
   messages: Messages,
 ): Period[] {
   const lanes = listParticipants(messages);
-  const faults = faultsAmong(plainFaults(result.causedFaults), messages)
+  const faults = selectFaults(plainFaults(result.causedFaults), messages)
     .flatMap((fault) => faultPeriod(fault, lanes) ?? []);
   const periods = [
     ...limitFaults(faults),
@@ -48,19 +48,17 @@ function limitFaults(faults: Period[]): Period[] {
   const omitted = plural(faults.length - MAX_FAULTS, "fault");
   const text = `from here on, ${omitted} not drawn`;
   const { fromMs } = firstOmitted;
-  return [...faults.slice(0, MAX_FAULTS), {
-    kind: "fault",
-    fromMs,
-    text,
-    isMoment: true,
-  }];
+  const remark: Period = { kind: "fault", fromMs, text, isMoment: true };
+  return [...faults.slice(0, MAX_FAULTS), remark];
 }
 
 /**
- * Returns the faults of the shown nodes during the timeline, and the faults of
- * the network that dropped a shown message, or lasted while one was sent between nodes.
+ * Selects the faults that matter for a timeline:
+ * - a fault of a shown node, if it overlaps the timeline;
+ * - a partition that has dropped a shown message;
+ * - any fault of the network during which one node sent a shown message to another.
  */
-function faultsAmong(faults: readonly Fault[], messages: Messages): Fault[] {
+function selectFaults(faults: readonly Fault[], messages: Messages): Fault[] {
   const lanes = listParticipants(messages);
   const firstMs = messages[0].sentMs;
   const lastMs = lastItem(messages).sentMs;
@@ -107,13 +105,25 @@ function faultPeriod(
   const period = { kind: "fault", fromMs, end, node } as const;
   if (kind === "crash") return { ...period, text: `Gyre kills ${node}` };
   if (kind !== "partition") return { ...period, text: faultText(fault) };
+  const drops = keepShownLinks(fault.drops ?? {}, lanes);
+  if (Object.keys(drops).length === 0) return undefined;
+  return { ...period, text: faultText({ ...fault, drops }), drops };
+}
+
+/**
+ * Keeps the cut links whose two ends are both shown.
+ *
+ * @param drops For each receiver, the senders whose messages it doesn't get.
+ */
+function keepShownLinks(
+  drops: Readonly<Record<string, readonly string[]>>,
+  lanes: readonly string[],
+): Record<string, string[]> {
   const isShown = (id: string) => lanes.includes(id);
-  const links = Object.entries(fault.drops ?? {})
+  const links = Object.entries(drops)
     .map(([dest, senders]) => [dest, senders.filter(isShown)] as const)
     .filter(([dest, senders]) => isShown(dest) && senders.length > 0);
-  if (links.length === 0) return undefined;
-  const drops = Object.fromEntries(links);
-  return { ...period, text: faultText({ ...fault, drops }), drops };
+  return Object.fromEntries(links);
 }
 
 /**

@@ -38,7 +38,8 @@ export function wholeRunLines(
 ): string[] {
   const { history, messages, messageCount } = run.result;
   const logLines = logs.lines.filter(({ isDump }) => !isDump);
-  const logged = logSteps(logLines, history[0]?.invokedAt ?? -Infinity);
+  const firstRequestMs = history[0]?.invokedAt ?? -Infinity;
+  const logged = logSteps(logLines, firstRequestMs);
   const steps = [...eventSteps(run), ...logged].sort((a, b) =>
     a.atMs - b.atMs || a.order - b.order
   );
@@ -64,12 +65,17 @@ function foldToFit(steps: readonly Step[], maxLines: number): Line[] {
   return fold(steps, "anyNode");
 }
 
-/** Folds each group of steps with the same key into its first step. */
+/**
+ * Folds each group of steps with the same key into its first step. A group of up to
+ * `maxUnfolded` steps keeps a line for each.
+ */
 function fold(steps: readonly Step[], level: keyof FoldingKeys): Line[] {
-  // Evidence is never folded, and related steps only if they repeat exactly.
   const groupKeyOf = (step: Step) => {
+    // Evidence is never folded, so each such step is a group of its own.
     if (step.weight === Weight.evidence) return step;
-    return step.keys[step.weight === Weight.related ? "exact" : level];
+    // A step that is related to the failure is folded only if it repeats exactly.
+    if (step.weight === Weight.related) return step.keys.exact;
+    return step.keys[level];
   };
   const groups = groupBy(steps, groupKeyOf);
   return steps.flatMap((step): Line[] => {
@@ -90,32 +96,40 @@ function keepHeaviest(lines: readonly Line[], maxLines: number): Line[] {
 
 function formatLine(line: Line): string {
   const { atMs, text } = line.step;
-  const counts = countFolded(line);
+  const counts = describeFolded(line);
   const suffix = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
-  const formatTime = (ms: number) =>
-    ms < 0 ? "set-up" : formatPreciseSeconds(ms);
   return formatTimelineLine(atMs, plainText(text) + suffix, formatTime);
+}
+
+function formatTime(ms: number): string {
+  return isDuringSetUp(ms) ? "set-up" : formatPreciseSeconds(ms);
+}
+
+/** The timeline's clock starts when the nodes have been set up. */
+function isDuringSetUp(ms: number): boolean {
+  return ms < 0;
 }
 
 /**
  * Counts the folded steps of a line. Those of other nodes or receivers are counted
  * separately, so that the line doesn't attribute them to the nodes that it names.
  */
-function countFolded({ step, folded }: Line): string[] {
+function describeFolded({ step, folded }: Line): string[] {
   const relationOf = ({ node, dest }: Step) => {
     if (node !== step.node) return dest ? "by other nodes" : "at other nodes";
     return dest === step.dest ? "more like this" : "to other receivers";
   };
   // The line's own step puts "more like this" first, but isn't counted.
-  return [...groupBy([step, ...folded], relationOf)].flatMap(
-    ([relation, group]) => {
-      const others = group.filter((other) => other !== step);
-      if (!isNonEmpty(others)) return [];
-      const { atMs } = lastItem(others);
-      const until = atMs < 0 ? "" : `, until ${formatPreciseSeconds(atMs)}`;
-      return `${others.length} ${relation}${until}`;
-    },
-  );
+  const groups = groupBy([step, ...folded], relationOf);
+  return [...groups].flatMap(([relation, group]) => {
+    const others = group.filter((other) => other !== step);
+    if (!isNonEmpty(others)) return [];
+    const { atMs } = lastItem(others);
+    const until = isDuringSetUp(atMs)
+      ? ""
+      : `, until ${formatPreciseSeconds(atMs)}`;
+    return `${others.length} ${relation}${until}`;
+  });
 }
 
 function describeOmissions(

@@ -75,8 +75,10 @@ function missingText(missing: readonly MissingReplies[]): string | undefined {
 }
 
 /**
- * Explains that the limit on messages was ignored, if the test's options
- * inflated that figure.
+ * Explains why a run may exceed the limit on messages per operation.
+ *
+ * @param inflated That limit, if Gyre has waived it because the test was shorter or
+ * slower than the official one.
  */
 export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
   if (inflated === undefined) return [];
@@ -101,9 +103,13 @@ export function sizeText(
   requests: number,
   faults: number,
 ): string {
-  return Object.entries({ node: nodes, request: requests, fault: faults })
-    .map(([noun, count]) => count === 0 ? `no ${noun}s` : plural(count, noun))
-    .join(", ");
+  const describe = (count: number, noun: string) =>
+    count === 0 ? `no ${noun}s` : plural(count, noun);
+  return [
+    describe(nodes, "node"),
+    describe(requests, "request"),
+    describe(faults, "fault"),
+  ].join(", ");
 }
 
 /**
@@ -129,8 +135,8 @@ export function lateLines({ late }: Summary): string[] {
 /** Says how late Gyre was. */
 function lagText({ share, longestMs, sent, planned }: LateRun): string {
   const delay = `its timers were up to ${formatThousands(longestMs)} ms late`;
-  const skippedRequests = share > TOLERATED.share && sent < planned;
-  if (!skippedRequests) return `Gyre lacked CPU time: ${delay}`;
+  const hasSkippedRequests = share > TOLERATED.share && sent < planned;
+  if (!hasSkippedRequests) return `Gyre lacked CPU time: ${delay}`;
   const requests = `${formatThousands(sent)} of ${formatThousands(planned)}`;
   return `Gyre lacked CPU time: it sent only ${requests} requests, and ${delay}`;
 }
@@ -143,6 +149,7 @@ export function challengeLines(
   const flags = joinWithAnd(challenge.changed.map((name) => `--${name}`));
   const text = `This run differs from the official challenge in ${flags}.`;
   const hasLimits = CHALLENGES.get(challenge.id)?.limits !== undefined;
+  // `limits` has those that were checked, and a test with faults checks none.
   const isExempt = hasLimits && verdict === "valid" && limits.length === 0;
   return [isExempt ? `${text} The limits don't apply with faults.` : text];
 }

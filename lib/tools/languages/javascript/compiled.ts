@@ -7,12 +7,13 @@ import type { StaleBuild } from "../runtime.ts";
 import { ancestorsOf, isFile, nearestWith, textOf } from "../shared/folders.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
 import { findNeeds } from "./needs.ts";
-import { manifestAt, projectOf } from "./project.ts";
+import { manifestAt, type Project, projectOf } from "./project.ts";
 import { mappedFiles } from "./source_map.ts";
 
 const OUTPUT_FOLDERS = ["dist", "build", "out"];
 /** A relative import anywhere in a line, because compilers wrap and minify them. */
 const IMPORT = /\b(?:from|import|require)[ (]*["'](\.[^"'\n]*)/g;
+/** The start of an import or export of types only, which loads no module. */
 const TYPE_IMPORT = /^(import|export) type\b[\w\s{},*$]*\bfrom\b/gm;
 
 /**
@@ -31,18 +32,25 @@ export function staleBuildOf(
   const mayBeBundle = files.length === 1;
   const isStale = (file: string) => {
     const sources = listSources(file, { mayBeBundle });
-    return isOlder(file, sources.filter((source) => !files.includes(source)));
+    // A source that the runner loads itself needs no build.
+    const compiledSources = sources.filter((source) => !files.includes(source));
+    return isOlder(file, compiledSources);
   };
   const stale = files.filter((file) => file.endsWith("js")).find(isStale);
   if (stale === undefined) return undefined;
-  const { scripts, manager, folder, hasPackageJson } = projectOf(script);
-  const run = hasPackageJson ? `${manager} run` : "deno task";
+  const project = projectOf(script);
   const builtFile = script.endsWith("js") ? script : stale;
-  const command = scripts["build"] ? `${run} build` : undefined;
   return {
-    ...staleBuild(builtFile, command, folder),
+    ...staleBuild(builtFile, findBuildCommand(project), project.folder),
     source: findTypeScript(script),
   };
+}
+
+function findBuildCommand(
+  { scripts, manager, hasPackageJson }: Project,
+): string | undefined {
+  if (!scripts["build"]) return undefined;
+  return hasPackageJson ? `${manager} run build` : "deno task build";
 }
 
 /** Returns the files from which a file of JavaScript was compiled. */
@@ -53,8 +61,12 @@ function listSources(
   const source = findTypeScript(file);
   if (source === undefined) return mappedFiles(file);
   // A bundle also contains those imports of its source that have no output of their own.
-  const hasOwnOutput = (module: string) =>
-    isFile(join(file, relative(source, module)).replace(/ts$/, "js"));
+  const hasOwnOutput = (module: string) => {
+    // The output mirrors the source: if "src/a.ts" becomes "dist/a.js", then
+    // "src/lib/b.ts" becomes "dist/lib/b.js".
+    const mirrored = join(file, relative(source, module));
+    return isFile(mirrored.replace(/ts$/, "js"));
+  };
   const bundled = mayBeBundle
     ? findNeeds(source).files.filter((module) => !hasOwnOutput(module))
     : [];
@@ -78,7 +90,8 @@ function listOwnModules(script: string, runner: readonly string[]): string[] {
 
 /**
  * Returns the file that a relative import loads. If both TypeScript and
- * JavaScript exist, tsx prefers the TypeScript, and ts-node the JavaScript.
+ * JavaScript exist, tsx prefers the TypeScript, and ts-node the JavaScript. Other
+ * runners prefer the exact name, and then the TypeScript.
  */
 function resolveImport(
   name: string,
@@ -117,7 +130,10 @@ function inSourceFolders(file: string): string[] {
   const project = nearestWith(dirname(file), ["tsconfig.json"]) ??
     projectOf(file).folder;
   const { compilerOptions } = manifestAt(join(project, "tsconfig.json"));
-  const { outDir, rootDir, noEmit } = Object(compilerOptions);
+  const { outDir, rootDir, noEmit }: Record<string, unknown> = Object(
+    compilerOptions,
+  );
+  // A setting may be missing, or have the wrong type.
   const inProject = (...names: unknown[]) =>
     names.flatMap((name) =>
       typeof name === "string" ? resolve(project, name) : []

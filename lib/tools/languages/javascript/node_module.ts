@@ -10,7 +10,7 @@ import { textOf } from "../shared/folders.ts";
 import { GYRE_PACKAGE, hasGyreManifest, pathOf } from "../shared/own_files.ts";
 import {
   DENO_MANIFESTS,
-  installed,
+  findInstalled,
   manifestAt,
   type Project,
 } from "./project.ts";
@@ -37,7 +37,7 @@ export function isNodeModule(path: string): boolean {
 export function stdioOf(project: Project): string | undefined {
   const manifests = DENO_MANIFESTS.map((name) => join(project.folder, name));
   if (manifests.some(providesGyre)) return STDIO;
-  const path = installed(project, `${GYRE_PACKAGE}/dist/npm/stdio.js`);
+  const path = findInstalled(project, `${GYRE_PACKAGE}/dist/npm/stdio.js`);
   if (path === undefined) return undefined;
   return pathToFileURL(realpathSync(path)).href;
 }

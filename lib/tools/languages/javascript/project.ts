@@ -72,6 +72,7 @@ function entryFields(folder: string): unknown[] {
   };
   return MANIFESTS.filter((name) => hasAny(folder, [name])).flatMap((name) => {
     const { bin, main, module, exports } = manifestAt(join(folder, name));
+    // As in `require`, "main" may leave out the extension or "/index.js".
     const mains = main ? [main, `${main}.js`, `${main}/index.js`] : [];
     return [fileOf(start), bin, ...mains, module, fileOf(dev), exports];
   });
@@ -99,12 +100,14 @@ function findSource(folder: string, name: string): string | undefined {
 export function projectOf(script: string): Project {
   const scriptFolder = resolve(dirname(script));
   const folder = nearestWith(scriptFolder, MANIFESTS) ?? scriptFolder;
+  // The first ancestor is the folder itself.
   const [own = {}, ...outer] = ancestorsOf(folder).map((ancestor) =>
     manifestAt(join(ancestor, "package.json"))
   );
   const workspaces = outer.filter((manifest) => manifest["workspaces"]);
   const packages = [own, ...workspaces].flatMap(listDependencies);
   const scripts = scriptsIn(folder);
+  // Without a lock file, "@types/bun" or "bun run" still shows that the project is for Bun.
   const namesBun = stringsIn([packages, scripts]).some((text) =>
     /\bbun\b/.test(text)
   );
@@ -143,15 +146,20 @@ function scriptsIn(folder: string): Record<string, string> {
   for (const manifest of MANIFESTS.toReversed()) {
     const { tasks, scripts } = manifestAt(join(folder, manifest));
     for (const [name, task] of Object.entries(Object(tasks ?? scripts))) {
-      // A task of Deno may be an object with a command.
-      commands[name] = String(Object(task).command ?? task);
+      commands[name] = commandOfTask(task);
     }
   }
   return commands;
 }
 
+/** A task of Deno is either a command, or an object with a command. */
+function commandOfTask(task: unknown): string {
+  const command = isObject(task) ? task["command"] : undefined;
+  return String(command ?? task);
+}
+
 /** Returns the path of a file in the `node_modules` of a project, or of its workspace. */
-export function installed(
+export function findInstalled(
   { folder }: Project,
   path: string,
 ): string | undefined {

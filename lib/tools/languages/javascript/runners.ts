@@ -6,7 +6,7 @@ import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ancestorsOf, isFile } from "../shared/folders.ts";
-import { installed, type Project } from "./project.ts";
+import { findInstalled, type Project } from "./project.ts";
 import { type Flag, wordsOfFlag } from "./start_script.ts";
 
 const TSCONFIG_FLAG = /^(--tsconfig|--project|-P)$/;
@@ -26,7 +26,7 @@ type Runner = (
 export const RUNNERS: Readonly<Record<string, Runner>> = {
   // The command tsx opens a socket, which virtual time refuses, so only its loader is used.
   "tsx"(project, flags, globalCommand) {
-    let loader = installed(project, "tsx/dist/loader.mjs");
+    let loader = findInstalled(project, "tsx/dist/loader.mjs");
     if (globalCommand) {
       loader ??= join(realpathSync(globalCommand), "../loader.mjs");
     }
@@ -41,7 +41,7 @@ export const RUNNERS: Readonly<Record<string, Runner>> = {
     ];
   },
   "ts-node"(project, flags) {
-    const command = installed(project, "ts-node/dist/bin.js");
+    const command = findInstalled(project, "ts-node/dist/bin.js");
     if (command === undefined) return undefined;
     if (!project.isModule) {
       const keptFlags = flags.filter(([name]) => name !== "--esm");

@@ -49,11 +49,7 @@ export function mapOrigins(script: Script): Origin[][] {
   try {
     const findOrigins = script.mapUrl ? decodeSourceMap : mapWithoutSourceMap;
     const lines = script.origins ?? findOrigins(script);
-    const latestMs = statSync(script.file).mtimeMs + COPY_MS;
-    const isCurrent = (file: string) =>
-      isOwn(file) && statSync(file).mtimeMs <= latestMs;
-    const named = new Set(lines.flat().flatMap(([, file]) => file ?? []));
-    const current = new Set([...named].filter(isCurrent));
+    const current = findCurrentSources(lines.flat(), script.file);
     const keepIfCurrent = (origin: Origin): Origin => {
       const [column, file] = origin;
       return file !== undefined && current.has(file) ? origin : [column];
@@ -62,6 +58,18 @@ export function mapOrigins(script: Script): Origin[][] {
   } catch {
     return []; // the source map is missing or damaged
   }
+}
+
+/** Returns the user's files among some origins that haven't changed since `output` was built. */
+function findCurrentSources(
+  origins: readonly Origin[],
+  output: string,
+): Set<string> {
+  const latestMs = statSync(output).mtimeMs + COPY_MS;
+  const isCurrent = (file: string) =>
+    isOwn(file) && statSync(file).mtimeMs <= latestMs;
+  const files = new Set(origins.flatMap(([, file]) => file ?? []));
+  return new Set([...files].filter(isCurrent));
 }
 
 function isOwn(file: string): boolean {
@@ -95,22 +103,28 @@ export function mappedFiles(file: string): string[] {
   return files.filter(isOwn);
 }
 
+/** Reads the source map of a file, and resolves the paths of its sources. */
 function readMap(
   file: string,
   mapUrl: string,
 ): { files: string[]; mappings: string } {
   const isInline = mapUrl.startsWith("data:");
-  const base = new URL(isInline ? "" : mapUrl, pathToFileURL(file));
-  const [, base64 = ""] = mapUrl.split(",");
-  const json = isInline
-    ? Buffer.from(base64, "base64").toString()
-    : textOf(fileURLToPath(base));
+  // The sources are relative to the file that contains the map.
+  const fileUrl = pathToFileURL(file);
+  const base = isInline ? fileUrl : new URL(mapUrl, fileUrl);
+  const json = isInline ? decodeDataUrl(mapUrl) : textOf(fileURLToPath(base));
   const { sources, sourceRoot, mappings }: SourceMap = JSON.parse(json);
   const prefix = sourceRoot ? withFinalSlash(sourceRoot) : "";
   const files = sources.map((name) =>
     fileURLToPath(new URL(prefix + name, base))
   );
   return { files, mappings };
+}
+
+/** Returns the text in a URL such as "data:application/json;base64,e30=". */
+function decodeDataUrl(url: string): string {
+  const [, base64 = ""] = url.split(",");
+  return Buffer.from(base64, "base64").toString();
 }
 
 function withFinalSlash(folder: string): string {
@@ -121,7 +135,7 @@ function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {
   const { files, mappings } = readMap(file, mapUrl);
   // Each number in a segment is relative to the previous segment. Only the
   // column starts again at 0 in each line.
-  let source = 0;
+  let sourceIndex = 0;
   let line = 1;
   return mappings.split(";").map((segments) => {
     let column = 0;
@@ -130,9 +144,9 @@ function decodeSourceMap({ file, mapUrl }: Script): Origin[][] {
       if (columnStep === undefined) throw new SyntaxError("an empty segment");
       column += columnStep;
       if (sourceStep === undefined || lineStep === undefined) return [column];
-      source += sourceStep;
+      sourceIndex += sourceStep;
       line += lineStep;
-      const sourceFile = files[source];
+      const sourceFile = files[sourceIndex];
       return sourceFile === undefined ? [column] : [column, sourceFile, line];
     });
   });
@@ -145,6 +159,7 @@ function decodeVlq(segment: string): number[] {
       (sum, digit) => VLQ_BASE * sum + BASE_64.indexOf(digit) % VLQ_BASE,
       0,
     );
-    return bits % 2 ? -(bits >> 1) : bits >> 1;
+    const magnitude = bits >> 1;
+    return bits % 2 ? -magnitude : magnitude;
   });
 }

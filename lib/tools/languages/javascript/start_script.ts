@@ -9,7 +9,9 @@ import { moduleAt } from "./needs.ts";
 
 /** Matches a word of a command, which may have quoted parts. */
 const WORD = /(?:[^\s"']|"[^"]*"|'[^']*')+/g;
+/** Matches the characters that only a shell can interpret. */
 const NEEDS_SHELL = /[$`|;&<>\\]/;
+/** Captures the runner's name. A variant such as "ts-node-esm" counts as "ts-node". */
 const RUNNER = /^(node|deno|bun|tsx|ts-node)(-esm|-script|-transpile-only)?$/;
 /** The words that may come before a runner, except for variables. */
 const LAUNCHER = /^(npx|pnpm|yarn|exec|env|cross-env|-.*)$/;
@@ -40,7 +42,10 @@ export interface StartCommand {
   args: string[];
 }
 
-/** Parses the last step of a command, if it has only plain words and starts a known runner. */
+/**
+ * Parses the last step of a command, such as "node a.js" in "tsc && node a.js". Returns
+ * `undefined` unless that step has only plain words, and starts a known runner.
+ */
 export function parseCommand(
   text: string,
   folder: string,
@@ -55,6 +60,7 @@ export function parseCommand(
   const takesNodeFlags = runner === "node" || runner === "tsx";
   if (takesNodeFlags) words.unshift(...splitWords(NODE_OPTIONS));
   const flags = takeFlags(words, runner, folder);
+  // Without a script, a runner starts the folder's main module.
   const [script = ".", ...args] = words;
   const file = moduleAt(resolve(folder, script));
   return {
@@ -113,7 +119,10 @@ function* takeWhile(
   }
 }
 
-/** Makes the path of a file absolute, because nodes run in another folder. */
+/**
+ * Makes the path of a file absolute, because nodes run in another folder. A word
+ * without a dot, such as "test", stays as it is: it may match a file by chance.
+ */
 function resolveIfFile(word: string, folder: string): string {
   const path = resolve(folder, word);
   return word.includes(".") && isFile(path) ? path : word;
@@ -123,9 +132,8 @@ function resolveIfFile(word: string, folder: string): string {
 export function wordsOfFlag([name, value]: Flag): string[] {
   if (value === undefined) return [name];
   // Deno takes the value of `--env-file` only after a "=".
-  return TAKES_VALUE.test(name) && name !== "--env-file"
-    ? [name, value]
-    : [`${name}=${value}`];
+  const isSeparate = TAKES_VALUE.test(name) && name !== "--env-file";
+  return isSeparate ? [name, value] : [`${name}=${value}`];
 }
 
 /** Splits a command into words, and removes their quotes. */

@@ -10,7 +10,7 @@ import {
   UnreadyProgram,
 } from "../shared/program_errors.ts";
 import { PRELOAD, TYPES_FLAG, TYPESCRIPT_RUNNER } from "./flags.ts";
-import { installed, type Project } from "./project.ts";
+import { findInstalled, type Project } from "./project.ts";
 import { launchWithDeno, launchWithRunner } from "./runner_commands.ts";
 import { RUNNERS } from "./runners.ts";
 import type { Flag } from "./start_script.ts";
@@ -68,7 +68,7 @@ function tryDeno(
 function findUninstalledRunner(project: Project): string | undefined {
   return Object.keys(RUNNERS).find((name) =>
     project.packages.includes(name) &&
-    !installed(project, `${name}/package.json`)
+    !findInstalled(project, `${name}/package.json`)
   );
 }
 

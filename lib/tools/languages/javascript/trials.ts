@@ -17,7 +17,7 @@ import {
   UnreadyProgram,
 } from "../shared/program_errors.ts";
 import type { Needs } from "./needs.ts";
-import { installed, type Project } from "./project.ts";
+import { findInstalled, type Project } from "./project.ts";
 import type { StartCommand } from "./start_script.ts";
 
 /** The flags of `deno run` that tell where its imports come from. */
@@ -54,7 +54,7 @@ export function checkPackages(script: Script, launched?: Launch): void {
   const { path, project, needs } = script;
   const missing = needs.packages.find((name) =>
     project.packages.includes(name) && !isBuiltin(name) &&
-    !installed(project, `${name}/package.json`) &&
+    !findInstalled(project, `${name}/package.json`) &&
     (!launched || trialFailsWith(name, script, launched))
   );
   if (missing === undefined) return;

@@ -15,15 +15,17 @@ export const JAVA = "Java";
  * each class. `-ReduceSignalUsage` overrides a user's `-Xrs`, with which the
  * signal would end the node.
  */
-const HISTOGRAM =
+const HISTOGRAM_OPTIONS =
   "-XX:+PrintClassHistogram -XX:-ReduceSignalUsage -XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr";
 /** A row with its objects and bytes, such as "   1:   2048   65536  java.util.HashMap$Node". */
-const CLASS = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
-/** The lines before and after such a report. */
-const REPORT_START = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
+const CLASS_ROW = /^ *\d+: +(\d+) +(\d+) +(\S+)/;
+/** The line with the time that the JVM prints just before a report. */
+const TIMESTAMP = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
+/** The last row of the histogram, which ends a report. */
 const REPORT_END = /^Total +\d+ +\d+$/;
 /**
  * Matches the classes with which the garbage collector fills gaps in the heap.
+ * Older JVMs use arrays of `int` for that, whose class is "[I".
  */
 const FILLER = /Filler|^\[I$/;
 /** Captures the outer class and the suffix of a lambda or an anonymous class, such as "Node$1". */
@@ -47,10 +49,13 @@ const PRIMITIVES: Readonly<Record<string, string>> = {
 /** The probe for Java. */
 export const probe: Probe = {
   install(folder, { bin, source }) {
-    // A program that Gyre has built from source is not in Java.
+    // Windows has no SIGQUIT, so there an agent prints the report. A program that
+    // Gyre has built from source is not in Java, and needs none.
     const needsAgent = isWindows && !source;
     const agent = needsAgent ? buildAgent(folder, bin) : undefined;
-    const options = agent ? `${HISTOGRAM} "-javaagent:${agent}"` : HISTOGRAM;
+    const options = agent
+      ? `${HISTOGRAM_OPTIONS} "-javaagent:${agent}"`
+      : HISTOGRAM_OPTIONS;
     return (env) => ({
       ...env,
       // Unlike JAVA_TOOL_OPTIONS, this variable overrides the command line.
@@ -69,19 +74,29 @@ export const probe: Probe = {
 function createHistogramReader(): (line: string) => ProbeLine | undefined {
   let isInReport = false;
   return (line) => {
-    isInReport ||= line.startsWith("Full thread dump ") ||
-      line.endsWith(AGENT_HEADING);
+    if (startsReport(line)) isInReport = true;
     if (!isInReport) {
-      return REPORT_START.test(line) ? { ignored: true } : undefined;
+      return TIMESTAMP.test(line) ? { ignored: true } : undefined;
     }
-    const [, objects, bytes, name] = CLASS.exec(line) ?? [];
-    if (name && !FILLER.test(name)) {
-      const site = { name: toSourceName(name) };
-      return { site, objects: Number(objects), bytes: Number(bytes) };
+    if (REPORT_END.test(line)) {
+      isInReport = false;
+      return { end: JAVA };
     }
-    isInReport = !REPORT_END.test(line);
-    return isInReport ? { ignored: true } : { end: JAVA };
+    return parseClassRow(line) ?? { ignored: true };
   };
+}
+
+/** Whether a line starts a report. The JVM's own report has the threads' stacks before the histogram. */
+function startsReport(line: string): boolean {
+  return line.startsWith("Full thread dump ") || line.endsWith(AGENT_HEADING);
+}
+
+/** Parses a row of the histogram. Returns `undefined` for a filler, and for any other line. */
+function parseClassRow(line: string): ProbeLine | undefined {
+  const [, objects, bytes, name] = CLASS_ROW.exec(line) ?? [];
+  if (name === undefined || FILLER.test(name)) return undefined;
+  const site = { name: toSourceName(name) };
+  return { site, objects: Number(objects), bytes: Number(bytes) };
 }
 
 /** Turns the JVM's name of a class, such as "[Ljava.util.HashMap$Node;", into "HashMap.Node[]". */

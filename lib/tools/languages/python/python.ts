@@ -30,6 +30,10 @@ import { probe } from "./probe.ts";
 const FRAME = /^ *File "(.*)", line (\d+)(?:,? in (.*))?$/;
 /** The last line of a traceback. The name of an exception need not end with "Error". */
 const EXCEPTION = /^[\w.<>]+(:|$)/;
+/** Matches the usual names of exceptions, such as "KeyError". */
+const USUAL_NAME = /^\S*(Error|Exception)\b/;
+/** Matches the summary of a group of exceptions. Its members follow it. */
+const GROUP = /^\w*ExceptionGroup:/;
 /** The margin of the tracebacks in a group of exceptions. */
 const MARGIN = /^ +\| /;
 /** Matches the line after an exception that a later exception has replaced. */
@@ -54,8 +58,10 @@ export const python: Runtime = {
     importRootOf,
     interpreterOf,
     removeStaleCaches,
-    // "python" comes first, as it respects a virtual environment. The installer puts only "py" on the PATH.
+    // "python" comes first, as it respects a virtual environment. Python's
+    // installer for Windows puts only "py" on the PATH.
     aliases: ["python", "py", "python3"],
+    // The line break separates the path from any earlier output.
     printsPath:
       "import os, sys; os.write(1, b'\\n' + os.fsencode(sys.executable))",
   },
@@ -78,7 +84,7 @@ export const python: Runtime = {
   },
   probe,
   observer: {
-    // The same files start the observer if its variable is set.
+    // The probe's files also contain the observer.
     install: probe.install,
     signal: "SIGQUIT",
     isPortable: true,
@@ -92,6 +98,7 @@ export const python: Runtime = {
   },
 };
 
+/** Returns a node's environment. The user's variables override Gyre's defaults. */
 function variables(env: Variables, virtual?: VirtualRun): Variables {
   // A stuck node prints its stacks on SIGABRT.
   const defaults: Record<string, string> = { PYTHONFAULTHANDLER: "1" };
@@ -102,9 +109,11 @@ function variables(env: Variables, virtual?: VirtualRun): Variables {
   return { ...defaults, ...env };
 }
 
+/** Lists the races that a search can't find. They depend on where it could pause threads. */
 function blindSpots(search: Coverage): BlindSpot[] {
   const { hasThreads, pauses } = search;
-  if (pauses === "none") return betweenThreads(search, "n += 1");
+  const racyExample = "n += 1";
+  if (pauses === "none") return betweenThreads(search, racyExample);
   if (!hasThreads) return [];
   const bugs = pauses === "anywhere"
     ? "races inside libraries or without the GIL"
@@ -121,13 +130,13 @@ function findErrors(lines: readonly string[]): Crash[] {
   const isException = (line: string, at: number) => {
     const followsFrame = log[at - 1]?.startsWith(" ") ?? false;
     // Another thread may log between the last frame and the exception.
-    const hasUsualName = /^\S*(Error|Exception)\b/.test(line);
+    const hasUsualName = USUAL_NAME.test(line);
     return EXCEPTION.test(line) && (followsFrame || hasUsualName);
   };
   const placesAbove = (above: string[]) => placesOf(framesOf(above));
-  return findExceptions(log, placesAbove, isException).filter(({ at, text }) =>
-    !CHAINED.test(log[at + 1] ?? "") && !/^\w*ExceptionGroup:/.test(text)
-  );
+  const isReplaced = (at: number) => CHAINED.test(log[at + 1] ?? "");
+  return findExceptions(log, placesAbove, isException)
+    .filter(({ at, text }) => !isReplaced(at) && !GROUP.test(text));
 }
 
 function framesOf(lines: readonly string[]): Frame[] {
@@ -153,6 +162,7 @@ function waitOf(lines: readonly string[]): Wait | undefined {
   return { frame, call: call.replace(/:$/, ""), isLock: true };
 }
 
+/** Whether a thread computes: it neither waits for a lock, nor is idle. */
 function isRunning(lines: readonly string[]): boolean {
   const [innermost] = framesOf(lines);
   return innermost !== undefined && !waitOf(lines) &&

@@ -29,6 +29,8 @@ const WITH_LINES = {
 };
 /** With this flag, Gyre can read the callers of a lock. */
 const FRAME_POINTERS = "-Cforce-frame-pointers=yes";
+/** Captures the message in a line such as "error[E0152]: duplicate lang item". */
+const ERROR_MESSAGE = /^error.*?: (.*)/m;
 
 /** The compiler for Rust. */
 export const compiler: Compiler = {
@@ -40,9 +42,7 @@ export const compiler: Compiler = {
 };
 
 /**
- * Builds a program, and returns the command for the user. If the program
- * doesn't build with the probe, as when it has its own allocator, it is built
- * without.
+ * Builds a program, and returns the build's command in a short form for the user.
  */
 async function build(order: BuildOrder): Promise<string> {
   const { source, target, isProbed } = order;
@@ -52,14 +52,24 @@ async function build(order: BuildOrder): Promise<string> {
   if (target === "observed") {
     return await compile(order, await observerAddition(source));
   }
-  if (!isProbed) return await compile(order);
+  return await (isProbed ? buildWithProbe(order, compile) : compile(order));
+}
+
+/**
+ * Builds a program with the probe. If that fails, as when the program has its own
+ * allocator, it is built without.
+ */
+async function buildWithProbe(
+  order: BuildOrder,
+  compile: (order: BuildOrder, addition: Addition) => Promise<string>,
+): Promise<string> {
   try {
-    return await compile(order, await probeAddition(source));
+    return await compile(order, await probeAddition(order.source));
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
     // An empty addition keeps the debug information and the probed build's cache.
     const command = await compile(order, { flags: [] });
-    const reason = /^error.*?: (.*)/m.exec(error.output)?.[1] ?? error.output;
+    const reason = ERROR_MESSAGE.exec(error.output)?.[1] ?? error.output;
     return `${command} but without a probe (adding it failed: ${reason})`;
   }
 }
@@ -73,7 +83,7 @@ async function buildFile(
   addition?: Addition,
 ): Promise<string> {
   const level = target === "debug" ? "-g" : "-O";
-  // The wrapper chooses its own level.
+  // The observer's wrapper around `rustc` chooses its own level of optimization.
   const command: NonEmpty<string> = addition?.wrapper
     ? [addition.wrapper, "rustc"]
     : ["rustc", level];
@@ -120,6 +130,7 @@ async function buildProject(
   }
   const command: NonEmpty<string> = [
     "cargo",
+    // Only `cargo rustc` passes flags on to the program's own crate.
     addition ? "rustc" : "build",
     ...options,
     "--quiet",
@@ -130,7 +141,8 @@ async function buildProject(
     "--message-format=json-render-diagnostics",
   ];
   if (addition) command.push("--", ...addition.flags);
-  copyProgram(readArtifact(await runTool(source, command, env, root)), output);
+  const messages = await runTool(source, command, env, root);
+  copyProgram(readArtifact(messages), output);
   return ["cargo build", ...options, `--${kind}`, name].join(" ");
 }
 
@@ -148,7 +160,11 @@ function copyProgram(
   }
 }
 
-/** Returns the target folder and the variables for a workspace's build. */
+/**
+ * Returns the target folder and the variables for a workspace's build. Plain, probed
+ * and observed builds each have a folder, so that they don't invalidate each other.
+ * Only the observer has a wrapper.
+ */
 function cargoSettings(
   root: string,
   addition?: Addition,

@@ -22,10 +22,14 @@ import { ProgramError } from "../shared/program_errors.ts";
 import { BuildFailure, runTool } from "../shared/toolchain.ts";
 import { FOREIGN } from "./stacks.ts";
 
-/** `llvm-cov` prints a negative count as a number above this. */
-const NEGATIVE = 2 ** 62;
-/** Matches the inner lines of a pattern or a signature, empty arms, and lines that only open a branch. */
-const OPENER = /=> (\{\}?|\(\)),?$|^[})]|^(&?(mut )?\w+(: .*)?,|where)$/;
+/** A negative count wraps around, so `llvm-cov` prints it as a number above this. */
+const MIN_WRAPPED_COUNT = 2 ** 62;
+/**
+ * Matches lines without a statement of their own: the arms `A => {` and `A => (),`,
+ * a line that starts with a closing bracket, and `name: Type,` or `where` inside a
+ * pattern or a signature.
+ */
+const NO_STATEMENT = /=> (\{\}?|\(\)),?$|^[})]|^(&?(mut )?\w+(: .*)?,|where)$/;
 /**
  * Matches the call of a macro, which may get the count of any branch inside the
  * macro. It leaves out some common macros that have no branches.
@@ -63,7 +67,7 @@ type Llvm = (tool: string, ...args: string[]) => Promise<string>;
  * can read the profile.
  *
  * @param path A path for temporary files.
- * @param unfinished The calls of all threads.
+ * @param unfinished The calls on the threads' stacks at the end of the run.
  */
 export async function countsOf(
   { bin, source }: ProbedProgram,
@@ -82,6 +86,7 @@ export async function countsOf(
     } catch (error) {
       const isToolUnfit = error instanceof BuildFailure ||
         error instanceof ProgramError;
+      // The tools may be missing, or have the wrong version, so try the next ones.
       if (!isToolUnfit) throw error;
     }
   }
@@ -135,7 +140,7 @@ export function scramble(profile: string): string {
  * Returns the counts of the user's files. A line that may have run counts as run.
  *
  * @param scrambled The same functions, from the profile that {@linkcode scramble} has changed.
- * @param unfinished The calls of all threads.
+ * @param unfinished The calls on the threads' stacks at the end of the run.
  */
 export function countLines(
   functions: readonly CountedFunction[],
@@ -168,14 +173,15 @@ function countFunction(
     const scrambledRegion = scrambled?.regions[i];
     if (scrambledRegion && countOf(scrambledRegion) === 0) return true;
     // With a single unfinished call, a count of -1 can only stand for 0.
-    return callLines.length === 1 && countOf(region) > NEGATIVE;
+    return callLines.length === 1 && countOf(region) > MIN_WRAPPED_COUNT;
   };
-  const ran = regions.filter((region, i) => !isMissed(region, i)).flatMap(
-    linesIn,
-  );
-  const missed = regions.filter(isMissed).filter(hasStatement).flatMap(linesIn)
+  const ranRegions = regions.filter((region, i) => !isMissed(region, i));
+  const missedRegions = regions.filter(isMissed).filter(hasStatement);
+  const ran = ranRegions.flatMap(linesIn);
+  const missed = missedRegions.flatMap(linesIn)
     .filter((line) => !ran.includes(line));
-  // The only counter of a block may come after the call in which a thread stands.
+  // A thread stands in a line that seems not to have run if the block's only counter
+  // comes after that call. Then none of the function's counts can be trusted.
   if (callLines.some((line) => missed.includes(line))) {
     return { file, ran: lines, missed: [] };
   }
@@ -210,10 +216,10 @@ function hasStatement([line, column, lastLine, lastColumn]: Region): boolean {
 }
 
 /** Returns a region's lines in the function's own file. */
-function linesIn([line, , lastLine, , , file]: Region): number[] {
-  return file === 0
-    ? Array.from({ length: lastLine - line + 1 }, (_, i) => line + i)
-    : [];
+function linesIn(region: Region): number[] {
+  const [line, _column, lastLine, _lastColumn, _count, file] = region;
+  if (file !== 0) return [];
+  return Array.from({ length: lastLine - line + 1 }, (_, i) => line + i);
 }
 
 /** Merges the counts of a file's functions. It leaves out the missed lines whose counts are unreliable. */
@@ -225,7 +231,9 @@ function mergeCounts(
   const ran = new Set(functions.flatMap((counts) => counts.ran));
   const isReliable = (line: number) => {
     const text = source[line - 1]?.trim() ?? "";
-    return ![OPENER, MACRO, SIGNATURE].some((pattern) => pattern.test(text));
+    return ![NO_STATEMENT, MACRO, SIGNATURE].some((pattern) =>
+      pattern.test(text)
+    );
   };
   const missed = functions.flatMap((counts) => counts.missed)
     .filter((line) => !ran.has(line) && isReliable(line));

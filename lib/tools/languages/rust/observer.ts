@@ -13,9 +13,9 @@ import type { Report, Stack } from "../shared/observer.ts";
 import { countsOf } from "./counts.ts";
 import {
   findRunningStack,
+  findSendingStack,
   findWaitingStacks,
   FUNCTION_START,
-  senderOf,
   type Thread,
 } from "./stacks.ts";
 
@@ -161,7 +161,7 @@ export function writesIn(
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
     const index = getOrInsert(indices, entry.addresses.join(), () => {
-      stacks.push(senderOf(framesOf(entry)));
+      stacks.push(findSendingStack(framesOf(entry)));
       return stacks.length - 1;
     });
     writes.push([index, Buffer.concat(parts).toString()]);

@@ -20,8 +20,12 @@ const RECEIVE = /Receiver\b.*::recv\b/;
 const WAIT_FOR_WORK = /condvar|stdin/i;
 const IDLE = /sleep|futex_wait|\bpark|Stdin|::join\b/;
 
-// These match the user's lines.
+/** Matches the method of a `BufWriter` that runs when its buffer is full. */
+const OVERFLOW = /\bwrite(_all)?_cold\b/;
+
+/** Matches the first line of a loop, which may have a label such as `'outer: `. */
 const LOOP = /^('\w+: )?(loop|while|for)\b|\bloop \{/;
+/** Matches a call that probably returns a new channel, such as `channel::<T>(` or `rpc(`. */
 const NEW_CHANNEL = /(channel|bounded|rpc|call|request|send)\w*(::<.*>)?\(/;
 
 /** The number of lines that a chain of calls such as `.lock().unwrap().recv()` may take. */
@@ -48,11 +52,9 @@ interface OwnCall {
  * Returns the user's calls at a write. There are none if the user's `BufWriter`
  * has overflowed, because it then writes earlier messages.
  */
-export function senderOf(frames: readonly Frame[]): Stack {
+export function findSendingStack(frames: readonly Frame[]): Stack {
   // Stdout has a buffer of its own, so only an overflow further out is the user's.
-  const overflowAt = frames.findLastIndex(({ name }) =>
-    /\bwrite(_all)?_cold\b/.test(name)
-  );
+  const overflowAt = frames.findLastIndex(({ name }) => OVERFLOW.test(name));
   const stdoutAt = frames.findLastIndex(({ file }) =>
     file?.includes("/linewriter")
   );
@@ -91,12 +93,14 @@ function isStuck({ frames, isBlocked, readsInput }: Thread): boolean {
   // The node can't read its next message.
   if (readsInput) return true;
   const callees = libraryCalls(frames);
+  // A channel is full, so its receiver has stopped.
   if (SEND.test(callees)) return true;
   if (RECEIVE.test(callees)) {
     // The function `main` may wait for the program's end.
     const isMain = !caller && innermost.name.endsWith("::main");
     if (isMain) return false;
-    return awaitsReply(readCode(innermost.file).slice(0, innermost.line));
+    const linesUpToCall = readCode(innermost.file).slice(0, innermost.line);
+    return awaitsReply(linesUpToCall);
   }
   const waitsForLock = LOCK.test(callees) && !WAIT_FOR_WORK.test(callees);
   return waitsForLock && !locksSourceOfWork(innermost);
@@ -130,12 +134,15 @@ function awaitsReply(lines: readonly string[]): boolean {
   );
   const statements = lines.slice(start + 1).join("").split(";");
   const receive = statements.findLast((text) => text.includes(".recv("));
-  const [untilCall = "", receiver] = /.*?(\w*)\.recv\(/.exec(receive ?? "") ??
-    [];
+  if (receive === undefined) return false;
+  // In `let reply = rx.recv()`, the receiver is "rx".
+  const [untilCall = "", receiver] = /.*?(\w*)\.recv\(/.exec(receive) ?? [];
   // Without a variable, the channel comes from a call, as in `rpc(body).recv()`.
   if (!receiver) return NEW_CHANNEL.test(untilCall);
-  const declares = RegExp(`\\blet [^=]*\\b${receiver}\\b`);
-  const declaration = statements.findLast((text) => declares.test(text));
+  const declarationPattern = RegExp(`\\blet [^=]*\\b${receiver}\\b`);
+  const declaration = statements.findLast((text) =>
+    declarationPattern.test(text)
+  );
   return declaration !== undefined && NEW_CHANNEL.test(declaration);
 }
 

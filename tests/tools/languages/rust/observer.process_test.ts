@@ -20,8 +20,8 @@ import {
 } from "../../../../lib/tools/languages/rust/observer.ts";
 import {
   findRunningStack,
+  findSendingStack,
   findWaitingStacks,
-  senderOf,
 } from "../../../../lib/tools/languages/rust/stacks.ts";
 import { fakeTools, folderWith, ints, posixTest, sourceIn } from "../fakes.ts";
 
@@ -109,8 +109,8 @@ Deno.test("Rust: a sender has the user's calls inside the executor, unless its o
     library("write_all_cold"),
     library("write", "/io/linewriter.rs"),
   ];
-  assertEquals(senderOf([overflow, stdout, ...frames]), sender);
-  assertEquals(senderOf([stdout, overflow, ...frames]), []);
+  assertEquals(findSendingStack([overflow, stdout, ...frames]), sender);
+  assertEquals(findSendingStack([stdout, overflow, ...frames]), []);
 });
 
 Deno.test("Rust: a loop is reported only if all busy threads are in one function", () => {

@@ -23,39 +23,59 @@ export function* readRecipes(
   lines: readonly Line[],
   file: CommandFile,
 ): Generator<Line> {
-  const doubts = findDoubts(/makefile$/i.test(file.name) ? lines : []);
+  // Doubts are the lines and variables that only running Make would settle.
+  const isMakefile = /makefile$/i.test(file.name);
+  const doubts = findDoubts(isMakefile ? lines : []);
   const variables = new Variables(file, doubts);
   let label = "";
   // A recipe that starts with `#!` runs in one shell. Otherwise, each line has its own.
-  let isScript = false;
+  let sharesShell = false;
   for (const { text, number } of lines) {
     const isDefinition = variables.applyDefinition(text);
     if (isDefinition) continue;
-    const [, target, prerequisites = ""] = TARGET.exec(text) ??
-      TASK.exec(text) ?? [];
+    const target = parseTarget(text);
     if (target !== undefined) {
-      variables.enterTarget(target, prerequisites);
-      label = target;
-      isScript = false;
+      variables.enterTarget(target);
+      label = target.name;
+      sharesShell = false;
       continue;
     }
     // Following such a setting would need a parser for YAML, so give up on the rest of the file.
     if (TASK_SETTING.test(text)) return;
 
-    const [, scriptName, script] = NPM_SCRIPT.exec(text) ?? [];
-    const code = script === undefined
-      ? text.replace(COMMAND_PREFIX, "")
-      : script.replaceAll('\\"', '"');
+    const { code, npmName } = parseCommand(text);
     // Gyre skips a command that has an unknown variable, so a doubtful line gets one.
     const doubt = doubts.lines.has(number) ? `export MAKE=${UNKNOWN};` : "";
     yield {
       text: doubt + variables.exports + variables.expand(code),
       number,
-      label: scriptName ?? label,
-      isFresh: !isScript,
+      label: npmName ?? label,
+      isFresh: !sharesShell,
     };
-    isScript ||= code.startsWith("#!");
+    sharesShell ||= code.startsWith("#!");
   }
+}
+
+/** The first line of a recipe. */
+interface Target {
+  name: string;
+  /** The text after the colon. */
+  prerequisites: string;
+}
+
+function parseTarget(line: string): Target | undefined {
+  const match = TARGET.exec(line) ?? TASK.exec(line);
+  const [, name, prerequisites = ""] = match ?? [];
+  return name === undefined ? undefined : { name, prerequisites };
+}
+
+/** Returns the shell code in a line. A script in package.json has its name in the same line. */
+function parseCommand(
+  line: string,
+): { code: string; npmName?: string | undefined } {
+  const [, npmName, script] = NPM_SCRIPT.exec(line) ?? [];
+  if (script === undefined) return { code: line.replace(COMMAND_PREFIX, "") };
+  return { code: script.replaceAll('\\"', '"'), npmName };
 }
 
 /** The variables of a file with recipes, as far as it has been read. */
@@ -65,6 +85,7 @@ class Variables {
   readonly #values: Map<string, string>;
 
   constructor(file: CommandFile, doubts: Doubts) {
+    // These are built into Make, just and Task, in that order.
     this.#values = new Map([
       ["CURDIR", folderOf(file)],
       ["justfile_directory()", folderOf(file)],
@@ -78,23 +99,23 @@ class Variables {
 
   /** Applies a line if it defines a variable, and returns whether it does. */
   applyDefinition(line: string): boolean {
-    const [, keyword, name, operator, text = ""] = DEFINITION.exec(line) ??
-      [];
+    const [, exportKeyword, name, operatorPrefix, text = ""] =
+      DEFINITION.exec(line) ??
+        [];
     if (name === undefined) return false;
     const withoutComment = text.replace(/ #.*/, "").trim();
     const unquoted = withoutComment.replace(/^(["'])([^"']*)\1$/, "$2");
     // A second definition usually depends on a condition, and `!=` runs a command.
-    const isKnown = !this.#values.has(name) && operator !== "!";
+    const isKnown = !this.#values.has(name) && operatorPrefix !== "!";
     const value = isKnown ? this.expand(unquoted) : UNKNOWN;
     this.#values.set(name, value);
-    const isExported = keyword !== undefined;
-    if (isExported) this.exports += `export ${name}="${value}";`;
+    if (exportKeyword) this.exports += `export ${name}="${value}";`;
     return true;
   }
 
   /** Sets Make's `$@` and `$<`. */
-  enterTarget(target: string, prerequisites: string): void {
-    this.#values.set("@", target);
+  enterTarget({ name, prerequisites }: Target): void {
+    this.#values.set("@", name);
     const [first = ""] = this.expand(prerequisites).trim().split(" ");
     this.#values.set("<", first);
   }

@@ -46,19 +46,11 @@ export function readMaelstromTest(
   // Maelstrom also passes on words without "--". Several of them are usually
   // prose or a mistyped option.
   if (!AT_MOST_ONE_WORD.test(positionals.join(" "))) return undefined;
-  const { bin, workload } = values;
-  const parts = [...CHALLENGES.keys()].filter((id) =>
-    workloadOf(id) === workload
-  );
-  if (typeof bin !== "string" || !isNonEmpty(parts)) return undefined;
+  const { bin } = values;
+  const possible = listPossibleChallenges(values);
+  if (typeof bin !== "string" || !isNonEmpty(possible)) return undefined;
 
   const args = [...positionals, ...testArgs.slice(end + 1)];
-  const fitting = partsForOptions(values);
-  // The options matter only if the workload has several parts.
-  const possible = parts.length === 1
-    ? parts
-    : parts.filter((id) => fitting.includes(id));
-  if (!isNonEmpty(possible)) return undefined;
   const ids = narrowByNames(possible, label, [file.name, args.join(" "), bin]);
   return { bin, args, ids };
 }
@@ -72,10 +64,29 @@ function findTestArguments(words: readonly string[]): string[] | undefined {
   return startsMaelstrom ? words.slice(index + 1) : undefined;
 }
 
-/** Returns the parts of challenges 3, 5 and 6 that fit some options. */
-function partsForOptions(values: Record<string, unknown>): string[] {
+/** Returns the challenges that fit the workload and the other options of a command. */
+function listPossibleChallenges(values: Record<string, unknown>): string[] {
+  const ids = [...CHALLENGES.keys()].filter((id) =>
+    workloadOf(id) === values["workload"]
+  );
+  // The other options matter only if the workload has several parts.
+  if (ids.length <= 1) return ids;
+  const fitting = partsForOptions(values);
+  return ids.filter((id) => fitting.includes(id));
+}
+
+/** Returns the number of nodes, from `--node-count 3` or `--nodes n1,n2,n3`. */
+function countNodes(values: Record<string, unknown>): number {
   const listed = values["nodes"]?.toString().split(",").length;
-  const nodes = Number(values["node-count"] ?? listed ?? DEFAULT_NODES);
+  return Number(values["node-count"] ?? listed ?? DEFAULT_NODES);
+}
+
+/**
+ * Returns the parts of challenges 3, 5 and 6 whose official commands resemble some
+ * options. The options can't tell 3d from 3e, or 5b from 5c.
+ */
+function partsForOptions(values: Record<string, unknown>): string[] {
+  const nodes = countNodes(values);
   if (nodes === 1) return ["3a", "5a", "6a"];
   const smallBroadcast = values["nemesis"] ? "3c" : "3b";
   const broadcasts = nodes >= MANY_NODES ? ["3d", "3e"] : [smallBroadcast];
@@ -87,7 +98,8 @@ function partsForOptions(values: Record<string, unknown>): string[] {
  * Narrows the possible parts down to those that a name mentions, as "test-3c" does. The
  * first name that mentions any of them decides.
  *
- * @param label The target or heading above the command. It is tried first.
+ * @param label The target or heading above the command. It is tried first. If it
+ * spells out an id, as "3e" does, it even overrides `possible`.
  */
 function narrowByNames(
   possible: NonEmpty<string>,
@@ -95,7 +107,6 @@ function narrowByNames(
   otherNames: readonly string[],
 ): NonEmpty<string> {
   const number = challengeNumber(possible[0]);
-  // A target called "3e" means 3e, whatever its options.
   const inLabel = partsNamedIn(label, number);
   const spellsOutPart = inLabel.some((id) => label.includes(id));
   if (isNonEmpty(inLabel) && spellsOutPart) return inLabel;
