@@ -7,7 +7,7 @@ import {
 } from "../../tools/diagnosis/analysis/summarize.ts";
 import type { Machine } from "../../tools/process/machine.ts";
 import type { Invocation } from "../../tools/report/invocation.ts";
-import { lastRun } from "../../tools/report/store/results.ts";
+import { findComparableRun } from "../../tools/report/store/results.ts";
 import { isDiskFull, type Store } from "../../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
@@ -137,7 +137,7 @@ function createShownRun(
     logs,
     invocation,
     last: result.outcome === "valid"
-      ? lastRun(subject, hasLimits(graded))
+      ? findComparableRun(subject, hasLimits(graded))
       : undefined,
     blindSpots: listBlindSpots(graded, result),
     openStore: () => store,

@@ -15,7 +15,10 @@ import type { ByLine, LeakResult, LineResult, NoVerdict } from "./verdict.ts";
  */
 const FEW_NODES = 3;
 
-/** The result of one or two runs by line, and whether either of them has started. */
+/**
+ * The result of the check by line, and whether the program has started in any
+ * of its runs.
+ */
 type LineCheck = Pick<LineOutcome, "result" | "hasStarted">;
 
 /**
@@ -59,6 +62,7 @@ async function fallBackToSize(
   const needsSize = reason === "no-probe" || hasFailedToStart;
   // Only virtual time can measure a node's size.
   if (!needsSize || pace === undefined) return result;
+  // Garbage would look like growth, so runtimes must collect it early.
   const sizeOptions = { ...options, pace: { ...pace, collectsEarly: true } };
   const bySize = await new SizeRun(sizeOptions, abandoned).run();
   // If the program fails without the probe too, the first failure stands.
@@ -80,8 +84,8 @@ async function checkSilentServices(
   abandoned: Promise<NoVerdict>,
 ): Promise<LineResult> {
   const nodeIds = options.nodeIds.slice(0, passed.byLine.nodes);
-  const silent = { ...options, nodeIds, silencesServices: true };
-  const { result } = await new LineRun(silent, abandoned).run();
+  const silentOptions = { ...options, nodeIds, silencesServices: true };
+  const { result } = await new LineRun(silentOptions, abandoned).run();
   const { verdict, samples, byLine: { lingering, lateReplies } } = result;
   if (verdict.verdict === "leak") return result;
   const lost = samples.at(-1)?.unanswered ?? 0;
@@ -111,7 +115,9 @@ async function startWithSmallCluster(
   const smallOptions = { ...options, nodeIds: nodeIds.slice(0, FEW_NODES) };
   const small = await new LineRun(smallOptions, abandoned).run();
   const { verdict } = small.result;
-  if ("failure" in verdict && !verdict.needsRealTime) {
+  // More nodes don't help a program that can't run in virtual time.
+  const mayNeedAllNodes = "failure" in verdict && !verdict.needsRealTime;
+  if (mayNeedAllNodes) {
     const full = await new LineRun(options, abandoned).run();
     const hasStarted = small.hasStarted || full.hasStarted;
     return { result: full.result, hasStarted };
@@ -121,8 +127,9 @@ async function startWithSmallCluster(
 }
 
 /**
- * Looks for the leak of a small cluster in the full cluster, if it has one. The
- * small cluster's result stands unless the full cluster has another verdict.
+ * If the small cluster has leaked, looks for the same leak in the full cluster.
+ * The small cluster's result stands if the full cluster confirms the leak, or
+ * reaches no verdict.
  */
 async function confirmLeak(
   { result: small, leaking }: LineOutcome,

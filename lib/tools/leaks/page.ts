@@ -52,8 +52,8 @@ interface Parts {
 
 /** Returns the HTML of the report. */
 export async function leaksPage(run: EndedExperiment): Promise<string> {
-  const { stored, result, options, invocation, shown, repeat } = run;
-  const { verdict, log, library } = result;
+  const { stored, result, options, invocation, repeat } = run;
+  const { verdict, library } = result;
   const { headline, statements } = describeResult(
     result,
     options,
@@ -68,17 +68,12 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   };
 
   const program = { ...options, ...invocation };
-  const isOwn = (site: Site) =>
-    !isInDependency(site) && !isForeign(site, program);
-  const text = statementLines(verdictLines(result, options, shown, isOwn));
+
   const code = await renderCode(parts.lists, result, program, roomBelow(top));
   const codePane = code
     ? pane("code", markup`<h2>Your code</h2>`, code)
     : undefined;
-  const charts = growthCharts(result);
-  const growthPane = charts.length > 0
-    ? pane("growth", markup`<h2>Growth</h2>`, charts)
-    : undefined;
+  const growthPane = renderGrowth(result);
   const isPass = verdict.verdict === "no-leak";
   return reportHtml({
     ...top,
@@ -95,12 +90,32 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     sections: {
       "Memory that is no leak": isPass ? code : undefined,
       [FIX_TITLE]: library ? await renderFix(library.details) : undefined,
-      "Text and logs": [
-        folded("The verdict", text.join("\n")),
-        folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
-      ],
+      "Text and logs": renderTexts(run, program),
     },
   });
+}
+
+function renderGrowth(result: LeakResult): ReturnType<typeof pane> | undefined {
+  const charts = growthCharts(result);
+  if (charts.length === 0) return undefined;
+  return pane("growth", markup`<h2>Growth</h2>`, charts);
+}
+
+/**
+ * Renders the terminal's verdict and the first node's log. People share
+ * reports, so the verdict quotes only code from the user's project.
+ */
+function renderTexts(
+  { result, options, shown }: EndedExperiment,
+  program: RunProgram,
+): Content {
+  const isOwn = (site: Site) =>
+    !isInDependency(site) && !isForeign(site, program);
+  const lines = statementLines(verdictLines(result, options, shown, isOwn));
+  return [
+    folded("The verdict", lines.join("\n")),
+    folded(`The log of ${options.nodeIds[0]}`, result.log.join("\n")),
+  ];
 }
 
 function groupStatements(statements: readonly LeakStatement[]): Parts {
@@ -141,23 +156,25 @@ async function renderCode(
   program: RunProgram,
   room: number,
 ): Promise<Content> {
-  const show = (marks: readonly SourceMark[], rows: number) =>
-    new ExcerptRenderer(readSources(marks, program)).render(marks, rows, []);
-  const parts: Html[] = [];
+  const renderMarks = (marks: readonly SourceMark[], rows: number) =>
+    new ExcerptRenderer(readSources(marks, program)).render(marks, rows);
+  const excerpts: Html[] = [];
   for (const list of lists) {
     const intro = list.intro ? markup`<p>${list.intro}</p>` : undefined;
-    const excerpt = await show(markSites(list, verdict), room / lists.length);
-    parts.push(markup`${intro}${excerpt}`);
+    const siteMarks = markSites(list, verdict);
+    const excerpt = await renderMarks(siteMarks, room / lists.length);
+    excerpts.push(markup`${intro}${excerpt}`);
   }
-  // Gyre itself ends a node that it can't simulate, as in an endless loop.
+  // Gyre itself ends a node that it can't simulate, as in an endless loop. That
+  // crash is not the user's, so it gets no mark.
   const crash = "needsRealTime" in verdict ? undefined : errors?.crash;
   const marks = [
     ...crashMarks(crash),
     ...errorMarks(errors?.threadError, crash),
   ];
-  if (marks.length > 0) parts.push(await show(marks, room));
-  if (parts.length === 0) return undefined;
-  return markup`<div class="view failure">${parts}</div>`;
+  if (marks.length > 0) excerpts.push(await renderMarks(marks, room));
+  if (excerpts.length === 0) return undefined;
+  return markup`<div class="view failure">${excerpts}</div>`;
 }
 
 /**

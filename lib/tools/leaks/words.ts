@@ -26,7 +26,7 @@ export const FIX_FILE = "fix.md";
  * Lays a verdict out for the terminal.
  *
  * @param store The folder of the stored run.
- * @param mayQuote Whether the text may have the code of a site.
+ * @param mayQuote Whether the text may quote the source line of a site.
  */
 export function verdictLines(
   result: LeakResult,
@@ -114,15 +114,21 @@ function describeLibrary(
         `the program contains code that can leak, but its size doesn't show whether that code ran: ${library.cause()}. ${fixFile} has the details.`,
     }];
   }
-  const [call] = byLine.sites.flatMap(({ calls = "" }) =>
-    library.calls.exec(calls)?.[1] ?? []
-  );
+  // `library.calls` captures the name of the library's function that a site
+  // calls.
+  const calledFunction = byLine.sites
+    .map(({ calls = "" }) => library.calls.exec(calls)?.[1])
+    .find((name) => name !== undefined);
   return [
-    { label: "Cause", kind, text: `${library.cause(call)}.` },
+    { label: "Cause", kind, text: `${library.cause(calledFunction)}.` },
     { label: "Fix", kind, text: `${library.fix}. The code is in ${fixFile}.` },
   ];
 }
 
+/**
+ * Describes the uncaught errors of threads. Such an error may explain a leak if
+ * the workload needs a reaper, a thread that removes the callbacks of old RPCs.
+ */
 function describeErrors(
   { verdict, errors }: LeakResult,
   { leakLoad }: LeakOptions["load"],
@@ -130,9 +136,8 @@ function describeErrors(
   if (!errors) return [];
   const notes = threadErrorNotes(errors, { hasClock: false });
   const needsReaper = leakLoad.maxCallbackLifetimeMs !== undefined;
-  if (notes.length === 0 || !needsReaper || verdict.verdict !== "leak") {
-    return notes;
-  }
+  const mayExplainLeak = needsReaper && verdict.verdict === "leak";
+  if (notes.length === 0 || !mayExplainLeak) return notes;
   return [
     ...notes,
     "If that thread is the reaper, then reaping has stopped there.",

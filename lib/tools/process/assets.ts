@@ -31,26 +31,32 @@ export interface BuildStep {
  * their links to source files, so those files are needed too.
  */
 export const PACKAGE_CONTENTS: readonly string[] = [
-  ...["dist/npm", "docs", "templates"],
-  ...["README.md", "CONTRIBUTING.md", "LICENSE"],
-  ...["bench/README.md", "bench/results", "tests/fixtures/verdicts/README.md"],
+  "dist/npm",
+  "docs",
+  "templates",
+  "README.md",
+  "CONTRIBUTING.md",
+  "LICENSE",
+  "bench/README.md",
+  "bench/results",
+  "tests/fixtures/verdicts/README.md",
 ];
 
-/** The other assets that the npm package contains. */
+/** The assets that the npm package contains. */
 export const PACKAGE_ASSETS: readonly Asset[] = [
   "player.txt",
   "playground.html",
 ];
 
 /** The time limit of a build, which downloads packages the first time. */
-const BUILD_MS = 300_000;
+const BUILD_TIMEOUT_MS = 300_000;
 /** The inputs that all assets share. */
-const CODE = ["deno.json", "lib", "playground", "scripts"];
+const SHARED_INPUTS = ["deno.json", "lib", "playground", "scripts"];
 /** The files and folders of a checkout from which each asset is built. */
 const INPUTS: Readonly<Record<Asset, readonly string[]>> = {
-  "player.txt": CODE,
-  "playground.html": [...CODE, "docs"],
-  "package.json.gz": [...CODE, "package.json", ...PACKAGE_CONTENTS],
+  "player.txt": SHARED_INPUTS,
+  "playground.html": [...SHARED_INPUTS, "docs"],
+  "package.json.gz": [...SHARED_INPUTS, "package.json", ...PACKAGE_CONTENTS],
 };
 
 /** Returns the path of an asset. In a checkout, it may not exist yet. */
@@ -105,11 +111,14 @@ export function readAsset(
       build(step.asset);
     }
   }
-  if (IS_SOURCE || IS_PACKAGE || name !== "playground.html") {
-    return readFileSync(assetPath(name));
-  }
-  // To stay small, the binary holds this large file only inside the packed npm
-  // package. Each node that the binary runs reads the whole binary.
+  // Each node that the binary runs reads the whole binary. To stay small, the
+  // binary holds the large playground only inside the packed npm package.
+  const isBinary = !IS_SOURCE && !IS_PACKAGE;
+  const isPacked = isBinary && name === "playground.html";
+  return isPacked ? readPackedAsset(name) : readFileSync(assetPath(name));
+}
+
+function readPackedAsset(name: Asset): Buffer {
   const files = unpack(readAsset("package.json.gz"));
   const asset = files.get(`dist/npm/lib/assets/${name}`);
   if (asset === undefined) throw new Error(`this binary lacks ${name}`);
@@ -121,8 +130,8 @@ function announceOnTerminal({ asset }: BuildStep): void {
 }
 
 /**
- * Returns the steps that build an asset, after the outdated ones that it
- * contains.
+ * Returns the steps that build an asset. If it contains other assets that are
+ * outdated, they are built first.
  */
 function planBuild(name: Asset): BuildStep[] {
   const parts = name === "package.json.gz" ? PACKAGE_ASSETS : [];
@@ -140,7 +149,7 @@ function build(name: Asset): void {
       stdio: ["ignore", "ignore", "pipe"],
       encoding: "utf8",
       env: { ...process.env, NO_COLOR: "1" },
-      timeout: BUILD_MS,
+      timeout: BUILD_TIMEOUT_MS,
     },
   );
   if (status === 0) return;

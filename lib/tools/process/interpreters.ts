@@ -18,7 +18,7 @@ import {
   firstLine,
   isExecutable,
   problemWithProgram,
-  splitFirstLine,
+  splitShebang,
 } from "./program_file.ts";
 
 /** The advice on how to let Maelstrom start a script on Windows. */
@@ -59,7 +59,7 @@ export function findInterpreter(
 ): InterpretedScript | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
   const language = all("scripts").find(({ files }) => files.test(path));
-  const words = splitFirstLine(firstLine(path));
+  const words = splitShebang(firstLine(path));
   // Only `env` itself can apply the variables of a first line.
   const setsVariables = !isWindows && words.some((word) => VARIABLE.test(word));
   if (language?.launch && !setsVariables) {

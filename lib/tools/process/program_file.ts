@@ -21,7 +21,7 @@ const NON_SHELL_LINE = /^(import|from|require|const|use)\b/;
  * @returns The problem and its solution; `undefined` if there is none.
  */
 export function problemWithProgram(path: string): string | undefined {
-  let stat;
+  let stat: Stats | undefined;
   try {
     stat = statSync(path, { throwIfNoEntry: false });
   } catch (error) {
@@ -36,13 +36,20 @@ export function problemWithProgram(path: string): string | undefined {
   if (path.endsWith(".wasm")) {
     return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
   }
-  const foreign = problemWithFormat(path, readFileStart(path));
-  if (foreign !== undefined) return foreign;
+  return problemWithFormat(path, readFileStart(path)) ??
+    problemWithStart(path, stat);
+}
+
+/** Says why the operating system would refuse to start a regular file. */
+function problemWithStart(path: string, stat: Stats): string | undefined {
   if (isWindows) return problemWithName(path);
   if (!isExecutable(stat)) {
     return `${path} is not executable: run chmod +x ${quoted(path)}`;
   }
-  return problemWithInterpreter(path, firstLine(path));
+  const line = firstLine(path);
+  return line.startsWith("#!")
+    ? problemWithShebang(path, line)
+    : problemWithoutShebang(path, line);
 }
 
 /** Whether anybody may execute a file. */
@@ -51,7 +58,7 @@ export function isExecutable({ mode }: Stats): boolean {
 }
 
 /** Returns the words after `#!`; none if the line doesn't start with that. */
-export function splitFirstLine(line: string): string[] {
+export function splitShebang(line: string): string[] {
   return line.startsWith("#!") ? line.slice(2).trim().split(/\s+/) : [];
 }
 
@@ -75,7 +82,10 @@ export function commandForProgram(
     : { bin: path, args };
 }
 
-/** Whether the first line of a file is text. Otherwise the file is a binary. */
+/**
+ * Whether the first line of a file has only printable ASCII and tabs. Otherwise
+ * the file counts as a binary.
+ */
 function isText(line: string): boolean {
   return /^[\t\x20-\x7e]*\r?$/.test(line);
 }
@@ -95,30 +105,34 @@ export function problemWithName(path: string): string | undefined {
   return `Windows can't start ${path}: name an .exe file, or a .cmd file that runs this one`;
 }
 
-function problemWithInterpreter(
-  path: string,
-  line: string,
-): string | undefined {
-  if (!line.startsWith("#!")) {
-    // Maelstrom gives such a script to the shell, which helps only if it is a
-    // shell script.
-    const isOtherLanguage = NON_SHELL_FILE.test(path) ||
-      NON_SHELL_LINE.test(line);
-    if (!isText(line) || !isOtherLanguage) return undefined;
-    return `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`;
-  }
+/**
+ * Rejects a script without `#!` that is not for the shell. Maelstrom would give
+ * it to the shell anyway.
+ */
+function problemWithoutShebang(path: string, line: string): string | undefined {
+  const isOtherLanguage = NON_SHELL_FILE.test(path) ||
+    NON_SHELL_LINE.test(line);
+  if (!isText(line) || !isOtherLanguage) return undefined;
+  return `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`;
+}
+
+/** Says why the interpreter in a script's `#!` line can't be found. */
+function problemWithShebang(path: string, line: string): string | undefined {
   if (line.endsWith("\r")) {
     const fix = `perl -pi -e 's/\\r$//' ${quoted(path)}`;
     return `${path} has Windows line breaks, so its interpreter can't be found: run ${fix}`;
   }
-  const [interpreter = "", ...args] = splitFirstLine(line);
+  const [interpreter = "", ...args] = splitShebang(line);
   if (interpreter !== "" && !existsSync(interpreter)) {
     return `${path} needs the interpreter ${interpreter}, which does not exist`;
   }
-  // Skip the options and variables of `env`.
-  const program = args.find((arg) => !/^-|=/.test(arg));
-  if (!interpreter.endsWith("/env") || program === undefined) return undefined;
-  return findProgram(program) !== undefined
-    ? undefined
-    : `${path} needs the interpreter ${program}, which is not in the PATH`;
+  if (!interpreter.endsWith("/env")) return undefined;
+  // Skip the options and variables of `env`, as in `env -S DEBUG=1 python3`.
+  const program = args.find((arg) =>
+    !arg.startsWith("-") && !arg.includes("=")
+  );
+  if (program === undefined || findProgram(program) !== undefined) {
+    return undefined;
+  }
+  return `${path} needs the interpreter ${program}, which is not in the PATH`;
 }

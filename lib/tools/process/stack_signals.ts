@@ -22,23 +22,24 @@ import { threadsIfBusy } from "./busy_threads.ts";
 import { findProgram } from "./find_program.ts";
 
 /**
- * The time that a runtime gets for printing, in ms. Some end afterwards, and
- * others don't.
+ * The time that a runtime gets for printing its stacks, in ms. Waiting for its
+ * exit is not enough, because some runtimes go on running afterwards.
  */
 export const DUMP_MS = 2000;
 
 /**
- * The runtime of each executable. Searching a large one holds up all messages.
+ * Caches the runtime of each executable, because reading a large file holds up
+ * all messages.
  */
-const runtimes = new Map<string, Runtime | undefined>();
+const runtimeByPath = new Map<string, Runtime | undefined>();
 
 /**
  * Sends each process of a tree the signal at which its runtime prints stacks or
  * a memory report. A process without such a signal gets none, because a signal
  * would only end it.
  *
- * @param printers The thread that gets the signal in place of a process, by the
- * id of that process.
+ * @param printers Maps the id of a process to the id of the thread that gets
+ * the signal in its place.
  * @returns Whether any process has got a signal.
  */
 export function signalRuntimes(
@@ -63,8 +64,11 @@ export function signalRuntimes(
 
 /**
  * Finds the busy processes of a tree, and in each the thread that should get
- * the signal for stacks. That is the busiest one, except that Go can't print a
- * stack from inside its race detector.
+ * the signal for stacks. That is normally the busiest thread. Go can't print a
+ * stack from inside its race detector, where the busiest thread is likely to be,
+ * so a program with a detector uses its least busy thread.
+ *
+ * @returns The id of the thread for the id of each busy process.
  */
 export async function findBusyPrinters(
   tree: ProcessTree,
@@ -72,19 +76,20 @@ export async function findBusyPrinters(
   const printers = new Map<number, number>();
   if (!system.hasSignals) return printers;
   for (const [pid, path] of tree.programs()) {
-    if (!runtimeAt(path)?.stacks?.running) continue;
-    const ids = await threadsIfBusy(pid);
-    if (!isNonEmpty(ids)) continue;
+    const showsRunningThreads = runtimeAt(path)?.stacks?.running !== undefined;
+    if (!showsRunningThreads) continue;
+    const busiestFirst = await threadsIfBusy(pid);
+    if (!isNonEmpty(busiestFirst)) continue;
     const hasDetector = detectsRaces(openProgramFile(path));
-    printers.set(pid, hasDetector ? lastItem(ids) : ids[0]);
+    printers.set(pid, hasDetector ? lastItem(busiestFirst) : busiestFirst[0]);
   }
   return printers;
 }
 
 /**
  * Returns the kinds of bugs that a tree's program could show. If several
- * runtimes are present, the first in `RUNTIMES` counts, where wrappers and
- * shells come last.
+ * runtimes are present, the first in `RUNTIMES` counts. That list has wrappers
+ * and shells last.
  */
 export function findTreeCoverage(tree: ProcessTree): Coverage {
   const paths = tree.programs().map(([, path]) => path);
@@ -102,12 +107,14 @@ export function findTreeCoverage(tree: ProcessTree): Coverage {
 
 /** Returns the runtime of the executable at a path. */
 export function runtimeAt(path: string): Runtime | undefined {
-  return getOrInsert(runtimes, path, () => runtimeOf(openProgramFile(path)));
+  const detect = () => runtimeOf(openProgramFile(path));
+  return getOrInsert(runtimeByPath, path, detect);
 }
 
 /**
  * Opens an executable by its path or name. macOS gives only the name of a
- * program that was started through the PATH.
+ * program that was started through the PATH. A file that can't be read counts as
+ * empty, so that it matches no runtime.
  */
 function openProgramFile(path: string): ProgramFile {
   const read = () => {

@@ -37,10 +37,10 @@ const ERROR_INTERVAL = 64;
  */
 const WINDOW = 2 * INTERVAL;
 /**
- * After this many checks, the interval grows by the same factor, because most
+ * Once a run has this many messages, this becomes the interval, because most
  * floods begin early in a run.
  */
-const THINNING = 8;
+const LATE_INTERVAL = 8 * INTERVAL;
 /**
  * A test with fewer messages in a virtual second ends soon enough by itself.
  */
@@ -56,10 +56,12 @@ const STANDSTILL_PER_SECOND = 100_000;
  */
 const REPEATS = { least: 10, everyMs: 0.9 };
 /**
- * In a flood, this share of the messages repeats that fast. Acknowledgements
- * always look alike, so they don't count.
+ * In a flood, this share of the suspects repeats that fast. Acknowledgements
+ * always look alike, so they are usually no suspects.
  */
 const REPEATED_SHARE = 0.75;
+/** A smaller share of the internal messages can't be the cause of a flood. */
+const MIN_SUSPECT_SHARE = 0.25;
 /**
  * Messages explode if there are at least `least` of them and `perRequest` for
  * each request, and their later half took at most `share` of the time.
@@ -89,9 +91,7 @@ export function findFlood(
   requests: number,
 ): Flood | undefined {
   const { length } = messages;
-  const interval = length < THINNING * INTERVAL
-    ? INTERVAL
-    : THINNING * INTERVAL;
+  const interval = length < LATE_INTERVAL ? INTERVAL : LATE_INTERVAL;
   const isDue = length % interval === 0;
   const isErrorCheckDue = isDue ||
     (length < INTERVAL && length % ERROR_INTERVAL === 0);
@@ -182,20 +182,27 @@ function repeatsFast(
   table: MessageTable,
 ): boolean {
   const { internal } = table;
-  // If over two thirds of the messages are replies, the replies answer each
-  // other. That must hold both for the recent messages and for the whole run.
-  const doRepliesLoop = 3 * nonAcknowledgements.length < internal.length &&
-    3 * all.filter(isReply).length > 2 * all.length;
+  const recentReplies = internal.length - nonAcknowledgements.length;
+  // If the replies answer each other, both lately and in the whole run, they are
+  // suspects too.
+  const doRepliesLoop = isOverTwoThirds(recentReplies, internal.length) &&
+    isOverTwoThirds(all.filter(isReply).length, all.length);
   const suspects = doRepliesLoop ? internal : nonAcknowledgements;
-  // Less than a quarter of the messages can't be the cause of the flood.
-  if (!isNonEmpty(suspects) || 4 * suspects.length < internal.length) {
-    return false;
-  }
+  if (!isNonEmpty(suspects)) return false;
+  if (suspects.length < MIN_SUSPECT_SHARE * internal.length) return false;
   const ms = lastItem(suspects).sentMs - suspects[0].sentMs;
   const minCopies = Math.max(REPEATS.least, ms / REPEATS.everyMs);
   const repeated = groupCopies(suspects, all, table)
     .filter((copies) => copies.length >= minCopies).flat();
   return repeated.length >= REPEATED_SHARE * suspects.length;
+}
+
+/**
+ * Replies to requests make up at most half of all messages. A share above two
+ * thirds means that replies get replies.
+ */
+function isOverTwoThirds(replies: number, total: number): boolean {
+  return 3 * replies > 2 * total;
 }
 
 function isReply(message: SentMessage): boolean {
@@ -232,7 +239,8 @@ function explodes(messages: readonly SentMessage[], requests: number): boolean {
     EXPLOSION.perRequest,
     EXPLOSION_PER_LINK * links.size,
   );
-  if (length < Math.max(EXPLOSION.least, perRequest * requests)) return false;
+  const minMessages = Math.max(EXPLOSION.least, perRequest * requests);
+  if (length < minMessages) return false;
   const laterHalf = messages.slice(Math.floor(length / 2));
   return durationUs(laterHalf) <= EXPLOSION.share * durationUs(messages);
 }

@@ -74,32 +74,37 @@ export function createExaminer(
     const requests = OWN_REQUESTS[workload];
     if (!requests) throw new Error(`No challenge has the workload ${workload}`);
     const first = await asker.askOnce(requests[0]);
-    const { type, hasExited, lines } = first;
     if (hasSucceeded(first)) return { kind: "known" };
-    const isUnansweredInit = type === "init";
-    if (isUnansweredInit) {
-      return hasExited && lines.some((line) => USAGE.test(line))
-        ? { kind: "usage", lines }
-        : { kind: "no-init" };
-    }
+    if (hasFailedToStart(first)) return explainFailedStart(first);
     const probes = requests.map((request) => probeKnowledge(request, asker));
+    // A counter's `read` isn't in `OWN_REQUESTS`, because broadcast has one too.
     if (workload === "g-counter") probes.push(readsCounter(asker));
     const areKnown = await Promise.all(probes);
     if (areKnown.includes(true)) return { kind: "known" };
     if (!isUnanswered(first)) return { kind: "refused" };
     // Silence counts as a refusal if the program logs the types that it lacks.
-    if (lines.length > 0) {
+    if (first.lines.length > 0) {
       logsRefusal ??= logsUnknownTypes(asker);
       if (await logsRefusal) return { kind: "refused" };
     }
-    return { kind: "silent", type };
+    return { kind: "silent", type: first.type };
   });
+}
+
+/** Whether a program didn't get past `init`, and so never saw the request. */
+function hasFailedToStart({ type }: Reaction): boolean {
+  return type === "init";
+}
+
+function explainFailedStart({ hasExited, lines }: Reaction): Knowledge {
+  const hasPrintedUsage = hasExited && lines.some((line) => USAGE.test(line));
+  return hasPrintedUsage ? { kind: "usage", lines } : { kind: "no-init" };
 }
 
 /**
  * Asks a program, and returns whether it knows a request: the request succeeds,
  * or the reactions to the request and to its disguise differ in the same way
- * each time.
+ * each time. The disguise is a request of the same shape, with made-up names.
  */
 async function probeKnowledge(
   request: SendBody,
@@ -115,7 +120,7 @@ async function probeKnowledge(
     const [real, madeUp] = pair;
     if (hasSucceeded(real)) return true;
     // A failed start leaves nothing to compare, so the test must decide.
-    if (pair.some(({ type }) => type === "init")) return true;
+    if (pair.some(hasFailedToStart)) return true;
     const differences = listDifferences(real, madeUp);
     const earlier: string[] = lasting ?? differences;
     lasting = differences.filter((difference) => earlier.includes(difference));
@@ -135,7 +140,8 @@ async function readsCounter(asker: Asker): Promise<boolean> {
   if (hasSucceeded(reaction)) {
     return typeof reaction.reply?.["value"] === "number";
   }
-  if (reaction.sent.size === 0) return false;
+  const hasSentMessages = reaction.sent.size > 0;
+  if (!hasSentMessages) return false;
   const isBroadcast = hasSucceeded(await asker.askOnce(TOPOLOGY));
   return !isBroadcast && await probeKnowledge(read, asker);
 }

@@ -34,14 +34,20 @@ const SURVIVED_MS = 100;
 const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
 /** A line that may explain a missing reply. */
 const WARNING = /\b(warn|warning|error|no reply)\b/i;
-/** The line in which a program names its arguments, possibly after a time. */
+/**
+ * Matches a line such as "Usage: node <id>". Up to two words may come first, such
+ * as a date and a time.
+ */
 export const USAGE = /^\W*(\S+ ){0,2}usage\b/i;
 /** A line that mentions an error class, such as `TypeError`. */
 const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
 
 const FORMATS = all("errors");
+/** Matches a line that continues a stack, in any language. */
 const STACK_LINE = anyOf([/^\s/, ...FORMATS.map(({ stackLine }) => stackLine)]);
+/** Matches the heading of an uncaught error that certainly ends its thread. */
 const ENDS_THREAD = anyOf(FORMATS.map(({ endsThread }) => endsThread));
+/** Matches the heading of an uncaught error in a thread or a task. */
 const IN_THREAD = anyOf(FORMATS.map(({ inThread }) => inThread));
 
 /** An exception or a panic in a log. */
@@ -120,10 +126,8 @@ export class LogErrors {
     const error = findErrors(lines).at(-1);
     // An error without a stack wins only if it comes after the last full error.
     // Skip the line after that error, which may be its message.
-    const withoutStack = findErrorWithoutStack(
-      entries,
-      error ? error.at + 2 : 0,
-    );
+    const afterError = error ? error.at + 2 : 0;
+    const withoutStack = findErrorWithoutStack(entries, afterError);
     if (withoutStack) return { text: withoutStack };
     if (error) return error;
 
@@ -165,8 +169,9 @@ function addStackLine(entry: Entry, line: string, atMs: number): void {
 }
 
 /**
- * Returns the errors of all languages in order, each with its place in the
- * user's code if it has one. `at` is the index of an error's line.
+ * Returns the errors of all languages in order. An error's text ends with its
+ * first place in the user's code, or else with its first place of any kind. `at`
+ * is the index of an error's line.
  */
 function findErrors(
   lines: readonly string[],
@@ -196,6 +201,8 @@ function linesOf(entries: readonly Entry[]): string[] {
   return entries.flatMap(({ lines }) => lines);
 }
 
+/** Joins patterns as alternatives. Their flags are dropped. */
 function anyOf(patterns: readonly (RegExp | undefined)[]): RegExp {
-  return RegExp(patterns.flatMap((pattern) => pattern?.source ?? []).join("|"));
+  const sources = patterns.flatMap((pattern) => pattern?.source ?? []);
+  return RegExp(sources.join("|"));
 }

@@ -60,11 +60,11 @@ export class ScriptedNemesis {
   /** Causes faults until {@linkcode ScriptedNemesis.stop} is called. */
   start(): void {
     const startUs = this.#time.nowUs();
-    const at = (ms: number, fn: () => void) =>
-      this.#time.schedule(startUs + Math.round(ms * 1000), fn);
+    const schedule = (ms: number, action: () => void) =>
+      this.#time.schedule(startUs + Math.round(ms * 1000), action);
     for (const fault of this.#script) {
-      at(fault.at, () => this.#begin(fault));
-      at(fault.until, () => this.#end(fault));
+      schedule(fault.at, () => this.#begin(fault));
+      schedule(fault.until, () => this.#end(fault));
     }
   }
 
@@ -75,7 +75,7 @@ export class ScriptedNemesis {
     await Promise.all(this.#restarts);
   }
 
-  /** Ends all faults. */
+  /** Ends the active faults. Unlike `stop`, it lets later ones begin. */
   heal(): void {
     for (const fault of this.#active.keys()) this.#end(fault);
   }
@@ -89,6 +89,7 @@ export class ScriptedNemesis {
     if (network.shouldInject("loss")) return [];
     const copies = network.shouldInject("duplication") ? 2 : 1;
     return Array.from({ length: copies }, () => {
+      // The caller adds the usual latency itself.
       const totalUs = network.drawLatencyUs(src, dest, "cluster", MAX_SLOW_US);
       return totalUs - this.#latencyUs;
     });
@@ -96,8 +97,9 @@ export class ScriptedNemesis {
 
   #begin(fault: Fault): void {
     const nodes = "node" in fault ? [fault.node] : [];
+    if (this.#isOver) return;
     // A node that is killed or paused while it starts would fail its `init`.
-    if (this.#isOver || nodes.some((node) => this.#down.has(node))) return;
+    if (nodes.some((node) => this.#down.has(node))) return;
     const caused: CausedFault = {
       kind: fault.kind === "crash" ? "kill" : fault.kind,
       fromUs: this.#time.nowUs(),
@@ -117,6 +119,7 @@ export class ScriptedNemesis {
         this.#down.add(fault.node);
         return this.#target.kill(fault.node);
       default:
+        // The other faults affect either a node's clock or the network.
         if ("node" in fault) this.#setClock(fault.node);
         else this.#network.begin(fault);
     }
@@ -129,6 +132,7 @@ export class ScriptedNemesis {
     caused.untilUs = this.#time.nowUs();
     switch (fault.kind) {
       case "partition":
+        // The partitions of a script never overlap, so all links heal.
         return this.#target.partition({});
       case "pause":
         if (!this.#isPaused(fault.node)) this.#target.resume(fault.node);

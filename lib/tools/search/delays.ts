@@ -41,7 +41,8 @@ const CERTAIN_KINDS: readonly FindingKind[] = [
   "malformed-reply",
 ];
 /**
- * The checks that no delay excuses. "skipped" finds polls that skip a message.
+ * The checks that no delay excuses. "skipped" finds polls that skip a message,
+ * and the other checks are named after the kind of problem that they find.
  */
 const CERTAIN_CHECKS: readonly string[] = [
   "skipped",
@@ -67,11 +68,13 @@ function showsDelay(result: TestResult): boolean {
   // or if they overlap a fault.
   if (findNodeError(result)) return false;
   const disruptions = findDisruptions(result);
-  const isDisrupted = ({ invokedAt: ms }: HistoryEntry) =>
+  // A fault explains a request if it begins before the request counts as slow.
+  const isDisrupted = ({ invokedAt }: HistoryEntry) =>
     disruptions.some(({ fromMs, untilMs }) =>
-      ms + SLOW_REQUEST_MS > fromMs && ms < untilMs
+      fromMs < invokedAt + SLOW_REQUEST_MS && invokedAt < untilMs
     );
-  return findings.some(({ kind }) => kind === "no-set-up") ||
+  const hasMissedSetUp = findings.some(({ kind }) => kind === "no-set-up");
+  return hasMissedSetUp ||
     history.some((entry) => isSlow(entry) && !isDisrupted(entry));
 }
 
@@ -104,14 +107,14 @@ function provesMistake(
 /** Whether a run's messages show a cause that no delay excuses. */
 function hasCertainCause(result: TestResult, recoveryMs: number): boolean {
   const { outcome, history } = result;
-  const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
+  const hadTimeToRecover = recoveryMs >= AMPLE_RECOVERY_MS &&
     !history.some(({ unanswered }) => unanswered);
   return listCauses(result).some(({ kind, isUnrelated }) => {
     const { label, holdsDespiteDelays } = ALL_RULES[kind];
-    // With --strict, such a cause fails a valid run.
+    // With --strict, a hint fails a valid run, however long the delays were.
     if (outcome === "valid" && label === "Hint") return true;
     if (holdsDespiteDelays === "always") return !isUnrelated;
-    return holdsDespiteDelays === "after-recovery" && hadTime;
+    return holdsDespiteDelays === "after-recovery" && hadTimeToRecover;
   });
 }
 

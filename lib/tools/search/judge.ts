@@ -35,12 +35,15 @@ export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) return judgeOnlyRaces(result);
   // A run that has ended early keeps its verdict.
   if (result.failure !== undefined) return { ...result, isShort: true };
-  const isIgnored = hasIgnoredNode(result);
-  // A node whose output is ignored only seems to be stuck.
-  const findings = judgedFindings(result, demands)
-    .filter(({ kind }) => !isIgnored || kind !== "no-progress");
-  const fails = isIgnored ||
+  const hasRejectedOutput = hasIgnoredNode(result);
+  const allFindings = judgedFindings(result, demands);
+  // A node whose output is rejected only seems to be stuck.
+  const findings = hasRejectedOutput
+    ? allFindings.filter(({ kind }) => kind !== "no-progress")
+    : allFindings;
+  const fails = hasRejectedOutput ||
     findings.some(({ outcome }) => outcome === "fail");
+  // A race may be harmless, so it counts only if nothing else has failed.
   const races = fails ? [] : findFirstRace(result);
   return {
     ...result,
@@ -58,6 +61,7 @@ function judgeOnlyRaces(result: TestResult): TestResult {
     failure: undefined,
     rejections: [],
     findings: [],
+    // `judged` would find stuck nodes and refused requests in the history.
     history: [],
   };
   const { history } = result;
@@ -122,10 +126,11 @@ function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   // The node's first unanswered request shows where it got stuck.
   const first =
     history.find((entry) => entry.node === node && entry.unanswered) ?? stuck;
+  const operations = first === stuck ? [stuck] : [first, stuck];
   return [{
     check: "progress",
     outcome: "fail",
-    ...problem("no-progress", [...new Set([first, stuck])], text),
+    ...problem("no-progress", operations, text),
   }];
 }
 
@@ -137,9 +142,11 @@ export function failureKind(result: TestResult): string | undefined {
   const { outcome, findings, rejections, history } = result;
   if (outcome === "valid" || outcome === "unknown") return undefined;
   const rejected = rejections.find(({ kind }) => kind === "invalid-output");
+  // A reply to a client that has given up is well-formed, but too late.
   if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
   const failed = findings.find((finding) => finding.outcome === "fail");
   if (failed) return `${failed.check}/${failed.kind}`;
+  // The run has ended early, either before its first request or after it.
   return history.length === 0 ? "set-up" : "crash";
 }
 

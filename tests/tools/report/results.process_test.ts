@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import {
-  lastRun,
+  findComparableRun,
   leakEnding,
   writeResults,
 } from "../../../lib/tools/report/store/results.ts";
@@ -31,7 +31,8 @@ function counts(
   const store = folderWith({
     [`${workload}/20261201T000000.000Z/results.json`]: results,
   });
-  return lastRun({ workload: "a", challenge }, hasLimits, store) !== undefined;
+  return findComparableRun({ workload: "a", challenge }, hasLimits, store) !==
+    undefined;
 }
 
 test("a run is compared with an earlier one only for limits, or for its requests to services", () => {

@@ -6,7 +6,7 @@ import { resultsEdn } from "../../../lib/tools/report/store/results_edn.ts";
 import { percentiles } from "../../../lib/tools/diagnosis/analysis/figures.ts";
 import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
 import {
-  lastRun,
+  findComparableRun,
   writeResults,
 } from "../../../lib/tools/report/store/results.ts";
 import {
@@ -163,7 +163,10 @@ test("the last run is the latest one of the same challenge with figures", () => 
   add(3, of("3e", 12));
   add(4, of("3d --nemesis partition", 16));
   Deno.writeTextFileSync(join(add(5, of("3d", 20)), "results.json"), "{}");
-  assertEquals(lastRun(of("3d", 24), true, store)?.limits, of("3d", 8).limits);
+  assertEquals(
+    findComparableRun(of("3d", 24), true, store)?.limits,
+    of("3d", 8).limits,
+  );
   Deno.removeSync(store, { recursive: true });
 });
 

@@ -37,30 +37,38 @@ export function measureLeak(
   sites: readonly GrownSite[],
 ): Omit<Leak, "usesGoLibrary"> {
   const { from, to } = span;
-  const handles = sites.find((site) => resourceOf(site) !== "bytes");
-  const grown = handles?.objects ?? totalBytes(sites);
-  const hourly = grown / (to.ms - from.ms) * HOUR_MS;
+  const { resource, growth } = measureGrowth(sites);
+  const hourly = growth / (to.ms - from.ms) * HOUR_MS;
   const messages = isAboutReplies(run.question)
     ? to.released - from.released
     : countLost(span).count;
   const driver = findDriver(run, sites, messages);
   const rates = {
-    message: grown / messages,
-    request: grown / countRequests(span),
+    message: growth / messages,
+    request: growth / countRequests(span),
     hour: hourly,
   };
   return {
     verdict: "leak",
-    resource: handles ? resourceOf(handles) : "bytes",
+    resource,
     ...driver,
     each: rates[driver.per ?? "hour"],
     hourly,
   };
 }
 
-function resourceOf({ unit }: GrownSite): keyof Usage {
-  if (unit === undefined) return "bytes";
-  return HANDLES.get(unit) ?? "bytes";
+/**
+ * Returns the growth of the first site that counts threads or files, or else
+ * the growth of all sites in bytes.
+ */
+function measureGrowth(
+  sites: readonly GrownSite[],
+): { resource: keyof Usage; growth: number } {
+  for (const { unit, objects } of sites) {
+    const resource = unit === undefined ? undefined : HANDLES.get(unit);
+    if (resource) return { resource, growth: objects };
+  }
+  return { resource: "bytes", growth: totalBytes(sites) };
 }
 
 /**
@@ -87,14 +95,17 @@ function findDriver(
   sites: readonly GrownSite[],
   lostMessages: number,
 ): Driver {
-  // Here the messages are the late or repeated replies.
+  // In a run with late or repeated replies, "message" means such a reply.
   if (isAboutReplies(question)) return { per: "message" };
   if (question === "lost") return findDriverWithLoss(samples, sites);
   const follows = judgement.state === "leak" ? judgement.follows : undefined;
-  if (follows === "time") return { per: lostMessages > 0 ? "message" : "hour" };
-  return { per: follows === "requests" ? "request" : undefined };
+  if (follows === "requests") return { per: "request" };
+  if (follows !== "time") return { per: undefined };
+  // If messages get lost as time passes, they are the likelier cause.
+  return { per: lostMessages > 0 ? "message" : "hour" };
 }
 
+/** Finds the driver in a run that loses messages while clients add data. */
 function findDriverWithLoss(
   samples: readonly LineSample[],
   [first]: readonly GrownSite[],

@@ -67,8 +67,8 @@ export class ReplyTrial {
     if (!before || !after) return explainMissingReport(cluster);
     this.#replies = after.released;
     if (this.#replies === 0) return undefined;
-    // As in the other runs, the threshold is half of `bytesPerEvent` for each
-    // event, unless the probe's noise is larger.
+    // A site is a suspect if it keeps half of `bytesPerEvent` for each reply,
+    // and its growth stands out from the probe's noise.
     const minGrowth = Math.max(
       THRESHOLDS.bytesPerEvent * this.#replies / 2,
       samplingNoise(before),
@@ -93,6 +93,7 @@ export class ReplyTrial {
       maxReplies: wanted,
     };
     await cluster.play([{ ...busy, replies: "repeated" }]);
+    // The trial lasts no longer than the run with loss, if that has ended.
     let phasesLeft = this.#withLoss.at(-1)?.rounds ?? late.realTimePhases;
     do {
       await cluster.play([{ ...busy, replies: "late" }]);
@@ -103,8 +104,8 @@ export class ReplyTrial {
   /**
    * Moves the suspects that stop growing, such as tables of recent ids, to the
    * bounded sites. A node may send too few RPCs to fill such a table in time,
-   * so the node gets made-up replies in growing batches. No network would send
-   * such replies, so they never prove a leak.
+   * so the node gets imitations (made-up replies) in growing batches. No network
+   * would send them, so they never prove a leak.
    */
   async #ruleOutBoundedSites(
     cluster: Cluster,
@@ -113,14 +114,15 @@ export class ReplyTrial {
   ): Promise<void> {
     // A site with a unit counts threads or the like, and a thread for each
     // made-up reply could exhaust the machine.
-    if ([...this.#suspects].some((id) => start.live[id]?.site.unit)) return;
+    const hasUnit = (id: string) => Boolean(start.live[id]?.site.unit);
+    if ([...this.#suspects].some(hasUnit)) return;
     // The real replies may have been too few for a sampling probe to notice, so
     // all its sites are watched during the first batch.
     const isSampled = samplingNoise(start) > 0;
     let growing = isSampled ? Object.keys(start.live) : [...this.#suspects];
     let sent = 0;
     let previous = start;
-    const { late, little } = THRESHOLDS;
+    const { late } = THRESHOLDS;
     const maxImitations = late.imitationsPerEntry * this.#options.tableLimit;
     while (growing.length > 0 && sent < maxImitations) {
       // Each batch at least doubles the replies so far, so that it can't fit
@@ -129,23 +131,48 @@ export class ReplyTrial {
       await cluster.held.deliverImitations(count);
       const now = await cluster.measureAfter(1, [QUIET]);
       if (!now) return;
-      // After the first batch, a site must keep up a small share of its growth.
-      const threshold = (id: string) =>
-        sent === 0 ? minGrowth : little * growthOf(id, start, previous);
-      const keepsGrowing = (id: string) =>
-        growthOf(id, previous, now) >= threshold(id);
-      // A site that doesn't grow with the first batch shows nothing about its
-      // limit.
-      const full = sent > 0 ? growing.filter((id) => !keepsGrowing(id)) : [];
-      for (const id of full) {
-        this.#suspects.delete(id);
-        this.#bounded.add(id);
-      }
-      growing = growing.filter(keepsGrowing);
-      for (const id of growing) this.#suspects.add(id);
+      growing = sent === 0
+        ? this.#judgeFirstBatch(growing, { start, now }, minGrowth)
+        : this.#judgeLaterBatch(growing, { start, previous, now });
       sent += count;
       previous = now;
     }
+  }
+
+  /**
+   * Returns the sites that have grown with the first batch, and makes them
+   * suspects. The other sites have shown nothing about their limits, so they
+   * don't count as bounded.
+   */
+  #judgeFirstBatch(
+    ids: readonly string[],
+    { start, now }: Record<"start" | "now", Measurement>,
+    minGrowth: number,
+  ): string[] {
+    const growing = ids.filter((id) => growthOf(id, start, now) >= minGrowth);
+    for (const id of growing) this.#suspects.add(id);
+    return growing;
+  }
+
+  /**
+   * Returns the suspects that have kept up a small share of their earlier
+   * growth, and moves the others to the bounded sites.
+   */
+  #judgeLaterBatch(
+    ids: readonly string[],
+    { start, previous, now }: Record<"start" | "previous" | "now", Measurement>,
+  ): string[] {
+    const growing: string[] = [];
+    for (const id of ids) {
+      const minGrowth = THRESHOLDS.little * growthOf(id, start, previous);
+      if (growthOf(id, previous, now) >= minGrowth) {
+        growing.push(id);
+      } else {
+        this.#suspects.delete(id);
+        this.#bounded.add(id);
+      }
+    }
+    return growing;
   }
 }
 

@@ -23,6 +23,8 @@ import {
   type Sample,
 } from "../sample.ts";
 
+/** The id of the only client that sends requests after the set-up. */
+const CLIENT_ID = "c9";
 /** The number of updates that give the node some data to send to its peers. */
 const FIRST_REQUESTS = 8;
 /**
@@ -31,6 +33,7 @@ const FIRST_REQUESTS = 8;
  * later requests.
  */
 const QUIET_MS = 30_000;
+const HALF_QUIET_MS = QUIET_MS / 2;
 /**
  * A node that sends messages on its own gets one request per this many
  * messages. `GAP_MS` bounds the time between requests.
@@ -41,14 +44,15 @@ const GAP_MS = { least: 100, most: 10_000 };
 const IDLE_GAP_MS = 10;
 /**
  * Requests are sent in bursts, which takes less real time than sending them one
- * by one.
+ * by one. A burst has at most `requests`, and fewer if the next burst would
+ * otherwise be much more than `mostMs` away.
  */
 const BURST = { requests: 20, mostMs: 2000 };
 /**
  * The time between samples, as a fraction of the run so far. It is at least
  * `MIN_STEP_MS`.
  */
-const STEP = 1 / 64;
+const STEP_SHARE = 1 / 64;
 const MIN_STEP_MS = 100;
 
 /** One node in virtual time, with its network and a client. */
@@ -68,13 +72,13 @@ export class Experiment {
   /**
    * Sets up one node with its network, but doesn't start it yet.
    *
-   * @param failed Called if the node crashes, prints a wrong line, or can't be
+   * @param onFailure Called if the node crashes, prints a wrong line, or can't be
    * simulated.
    */
   constructor(
     options: LeakOptions,
     machine: Machine,
-    failed: (text: string) => void,
+    onFailure: (text: string) => void,
   ) {
     const { nodeIds, load: { peer }, seed, latency } = options;
     if (!isNonEmpty(nodeIds)) {
@@ -94,13 +98,17 @@ export class Experiment {
       onSend: (message) =>
         this.#countMessage(message, message.dest in services),
       onRejection({ kind, text }) {
-        if (kind === "invalid-output") failed(text);
+        if (kind === "invalid-output") onFailure(text);
       },
     });
     this.#network = network;
-    const context = { machine, network, failed, unsupported: failed };
-    this.#processes = new Processes(options, context);
-    this.#client = network.connect(() => this.#counts.replies++, "c9");
+    this.#processes = new Processes(options, {
+      machine,
+      network,
+      failed: onFailure,
+      unsupported: onFailure,
+    });
+    this.#client = network.connect(() => this.#counts.replies++, CLIENT_ID);
   }
 
   get errors(): NodeErrors {
@@ -142,7 +150,9 @@ export class Experiment {
   }
 
   /** Lets the node run for a moment, and measures it. */
-  async step(ms = Math.max(MIN_STEP_MS, this.#ms * STEP)): Promise<Sample> {
+  async step(
+    ms = Math.max(MIN_STEP_MS, this.#ms * STEP_SHARE),
+  ): Promise<Sample> {
     await this.#machine.time.sleep(ms);
     const usage = this.#processes.get(this.#node)?.usage?.();
     if (!usage) {
@@ -177,13 +187,16 @@ export class Experiment {
     return Math.round(this.#machine.time.nowUs() / 1000) - this.#pausedMs;
   }
 
-  /** Sends requests at a constant rate, whether or not the node replies. */
+  /**
+   * Waits for the quiet period, and then sends requests at a constant rate,
+   * whether or not the node replies. The loop ends when `close` stops the time.
+   */
   async #keepAsking(): Promise<void> {
     const { time } = this.#machine;
     const { repeated } = this.#options.load.leakLoad;
-    await time.sleep(QUIET_MS / 2);
+    await time.sleep(HALF_QUIET_MS);
     const before = this.#counts.unanswered;
-    await time.sleep(QUIET_MS / 2);
+    await time.sleep(HALF_QUIET_MS);
     const gapMs = chooseGap(this.#counts.unanswered - before);
     const burst = Math.min(Math.ceil(BURST.mostMs / gapMs), BURST.requests);
     for (;;) {
@@ -205,6 +218,7 @@ export class Experiment {
       this.#nodeIds.includes(dest);
     if (isToService) this.#counts.serviceCalls++;
     else if (isToPeer) {
+      // Peers never answer.
       this.#counts.unanswered++;
       if (asksForReply(line)) this.#counts.rpcs++;
     }
@@ -212,11 +226,13 @@ export class Experiment {
 }
 
 /**
- * Returns the mean time between requests in ms, for a node that sent some
- * messages in half of the quiet period.
+ * Returns the mean time between requests, in ms.
+ *
+ * @param messages The number of messages that the node has sent to its peers in
+ * the second half of the quiet period.
  */
 function chooseGap(messages: number): number {
   if (messages === 0) return IDLE_GAP_MS;
-  const gapMs = MESSAGES_PER_REQUEST * QUIET_MS / 2 / messages;
+  const gapMs = MESSAGES_PER_REQUEST * HALF_QUIET_MS / messages;
   return Math.min(Math.max(gapMs, GAP_MS.least), GAP_MS.most);
 }

@@ -15,6 +15,7 @@ import {
 } from "./tasks.ts";
 import { SYSCALL } from "./x86_64.ts";
 
+// A set of signals is a bit mask, whose lowest bit stands for signal 1.
 const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);
 const setOf = (...signals: number[]): bigint =>
   signals.reduce((set, signal) => set | bitOf(signal), 0n);
@@ -23,7 +24,10 @@ const { SIGCHLD, SIGCONT, SIGURG, SIGWINCH, SIGKILL } = SIGNAL;
 const { SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU } = SIGNAL;
 /** The signals that do nothing without a handler. */
 const HARMLESS = setOf(SIGCHLD, SIGCONT, SIGURG, SIGWINCH);
-/** The signals that stop a process without a handler. All others end it. */
+/**
+ * The signals that stop a process without a handler. A signal that is neither
+ * harmless nor stopping ends such a process.
+ */
 const STOPPING = setOf(SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU);
 /** The code in `siginfo_t` for a signal from a POSIX timer. */
 const SI_TIMER = -2;
@@ -57,6 +61,8 @@ function readSignalState({ tid }: Thread): SignalState {
 export function isInterrupted(thread: Thread, wait: Wait): boolean {
   if (!thread.process.hasSignals) return false;
   const state = readSignalState(thread);
+  // A call may bring its own mask, as `ppoll` does, or wait for certain signals,
+  // as `sigtimedwait` does.
   const { blocked = state.blocked, wanted = 0n } = wait;
   const interrupting = (~blocked & ~state.ignored) | wanted;
   return (state.pending & interrupting) !== 0n;
@@ -68,7 +74,9 @@ export function isInterrupted(thread: Thread, wait: Wait): boolean {
  */
 export function noteTakenSignals(tasks: Tasks): void {
   for (const { process, tid } of tasks.threads) {
-    if (!process.hasSignals || tid !== process.pid) continue;
+    // Visit each process once, through its main thread.
+    const isMainThread = tid === process.pid;
+    if (!isMainThread || !process.hasSignals) continue;
     process.hasSignals = tasks.threadsOf(process)
       .some((thread) => readSignalState(thread).pending !== 0n);
   }
@@ -77,45 +85,51 @@ export function noteTakenSignals(tasks: Tasks): void {
 /**
  * Sends a signal to one thread.
  *
- * @param value The value of the POSIX timer that sends it.
+ * @param timerValue The `sigev_value` of the POSIX timer that sends the signal,
+ * if one does.
  */
 export function signalThread(
   { process, tid, node }: Thread,
   signal: number,
-  value?: number,
+  timerValue?: number,
 ): void {
   if (signal === SIGKILL) return node.tasks.kill(process);
   process.hasSignals = true;
-  if (value === undefined) {
+  if (timerValue === undefined) {
     syscall("tgkill", process.pid, tid, signal);
     return;
   }
   const info = new Uint8Array(SIGINFO.size);
   info.set(ints(signal), SIGINFO.signal);
   info.set(ints(SI_TIMER), SIGINFO.code);
-  info.set(longs(value), SIGINFO.value);
+  info.set(longs(timerValue), SIGINFO.value);
   const call = BigInt(SYSCALL.rt_tgsigqueueinfo);
   libc.queueSignal(call, process.pid, tid, signal, info);
 }
 
+/** The options of {@linkcode signalProcess}. */
+interface SignalOptions {
+  /** The `sigev_value` of the POSIX timer that sends the signal, if one does. */
+  value?: number;
+  /** The threads that are offered the signal before the others. */
+  preferred?: readonly Thread[];
+}
+
 /**
- * Sends a signal to a process. As in Linux, the first thread that doesn't block
- * it gets it.
- *
- * @param options `value` is that of the POSIX timer that sends it. The
- * `preferred` threads come before the others.
+ * Sends a signal to a process. As in Linux, it goes to the first thread that
+ * doesn't block it, and signal 0 does nothing.
  */
 export function signalProcess(
   tasks: Tasks,
   process: Process,
   signal: number,
-  { value, preferred = [] }: { value?: number; preferred?: readonly Thread[] } =
-    {},
+  { value, preferred = [] }: SignalOptions = {},
 ): void {
   if (process.exit !== undefined || signal === 0) return;
   const taker = [...preferred, ...tasks.threadsOf(process)]
     .find((thread) => canTake(thread, signal));
   if (taker !== undefined) return signalThread(taker, signal, value);
+  // All threads block the signal, so the kernel keeps it pending.
   process.hasSignals = true;
   libc.kill(process.pid, signal);
 }
@@ -130,12 +144,12 @@ function canTake(thread: Thread, signal: number): boolean {
 /**
  * Lets a thread take the signal at which it has stopped.
  *
- * @throws {Unsupported}
+ * @throws {Unsupported} The signal would stop the process.
  */
 export function acceptSignal(thread: Thread, signal: number): void {
   const { ignored, caught } = readSignalState(thread);
-  const isDefault = (bitOf(signal) & (ignored | caught)) === 0n;
-  if (isDefault && (bitOf(signal) & STOPPING) !== 0n) {
+  const hasDefaultAction = (bitOf(signal) & (ignored | caught)) === 0n;
+  if (hasDefaultAction && (bitOf(signal) & STOPPING) !== 0n) {
     throw new Unsupported("stops a process with a signal");
   }
   const info = new Uint8Array(SIGINFO.size);
@@ -143,10 +157,14 @@ export function acceptSignal(thread: Thread, signal: number): void {
   hideRealValues(thread, info);
   libc.ptraceInto(PTRACE.SETSIGINFO, thread.tid, 0n, info);
   thread.signal = signal;
-  thread.isExiting = isDefault;
+  // Harmless signals count as ignored, so here the default action is to exit.
+  thread.isExiting = hasDefaultAction;
 }
 
-/** Replaces the sender's id and a child's CPU time in a `siginfo_t`. */
+/**
+ * Replaces the sender's id and a child's CPU time in a `siginfo_t`, because
+ * their real values differ from run to run.
+ */
 export function hideRealValues(thread: Thread, info: Uint8Array): void {
   const view = viewOf(info);
   const pid = view.getInt32(SIGINFO.pid, true);

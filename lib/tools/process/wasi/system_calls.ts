@@ -1,6 +1,7 @@
 /**
- * Runs a program with WASI's system calls: those of the library, except for
- * time, input and random bytes.
+ * Runs a WebAssembly program with WASI's system calls. A WASI library provides
+ * most calls. Gyre replaces those for time, input and random bytes, so that the
+ * seed determines a run.
  */
 import { Buffer } from "node:buffer";
 import { Random } from "../../../util/random.ts";
@@ -24,8 +25,11 @@ const MAX_MEMORY_MIB = 1024;
  */
 const PROGRAM_NAME = "node.wasm";
 const ENVIRONMENT = { HOME: "/tmp" };
-/** The calls that change the number of open files. */
-const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
+/** The amount by which a successful call changes the number of open files. */
+const OPEN_FILE_CHANGES: Readonly<Record<string, number>> = {
+  path_open: 1,
+  fd_close: -1,
+};
 /**
  * To get a program's stacks, Gyre makes its next reading of the clock fail. If
  * the program writes this often without such a reading, a write fails instead.
@@ -35,7 +39,10 @@ const MAX_LATE_WRITES = 100;
 const IMPOSSIBLE_COUNT = 2 ** 31 - 1;
 const OK = wasi.ERRNO_SUCCESS;
 
-/** Replaces system calls. Its result is called when the program ends. */
+/**
+ * Starts to observe a program, by replacing entries of `calls`. Returns a
+ * function that is called when the program ends.
+ */
 export type Observe = (calls: Calls, system: WASI) => () => void;
 
 /**
@@ -61,10 +68,7 @@ export function runProgram(
     ...descriptorCalls(system, disk),
     ...processCalls(system, new Random(seed, "bytes")),
   };
-  for (const { module: from, name } of WebAssembly.Module.imports(module)) {
-    if (from === HOLD_IMPORT.module || Object.hasOwn(calls, name)) continue;
-    throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
-  }
+  checkImports(module, calls);
   const endObservation = observe?.(calls, system);
   const instance = new WebAssembly.Instance(module, {
     wasi_snapshot_preview1: metered(calls, system, scheduler),
@@ -74,9 +78,19 @@ export function runProgram(
     },
   });
   try {
+    // The library's type demands the exports `memory` and `_start`, which the
+    // type of an instance can't promise.
     return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
   } finally {
     endObservation?.();
+  }
+}
+
+/** @throws {Unsupported} The program imports a call that is not in `calls`. */
+function checkImports(program: WebAssembly.Module, calls: Calls): void {
+  for (const { module, name } of WebAssembly.Module.imports(program)) {
+    if (module === HOLD_IMPORT.module || Object.hasOwn(calls, name)) continue;
+    throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
   }
 }
 
@@ -99,15 +113,17 @@ function createSystem(
 }
 
 /**
- * Returns the function that a program calls before each lock. It doesn't count
- * as a system call, so an endless loop around a lock is still noticed.
+ * Returns the function that a program calls before each lock, to learn for how
+ * many ns its thread must wait there. It doesn't count as a system call, so an
+ * endless loop around a lock is still noticed.
  */
 function holdCall(
   { seed, pace, asksAtLocks }: Launch,
   scheduler: Scheduler,
 ): (place: number) => number {
   if (asksAtLocks) {
-    // The program passes 0 first, and computes its place only if it is asked to.
+    // The program passes 0 first. Only if the answer is `askPlace` does it work
+    // out the lock's place in its code, and call again with that.
     return (place) => place ? scheduler.askAtLock(place) : HOLD_IMPORT.askPlace;
   }
   if (!pace?.interleaves) return () => 0;
@@ -138,7 +154,7 @@ function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
     return error;
   };
   const entries = Object.entries(calls)
-    .map(([name, call]) => [name, meter(call, OPENED[name])]);
+    .map(([name, call]) => [name, meter(call, OPEN_FILE_CHANGES[name])]);
   return Object.fromEntries(entries);
 }
 
@@ -190,13 +206,13 @@ function writeCalls(system: WASI, scheduler: Scheduler): Calls {
   return {
     fd_write(
       fd: number,
-      at: number,
+      buffersAddress: number,
       count: number,
       resultAddress: number,
     ): unknown {
       if (scheduler.channel.is(Value.failsCall)) lateWrites++;
       const mustFail = lateWrites > MAX_LATE_WRITES && scheduler.takeFailure();
-      if (!mustFail) return write(fd, at, count, resultAddress);
+      if (!mustFail) return write(fd, buffersAddress, count, resultAddress);
       memoryOf(system).setUint32(resultAddress, IMPOSSIBLE_COUNT, true);
       return wasi.ERRNO_IO;
     },
@@ -214,6 +230,9 @@ type OpenArguments = [
   flags: number,
   resultAddress: number,
 ];
+/** The positions of `flags` and `resultAddress` in `OpenArguments`. */
+const FD_FLAGS_INDEX = 7;
+const RESULT_ADDRESS_INDEX = 8;
 
 function descriptorCalls(system: WASI, disk: Disk): Calls {
   const { fds } = system;
@@ -234,14 +253,16 @@ function descriptorCalls(system: WASI, disk: Disk): Calls {
     path_open(...args: OpenArguments): unknown {
       const error = open(...args);
       if (error !== OK) return error;
-      const { 7: flags, 8: resultAddress } = args;
+      const flags = args[FD_FLAGS_INDEX];
+      const resultAddress = args[RESULT_ADDRESS_INDEX];
       const fd = memoryOf(system).getUint32(resultAddress, true);
       const opened = fds[fd];
       if (opened !== undefined) fds[fd] = disk.adopt(opened, flags);
       return OK;
     },
     sched_yield(): number {
-      if (fds[0] instanceof Input) fds[0].countYield();
+      const stdin = fds[0];
+      if (stdin instanceof Input) stdin.countYield();
       return OK;
     },
     sock_accept: refuseSocket,
@@ -264,10 +285,11 @@ function processCalls(system: WASI, random: Random): Calls {
     args_sizes_get: reportSizes(system.args),
     environ_sizes_get: reportSizes(system.env),
     proc_exit(code: number): never {
+      // As on Unix, only the lowest byte of the code counts.
       throw new WASIProcExit(code & 0xff);
     },
-    random_get(at: number, length: number): number {
-      const bytes = new Uint8Array(memoryOf(system).buffer, at, length);
+    random_get(address: number, length: number): number {
+      const bytes = new Uint8Array(memoryOf(system).buffer, address, length);
       for (let i = 0; i < length; i++) bytes[i] = random.int(256);
       return OK;
     },

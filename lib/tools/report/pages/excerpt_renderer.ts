@@ -74,6 +74,8 @@ export class ExcerptRenderer {
   async #bodyHtml(quote: Quote): Promise<Content> {
     const source = findSource(this.#sources, quote.place);
     if (typeof source === "string") return missingSourceHtml(quote, source);
+    // A place has its `code` only if Gyre has checked that the file is not newer
+    // than the build.
     const isDoubtful = source.mayDiffer && !quote.place.code;
     return [
       isDoubtful ? markup`<p class="doubt">${MAY_DIFFER}</p>` : "",
@@ -83,10 +85,10 @@ export class ExcerptRenderer {
 }
 
 function estimateRows({ marks, lines }: Quote): number {
-  return lines.reduce(
-    (sum, { text }) => sum + Math.ceil((text.length + 1) / COLUMNS),
-    FRAME_ROWS + marks.length,
-  );
+  // A long line wraps, and an empty line still takes a row.
+  const rowsOf = (text: string) => Math.ceil((text.length + 1) / COLUMNS);
+  const codeRows = lines.reduce((sum, { text }) => sum + rowsOf(text), 0);
+  return FRAME_ROWS + marks.length + codeRows;
 }
 
 /** Colours a whole file, because a comment or a string may begin before an excerpt. */
@@ -97,14 +99,14 @@ async function colourLines({ lines, language }: SourceFile): Promise<string[]> {
 
 /** Splits coloured code into lines. A span that crosses a line break is closed and reopened. */
 function splitLines(html: string): string[] {
-  const open: string[] = [];
+  const openTags: string[] = [];
   return html.split("\n").map((line) => {
-    const start = open.join("");
+    const reopened = openTags.join("");
     for (const [tag] of line.matchAll(/<[^>]*>/g)) {
-      if (tag === "</span>") open.pop();
-      else open.push(tag);
+      if (tag === "</span>") openTags.pop();
+      else openTags.push(tag);
     }
-    return start + line + "</span>".repeat(open.length);
+    return reopened + line + "</span>".repeat(openTags.length);
   });
 }
 
@@ -134,6 +136,7 @@ function linesHtml(
   const lastLineOf = (mark: SourceMark) =>
     lines.findLast(({ at }) => markAt([mark], at))?.at;
   return lines.map(({ at, fold }) => {
+    // `at` counts from 1, and `fold` is an ellipsis if later lines are left out.
     const code = new Html(colouredLines[at - 1] + fold);
     const tone = markAt(marks, at)?.tone;
     const indent = indentOf(code);

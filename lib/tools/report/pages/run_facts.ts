@@ -15,7 +15,10 @@ export interface RunFacts {
 const OWN_NODES = "Gyre's own nodes";
 const VIRTUAL_TEST = "test, virtual time";
 
-/** Matches a word of a command line, as Gyre quotes it for a shell. */
+/**
+ * Matches a word of a command line, as Gyre quotes it for a shell, such as
+ * `node.py`, `'my node.py'` or `'it'"'"'s'`.
+ */
 const SHELL_WORD = /(?:'[^']*'|"'"|\S)+/g;
 /** Captures the contents of `'a b'`, or of the quoted apostrophe `"'"`. */
 const QUOTED = /'([^']*)'|"(')"/g;
@@ -23,6 +26,7 @@ const QUOTED = /'([^']*)'|"(')"/g;
 const FLAG_SEPARATOR = /(?<=^--\w+)=/;
 /** Matches the name of a command. A project may start `gyre sim` as the module `…/sim/cli`. */
 const COMMAND = /^(test|sim|leaks|.*\/sim\/cli)$/;
+/** Matches an id such as "2" or "3d". */
 const CHALLENGE_ID = /^\d[a-z]?$/i;
 
 /** Reads the facts from a run's `results.json`. */
@@ -48,8 +52,9 @@ function parseCommand(command: string): RunFacts {
   const words = splitOwnWords(command);
   const nameAt = words.findIndex((word) => COMMAND.test(word));
   if (nameAt === -1) {
+    // Without the name of a command, only the first word can be the challenge.
     return {
-      program: findProgram(words) ?? "",
+      program: readProgram(words) ?? "",
       kind: "",
       challenge: readChallenge(words[0]),
     };
@@ -58,7 +63,7 @@ function parseCommand(command: string): RunFacts {
   const name = typedName.endsWith("/sim/cli") ? "sim" : typedName;
   const isVirtual = name === "test" && words.includes("--virtual-time");
   return {
-    program: findProgram(words) ?? OWN_NODES,
+    program: readProgram(words) ?? OWN_NODES,
     kind: isVirtual ? VIRTUAL_TEST : name,
     challenge: readChallenge(afterName),
   };
@@ -79,7 +84,7 @@ function splitOwnWords(command: string): string[] {
 }
 
 /** Returns the value of the last `--bin`, or else of the last `--node`. */
-function findProgram(words: readonly string[]): string | undefined {
+function readProgram(words: readonly string[]): string | undefined {
   const flag = words.includes("--bin") ? "--bin" : "--node";
   const flagAt = words.lastIndexOf(flag);
   if (flagAt === -1) return undefined;

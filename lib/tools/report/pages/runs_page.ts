@@ -27,7 +27,10 @@ export interface ListedRun extends StoredRun {
   results: StoredResults | StoredLeaks | undefined;
 }
 
-/** Captures the date, the hour and the minute in "20261226T043953.123Z". */
+/**
+ * Captures the year, month, day, hour and minute in "20261226T043953.123Z", the
+ * name of a run's directory.
+ */
 const COMPACT_TIME = /^(....)(..)(..)T(..)(..)/;
 
 const HEADINGS = ["started", "program", "kind", "test", "verdict"];
@@ -79,16 +82,14 @@ function runRow({ workload, time, results }: ListedRun): Html {
   const url = `/${[workload, time].map(encodeURIComponent).join("/")}/`;
   const facts = results ? describeRun(results) : undefined;
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
-  const [word, shade] = results
-    ? describeVerdict(results)
-    : ["no results.json"];
+  const verdict = describeVerdict(results);
   const command = results?.command;
   const headline = results?.text?.[0];
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
     markup`<td>${facts?.program}</td><td>${facts?.kind}</td>`,
     markup`<td title="${command}">${test}</td>`,
-    markup`<td class="${shade}" title="${headline}">${word}</td>`,
+    markup`<td class="${verdict.shade}" title="${headline}">${verdict.text}</td>`,
     numberCells(results),
     markup`<td><a href="${url}?files">files</a></td>`,
   ];
@@ -97,12 +98,13 @@ function runRow({ workload, time, results }: ListedRun): Html {
 
 /** Returns the terminal's words for a verdict, and its colour. */
 function describeVerdict(
-  results: StoredResults | StoredLeaks,
-): [word: string, shade: string] {
+  results: ListedRun["results"],
+): { text: string; shade?: string } {
+  if (!results) return { text: "no results.json" };
   const [words, ending] = results.kind === "leaks"
     ? [leakWords(results), leakEnding(results)]
     : [briefVerdict(results), endingOf(results)];
-  return [withWarning(words, ending), shadeOf(ending)];
+  return { text: withWarning(words, ending), shade: shadeOf(ending) };
 }
 
 function leakWords(
@@ -113,16 +115,15 @@ function leakWords(
     : LEAK_WORDS[verdict];
 }
 
+/** Returns a cell for each of `NUMBER_HEADINGS`, and marks the missed limits. */
 function numberCells(results: ListedRun["results"]): Content {
   const test = results?.kind === "leaks" ? undefined : results;
   const values = test ? limitedFigures(test.figures) : undefined;
-  const texts = [
-    test?.figures.operations,
-    ...FIGURES.map((figure) =>
-      values?.[figure] === undefined ? "" : figureText(figure, values[figure])
-    ),
-    results?.seed,
-  ];
+  const figureTexts = FIGURES.map((figure) => {
+    const value = values?.[figure];
+    return value === undefined ? "" : figureText(figure, value);
+  });
+  const texts = [test?.figures.operations, ...figureTexts, results?.seed];
   const missed = (test?.limits ?? [])
     .filter(({ met, doubtful }) => !met && !doubtful)
     .map(({ figure }) => FIGURE_NAMES[figure]);
@@ -140,7 +141,8 @@ function timeText(time: string): string {
   // Shift the time by the zone's offset, so that `toISOString` prints local
   // time.
   const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
-  return local.toISOString().replace(/T(.*)\..*/, " $1");
+  const withoutFraction = local.toISOString().replace(/\..*/, "");
+  return withoutFraction.replace("T", " ");
 }
 
 /** Returns links to the entries of a directory. The names of folders end with a slash. */

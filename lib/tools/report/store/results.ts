@@ -83,33 +83,40 @@ export function writeResults(
   results: StoredResults,
   history: readonly HistoryEntry[],
 ): void {
-  const fields = Object.entries(results)
-    .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => `  "${key}": ${stringifyExact(value)}`);
-  writeFileSync(
-    join(directory, "results.json"),
-    `{\n${fields.join(",\n")}\n}\n`,
-  );
+  writeFileSync(join(directory, "results.json"), resultsJson(results));
   const edn = resultsEdn(results);
   writeFileSync(join(directory, "results.edn"), edn);
   writeFileSync(join(directory, "jepsen.log"), jepsenLog(edn, results.verdict));
   writeHistory(join(directory, "history.jsonl"), history);
 }
 
+/** Formats results as JSON with one field on each line. */
+function resultsJson(results: StoredResults): string {
+  const fields = Object.entries(results)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `  "${key}": ${stringifyExact(value)}`);
+  return `{\n${fields.join(",\n")}\n}\n`;
+}
+
 function writeHistory(path: string, history: readonly HistoryEntry[]): void {
   const file = openSync(path, "w");
   try {
     for (let i = 0; i < history.length; i += BATCH_SIZE) {
-      const lines = history.slice(i, i + BATCH_SIZE).map((entry) =>
-        stringifyExact(
-          isComplete([entry]) ? entry : { ...entry, result: undefined },
-        )
-      );
+      const lines = history.slice(i, i + BATCH_SIZE).map(historyLine);
       writeFileSync(file, `${lines.join("\n")}\n`);
     }
   } finally {
     closeSync(file);
   }
+}
+
+/**
+ * Formats an operation. A result that was too large to keep is left out, because
+ * its placeholder would look like an empty result.
+ */
+function historyLine(entry: HistoryEntry): string {
+  const hasResult = isComplete([entry]);
+  return stringifyExact(hasResult ? entry : { ...entry, result: undefined });
 }
 
 /** Reads a run's `results.json`; `undefined` if it is missing or damaged. */
@@ -122,8 +129,7 @@ export function readResults(
     const results = JSON.parse(readFileSync(file, "utf8"));
     return hasRequiredFields(results) ? results : undefined;
   } catch {
-    // Reading, parsing and `hasRequiredFields` can each throw, and all mean that the file
-    // is unusable.
+    // Any error in reading, parsing or checking means that the file is unusable.
     return undefined;
   }
 }
@@ -136,34 +142,46 @@ function hasRequiredFields(results: StoredResults | StoredLeaks): boolean {
   if (!Array.isArray(results.text)) return false;
   if (results.kind === "leaks") return true;
   const { figures, limits, traffic } = results;
-  return typeof figures.messagesPerOperation === "number" &&
-    (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
-    limits.every(({ value = 0 }) => typeof value === "number");
+  if (typeof figures.messagesPerOperation !== "number") return false;
+  const hasNamedTypes =
+    traffic?.types.every(({ type }) => typeof type === "string") ?? true;
+  const hasNumericLimits = limits.every(({ value }) =>
+    value === undefined || typeof value === "number"
+  );
+  return hasNamedTypes && hasNumericLimits;
 }
 
 /**
  * Returns the latest stored test of the same challenge whose figures are fit
- * for comparison: it was valid, and Gyre didn't lag.
+ * for comparison.
+ *
+ * @param hasLimits Whether the present run has limits, such as for latency.
+ * Without them, only a challenge that counts requests to services has figures to
+ * compare.
  */
-export function lastRun(
+export function findComparableRun(
   { workload, challenge }: Pick<Summary, "workload" | "challenge">,
   hasLimits: boolean,
   store = "store",
 ): Summary | undefined {
   const official = challenge ? CHALLENGES.get(challenge.id) : undefined;
-  const comparesRequests = official?.showsServiceRequestCount;
+  const comparesRequests = official?.showsServiceRequestCount ?? false;
   if (!hasLimits && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
     if (run.workload !== workload) continue;
     const last = readResults(store, run);
     if (!last || last.kind === "leaks") continue;
     if (last.challenge?.id !== challenge?.id) continue;
-    const hasRequestCounts = last.verdict === "valid" &&
-      Boolean(last.traffic?.operations);
+    // If Gyre lagged behind in a run, its figures are distorted.
+    if (last.late) continue;
     const hasFigures = comparesRequests
-      ? hasRequestCounts
+      ? hasRequestCounts(last)
       : last.limits.length > 0;
-    if (hasFigures && !last.late) return last;
+    if (hasFigures) return last;
   }
   return undefined;
+}
+
+function hasRequestCounts({ verdict, traffic }: Summary): boolean {
+  return verdict === "valid" && Boolean(traffic?.operations);
 }

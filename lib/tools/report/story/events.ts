@@ -20,8 +20,9 @@ export interface TimelineEvent {
    * same time.
    */
   order: number;
-  /** A message's sender and receiver. Other events have none. */
+  /** A message's sender and receiver, as in "n0 → n1". Other events have none. */
   ends?: string;
+  /** Whether the sender or the receiver is a client. */
   hasClient?: boolean;
   /**
    * Whether the event is a call that may serve any of several open requests.
@@ -40,7 +41,10 @@ export interface TimelineEvent {
   origin?: string | Place | undefined;
 }
 
-/** Returns the messages, periods and log lines of a story, in the order of time. */
+/**
+ * Returns the events of a story in the order of time. Its arrows are messages,
+ * its periods are faults, waits or errors, and its asides are mostly log lines.
+ */
 export function buildTimeline(
   { arrows, periods, asides }: Pick<Story, "arrows" | "periods" | "asides">,
 ): TimelineEvent[] {
@@ -62,7 +66,7 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
 /**
  * Whether a message is a reply that shares the event of its request. That holds
  * for a service's reply, and for a peer's bare acknowledgement or error, unless
- * the reply was lost.
+ * the reply was lost. A reply to a client always has its own event.
  */
 function sharesEvent(request: Arrow, reply: Arrow): boolean {
   if (reply.m !== request.reply || isClient(request.src)) return false;
@@ -121,7 +125,8 @@ function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {
   const showsEnd = kind === "fault" && end !== undefined && fromMs < end.atMs;
   return {
     atMs: fromMs,
-    // A fault affects the messages of its first moment, but a thread has to get one first.
+    // A fault affects the messages that are sent as it begins, so it comes before
+    // them. A thread's wait follows the message that the thread handles.
     order: kind === "fault" ? -1 : Infinity,
     text: showsEnd ? `until ${formatPreciseSeconds(end.atMs)}, ${text}` : text,
   };

@@ -27,10 +27,7 @@ const LABEL_TONES: Readonly<Partial<Record<NonNullable<Note["label"]>, Tone>>> =
 
 /** The parts of a story, in their order on the screen. */
 export interface Parts {
-  /**
-   * The sentence that says that the story describes a repeat of the run, if it
-   * does.
-   */
+  /** A notice, if the story is about a repeat of the run and not the original. */
   repeat: string[];
   /** The lines that continue the first problem. */
   details: string[];
@@ -67,6 +64,8 @@ export function renderParts(
   const story = style.isShared
     ? withoutForeignCode(run.diagnosis.story, sources)
     : run.diagnosis.story;
+  // A complete story says all in its notes, so it needs no details, timeline or
+  // remarks.
   const { isComplete, title, size } = story;
   const notes = chooseNotes(story, style);
   const renderNotes = (chosen: readonly Note[]) =>

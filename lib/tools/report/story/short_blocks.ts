@@ -18,7 +18,7 @@ const CLOSES = /^\s*[)\]}]+[;,]?$/;
  */
 const COMMENT = /\/\/|#/;
 /** The largest length of a joined row. */
-const MAX_JOINED = 90;
+const MAX_JOINED_LENGTH = 90;
 
 /** One row of a quote, with one source line or several joined lines. */
 export interface SourceRow {
@@ -37,11 +37,12 @@ interface JoinedBlock {
 export function joinShortBlocks({ lines, marks }: Quote): SourceRow[] {
   const remaining = lines.map((line) => ({
     ...line,
-    text: withSpaces(line.text),
+    text: normalizeSpace(line.text),
   }));
   const rows: SourceRow[] = [];
   for (let first = remaining.shift(); first; first = remaining.shift()) {
     const { at, text, fold } = first;
+    // `fold` is an ellipsis if later lines are left out. Such a block is incomplete.
     const block = fold ? undefined : joinBlock(first, remaining);
     if (block && block.lines.every((line) => !markAt(marks, line.at))) {
       remaining.splice(0, block.lines.length);
@@ -60,11 +61,10 @@ function joinBlock(
 ): JoinedBlock | undefined {
   const isBranch = OPENS_BRANCH.test(opener.text);
   if (!isBranch && !OPENS_LIST.test(opener.text)) return undefined;
-  const end = later.findIndex(({ text }) =>
-    depthOf(text) <= depthOf(opener.text)
-  );
-  const body = end === -1 ? later : later.slice(0, end);
-  if (!isNonEmpty(body) || (isBranch && body.length > 1)) return undefined;
+  const body = findBody(opener, later);
+  if (!isNonEmpty(body)) return undefined;
+  // Several statements in one row would be hard to tell apart.
+  if (isBranch && body.length > 1) return undefined;
 
   const next = later[body.length];
   if (next && closes(opener, next.text)) {
@@ -72,16 +72,27 @@ function joinBlock(
   }
   // Python's blocks have no bracket.
   if (opener.text.endsWith(":")) return joinLines(opener, body);
-  // Any other block in one row needs its bracket, even if that is not quoted.
+  // Any other block needs its closing bracket. If the quote leaves that line
+  // out, the line before it has its text as `closer`.
   const { closer } = lastItem(body);
   if (!closer || !closes(opener, closer)) return undefined;
   return joinLines(opener, body, closer);
 }
 
+/** Returns the lines after `opener` for as long as they are indented deeper. */
+function findBody(
+  opener: QuotedLine,
+  later: readonly QuotedLine[],
+): readonly QuotedLine[] {
+  const depth = depthOf(opener.text);
+  const end = later.findIndex(({ text }) => depthOf(text) <= depth);
+  return end === -1 ? later : later.slice(0, end);
+}
+
 /** Whether a line only closes the block of `opener`. */
 function closes(opener: QuotedLine, text: string): boolean {
   return CLOSES.test(text) &&
-    depthOf(withSpaces(text)) === depthOf(opener.text);
+    depthOf(normalizeSpace(text)) === depthOf(opener.text);
 }
 
 /**
@@ -97,7 +108,7 @@ function joinLines(
   if (closer) pieces.push(closer.trim());
   const text = [opener.text, ...pieces].join(" ");
   const hasGap = lines.some(({ at }, i) => at !== opener.at + i + 1);
-  if (hasGap || COMMENT.test(text) || text.length > MAX_JOINED) {
+  if (hasGap || COMMENT.test(text) || text.length > MAX_JOINED_LENGTH) {
     return undefined;
   }
   return { lines, text: text + lastItem(lines).fold };
@@ -108,6 +119,6 @@ export function depthOf(text: string): number {
   return text.search(/\S|$/);
 }
 
-function withSpaces(text: string): string {
+function normalizeSpace(text: string): string {
   return text.replaceAll("\t", "  ").trimEnd();
 }

@@ -8,6 +8,7 @@ import { chooseQuotes } from "../../source/quotes.ts";
 import type { Space } from "../../source/sheet.ts";
 import {
   findSource,
+  type OutlinedSource,
   type Quotable,
   type Sources,
 } from "../../source/sources.ts";
@@ -38,12 +39,7 @@ export function sourceRows(
       room,
       shortNames: sources.shortNames,
       rowsOf: (quote) => render(quote).length,
-      sourceAt(place) {
-        const source = findSource(sources, place);
-        const isQuotable = typeof source !== "string" &&
-          explainMissingSource(sources, place) === undefined;
-        return isQuotable ? source : undefined;
-      },
+      sourceAt: (place) => findQuotableSource(sources, place),
     });
 
   const { shown, leftOut } = choose(space.room);
@@ -56,10 +52,19 @@ export function sourceRows(
     ];
   }
   const rows = shown.flatMap(render);
-  if (shown.some(({ lines }) => lines.length > 0)) return rows;
+  const quotesCode = shown.some(({ lines }) => lines.length > 0);
+  if (quotesCode) return rows;
   const first = shown[0]?.place ?? functions[0];
   const reason = first ? explainMissingSource(sources, first) : undefined;
   return reason ? [...rows, style.paint(`  ${reason}`, "soft")] : rows;
+}
+
+function findQuotableSource(
+  sources: Sources,
+  place: Quotable,
+): OutlinedSource | undefined {
+  const source = findQuotableOrReason(sources, place);
+  return typeof source === "string" ? undefined : source;
 }
 
 /** Returns the reason why the terminal doesn't quote a place, if there is one. */
@@ -67,11 +72,20 @@ function explainMissingSource(
   sources: Sources,
   place: Quotable,
 ): string | undefined {
+  const source = findQuotableOrReason(sources, place);
+  return typeof source === "string" ? source : undefined;
+}
+
+/** Returns the file of a place, or a sentence that says why it isn't quoted. */
+function findQuotableOrReason(
+  sources: Sources,
+  place: Quotable,
+): OutlinedSource | string {
   const source = findSource(sources, place);
   if (typeof source === "string") return NO_SOURCE[source];
   // A place has its `code` only if Gyre has checked that the file is not newer
   // than the build.
-  return source.mayDiffer && place.code === undefined ? MAY_DIFFER : undefined;
+  return source.mayDiffer && place.code === undefined ? MAY_DIFFER : source;
 }
 
 /**

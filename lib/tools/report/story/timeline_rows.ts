@@ -18,10 +18,13 @@ const MAX_ROWS = 3;
 const INDENT = 4;
 const GAP = "  ";
 /** A text gets this many columns even on a narrow terminal. */
-const MIN_WIDTH = 20;
-/** If all places are in one file, and the name of one is longer, all are named by their lines alone. */
-const MAX_PLACE = 18;
-const UNOWNED_KEY =
+const MIN_TEXT_WIDTH = 20;
+/**
+ * The longest name of a place, such as "main.go:42". If one is longer and all
+ * places are in one file, the timeline says only "line 42".
+ */
+const MAX_PLACE_LENGTH = 18;
+const UNOWNED_LEGEND =
   "  ? marks calls that may serve another request of that node.";
 
 /** One row of an event's contents. The two parts have different colours. */
@@ -47,7 +50,7 @@ interface Widths {
 }
 
 /**
- * Returns the rows of a timeline, and a key for the marker "?" if a row has
+ * Returns the rows of a timeline, and a legend for the marker "?" if a row has
  * one.
  */
 export function timelineRows(
@@ -63,19 +66,19 @@ export function timelineRows(
     const time = formatEventTime(event.atMs);
     const origin = nameOrigin(event);
     const originWidth = origin ? origin.length + GAP.length : 0;
-    const isMessage = event.ends !== undefined;
-    const width = isMessage ? room - endsWidth - originWidth : room;
-    const cells = splitIntoCells(event, Math.max(MIN_WIDTH, width));
-    return { event, time: time === times[i - 1] ? "" : time, cells, origin };
+    const width = isMessage(event) ? room - endsWidth - originWidth : room;
+    const cells = splitIntoCells(event, Math.max(MIN_TEXT_WIDTH, width));
+    const repeatsTime = time === times[i - 1];
+    return { event, time: repeatsTime ? "" : time, cells, origin };
   });
 
   const contents = contentsWidth(entries, room - endsWidth);
   const widths = { time: timeWidth, ends: endsWidth, contents };
   const rows = entries.flatMap((entry) => entryRows(entry, widths, style));
-  const needsKey = events.some(({ isBlamed, isUnowned }) =>
+  const needsLegend = events.some(({ isBlamed, isUnowned }) =>
     isUnowned && !isBlamed
   );
-  return needsKey ? [...rows, style.paint(UNOWNED_KEY, "soft")] : rows;
+  return needsLegend ? [...rows, style.paint(UNOWNED_LEGEND, "soft")] : rows;
 }
 
 /** Returns the width to which contents are padded. Origins line up, unless a long text needs their room. */
@@ -92,15 +95,15 @@ function contentsWidth(entries: readonly Entry[], room: number): number {
 function entryRows(entry: Entry, widths: Widths, style: Style): string[] {
   const { event, time, cells, origin } = entry;
   const { paint } = style;
-  const isMessage = event.ends !== undefined;
-  const endsWidth = isMessage ? widths.ends : 0;
+  const endsWidth = isMessage(event) ? widths.ends : 0;
   const start = marker(event, style) +
     paint(time.padStart(widths.time), "soft") + GAP +
     plainText(event.ends ?? "").padEnd(endsWidth);
   const margin = " ".repeat(INDENT + widths.time + GAP.length + endsWidth);
   const originTone = typeof event.origin === "string" ? "soft" : "place";
   return cells.map(({ text, remark }, row) => {
-    let contents = isMessage ? text : paint(text, "unknown");
+    // Faults and log lines stand out in the colour of an unknown verdict.
+    let contents = isMessage(event) ? text : paint(text, "unknown");
     if (remark) contents += paint(remark, "invalid");
     if (row > 0) return margin + contents;
     if (!origin) return start + contents;
@@ -108,6 +111,10 @@ function entryRows(entry: Entry, widths: Widths, style: Style): string[] {
     return start + contents + " ".repeat(padding) + GAP +
       paint(origin, originTone);
   });
+}
+
+function isMessage({ ends }: TimelineEvent): boolean {
+  return ends !== undefined;
 }
 
 function marker({ isBlamed, isUnowned }: TimelineEvent, style: Style): string {
@@ -148,7 +155,7 @@ function createOriginNamer(
   const nameOf = placeNamer(places);
   const hasOneFile = new Set(places.map(({ file }) => file)).size === 1;
   const omitsFile = hasOneFile &&
-    places.some((place) => nameOf(place).length > MAX_PLACE);
+    places.some((place) => nameOf(place).length > MAX_PLACE_LENGTH);
   return ({ origin = "" }) => {
     if (typeof origin === "string") return origin;
     if (omitsFile && origin.line) return `line ${origin.line}`;

@@ -10,6 +10,16 @@ import {
   type StoredRun,
 } from "./command_result.ts";
 
+/** The shell commands that look into a failed run. */
+interface NextCommands {
+  /** Searches for a shorter run with the same failure. */
+  sim: string | undefined;
+  /** Prints the messages and logs. */
+  show: string;
+  /** Replays a node for a debugger. */
+  replay: string | undefined;
+}
+
 /**
  * Returns the commands that look into a failed run, for a shell.
  *
@@ -19,16 +29,16 @@ export function nextCommands(
   nextSteps: NextSteps,
   directory: string,
   gyre: string,
-): { sim: string | undefined; show: string; replay: string | undefined } {
+): NextCommands {
   const { sim, show, replay, run: path = directory } = nextSteps;
   // The commands use the latest run by default.
-  const run = basename(path) === "latest" ? [] : [path];
+  const runArgs = basename(path) === "latest" ? [] : [path];
   const command = (...words: string[]) =>
     [gyre, ...words.map(quoted)].join(" ");
   return {
     sim: sim ? command("sim", ...sim) : undefined,
-    show: command("show", ...run, ...show),
-    replay: replay ? command("replay", replay, ...run) : undefined,
+    show: command("show", ...runArgs, ...show),
+    replay: replay ? command("replay", replay, ...runArgs) : undefined,
   };
 }
 
@@ -46,9 +56,10 @@ export function nextStepLines(
   const { nextSteps, directory } = stored;
   const { sim, show, replay } = nextCommands(nextSteps, directory, gyre);
   const debug = replay ? `    Debug: ${replay}` : "";
-  const lines = [`Messages and logs: ${show}${debug}`];
-  if (sim) lines.unshift(`Look for a short run: ${sim}`);
-  return isVerbose ? lines : lines.slice(0, 1);
+  const showLine = `Messages and logs: ${show}${debug}`;
+  if (!sim) return [showLine];
+  const simLine = `Look for a short run: ${sim}`;
+  return isVerbose ? [simLine, showLine] : [simLine];
 }
 
 /** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */

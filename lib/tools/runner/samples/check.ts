@@ -4,6 +4,7 @@
  */
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import { isObject } from "../../../util/is_object.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
@@ -55,8 +56,8 @@ export interface SampleResult extends Output, Comparison {
 
 /**
  * Checks a sample. A node on Gyre's library starts with a random `msg_id`, in
- * case it has restarted. No restart can happen here, so it is told to start at
- * 0.
+ * case it has restarted. No restart can happen here, so if such a node fails, it
+ * runs again with a flag that makes it start at 0.
  */
 export async function checkSample(
   sample: Sample,
@@ -87,20 +88,22 @@ async function runRepeatedly(
 ): Promise<SampleResult> {
   const run = async (
     runs: number,
-    { favoursMain = false } = {},
+    { favoursMain }: { favoursMain: boolean },
   ): Promise<SampleResult> => {
     const output = await pipe({ ...sample, args, favoursMain });
     return { ...output, ...compare(sample, output.lines), sample, runs };
   };
-  const first = await run(1);
+  const first = await run(1, { favoursMain: false });
+  if (first.difference) return first;
   // A process that doesn't exit can't race with the end of its input.
-  if (first.difference || !first.exit) return first;
+  if (!first.exit) return first;
   // In virtual time, a write is so fast that a handler may always finish before
   // the main thread exits. So the repeats favour the main thread.
   const isVirtual = mode === "virtual-time";
-  const results = [first];
-  let { ms } = first;
-  while (results.length < RUNS[mode] && (isVirtual || ms < BUDGET_MS)) {
+  const budgetMs = isVirtual ? Infinity : BUDGET_MS;
+  const results: NonEmpty<SampleResult> = [first];
+  let spentMs = first.ms;
+  while (results.length < RUNS[mode] && spentMs < budgetMs) {
     const result = await run(results.length + 1, { favoursMain: isVirtual });
     // Threads that are held up print in orders that a real machine rarely
     // shows, so only missing lines count in such a run.
@@ -109,11 +112,16 @@ async function runRepeatedly(
       : result.difference !== undefined;
     if (hasFailed) return result;
     results.push(result);
-    ms += result.ms;
+    spentMs += result.ms;
   }
+  return summarizePasses(results);
+}
+
+/** Returns the first run with the fewest replies, with the counts of all runs. */
+function summarizePasses(results: NonEmpty<SampleResult>): SampleResult {
   const incomplete = results.filter(({ unanswered }) => unanswered.length > 0)
     .sort((a, b) => b.unanswered.length - a.unanswered.length);
-  const [worst = first] = incomplete;
+  const worst = incomplete[0] ?? results[0];
   return { ...worst, runs: results.length, incompleteRuns: incomplete.length };
 }
 
@@ -145,6 +153,7 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   for (let run = 0; run < OPEN_RUNS; run++) {
     const { lines, ms } = await pipe({ ...piping, timeoutMs, staysOpen: true });
     if (toKindsKey(lines) !== toKindsKey(piping.expected)) return false;
+    // One slow run uses up the time for further runs.
     if (ms > BUDGET_MS) break;
   }
   return true;

@@ -33,11 +33,13 @@ function differenceText(result: SampleResult): string {
   if (isOnlyMsgId) {
     return `the output differs only in msg_id, first in line ${line}`;
   }
+  // Any message would have passed in this place.
   if (allowsMessages) return `line ${line} of the output is not a message`;
   if (expected === undefined) {
     return `line ${line} of the output is not expected`;
   }
   if (found !== undefined) return `line ${line} of the output differs`;
+  // The output has ended too early.
   const count = `${lines.length} of ${plural(sample.expected.length, "line")}`;
   return exit
     ? `the program ${exitText(exit)} after ${count}`
@@ -97,15 +99,18 @@ export function addedArguments(
  * well.
  */
 export function exitHints(results: readonly SampleResult[]): string[] {
-  const result = results.find(({ difference, exit }) =>
-    !difference && exit?.code !== 0
-  );
+  const result = results.find(hasPassedButEndedBadly);
   if (result === undefined) return [];
   const number = results.indexOf(result) + 1;
   const ending = describeEnding(result);
   return [
     `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the task's site accepts that`,
   ];
+}
+
+function hasPassedButEndedBadly({ difference, exit }: SampleResult): boolean {
+  const hasExitedCleanly = exit?.code === 0;
+  return !difference && !hasExitedCleanly;
 }
 
 function describeEnding({ exit, isCut, lines, sample }: SampleResult): string {

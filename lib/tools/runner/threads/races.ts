@@ -8,10 +8,11 @@ export interface Access {
   /** The innermost frame of the user's code, if the report has one. */
   frame: Frame | undefined;
   /**
-   * The function of a library that the user's code has called, if the access is
-   * inside that.
+   * The library function that the user's code has called, if the access happens
+   * inside that call.
    */
   inside?: string | undefined;
+  /** The lock that the thread held during the access. */
   lock?: HeldLock | undefined;
 }
 
@@ -51,14 +52,13 @@ export function withoutEchoes<T extends Pick<Race, "accesses">>(
 ): T[] {
   const isDirect = ({ accesses }: Pick<Race, "accesses">) =>
     accesses.every(({ inside }) => inside === undefined);
-  const directLines = new Set(
-    [...races, ...others].filter(isDirect).flatMap(({ accesses }) =>
-      accesses.map(placeKey)
-    ),
+  const directRaces = [...races, ...others].filter(isDirect);
+  const directPlaces = new Set(
+    directRaces.flatMap(({ accesses }) => accesses.map(placeKey)),
   );
   const isEcho = (write: Access, other: Access) =>
     write.isWrite && write.inside !== undefined &&
-    directLines.has(placeKey(other));
+    directPlaces.has(placeKey(other));
   return races.filter(({ accesses: [earlier, later] }) =>
     !isEcho(earlier, later) && !isEcho(later, earlier)
   );
@@ -73,20 +73,21 @@ const FORMATS = all("races");
  */
 const ACCESS = /^\s*(?:previous )?(?:atomic )?(read|write) (?:at|of size) /i;
 /** Matches the headings of the sections after the two accesses. */
-const FURTHER =
+const LATER_SECTION =
   /^\s*(Goroutine \d|Location is|Thread T\d|Mutex M\d|As if sync)/;
 /** A report with this many lines is assumed to have lost its closing border. */
 const MAX_LINES = 2000;
 
-type Report = Omit<Race, "node">;
+/** A race as a log describes it, which doesn't name the node. */
+type ReportedRace = Omit<Race, "node">;
 
 /** Follows the log of one process. */
 export class RaceReader {
-  readonly #onRace: (race: Report) => void;
+  readonly #onRace: (race: ReportedRace) => void;
   /** The report that is being printed. */
   #report: { format: RaceFormat; lines: string[] } | undefined;
 
-  constructor(onRace: (race: Report) => void) {
+  constructor(onRace: (race: ReportedRace) => void) {
     this.#onRace = onRace;
   }
 
@@ -94,6 +95,7 @@ export class RaceReader {
   read(line: string): boolean {
     const started = FORMATS.find(({ heading }) => line.startsWith(heading));
     if (started) this.#report = { format: started, lines: [] };
+    // The opening border comes before the heading.
     if (this.#report === undefined) return line === REPORT_BORDER;
     const { format, lines } = this.#report;
     if (line !== REPORT_BORDER) {
@@ -110,7 +112,7 @@ export class RaceReader {
 function parseReport(
   report: readonly string[],
   format: RaceFormat,
-): Report | undefined {
+): ReportedRace | undefined {
   // A report starts with the access that revealed the race.
   const [later, earlier] = report.flatMap((line, i) => {
     const verb = ACCESS.exec(line)?.[1];
@@ -132,7 +134,9 @@ function parseAccess(
   rest: readonly string[],
   { framesOf, libraryCall, lockAround }: RaceFormat,
 ): Access | undefined {
-  const end = rest.findIndex((line) => ACCESS.test(line) || FURTHER.test(line));
+  const end = rest.findIndex((line) =>
+    ACCESS.test(line) || LATER_SECTION.test(line)
+  );
   const lines = end === -1 ? rest : rest.slice(0, end);
   const frames = framesOf(lines);
   if (!frames) return undefined;

@@ -41,10 +41,10 @@ export async function runTask(
   switch (task.task) {
     case "load":
       await plan(task.choices);
-      // A module may go on after it has been loaded, and only then fail.
+      // A module's unawaited promises may reject just after it has been loaded.
       return await nextEventLoopTurn();
     case "run":
-      return await run(task, report);
+      return await runSeed(task, report);
     case "follow":
       await simulate(await planWatched(task, report), task.choices, {});
       return undefined;
@@ -55,7 +55,10 @@ export async function runTask(
   }
 }
 
-/** Plans a seed's run, with nodes that report their progress. */
+/**
+ * Plans a seed's run, with nodes that report their progress. To locate a hang,
+ * the task "follow" reports each step. The other tasks only send heartbeats.
+ */
 async function planWatched(
   { choices, task }: Task,
   report: ReportProgress,
@@ -96,7 +99,7 @@ function simulate(
 }
 
 /** Simulates one seed, and returns the facts that the search needs. */
-async function run(
+async function runSeed(
   task: Task & { task: "run" },
   report: ReportProgress,
   observer?: SimulationObserver,
@@ -111,14 +114,14 @@ async function run(
   const { options } = planned;
   const passes = result.outcome === "pass";
   const isChallenge = choices.challenge !== undefined;
-  const isShown = !passes || (inFull && isChallenge);
+  // A challenge's hints need the faults and messages of the runs that pass, too.
+  const needsDetails = !passes || isChallenge;
+  const needsLogs = !passes || (inFull && isChallenge);
   return {
-    // A challenge's hints need the faults and messages of the runs that pass,
-    // too.
-    result: passes && !isChallenge
-      ? { ...EMPTY_RESULT, outcome: "valid" }
-      : describeRun(finished),
-    logs: isShown ? recording.logs : [],
+    result: needsDetails
+      ? describeRun(finished)
+      : { ...EMPTY_RESULT, outcome: "valid" },
+    logs: needsLogs ? recording.logs : [],
     seed: options.seed,
     nodes: options.nodes ?? SIMULATION_DEFAULTS.nodes,
     clientsPerNode: options.clientsPerNode,
@@ -192,18 +195,20 @@ function judge(
   { outcome, violations }: SimulationResult,
   { challenge }: Choices,
 ): SimulationResult["outcome"] {
+  // A flood has ended the run before its checks.
   if (violations[0]?.check === FLOOD) return "undecided";
   // A challenge's run passes even if it had nothing to check.
   return challenge && outcome === "undecided" ? "pass" : outcome;
 }
 
+/** Simulates a seed, and captures the stacks that link it to source lines. */
 async function observe(
   choices: Choices,
   report: ReportProgress,
 ): Promise<ObservedRun> {
   const observer = new SimulationObserver();
   const { result, nodes } = await observer.during(() =>
-    run({ task: "run", choices, inFull: false }, report, observer)
+    runSeed({ task: "run", choices, inFull: false }, report, observer)
   );
   return observer.toObservedRun(result, nodes);
 }
@@ -232,7 +237,7 @@ async function findSmaller(
 ): Promise<ShrinkResult> {
   const { options } = await planWatched(task, report);
   const { cause, maxMs } = task;
-  const limits: ShrinkOptions = {
+  const shrinkOptions: ShrinkOptions = {
     maxMs,
     onRun({ options: smaller, result: { faults, history } }) {
       const { nodes = SIMULATION_DEFAULTS.nodes, onlyFaults } = smaller;
@@ -241,19 +246,25 @@ async function findSmaller(
     },
   };
   if (cause) {
-    limits.accepts = async (smaller) => await findCause(smaller) === cause;
+    shrinkOptions.accepts = async (smaller) =>
+      await findCause(smaller) === cause;
   }
   // `shrink` rejects if the seed doesn't fail again, or if the user's module
   // throws in a smaller run. Neither is a reason to lose the failure, which
   // then keeps its size.
-  const small = await shrink(options, limits).catch(() => undefined);
+  const small = await shrink(options, shrinkOptions).catch(() => undefined);
   if (!small) return { cut: undefined, isCutShort: false };
+  const isCutShort = small.cutShort !== undefined;
+  return { cut: toCut(small.options), isCutShort };
+}
+
+/** Returns the nodes, faults and requests that a shrunk run has kept. */
+function toCut(options: SimulationOptions): ShrinkResult["cut"] {
   const { nodes = SIMULATION_DEFAULTS.nodes, onlyFaults, onlyOperations } =
-    small.options;
-  const cut = {
+    options;
+  return {
     nodes: Array.from({ length: nodes }, (_, index) => index),
     faults: onlyFaults,
     requests: onlyOperations,
   };
-  return { cut, isCutShort: small.cutShort !== undefined };
 }

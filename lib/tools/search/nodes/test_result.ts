@@ -45,7 +45,7 @@ const OUTCOMES = {
 /**
  * Converts the result of a simulation to the form that tests of programs have.
  *
- * @param trace The first lines of the trace, or all.
+ * @param trace The lines of the trace. Its end may be missing.
  */
 export function toTestResult(
   result: SimulationResult,
@@ -60,9 +60,11 @@ export function toTestResult(
   const findings = failure ? [] : collectFindings(result);
   const messages = collectMessages(events);
   const isTruncated = trace.length < result.events;
-  const faults = result.faults.filter(({ at }, i) =>
-    at <= simulatedMs && (onlyFaults?.includes(i) ?? true)
-  );
+  // The result lists all planned faults, including those that never began.
+  const faults = result.faults
+    .filter((_, index) => onlyFaults?.includes(index) ?? true)
+    .filter(({ at }) => at <= simulatedMs);
+  const lastLoadRequest = history.findLast(({ final }) => !final);
   return {
     ...EMPTY_RESULT,
     outcome: OUTCOMES[outcome],
@@ -77,7 +79,7 @@ export function toTestResult(
     messages,
     messageCount: counts.messages,
     messagesBetweenNodes: messages.filter(isInternal).length,
-    loadMs: history.findLast(({ final }) => !final)?.invokedAt ?? 0,
+    loadMs: lastLoadRequest?.invokedAt ?? 0,
     elapsedMs: simulatedMs,
   };
 }
@@ -98,12 +100,7 @@ function toCausedFault(fault: Fault): CausedFault {
  * then the simulator's other violations, and then the rest.
  */
 function collectFindings(result: SimulationResult): Finding[] {
-  // Without a kind, only the name of the check says what is wrong.
-  const findings = result.findings.map((finding) =>
-    finding.kind || finding.unlisted
-      ? finding
-      : { ...finding, text: `${finding.check}: ${finding.text}` }
-  );
+  const findings = result.findings.map(withCheckName);
   const checks = new Set(findings.map(({ check }) => check));
   const violated = rankViolations(result)
     .filter(({ check }) => !checks.has(check))
@@ -116,6 +113,15 @@ function collectFindings(result: SimulationResult): Finding[] {
   const failed = findings.filter(({ outcome }) => outcome === "fail");
   const others = findings.filter(({ outcome }) => outcome !== "fail");
   return [...failed, ...violated, ...others];
+}
+
+/**
+ * Starts the text of a listed finding with the name of its check, if it has no
+ * kind that says what is wrong.
+ */
+function withCheckName(finding: Finding): Finding {
+  if (finding.kind || finding.unlisted) return finding;
+  return { ...finding, text: `${finding.check}: ${finding.text}` };
 }
 
 /**
@@ -135,6 +141,7 @@ function collectMessages(events: readonly TraceEvent[]): SentMessage[] {
     if (message === undefined) continue;
     if (e === "lost" && why !== undefined) message.lost = why;
     if (e === "recv") {
+      // A duplicated message arrives twice, and keeps the turn of its first copy.
       if (message.arrivedUs === undefined) message.arrivedUs = us;
       else message.againUs = us;
       message.turn ??= arrivals++;

@@ -96,20 +96,12 @@ function findRemains({ nodeIds, script }: ScriptedRun, cut: Cut): Remains {
   const newIds = new Map(
     nodes.map(({ item }, i) => [item, inTurn(nodeIds, i)]),
   );
-  // Clients are dealt to the nodes in turn: client `c` talks to node `c % n`,
-  // as that node's client number `floor(c / n)`. Both stay the same with fewer
-  // nodes.
+  const keptNodes = nodes.map(({ number }) => number);
   const requests = select(script.requests, cut.requests).flatMap(
-    ({ number, item: { client, ...request } }) => {
-      const node = nodes.findIndex((kept) =>
-        kept.number === client % nodeIds.length
-      );
-      if (node === -1) return [];
-      const turn = Math.floor(client / nodeIds.length);
-      return {
-        number,
-        item: { ...request, client: turn * nodes.length + node },
-      };
+    ({ number, item: { client: oldClient, ...request } }) => {
+      const client = renumberClient(oldClient, nodeIds.length, keptNodes);
+      if (client === undefined) return [];
+      return { number, item: { ...request, client } };
     },
   );
   const faults = select(script.faults, cut.faults).flatMap(
@@ -119,6 +111,23 @@ function findRemains({ nodeIds, script }: ScriptedRun, cut: Cut): Remains {
     },
   );
   return { nodes, requests, faults };
+}
+
+/**
+ * Returns the number of a client among fewer nodes; `undefined` if its node is
+ * gone. Clients are dealt to the nodes in turn: client `c` talks to node `c % n`,
+ * as that node's client number `floor(c / n)`. The client keeps both its node and
+ * that number.
+ */
+function renumberClient(
+  client: number,
+  oldNodeCount: number,
+  keptNodes: readonly number[],
+): number | undefined {
+  const newNode = keptNodes.indexOf(client % oldNodeCount);
+  if (newNode === -1) return undefined;
+  const turn = Math.floor(client / oldNodeCount);
+  return turn * keptNodes.length + newNode;
 }
 
 /** Returns the items at some positions, or all items. */
@@ -136,27 +145,31 @@ function select<T>(
  */
 function renameNodes(
   fault: Fault,
-  names: ReadonlyMap<string, string>,
+  newIds: ReadonlyMap<string, string>,
 ): Fault | undefined {
   if ("node" in fault) {
-    const node = names.get(fault.node);
+    const node = newIds.get(fault.node);
     return node === undefined ? undefined : { ...fault, node };
   }
   if (fault.kind === "slow") {
-    const [src, dest] = [names.get(fault.src), names.get(fault.dest)];
+    const [src, dest] = [newIds.get(fault.src), newIds.get(fault.dest)];
     return src && dest ? { ...fault, src, dest } : undefined;
   }
   if (fault.kind !== "partition") return fault;
   const drops: Record<string, string[]> = {};
-  for (const [oldId, newId] of names) {
+  for (const [oldId, newId] of newIds) {
     const senders = (fault.drops?.[oldId] ?? [])
-      .flatMap((sender) => names.get(sender) ?? []);
+      .flatMap((sender) => newIds.get(sender) ?? []);
     if (senders.length > 0) drops[newId] = senders;
   }
   return Object.keys(drops).length === 0 ? undefined : { ...fault, drops };
 }
 
-/** Shortens the waits between the events of a script, and keeps their order. */
+/**
+ * Shortens the waits between the events of a script, and keeps their order.
+ * `maxFaultMs` limits the wait before the end of a fault, and `maxGapMs` limits
+ * all other waits.
+ */
 function shortenWaits(
   { requests, faults }: Script,
   { maxGapMs = Infinity, maxFaultMs = Infinity }: Cut,
@@ -178,7 +191,11 @@ function shortenWaits(
     moved.set(ms, Math.round((ms - savedMs) * 1000) / 1000);
     lastMs = ms;
   }
-  const move = (ms: number) => moved.get(ms) ?? ms;
+  const move = (ms: number) => {
+    const newMs = moved.get(ms);
+    if (newMs === undefined) throw new Error(`no event is due at ${ms} ms`);
+    return newMs;
+  };
   return {
     requests: requests.map((request) => ({
       ...request,

@@ -126,49 +126,65 @@ const MAX_PARTITIONS = 3;
 
 /** Returns the run of a seed. `cutRun` sets its time limit. */
 export function drawRun(space: RunSpace, seed: number): ScriptedRun {
-  const { test, fixed, faults } = space;
+  const { test, fixed } = space;
   const random = new Random(seed, "run");
   const style = inTurn(STYLES, seed);
-  const perNode = random.pick(style.clientsPerNode);
+  // The seed draws even the values that the user has fixed, so that fixing one
+  // doesn't change the others.
+  const clientsPerNode = random.pick(style.clientsPerNode);
   const keyCount = random.pick(style.keyCounts);
-  const count = random.pick(style.requestCounts);
+  const requestCount = random.pick(style.requestCounts);
   const periodMs = Math.min(random.pick(style.periodsMs), test.timeLimitMs);
   const maxBurst = random.pick(style.bursts);
-  const share = random.pick(style.partitionShares);
+  const partitionShare = random.pick(style.partitionShares);
   const busyMs = random.pick(BUSY_MS);
+  const interleaves = random.pick(style.interleaves);
   // Only the demand that every request succeeds is checked, because a share of
   // failures means little in a short run. A crashed node can't meet it.
   const needsFullAvailability = test.availability === 1 &&
-    !faults.includes("crash");
+    !space.faults.includes("crash");
   const options: PacedOptions = {
     ...test,
     seed,
-    pace: { busyMs, interleaves: random.pick(style.interleaves) },
-    concurrency: fixed.concurrency ?? perNode * test.nodeIds.length,
+    pace: { busyMs, interleaves },
+    concurrency: fixed.concurrency ?? clientsPerNode * test.nodeIds.length,
     keyCount: fixed.keyCount ?? keyCount,
     isShort: true,
     availability: needsFullAvailability ? 1 : undefined,
   };
   const requests = drawRequests(
     options,
-    fixed.requests ?? count,
+    fixed.requests ?? requestCount,
     periodMs,
     maxBurst,
   );
-  const drawn = faults.flatMap((kind) =>
+  const faults = space.faults.flatMap((kind) =>
     kind === "partition"
-      ? drawPartitions(options, requests, share)
+      ? drawPartitions(options, requests, partitionShare)
       : drawFaults(options, kind, periodMs)
   );
+  return withScript(options, { requests, faults }, style, space);
+}
+
+/**
+ * Completes a run with its script. Adds stalls to the faults if the style has
+ * them, and sorts all faults by their start.
+ */
+function withScript(
+  options: PacedOptions,
+  { requests, faults }: Script,
+  { stallShare }: Style,
+  { lacksPauses }: RunSpace,
+): ScriptedRun {
   // A workload that refuses faults checks deadlines, which stalls would break.
-  const measuresTime = WORKLOADS[test.workload]?.refused?.includes("nemesis");
-  const mayStall = !measuresTime && style.stallShare > 0;
-  const stalls = mayStall && !space.lacksPauses
-    ? drawStalls(options, requests, style.stallShare)
+  const refused = WORKLOADS[options.workload]?.refused ?? [];
+  const mayStall = stallShare > 0 && !refused.includes("nemesis");
+  const stalls = mayStall && !lacksPauses
+    ? drawStalls(options, requests, stallShare)
     : [];
   const script = {
     requests,
-    faults: [...drawn, ...stalls].sort((a, b) => a.at - b.at),
+    faults: [...faults, ...stalls].sort((a, b) => a.at - b.at),
   };
   return mayStall
     ? { ...options, maxStallMs: STALL_LENGTH * MAX_BUSY_MS, script }
@@ -264,6 +280,7 @@ function drawPartitions(
   const { nodeIds, nemesisIntervalMs, timeLimitMs, pace, latency } = options;
   if (nodeIds.length === 1 || share === 0) return [];
   const random = new Random(options.seed, "partition");
+  // In a whole test, a fault lasts up to twice the nemesis's mean interval.
   const longestMs = 2 * nemesisIntervalMs * share;
   const roundTripMs = 2 * (pace.busyMs + latency.meanMs);
   const drawStartAfter = (ms: number) => {

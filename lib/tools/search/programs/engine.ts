@@ -48,14 +48,20 @@ export const CUT_FLAGS = {
   timing: "timing",
 } as const satisfies Record<keyof Cut, string>;
 
+/** A run that is being played. */
+interface ActiveRun {
+  seed: number;
+  live: LiveRun;
+  isSlow(): boolean;
+}
+
 /** Draws, plays and shrinks the runs of a program. */
 export class ProgramEngine implements Engine {
   readonly #space: RunSpace;
   readonly #play: Play;
   readonly #buildWithLines: BuildWithLines | undefined;
-  readonly #running = new Set<
-    { seed: number; live: LiveRun; isSlow(): boolean }
-  >();
+  /** The active runs, the oldest first. */
+  readonly #running = new Set<ActiveRun>();
 
   constructor(space: RunSpace, play: Play, buildWithLines?: BuildWithLines) {
     this.#buildWithLines = buildWithLines;
@@ -130,22 +136,20 @@ export class ProgramEngine implements Engine {
     const whole = drawRun(this.#space, original.seed);
     const kind = failureKind(original.result);
     const isAlike = (result: TestResult) =>
-      failureKind(result) === kind &&
-      keepsCause(result, cause);
+      failureKind(result) === kind && keepsCause(result, cause);
     const untilMs = performance.now() + maxMs;
     const isLate = () => performance.now() >= untilMs;
-    const attempt = async (cut: Cut, options: { skipsStacks: boolean }) => {
-      // The time limit drops attempts, but not the final run for the stacks.
-      const isWanted = () => !options.skipsStacks || !isLate();
+    const attempt = async (
+      cut: Cut,
+      isWanted: IsWanted,
+      options: { skipsStacks: boolean },
+    ) => {
       const playing = this.#playTrial({ ...original, cut }, isWanted, options);
-      const played = await unlessDropped(playing).catch((error) => {
-        // A smaller run that stalls is no reason to lose the failure.
-        if (!isStall(error) && !signal.aborted) throw error;
-      });
+      const played = await unlessAbandoned(playing, signal);
       return played && isAlike(played.result) ? played : undefined;
     };
     const best = await shrinkRun(whole, original, {
-      run: (cut) => attempt(cut, { skipsStacks: true }),
+      run: (cut) => attempt(cut, () => !isLate(), { skipsStacks: true }),
       isOver: () => isLate() || signal.aborted,
       onAttempt(cut) {
         const { nodes, requests, faults } = listKeptParts(whole, cut);
@@ -153,13 +157,13 @@ export class ProgramEngine implements Engine {
       },
     });
     // Attempts skip the slow dump of stuck nodes' stacks, so play the smallest
-    // run once more to get them.
+    // run once more to get them. The time limit doesn't apply to that run.
     const { stacks = [] } = original.result;
     const lacksStacks = best !== original && stacks.length > 0;
-    const full = lacksStacks && !signal.aborted
-      ? await attempt(best.cut, { skipsStacks: false })
+    const withStacks = lacksStacks && !signal.aborted
+      ? await attempt(best.cut, () => true, { skipsStacks: false })
       : undefined;
-    const shown = full ?? best;
+    const shown = withStacks ?? best;
     const small = { ...shown, cut: withoutStaleNumbers(whole, best.cut) };
     return { small, isCutShort: isLate() };
   }
@@ -197,13 +201,28 @@ export class ProgramEngine implements Engine {
 }
 
 /**
+ * Resolves to `undefined` if a run is dropped, stalls or is interrupted. None of
+ * these is a reason to lose the failure that is being shrunk.
+ */
+function unlessAbandoned(
+  playing: Promise<ProgramRun>,
+  signal: AbortSignal,
+): Promise<ProgramRun | undefined> {
+  return unlessDropped(playing).catch((error) => {
+    if (isStall(error) || signal.aborted) return undefined;
+    throw error;
+  });
+}
+
+/**
  * Returns the flags that select a cut. A flag is `undefined` if it must be
  * absent.
  */
 export function cutFlags(cut: Cut): Record<string, string | undefined> {
+  const values: Readonly<Record<string, Cut[keyof Cut]>> = { ...cut };
   return Object.fromEntries(
     Object.entries(CUT_FLAGS).map(([field, flag]) => {
-      const value = cut[field as keyof Cut];
+      const value = values[field];
       const isList = typeof value === "object";
       return [flag, isList ? rangesText(value) : value?.toString()];
     }),

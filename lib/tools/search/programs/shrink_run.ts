@@ -20,7 +20,7 @@ const MAX_FAULTS_MS = [100, 1000, 6000];
  * The number of runs that are tried at once. It is fixed, so that all machines
  * find the same cut.
  */
-const WIDTH = 2;
+const PARALLEL_RUNS = 2;
 /**
  * A race may need many timings to show again. Shrinking tries new timings for
  * as long as more than this many requests are left.
@@ -31,7 +31,7 @@ const MAX_IDLE_ROUNDS = 5;
 /** The number of attempts to reproduce a race with the suspects alone. */
 const RACE_TIMINGS = 20;
 /** The numbers of nearby requests that such attempts keep too, in turn. */
-const NEIGHBOURS = [0, 6, 2, 4];
+const NEIGHBOUR_COUNTS = [0, 6, 2, 4];
 
 /** A trial of a program, and its result. */
 export type ProgramRun = Played & PlayedRun;
@@ -58,23 +58,22 @@ export async function shrinkRun(
   const shrinker = new RunShrinker(run, first, context);
   // After a slow run, there is no time for another one of its size.
   if (first.isSlow) {
-    await shrinker.keepNearSuspects(NEIGHBOURS.length);
+    await shrinker.keepNearSuspects(NEIGHBOUR_COUNTS.length);
     await shrinker.removeSome("nodes");
   }
   // Most bugs don't need faults, and a run without them is easiest to read.
   await shrinker.tryInOrder([{ faults: [] }]);
   const isRace = first.suspects.length > 1;
-  await shrinker.keepNearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
+  await shrinker.keepNearSuspects(
+    isRace ? RACE_TIMINGS : NEIGHBOUR_COUNTS.length,
+  );
   await shrinker.removeSome("nodes"); // early, because it makes runs faster
-  for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
-    const isNearer = shrinker.variesTiming &&
-      await shrinker.keepNearSuspects(RACE_TIMINGS);
-    const hasFewer = await shrinker.removeSome("requests");
-    idle = hasFewer || isNearer ? 0 : idle + 1;
-    await shrinker.removeSome("faults");
-    await shrinker.removeSome("nodes");
-    await shrinker.tryInOrder(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
+  let idleRounds = 0;
+  while (idleRounds < MAX_IDLE_ROUNDS && !context.isOver()) {
+    const hasRemovedRequests = await shrinker.shrinkEachPart();
+    idleRounds = hasRemovedRequests ? 0 : idleRounds + 1;
     if (shrinker.listKept("requests").length <= FEW_REQUESTS) break;
+    // So many requests remain that the failure may depend on a lucky timing.
     shrinker.variesTiming = true;
   }
   await shrinker.tryInOrder(
@@ -97,7 +96,7 @@ class RunShrinker {
   readonly #context: ShrinkContext;
   /** The runs so far, as JSON. */
   readonly #tried = new Set<string>();
-  #timings = 0;
+  #lastTiming = 0;
 
   constructor(run: ScriptedRun, first: ProgramRun, context: ShrinkContext) {
     this.best = first;
@@ -109,13 +108,27 @@ class RunShrinker {
     return listKeptParts(this.#run, this.best.cut)[part];
   }
 
+  /**
+   * Tries to remove requests, faults and nodes, and to shorten the gaps between
+   * them. Returns whether an attempt to remove requests has worked.
+   */
+  async shrinkEachPart(): Promise<boolean> {
+    const hasKeptOnlyNear = this.variesTiming &&
+      await this.keepNearSuspects(RACE_TIMINGS);
+    const hasRemovedOthers = await this.removeSome("requests");
+    await this.removeSome("faults");
+    await this.removeSome("nodes");
+    await this.tryInOrder(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
+    return hasKeptOnlyNear || hasRemovedOthers;
+  }
+
   /** Removes nodes, requests or faults. Returns whether it could. */
   removeSome(part: Part): Promise<boolean> {
     return reduceList(
       this.listKept(part),
       (rests) => this.tryInOrder(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,
-      WIDTH,
+      PARALLEL_RUNS,
     );
   }
 
@@ -126,14 +139,16 @@ class RunShrinker {
   async keepNearSuspects(attempts: number): Promise<boolean> {
     const { cut, suspects } = this.best;
     if (suspects.length === 0) return false;
-    const left = this.listKept("requests");
+    // Suspects are positions in the cut run. A cut lists the numbers that the
+    // requests have in the whole run.
+    const numbers = this.listKept("requests");
     const nearest = orderByDistance(cutRun(this.#run, cut), suspects);
     const changes = Array.from({ length: attempts }, (_, i): Cut => {
-      const size = suspects.length + inTurn(NEIGHBOURS, i);
+      const size = suspects.length + inTurn(NEIGHBOUR_COUNTS, i);
       const kept = nearest.slice(0, size);
-      const requests = left.filter((_, position) => kept.includes(position));
+      const requests = numbers.filter((_, position) => kept.includes(position));
       // Each size is first tried with the present timing.
-      if (i < NEIGHBOURS.length) return { requests };
+      if (i < NEIGHBOUR_COUNTS.length) return { requests };
       return { requests, timing: this.#nextTiming() };
     });
     return await this.tryInOrder(changes) >= 0;
@@ -145,9 +160,15 @@ class RunShrinker {
    */
   async tryInOrder(changes: readonly Cut[]): Promise<number> {
     const { isOver, onAttempt } = this.#context;
-    for (let start = 0; start < changes.length && !isOver(); start += WIDTH) {
+    for (
+      let start = 0;
+      start < changes.length && !isOver();
+      start += PARALLEL_RUNS
+    ) {
       const failing = await Promise.all(
-        changes.slice(start, start + WIDTH).map((change) => this.#try(change)),
+        changes.slice(start, start + PARALLEL_RUNS).map((change) =>
+          this.#try(change)
+        ),
       );
       const smaller = failing.find((run) => run !== undefined);
       if (smaller) this.best = smaller;
@@ -174,7 +195,7 @@ class RunShrinker {
   }
 
   #nextTiming(): number {
-    return ++this.#timings;
+    return ++this.#lastTiming;
   }
 }
 
@@ -184,7 +205,7 @@ class RunShrinker {
  */
 export function orderByDistance(
   run: ScriptedRun,
-  suspects: number[],
+  suspects: readonly number[],
 ): number[] {
   const times = run.script.requests.map(({ atMs }) => atMs);
   const suspectTimes = times.filter((_, position) =>

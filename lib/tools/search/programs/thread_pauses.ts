@@ -46,6 +46,7 @@ const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
   { share: 0.3, maxMs: MAX_PAUSE_MS },
 ];
 
+/** Returns the environment with which a node loads the package and its plan. */
 type Loader = (env: Variables, plan: PausePlan) => Variables;
 
 /**
@@ -61,6 +62,8 @@ export class ThreadPauses {
   /** The run's machine, wrapped so that its nodes load the package. */
   readonly machine: Machine;
   readonly #run: ScriptedRun;
+  // A record groups its places by lock site. Pauses don't depend on locks, so
+  // all places share site 0.
   readonly #record: ExperimentRecord = {
     siteCount: 1,
     runtime: python.name,
@@ -157,8 +160,8 @@ function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
   const style = new Random(seed, "pauses").pick(STYLES);
   if (experiment === undefined) return { seed, ...style };
   const { place, meanMs } = experiment;
-  // An experiment with a long mean wait lengthens the failing run's pauses. The
-  // other experiments keep them, because long pauses can't overlap.
+  // At a chosen place, pauses keep the length that they had in the failing run,
+  // because longer ones can't overlap. Only a longer mean wait extends them.
   const atPlaceMs = Math.min(Math.max(style.maxMs, meanMs), MAX_PAUSE_MS);
   return {
     seed,
@@ -171,10 +174,14 @@ function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
   };
 }
 
+/**
+ * Returns the experiment's action in a node, or `null` if the experiment is
+ * about another node, or the package lacks that action.
+ */
 function actionIn(
-  { action, node: only }: ExperimentPlan,
+  { action, node: chosenNode }: ExperimentPlan,
   node: string,
 ): "hold" | "stall" | null {
-  const applies = only === undefined || only === node;
+  const applies = chosenNode === undefined || chosenNode === node;
   return applies && (action === "hold" || action === "stall") ? action : null;
 }

@@ -39,22 +39,23 @@ export function describeLeak(leak: Leak, run: ByLine, shown: Shown): LeakText {
       sites: stuck,
     });
   }
-  let label = "Leak";
-  if (leak.needsSilentService) {
-    const fault = describeServiceFault(shown.question);
-    label = `Leak, but only if a service ${fault}`;
-    const usually = isAboutReplies(shown.question)
-      ? "In the challenges, services answer promptly and once"
-      : "Maelstrom's services always answer";
-    statements.push(
-      `${usually}, so this leak fails the run only with --strict.`,
-    );
-  }
+  if (leak.needsSilentService) statements.push(explainStrictOnly(shown));
   statements.push(describeExtent(run));
+  const label = leak.needsSilentService
+    ? `Leak, but only if a service ${describeServiceFault(shown.question)}`
+    : "Leak";
   return {
     headline: `${label}: ${describeClaim(leak, run, shown)}.`,
     statements,
   };
+}
+
+/** Says why a leak that needs a faulty service passes by default. */
+function explainStrictOnly({ question }: Shown): string {
+  const usually = isAboutReplies(question)
+    ? "In the challenges, services answer promptly and once"
+    : "Maelstrom's services always answer";
+  return `${usually}, so this leak fails the run only with --strict.`;
 }
 
 /**
@@ -69,6 +70,7 @@ function describeExtent(run: ByLine): string {
   return `${describeNodes(run)} ${limit}`;
 }
 
+/** Says how much leaks, and on which occasion. */
 function describeClaim(
   leak: Leak,
   { silencesServices }: ByLine,
@@ -114,18 +116,20 @@ function describeAmount(
 ): string {
   const [first] = sites;
   if (resource !== "bytes" || !first?.unit) return amount(resource, each);
-  return counted(each * first.objects / totalBytes(sites), first.unit);
+  // `each` is in the bytes of all sites. Convert it to the first site's objects.
+  const objectsEach = each * first.objects / totalBytes(sites);
+  return counted(objectsEach, first.unit);
 }
 
 function describeProof(leak: Leak, shown: Shown): string {
   const { question, sites } = shown;
   if (isAboutReplies(question)) return REPLY_WORDS[question].proof;
-  if (question === "lost") return describeControl(withoutRepeats(sites));
+  if (question === "lost") return compareWithoutLoss(withoutRepeats(sites));
   return describeDriver(leak, shown);
 }
 
 /** Compares the first site with the run without loss. */
-function describeControl([first, ...others]: readonly GrownSite[]): string {
+function compareWithoutLoss([first, ...others]: readonly GrownSite[]): string {
   const place = others.length > 0 ? "at the first of these lines" : "there";
   if (!first?.withoutLoss || first.withoutLoss.bytes <= 0) {
     return `The same run without loss kept nothing ${place}.`;

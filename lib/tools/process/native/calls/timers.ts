@@ -32,7 +32,10 @@ const SIGEVENT = { size: 20, value: 0, signal: 8, kind: 12, tid: 16 };
  * A timer's setting is its interval, followed by its first expiry at this
  * offset.
  */
-const FIRST_EXPIRY = 16;
+const EXPIRY_OFFSET = 16;
+
+/** The size of the counter of an `eventfd`. */
+const COUNTER_BYTES = 8n;
 
 type ClockKind = "wall" | "monotonic";
 
@@ -48,8 +51,9 @@ function createTimer(clock: ClockKind, fire: Timer["fire"]): Timer {
 }
 
 /**
- * Returns an interval timer of a process, and creates it at its first use.
- * Those that count CPU time never fire.
+ * Returns an interval timer of a process, and creates it at its first use. Only
+ * `ITIMER_REAL` sends a signal. The other kinds count CPU time, which Gyre
+ * doesn't simulate.
  */
 function ensureIntervalTimer({ node, process }: Thread, kind: number): Timer {
   const key = `interval ${process.id} ${kind}`;
@@ -61,20 +65,25 @@ function ensureIntervalTimer({ node, process }: Thread, kind: number): Timer {
   return getOrInsert(node.timers, key, () => createTimer("monotonic", fire));
 }
 
-const posixKey = ({ process }: Thread, id: number) => `${process.id} ${id}`;
+function posixKey({ process }: Thread, id: number): string {
+  return `${process.id} ${id}`;
+}
 
+/** Returns the POSIX timer whose id is the first argument of a call. */
 function posixTimer(thread: Thread): Timer | undefined {
   return thread.node.timers.get(posixKey(thread, thread.int(0)));
 }
 
 /**
- * Names the `eventfd` that stands for a `timerfd`. All copies of a descriptor
- * have the same name.
+ * Returns the key of a `timerfd`, which Gyre replaces with an `eventfd`. The key
+ * is a line such as "eventfd-id: 7", which all copies of the descriptor share.
+ * Other descriptors get "", which is no timer's key.
  */
 function descriptorKey({ tid }: Thread, fd: number): string {
   return /^eventfd-id:.*/m.exec(readProc(`${tid}/fdinfo/${fd}`))?.[0] ?? "";
 }
 
+/** Returns the timer whose descriptor is the first argument of a call. */
 function descriptorTimer(thread: Thread): Timer | undefined {
   return thread.node.timers.get(descriptorKey(thread, thread.int(0)));
 }
@@ -84,12 +93,12 @@ function reportSetting(
   thread: Thread,
   timer: Timer | undefined,
   address: number,
-  unit: number,
+  unitNs: number,
 ): number {
   if (timer === undefined) return -ERRNO.EINVAL;
   if (address === 0) return 0;
-  writeNs(thread, address, timer.intervalNs, unit);
-  writeLeft(thread, address + FIRST_EXPIRY, timer.dueNs, unit);
+  writeNs(thread, address, timer.intervalNs, unitNs);
+  writeLeft(thread, address + EXPIRY_OFFSET, timer.dueNs, unitNs);
   return 0;
 }
 
@@ -98,24 +107,25 @@ interface Change {
   settingAddress: number;
   /** The address for the previous setting, or 0. */
   previousAddress: number;
-  unit: number;
+  /** The unit of a time's fraction: `TIMESPEC` or `TIMEVAL`. */
+  unitNs: number;
   isAbsolute: boolean;
 }
 
 function changeSetting(
   thread: Thread,
   timer: Timer | undefined,
-  { settingAddress, previousAddress, unit, isAbsolute }: Change,
+  { settingAddress, previousAddress, unitNs, isAbsolute }: Change,
 ): number {
   if (timer === undefined) return -ERRNO.EINVAL;
-  const expiryAddress = settingAddress + FIRST_EXPIRY;
-  const intervalNs = readNs(thread, settingAddress, unit);
-  const stops = readNs(thread, expiryAddress, unit) === 0;
+  const expiryAddress = settingAddress + EXPIRY_OFFSET;
+  const intervalNs = readNs(thread, settingAddress, unitNs);
+  const disarms = readNs(thread, expiryAddress, unitNs) === 0;
   const dueNs = isAbsolute
     ? readDeadline(thread, expiryAddress, timer.isWall)
-    : readTimeout(thread, expiryAddress, unit);
-  reportSetting(thread, timer, previousAddress, unit);
-  timer.dueNs = stops ? Infinity : dueNs;
+    : readTimeout(thread, expiryAddress, unitNs);
+  reportSetting(thread, timer, previousAddress, unitNs);
+  timer.dueNs = disarms ? Infinity : dueNs;
   timer.intervalNs = intervalNs;
   return 0;
 }
@@ -127,17 +137,47 @@ function setTime(thread: Thread, timer: Timer | undefined): number {
   return changeSetting(thread, timer, {
     settingAddress: thread.long(2),
     previousAddress: thread.long(3),
-    unit: TIMESPEC,
+    unitNs: TIMESPEC,
     isAbsolute: (thread.int(1) & ABSOLUTE) !== 0,
   });
 }
 
+/** Reads a `struct sigevent`, and returns a function that sends its signal. */
+function readNotification(thread: Thread, address: number): Timer["fire"] {
+  const { node: { tasks }, process } = thread;
+  const event = thread.peek(address, SIGEVENT.size);
+  const value = getLong(event, SIGEVENT.value);
+  // Without an event, all fields read as 0, and the timer sends SIGALRM.
+  const signal = event.getInt32(SIGEVENT.signal, true) || SIGNAL.SIGALRM;
+  const kind = event.getInt32(SIGEVENT.kind, true);
+  const targetId = event.getInt32(SIGEVENT.tid, true);
+  return () => {
+    if (kind === SIGEV_THREAD_ID) {
+      const target = tasks.findThread(targetId);
+      if (target !== undefined) signalThread(target, signal, value);
+    } else if (kind !== SIGEV_NONE) {
+      signalProcess(tasks, process, signal, { value });
+    }
+  };
+}
+
+/**
+ * Returns a timer that adds its expiries to the counter of an `eventfd`.
+ *
+ * @param fd Gyre's copy of the descriptor.
+ */
+function createDescriptorTimer(clock: ClockKind, fd: number): Timer {
+  const fire = (count: number) => libc.write(fd, longs(count), COUNTER_BYTES);
+  return { ...createTimer(clock, fire), fd };
+}
+
+/** The handlers of the system calls for timers. */
 export const TIMER_CALLS: Handlers = {
   alarm(thread) {
     const { ns } = thread.node.clock;
     const timer = ensureIntervalTimer(thread, ITIMER_REAL);
     const leftSeconds = Math.ceil((timer.dueNs - ns) / 1e9);
-    const seconds = thread.int(0) >>> 0;
+    const seconds = thread.int(0) >>> 0; // the argument is unsigned
     timer.dueNs = seconds === 0 ? Infinity : ns + seconds * 1e9;
     timer.intervalNs = 0;
     return leftSeconds === Infinity ? 0 : leftSeconds;
@@ -153,26 +193,13 @@ export const TIMER_CALLS: Handlers = {
     changeSetting(thread, ensureIntervalTimer(thread, thread.int(0)), {
       settingAddress: thread.long(1),
       previousAddress: thread.long(2),
-      unit: TIMEVAL,
+      unitNs: TIMEVAL,
       isAbsolute: false,
     }),
 
   timer_create(thread) {
-    const { node: { tasks, timers }, process } = thread;
-    const event = thread.peek(thread.long(1), SIGEVENT.size);
-    const value = getLong(event, SIGEVENT.value);
-    // Without an event, all fields read as 0, and the timer sends SIGALRM.
-    const signal = event.getInt32(SIGEVENT.signal, true) || SIGNAL.SIGALRM;
-    const kind = event.getInt32(SIGEVENT.kind, true);
-    const targetId = event.getInt32(SIGEVENT.tid, true);
-    const fire = () => {
-      if (kind === SIGEV_THREAD_ID) {
-        const target = tasks.findThread(targetId);
-        if (target !== undefined) signalThread(target, signal, value);
-      } else if (kind !== SIGEV_NONE) {
-        signalProcess(tasks, process, signal, { value });
-      }
-    };
+    const { timers } = thread.node;
+    const fire = readNotification(thread, thread.long(1));
     const id = timers.nextId();
     timers.set(posixKey(thread, id), createTimer(clockOf(thread), fire));
     thread.write(thread.long(2), ints(id));
@@ -187,19 +214,18 @@ export const TIMER_CALLS: Handlers = {
     return existed ? 0 : -ERRNO.EINVAL;
   },
 
-  // An `eventfd` has the same flags, and reading it returns a count in the same
-  // way.
+  // A real `timerfd` would follow real time, so the program gets an `eventfd`.
+  // That has the same flags, and reading it returns a count in the same way.
   timerfd_create(thread) {
     const clock = clockOf(thread);
     thread.set(REGISTERS.call, SYSCALL.eventfd2);
-    return withArgument(thread, 0, 0, (result) => {
+    // The first argument of `eventfd2` is the counter's initial value.
+    const initialCount = 0;
+    return withArgument(thread, 0, initialCount, (result) => {
       if (result < 0) return result;
-      const fd = copyDescriptor(thread, result);
-      const timer = createTimer(
-        clock,
-        (count) => libc.write(fd, longs(count), 8n),
-      );
-      thread.node.timers.set(descriptorKey(thread, result), { ...timer, fd });
+      const copy = copyDescriptor(thread, result);
+      const timer = createDescriptorTimer(clock, copy);
+      thread.node.timers.set(descriptorKey(thread, result), timer);
       return result;
     });
   },
@@ -208,7 +234,8 @@ export const TIMER_CALLS: Handlers = {
   timerfd_settime(thread) {
     const timer = descriptorTimer(thread);
     if (timer?.fd !== undefined && isAnyReady([timer.fd, POLL.IN])) {
-      libc.read(timer.fd, longs(0), 8n); // earlier expiries no longer count
+      // Reading resets the counter, so that earlier expiries no longer count.
+      libc.read(timer.fd, longs(0), COUNTER_BYTES);
     }
     return setTime(thread, timer);
   },

@@ -1,6 +1,7 @@
 /**
  * System calls that read and write. The kernel performs them as soon as they
- * can't block.
+ * can't block. Gyre tests that on its own copy of the descriptor, and then
+ * returns `REAL`, which leaves the call to the kernel.
  */
 import { Buffer } from "node:buffer";
 import { Unsupported } from "../../guest.ts";
@@ -33,9 +34,9 @@ const IOV_MAX = 1024;
  */
 const MSGHDR = { size: 12, name: 0, nameLength: 8 };
 /** The most bytes that one call gets from a source of randomness. */
-const MAX_RANDOM = 1 << 16;
+const MAX_RANDOM_BYTES = 1 << 16;
 /** The most bytes that one call may write to a pipe. */
-const MAX_WRITE = 1 << 28;
+const MAX_WRITE_BYTES = 1 << 28;
 /**
  * Filling a pipe with short writes takes this long, in ns, so that time passes
  * in a loop that only prints.
@@ -45,7 +46,7 @@ const FULL_PIPE_NS = 20e6;
 /** A range of a thread's memory. */
 type Span = readonly [address: number, length: number];
 
-const finish = (): Outcome => REAL;
+const leaveToKernel = (): Outcome => REAL;
 
 /**
  * Lets the call run once a descriptor is ready, and then closes Gyre's copy of
@@ -60,15 +61,15 @@ function whenReady(thread: Thread, copy: number, event: number): Outcome {
   return {
     untilNs: Infinity,
     isReady: () => isAnyReady(interests),
-    finish,
+    finish: leaveToKernel,
     release: () => closeCopy(thread, copy),
   };
 }
 
 /**
  * Returns a wait for room in a pipe, if a thread was interrupted in a blocked
- * write. Short writes pass the filter without a stop, so only an interrupt
- * reveals that they block.
+ * write. The seccomp filter doesn't stop a thread for a short write, so only an
+ * interrupt reveals that such a write blocks.
  */
 export function awaitRoom(thread: Thread): Wait | undefined {
   thread.loadRegisters();
@@ -97,29 +98,43 @@ function whenSocketReady(
 }
 
 function fillRandom(thread: Thread, [address, length]: Span): number {
-  const bytes = randomBytes(thread.node, Math.min(length, MAX_RANDOM));
+  const bytes = randomBytes(thread.node, Math.min(length, MAX_RANDOM_BYTES));
   thread.write(address, bytes);
   return bytes.length;
 }
 
+/**
+ * Handles a read. Gyre itself fills the buffer from a source of randomness, so
+ * that the seed determines the bytes.
+ *
+ * @param firstSpan Returns the call's first buffer, which only such a read needs.
+ */
 function read(thread: Thread, firstSpan: (thread: Thread) => Span): Outcome {
   if (thread.int(0) === STDIN) thread.process.readsInput = true;
   const copy = copyDescriptor(thread, thread.int(0));
   const kind = kindOf(copy);
-  if (kind === "other") return whenReady(thread, copy, POLL.IN);
+  if (mayBlock(kind)) return whenReady(thread, copy, POLL.IN);
   closeCopy(thread, copy);
   return kind === "random" ? fillRandom(thread, firstSpan(thread)) : REAL;
+}
+
+/** Whether a descriptor may make a call wait, as a pipe or a socket does. */
+function mayBlock(kind: ReturnType<typeof kindOf>): boolean {
+  return kind === "other";
 }
 
 function write(thread: Thread, spans: readonly Span[]): Outcome {
   const copy = copyDescriptor(thread, thread.int(0));
   const size = spans.reduce((sum, [, length]) => sum + length, 0);
-  if (size <= PIPE_BUF || !isBlocking(copy) || kindOf(copy) !== "other") {
-    return whenReady(thread, copy, POLL.OUT);
-  }
-  if (size > MAX_WRITE) {
+  // A pipe that is ready only promises room for `PIPE_BUF` bytes.
+  const mayBlockHalfway = size > PIPE_BUF && isBlocking(copy) &&
+    mayBlock(kindOf(copy));
+  if (!mayBlockHalfway) return whenReady(thread, copy, POLL.OUT);
+  if (size > MAX_WRITE_BYTES) {
     closeCopy(thread, copy);
-    throw new Unsupported(`writes more than ${MAX_WRITE >> 20} MiB at once`);
+    throw new Unsupported(
+      `writes more than ${MAX_WRITE_BYTES >> 20} MiB at once`,
+    );
   }
   const parts = spans.map(([address, length]) => thread.read(address, length));
   return writeInPieces(thread, copy, Buffer.concat(parts));
@@ -152,6 +167,7 @@ function writeInPieces(thread: Thread, copy: number, bytes: Uint8Array): Wait {
   return wait;
 }
 
+/** Returns the buffer of `read` or `write`. */
 function bufferOf(thread: Thread): Span {
   return [thread.long(1), thread.long(2)];
 }
@@ -170,6 +186,7 @@ function firstOfVector(thread: Thread): Span {
   return vectorOf(thread).find(([, length]) => length > 0) ?? [0, 0];
 }
 
+/** The handlers of the system calls that read and write. */
 export const TRANSFER_CALLS: Handlers = {
   read: (thread) => read(thread, bufferOf),
   write: (thread) => write(thread, [bufferOf(thread)]),
