@@ -64,15 +64,9 @@ class Formatter {
 
   #formatContents(value: object): string {
     const name = value.constructor?.name ?? "Object";
-    if (Array.isArray(value)) {
-      return `[${this.#formatList(value, (item) => this.format(item))}]`;
-    }
-    if (value instanceof Set || ArrayBuffer.isView(value)) {
-      const items = value as Iterable<unknown>;
-      return inBraces(
-        name,
-        this.#formatList(items, (item) => this.format(item)),
-      );
+    if (Array.isArray(value)) return `[${this.#formatItems(value)}]`;
+    if (value instanceof Set || isTypedArray(value)) {
+      return inBraces(name, this.#formatItems(value));
     }
     if (value instanceof Map) {
       const entry = ([key, item]: [unknown, unknown]) =>
@@ -86,6 +80,10 @@ class Formatter {
     };
     const fields = this.#formatList(Object.keys(value), field);
     return inBraces(name === "Object" ? "" : name, fields);
+  }
+
+  #formatItems(items: Iterable<unknown>): string {
+    return this.#formatList(items, (item) => this.format(item));
   }
 
   /**
@@ -104,6 +102,10 @@ class Formatter {
     }
     return texts.join(SEPARATOR);
   }
+}
+
+function isTypedArray(value: object): value is Iterable<number | bigint> {
+  return ArrayBuffer.isView(value) && !(value instanceof DataView);
 }
 
 function inBraces(name: string, contents: string): string {

@@ -107,3 +107,8 @@ Deno.test("the console quotes only the keys that need it, and counts keys and st
   assertEquals(formatLogged({ lengthy: 1, b: 2 }, 11), "{ lengthy: 1, … }");
   assertEquals(formatLogged(["abcdefgh", 1, 2], 6), '["abcde", …]');
 });
+
+Deno.test("the console shows the other fields of an object that has a DataView", () => {
+  const view = new DataView(new ArrayBuffer(1));
+  assertEquals(formatLogged({ view, a: 1 }, 99), "{ view: DataView {}, a: 1 }");
+});
