@@ -23,7 +23,7 @@ export function formatLogged(value: unknown, maxLength: number): string {
 class Formatter {
   /** The objects that contain the current value, for detecting cycles. */
   readonly #outer: unknown[] = [];
-  /** The number of characters that may still be written. */
+  /** The number of characters that may still be written. It can be negative. */
   #left: number;
 
   constructor(maxLength: number) {
@@ -41,8 +41,11 @@ class Formatter {
 
   #formatScalar(value: unknown): string {
     switch (typeof value) {
-      case "string":
-        return JSON.stringify(value.slice(0, this.#left + 1));
+      case "string": {
+        // One extra character keeps a shortened string from looking empty.
+        const length = Math.max(0, this.#left) + 1;
+        return JSON.stringify(value.slice(0, length));
+      }
       case "bigint":
         return `${value}n`;
       case "function":

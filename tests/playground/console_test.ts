@@ -112,3 +112,10 @@ Deno.test("the console shows the other fields of an object that has a DataView",
   const view = new DataView(new ArrayBuffer(1));
   assertEquals(formatLogged({ view, a: 1 }, 99), "{ view: DataView {}, a: 1 }");
 });
+
+Deno.test("the console shortens a string whose key has used up the length limit", () => {
+  assertEquals(
+    formatLogged({ lengthy: "x".repeat(50) }, 5),
+    '{ lengthy: "x" }',
+  );
+});
