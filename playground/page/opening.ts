@@ -20,13 +20,19 @@ export type Opening =
 /** The run for which the user has closed the exercise. */
 export const closedFor = signal<LinkedRun | undefined>(undefined);
 
-/** Whether the run is the one of the first exercise. */
+/**
+ * The options that identify the opening's run. Others, such as the latency, may
+ * change without ending the exercise.
+ */
+const DEFINING_OPTIONS = ["seed", "operations", "nodes", "clients"] as const;
+
+/** Whether the current run is the opening's. */
 export const isOpening = computed((): boolean => {
   const { workload, options, source } = recipe.value;
-  // Other options, such as the latency, may change without ending the exercise.
-  return source === undefined && workload === OPENING.workload &&
-    (["seed", "operations", "nodes", "clients"] as const)
-      .every((name) => options[name] === OPENING.options[name]);
+  if (source !== undefined || workload !== OPENING.workload) return false;
+  return DEFINING_OPTIONS.every((name) =>
+    options[name] === OPENING.options[name]
+  );
 });
 
 /** The effect of the last change to a run of Gyre's Raft. */
@@ -39,7 +45,7 @@ const leadership = computed((): Leadership | undefined => {
 
 /**
  * Whether no leader can be elected until the user intervenes. This also applies
- * during a lesson.
+ * during a lesson. A partition without a majority ("split") doesn't count.
  */
 export const isStuck = computed((): boolean => {
   const step = leadership.value?.step;
@@ -59,10 +65,12 @@ export const firstLeader = computed((): string | undefined => {
  * to comment on.
  */
 export const opening = computed((): Opening | undefined => {
+  // A run that is stuck needs the commentary, even if the user has closed it.
   if (closedFor.value === recipe.value && !isStuck.value) return undefined;
   if (leadership.value !== undefined) return leadership.value;
   const leader = firstLeader.value;
   if (leader !== undefined) return { step: "crash", leader };
-  const isEarly = isOpening.value && textFrame.value?.elected?.length === 0;
-  return isEarly ? { step: "start" } : undefined;
+  const awaitsFirstLeader = isOpening.value &&
+    textFrame.value?.elected?.length === 0;
+  return awaitsFirstLeader ? { step: "start" } : undefined;
 });

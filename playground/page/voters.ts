@@ -11,7 +11,10 @@ export interface Loss {
 
 /** An obstacle to an election that only the user can remove. */
 export type Stuck =
-  /** So many nodes have lost their memory that the others can't elect a leader, and only a leader could admit them again. */
+  /**
+   * So many nodes have lost their memory that only `left` voters remain. They
+   * can't elect a leader, and only a leader could admit the others again.
+   */
   | { step: "too few"; left: number }
   /**
    * A majority needs these nodes, which are paused or down but still have their
@@ -41,7 +44,10 @@ export function votesNeeded({ nodes }: Frame): number {
   return Math.floor(nodes.length / 2) + 1;
 }
 
-/** Returns a frame with only the nodes of the largest group. No other group can elect a leader. */
+/**
+ * Returns a frame with only the nodes of the largest group, that is, the largest
+ * side of a partition. No other group can elect a leader.
+ */
 export function largestGroup(frame: Frame): Frame {
   const [largest] = partitionOf(frame).toSorted((a, b) => b.length - a.length);
   if (largest === undefined) return frame;
@@ -98,9 +104,10 @@ function explainLackOfVoters(
   hasDisks: boolean,
 ): Stuck {
   const needed = votesNeeded(frame);
-  const stopped = group.nodes.flatMap(({ id: node, state: how }): Loss[] =>
-    how === "paused" || (how === "down" && hasDisks) ? [{ node, how }] : []
-  );
+  const stopped = group.nodes.flatMap(({ id, state }): Loss[] => {
+    const keepsData = state === "paused" || (state === "down" && hasDisks);
+    return keepsData ? [{ node: id, how: state }] : [];
+  });
   if (countVoters(group) + stopped.length >= needed) {
     return { step: "stopped", nodes: stopped };
   }

@@ -36,9 +36,11 @@ export class RecordedSession implements Session {
   readonly #recording: Recording;
   readonly #recorder: Recorder;
   readonly #timeline: Timeline;
+  /** The boxes in the picture. All clients of a node share one. */
   readonly #boxes = new ClientBoxes();
   readonly #clients: readonly string[];
   readonly #services: readonly string[];
+  /** Whether any message involves no client. */
   readonly #hasPeers: boolean;
   #step = 0;
   #nowMs = 0;
@@ -60,7 +62,7 @@ export class RecordedSession implements Session {
     const others = [...this.#recorder.endpoints(trace.length)]
       .filter((id) => !nodes.includes(id) && !isSetUpClient(id));
     this.#clients = others.filter(isClient)
-      .sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)))
+      .sort((a, b) => clientNumber(a) - clientNumber(b))
       .slice(0, MAX_CLIENTS);
     this.#services = others.filter((id) => !isClient(id)).sort();
     this.#hasPeers = this.#timeline.messages
@@ -235,12 +237,12 @@ export class RecordedSession implements Session {
   }
 
   #diagram(
-    { most, width, clients }: Required<PanelQuery>["drawing"],
+    { most, width, clients: showsClients }: Required<PanelQuery>["drawing"],
   ): string {
     const excerpt = this.#recorder.excerpt(this.#step, most);
     const seen = this.#recorder.endpoints(this.#step);
     const lanes = this.#lanes()
-      .filter((id) => seen.has(id) && (clients || !isClient(id)));
+      .filter((id) => seen.has(id) && (showsClients || !isClient(id)));
     if (lanes.length === 0) return "";
     const types = this.#recorder.types(this.#timeline.times.length);
     // Add a start event for each node, which makes the diagram order the nodes
@@ -248,13 +250,22 @@ export class RecordedSession implements Session {
     const starts = this.#recording.nodes
       .map((node) => JSON.stringify({ t: 0, e: "start", node }));
     const lines = [...starts, ...excerpt.lines];
-    // Lanes must be far enough apart for their names. The last name doesn't
-    // count, because it has free room on its right.
-    const nameLengths = lanes.slice(0, -1).map(({ length }) => length);
-    const longestName = Math.max("n0".length, ...nameLengths);
-    const minGap = LETTER_WIDTH * (longestName + 1);
+    const minGap = minLaneGap(lanes);
     return drawDiagram({ ...excerpt, lines }, types, lanes, width, minGap);
   }
+}
+
+/** Returns 12 for "c12". */
+function clientNumber(id: string): number {
+  return Number(id.slice(1));
+}
+
+/** Returns the distance that lanes need for their names, in px. */
+function minLaneGap(lanes: readonly string[]): number {
+  // The last name doesn't count, because it has free room on its right.
+  const nameLengths = lanes.slice(0, -1).map(({ length }) => length);
+  const longestName = Math.max("n0".length, ...nameLengths);
+  return LETTER_WIDTH * (longestName + 1);
 }
 
 /** Returns the view of a node. A recording knows nothing of its clocks and callbacks. */

@@ -40,41 +40,64 @@ export class Timeline {
   }
 
   #add(event: TraceEvent): void {
-    const { t, e: kind, m, src, dest, body } = event;
-    this.times.push(t);
-    const message = m === undefined ? undefined : this.messages[m];
-    if (kind === "send" && m !== undefined && src && dest && body) {
-      this.messages[m] = {
-        m,
-        src,
-        dest,
-        type: body.type,
-        sentMs: t,
-        arrivesMs: t + MIN_FLIGHT_MS,
-        untilMs: t + MIN_FLIGHT_MS,
-        isReply: looksLikeReply(body),
-        error: classifyError(body),
-        term: termOf(body),
-      };
-    } else if (kind === "recv" && message) {
-      this.#recordArrival(message, t);
-    } else if (kind === "lost" && message) {
-      // Double the flight time but keep `untilMs`, so that the message vanishes
-      // halfway.
-      message.arrivesMs += MIN_FLIGHT_MS;
-    } else if (kind === "fault") {
-      this.#faults.push({ ...event, untilMs: Infinity });
-    } else if (kind === "heal") {
-      const healed = this.#faults.find(({ fault }) => fault === event.fault);
-      if (healed) healed.untilMs = t;
+    this.times.push(event.t);
+    switch (event.e) {
+      case "send":
+        return this.#recordSend(event);
+      case "recv":
+        return this.#recordArrival(event);
+      case "lost":
+        return this.#recordLoss(event);
+      case "fault":
+        return this.#recordFault(event);
+      case "heal":
+        return this.#recordHealing(event);
     }
   }
 
-  #recordArrival(message: ShownMessage, atMs: number): void {
-    message.arrivesMs = Math.max(atMs, message.arrivesMs);
+  #recordSend({ t, m, src, dest, body }: TraceEvent): void {
+    if (m === undefined || !src || !dest || !body) return;
+    this.messages[m] = {
+      m,
+      src,
+      dest,
+      type: body.type,
+      sentMs: t,
+      arrivesMs: t + MIN_FLIGHT_MS,
+      untilMs: t + MIN_FLIGHT_MS,
+      isReply: looksLikeReply(body),
+      error: classifyError(body),
+      term: termOf(body),
+    };
+  }
+
+  #recordArrival(event: TraceEvent): void {
+    const message = this.#findMessage(event);
+    if (message === undefined) return;
+    message.arrivesMs = Math.max(event.t, message.arrivesMs);
     message.untilMs = message.arrivesMs;
     const flightMs = message.arrivesMs - message.sentMs;
     this.#longestFlightMs = Math.max(this.#longestFlightMs, flightMs);
+  }
+
+  #recordLoss(event: TraceEvent): void {
+    const message = this.#findMessage(event);
+    // Double the flight time but keep `untilMs`, so that the message vanishes
+    // halfway.
+    if (message) message.arrivesMs += MIN_FLIGHT_MS;
+  }
+
+  #recordFault(event: TraceEvent): void {
+    this.#faults.push({ ...event, untilMs: Infinity });
+  }
+
+  #recordHealing(event: TraceEvent): void {
+    const healed = this.#faults.find(({ fault }) => fault === event.fault);
+    if (healed) healed.untilMs = event.t;
+  }
+
+  #findMessage({ m }: TraceEvent): ShownMessage | undefined {
+    return m === undefined ? undefined : this.messages[m];
   }
 
   /** Counts the events up to a time, by binary search. */
@@ -100,6 +123,7 @@ export class Timeline {
     return flying;
   }
 
+  /** Returns a node's state at a time. A crash outweighs a pause. */
   stateAt(node: string, nowMs: number): NodeState {
     const kinds = this.#faultsAt(nowMs).filter((fault) => fault.node === node)
       .map(({ kind }) => kind);

@@ -31,7 +31,7 @@ export interface PlacedGroup {
 
 /** The nodes in their places. Clients and services are placed around them. */
 export interface PlacedNodes extends Size {
-  circles: readonly PlacedGroup[];
+  groups: readonly PlacedGroup[];
   /** The space for a node and its rings, as a radius in px. */
   room: number;
 }
@@ -81,37 +81,42 @@ export function placeAroundNodes(
   placed: PlacedNodes,
 ): Map<string, Point> {
   const { clients, services, nodes } = things;
-  const { width, height } = placed;
   const places = placeNodesAndTheirClients(things, placed);
-  const middle = {
-    x: width / 2,
-    y: (height - LABEL_HEIGHT) / 2 + MIDDLE_OFFSET,
-  };
 
-  // The remaining clients share a ring around everything.
   const central = centralClient(things);
   const remaining = clients.filter((id) => !places.has(id));
-  const outerRadius = Math.min(width, height - LABEL_HEIGHT) / 2 -
-    OUTER_RING_INSET;
   for (const [index, id] of remaining.entries()) {
     const place = id === central
-      ? centralPlace(middle, placed, places)
-      : around(
-        middle,
-        { x: outerRadius, y: outerRadius },
-        index / remaining.length,
-      );
+      ? centralPlace(placed, places)
+      : outerRingPlace(index / remaining.length, placed);
     places.set(id, place);
   }
 
   const isServiceCentral = services.length === 1 && nodes.length > 1;
   for (const [index, id] of services.entries()) {
     const place = isServiceCentral
-      ? centralPlace(middle, placed, places)
-      : servicePlace(index, services.length, middle, placed);
+      ? centralPlace(placed, places)
+      : servicePlace(index, services.length, placed);
     places.set(id, place);
   }
   return places;
+}
+
+/** Returns the centre of the rings of clients and services. */
+function middleOf({ width, height }: Size): Point {
+  return { x: width / 2, y: (height - LABEL_HEIGHT) / 2 + MIDDLE_OFFSET };
+}
+
+/**
+ * Returns a place on the ring around everything, for a client that doesn't fit
+ * beside its node.
+ *
+ * @param turn The position on the ring, as a fraction of a full turn.
+ */
+function outerRingPlace(turn: number, picture: Size): Point {
+  const diameter = Math.min(picture.width, picture.height - LABEL_HEIGHT);
+  const radius = diameter / 2 - OUTER_RING_INSET;
+  return around(middleOf(picture), { x: radius, y: radius }, turn);
 }
 
 /**
@@ -122,9 +127,10 @@ export function placeAroundNodes(
 function servicePlace(
   index: number,
   count: number,
-  middle: Point,
-  { circles: [first, second], height, room }: PlacedNodes,
+  placed: PlacedNodes,
 ): Point {
+  const { groups: [first, second], height, room } = placed;
+  const middle = middleOf(placed);
   const pitch = Math.min(SERVICE_SIZE.height, height / count);
   const y = height / 2 + pitch * (index - (count - 1) / 2);
   if (second !== undefined) return { x: borderBefore(second), y };
@@ -141,27 +147,24 @@ function placeNodesAndTheirClients(
   things: Things,
   placed: PlacedNodes,
 ): Map<string, Point> {
-  const { circles, room, height } = placed;
-  const { nodes, homes = {} } = things;
-  const central = centralClient(things);
-  const outside = things.clients.filter((id) => id !== central);
-  const beside = outside.length > MAX_BESIDE * nodes.length ? [] : outside;
-  const minRise = nodes.length <= MAX_LABELLED ? MIN_RISE : -Infinity;
+  const { groups, room, height } = placed;
+  const clientsByNode = groupClientsByNode(things);
+  const hasLabels = things.nodes.length <= MAX_LABELLED;
+  const minRise = hasLabels ? MIN_RISE : -Infinity;
   const places = new Map<string, Point>();
   /** The clients that would be above the picture, and the place of their node's first client. */
   const tooHigh = new Map<string, Point>();
-  for (const { area, nodes: members } of circles) {
+  for (const { area, nodes: members } of groups) {
     for (const [index, { id, place }] of members.entries()) {
       places.set(id, place);
       const turn = index / members.length;
       const wanted = besideNode(place, clientDistance(room), turn, minRise);
       const first = keepInside(wanted, area, height);
-      const clients = beside
-        .filter((client) => homeOf(client, nodes, homes) === id)
-        .slice(0, MAX_BESIDE);
+      const clients = clientsByNode.get(id)?.slice(0, MAX_BESIDE) ?? [];
       for (const [rank, client] of clients.entries()) {
         const inLine = lineUp(first, rank, place, area);
-        if (inLine.y >= BOX_HEIGHT / 2) places.set(client, inLine);
+        const isInPicture = inLine.y >= BOX_HEIGHT / 2;
+        if (isInPicture) places.set(client, inLine);
         else tooHigh.set(client, first);
       }
     }
@@ -171,6 +174,18 @@ function placeNodesAndTheirClients(
     places.set(client, freestPlace(listNeighbours(first, placed), places));
   }
   return places;
+}
+
+/**
+ * Returns the clients that belong beside each node. If there are too many for
+ * all of them to fit, none goes beside a node.
+ */
+function groupClientsByNode(things: Things): Map<string | undefined, string[]> {
+  const { nodes, homes = {} } = things;
+  const central = centralClient(things);
+  const clients = things.clients.filter((id) => id !== central);
+  if (clients.length > MAX_BESIDE * nodes.length) return new Map();
+  return Map.groupBy(clients, (client) => homeOf(client, nodes, homes));
 }
 
 /** Returns the nearest place at which a client's box is inside an area. */
@@ -204,10 +219,12 @@ function besideNode(
   turn: number,
   minRise: number,
 ): Point {
+  // `rise` and `run` form a vector of length 1.
   const rise = Math.max(minRise, Math.cos(FULL_TURN * turn));
+  const run = Math.sqrt(1 - rise * rise);
   const side = turn <= 0.5 ? 1 : -1;
   return {
-    x: node.x + side * away * Math.sqrt(1 - rise * rise),
+    x: node.x + side * away * run,
     y: node.y - away * rise,
   };
 }
@@ -233,10 +250,10 @@ function lineUp(first: Point, rank: number, node: Point, area: Area): Point {
  * or between the first two groups.
  */
 function centralPlace(
-  middle: Point,
-  { circles: [first, second], height, room }: PlacedNodes,
+  placed: PlacedNodes,
   taken: ReadonlyMap<string, Point>,
 ): Point {
+  const { groups: [first, second], height, room } = placed;
   if (second !== undefined) {
     const x = borderBefore(second);
     const heights = [BOX_TOP, height / 2, height - BOX_HEIGHT];
@@ -245,6 +262,7 @@ function centralPlace(
   // Stay below the label of the first node, which is at the top.
   const topNodeY = first?.nodes[0]?.place.y ?? 0;
   const belowLabel = topNodeY + room + LABEL_HEIGHT + BOX_HEIGHT / 2;
+  const middle = middleOf(placed);
   return { x: middle.x, y: Math.max(middle.y, belowLabel) };
 }
 

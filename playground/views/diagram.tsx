@@ -43,6 +43,7 @@ export function Diagram(): VNode {
     legend: elementOf(legend),
   });
   const svg = panels.value?.diagram ?? "";
+  const hasArrows = svg.includes("data-m="); // the number of an arrow's message
   const target = selected.value;
   useResize(box, ({ width }) => resizeDiagram(width - SCROLLBAR_WIDTH));
   useEffect(() => showDiagram(parts(), svg), [svg]);
@@ -65,9 +66,7 @@ export function Diagram(): VNode {
         <div class="lanes" ref={lanes} aria-hidden="true" />
         <div class="drawing" ref={drawing} />
         <div class="legend" ref={legend} aria-hidden="true" />
-        {!svg.includes("data-m=") && (
-          <p class="empty">{explainEmptyDiagram()}</p>
-        )}
+        {!hasArrows && <p class="empty">{explainEmptyDiagram()}</p>}
       </div>
     </div>
   );
@@ -80,8 +79,8 @@ function resizeDiagram(width: number): void {
 }
 
 /**
- * Returns a description of the selected message if the diagram shows that
- * message, and otherwise a general caption.
+ * Describes the selected message. Returns a general caption if there is none, or
+ * if it involves a client while clients are hidden.
  */
 function caption(): string {
   const general = "Time runs downwards, but not to scale.";
@@ -89,10 +88,10 @@ function caption(): string {
     return general;
   }
   const { type, src, dest, fate } = details.value;
-  const isOfClient = textFrame.value?.clients.some((id) =>
+  const involvesClient = textFrame.value?.clients.some((id) =>
     id === src || id === dest
   );
-  if (isOfClient && !diagramClients.value) return general;
+  if (involvesClient && !diagramClients.value) return general;
   return `${type} ${src} → ${dest}, ${fate}`;
 }
 
@@ -108,7 +107,9 @@ function explainEmptyDiagram(): string {
  */
 function ClientsChoice(): VNode | null {
   const hasClients = (textFrame.value?.clients.length ?? 0) > 0;
-  if (recorded.value && !(recorded.value.hasPeers && hasClients)) return null;
+  const recording = recorded.value;
+  const isOffered = !recording || (recording.hasPeers && hasClients);
+  if (!isOffered) return null;
   return (
     <label class="end">
       <input

@@ -13,6 +13,7 @@ const HEADINGS_HEIGHT = 30;
 const MAX_CENTRED_LENGTH = 3;
 /** The distances from the pointer at which an arrow is looked for, in px. */
 const SEARCH_DISTANCES = [0, 2, 4, 7];
+/** Up, down, left and right, as `[dx, dy]`. */
 const DIRECTIONS = [[0, -1], [0, 1], [-1, 0], [1, 0]] as const;
 
 /** The elements that show a diagram. `lanes` and `legend` stay visible while `box` is scrolled. */
@@ -43,6 +44,7 @@ export function showDiagram(
 
 /** Removes the lanes' names from a diagram, and returns them as HTML elements. */
 function extractHeadings(drawing: Element): Element[] {
+  // A name may occur several times in the SVG, but gets only one heading.
   const headings = new Map<string, Element>();
   for (const text of drawing.querySelectorAll("[data-lane]")) {
     const name = text.getAttribute("data-lane") ?? "";
@@ -72,13 +74,13 @@ export function markSelected(
   } else if (target?.kind === "message") {
     for (const arrow of box.querySelectorAll(`[data-m="${target.m}"]`)) {
       arrow.classList.add("selected");
-      scrollToMiddle(box, arrow);
+      revealArrow(box, arrow);
     }
   }
 }
 
-/** Scrolls to an arrow, unless all of it is visible. */
-function scrollToMiddle(box: HTMLElement, arrow: Element): void {
+/** Scrolls an arrow to the middle of the box, unless all of it is visible. */
+function revealArrow(box: HTMLElement, arrow: Element): void {
   const { top, bottom } = arrow.getBoundingClientRect();
   const view = box.getBoundingClientRect();
   const isVisible = top >= view.top + HEADINGS_HEIGHT && bottom <= view.bottom;
@@ -92,11 +94,11 @@ function scrollToMiddle(box: HTMLElement, arrow: Element): void {
 export function messageNear(
   { clientX, clientY }: MouseEvent,
 ): number | undefined {
-  for (const reach of SEARCH_DISTANCES) {
+  for (const distance of SEARCH_DISTANCES) {
     for (const [dx, dy] of DIRECTIONS) {
       const element = document.elementFromPoint(
-        clientX + dx * reach,
-        clientY + dy * reach,
+        clientX + dx * distance,
+        clientY + dy * distance,
       );
       const arrow = element?.closest("[data-m]");
       if (arrow) return Number(arrow.getAttribute("data-m"));

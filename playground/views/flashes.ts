@@ -1,6 +1,6 @@
 /**
- * Keeps track of "flashes": the marks for an ended RPC or a lost message, which
- * stay in the picture for a moment and then fade.
+ * Keeps track of "flashes": the marks for a lost message, or for an RPC's
+ * callback that has ended. They stay in the picture for a moment and then fade.
  */
 import type { Ended, Frame, Lost } from "../frame.ts";
 import { onTheWay } from "./geometry.ts";
@@ -35,6 +35,9 @@ const RECENT_MS = 300;
  */
 const MAX_LOSS_PART = 0.8;
 
+/** The remaining part of a flash that doesn't fade while the run is paused. */
+const STAYS = 1;
+
 /** An event, and the real time at which it starts to fade. */
 interface Flash<T> {
   event: T;
@@ -65,8 +68,10 @@ export class Flashes {
     const isJump = isPaused && nowMs - this.#frameMs > JUMP_MS;
     this.#frameMs = nowMs;
     if (isPaused) this.#lost = []; // the old losses belong to another moment
-    for (const event of isJump ? [] : callbacksEnded) {
-      this.#ended.set(event.node, { event, since: now });
+    if (!isJump) {
+      for (const event of callbacksEnded) {
+        this.#ended.set(event.node, { event, since: now });
+      }
     }
     for (const event of lost) {
       if (isJump && event.atMs < nowMs) continue;
@@ -86,9 +91,12 @@ export class Flashes {
     this.#lost = this.#lost.filter((flash) =>
       this.#remainingOfLoss(flash, now) > 0
     );
-    // Exactly 1 means that a flash stays. Above 1, a dropped message has yet to fade.
-    return this.ended(now).some(({ left }) => left < 1) ||
-      this.#lost.some((flash) => this.#remainingOfLoss(flash, now) !== 1);
+    const isEndFading = this.ended(now).some(({ left }) => left < STAYS);
+    // A dropped message that has yet to fade is above `STAYS`, and counts too.
+    const isLossFading = this.#lost.some((flash) =>
+      this.#remainingOfLoss(flash, now) !== STAYS
+    );
+    return isEndFading || isLossFading;
   }
 
   /** Returns the ended callbacks, each with its remaining part. */
@@ -99,7 +107,11 @@ export class Flashes {
     }));
   }
 
-  /** Returns the places of the lost messages, each with its remaining part. */
+  /**
+   * Returns the places of the lost messages, each with its remaining part.
+   *
+   * @param groups The nodes on each side of a partition.
+   */
   lost(now: number, layout: Layout, groups: Things["groups"]): Picture["lost"] {
     const grouped = new Set(groups.flat());
     return this.#lost.flatMap((flash) => {
@@ -122,8 +134,9 @@ export class Flashes {
   #remainingOfEnd({ event, since }: Flash<Ended>, now: number): number {
     const ageMs = this.#frameMs - event.atMs;
     const isRecent = 0 <= ageMs && ageMs < RECENT_MS;
-    const stays = !this.#isPlaying() && event.how === "reaped" && isRecent;
-    return stays ? 1 : remainingPart(since, now);
+    const isTimeout = event.how === "reaped";
+    const stays = !this.#isPlaying() && isTimeout && isRecent;
+    return stays ? STAYS : remainingPart(since, now);
   }
 
   /**
@@ -132,7 +145,7 @@ export class Flashes {
    */
   #remainingOfLoss({ event, since }: Flash<Lost>, now: number): number {
     const stays = !this.#isPlaying() && event.atMs === this.#frameMs;
-    return stays ? 1 : remainingPart(since, now);
+    return stays ? STAYS : remainingPart(since, now);
   }
 }
 

@@ -84,7 +84,7 @@ export function layOut(width: number, height: number, things: Things): Layout {
   return {
     width,
     height,
-    places: placeAroundNodes(shown, { width, height, circles, room }),
+    places: placeAroundNodes(shown, { width, height, groups: circles, room }),
     areas: isApart ? circles.map(({ area }) => area) : [],
     nodeRadius,
     ringRoom: Math.max(MIN_RING_ROOM, room - nodeRadius),

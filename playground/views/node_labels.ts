@@ -7,8 +7,8 @@ import type { Point } from "./geometry.ts";
 import type { Layout } from "./layout.ts";
 
 /**
- * With more nodes, clients and services than this, nodes only show their state
- * and role.
+ * With more nodes, clients and services than this, nodes only show their state,
+ * role and term.
  */
 const MAX_THINGS = 19;
 /** The number of lines for which there is room below the lowest node. */
@@ -19,12 +19,12 @@ const MAX_LINES = 2;
  */
 const MAX_JOINED_LENGTH = 18;
 /**
- * A node's role and term share a line only if the node and its rings have at
- * least this radius, in px.
+ * A node gets long labels, such as its role and term on one line, only if the
+ * node and its rings have at least this radius, in px.
  */
-const TERM_ROOM = 60;
-/** Sharing a line also needs this distance from the picture's border, in px. */
-const TERM_BORDER = 80;
+const LONG_LABEL_RADIUS = 60;
+/** Role and term on one line also need this distance from the picture's border, in px. */
+const LONG_LABEL_MARGIN = 80;
 /** A picture that is narrower than this many px is taken to be on a phone. */
 const PHONE_WIDTH = 400;
 
@@ -56,8 +56,9 @@ export function nodeLabels(node: NodeView, context: LabelContext): Label[] {
   return group === undefined ? labels : withGroup(labels, group, layout);
 }
 
+/** Whether the nodes are too small for long labels. */
 function isNarrow({ nodeRadius, ringRoom }: Layout): boolean {
-  return nodeRadius + ringRoom < TERM_ROOM;
+  return nodeRadius + ringRoom < LONG_LABEL_RADIUS;
 }
 
 function stateLabels({ state, unread = 0 }: NodeView): Label[] {
@@ -69,8 +70,9 @@ function stateLabels({ state, unread = 0 }: NodeView): Label[] {
 
 function roleLabels(
   { state, role, term }: NodeView,
-  { layout, place }: LabelContext,
+  context: LabelContext,
 ): Label[] {
+  const { layout } = context;
   if (state === "down") return [];
   const narrow = isNarrow(layout);
   const parts: string[] = [];
@@ -79,10 +81,15 @@ function roleLabels(
   if (role !== undefined && !(narrow && isUsualRole)) parts.push(role);
   const hasRoomForTerm = !narrow || layout.width >= PHONE_WIDTH;
   if (term !== undefined && hasRoomForTerm) parts.push(`term ${term}`);
-  const toBorder = Math.min(place.x, layout.width - place.x);
-  const isOneLine = parts.length > 1 && !narrow && toBorder > TERM_BORDER;
+  const isOneLine = parts.length > 1 && fitsRoleAndTerm(context);
   const lines = isOneLine ? [parts.join(" · ")] : parts;
   return lines.map((text) => ({ text, kind: "term" }));
+}
+
+/** Whether a node's role and term fit on one line. */
+function fitsRoleAndTerm({ layout, place }: LabelContext): boolean {
+  const toBorder = Math.min(place.x, layout.width - place.x);
+  return !isNarrow(layout) && toBorder > LONG_LABEL_MARGIN;
 }
 
 function clockLabels({ rate, wallAheadMs }: NodeView): Label[] {
@@ -96,8 +103,9 @@ function clockLabels({ rate, wallAheadMs }: NodeView): Label[] {
 }
 
 /**
- * Adds the group's name to the labels. It is appended to the last label if no
- * line is left and the result fits, and gets a line of its own otherwise.
+ * Adds the group's name to the labels. If no line is left, it is appended to the
+ * last label, provided that one is plain and the result fits. Otherwise it gets
+ * a line of its own.
  */
 function withGroup(labels: Label[], group: string, layout: Layout): Label[] {
   const name = `group ${group}`;

@@ -19,6 +19,7 @@ const ENTRIES_IN_VIEW = 9;
 export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
   const last = Math.max(0, ...logs.map(({ lastIndex }) => lastIndex));
   if (last === 0) return <p class="empty">The logs are still empty.</p>;
+  // The simulator reports only this many of a replica's latest entries.
   const first = Math.max(1, last - MAX_SNAPSHOT_ENTRIES + 1);
   const indexes = Array.from(
     { length: last - first + 1 },
@@ -36,48 +37,61 @@ export function RaftLogs({ logs }: { logs: readonly NodeLog[] }): VNode {
         Each box is an entry, such as a client’s write, and shows its term. A
         committed entry is final: no later leader can drop it.
       </p>
-      <div class="table logs" tabIndex={0}>
-        <table style={{ "--entries": indexes.length }}>
-          <caption class="hidden">
-            The end of each node's log: the terms of its entries
-          </caption>
-          <thead>
-            <tr>
-              <th scope="col">
-                {indexes.length > ENTRIES_IN_VIEW
-                  ? "← scroll for more"
-                  : "node"}
-              </th>
-              {indexes.map((index) => <th key={index} scope="col">{index}</th>)}
-            </tr>
-          </thead>
-          <tbody>
-            {logs.map((log) => (
-              <Row key={log.node} log={log} indexes={indexes} />
-            ))}
-          </tbody>
-        </table>
-      </div>
-      <ul class="legend" aria-label="Legend">
-        <li>
-          <Entry term={1} isCommitted /> committed entry of term 1
-        </li>
-        <li>
-          <Entry term={1} /> not known to be committed
-        </li>
-        {hasSnapshot && (
-          <li>
-            <span class="compacted"></span> replaced by a snapshot
-          </li>
-        )}
-      </ul>
-      <Entries logs={logs} first={first} />
+      <LogTable logs={logs} indexes={indexes} />
+      <Legend hasSnapshot={hasSnapshot} />
+      <EntryTable logs={logs} first={first} />
       {node !== undefined && <SendForm node={node} key={node} />}
     </div>
   );
 }
 
-function Row(
+function LogTable(
+  { logs, indexes }: { logs: readonly NodeLog[]; indexes: readonly number[] },
+): VNode {
+  const corner = indexes.length > ENTRIES_IN_VIEW
+    ? "← scroll for more"
+    : "node";
+  return (
+    <div class="table logs" tabIndex={0}>
+      <table style={{ "--entries": indexes.length }}>
+        <caption class="hidden">
+          The end of each node's log: the terms of its entries
+        </caption>
+        <thead>
+          <tr>
+            <th scope="col">{corner}</th>
+            {indexes.map((index) => <th key={index} scope="col">{index}</th>)}
+          </tr>
+        </thead>
+        <tbody>
+          {logs.map((log) => (
+            <LogRow key={log.node} log={log} indexes={indexes} />
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Legend({ hasSnapshot }: { hasSnapshot: boolean }): VNode {
+  return (
+    <ul class="legend" aria-label="Legend">
+      <li>
+        <EntryBox term={1} isCommitted /> committed entry of term 1
+      </li>
+      <li>
+        <EntryBox term={1} /> not known to be committed
+      </li>
+      {hasSnapshot && (
+        <li>
+          <span class="compacted"></span> replaced by a snapshot
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function LogRow(
   { log, indexes }: { log: NodeLog; indexes: readonly number[] },
 ): VNode {
   const { node, role, term, commitIndex, lastIndex, snapshotIndex } = log;
@@ -107,7 +121,7 @@ function Row(
             title={entry?.text}
           >
             {entry && (
-              <Entry term={entry.term} isCommitted={index <= commitIndex} />
+              <EntryBox term={entry.term} isCommitted={index <= commitIndex} />
             )}
           </td>
         );
@@ -116,7 +130,7 @@ function Row(
   );
 }
 
-function Entry(
+function EntryBox(
   { term, isCommitted = false }: { term: number; isCommitted?: boolean },
 ): VNode {
   const { strong, pale } = termColours(term, palette.value);
@@ -140,6 +154,11 @@ interface SharedEntry extends LogEntry {
   conflicts: boolean;
 }
 
+/** In Raft, entries with the same index and term are the same entry. */
+function keyOf({ index, term }: LogEntry): string {
+  return `${index} ${term}`;
+}
+
 /**
  * Merges the logs' entries from index `first` on. Conflicting entries come
  * first, and then higher indexes and terms.
@@ -148,7 +167,7 @@ function mergeEntries(logs: readonly NodeLog[], first: number): SharedEntry[] {
   const merged = new Map<string, Omit<SharedEntry, "conflicts">>();
   for (const { node, entries, commitIndex } of logs) {
     for (const entry of entries.filter(({ index }) => index >= first)) {
-      const key = `${entry.index} ${entry.term}`;
+      const key = keyOf(entry);
       const { isCommitted = false, nodes = [] } = merged.get(key) ?? {};
       merged.set(key, {
         ...entry,
@@ -169,7 +188,7 @@ function mergeEntries(logs: readonly NodeLog[], first: number): SharedEntry[] {
 }
 
 /** Lists the contents of the entries. */
-function Entries(
+function EntryTable(
   { logs, first }: { logs: readonly NodeLog[]; first: number },
 ): VNode {
   const entries = mergeEntries(logs, first);
@@ -189,7 +208,10 @@ function Entries(
         </thead>
         <tbody>
           {entries.map((entry) => (
-            <EntryRow key={`${entry.index} ${entry.term}`} entry={entry} />
+            <EntryRow
+              key={keyOf(entry)}
+              entry={entry}
+            />
           ))}
         </tbody>
       </table>
@@ -203,7 +225,7 @@ function EntryRow({ entry }: { entry: SharedEntry }): VNode {
     <tr>
       <td class="number">{index}</td>
       <td>
-        <Entry term={term} isCommitted={isCommitted} />
+        <EntryBox term={term} isCommitted={isCommitted} />
       </td>
       <td class="body">
         {text}

@@ -33,7 +33,9 @@ import { newValue } from "./requests.ts";
  * stays paused on the "Raft logs" tab, where the logs would change too quickly
  * to be read.
  */
-async function changeAndPlay(...actions: InterventionAction[]): Promise<void> {
+async function interveneAndPlay(
+  ...actions: InterventionAction[]
+): Promise<void> {
   for (const action of actions) {
     if (!await intervene(action)) return;
   }
@@ -44,7 +46,9 @@ async function changeAndPlay(...actions: InterventionAction[]): Promise<void> {
 export function Crash(
   { node, children }: { node: string; children: ComponentChildren },
 ): VNode {
-  return <Do act={() => changeAndPlay({ kind: "crash", node })}>{children}</Do>;
+  return (
+    <Do act={() => interveneAndPlay({ kind: "crash", node })}>{children}</Do>
+  );
 }
 
 /** Offers to crash the first leader, or else to take a lesson. */
@@ -59,13 +63,16 @@ export function Next(): VNode {
 export function Connect(): VNode {
   const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
   return (
-    <Do act={() => changeAndPlay({ kind: "partition", groups: [nodes] })}>
+    <Do act={() => interveneAndPlay({ kind: "partition", groups: [nodes] })}>
       Connect all nodes
     </Do>
   );
 }
 
-/** Offers to bring back nodes that are cut off, down, paused or slow. */
+/**
+ * Offers to bring back nodes that are down, paused or slow. If the first node is
+ * cut off, it offers to end the partition instead.
+ */
 export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
   if (lost[0]?.how === "cut off") return <Connect />;
   const remedies = lost.map(remedyFor);
@@ -73,8 +80,10 @@ export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
   const isOneKind = remedies.every(({ verb }) => verb === firstVerb);
   const verb = isOneKind ? firstVerb : "Bring back";
   return (
-    <Do act={() => changeAndPlay(...remedies.map(({ action }) => action))}>
-      {verb} {joinWithAnd(lost.map(({ node }) => node))}
+    <Do act={() => interveneAndPlay(...remedies.map(({ action }) => action))}>
+      {verb} {joinWithAnd(lost.map(({ node }) =>
+        node
+      ))}
     </Do>
   );
 }
@@ -124,7 +133,12 @@ export function UndoCrash(): VNode {
   return <Do act={undo}>Undo the last crash</Do>;
 }
 
-/** Returns the changes without the last crash that has happened, and the restarts of its node after it. */
+/**
+ * Removes the last crash that has happened, and the later restarts of its node.
+ * Returns `undefined` if no crash has happened.
+ *
+ * @param outcomes The outcome of each change, at the same index.
+ */
 function withoutLastCrash(
   changes: readonly Intervention[],
   outcomes: readonly InterventionOutcome[],
@@ -134,10 +148,10 @@ function withoutLastCrash(
   );
   const crash = changes[position];
   if (crash?.kind !== "crash") return undefined;
+  const restartsNode = (change: Intervention) =>
+    change.kind === "restart" && change.node === crash.node;
   const later = changes.slice(position + 1)
-    .filter((change) =>
-      change.kind !== "restart" || change.node !== crash.node
-    );
+    .filter((change) => !restartsNode(change));
   return [...changes.slice(0, position), ...later];
 }
 

@@ -108,6 +108,7 @@ function Obstacle({ stuck, frame }: { stuck: Stuck; frame: Frame }): VNode {
   }
 }
 
+/** Introduces the cluster to a first visitor. */
 function Introduction(
   { leader, frame }: { leader: string; frame: Frame },
 ): VNode {
@@ -128,6 +129,7 @@ function Introduction(
   );
 }
 
+/** Points out a node whose fast clock will make it the first candidate. */
 function Hasty({ node, leader }: Step<"hasty">): VNode {
   return (
     <p>
@@ -149,6 +151,10 @@ function Deposed({ leader, hasHeard }: Step<"deposed">): VNode {
   );
 }
 
+/**
+ * Says that the leader has kept its majority. `ahead` lists the nodes that are
+ * in later terms than the leader.
+ */
 function Majority({ leader, lost, ahead }: Step<"majority">): VNode {
   if (ahead !== undefined) {
     return (
@@ -178,10 +184,10 @@ function Majority({ leader, lost, ahead }: Step<"majority">): VNode {
 function Elected(
   { leader, term, lost, frame }: Step<"elected"> & { frame: Frame },
 ): VNode {
-  const old = frame.nodes.find(({ id }) => id === lost?.node);
+  const oldLeader = frame.nodes.find(({ id }) => id === lost?.node);
   let next = <Next />;
-  if (old && lost?.how === "cut off") {
-    next = <CutOffLeader node={old} frame={frame} />;
+  if (oldLeader && lost?.how === "cut off") {
+    next = <CutOffLeader node={oldLeader} frame={frame} />;
   } else if (lost) {
     next = <AfterElection lost={lost} />;
   }
@@ -195,8 +201,9 @@ function Elected(
 
 /** Says what has happened to a former leader that is cut off. */
 function CutOffLeader(
-  { node: { id, role, replica }, frame }: { node: NodeView; frame: Frame },
+  { node, frame }: { node: NodeView; frame: Frame },
 ): VNode {
+  const { id, role } = node;
   const believesItLeads = role === "leader";
   const writer = lastWriter(id, frame);
   if (writer !== undefined) {
@@ -210,25 +217,37 @@ function CutOffLeader(
       </>
     );
   }
-  const cut = changesUntil(frame.nowMs).findLast(({ kind }) =>
-    kind === "partition" || kind === "cut"
-  );
-  const hasWrite = replica !== undefined &&
-    replica.lastIndex > replica.commitIndex;
   return (
     <>
       {believesItLeads
         ? `${id} still believes that it leads. `
         : `${id} has stopped leading, as most nodes didn’t answer. `}
-      {cut && recipe.value.workload === "lin-kv" && (
-        <>
-          <Do act={() => rewindAndWrite(id, cut.atMs ?? 0, frame)}>
-            What if {id} had got {hasWrite ? "another" : "a"} write?
-          </Do>
-          {" (That rewinds the run.) Or: "}
-        </>
-      )}
+      <WriteOffer node={node} frame={frame} />
       <Connect />
+    </>
+  );
+}
+
+/**
+ * Offers to send a write to a leader just after the user has cut it off. Only
+ * the workload "lin-kv" has such writes.
+ */
+function WriteOffer(
+  { node: { id, replica }, frame }: { node: NodeView; frame: Frame },
+): VNode | null {
+  const cut = changesUntil(frame.nowMs).findLast(({ kind }) =>
+    kind === "partition" || kind === "cut"
+  );
+  if (cut === undefined || recipe.value.workload !== "lin-kv") return null;
+  const { atMs: cutMs = 0 } = cut; // a change without a time is made at the start
+  const hasUncommittedWrite = replica !== undefined &&
+    replica.lastIndex > replica.commitIndex;
+  return (
+    <>
+      <Do act={() => rewindAndWrite(id, cutMs, frame)}>
+        What if {id} had got {hasUncommittedWrite ? "another" : "a"} write?
+      </Do>
+      {" (That rewinds the run.) Or: "}
     </>
   );
 }

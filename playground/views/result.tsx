@@ -4,7 +4,7 @@
 import type { VNode } from "preact";
 import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
-import { countVoters } from "../page/voters.ts";
+import { countVoters, votesNeeded } from "../page/voters.ts";
 import { mistake } from "../page/lesson.ts";
 import {
   codeError,
@@ -36,45 +36,55 @@ export function Result({ frame }: { frame: Frame }): VNode {
   const verdicts = panels.value?.verdicts ?? [];
   const { kind, text } = summarize(frame, verdicts);
   const hasClients = frame.clients.length > 0;
-  const timeouts = frame.nodes.reduce(
-    (sum, { counts }) => sum + counts.reaped,
-    0,
-  );
-  const explainsTimeouts = kind === "holds" && timeouts > 0 &&
-    !isReplicated(recipe.value);
-  // Without clients, the workload's checks are shown only if they have failed.
-  const workloadVerdicts = withoutRepeats(verdicts)
-    .filter(({ isOwn, outcome }) =>
-      isOwn && (hasClients || outcome === "broken")
-    );
-  const libraryVerdicts = verdicts.filter(({ isOwn }) => !isOwn);
+  const explainsTimeouts = kind === "holds" && !isReplicated(recipe.value);
   return (
     <section class={`result ${kind}`} aria-label="Result">
       <p>
         <strong>{SUMMARY_SIGNS[kind]}</strong> {text}
       </p>
-      {explainsTimeouts && (
-        <div class="soft">
-          The nodes had {plural(timeouts, "timeout")}. {hasClients &&
-            "That is normal with faults: the checks only judge the answers to clients."}
-        </div>
-      )}
-      <details>
-        <summary>Checks</summary>
-        {workloadVerdicts.length > 0 && (
-          <Verdicts
-            verdicts={workloadVerdicts}
-          />
-        )}
-        <details>
-          <summary>
-            {plural(libraryVerdicts.length, "check")} of Gyre itself
-          </summary>
-          <Verdicts verdicts={libraryVerdicts} />
-          <TraceHash />
-        </details>
-      </details>
+      {explainsTimeouts && <Timeouts frame={frame} />}
+      <Checks verdicts={verdicts} hasClients={hasClients} />
     </section>
+  );
+}
+
+/** Says why a run can pass although RPCs have timed out, if any have. */
+function Timeouts({ frame }: { frame: Frame }): VNode | null {
+  const count = frame.nodes.reduce((sum, { counts }) => sum + counts.reaped, 0);
+  if (count === 0) return null;
+  const hasClients = frame.clients.length > 0;
+  return (
+    <div class="soft">
+      The nodes had {plural(count, "timeout")}. {hasClients &&
+        "That is normal with faults: the checks only judge the answers to clients."}
+    </div>
+  );
+}
+
+/** Lists the workload's own checks, and below them those of Gyre's library. */
+function Checks(
+  { verdicts, hasClients }: {
+    verdicts: readonly Verdict[];
+    hasClients: boolean;
+  },
+): VNode {
+  // Without clients, the workload's checks are shown only if they have failed.
+  const workloadVerdicts = withoutRepeats(verdicts)
+    .filter(({ isOwn }) => isOwn)
+    .filter(({ outcome }) => hasClients || outcome === "broken");
+  const libraryVerdicts = verdicts.filter(({ isOwn }) => !isOwn);
+  return (
+    <details>
+      <summary>Checks</summary>
+      {workloadVerdicts.length > 0 && <Verdicts verdicts={workloadVerdicts} />}
+      <details>
+        <summary>
+          {plural(libraryVerdicts.length, "check")} of Gyre itself
+        </summary>
+        <Verdicts verdicts={libraryVerdicts} />
+        <TraceHash />
+      </details>
+    </details>
   );
 }
 
@@ -110,7 +120,7 @@ function describeWarnings(frame: Frame): string {
   const warnings: string[] = [];
   const voters = countVoters(frame);
   const haveStarted = nodes.every(({ state }) => state !== "starting");
-  const lacksMajority = haveStarted && voters <= nodes.length / 2;
+  const lacksMajority = haveStarted && voters < votesNeeded(frame);
   if (isReplicated(recipe.value) && lacksMajority) {
     warnings.push(`Only ${voters} of ${plural(nodes.length, "node")} can vote`);
   }
@@ -119,8 +129,8 @@ function describeWarnings(frame: Frame): string {
   );
   if (mistake.value) warnings.push(mistake.value.text);
   else warnings.push(...alerts);
-  const named = warnings.slice(0, MAX_WARNINGS).join("; ");
-  return warnings.length > MAX_WARNINGS ? `${named}; …` : named;
+  const listed = warnings.slice(0, MAX_WARNINGS).join("; ");
+  return warnings.length > MAX_WARNINGS ? `${listed}; …` : listed;
 }
 
 /**
@@ -138,7 +148,7 @@ function withoutRepeats(verdicts: readonly Verdict[]): Verdict[] {
   });
 }
 
-const SIGNS: Record<Verdict["outcome"], string> = {
+const VERDICT_SIGNS: Record<Verdict["outcome"], string> = {
   holds: "✓",
   broken: "✗",
   unknown: "?",
@@ -176,7 +186,7 @@ function Verdicts({ verdicts }: { verdicts: readonly Verdict[] }): VNode {
       {verdicts.map(({ name, outcome, text }, index) => (
         <li key={`${name} ${index}`} class={outcome}>
           <span class="sign" role="img" aria-label={SIGN_LABELS[outcome]}>
-            {SIGNS[outcome]}
+            {VERDICT_SIGNS[outcome]}
           </span>
           <span>
             <b>{name}</b>: {describeVerdict({ name, outcome, text })}

@@ -11,11 +11,12 @@ import {
 } from "../page/model.ts";
 import { settingsFor } from "../page/own_settings.ts";
 import { begin, runToEnd, togglePlay } from "../page/run.ts";
+import type { Point } from "../protocol.ts";
 import { baseWorkload, ownRun } from "../runs.ts";
 
 /**
- * Plays the code from the start. If it is changed code of a finished lesson,
- * the lesson's action is repeated automatically.
+ * Plays the code from the start. If it is a changed version of a finished
+ * lesson's code, the user's action in that lesson is repeated automatically.
  */
 export async function playCode(): Promise<void> {
   const played = file.value;
@@ -26,6 +27,7 @@ export async function playCode(): Promise<void> {
   const isChangedLesson = played.lesson === current?.id &&
     played.code !== current?.run.source;
   if (!isDone.value || !isChangedLesson) return;
+  // Only the lesson's own improved version has an earlier one to compare with.
   const isBetterCode = played.before !== undefined;
   repeated.value++;
   isRepeating.value = isBetterCode;
@@ -42,10 +44,29 @@ export async function testCode(): Promise<void> {
 async function loadCode(): Promise<boolean> {
   const { workload, code, lesson: lessonId } = file.value;
   isRepeating.value = false;
-  const lessonWorkload = lesson.value?.run.workload;
-  const leavesLesson = lessonWorkload !== undefined &&
-    baseWorkload(lessonWorkload) !== baseWorkload(workload);
-  if (leavesLesson) showLesson(undefined);
+  closeLessonUnlessAbout(workload);
+  await begin(createRun(workload, code, lessonId), findStart(lessonId));
+  return codeError.value === undefined;
+}
+
+function closeLessonUnlessAbout(workload: string): void {
+  const current = lesson.value;
+  if (current === undefined) return;
+  if (baseWorkload(current.run.workload) !== baseWorkload(workload)) {
+    showLesson(undefined);
+  }
+}
+
+/**
+ * Returns a run of the code, with the settings of an earlier run if they fit.
+ *
+ * @param lessonId The lesson from which the code was copied.
+ */
+function createRun(
+  workload: string,
+  code: string,
+  lessonId: string | undefined,
+): LinkedRun {
   const previous = settingsFor(workload, lessonId);
   const { options, leavesOut } = previous ?? ownRun(workload);
   const run: LinkedRun = { workload, options, source: code };
@@ -56,12 +77,16 @@ async function loadCode(): Promise<boolean> {
   if (isSameRun && kept.length > 0) {
     run.options = { ...options, interventions: kept };
   }
-  // The code of a lesson starts where the lesson does.
-  const fromMs = lessonId === lesson.value?.id
-    ? lesson.value?.fromMs
-    : undefined;
-  await begin(run, fromMs === undefined ? { step: 0 } : { atMs: fromMs });
-  return codeError.value === undefined;
+  return run;
+}
+
+/** Returns a run's first moment. The open lesson's code starts where the lesson does. */
+function findStart(lessonId: string | undefined): Point {
+  const current = lesson.value;
+  if (current?.fromMs === undefined || current.id !== lessonId) {
+    return { step: 0 };
+  }
+  return { atMs: current.fromMs };
 }
 
 /**

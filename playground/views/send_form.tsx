@@ -74,16 +74,7 @@ export function SendForm({ node }: { node: string }): VNode {
           ))}
           <button type="submit" class="button small">Send</button>
         </div>
-        {form === undefined && (
-          <label class="stacked">
-            Body
-            <textarea
-              rows={2}
-              value={json}
-              onInput={(event) => json.value = event.currentTarget.value}
-            />
-          </label>
-        )}
+        {form === undefined && <BodyInput json={json} />}
         {problem.value && <p class="error" role="alert">{problem}</p>}
         <LastRequest node={node} />
       </fieldset>
@@ -133,21 +124,36 @@ interface FieldValues {
 function useFieldValues(): FieldValues {
   const typed = useSignal<Readonly<Record<string, string>>>({});
   const { operations = SIMULATION_DEFAULTS.operations } = recipe.value.options;
-  const unused = newValue(operations, interventions.value);
-  const get = ({ name, value }: Field) => typed.value[name] ?? value ?? unused;
+  // A field without a default gets a value that no request has used yet.
+  const freshValue = newValue(operations, interventions.value);
+  const get = ({ name, value: defaultValue }: Field) =>
+    typed.value[name] ?? defaultValue ?? freshValue;
   return {
     get,
     set: ({ name }, value) => typed.value = { ...typed.value, [name]: value },
     take(fields) {
       const values = fields.map((field) => [field.name, get(field)]);
       const kept = { ...typed.value };
-      for (const { name, value } of fields) {
-        if (value === undefined) delete kept[name];
+      for (const { name, value: defaultValue } of fields) {
+        if (defaultValue === undefined) delete kept[name];
       }
       typed.value = kept;
       return Object.fromEntries(values);
     },
   };
+}
+
+function BodyInput({ json }: { json: Signal<string> }): VNode {
+  return (
+    <label class="stacked">
+      Body
+      <textarea
+        rows={2}
+        value={json}
+        onInput={(event) => json.value = event.currentTarget.value}
+      />
+    </label>
+  );
 }
 
 function ClientChoice({ client }: { client: Signal<string> }): VNode {
@@ -230,7 +236,8 @@ function LastRequest({ node }: { node: string }): VNode | null {
 
 /**
  * Returns a client that can send a request at once, because it is not waiting
- * for a reply: one beside the node, or else a new one.
+ * for a reply. That is the workload's only client or a client beside the node,
+ * or else a new one.
  */
 function findFreeClient(
   node: string,
@@ -238,8 +245,9 @@ function findFreeClient(
   { nodes, homes = {} }: Things,
 ): string {
   const only = onlyClient({ clients, homes });
+  const waitingIds = new Set(waitingClients.map(({ id }) => id));
   const free = clients
     .filter((id) => id === only || homeOf(id, nodes, homes) === node)
-    .find((id) => waitingClients.every((waiting) => waiting.id !== id));
+    .find((id) => !waitingIds.has(id));
   return free ?? newClientId({ clients });
 }

@@ -36,14 +36,14 @@ export function Story(): VNode {
   const hasPrompt = lesson.value === undefined || isStuck.value;
   return (
     <div class={`story ${tone}`} role={tone === "bad" ? "alert" : "status"}>
-      {shown && <NoticeText shown={shown} />}
+      {shown && <NoticeView shown={shown} />}
       {!shown && hasPrompt && <Prompt />}
     </div>
   );
 }
 
-function NoticeText({ shown }: { shown: Notice }): VNode {
-  const { text, tone, violation, ended } = shown;
+function NoticeView({ shown }: { shown: Notice }): VNode {
+  const { tone, ended } = shown;
   const hasPassed = ended && tone === "good";
   const remark = hasPassed ? panels.value?.remark : undefined;
   const remarks = remark ? [remark] : [];
@@ -51,30 +51,8 @@ function NoticeText({ shown }: { shown: Notice }): VNode {
   return (
     <>
       <p>
-        {violation === undefined ? <strong>{text}</strong> : (
-          <button
-            type="button"
-            class="cause"
-            title="Show it in the network"
-            onClick={() => showCause(violation)}
-          >
-            <strong>{text}</strong>
-          </button>
-        )}
-        {details.length > 0 && (
-          <small title={details.map(describeLinked).join("")}>
-            {details.map((part, index) =>
-              typeof part === "string" ? part : (
-                <Do
-                  key={index}
-                  act={() => follow(part, shown)}
-                >
-                  {describeLinked(part)}
-                </Do>
-              )
-            )}
-          </small>
-        )}
+        <Headline shown={shown} />
+        {details.length > 0 && <Details parts={details} shown={shown} />}
       </p>
       {hasPassed && wasEasyRun() && (
         <button type="button" class="button small" onClick={tryPartitions}>
@@ -95,6 +73,40 @@ function NoticeText({ shown }: { shown: Notice }): VNode {
         ✕
       </button>
     </>
+  );
+}
+
+/** Shows a notice's text. That of a violation is a button that shows the cause. */
+function Headline({ shown: { text, violation } }: { shown: Notice }): VNode {
+  if (violation === undefined) return <strong>{text}</strong>;
+  return (
+    <button
+      type="button"
+      class="cause"
+      title="Show it in the network"
+      onClick={() => showCause(violation)}
+    >
+      <strong>{text}</strong>
+    </button>
+  );
+}
+
+/** Shows a notice's small print, which consists of text and links. */
+function Details(
+  { parts, shown }: { parts: readonly Linked[]; shown: Notice },
+): VNode {
+  const renderPart = (part: Linked, index: number) => {
+    if (typeof part === "string") return part;
+    return (
+      <Do key={index} act={() => follow(part, shown)}>
+        {describeLinked(part)}
+      </Do>
+    );
+  };
+  return (
+    <small title={parts.map(describeLinked).join("")}>
+      {parts.map(renderPart)}
+    </small>
   );
 }
 
@@ -119,9 +131,10 @@ async function follow(
 /** Whether several of the user's own nodes have run without any faults or changes. */
 function wasEasyRun(): boolean {
   const { source, options } = settings.value;
-  return source !== undefined && ownLesson.value === undefined &&
-    options.nodes !== 1 && faultKinds(options).length === 0 &&
+  const isOwnCode = source !== undefined && ownLesson.value === undefined;
+  const isUndisturbed = faultKinds(options).length === 0 &&
     interventions.value.length === 0;
+  return isOwnCode && options.nodes !== 1 && isUndisturbed;
 }
 
 /** Runs the same nodes with random partitions. */

@@ -25,12 +25,7 @@ export function adviceOn(cause: Cause): Linked[] {
     case "value-not-sent":
       return adviceOnUnsentValue(cause);
     case "overwrite":
-      if (cause.seen === undefined && cause.crash) {
-        return ["Read the key after a restart"];
-      }
-      return cause.remedy?.kind === "use-cas"
-        ? ["See ", LOST_UPDATES_LESSON]
-        : [];
+      return adviceOnOverwrite(cause);
     case "stale-read":
       return adviceOnStaleRead(cause);
     case "ignored-conflict":
@@ -74,6 +69,15 @@ function adviceOnUnsentValue({ operations, crash }: Cause): Linked[] {
   return crash ? ["No client repeats earlier requests such as topology"] : [];
 }
 
+/** Advises on a write that replaced a value. `seen` is the value that the node had read. */
+function adviceOnOverwrite(
+  { seen, crash, remedy }: Cause & { seen?: unknown },
+): Linked[] {
+  const wroteBlindlyAfterCrash = seen === undefined && crash;
+  if (wroteBlindlyAfterCrash) return ["Read the key after a restart"];
+  return remedy?.kind === "use-cas" ? ["See ", LOST_UPDATES_LESSON] : [];
+}
+
 function adviceOnStaleRead({ remedy }: Cause): Linked[] {
   if (!remedy) return [];
   if (remedy.kind !== "sync") return ["lin-kv always returns the latest value"];
@@ -92,6 +96,7 @@ function adviceOnStoredNull({ messages: [write] }: Cause): Linked[] {
     : ["Does the function of kv.update return the new value?"];
 }
 
+/** Advises on operations that no order explains, if the first should have failed. */
 function adviceOnConflict({ node, operations = [] }: Cause): Linked[] {
   const [operation] = operations;
   if (operation?.status !== "ok") return [];
@@ -100,6 +105,7 @@ function adviceOnConflict({ node, operations = [] }: Cause): Linked[] {
       "A node must refuse such a cas: with error 22, or with error 20 if the key doesn’t exist",
     ];
   }
+  // An operation that is wrong on its own has found a key that nobody wrote.
   return operations.length === 1
     ? [`${node} must answer with error 20 if the key doesn't exist`]
     : [];

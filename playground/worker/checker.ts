@@ -7,7 +7,7 @@ import type { Finding } from "../../lib/testing/sim/mod.ts";
 import {
   findFailed,
   type FirstBreak,
-  goToFirstBreak,
+  goToFirstBreak as searchFirstBreak,
   hasReply,
 } from "./first_break.ts";
 import type { ShownRun } from "./shown_run.ts";
@@ -19,6 +19,7 @@ const SHORT_HISTORY = 300;
 
 /** Keeps the checker's latest findings, and the first step at which it fails. */
 export class Checker {
+  /** The run. The page may show an earlier step than its simulation has reached. */
   readonly #run: ShownRun;
   #findings: Finding[] = [];
   /**
@@ -29,6 +30,7 @@ export class Checker {
   /** The latest time at which the checker is known to have passed. */
   #passedMs = 0;
   #isDue = false;
+  /** Whether the search for the first break is done, even if it found none. */
   #hasSearched = false;
   #firstBreak: FirstBreak | undefined;
 
@@ -74,7 +76,9 @@ export class Checker {
     if (this.#run.isPast) return;
     const { simulation } = this.#run.playback;
     const { history, result, nowMs } = simulation;
-    const isLong = history.length > LONG_HISTORY && result === undefined;
+    // The final check of a run that has ended is never postponed.
+    const isRunning = result === undefined;
+    const isLong = isRunning && history.length > LONG_HISTORY;
     const isChecked = this.#checkedMs !== undefined && nowMs <= this.#checkedMs;
     if (isLong && isChecked) return;
     this.#isDue = isLong && !mayBeLong;
@@ -87,7 +91,8 @@ export class Checker {
   /**
    * Runs the checker if a client has got a reply since a line of the trace, and
    * returns whether it fails. That lets the run stop before the page shows
-   * more. A long history is skipped here, and left to {@linkcode update}.
+   * more. Above `SHORT_HISTORY` operations, or once the first break has been
+   * searched for, it returns `false` and leaves the check to {@linkcode update}.
    */
   checkForFailureSince(line: number): boolean {
     const { playback, state: { events, nowMs, operations } } = this.#run;
@@ -106,7 +111,7 @@ export class Checker {
     if (!this.#fails()) return false;
     if (this.#hasSearched) return true;
     const run = this.#run;
-    this.#firstBreak = await goToFirstBreak(
+    this.#firstBreak = await searchFirstBreak(
       run.playback,
       (to) => run.goTo(to).then(() => run.sync()),
       this.#passedMs,
@@ -123,7 +128,8 @@ export class Checker {
     const { steps, nowMs } = this.#run.playback.simulation;
     this.#passedMs = Math.min(this.#passedMs, nowMs);
     this.#checkedMs = undefined;
-    if (this.#firstBreak && this.#firstBreak.step <= steps) return;
+    const keepsBreak = this.#firstBreak && this.#firstBreak.step <= steps;
+    if (keepsBreak) return;
     this.#firstBreak = undefined;
     this.#hasSearched = false;
   }

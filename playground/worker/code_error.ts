@@ -71,9 +71,9 @@ export function findCodeError(evidence: Evidence): Failure | undefined {
   const { lastError, rejection, problems, forwardingLoop } = evidence;
   // A misspelt member of `node` is only a guess, so it is reported only if
   // something has gone wrong.
-  const hasTrouble = problems.length > 0 ||
-    Boolean(lastError || rejection || forwardingLoop);
-  const wrongMember = hasTrouble ? findWrongMember(script) : undefined;
+  const wrongMember = hasTrouble(evidence)
+    ? findWrongMember(script)
+    : undefined;
   if (wrongMember) return wrongMember;
   if (lastError) return explainLoggedError(lastError, evidence);
   return rejection ??
@@ -86,8 +86,20 @@ export function findCodeError(evidence: Evidence): Failure | undefined {
     forwardingLoop ??
     describeFlood(evidence) ??
     findMissingKey(evidence.trace, script, {
-      clientsChooseKeys: "cas" in (workload.replies ?? {}),
+      clientsChooseKeys: isKeyValueWorkload(workload),
     });
+}
+
+function hasTrouble(
+  { problems, lastError, rejection, forwardingLoop }: Evidence,
+): boolean {
+  return problems.length > 0 || lastError !== undefined ||
+    rejection !== undefined || forwardingLoop !== undefined;
+}
+
+/** Whether the nodes are a key-value store. Only its clients send "cas". */
+function isKeyValueWorkload({ replies = {} }: Evidence["workload"]): boolean {
+  return "cas" in replies;
 }
 
 /** Explains an error in the log. If it mentions a missing value, a misspelt field may be its cause. */
@@ -140,6 +152,7 @@ export function explainRejection(
   const cause = isTimeout ? explainTimeout(log, nowMs, script) : undefined;
   if (cause) return cause;
   const { message, ...place } = locateError(reason);
+  // The error's own place, if its stack has one, replaces the guessed line.
   return {
     firstMs: nowMs,
     message: reason instanceof NotConnectedError

@@ -21,6 +21,9 @@ const MANY_TIMEOUTS = 10;
 /** Matches a `return` without a value. */
 const BARE_RETURN = /\breturn\s*(?:;|\}|$)/;
 
+/** The level at which a node logs a missing reply, by the sender of the request. */
+const SILENCE_LEVELS = { client: "info", node: "debug" } as const;
+
 /** A log entry about a handler that has returned nothing. */
 interface Silence extends LogEntry {
   /** The type of the request. */
@@ -39,6 +42,7 @@ export function addHandlerLine(
   if (field === undefined) {
     return { ...failure, line: findHandler(type, script)?.line };
   }
+  // The log names a field only if the handler's reply has a promise in it.
   const assignment = new RegExp(`\\b${RegExp.escape(field)}\\s*[:=]`);
   return {
     ...failure,
@@ -69,9 +73,7 @@ export function findSilentHandler(
   script: string,
   { replies }: Pick<Workload, "replies">,
 ): Failure | undefined {
-  // An unanswered client is logged as "info", and an unanswered node as "debug".
-  const silence = listSilences(log, nowMs, script)
-    .find(({ level }) => level === "info");
+  const silence = findSilence("client", log, nowMs, script);
   if (silence === undefined) return undefined;
   const { type, atMs } = silence;
   const fix = suggestReply(type, Object.keys(replies?.[type] ?? {}));
@@ -97,8 +99,7 @@ export function explainTimeout(
   nowMs: number,
   script: string,
 ): Failure | undefined {
-  const silence = listSilences(log, nowMs, script)
-    .find(({ level }) => level === "debug");
+  const silence = findSilence("node", log, nowMs, script);
   if (silence === undefined) return undefined;
   const { node, type, atMs } = silence;
   return {
@@ -110,17 +111,19 @@ export function explainTimeout(
 }
 
 /**
- * Returns the log entries about handlers that returned nothing. The list is
- * empty if the code mentions `reply`, because it may then answer later.
+ * Returns the first log entry about a handler that returned nothing to a kind of
+ * sender. Code that mentions `reply` is never blamed, because it may answer later.
  */
-function listSilences(
+function findSilence(
+  sender: keyof typeof SILENCE_LEVELS,
   log: readonly LogEntry[],
   nowMs: number,
   script: string,
-): Silence[] {
-  if (/\breply\b/.test(onlyCode(script))) return [];
-  return log.filter((entry): entry is Silence =>
-    entry.kind === "no-reply" && entry.atMs <= nowMs
+): Silence | undefined {
+  if (/\breply\b/.test(onlyCode(script))) return undefined;
+  return log.find((entry): entry is Silence =>
+    entry.kind === "no-reply" && entry.level === SILENCE_LEVELS[sender] &&
+    entry.atMs <= nowMs
   );
 }
 
@@ -159,7 +162,7 @@ export function findUnhandledRequest(
 
 /**
  * Reports the first type of message that nodes send each other without a handler.
- * Without `msg_id`, such a message gets no error.
+ * A message that expects no reply gets no error, so only the script reveals this.
  *
  * @param oneWayTypes The types that nodes have sent each other without expecting a reply.
  */
@@ -168,6 +171,7 @@ export function findUnhandledMessage(
   script: string,
 ): Failure | undefined {
   const handled = listHandlers(script).map(({ type }) => type);
+  // A call such as `node.on(type, …)` may register any type.
   const hasComputedTypes = handled.length < findCalls("on", script).length;
   if (hasComputedTypes) return undefined;
   const type = oneWayTypes.find((sent) => !handled.includes(sent));

@@ -57,7 +57,8 @@ export function createHeadline(
   history: readonly HistoryEntry[],
 ): Headline {
   const meaning = MEANINGS.get(problem.check) ?? problem.text;
-  return headlineForKind(problem, findOperation(problem, history)) ??
+  const operation = findOperation(problem, history);
+  return headlineForKind(problem, operation) ??
     headlineForCheck(problem, meaning) ?? { title: meaning };
 }
 
@@ -147,6 +148,10 @@ function headlineForRegister(
   };
 }
 
+/**
+ * Explains why a node serves no requests. The first of `nodes` is that node, and
+ * the others are those that it can't reach.
+ */
 function headlineForNoProgress(
   { nodes: [node, ...unreachable] = [] }: Problem,
   operation: HistoryEntry | undefined,
@@ -171,11 +176,13 @@ function headlineForNoProgress(
   };
 }
 
+/** Returns a headline for a problem of a counter, of unique ids or of a set. */
 function headlineForCheck(
-  { check, kind, nodes: [node] = [], values = [] }: Problem,
+  problem: Problem,
   meaning: string,
 ): Headline | undefined {
-  if (check === "counter" && kind && values.length > 0) {
+  const { check, kind, nodes: [node] = [], values = [] } = problem;
+  if (check === "counter" && kind !== undefined && values.length > 0) {
     const example = `${node} returned ${formatValue(values[0])}`;
     return { title: meaning, example };
   }
@@ -183,7 +190,12 @@ function headlineForCheck(
     const example = `${formatValue(values[0])} was handed out twice`;
     return { title: meaning, example };
   }
-  if (check !== "set") return undefined;
+  return check === "set" ? headlineForSet(problem) : undefined;
+}
+
+function headlineForSet(
+  { kind, nodes: [node] = [], values = [] }: Problem,
+): Headline | undefined {
   switch (kind) {
     case "missing-values":
       return {

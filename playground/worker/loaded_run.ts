@@ -36,6 +36,7 @@ export interface Host {
 /** Sets a run up, and creates its frames. */
 export class LoadedRun {
   readonly isReplicated: boolean;
+  /** The simulation, and the step of it that the page shows. */
   readonly shown: ShownRun;
   readonly recorder: Recorder;
   readonly checker: Checker;
@@ -101,7 +102,7 @@ export class LoadedRun {
   }
 
   /**
-   * Leaves the losses and ended requests up to a state out of the next frame.
+   * Makes the next frame show only the losses and ended requests after a state.
    */
   skipTo(state: Snapshot): void {
     this.#since = state;
@@ -139,11 +140,7 @@ export class LoadedRun {
   nextStepFrame(): Frame {
     const { shown, recorder } = this;
     const { state } = shown;
-    // Include the steps without trace events before this one, because a leader
-    // may have stepped down in such a step.
-    let from = state.steps - 1;
-    while (from > 0 && shown.isSilent(from)) from--;
-    const before = shown.stateAfter(from);
+    const before = findStateBeforeStep(shown);
     if (before === undefined) return this.nextFrame();
     const lines = shown.playback.trace.slice(before.events, state.events);
     const getMessage = (m: number) => recorder.message(state.events, m);
@@ -157,18 +154,30 @@ export class LoadedRun {
   }
 }
 
+/**
+ * Returns the state before the current step, if it was kept. Steps without trace
+ * events count as part of the step after them, because a leader may have stepped
+ * down in such a step.
+ */
+function findStateBeforeStep(shown: ShownRun): Snapshot | undefined {
+  let step = shown.state.steps - 1;
+  while (step > 0 && shown.isSilent(step)) step--;
+  return shown.stateAfter(step);
+}
+
 /** Returns the clients of the workload and of the user, without those that the simulator adds for its own requests. */
 function listShownClients(
   { clients, nodes, interventions }: Snapshot,
   options: SimulationOptions,
 ): string[] {
   const { operations, clients: clientCount = nodes.length } = options;
-  const workloadClients = operations === 0 ? 0 : clientCount;
+  // The workload's clients come first in the list.
+  const workloadClientCount = operations === 0 ? 0 : clientCount;
   const isUsedByHand = (id: string) =>
     interventions.some(({ intervention }) =>
       ("client" in intervention && intervention.client === id) ||
       ("src" in intervention && intervention.src === id)
     );
   return clients.map(({ id }) => id)
-    .filter((id, i) => i < workloadClients || isUsedByHand(id));
+    .filter((id, index) => index < workloadClientCount || isUsedByHand(id));
 }

@@ -1,5 +1,6 @@
 /** Answers the page's calls by running a simulation. */
 import type {
+  Facts,
   InterventionAction,
   LinkedRun,
 } from "../../lib/testing/sim/mod.ts";
@@ -53,10 +54,7 @@ export class SimulatedSession implements Session {
       const run = new LoadedRun(linked, script, this.#host);
       this.#run = run;
       await run.shown.goTo(to);
-      if (!isAtEvent(run.shown)) return run.nextFrame();
-      const { stepText, ...frame } = run.nextStepFrame();
-      const isUneventful = stepText === NO_MESSAGE && !frame.decision;
-      return isUneventful ? frame : { ...frame, stepText };
+      return createFirstFrame(run);
     });
   }
 
@@ -161,17 +159,11 @@ export class SimulatedSession implements Session {
   }
 
   cause(event: number): Promise<MessageDetails | undefined> {
-    return this.#withRun(async ({ shown, recorder, checker }) => {
-      await shown.sync();
-      const { violations, events } = shown.state;
-      const problem = checker.firstBreak?.broken.event === event
-        ? checker.firstBreak.finding
-        : violations.find((violation) => violation.event === event);
-      const { history } = shown.playback.simulation;
-      const operation = problem ? findOperation(problem, history) : undefined;
-      const reply = operation ? recorder.replyTo(operation) : undefined;
-      const m = reply ?? recorder.messageAt(event);
-      return m === undefined ? undefined : recorder.message(events, m);
+    return this.#withRun(async (run) => {
+      await run.shown.sync();
+      const m = findCauseMessage(run, event);
+      if (m === undefined) return undefined;
+      return run.recorder.message(run.shown.state.events, m);
     });
   }
 
@@ -206,6 +198,39 @@ export class SimulatedSession implements Session {
     this.#lastCall = result.catch(() => {}); // the caller gets the error
     return result;
   }
+}
+
+/**
+ * Returns the frame of a run that has just been loaded. It describes the last
+ * step only if the run is exactly at that step, and something happened in it.
+ */
+function createFirstFrame(run: LoadedRun): Frame {
+  if (!isAtEvent(run.shown)) return run.nextFrame();
+  const { stepText, ...frame } = run.nextStepFrame();
+  const isUneventful = stepText === NO_MESSAGE && !frame.decision;
+  return isUneventful ? frame : { ...frame, stepText };
+}
+
+/**
+ * Returns the number of the message that shows a problem best: the reply to its
+ * operation, or else the message of its trace event.
+ */
+function findCauseMessage(run: LoadedRun, event: number): number | undefined {
+  const { shown, recorder } = run;
+  const { history } = shown.playback.simulation;
+  const problem = findProblemAt(run, event);
+  const operation = problem ? findOperation(problem, history) : undefined;
+  const reply = operation ? recorder.replyTo(operation) : undefined;
+  return reply ?? recorder.messageAt(event);
+}
+
+/** Returns the checker's finding or the violation at a trace event. */
+function findProblemAt(
+  { shown, checker: { firstBreak } }: LoadedRun,
+  event: number,
+): Facts | undefined {
+  if (firstBreak?.broken.event === event) return firstBreak.finding;
+  return shown.state.violations.find((violation) => violation.event === event);
 }
 
 /**

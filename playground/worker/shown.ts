@@ -72,19 +72,29 @@ export function readShown(
   return {
     role: role === undefined ? undefined : toText(role),
     term: isSafeInteger(term) ? term : undefined,
-    timers: Array.isArray(timers)
-      ? timers.filter(isTimer).slice(0, MAX_TIMERS)
-        .map((timer) => toTimer(timer, node, nowMs))
-      : undefined,
+    timers: readTimers(timers, node, nowMs),
     shown: text === undefined || text === "" ? undefined : toText(text),
     alert: alert === true,
   };
 }
 
+/** Returns the first valid timers of a list, or `undefined` for any other value. */
+function readTimers(
+  timers: unknown,
+  node: NodeSnapshot,
+  nowMs: number,
+): Timer[] | undefined {
+  if (!Array.isArray(timers)) return undefined;
+  const drawn = timers.filter(isTimer).slice(0, MAX_TIMERS);
+  return drawn.map((timer) => toTimer(timer, node, nowMs));
+}
+
+/** Returns the appearance of one of Gyre's own Raft replicas. */
 function readReplica(node: NodeSnapshot, nowMs: number): Appearance {
   const state = replicaOf(node);
   // Before the first election, the roles mean nothing.
   if (state === undefined || state.term === 0) return NOTHING;
+  // The frame needs neither the number of votes nor the log's entries.
   const { role, term, election, votes: _votes, entries: _entries, ...replica } =
     state;
   return {
@@ -130,11 +140,9 @@ function isTimer(timer: unknown): timer is ShownTimer {
 }
 
 function toText(value: unknown): string {
-  const text = typeof value === "string" ? value : toJson(value);
-  return truncate(
-    text ?? formatLogged(value, MAX_TEXT_LENGTH),
-    MAX_TEXT_LENGTH,
-  );
+  if (typeof value === "string") return truncate(value, MAX_TEXT_LENGTH);
+  const text = toJson(value) ?? formatLogged(value, MAX_TEXT_LENGTH);
+  return truncate(text, MAX_TEXT_LENGTH);
 }
 
 /** Returns a value as JSON, or `undefined` if JSON can't express it. */
@@ -142,6 +150,7 @@ function toJson(value: unknown): string | undefined {
   let hasCollection = false;
   try {
     const json = JSON.stringify(value, (_key, item) => {
+      // JSON would show these as "{}", whatever they contain.
       hasCollection ||= item instanceof Set || item instanceof Map;
       return item;
     });

@@ -19,6 +19,9 @@ import {
   summarizeProblem,
 } from "./headline.ts";
 
+/** The text and links of a sentence, without its full stop. It may be empty. */
+type Sentence = Linked[];
+
 /** A period in which a node kept clients waiting, because it couldn't reach others. */
 interface Outage {
   fromMs: number;
@@ -43,16 +46,15 @@ export function describeViolation(
   const sentences = isNonEmpty(causes)
     ? explainByCauses(violation, causes)
     : [explainByFacts(violation, operation, outage)];
-  // A cause of this kind only lists operations, and explains nothing.
+  // A cause of the kind "operations" only lists them, and explains nothing.
   const isUnexplained = causes.every(({ kind }) => kind === "operations");
   if (warning && isUnexplained) {
     sentences.push([`The log warns: ${warning}`]);
   }
   const said = summarizeProblem(violation, history);
-  // The details leave out empty sentences, and any that repeats the summary.
-  const details = sentences
-    .filter(([first]) => first !== undefined && first !== said)
-    .flatMap((sentence, i) => i === 0 ? sentence : [". ", ...sentence]);
+  const addsToSummary = ([start]: Sentence) =>
+    start !== undefined && start !== said;
+  const details = joinSentences(sentences.filter(addsToSummary));
   // For a counter, the details already contain the example, so leave it out of
   // the title.
   const title = check === "counter"
@@ -60,6 +62,12 @@ export function describeViolation(
     : said;
   const seenMs = outage?.middleMs;
   return { check, said, title, details, event, atMs, seenMs, nodes };
+}
+
+function joinSentences(sentences: readonly Sentence[]): Linked[] {
+  return sentences.flatMap((sentence, index) =>
+    index === 0 ? sentence : [". ", ...sentence]
+  );
 }
 
 /**
@@ -74,7 +82,7 @@ function isAboutAnswers({ kind }: Cause): boolean {
 function explainByCauses(
   { text }: Problem,
   causes: Readonly<NonEmpty<Cause>>,
-): Linked[][] {
+): Sentence[] {
   const cause = causes.find(isAboutAnswers) ?? causes[0];
   // Prefer the check's own text, which names the final reads by their nodes
   // rather than by their numbers.
@@ -82,6 +90,7 @@ function explainByCauses(
     cause.operations?.every(({ final }) => final);
   if (listsFinalReads) return [[text]];
   const explanation = [describeCauseInPhrases(cause), adviceOn(cause)];
+  // A cause about one value, or about the answers, says what the check's text does.
   const repeatsText = "value" in cause || isAboutAnswers(cause);
   return repeatsText ? explanation : [[text], ...explanation];
 }
@@ -132,10 +141,17 @@ function findOutage(
   operation: HistoryEntry | undefined,
 ): Outage | undefined {
   if (period === undefined) return undefined;
-  const { unanswered, code = ErrorCode.timeout } = operation ?? {};
-  const isRelated = unanswered !== "empty-handler" &&
-    (code === ErrorCode.timeout || code === ErrorCode.temporarilyUnavailable);
-  if (!isRelated) return undefined;
+  if (operation && !mayBeDueToOutage(operation)) return undefined;
   const middleMs = Math.round((period.fromMs + period.untilMs) / 2);
   return { ...period, middleMs };
+}
+
+/**
+ * Whether an operation failed in a way that unreachable nodes can explain: it got
+ * no reply, or an error that says "try again later".
+ */
+function mayBeDueToOutage({ unanswered, code }: HistoryEntry): boolean {
+  if (unanswered === "empty-handler") return false;
+  return code === undefined || code === ErrorCode.timeout ||
+    code === ErrorCode.temporarilyUnavailable;
 }

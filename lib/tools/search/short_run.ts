@@ -28,14 +28,15 @@ export function problemText(result: TestResult): string {
 }
 
 /**
- * Whether a timeline would help to explain why a run has no verdict. It
- * wouldn't if Gyre refused to run the program.
+ * Whether a timeline would help to explain why a run has no verdict. If an
+ * error ended the run, it helps only if the nodes looped or flooded the network.
  */
 export function isWorthShowing(result: TestResult): boolean {
-  return result.failure === undefined || result.looping !== undefined ||
-    result.endlessLoop !== undefined ||
-    tableOf(result).messagesPerRequest >= STORM_PER_REQUEST ||
-    listCauses(result).some(isFlood);
+  const { failure, looping, endlessLoop } = result;
+  if (failure === undefined) return true;
+  if (looping !== undefined || endlessLoop !== undefined) return true;
+  const isStorm = tableOf(result).messagesPerRequest >= STORM_PER_REQUEST;
+  return isStorm || listCauses(result).some(isFlood);
 }
 
 /** Returns a note if shrinking has changed the way in which the run fails. */
@@ -68,8 +69,8 @@ function findFirstDifference(
 }
 
 /**
- * Says that a run is not repeatable, and shows the first message that differs,
- * if a second run differed.
+ * Says that a run is not repeatable, and shows where its second run differs.
+ * Returns no lines if the runs are the same.
  */
 export function differenceLines(
   first: TestResult,
@@ -79,25 +80,30 @@ export function differenceLines(
   const outcome = second.outcome === "valid"
     ? "passed"
     : `ended with "${problemText(second)}"`;
-  const lines = [
-    `This run is not repeatable: a second run differed, and ${outcome}.`,
-  ];
-  const index = findFirstDifference(first, second);
-  if (index !== undefined && second.messages.length > 0) {
-    lines.push(
-      `Message ${index + 1} is the first that differs:`,
-      `  first run:  ${quoteMessage(first.messages[index])}`,
-      `  second run: ${quoteMessage(second.messages[index])}`,
-    );
-  }
+  // Only the result of a simulation comes with its causes.
   const isSimulated = first.causes !== undefined;
   const example = isSimulated
     ? "Date.now(), Math.random() or a global variable"
     : "a file";
-  lines.push(
+  return [
+    `This run is not repeatable: a second run differed, and ${outcome}.`,
+    ...quoteFirstDifference(first, second),
     `The node may depend on something that Gyre doesn't control, such as ${example}.`,
-  );
-  return lines;
+  ];
+}
+
+/**
+ * Quotes the first message that differs from both runs. A second run without
+ * any messages has nothing to compare.
+ */
+function quoteFirstDifference(first: TestResult, second: TestResult): string[] {
+  const index = findFirstDifference(first, second);
+  if (index === undefined || second.messages.length === 0) return [];
+  return [
+    `Message ${index + 1} is the first that differs:`,
+    `  first run:  ${quoteMessage(first.messages[index])}`,
+    `  second run: ${quoteMessage(second.messages[index])}`,
+  ];
 }
 
 function quoteMessage(message: SentMessage | undefined): string {

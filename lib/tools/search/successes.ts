@@ -29,8 +29,8 @@ const ENOUGH_ANSWERS = 100;
  */
 const MAX_WIDTH = 12;
 
-/** The runs in which a type of request gets further chances. */
-export interface Chances {
+/** The means to play control runs. */
+export interface ControlRuns {
   /**
    * Returns the types that succeed on a healthy network, if the engine can
    * tell.
@@ -45,12 +45,12 @@ export interface Chances {
 export class Successes {
   /** The types that have succeeded in some run. */
   readonly #succeeded = new Set<string>();
-  readonly #chances: Chances;
-  /** For each type, whether its control runs have had no success either. */
-  readonly #controls = new Map<string, Promise<boolean>>();
+  readonly #controlRuns: ControlRuns;
+  /** For each type, whether its control runs prove that it never succeeds. */
+  readonly #isHopelessByType = new Map<string, Promise<boolean>>();
 
-  constructor(chances: Chances) {
-    this.#chances = chances;
+  constructor(controlRuns: ControlRuns) {
+    this.#controlRuns = controlRuns;
   }
 
   /**
@@ -63,22 +63,16 @@ export class Successes {
     const workload = WORKLOADS[options.workload]?.create(options);
     const optionalRequestTypes = workload?.optionalRequestTypes ?? [];
     this.#recordSuccesses(history);
-    // Refused types come first, because reads find no key if all writes are
-    // refused.
-    const served = new Set(history.filter(isServed).map(requestTypeOf));
-    const refused = history.map(requestTypeOf).filter((type) =>
-      !served.has(type)
-    );
-    for (const type of new Set([...refused, ...served])) {
+    for (const type of listRequestTypes(history)) {
       if (optionalRequestTypes.includes(type) || this.#succeeded.has(type)) {
         continue;
       }
-      const control = getOrInsert(
-        this.#controls,
+      const isHopeless = await getOrInsert(
+        this.#isHopelessByType,
         type,
         () => this.#runControls(type),
       );
-      if (await control) return type;
+      if (isHopeless) return type;
     }
     return undefined;
   }
@@ -88,7 +82,7 @@ export class Successes {
    * succeeds.
    */
   async #runControls(type: string): Promise<boolean> {
-    const { warmUp, play, width } = this.#chances;
+    const { warmUp, play, width } = this.#controlRuns;
     for (const succeeded of await warmUp()) this.#succeeded.add(succeeded);
     const sent: HistoryEntry[] = [];
     let nextSeed = 1;
@@ -96,8 +90,7 @@ export class Successes {
     const isUndecided = () =>
       !this.#succeeded.has(type) && sent.length < CONTROL.requests &&
       !isCutShort;
-    const length = Math.min(width, MAX_WIDTH);
-    await Promise.all(Array.from({ length }, async () => {
+    const playUntilDecided = async () => {
       while (isUndecided() && nextSeed <= CONTROL.seeds) {
         const seed = nextSeed++;
         const played = await unlessDropped(play(seed, isUndecided));
@@ -114,10 +107,14 @@ export class Successes {
           if (requestTypeOf(entry) === type) sent.push(entry);
         }
       }
-    }));
-    const isRefused = !isCutShort && sent.length > 0 && !sent.some(isServed);
-    return !this.#succeeded.has(type) &&
-      (isRefused || sent.length >= ENOUGH_ANSWERS);
+    };
+    const runsAtOnce = Math.min(width, MAX_WIDTH);
+    await Promise.all(Array.from({ length: runsAtOnce }, playUntilDecided));
+
+    if (this.#succeeded.has(type)) return false;
+    if (sent.length >= ENOUGH_ANSWERS) return true;
+    // Fewer requests suffice if the runs were complete, and refused them all.
+    return !isCutShort && sent.length > 0 && !sent.some(isServed);
   }
 
   #recordSuccesses(history: readonly HistoryEntry[]): void {
@@ -125,4 +122,15 @@ export class Successes {
       if (entry.status === "ok") this.#succeeded.add(requestTypeOf(entry));
     }
   }
+}
+
+/**
+ * Returns the types of request in a history. Those that were never served come
+ * first, as the likelier cause: if all writes are refused, reads find no key.
+ */
+function listRequestTypes(history: readonly HistoryEntry[]): string[] {
+  const all = new Set(history.map(requestTypeOf));
+  const served = new Set(history.filter(isServed).map(requestTypeOf));
+  const refused = [...all].filter((type) => !served.has(type));
+  return [...refused, ...served];
 }

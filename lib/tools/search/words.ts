@@ -1,5 +1,6 @@
 /**
- * Writes the progress line of `gyre sim`, and its verdicts other than a pass.
+ * Puts a search of `gyre sim` into words: its progress, and any verdict other
+ * than a pass.
  */
 import { listProblems } from "../diagnosis/analysis/problems.ts";
 import { changeLines, differenceLines } from "./short_run.ts";
@@ -37,12 +38,14 @@ export function progressText(
   plan: SearchPlan,
 ): string {
   const others = failed.length === 0 ? "" : `, ${failed.length} did not`;
-  return `${passed}${ofTotal(plan)} seeds passed${others}`;
+  return `${passed}${totalSuffix(plan)} seeds passed${others}`;
 }
 
 /**
  * Adds the time to a step, so that the progress line moves while one run takes
  * long.
+ *
+ * @param slow The progress of that run, if there is one.
  */
 export function stepText(
   step: string,
@@ -65,7 +68,7 @@ export function noWriteText({ passed }: Seeds): string {
 /**
  * Puts a run without a verdict into words.
  *
- * @param hints The lines after those that the engine has added.
+ * @param hints Lines of advice, which follow the run's own notes.
  */
 export function noVerdictWords(
   { seed, notes = [] }: Played,
@@ -81,31 +84,42 @@ export function failureWords(
   seeds: Seeds,
   plan: SearchPlan,
 ): SearchWords {
-  const { found, small, shown, beyond } = failure;
-  const { opening: comparison = [], condition = "" } = beyond;
-  // "Seed 3 of 100" fits only if the seed is also its position in the plan.
-  const isPosition = plan.firstSeed === 1 && !small.demands.onlyRaces;
-  const total = isPosition ? ofTotal(plan) : "";
-  const title = small.cut === found.cut ? "The run" : "Smallest failing run";
+  const { small, shown, beyond } = failure;
+  const { opening: comparison = [] } = beyond;
   const crowd = plan.precedesTest && plan.challenge
     ? crowdLines(shown, plan.challenge)
     : [];
   const races = raceLines({ races: otherRaces(shown, seeds) });
   const remarks = failureRemarks(failure, seeds);
+  const terminalLines = [...shown.notes ?? [], ...races];
+  const opening = [...comparison, ...crowd];
+  // A run that hangs has no timeline, so its remarks go into the opening.
+  if (small.hangs) opening.push(...remarks);
   return {
-    verdict: `Seed ${small.seed}${total} fails${condition}`,
-    // A run that hangs has no timeline, so its remarks go into the opening.
-    opening: [...comparison, ...crowd, ...small.hangs ? remarks : []],
-    title: small.hangs ? undefined : title,
+    verdict: failureVerdict(failure, plan),
+    opening,
+    title: timelineTitle(failure),
     remarks: [
       ...onlyIn("report", createNotes("search", ...comparison)),
-      ...onlyIn(
-        "terminal",
-        createNotes("search", ...shown.notes ?? [], ...races),
-      ),
+      ...onlyIn("terminal", createNotes("search", ...terminalLines)),
       ...createNotes("search", ...remarks),
     ],
   };
+}
+
+/** Returns a verdict such as "Seed 3 of 100 fails". */
+function failureVerdict({ small, beyond }: Failure, plan: SearchPlan): string {
+  // "3 of 100" fits only if the seed is also its position in the plan. A search
+  // for data races has seeds of its own.
+  const isPosition = plan.firstSeed === 1 && !small.demands.onlyRaces;
+  const total = isPosition ? totalSuffix(plan) : "";
+  return `Seed ${small.seed}${total} fails${beyond.condition ?? ""}`;
+}
+
+function timelineTitle({ found, small }: Failure): string | undefined {
+  if (small.hangs) return undefined;
+  const wasShrunk = small.cut !== found.cut;
+  return wasShrunk ? "Smallest failing run" : "The run";
 }
 
 /** Returns the facts about a failure that come from the search's other runs. */
@@ -119,7 +133,7 @@ function failureRemarks(
     lines.push(`No other check failed in ${unbroken} seeds.`);
   }
   lines.push(
-    ...askedAgainLines(small, seeds),
+    ...warmUpLines(small, seeds),
     ...changeLines(found.result, small.result),
     ...beyond.remarks ?? [],
   );
@@ -138,16 +152,16 @@ function failureRemarks(
  * Rules out a slow election as the reason why no request of a type has
  * succeeded.
  */
-function askedAgainLines(
+function warmUpLines(
   { result, demands: { mustSucceed } }: Played,
   seeds: Seeds,
 ): string[] {
   if (seeds.warmUp === undefined) return [];
   const { periodMs, succeeded } = seeds.warmUp;
   const seconds = Math.round(periodMs / 1000);
-  const isRefused = listProblems(result)[0]?.kind === "none-succeeded" &&
-    !succeeded.some((type) => type === mustSucceed);
-  if (!isRefused || seconds <= 0) return [];
+  const noneSucceeded = listProblems(result)[0]?.kind === "none-succeeded";
+  const succeededInWarmUp = succeeded.some((type) => type === mustSucceed);
+  if (!noneSucceeded || succeededInWarmUp || seconds <= 0) return [];
   return [
     `Gyre also asked for ${seconds} s on a healthy network, in case the nodes need time to start. None succeeded.`,
   ];
@@ -162,8 +176,11 @@ function otherRaces(run: Played, seeds: Seeds): Race[] {
     .sort((a, b) => a.seed - b.seed);
 }
 
-/** Returns the words after a count of seeds, such as " of 100". */
-function ofTotal({ seeds, maxMs }: SearchPlan): string {
+/**
+ * Returns the words after a count of seeds, such as " of 100". A search with a
+ * time limit has no known total.
+ */
+function totalSuffix({ seeds, maxMs }: SearchPlan): string {
   return seeds > 1 && maxMs === Infinity ? ` of ${seeds}` : "";
 }
 

@@ -3,8 +3,11 @@ import { RUNTIMES } from "../languages/runtimes.ts";
 import { Outline } from "./outline.ts";
 import { linesOf, type Span } from "./span.ts";
 
-/** Matches the first line of a function in Ruby, Java or C, such as `void run(int n) {`. */
-const OTHER_START =
+/**
+ * Matches the first line of a function in a language that has no pattern of its
+ * own: `def run` in Ruby, or `void run(int n) {` in Java or C, but not `if (n) {`.
+ */
+const DEFAULT_FUNCTION_START =
   /^def |^(?!(if|else|for|while|switch|try|synchronized)\b)\w.*\)[\w ,]*\{$/;
 
 /** Captures "poll" in `func (s *Server) poll(`, `def poll(` or `pub fn poll<T>(`. */
@@ -13,9 +16,12 @@ const DECLARED_NAME =
 /** Captures "poll" in `poll := func(` or `const poll = async (`. */
 const ASSIGNED_NAME =
   /^(?:\w+ )*(\w+)(?:: \w+)? ?(?::?=|:) (?:async |move )?(?:func|[(|]|\w+ =>)/;
-/** Captures "poll" in `async poll(request) {`. */
+/**
+ * Captures "poll" in `async poll(request) {`. It skips calls that pass a
+ * function, such as `poll(() => {`.
+ */
 const METHOD_NAME = /^(?!.*(?:\bfunc|=>))(?:\w+ )*#?(\w+)\(.*\{$/;
-const NAMES = [DECLARED_NAME, ASSIGNED_NAME, METHOD_NAME];
+const NAME_PATTERNS = [DECLARED_NAME, ASSIGNED_NAME, METHOD_NAME];
 
 /**
  * Captures "poll" in `n.Handle("poll", …)` or `@node.on("poll")`. It skips "line"
@@ -90,20 +96,30 @@ export class Functions {
     if (!this.outline.hasCode(line)) return false;
     const text = this.outline.text(line);
     if (functionStart.test(text)) return true;
+    // An arrow function is a handler in `node.on("poll", (request) => …`.
     return REGISTRATION.test(text) && text.includes("=>");
   }
 
   #definitionAt(from: number): Definition {
     const text = this.outline.text(from);
     const above = this.outline.text(from - 1);
-    const isDecorated = above.startsWith("@");
+    // A decorator such as `@node.on("poll")` registers the function below it.
+    const registration = above.startsWith("@") ? above : text;
     return {
       from,
       to: this.outline.end(from),
-      name: NAMES.map((pattern) => pattern.exec(text)?.[1]).find(Boolean),
-      handles: REGISTRATION.exec(isDecorated ? above : text)?.[1],
+      name: findFunctionName(text),
+      handles: REGISTRATION.exec(registration)?.[1],
     };
   }
+}
+
+function findFunctionName(firstLine: string): string | undefined {
+  for (const pattern of NAME_PATTERNS) {
+    const name = pattern.exec(firstLine)?.[1];
+    if (name) return name;
+  }
+  return undefined;
 }
 
 /**
@@ -132,5 +148,5 @@ function functionStartIn(file: string): RegExp {
   const runtime = RUNTIMES.find(({ compiler, scripts }) =>
     (compiler ?? scripts)?.files.test(file)
   );
-  return runtime?.observer?.functionStart ?? OTHER_START;
+  return runtime?.observer?.functionStart ?? DEFAULT_FUNCTION_START;
 }

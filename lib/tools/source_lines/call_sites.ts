@@ -44,7 +44,7 @@ export class CallSites {
 
   /** Whether several types of messages were sent through a place. */
   isShared(place: Place): boolean {
-    return this.#typesAt(place).size > 1;
+    return this.#countTypes(place) > 1;
   }
 
   /** Whether the replies to several types of requests were sent through a place. */
@@ -53,18 +53,21 @@ export class CallSites {
     return types.filter((type) => type?.endsWith("_ok")).length > 1;
   }
 
-  /** Returns the files that only pass on the messages of other files, as a copied library does. */
+  /**
+   * Returns the files that only pass on the messages of other files, as a
+   * copied library does. A file may be listed more than once.
+   */
   helperFiles(): string[] {
-    const ownFiles = new Set<string | undefined>();
+    const sendingFiles = new Set<string | undefined>();
     for (const stack of this.#usualStacks) {
       const [lead] = this.trim(stack);
-      if (lead && this.#typesAt(lead).size === 1) ownFiles.add(lead.file);
+      if (lead && this.#countTypes(lead) === 1) sendingFiles.add(lead.file);
     }
     // Without a file that sends its own messages, no file can be its helper.
-    if (ownFiles.size === 0) return [];
+    if (sendingFiles.size === 0) return [];
     return this.#usualStacks
       .flatMap(([innermost]) => innermost.file ?? [])
-      .filter((file) => !ownFiles.has(file));
+      .filter((file) => !sendingFiles.has(file));
   }
 
   /**
@@ -73,19 +76,20 @@ export class CallSites {
    */
   trim(stack: Stack): Stack {
     if (!isNonEmpty(stack)) return [];
-    const typeCount = (place: Place) => this.#typesAt(place).size;
-    const fewest = Math.min(...stack.map(typeCount));
+    const fewest = Math.min(...stack.map((place) => this.#countTypes(place)));
     const calls = stack.filter((place) => !this.#isEverywhere(place));
-    const specific = calls.filter((place) => typeCount(place) === fewest);
+    const specific = calls.filter((place) =>
+      this.#countTypes(place) === fewest
+    );
     if (!isNonEmpty(specific)) return [];
 
     const lead = chooseLead(stack[0], specific);
+    // The main loop is shared by more types, and has also answered `init`.
     const isInMainLoop = (place: Place) =>
-      typeCount(place) > fewest && this.#typesAt(place).has(INIT_REPLY);
+      this.#countTypes(place) > fewest && this.#typesAt(place).has(INIT_REPLY);
     const kept = calls.slice(calls.indexOf(lead))
       .filter((place) => !isInMainLoop(place));
-    // A recursive function is named once.
-    return [...new Map(kept.map((place) => [keyOf(place), place])).values()];
+    return withoutRepeats(kept);
   }
 
   /** Whether all messages after `init` were sent through a place, although their types differ. */
@@ -94,17 +98,33 @@ export class CallSites {
       this.#usualCounts.get(keyOf(place)) === this.#usualStacks.length;
   }
 
+  #countTypes(place: Place): number {
+    return this.#typesAt(place).size;
+  }
+
+  /**
+   * Returns the types that share a place. A handler counts as shared by none,
+   * even if some of its replies are errors, so that it is the most telling call.
+   */
   #typesAt(place: Place): ReadonlySet<LineType> {
-    // A handler belongs to one type of request, even if some of its replies are errors.
     if (place.isHandler) return new Set();
     return this.#typesByPlace.get(keyOf(place)) ?? new Set();
   }
 }
 
+/** Keeps each place once, so that a recursive function is named once. */
+function withoutRepeats(stack: Stack): Stack {
+  const byKey = new Map(stack.map((place) => [keyOf(place), place]));
+  return [...byKey.values()];
+}
+
 /**
- * Chooses the call at which a trimmed stack starts. It prefers a call outside
- * the file of the innermost call, because the file with a shared `send` may
- * also have a helper that only one type uses, such as `rpc`.
+ * Chooses the call at which a trimmed stack starts. That is the innermost call
+ * if it is specific. Otherwise, a call in another file is preferred, because the
+ * file with a shared `send` may also have a helper that only one type uses, such
+ * as `rpc`.
+ *
+ * @param specific The calls that the fewest types share, innermost first.
  */
 function chooseLead(innermost: Place, specific: NonEmpty<Place>): Place {
   const [first] = specific;

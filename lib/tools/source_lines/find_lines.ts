@@ -27,7 +27,10 @@ import {
 import { openSourceFiles } from "./source_files.ts";
 import { withUnusedCode } from "./unused_code.ts";
 
-/** A repeat runs in real time, or in virtual time with the same program or with a build that has an observer. */
+/**
+ * The way to repeat a run. Two ways use virtual time: with the same program, or
+ * with a new build that contains an observer.
+ */
 type Way = "real-time" | "same-program" | "new-build";
 
 /**
@@ -40,7 +43,8 @@ export async function findLines(
   signal: AbortSignal,
 ): Promise<FoundLines> {
   const { first, source } = failed;
-  let result: FoundLines = { lines: NO_LINES };
+  // These keep what has been found if a later step fails.
+  let found: FoundLines = { lines: NO_LINES };
   let isRealTime: true | undefined;
   let lack: Lack | undefined;
   try {
@@ -48,18 +52,19 @@ export async function findLines(
     if (way === "real-time") isRealTime = true;
     const run = await repeatIn(way, failed, signal);
     const files = openSourceFiles();
-    result = inFailedRun(first, run, findPlaces(run, files));
+    found = inFailedRun(first, run, findPlaces(run, files));
     if (wantsUnusedCode(failed)) {
       // A compiled program only counts its lines after a build with counters.
-      const counted = source && way === "same-program"
+      const lacksCounters = source !== undefined && way === "same-program";
+      const counted = lacksCounters
         ? await repeatIn("new-build", failed, signal)
         : run;
-      result = withUnusedCode(failed, counted, files) ?? result;
+      found = withUnusedCode(failed, counted, files) ?? found;
     }
   } catch (error) {
     lack = lackAfter(error);
   }
-  return { ...result, lines: { ...result.lines, isRealTime, lack } };
+  return { ...found, lines: { ...found.lines, isRealTime, lack } };
 }
 
 /**
@@ -74,12 +79,14 @@ async function chooseWayToRepeat(
   const { waitsForLock } = first.symptoms;
   const lack = await lackOfObserver(bin, source);
   if (lack) throw new NoLines(lack);
+  // Only an observer that is built into the program can follow its locks.
   if (waitsForLock && !source) throw new NoLines({ kind: "source" });
   const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
   if (!source) return hasVirtualTime ? "same-program" : "real-time";
-  const needsObserver = waitsForLock ||
+  const needsNewBuild = waitsForLock ||
     listObservableRuntimes(bin, source).some(needsBuild);
-  return hasVirtualTime && !needsObserver ? "same-program" : "new-build";
+  // Without virtual time for the program, the new build is WebAssembly.
+  return hasVirtualTime && !needsNewBuild ? "same-program" : "new-build";
 }
 
 async function repeatIn(
@@ -93,7 +100,10 @@ async function repeatIn(
   return await repeat(failed, { ...options, bin }, signal);
 }
 
-/** Returns the lines of a simulation, which was observed in a second run of its seed. */
+/**
+ * Like {@linkcode findLines}, but for a simulation that the caller has already
+ * repeated with an observer.
+ */
 export function linesIn(
   failed: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun | undefined,
@@ -102,9 +112,9 @@ export function linesIn(
   try {
     if (signal.aborted) throw new NoLines({ kind: "interrupted" });
     if (run === undefined) throw new NoLines({ kind: "no-report" });
-    const repeat = examineRepeat(failed, run);
-    const places = findPlaces(repeat, openSourceFiles());
-    return inFailedRun(failed.first, repeat, places);
+    const examined = examineRepeat(failed, run);
+    const places = findPlaces(examined, openSourceFiles());
+    return inFailedRun(failed.first, examined, places);
   } catch (error) {
     return { lines: { ...NO_LINES, lack: lackAfter(error) } };
   }

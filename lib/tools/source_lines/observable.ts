@@ -23,43 +23,53 @@ export async function lackOfObserver(
   if (!source && runtimes.every(needsBuild)) return { kind: "source" };
   const runsAsWasm = isWebAssembly(bin) || source?.compiler.wasmCommand;
   if (runsAsWasm) return undefined;
-  // Any other program needs the tracer, unless its observer works in real time.
+  // Any other program needs Gyre's virtual time for native programs, unless its
+  // observer also works in real time.
   const lack = await lackOfNative();
-  if (lack === undefined || runtimes.some(isPortable)) return undefined;
+  if (lack === undefined || runtimes.some(worksInRealTime)) return undefined;
   // With the source, Gyre could build WebAssembly instead.
   return runtimes.every(({ compiler }) => compiler?.wasmCommand)
     ? { kind: "source" }
     : { kind: "virtual-time", reason: lack.reason };
 }
 
-function isPortable({ observer }: Runtime): boolean {
+function worksInRealTime({ observer }: Runtime): boolean {
   return observer?.isPortable === true;
 }
 
-/** Whether a runtime's observer must be built into the program. */
+/**
+ * Whether a runtime's observer must be built into the program. That applies to
+ * compiled languages, unless the observer can read the stacks from outside.
+ */
 export function needsBuild({ compiler, observer }: Runtime): boolean {
   return compiler !== undefined && observer?.reader === undefined;
 }
 
 /**
- * Returns the runtimes with an observer that a program may have. A shell script
- * may start a program in any language.
+ * Returns the runtimes that a program may use, without those that have no
+ * observer.
  */
 export function listObservableRuntimes(
   bin: string,
   source: Source | undefined,
 ): Runtime[] {
-  const observable = RUNTIMES.filter(({ observer }) => observer);
+  return listPossibleRuntimes(bin, source).filter(({ observer }) => observer);
+}
+
+function listPossibleRuntimes(
+  bin: string,
+  source: Source | undefined,
+): readonly Runtime[] {
   if (source) {
-    return observable.filter(({ compiler }) => compiler === source.compiler);
+    return RUNTIMES.filter(({ compiler }) => compiler === source.compiler);
   }
   const file = programFile(bin, () => readFileSync(bin));
   const isScript = firstLine(bin).startsWith("#!") || SHELL.test(file.name);
   if (!isScript) {
     const runtime = runtimeOf(file);
-    return runtime?.observer ? [runtime] : [];
+    return runtime ? [runtime] : [];
   }
   const byExtension = RUNTIMES.find(({ scripts }) => scripts?.files.test(bin));
-  if (byExtension === undefined) return observable;
-  return byExtension.observer ? [byExtension] : [];
+  // Any other script, such as a shell script, may start a program in any language.
+  return byExtension ? [byExtension] : RUNTIMES;
 }

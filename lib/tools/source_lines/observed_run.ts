@@ -48,12 +48,18 @@ export interface ObservedProcess {
   stacks?: Stacks | undefined;
 }
 
+/** A line that a node wrote to stdout. */
+interface PrintedLine {
+  process: ObservedProcess;
+  text: string;
+}
+
 /** A run with the reports of its observers. */
 export interface ObservedRun {
   result: TestResult;
   processes: readonly ObservedProcess[];
   /** The lines that the nodes wrote to stdout, in order. */
-  printed: readonly { process: ObservedProcess; text: string }[];
+  printed: readonly PrintedLine[];
 }
 
 /** The settings for the observers of a run. */
@@ -65,7 +71,7 @@ export interface ObserverOptions {
   needsCounts: boolean;
   /** Whether a node has stopped answering in the failed run. */
   isStuck: boolean;
-  /** Whether a node may still wait for a reply. */
+  /** Whether a node may still wait for a reply. The default is `isStuck`. */
   mayWait?: boolean;
   /** In real time: returns the time for which a node's new input is held back, in ms. */
   holdMs?: (() => number) | undefined;
@@ -102,10 +108,12 @@ export async function observedRun(
     const machine = options.pace
       ? await openMachine(options)
       : realMachine(observing.holdMs);
-    const result = await play({ ...options, ...observation.command }, {
+    const observingMachine: Machine = {
       ...machine,
       start: (usual) => observation.start(machine, usual),
-    });
+    };
+    const observedOptions = { ...options, ...observation.command };
+    const result = await play(observedOptions, observingMachine);
     return { result, ...await observation.collect() };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -123,12 +131,15 @@ export class Observation {
   readonly #folder: string;
   readonly #options: ObserverOptions;
   readonly #program: ProbedProgram & { mayWait: boolean; isRealTime: boolean };
-  /** The observers that run inside the program, and are asked by a signal. */
-  readonly #inside: readonly Observer[];
+  /**
+   * Whether any observer runs inside the program. A signal asks such an observer
+   * for its report.
+   */
+  readonly #hasInnerObservers: boolean;
   /** The functions that add the variables which load each observer. */
   readonly #loaders: readonly ((env: Variables) => Variables)[];
   readonly #processes: ObservedProcess[] = [];
-  readonly #printed: ObservedRun["printed"][number][] = [];
+  readonly #printed: PrintedLine[] = [];
 
   constructor(
     folder: string,
@@ -140,32 +151,34 @@ export class Observation {
     this.#folder = folder;
     this.#options = options;
     this.#program = program;
-    this.#inside = runtimes.flatMap(({ observer }) =>
+    const innerObservers = runtimes.flatMap(({ observer }) =>
       observer?.signal ? observer : []
     );
-    this.#loaders = this.#inside.flatMap((observer) =>
+    this.#hasInnerObservers = innerObservers.length > 0;
+    this.#loaders = innerObservers.flatMap((observer) =>
       observer.install?.(folder, program) ?? []
     );
-    const [wrapped = program] = this.#inside.flatMap((observer) =>
+    const wrappedCommands = innerObservers.flatMap((observer) =>
       observer.wrap?.(folder, program) ?? []
     );
-    this.command = { bin: wrapped.bin, args: wrapped.args };
+    const command = wrappedCommands[0] ?? program;
+    this.command = { bin: command.bin, args: command.args };
   }
 
   /** Starts a node's process with its observers, and records its output. */
   start(machine: Machine, usual: ProcessOptions): Promise<NodeProcess> {
     const process: ObservedProcess = { node: usual.node ?? "" };
-    const reports = this.#reportFolder(this.#processes.length);
+    const reportFolder = this.#reportFolder(this.#processes.length);
     this.#processes.push(process);
-    mkdirSync(reports);
+    mkdirSync(reportFolder);
     const probe = {
-      variables: (env: Variables) => this.#addVariables(env, reports),
-      takes: () => false,
+      variables: (env: Variables) => this.#addVariables(env, reportFolder),
+      takes: () => false, // reports go to files, so all of stderr is the log
     };
     const observed = {
       ...usual,
-      reports,
-      probe: this.#inside.length > 0 ? probe : undefined,
+      reports: reportFolder,
+      probe: this.#hasInnerObservers ? probe : undefined,
       onLine: (text: string) => {
         // The processes for a workload's sample cases are not on the network.
         if (usual.node !== undefined) this.#printed.push({ process, text });
@@ -194,13 +207,15 @@ export class Observation {
     return join(this.#folder, String(processNumber));
   }
 
-  #addVariables(env: Variables, reports: string): Variables {
-    return this.#loaders.reduce<Variables>((loaded, load) => load(loaded), {
+  #addVariables(env: Variables, reportFolder: string): Variables {
+    let variables: Variables = {
       ...env,
-      [REPORTS_VARIABLE]: reports,
+      [REPORTS_VARIABLE]: reportFolder,
       [COUNTS_VARIABLE]: this.#options.needsCounts ? "1" : "0",
       [REAL_TIME_VARIABLE]: this.#program.isRealTime ? "1" : "0",
-    });
+    };
+    for (const addLoader of this.#loaders) variables = addLoader(variables);
+    return variables;
   }
 
   /**

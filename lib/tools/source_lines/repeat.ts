@@ -44,8 +44,8 @@ const WORTH_RETRYING: readonly Lack["kind"][] = [
   "no-cause",
 ];
 
-/** The reason why a repeat that shows no mistake has no lines, by its outcome. */
-const WITHOUT_SYMPTOMS = {
+/** The reason why there are no lines, if a repeat has no symptoms to compare. */
+const LACK_BY_OUTCOME = {
   valid: "passed",
   unknown: "no-verdict",
   invalid: "other-failure",
@@ -54,7 +54,9 @@ const WITHOUT_SYMPTOMS = {
 
 /** A failed run, and the means to repeat it. */
 export interface FailedRun {
+  /** The run as it ended. */
   ended: EndedRun;
+  /** The diagnosis of that first run, with which its repeats are compared. */
   first: Failed;
   /**
    * The options of a repeat in virtual time. A repeat in real time leaves out
@@ -65,8 +67,8 @@ export interface FailedRun {
   holdMs?: ObserverOptions["holdMs"];
   /** Builds the source with an observer's additions, and returns the program's path. */
   build(source: Source): Promise<string>;
-  /** Called before repeats in real time, with the duration of one in ms, and their largest number. */
-  announce?(ms: number, attempts: number): void;
+  /** Called before the repeats in real time, to tell the user how long they may take. */
+  announce?(msPerAttempt: number, maxAttempts: number): void;
   /** Plays the run again, until it ends or the signal aborts. */
   play(
     options: TestOptions,
@@ -97,10 +99,8 @@ export async function repeatInRealTime(
 ): Promise<Repeat> {
   const { options, first } = failed;
   const { elapsedMs } = first.result;
-  const attempts = Math.max(
-    1,
-    Math.min(ATTEMPTS.most, Math.floor(ATTEMPTS.withinMs / elapsedMs)),
-  );
+  const attemptsThatFit = Math.floor(ATTEMPTS.withinMs / elapsedMs);
+  const attempts = Math.max(1, Math.min(ATTEMPTS.most, attemptsThatFit));
   const inRealTime = {
     ...options,
     pace: undefined,
@@ -164,7 +164,7 @@ export function chooseObservations(
   const { first } = failed;
   const isStuck = first.symptoms.silent !== undefined;
   return {
-    // In real time, Python tells a loop by the number of lines that run.
+    // In real time, Python's observer detects a loop by counting the lines that run.
     needsCounts: wantsUnusedCode(failed) || (isStuck && !pace),
     isStuck,
     mayWait: isStuck || openRequests(first).length > 0,
@@ -180,13 +180,15 @@ export function examineRepeat(
   { ended, first }: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun,
 ): Repeat {
+  // The machine's load was not measured for the repeat.
   const grading = { ...ended.grading, wasFree: false };
   const examined = examine({ ...ended, result: run.result, grading });
   const { symptoms, result: { outcome } } = examined;
   if (symptoms === undefined) {
-    throw new NoLines({ kind: WITHOUT_SYMPTOMS[outcome] });
+    throw new NoLines({ kind: LACK_BY_OUTCOME[outcome] });
   }
-  // In real time, a flood ends in all kinds of failures, but its repeat is stopped early.
+  // A flood of messages in real time can end in any kind of failure. Its repeat
+  // is stopped before that, so it only has to flood too.
   const isAlike = areAlike(symptoms, first.symptoms) ||
     (symptoms.isFlood && hadFlood(first));
   if (!isAlike) throw new NoLines({ kind: "other-failure" });
@@ -199,14 +201,17 @@ export function examineRepeat(
 /**
  * Whether to look for code that never ran. Such code is usually innocent, so
  * only `--verbose` asks for it. The exception is a callback that was never
- * removed, because the code that should remove it may never have run.
+ * removed, because the code that should remove it may never have run. A node
+ * that waits for a lock is explained by that lock instead.
  */
 export function wantsUnusedCode(
   { first, ended }: Pick<FailedRun, "ended" | "first">,
 ): boolean {
   const { keepsCallback, isOmission, waitsForLock } = first.symptoms;
-  const isAsked = ended.invocation.isVerbose && (isOmission || hadFlood(first));
-  return !waitsForLock && Boolean(keepsCallback || isAsked);
+  if (waitsForLock) return false;
+  if (keepsCallback) return true;
+  const mayLackStep = isOmission || hadFlood(first);
+  return Boolean(ended.invocation.isVerbose && mayLackStep);
 }
 
 /**

@@ -48,6 +48,9 @@ export interface HostOptions
   onFailure(error: Error): void;
 }
 
+/** Matches a single server on this machine, such as "localhost:4222". */
+const LOCAL_ADDRESS = /^(127\.0\.0\.1|localhost):\d+$/;
+
 /** The parts of a node that runs here. */
 interface HostedNode {
   launcher: Launcher;
@@ -89,7 +92,7 @@ export class Host {
         this.#createNode(id, connection, subjects, admission),
       );
     }
-    const restarted = await admission.start();
+    const restartedIds = await admission.start();
     if (journals && workload) {
       for (const id of only) labelJournal(journals, id, workload, isNew);
     }
@@ -97,7 +100,7 @@ export class Host {
     await Promise.all(
       [...this.#nodes].map(async ([id, { recovery, launcher }]) => {
         await recovery?.prepare();
-        await launcher.start(restarted.has(id));
+        await launcher.start(restartedIds.has(id));
       }),
     );
     await Promise.all(
@@ -107,7 +110,7 @@ export class Host {
 
   #createAdmission(connection: Connection, subjects: Subjects): Admission {
     const { only, source, log, onFailure } = this.#options;
-    let remaining = only.length;
+    let nodesLeft = only.length;
     return new Admission(connection, subjects, {
       ...this.#options,
       recoverFrom: source,
@@ -122,8 +125,8 @@ export class Host {
         this.#node(own.id).spentValues?.observe(own, running),
       print: (text) => log("nats", text),
       onEvicted: (id, error) => {
-        remaining--;
-        if (remaining === 0) return onFailure(error);
+        nodesLeft--;
+        if (nodesLeft === 0) return onFailure(error);
         log(id, `stops: ${error.message}`);
         this.#node(id).launcher.stop();
       },
@@ -177,6 +180,7 @@ export class Host {
       subjects,
       (line, endpoint) => admission.admitOrRefuse(first, line, endpoint),
     );
+    // Nodes on other hosts can outlive the services, so warn about that.
     if (only.length < nodeIds.length) {
       report(
         "services",
@@ -185,14 +189,10 @@ export class Host {
     }
   }
 
+  /** Connects to the NATS server. If none runs and Gyre may start one, it does. */
   async #connect(): Promise<Connection> {
-    const { login, nodeIds, only, report, log } = this.#options;
-    const address = showServers(login);
-    // Gyre starts a server only for a cluster that runs entirely on this
-    // machine and needs no login, because that server has no authentication and
-    // listens only locally.
-    const mayStart = /^(127\.0\.0\.1|localhost):\d+$/.test(address) &&
-      only.length === nodeIds.length && !hasCredentialsOrTls(login);
+    const { login, report, log } = this.#options;
+    const mayStart = mayStartServer(this.#options);
     const print = (text: string) => log("nats", text);
     const options = { print, waitsForServer: !mayStart };
     try {
@@ -204,6 +204,7 @@ export class Host {
         error.isUnreachable;
       if (!mayStart || !isUnreachable) throw error;
     }
+    const address = showServers(login);
     this.#server = await startServer(address);
     report("nats", `${address}, started for this cluster`);
     return this.#connectTo(login, options);
@@ -217,4 +218,15 @@ export class Host {
     await this.#connection?.close();
     await this.#server?.stop();
   }
+}
+
+/**
+ * Whether Gyre may start a NATS server of its own. That server has no
+ * authentication and listens only locally, so the cluster must run entirely on
+ * this machine, and need no login.
+ */
+function mayStartServer({ login, nodeIds, only }: HostOptions): boolean {
+  const isLocal = LOCAL_ADDRESS.test(showServers(login));
+  const hostsAllNodes = only.length === nodeIds.length;
+  return isLocal && hostsAllNodes && !hasCredentialsOrTls(login);
 }

@@ -23,8 +23,7 @@ import { describeWait } from "./recovery.ts";
 /** The time to wait for silent nodes, in ms. */
 const SILENCE_MS = 1.5 * ANNOUNCE_INTERVAL_MS;
 /**
- * The extra time to wait once all nodes have answered, in ms. It reveals a node
- * that runs twice.
+ * The extra time to wait for the answer of a node that runs twice, in ms.
  */
 const RIVALS_MS = 250;
 /** A replica counts as frozen if its last report is older than this, in ms. */
@@ -76,14 +75,15 @@ export async function fetchStatus(
   subjects: Subjects,
 ): Promise<ClusterStatus> {
   const announcements = new Map<string, Presence>();
-  const { promise: complete, resolve } = deferred<void>();
+  const { promise: waiting, resolve: stopWaiting } = deferred<void>();
   const isAllowed = await listen(connection, subjects, "*", {
     onAnnouncement(presence) {
+      // A launcher that is still checking for conflicts runs no node yet.
       if (presence.isStarting) return;
       announcements.set(`${presence.owner} ${presence.id}`, presence);
       const all = [...announcements.values()];
       const hasAnswered = (id: string) => all.some((node) => node.id === id);
-      if (listNodeIds(all).every(hasAnswered)) resolve();
+      if (listNodeIds(all).every(hasAnswered)) stopWaiting();
     },
   });
   if (!isAllowed) {
@@ -92,8 +92,8 @@ export async function fetchStatus(
     );
   }
   callRoll(connection, subjects);
-  const timer = setTimeout(resolve, SILENCE_MS);
-  await complete;
+  const timer = setTimeout(stopWaiting, SILENCE_MS);
+  await waiting;
   clearTimeout(timer);
   await delay(RIVALS_MS);
   return summarize([...announcements.values()]);
@@ -113,11 +113,11 @@ export function summarize(announcements: readonly Presence[]): ClusterStatus {
   const ids = listNodeIds(announcements);
   const processesOf = (id: string) =>
     announcements.filter((node) => node.id === id);
-  const nodes = ids.flatMap((id): NodeStatus[] =>
-    processesOf(id).length === 0
-      ? [{ id, state: "not running" }]
-      : processesOf(id).map((node) => toNodeStatus(node, announcements))
-  );
+  const nodes = ids.flatMap((id): NodeStatus[] => {
+    const processes = processesOf(id);
+    if (processes.length === 0) return [{ id, state: "not running" }];
+    return processes.map((node) => toNodeStatus(node, announcements));
+  });
   const running = ids.flatMap(processesOf)
     .filter((node) => stateOf(node) === "running");
   const clusters = examineClusters(running);
@@ -162,11 +162,13 @@ function toNodeStatus(
   const problem = journalError ?? status.problem ?? refusal ?? waiting;
   if (raft === undefined) return { ...status, role: "waiting", problem };
   const { role, isMember, term, leader, commitIndex } = raft;
+  // A leader that has removed itself from the cluster is no member either.
+  const isJoining = !isMember && role !== "leader";
   const cluster = clusterOf(presence);
   return {
     ...status,
     cluster,
-    role: isMember || role === "leader" ? role : "joining",
+    role: isJoining ? "joining" : role,
     term,
     leader: leader && serverOf(leader),
     lag: highestCommitIndex(cluster, all) - commitIndex,

@@ -9,6 +9,9 @@ import { type Context, type Picture, setPen, strokeCircle } from "./picture.ts";
 /** The distance from the centre of a dot's image to its edge, in px. It has room for an outline. */
 const IMAGE_RADIUS = DOT_RADIUS + 2;
 
+/** The circle around the marked message, in px. */
+const MARK = { radius: DOT_RADIUS + 5, width: 2.5 };
+
 /** A message with its position. */
 interface PlacedMessage {
   message: Flying;
@@ -58,40 +61,39 @@ export function paintMessages(
   messages: readonly PlacedMessage[],
 ): void {
   const { frame, scale, palette, marked, shownMs } = picture;
-  // Copying an image to whole pixels is twice as fast.
+  // Round an image's corner to whole device pixels, where copying is twice as fast.
   const corner = (px: number) =>
     Math.round((px - IMAGE_RADIUS) * scale) / scale;
   const hasTerms = frame.nodes.some(({ term }) => term !== undefined);
   for (const { message, at } of messages) {
-    const isSquare = frame.clients.includes(message.src) ||
+    const involvesClient = frame.clients.includes(message.src) ||
       frame.clients.includes(message.dest);
-    const colour = dotColour(message, picture, { isSquare, hasTerms });
+    const colour = dotColour(message, picture, { involvesClient, hasTerms });
     const inside = message.isReply ? palette.ground : undefined;
-    const image = dotImage({ colour, inside, isSquare }, scale);
+    const image = dotImage({ colour, inside, isSquare: involvesClient }, scale);
     const size = image.width / scale;
     ctx.globalAlpha = message.isCut ? doomedOpacity(message, shownMs) : 1;
     ctx.drawImage(image, corner(at.x), corner(at.y), size, size);
     ctx.globalAlpha = 1;
     if (message.m === marked) {
-      strokeCircle(ctx, at, DOT_RADIUS + 5, {
-        colour: palette.mark,
-        width: 2.5,
-      });
+      const pen = { colour: palette.mark, width: MARK.width };
+      strokeCircle(ctx, at, MARK.radius, pen);
     }
   }
 }
 
 /**
- * Returns a message's colour. If the nodes have Raft terms, messages are
- * coloured by term, and otherwise by type.
+ * Returns a message's colour. Errors and the clients' messages each have a fixed
+ * colour. Others are coloured by term if the nodes have Raft terms, and
+ * otherwise by type.
  */
 function dotColour(
   { type, term, src, error }: Flying,
   { frame, palette, types }: Picture,
-  { isSquare, hasTerms }: { isSquare: boolean; hasTerms: boolean },
+  { involvesClient, hasTerms }: { involvesClient: boolean; hasTerms: boolean },
 ): string {
   if (error) return palette.cut;
-  if (isSquare) return palette.soft;
+  if (involvesClient) return palette.soft;
   if (!hasTerms) return colourOf({ type, term }, types, palette);
   const shownTerm = term ?? frame.nodes.find(({ id }) => id === src)?.term;
   if (shownTerm === undefined) return palette.soft;

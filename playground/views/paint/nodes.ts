@@ -1,6 +1,6 @@
 /**
  * Paints a node and the rings around it. Each ring shows the time left on a
- * timer or on a pending RPC.
+ * timer or on a "callback", which waits for the reply to an RPC.
  */
 import type { NodeView, Timer, Waiting } from "../../frame.ts";
 import { type Palette, termColours } from "../colours.ts";
@@ -15,9 +15,9 @@ import {
   strokeCircle,
 } from "./picture.ts";
 
-/** The maximum distance between the rings of callbacks, in px. */
+/** The maximum "pitch", or distance between two rings, for callbacks, in px. */
 export const CALLBACK_PITCH = 4.5;
-/** The maximum distance between the rings of timers, in px. */
+/** The maximum pitch for timers, in px. */
 export const TIMER_PITCH = 8;
 /**
  * The width taken by the "crown", the ring that marks a leader, in px. The
@@ -36,6 +36,9 @@ const CALLBACK_FILL = 0.66;
 const MIN_RING_WIDTH = 0.4;
 const MIN_BAR_LENGTH = 1.5;
 
+/** The outline of a candidate, or of a node that is off: dash and gap, in px. */
+const DASHES = [4, 4];
+
 /** The angle of the top of a circle, at which rings start. */
 const TOP = -Math.PI / 2;
 /** The part of its sector that a bar of a histogram fills. */
@@ -49,7 +52,7 @@ interface Band {
 }
 
 /**
- * Paints a node's disc, and around it either its timers or its pending RPCs.
+ * Paints a node's disc, and around it either its timers or its callbacks.
  */
 export function paintNode(
   ctx: Context,
@@ -76,9 +79,10 @@ export function paintNode(
   if (hasCrown) {
     strokeCircle(ctx, centre, nodeRadius + CROWN, { colour: fill, width: 2 });
   }
-  if (node.timers) paintTimers(ctx, picture, band, node.timers);
-  else if (node.left) paintHistogram(ctx, palette, band, node.left);
-  else paintCallbacks(ctx, picture, band, node.waiting);
+  const { timers, left: histogram, waiting: callbacks } = node;
+  if (timers) paintTimers(ctx, picture, band, timers);
+  else if (histogram) paintHistogram(ctx, palette, band, histogram);
+  else paintCallbacks(ctx, picture, band, callbacks);
 }
 
 /**
@@ -90,13 +94,15 @@ function nodeStyle(
   palette: Palette,
 ): { fill: string; pen: Pen; hasCrown: boolean } {
   const isOff = state === "down" || state === "starting" || state === "joining";
-  const dashes = isOff || role?.endsWith("candidate") ? [4, 4] : [];
+  const isCandidate = role?.endsWith("candidate"); // includes "pre-candidate"
+  const dashes = isOff || isCandidate ? DASHES : [];
   const plainFill = palette.disc[state];
   if (isOff || (term === undefined && role === undefined)) {
     const colour = state === "down" ? palette.cut : palette.soft;
     const pen = { colour, width: 1.5, dashes };
     return { fill: plainFill, pen, hasCrown: false };
   }
+  // A role without a term gets the colours of the first term.
   const { strong, pale } = termColours(term ?? 1, palette);
   if (role === "leader") {
     return { fill: strong, pen: { colour: strong, width: 3 }, hasCrown: true };

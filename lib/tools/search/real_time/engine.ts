@@ -3,6 +3,7 @@
  * the machine is busy, so the engine confirms such a failure by repeating the
  * run while the other runs are stopped.
  */
+import { sizeText } from "../../diagnosis/words/remarks.ts";
 import { system } from "../../system/system.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { mayBeDelay } from "../delays.ts";
@@ -20,13 +21,12 @@ import { breaksCheck, failureKind, judged, keepsCause } from "../judge.ts";
 import { cutRun, listKeptParts } from "../programs/cut_run.ts";
 import { drawRun, type RunSpace } from "../programs/draw_run.ts";
 import { cutFlags, withoutStaleNumbers } from "../programs/engine.ts";
+import { Experiments } from "../programs/experiments.ts";
+import { findSwitch } from "../programs/find_switch.ts";
 import type { ProgramRun } from "../programs/shrink_run.ts";
 import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
-import { sizeText } from "../../diagnosis/words/remarks.ts";
-import { Experiments } from "../programs/experiments.ts";
-import { findSwitch } from "../programs/find_switch.ts";
 
 /**
  * The faults that real processes can't get. Windows has no signal that pauses a
@@ -55,6 +55,7 @@ const ATTEMPT = { skipsStacks: true, patienceMs: 2000 };
  */
 const EXPERIMENTS = { width: 30, maxMs: 180_000 };
 
+/** Plays, confirms and shrinks the runs of a search with real processes. */
 export class RealTimeEngine implements Engine {
   readonly isRealTime = true;
   readonly #space: RunSpace;
@@ -93,7 +94,7 @@ export class RealTimeEngine implements Engine {
         if (!isUndisturbed()) continue;
         const confirmed = this.#confirm(run);
         // Other runs only wait for the confirmation. Its error goes to this
-        // run's caller.
+        // run's caller, so it must not be awaited inside the `try`.
         this.#confirmation = confirmed.catch(() => {});
         return confirmed;
       } catch (error) {
@@ -116,17 +117,15 @@ export class RealTimeEngine implements Engine {
    */
   async #confirm(run: ProgramRun): Promise<ProgramRun> {
     const { nodes } = this.#runs;
-    const again = await this.#repeat(run);
-    const failed = again.find(({ result }) => breaksCheck(result));
-    if (failed) return withRepeats(again.find(failsLike(run)) ?? failed, again);
-    const fewer = Math.max(nodes / 2, FEW_NODES);
-    this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewer);
-    // No delay explains a data race.
-    const raced = [...again, run].find(({ result }) => result.races?.length);
-    const unconfirmed = run.result;
-    if (!raced) return { ...again[0], unconfirmed };
-    const result = judged(raced.result, { strict: false, onlyRaces: true });
-    return { ...raced, result, unconfirmed };
+    const repeats = await this.#repeat(run);
+    const failed = repeats.find(({ result }) => breaksCheck(result));
+    if (failed) {
+      const closest = repeats.find(failsLike(run)) ?? failed;
+      return withRepeats(closest, repeats);
+    }
+    const fewerNodes = Math.max(nodes / 2, FEW_NODES);
+    this.#runs.maxNodes = Math.min(this.#runs.maxNodes, fewerNodes);
+    return replaceUnconfirmed(run, repeats);
   }
 
   async shrink(
@@ -167,15 +166,18 @@ export class RealTimeEngine implements Engine {
     original: ProgramRun,
     isAlike: (run: Played) => boolean,
   ): Promise<ProgramRun> {
-    const again = await unlessDropped(this.#repeat(small));
-    const recurs = again?.some(failsLike(original));
+    const repeats = await unlessDropped(this.#repeat(small));
+    const recurs = repeats?.some(failsLike(original));
     // The load of the other attempts may have made the small run fail.
     if (!recurs && needsRepeat(small)) return original;
-    if (again === undefined) return small;
-    return withRepeats(again.find(isAlike) ?? small, again);
+    if (repeats === undefined) return small;
+    return withRepeats(repeats.find(isAlike) ?? small, repeats);
   }
 
-  /** In real time, Gyre can hold up only Python's threads. */
+  /**
+   * Looks for a run in which a single switch between threads causes the
+   * failure. In real time, Gyre can pause only Python's threads.
+   */
   async findSwitch(failing: Played): Promise<Played | undefined> {
     if (!failing.result.hasPauses) return undefined;
     const experiments = new Experiments(
@@ -186,7 +188,7 @@ export class RealTimeEngine implements Engine {
     );
     const shown = await findSwitch(failing, experiments);
     if (!shown) return undefined;
-    return { ...shown, options: { ...shown.options, pace: undefined } };
+    return { ...shown, options: markAsRealTime(shown.options) };
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {
@@ -198,11 +200,13 @@ export class RealTimeEngine implements Engine {
     { seed, cut, demands, options }: Played,
   ): Promise<NonEmpty<ProgramRun>> {
     const atOnce = Math.floor(FEW_NODES / options.nodeIds.length);
-    const length = Math.min(Math.max(atOnce, MIN_REPEATS), MAX_REPEATS);
+    const count = Math.min(Math.max(atOnce, MIN_REPEATS), MAX_REPEATS);
     const { maxNodes } = this.#runs;
     this.#runs.maxNodes = Math.min(maxNodes, FEW_NODES);
     const play = () => this.#play({ seed, cut, demands }, () => true);
-    const runs = [play(), ...Array.from({ length: length - 1 }, play)] as const;
+    const first = play();
+    const others = Array.from({ length: count - 1 }, play);
+    const runs = [first, ...others] as const;
     await Promise.allSettled(runs); // no process may outlive an interruption
     this.#runs.maxNodes = maxNodes;
     return Promise.all(runs);
@@ -219,11 +223,31 @@ export class RealTimeEngine implements Engine {
       trial.demands,
       isWanted,
     );
-    // Reports recognize a run in real time by its missing `pace`.
-    return { ...played, ...trial, options: { ...drawn, pace: undefined } };
+    return { ...played, ...trial, options: markAsRealTime(drawn) };
   }
 }
 
+/** Removes the `pace`. Reports recognize a run in real time by its absence. */
+function markAsRealTime(options: Played["options"]): Played["options"] {
+  return { ...options, pace: undefined };
+}
+
+/**
+ * Returns the run that counts in place of one whose failure did not recur. That
+ * is the first repeat, unless a run had a data race, which no delay explains.
+ */
+function replaceUnconfirmed(
+  run: ProgramRun,
+  repeats: NonEmpty<ProgramRun>,
+): ProgramRun {
+  const unconfirmed = run.result;
+  const raced = [...repeats, run].find(({ result }) => result.races?.length);
+  if (!raced) return { ...repeats[0], unconfirmed };
+  const result = judged(raced.result, { strict: false, onlyRaces: true });
+  return { ...raced, result, unconfirmed };
+}
+
+/** Whether a run did not pass, and a busy machine could be the reason. */
 function needsRepeat({ result, options }: Played): boolean {
   return result.outcome !== "valid" && mayBeDelay(result, options);
 }
@@ -234,7 +258,7 @@ function failsLike({ result }: Played): (other: Played) => boolean {
     failureKind(other.result) === failureKind(result);
 }
 
-function withRepeats(run: ProgramRun, again: readonly Played[]): ProgramRun {
-  const failed = again.filter(failsLike(run)).length;
-  return { ...run, repeats: { failed, of: again.length } };
+function withRepeats(run: ProgramRun, repeats: readonly Played[]): ProgramRun {
+  const failed = repeats.filter(failsLike(run)).length;
+  return { ...run, repeats: { failed, of: repeats.length } };
 }
