@@ -16,6 +16,7 @@ import {
   areEqual,
   decode,
   extractNumbers,
+  haveSameFields,
   holdsEntries,
   stripMetadata,
 } from "./versions.ts";
@@ -57,7 +58,14 @@ export function explainsProblem(
 
   // The key holds a flat object, such as `{ offset: 3 }`.
   const isRecord = isCollection(decode(missed));
-  if (isRecord) return dropsInvolvedValue(miss, subject);
+  if (isRecord) {
+    // New values in the same fields are an update, as of a counter, whose old
+    // number can equal a missing value by chance.
+    if (kind === "missing-values" && haveSameFields(missed, actual)) {
+      return false;
+    }
+    return dropsInvolvedValue(miss, subject);
+  }
 
   // A plain value can match by chance, so the key must match, too.
   if (!isProblemKey) return false;

@@ -55,6 +55,13 @@ export function holdsEntries(version: unknown): boolean {
   return isObject(value) && Object.entries(value).some(isEntryField);
 }
 
+/** Whether two versions are objects with the same names of fields. */
+export function haveSameFields(a: unknown, b: unknown): boolean {
+  const [first, second] = [decode(a), decode(b)];
+  if (!isObject(first) || !isObject(second)) return false;
+  return areEqual(Object.keys(first).sort(), Object.keys(second).sort());
+}
+
 /**
  * Decodes a version. If it holds entries, drops its other fields: for example,
  * `{ items: [7], length: 1 }` becomes `{ items: [7] }`.

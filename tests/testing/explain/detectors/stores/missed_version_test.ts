@@ -67,3 +67,12 @@ Deno.test("a plain value needs the problem's key, and must be missing or be the 
   ]);
   assert(!explains(70, 3, { results: [3], kind: "missing-values" }));
 });
+
+Deno.test("a record in place of one with the same fields explains no missing value, as it may wrap a counter", () => {
+  const missing = { kind: "missing-values" } as const;
+  assert(!explains({ next: 70, by: "n0" }, { by: "n1", next: 69 }, missing));
+  assert(!explains('{"next":70}', '{"next":69}', missing));
+  assert(explains({ a: 70 }, { b: 69 }, missing));
+  assert(explains({ a: 1, b: 70 }, { a: 1 }, missing));
+  assert(explains({ last: 70 }, undefined, missing));
+});
