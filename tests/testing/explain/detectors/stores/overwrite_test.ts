@@ -186,8 +186,8 @@ Deno.test("a blindly written collection may be a mirror, except after a crash, i
     };
   const read: KeyScript = (key) => key.read("n0");
   assert(!find(replace([70], [80], read), LACKS_70));
-  assert(!find(replace({ last: 70 }, { last: 80 }), LACKS_70));
-  assert(find(replace({ last: 70 }, { last: 80 }, read), LACKS_70));
+  assert(!find(replace({ n1: 70 }, { n0: 80 }), LACKS_70));
+  assert(find(replace({ n1: 70 }, { n0: 80 }, read), LACKS_70));
   assert(
     find(replace([70], [80], (_, run) => run.fault("crash", "n0")), LACKS_70),
   );
