@@ -19,7 +19,7 @@ import {
   TYPESCRIPT_RUNNER,
 } from "./flags.ts";
 import { RUNNERS, settingsOf } from "./runners.ts";
-import { type Flag, wordsOfFlag } from "./start_script.ts";
+import { type Flag, wordsOfDenoFlag, wordsOfFlag } from "./start_script.ts";
 import { cacheImports, checkPackages, run, type Script } from "./trials.ts";
 
 /** As in Node.js, a script gets all permissions, and its imports need no extensions. */
@@ -30,7 +30,7 @@ export function launchWithDeno(script: Script, flags: readonly Flag[]): Launch {
   const extraFlags = flags.filter(([name]) =>
     !PERMISSION.test(name) && !name.endsWith("sloppy-imports")
   );
-  const args = [...DENO_ARGUMENTS, ...extraFlags.flatMap(wordsOfFlag)];
+  const args = [...DENO_ARGUMENTS, ...extraFlags.flatMap(wordsOfDenoFlag)];
   const launched = withInterpreter(script, "deno", args);
   cacheImports(script, launched);
   return launched;

@@ -136,6 +136,13 @@ export function wordsOfFlag([name, value]: Flag): string[] {
   return isSeparate ? [name, value] : [`${name}=${value}`];
 }
 
+/** Returns the arguments that pass a flag to Deno, which would take the `x` of `-r x` for the script. */
+export function wordsOfDenoFlag(flag: Flag): string[] {
+  const [name, value] = flag;
+  const needsEquals = value !== undefined && OPTIONAL_IN_DENO.test(name);
+  return needsEquals ? [`${name}=${value}`] : wordsOfFlag(flag);
+}
+
 /** Splits a command into words, and removes their quotes. */
 function splitWords(text: string): string[] {
   return (text.match(WORD) ?? []).map((word) =>

@@ -621,3 +621,8 @@ posixTest(
     );
   },
 );
+
+posixTest("an optional value of Deno's flag stays attached to it", () => {
+  const project = manifest({ scripts: { start: "deno run -r=x a.ts" } });
+  assertEquals(launched("a.ts", project).command, `${DENO} -r=x a.ts`);
+});
