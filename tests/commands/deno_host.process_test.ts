@@ -156,3 +156,10 @@ test("host: Gyre from a URL needs no permission to load a command, and starts it
   });
   assertEquals(result, [undefined, ["run", "-A", url]]);
 });
+
+test("host: an empty --journal= does not take the next argument as its folder", async () => {
+  const { revoked } = await onDeno((host) =>
+    host.beforeNode!(["--journal=", "lin-kv"])
+  );
+  assertEquals(revoked, "run env read write net sys ffi import");
+});

@@ -92,9 +92,8 @@ async function beforeNode(
 /** Returns the folder in `--journal DIR` or `--journal=DIR`. */
 function findJournal(args: readonly string[]): string | undefined {
   for (const [index, arg] of args.entries()) {
-    if (arg.split("=")[0] !== "--journal") continue;
-    const attached = arg.slice("--journal=".length);
-    return attached === "" ? args[index + 1] : attached;
+    if (arg === "--journal") return args[index + 1];
+    if (arg.startsWith("--journal=")) return arg.slice("--journal=".length);
   }
   return undefined;
 }
