@@ -189,3 +189,27 @@ posixTest(
     assertEquals(folders.map((folder) => existsSync(folder)), [false]);
   },
 );
+
+posixTest(
+  "watch: if a round throws, it releases the keyboard, ends the process and stops waiting for changes",
+  async () => {
+    using _signals = fakeSignals();
+    using _terminal = fakeTerminal({ isTTY: true }, () => {});
+    const log: string[] = [];
+    let change: Promise<unknown> | undefined;
+    const values = { bin: folderWith() } as never;
+    const watching = watch({} as never, values, ["--watch"], {
+      startRound: () => ({
+        play(_round, cancellation) {
+          change = cancellation;
+          return Promise.reject(new Error("broken round"));
+        },
+        end: () => Promise.resolve(void log.push("end of the process")),
+      }),
+      onEnter: () => () => void log.push("end of reading"),
+    });
+    await assertRejects(() => watching, Error, "broken round");
+    assertEquals(log, ["end of reading", "end of the process"]);
+    assertEquals(await change, []);
+  },
+);

@@ -121,9 +121,13 @@ class Watch {
     onAbort(signal, wake);
     if (ownsScreen) clearScreen();
     const terminal = { ownsScreen, hasKeyboard: stopReading !== undefined };
-    await this.#playRounds(args, fixedSeed, terminal, signal);
-    stopReading?.();
-    await this.#nextRound.end();
+    try {
+      await this.#playRounds(args, fixedSeed, terminal, signal);
+    } finally {
+      wake(); // after an error, the wait for a change is still running
+      stopReading?.();
+      await this.#nextRound.end();
+    }
   }
 
   /** Plays a round now and after each change, until `signal` aborts. */
