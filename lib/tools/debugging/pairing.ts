@@ -25,9 +25,9 @@ export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
     !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
   const normalize = (value: unknown) =>
     hasSets && Array.isArray(value) ? value.map(canonical).sort() : value;
-  const entries = Object.entries(fields).sort()
+  const entries = Object.entries(fields)
     .map(([field, value]) => [field, normalize(value)]);
-  return canonical([hasWrongId, entries]);
+  return canonical([hasWrongId, Object.fromEntries(entries)]);
 }
 
 /** A message from the replay that is not paired yet. */

@@ -28,3 +28,8 @@ Deno.test("a reply with a malformed msg_id differs from a correct one", () => {
   ) => contentOf({ type: "echo_ok", in_reply_to: 1, ...id }));
   assertEquals([none === integer, text === integer], [true, false]);
 });
+
+Deno.test("a message's content may have a key named toString", () => {
+  const body = { type: "gossip", counts: { toString: 1 } };
+  assert(contentOf(body) !== contentOf({ ...body, counts: { toString: 2 } }));
+});
