@@ -10,8 +10,8 @@ import {
   unlessInterrupted,
 } from "../../lib/commands/shared/build.ts";
 import {
-  mayNotLoad,
-  unlessUnloadable,
+  mayBeUnloadable,
+  withdrawIfUnloadable,
 } from "../../lib/commands/shared/challenges/substitute.ts";
 import {
   resolveProgram,
@@ -281,7 +281,7 @@ test("substitute: a crash gets no verdict only if the runner can't even load the
     ({
       test: { bin: Deno.execPath(), args: ["eval", code], substitute, ...more },
     }) as never;
-  const { ending, lines } = await unlessUnloadable(
+  const { ending, lines } = await withdrawIfUnloadable(
     crashed,
     taskWith("console.error('a\\nb\\n'); Deno.exit(1)"),
   );
@@ -293,14 +293,14 @@ test("substitute: a crash gets no verdict only if the runner can't even load the
     "bun",
   ]]);
   assertEquals(
-    await unlessUnloadable(crashed, taskWith("console.error('a')")),
+    await withdrawIfUnloadable(crashed, taskWith("console.error('a')")),
     crashed,
   );
   assertEquals([
-    mayNotLoad(crashed, taskWith("")),
-    mayNotLoad(crashed, taskWith("", { staleBuild: {} })),
-    mayNotLoad(crashed, taskWith("", { substitute: undefined })),
-    mayNotLoad(resultWith("failed"), taskWith("")),
+    mayBeUnloadable(crashed, taskWith("")),
+    mayBeUnloadable(crashed, taskWith("", { staleBuild: {} })),
+    mayBeUnloadable(crashed, taskWith("", { substitute: undefined })),
+    mayBeUnloadable(resultWith("failed"), taskWith("")),
   ], [true, false, false, false]);
 });
 
@@ -313,7 +313,7 @@ posixTest(
     const env = { A: "1", NO_COLOR: "" };
     const test = { bin: "/bin/sh", args: ["-c", script], env, substitute };
     using _ = withVariables({ OWN: "own" });
-    const result = await unlessUnloadable(
+    const result = await withdrawIfUnloadable(
       resultWith("failed", { nodeError: { text: "boom", isCrash: true } }),
       { test } as never,
     );

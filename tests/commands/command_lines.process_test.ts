@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { assertEquals } from "@std/assert";
 import {
   openingRows,
-  restWithin,
+  shortStoryRows,
 } from "../../lib/commands/shared/challenges/verdict_rows.ts";
 import { runCommandIn } from "../../lib/commands/shared/dispatcher.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
@@ -73,7 +73,7 @@ posixTest(
   () => {
     const [repeat, stored] = ["x".repeat(80), storedIn("run")];
     const details = (changes: object) =>
-      restWithin(resultWith("invalid", changes), 9, STYLE);
+      shortStoryRows(resultWith("invalid", changes), 9, STYLE);
     const place = "Details: run/index.html";
     assertEquals(details({ stored, repeat: "a" }), [`${place}    Repeat: a`]);
     assertEquals(details({ stored, repeat }), [place]);

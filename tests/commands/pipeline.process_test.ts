@@ -26,11 +26,11 @@ import {
   eventsIn,
   recordFolders,
 } from "../../lib/commands/shared/round/round.ts";
+import { measureScreen } from "../../lib/commands/shared/round/screen.ts";
 import {
-  measureScreen,
   wrapAtSpaces,
   wrapConsole,
-} from "../../lib/commands/shared/round/screen.ts";
+} from "../../lib/commands/shared/round/wrap_console.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { USUAL_PACE } from "../../lib/commands/shared/test_options/options.ts";
 import { main } from "../../lib/commands/test/main.ts";

@@ -9,8 +9,8 @@ import { searchRows } from "../../lib/commands/shared/round/rows.ts";
 import {
   measureScreen,
   rowsForVerdict,
-  wrapConsole,
 } from "../../lib/commands/shared/round/screen.ts";
+import { wrapConsole } from "../../lib/commands/shared/round/wrap_console.ts";
 import { formatRowSection } from "../../lib/commands/shared/table/details.ts";
 import {
   type EndedRow,
@@ -31,10 +31,8 @@ import {
   createSaveCommand,
   unsavedLines,
 } from "../../lib/commands/shared/table/saving_advice.ts";
-import {
-  formatRowAsJson,
-  tableLines,
-} from "../../lib/commands/shared/table/table.ts";
+import { formatRowAsJson } from "../../lib/commands/shared/table/row_json.ts";
+import { tableLines } from "../../lib/commands/shared/table/table.ts";
 import { createView } from "../../lib/commands/shared/table/table_view.ts";
 import {
   NO_PROGRAM,

@@ -10,7 +10,7 @@ import {
 } from "../../lib/tools/report/terminal/command_result.ts";
 import { resultWith } from "../support/results.ts";
 import { endingOfProgram } from "../../lib/commands/shared/round/round.ts";
-import { wrapAtSpaces } from "../../lib/commands/shared/round/screen.ts";
+import { wrapAtSpaces } from "../../lib/commands/shared/round/wrap_console.ts";
 import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
 import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
 

@@ -48,8 +48,9 @@ export interface Experiment {
  */
 export async function prepareExperiment(
   request: Request<typeof LEAKS.flags>,
-  { warn, build, gyre }: Workshop,
+  workshop: Workshop,
 ): Promise<Task<Experiment>> {
+  const { warn, gyre } = workshop;
   const { parsed, args } = request;
   const invocation = startInvocation(gyre, parsed.values.bin, parsed.values);
   const flags = { ...givenValues(parsed), "virtual-time": true };
@@ -57,20 +58,12 @@ export async function prepareExperiment(
   const { source, challenge, options, warnings } = command;
   for (const line of warnings) warn(line);
   checkWorkload(command);
-  const wantsRealTime = parsed.values["real-time"];
-  const purpose = wantsRealTime ? "real-time" : "virtual-time";
-  const bin = source
-    ? await build(source, purpose, { isProbed: true })
-    : options.bin;
-  const needsNativeVirtualTime = !wantsRealTime && !isWebAssembly(bin);
-  const lack = needsNativeVirtualTime
-    ? await computer.lackOfNative()
-    : undefined;
-  if (lack) warn(describeRealTime(lack));
-  // Only a run in virtual time has a pace.
-  const pace = wantsRealTime || lack ? undefined : options.pace;
+  const { bin, isRealTime } = await prepareProgram(command, workshop, {
+    wantsRealTime: parsed.values["real-time"],
+  });
   const seconds = parsed.values["max-seconds"] ??
-    MAX_SECONDS[pace ? "virtual" : "real"];
+    MAX_SECONDS[isRealTime ? "real" : "virtual"];
+  const pace = isRealTime ? undefined : options.pace;
   return {
     options: {
       test: { ...options, bin, pace, seed: options.seed ?? randomSeed() },
@@ -84,10 +77,28 @@ export async function prepareExperiment(
       invocation,
     },
     test: { ...options, bin },
-    needs: pace ? "core" : "machine",
+    needs: isRealTime ? "machine" : "core",
     errorGrade: "unknown",
-    logMs: pace ? undefined : LOG_MS,
+    logMs: isRealTime ? LOG_MS : undefined,
   };
+}
+
+/** Builds the program if it is source code, and decides whether it runs in real time. */
+async function prepareProgram(
+  { source, options }: TestCommand,
+  { build, warn }: Workshop,
+  { wantsRealTime }: { wantsRealTime: boolean },
+): Promise<{ bin: string; isRealTime: boolean }> {
+  const purpose = wantsRealTime ? "real-time" : "virtual-time";
+  const bin = source
+    ? await build(source, purpose, { isProbed: true })
+    : options.bin;
+  if (wantsRealTime) return { bin, isRealTime: true };
+  // WebAssembly has virtual time on every machine.
+  if (isWebAssembly(bin)) return { bin, isRealTime: false };
+  const lack = await computer.lackOfNative();
+  if (lack) warn(describeRealTime(lack));
+  return { bin, isRealTime: Boolean(lack) };
 }
 
 /** Refuses a workload that the user has not chosen, or in which growth would prove nothing. */

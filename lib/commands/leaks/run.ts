@@ -43,45 +43,58 @@ interface StoredExperiment extends StoredLeaks {
  * Runs an experiment, and judges and stores it. If it runs out of time, the
  * result offers a retry, because other challenges that ran at the same time may
  * have slowed the experiment.
+ *
+ * @param find Runs the nodes and measures them. Tests replace it.
  */
 export async function runExperiment(
   experiment: Experiment,
   context: RunContext,
   find: typeof findLeaks = findLeaks,
 ): Promise<TaskResult<Experiment>> {
+  const load = createLoad(experiment.test);
+  const result = await measure(experiment, load, context, find);
+  const outcome = await judgeAndStore(experiment, load, result, context);
+  const { verdict } = result;
+  const isOutOfTime = "reason" in verdict && verdict.reason === "out-of-time";
+  return isOutOfTime ? { ...outcome, retry: experiment } : outcome;
+}
+
+function judgeAndStore(
+  experiment: Experiment,
+  load: LeakOptions["load"],
+  result: LeakResult,
+  context: RunContext,
+): Promise<TaskResult<Experiment>> {
   const { test, args, invocation } = experiment;
   const { workload, seed } = test;
+  const { verdict, errors } = result;
   // Only in virtual time does Gyre set the date, so only then does a repeat need it.
   const date = test.pace ? test.date : undefined;
-  const load = createLoad(test);
   const reportOptions = { ...test, load };
-  const result = await measure(experiment, load, context, find);
-  const { verdict, errors } = result;
-
   const store = computer.createStore(workload);
   // The next row of a table would replace the link `store/latest`.
   const shownPath = context.isRow ? store.directory : store.shown();
   const ending = judge(verdict, experiment);
   const lines = verdictLines(result, reportOptions, shownPath);
-  const stored = toStored(experiment, result, ending, statementLines(lines));
+  const json = toJson(experiment, result, ending, statementLines(lines));
   // A leak that was found before the interruption is still reported.
   const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
-  const mayHaveNodeError = errors !== undefined && !stored.passed;
+  const mayHaveNodeError = errors !== undefined && !json.passed;
   const check: CheckResult = {
     kind: "check",
     ending: isInterrupted ? checkEnding("interrupted", test) : ending,
     stored: undefined,
     nodeError: mayHaveNodeError ? findNodeError(errors) : undefined,
-    summary: stored.text[0] ?? "",
+    summary: json.text[0] ?? "",
     lines,
-    json: stored,
+    json,
     repeat: describeRepeat(seed, date),
   };
-  const outcome = await withStore(check, async () => {
+  return withStore(check, async () => {
     const repeatArgs = withSeed(args, { seed, date });
     const path = store.directory;
     await saveLeaks(path, {
-      stored,
+      stored: json,
       result,
       options: reportOptions,
       invocation,
@@ -95,8 +108,6 @@ export async function runExperiment(
       nextSteps: undefined,
     };
   });
-  const isOutOfTime = "reason" in verdict && verdict.reason === "out-of-time";
-  return isOutOfTime ? { ...outcome, retry: experiment } : outcome;
 }
 
 /**
@@ -112,7 +123,10 @@ function createLoad(test: Experiment["test"]): LeakOptions["load"] {
   return Object.assign(workload, { leakLoad });
 }
 
-/** A leak that needs a faulty service fails only with `--strict`, because Maelstrom's services always answer. */
+/**
+ * Grades a verdict. A leak that needs a silent service fails only with
+ * `--strict`, because Maelstrom's services always answer.
+ */
 function judge(
   verdict: LeakResult["verdict"],
   { test, strict }: Experiment,
@@ -123,7 +137,7 @@ function judge(
   return checkEnding(LEAK_GRADES[verdict.verdict], test);
 }
 
-function toStored(
+function toJson(
   { test, challenge, args, invocation }: Experiment,
   { verdict, samples, byLine }: LeakResult,
   ending: Ending,

@@ -21,6 +21,8 @@ const TEMPLATE_PATH = "../..";
 const TEMPLATE_SCRIPT = /\.\.\/\.\.(\/\S+)/;
 /** Matches the path of a template's file, and captures its runtime and its name. */
 const TEMPLATE_FILE = /^templates\/(\w+)\/([^/]+)$/;
+/** The start of the template's commands that need the task "setup", which a copy lacks. */
+const SETUP_STEP = "deno task --quiet setup --no-wait && ";
 /** The folder of a project's copy of the package. */
 const COPY = "gyre";
 
@@ -39,7 +41,7 @@ interface Task {
 
 /** Returns the files of a project for Deno in `dir` that links to a checkout. */
 export function linkedProject(dir: string, checkout: string): Files {
-  const gyrePath = pathTo(checkout, dir);
+  const gyrePath = pathBetween(dir, checkout);
   const templates = readFiles(checkout, ["templates"]);
   return fillTemplate(
     templates,
@@ -49,10 +51,10 @@ export function linkedProject(dir: string, checkout: string): Files {
   );
 }
 
-/** Returns the files of a project with its own copy of the package. */
-export function projectWithCopy(runtime: Runtime, own: Files): Files {
-  const files = fillTemplate(own, runtime, COPY, useCopy);
-  for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
+/** Returns the files of a project with its own copy of Gyre's npm package. */
+export function projectWithCopy(runtime: Runtime, packageFiles: Files): Files {
+  const files = fillTemplate(packageFiles, runtime, COPY, useCopy);
+  for (const [path, bytes] of packageFiles) files.set(join(COPY, path), bytes);
   return files;
 }
 
@@ -73,7 +75,7 @@ function fillTemplate(
     if (fileRuntime !== runtime || name === undefined) continue;
     let text = bytes.toString();
     if (name === "deno.json") {
-      const config = JSON.parse(text);
+      const config: DenoConfig = JSON.parse(text);
       adapt(config);
       text = `${JSON.stringify(config, null, 2)}\n`;
     } else {
@@ -85,11 +87,11 @@ function fillTemplate(
   return filled;
 }
 
-/** Returns the relative path from `dir` to a file, with slashes, or its URL if it is on another drive. */
-function pathTo(file: string, dir: string): string {
-  const path = relative(dir, file);
+/** Returns the relative path between two folders, with slashes, or the target's URL if it is on another drive. */
+function pathBetween(start: string, target: string): string {
+  const path = relative(start, target);
   return isAbsolute(path)
-    ? pathToFileURL(file).href.replace(/\/$/, "")
+    ? pathToFileURL(target).href.replace(/\/$/, "")
     : path.replaceAll(sep, "/");
 }
 
@@ -114,9 +116,9 @@ function useCopy(config: DenoConfig): void {
   const built = `./${COPY}/dist/npm`;
   // An upgrade replaces the folder gyre/ but keeps deno.json, so future versions
   // of Gyre must keep these paths.
-  for (const name of Object.keys(EXPORTS)) {
-    const module = name === "" ? "/mod" : name;
-    imports[`@gyre/node${name}`] = `${built}${module}.js`;
+  for (const subpath of Object.keys(EXPORTS)) {
+    const module = subpath === "" ? "/mod" : subpath;
+    imports[`@gyre/node${subpath}`] = `${built}${module}.js`;
   }
   imports["@gyre/node/sim/cli"] = `${built}/lib/commands/sim/cli.js`;
   delete config.links;
@@ -125,9 +127,6 @@ function useCopy(config: DenoConfig): void {
   tasks.gyre.command = `deno run -A --config deno.json ${built}/gyre.js`;
   tasks.compile.command = "deno compile --output dist/node main.ts";
   for (const task of Object.values(tasks)) {
-    task.command = task.command.replace(
-      "deno task --quiet setup --no-wait && ",
-      "",
-    );
+    task.command = task.command.replace(SETUP_STEP, "");
   }
 }

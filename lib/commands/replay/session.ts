@@ -28,15 +28,18 @@ function chooseTimeoutMs(
   return hasDebugger ? Infinity : undefined;
 }
 
-/** The parts of a session that take real time. */
-export interface Means {
+/** The parts of a session that take real time. Tests replace them. */
+export interface Surroundings {
   createReplay(
     ...args: ConstructorParameters<typeof Replay>
   ): Pick<Replay, "cancel" | "isOver" | "run">;
   sleep(ms: number): Promise<void>;
 }
 
-const REAL: Means = { createReplay: (...args) => new Replay(...args), sleep };
+const REAL: Surroundings = {
+  createReplay: (...args) => new Replay(...args),
+  sleep,
+};
 
 /** Runs one replay, prompts the user if `--wait` is given, and handles Ctrl-C. */
 export class Session {
@@ -44,8 +47,8 @@ export class Session {
   readonly #script: NodeScript;
   readonly #program: NodeCommand;
   readonly #view: ReplayView;
-  readonly #replay: ReturnType<Means["createReplay"]>;
-  readonly #sleep: Means["sleep"];
+  readonly #replay: ReturnType<Surroundings["createReplay"]>;
+  readonly #sleep: Surroundings["sleep"];
   /** With `--wait`: the user's keyboard, and the lines from it. */
   readonly #keyboard: Interface | undefined;
   readonly #typedLines: AsyncIterator<string> | undefined;
@@ -57,9 +60,9 @@ export class Session {
     script: NodeScript,
     program: NodeCommand,
     { all, wait, timeout }: ReplayArguments["values"],
-    means: Means = REAL,
+    surroundings: Surroundings = REAL,
   ) {
-    this.#sleep = means.sleep;
+    this.#sleep = surroundings.sleep;
     this.#node = node;
     this.#script = script;
     this.#program = program;
@@ -68,7 +71,7 @@ export class Session {
     this.#view = new ReplayView(script, print, { showsAll: all, paint });
     this.#keyboard = wait ? createInterface(process.stdin) : undefined;
     this.#typedLines = this.#keyboard?.[Symbol.asyncIterator]();
-    this.#replay = means.createReplay(script, program, this.#view, {
+    this.#replay = surroundings.createReplay(script, program, this.#view, {
       timeoutMs: chooseTimeoutMs(timeout, wait),
       started: (pid) => this.#announceStart(pid),
       finished: () => this.#waitAfterLastInput(),
@@ -79,7 +82,8 @@ export class Session {
   async run(): Promise<number> {
     const cancel = () => this.#replay.cancel();
     const stopListening = onInterrupt(cancel);
-    // Also stop if a reader such as head closes the pipe.
+    // Also stop if a reader such as `head` closes the pipe. This listener stays,
+    // because a write may still fail after the replay has ended.
     process.stdout.on("error", cancel);
     try {
       const end = await this.#replay.run();
@@ -92,7 +96,7 @@ export class Session {
     }
   }
 
-  async #announceStart(pid: number | undefined): Promise<void> {
+  async #announceStart(pid: number): Promise<void> {
     const { bin, args } = this.#program;
     const command = [bin, ...args].map(quoted).join(" ");
     this.#view.note(`Started ${this.#node}: ${command}`);
@@ -104,9 +108,9 @@ export class Session {
 
   /** Gives the node time to react to its last input. */
   async #waitAfterLastInput(): Promise<void> {
-    const fact = `${this.#node} has got all its input.`;
+    const status = `${this.#node} has got all its input.`;
     if (this.#keyboard) {
-      return await this.#prompt(`${fact} Press Enter to end it.`);
+      return await this.#prompt(`${status} Press Enter to end it.`);
     }
     if (!needsWatch(this.#script)) {
       return await this.#sleep(
@@ -116,7 +120,7 @@ export class Session {
     // In the stored run, the node failed some time after its last input.
     await this.#sleep(CRASH_MS);
     if (this.#replay.isOver || this.#view.hasMisprinted) return;
-    this.#view.note(`${fact} Watching it for ${WATCH_MS / 1000} s …`);
+    this.#view.note(`${status} Watching it for ${WATCH_MS / 1000} s …`);
     await this.#sleep(WATCH_MS);
     this.#wasWatched = !this.#replay.isOver;
   }

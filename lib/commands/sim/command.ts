@@ -5,6 +5,7 @@ import {
   startInvocation,
 } from "../../tools/report/invocation.ts";
 import { errorResult } from "../../tools/report/terminal/command_result.ts";
+import type { Engine } from "../../tools/search/engine.ts";
 import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
 import { realTimeLine } from "../../tools/search/words.ts";
@@ -46,6 +47,9 @@ export interface SimOptions extends Prepared {
   invocation: Invocation;
 }
 
+/** Returns the user's command with other values for some flags. `command` replaces its first words. */
+type CommandWith = (flags: FoundRun["flags"], command?: string) => string;
+
 export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 
 /**
@@ -85,11 +89,11 @@ async function search(
   simWords: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
-  const { plan, workers, start, forRaces, args, invocation } = options;
+  const { plan, workers, start, forRaces, args } = options;
   const { signal } = context;
   const stopListening = onAbort(signal, () => workers.end());
   const cleanUps = [() => workers.end(), stopListening];
-  const commandWith = (flags: FoundRun["flags"], command = simWords) =>
+  const commandWith: CommandWith = (flags, command = simWords) =>
     `${command} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
     const engine = await start(context, cleanUps);
@@ -111,17 +115,7 @@ async function search(
     }).run();
     // Without a run to show, as after a pass, the search has returned the whole result.
     if (!("played" in found)) return found;
-    const observe = engine.observerOf?.(found.played);
-    // Seeds that are still being played would slow the search for lines.
-    if (observe === undefined) workers.end();
-    const run = toShownRun(found, {
-      challenge: plan.challenge,
-      commandWith,
-      directory: process.cwd(),
-      invocation,
-      observe,
-    });
-    return await conclude(run, context);
+    return await concludeFound(found, engine, options, commandWith, context);
   } catch (error) {
     if (!(error instanceof WorkerError)) throw error;
     throw explainWorkerError(error, plan, commandWith);
@@ -130,11 +124,33 @@ async function search(
   }
 }
 
+/** Diagnoses and stores the run that a search has found. */
+function concludeFound(
+  found: FoundRun,
+  engine: Engine,
+  { plan, workers, invocation }: SimOptions,
+  commandWith: CommandWith,
+  context: RunContext,
+): Promise<TaskResult<SimOptions>> {
+  const observe = engine.observerOf?.(found.played);
+  // Only an observer still needs the workers. Otherwise, the seeds that they are
+  // playing would just slow the search for source lines.
+  if (observe === undefined) workers.end();
+  const run = toShownRun(found, {
+    challenge: plan.challenge,
+    commandWith,
+    directory: process.cwd(),
+    invocation,
+    observe,
+  });
+  return conclude(run, context);
+}
+
 /** Returns the error to show for a failed worker. After a stall, it adds advice to the message. */
 function explainWorkerError(
   error: WorkerError,
   { offersRealTime }: SimOptions["plan"],
-  commandWith: (flags: FoundRun["flags"]) => string,
+  commandWith: CommandWith,
 ): Error {
   if (error.kind === "usage") return new UsageError(error.message);
   if (error.kind === "stalled" && offersRealTime) {
@@ -151,7 +167,7 @@ function describeSeeds({ plan, args }: SimOptions, simWords: string): string {
   return `Seeds from ${plan.firstSeed}: ${command}`;
 }
 
-/** Without a terminal, progress becomes a line of the log from time to time. */
+/** Returns the function that shows progress. Without a terminal, it prints a line every `LOG_MS`. */
 function createProgress(
   { progress, note }: RunContext,
 ): (text: string) => void {

@@ -62,17 +62,19 @@ export async function prepareProgramSearch(
   const { plan, space, source, warnings, isRealTime } = search;
   const { test } = space;
   for (const line of warnings) workshop.warn(line);
-  // WebAssembly has no race detector, so several seeds get a second, native build.
+  // WebAssembly has no race detector. So a search of several seeds builds the program
+  // a second time, as native code.
   const isWasm = isWebAssembly(test.bin);
   const hasSecondBuild = isWasm && plan.seeds > 1;
   const hasNativeBuild = !isWasm || hasSecondBuild;
   const adviseOnRaces = source && hasNativeBuild
     ? createRaceAdviser(source)
     : undefined;
-  const prepared = { plan, test, adviseOnRaces };
+  const common = { plan, test, adviseOnRaces };
   if (isRealTime) {
     return {
-      ...prepared,
+      ...common,
+      // Runs in real time need no worker threads, so there are none to end.
       workers: { size: MAX_RUNS, end() {} },
       start: ({ signal }) => createRealTimeEngine(space, signal),
     };
@@ -83,7 +85,7 @@ export async function prepareProgramSearch(
     stallSeconds,
   );
   return {
-    ...prepared,
+    ...common,
     workers,
     start: (context) =>
       new ProgramEngine(
@@ -109,13 +111,15 @@ async function readAndBuild(
   request: SimRequest,
   workshop: Workshop,
 ): Promise<ProgramSearch> {
-  const lack = await computer.lackOfNative();
-  const asked = readProgramSearch(request, lack);
+  const lackOfVirtualTime = await computer.lackOfNative();
+  const asked = readProgramSearch(request, lackOfVirtualTime);
   if (!asked.source) return asked;
   const purpose = asked.isRealTime ? "real-time-search" : "search";
   const bin = await workshop.build(asked.source, purpose);
   // Only the build shows whether a source can run as WebAssembly, or needs real time.
-  const search = lack ? readProgramSearch(request, lack, bin) : asked;
+  const search = lackOfVirtualTime
+    ? readProgramSearch(request, lackOfVirtualTime, bin)
+    : asked;
   const test = { ...search.space.test, bin };
   return { ...search, space: { ...search.space, test } };
 }

@@ -6,7 +6,7 @@ import type { ChallengeCommand } from "../shared/challenges/command.ts";
 import { eachChallenge } from "../shared/challenges/each_challenge.ts";
 import type { Self } from "../shared/commands.ts";
 import { ROUND_VARIABLE } from "../shared/round/round.ts";
-import { wrapConsole } from "../shared/round/screen.ts";
+import { wrapConsole } from "../shared/round/wrap_console.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import { typedCommand } from "../shared/typed_command.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";

@@ -33,11 +33,12 @@ export function simArguments(
   const { bin, args, env } = test.named ?? test;
   const words = challenge ? [challenge] : ["-w", test.workload];
   words.push("--bin", bin, ...envFlags(env));
+  // The `--nodes` of `gyre sim` takes either a count or a list of ids.
   const nodeFlags = flagsWithTrait(TEST.flags, "names-nodes", parsed.given);
   if (nodeFlags.includes("node-count")) {
     words.push("--nodes", String(test.nodeIds.length));
   } else if (nodeFlags.length > 0) {
-    words.push("--nodes", test.nodeIds.join());
+    words.push("--nodes", test.nodeIds.join(","));
   }
   for (const [name, value] of Object.entries(givenValues(parsed))) {
     if (!NOT_COPIED.includes(name)) words.push(`--${name}`, String(value));
@@ -58,8 +59,11 @@ export function canShrink(
     return false;
   }
   const [problem] = listProblems(result);
+  // A search doesn't play samples.
   if (problem?.check === SAMPLES_CHECK) return false;
-  if (problem?.kind === "unavailable" && availability !== 1) return false;
+  // If every request must succeed, a single one can show the failure.
+  const isRateTooLow = problem?.kind === "unavailable" && availability !== 1;
+  if (isRateTooLow) return false;
   const demands = { strict: false, mustSucceed: problem?.type };
   return failureKind(judged(result, demands)) !== undefined;
 }

@@ -17,17 +17,20 @@ import { roleOf, type TimedMessage } from "./node_script.ts";
  * records whether a reply's `msg_id` has a wrong type, because that may be the
  * failure.
  */
-export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
+export function contentOf({ msg_id, ...fields }: TracedBody): string {
   // Treat arrays as sets in replies to reads, and in requests, which list
   // values to pass on. In other replies, the order matters.
   const hasSets = fields.type === "read_ok" || !isReply({ body: fields });
-  const hasWrongId = fields.in_reply_to != null &&
-    !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
+  const hasWrongId = fields.in_reply_to != null && !isMissingOrInteger(msg_id);
   const normalize = (value: unknown) =>
     hasSets && Array.isArray(value) ? value.map(canonical).sort() : value;
   const entries = Object.entries(fields)
     .map(([field, value]) => [field, normalize(value)]);
   return canonical([hasWrongId, Object.fromEntries(entries)]);
+}
+
+function isMissingOrInteger(id: unknown): boolean {
+  return id === undefined || Number.isInteger(id) || typeof id === "bigint";
 }
 
 /** A message from the replay that is not paired yet. */
@@ -53,7 +56,7 @@ export class Pairing {
   /** The messages sent in the replay that are not paired yet, by role. */
   readonly #candidates = new Map<string, Candidate[]>();
   /** The number of stored messages that are not paired yet, by identity. */
-  readonly #unpaired = new Map<string, number>();
+  readonly #unpairedCounts = new Map<string, number>();
 
   constructor(awaited: readonly TimedMessage[]) {
     for (const message of awaited) {
@@ -84,7 +87,8 @@ export class Pairing {
     const candidates = this.#candidates.get(roleOf(stored)) ?? [];
     const identity = identityOf(stored);
     const isReplacement = (candidate: Candidate) =>
-      !this.#unpaired.get(candidate.identity) && mayReplace(candidate.body);
+      !this.#unpairedCounts.get(candidate.identity) &&
+      mayReplace(candidate.body);
     const equal = candidates.find((candidate) =>
       candidate.identity === identity
     );
@@ -103,6 +107,9 @@ export class Pairing {
   }
 
   #adjustUnpaired(identity: string, change: number): void {
-    this.#unpaired.set(identity, (this.#unpaired.get(identity) ?? 0) + change);
+    this.#unpairedCounts.set(
+      identity,
+      (this.#unpairedCounts.get(identity) ?? 0) + change,
+    );
   }
 }

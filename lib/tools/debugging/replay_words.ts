@@ -89,16 +89,16 @@ export function describeStored(stored: TimedMessage): string {
 /** Says how a reply differs from the stored one, or that the stored run has none. */
 export function describeDifference(
   stored: TracedBody | undefined,
-  now: TracedBody,
+  replayed: TracedBody,
 ): string {
   if (stored === undefined) return "the stored run has no reply";
   const text = `the stored reply is ${contentText(stored)}`;
   const storedValues = findReadValues(stored);
-  const newValues = findReadValues(now);
-  if (!storedValues || !newValues) return text;
+  const replayedValues = findReadValues(replayed);
+  if (!storedValues || !replayedValues) return text;
   // A long set is printed only in part, which may hide the difference.
-  const onlyThen = formatValue(subtract(storedValues, newValues));
-  const onlyNow = formatValue(subtract(newValues, storedValues));
+  const onlyThen = formatValue(subtract(storedValues, replayedValues));
+  const onlyNow = formatValue(subtract(replayedValues, storedValues));
   return `${text}; only then: ${onlyThen}, only now: ${onlyNow}`;
 }
 

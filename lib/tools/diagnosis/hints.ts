@@ -87,21 +87,25 @@ function heldBackHint({ heldBack }: TestResult): Hint {
 /**
  * Returns the first problem found by each check that is stricter than Maelstrom's.
  *
- * @param ending A text to append to each problem.
+ * @param suffix A text to append to each problem.
  */
-export function checkHints({ hints }: TestResult, ending = ""): Note[] {
-  return [...groupBy(hints, ({ check }) => check)].flatMap(([check, [first]]) =>
-    hint("strict-check", (first.text + ending).split("\n"))
-      .map((note) => ({ ...note, check }))
-  );
+export function checkHints(
+  { hints: problems }: TestResult,
+  suffix = "",
+): Note[] {
+  const byCheck = groupBy(problems, ({ check }) => check);
+  return [...byCheck].flatMap(([check, [firstProblem]]) => {
+    const lines = (firstProblem.text + suffix).split("\n");
+    return hint("strict-check", lines).map((note) => ({ ...note, check }));
+  });
 }
 
 /**
  * Points out that no transaction read a value. A short run may read only empty
  * keys, so this applies only if a strict check has found a problem, too.
  */
-function nullReadsHint({ history, hints }: TestResult): Hint {
-  if (hints.length === 0) return [];
+function nullReadsHint({ history, hints: problems }: TestResult): Hint {
+  if (problems.length === 0) return [];
   const reads = history
     .filter(({ f, status }) => f === "txn" && status === "ok")
     // The schema of a successful reply guarantees this shape.

@@ -8,9 +8,13 @@ import { quoted } from "../../util/shell.ts";
 import { ancestorsOf, hasAny, pathsIn, textOf } from "./shared/folders.ts";
 
 /** Matches the names of source files that Gyre can neither build nor start. */
-export const FOREIGN =
+export const FOREIGN_SOURCE =
   /\.(c|cc|cpp|cs|fs|java|kt|scala|clj|ex|erl|gleam|hs|ml|zig|nim|swift|dart|cr|roc|odin|scm|lisp)$/;
 const C_SOURCE = /\.(c|cc|cpp|h|hpp)$/;
+/** Matches the signs that a makefile compiles C or C++, such as "gcc", "CFLAGS", "g++" or "main.o". */
+const COMPILES_C = /\b(g?cc|cxx|clang|c(xx)?flags)\b|\+\+|\.(c|cpp|o)\b/i;
+/** Matches an entry point, such as Haskell's "main =", C's "int main(" or Zig's "fn main(". */
+const MAIN_FUNCTION = /^main\b|\b(int|void|auto|fn) main\s*\(/m;
 
 /**
  * A kind of project: the patterns for the names of its source files and its
@@ -43,7 +47,7 @@ const TOOLS: readonly ToolRow[] = [
   [C_SOURCE, /^conanfile\./, "conan install . -of build -b missing && cmake --preset conan-release && cmake --build --preset conan-release", /CMakeToolchain/],
   [C_SOURCE, /^CMakeLists\.txt$/, "cmake -B build && cmake --build build"],
   [C_SOURCE, /^meson\.build$/, "meson setup build && meson compile -C build"],
-  [C_SOURCE, /^(GNUm|M|m)akefile$/, "make", /\b(g?cc|cxx|clang|c(xx)?flags)\b|\+\+|\.(c|cpp|o)\b/i],
+  [C_SOURCE, /^(GNUm|M|m)akefile$/, "make", COMPILES_C],
 ];
 /** A project has these manifests in its subfolders, too, so the outermost one counts. */
 const NESTED_MANIFEST = /CMakeLists\.txt$|meson\.build$/;
@@ -74,8 +78,9 @@ export function toolsFor(folder: string): BuildTool[] {
       manifestName.test(basename(path)) &&
       (!requiredText || requiredText.test(textOf(path)))
     );
-    const manifest = manifests.findLast((path) => NESTED_MANIFEST.test(path)) ??
-      manifests[0];
+    const [nearest] = manifests;
+    const outermost = manifests.findLast((path) => NESTED_MANIFEST.test(path));
+    const manifest = outermost ?? nearest;
     if (manifest === undefined) return [];
     const command = template.replace(
       "MANIFEST",
@@ -98,12 +103,14 @@ function ancestorsInRepository(folder: string): string[] {
 /** Returns the command that builds a file without a project, in the file's folder. */
 export function compilerCommand(source: string): string | undefined {
   const { name, ext } = parse(source);
-  if (!COMPILERS[ext] || !hasMain(source)) return undefined;
-  const shared = pathsIn(dirname(source)).filter((path) =>
+  const compiler = COMPILERS[ext];
+  if (!compiler || !hasMain(source)) return undefined;
+  // A neighbour with its own entry point is another program.
+  const helpers = pathsIn(dirname(source)).filter((path) =>
     path.endsWith(ext) && !hasMain(path)
   );
-  const inputs = [source, ...shared].map((path) => quoted(basename(path)));
-  return `${COMPILERS[ext]} -o ${quoted(name)} ${inputs.join(" ")}`;
+  const inputs = [source, ...helpers].map((path) => quoted(basename(path)));
+  return `${compiler} -o ${quoted(name)} ${inputs.join(" ")}`;
 }
 
 /**
@@ -112,5 +119,5 @@ export function compilerCommand(source: string): string | undefined {
  */
 export function hasMain(source: string): boolean {
   return /Program\.[cf]s$/.test(source) ||
-    /^main\b|\b(int|void|auto|fn) main\s*\(/m.test(textOf(source));
+    MAIN_FUNCTION.test(textOf(source));
 }

@@ -9,7 +9,7 @@ import { groupBy } from "../../util/group_by.ts";
 import {
   type BuildTool,
   compilerCommand,
-  FOREIGN,
+  FOREIGN_SOURCE,
   hasMain,
   toolsFor,
 } from "./build_tools.ts";
@@ -113,7 +113,9 @@ export function executableFor(path: string): string | undefined {
     const tool = findTool(path, ownFiles(path));
     return tool && chooseExecutable(path, tool.root, tool);
   }
-  if (!FOREIGN.test(path) || textOf(path).startsWith("#!")) return undefined;
+  if (!FOREIGN_SOURCE.test(path) || textOf(path).startsWith("#!")) {
+    return undefined;
+  }
   const folder = dirname(path);
   const tool = findTool(folder, [path]);
   return chooseExecutable(path, tool?.root ?? folder, tool);
@@ -158,7 +160,7 @@ export function isSourceOf(source: string, executable: string): boolean {
 /** Returns "uniqueids" for both "unique-ids/main.c" and "UniqueIds.exe". */
 function programName(path: string): string {
   const withoutBinaryExtension = path.toLowerCase().replace(/\.(exe|out)$/, "");
-  const stem = withoutBinaryExtension.replace(FOREIGN, "");
+  const stem = withoutBinaryExtension.replace(FOREIGN_SOURCE, "");
   const withoutMain = stem.replace(/[/\\](main|program)$/, "");
   return basename(withoutMain).replace(/[-_]/g, "");
 }

@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { parse } from "node:path";
 import process from "node:process";
-import { FOREIGN } from "./build_tools.ts";
+import { FOREIGN_SOURCE } from "./build_tools.ts";
 import { OTHER_SCRIPT } from "./other_interpreter.ts";
 import { all } from "./runtimes.ts";
 
@@ -64,7 +64,7 @@ export function readSourceFile(path: string): SourceFile | undefined {
 
   const file = { path, imports: new Set<string>(), ignoresInput: false };
   if (isProgram) return { ...file, kind: "program" };
-  if (FOREIGN.test(path)) return { ...file, kind: "foreign" };
+  if (FOREIGN_SOURCE.test(path)) return { ...file, kind: "foreign" };
   // Some file systems make every file executable, so the mode alone says little.
   const isBinary = isExecutable && parse(path).ext === "";
   if (language || isBinary || STARTABLE.test(path)) {

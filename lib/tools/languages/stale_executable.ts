@@ -7,7 +7,7 @@ import { basename, dirname, parse } from "node:path";
 import {
   type BuildTool,
   compilerCommand,
-  FOREIGN,
+  FOREIGN_SOURCE,
   toolsFor,
 } from "./build_tools.ts";
 import type { StaleBuild } from "./runtime.ts";
@@ -46,7 +46,7 @@ function findSources(
     return { sources: keepAffecting(path, edited, root), command, root };
   }
   const source = pathsIn(dir).find((file) =>
-    FOREIGN.test(file) && parse(file).name === name
+    FOREIGN_SOURCE.test(file) && parse(file).name === name
   );
   if (source === undefined) return { sources: [] };
   return { sources: [source], command: compilerCommand(source), root: dir };

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { listStuckStacks } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
 import {
-  stacksLines,
+  stuckNodeLines,
   waitLines,
 } from "../../../lib/tools/diagnosis/words/thread_lines.ts";
 import { ThreadEvidence } from "../../../lib/tools/runner/threads/evidence.ts";
@@ -135,7 +135,7 @@ Deno.test("only a looping node shows its running goroutines, and no bystanders",
       `goroutine ${i + 1} [${state}]:`,
       ...stack(...frames),
     ]).forEach(evidence.follow("n1", () => false));
-    return stacksLines(evidence.stacks[0]!, looping).join().match(/a.go:\d/g)
+    return stuckNodeLines(evidence.stacks[0]!, looping).join().match(/a.go:\d/g)
       ?.join();
   };
   const runnable = ["runnable", "runtime.asyncPreempt", "main.a a.go:1"];

@@ -13,7 +13,7 @@ import type {
   Task,
   TaskResult,
 } from "./command.ts";
-import { unlessUnloadable } from "./substitute.ts";
+import { withdrawIfUnloadable } from "./substitute.ts";
 
 /**
  * Runs a task, and turns an unexpected error into its result.
@@ -26,7 +26,7 @@ export async function attempt<Options>(
   context: RunContext,
 ): Promise<TaskResult<Options>> {
   try {
-    return await unlessUnloadable(await run(task.options, context), task);
+    return await withdrawIfUnloadable(await run(task.options, context), task);
   } catch (error) {
     if (error instanceof UsageError) throw error;
     return resultOfError(task, error);

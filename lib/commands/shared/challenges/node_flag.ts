@@ -20,19 +20,19 @@ export function withNodeAsBin<T extends Flags>(
   args: readonly string[],
 ): readonly string[] {
   const { node: names } = commonValues(parsed);
-  // Only `gyre test` takes a list.
-  if (typeof names !== "object") return args;
+  // Only in `gyre test` is `--node` a list.
+  if (names === undefined || typeof names === "string") return args;
   const hasBin = parsed.given.includes("bin");
   // With --bin or several names, the command line may be written for Maelstrom,
   // where a name with a dot is a host. Then only a source file's name counts as a file.
   const mayNameHosts = hasBin || names.length !== 1;
-  const [file, second] = names.filter((name) =>
+  const [file, secondFile] = names.filter((name) =>
     hasSourceName(name) || (!mayNameHosts && looksLikePath(name))
   );
   if (file === undefined) return args;
   const flag = parsed.labels["node"]; // as typed: -n or --node
-  if (hasBin || second !== undefined) {
-    const other = hasBin ? "--bin" : `${flag} ${second}`;
+  if (hasBin || secondFile !== undefined) {
+    const other = hasBin ? "--bin" : `${flag} ${secondFile}`;
     throw new UsageError(`use ${other} or ${flag} ${file}, not both`);
   }
   if (!existsSync(file)) {
@@ -48,9 +48,10 @@ function replaceFlag(args: readonly string[], file: string): string[] {
   const end = endOfOptions(args);
   return args.flatMap((arg, i) => {
     if (i >= end) return arg;
-    if ([`--node=${file}`, `-n${file}`].includes(arg)) return ["--bin", file];
-    const isFlag = ["--node", "-n"].includes(arg) && args[i + 1] === file;
-    return isFlag ? "--bin" : arg;
+    const containsFile = arg === `--node=${file}` || arg === `-n${file}`;
+    if (containsFile) return ["--bin", file];
+    const isNodeFlag = arg === "--node" || arg === "-n";
+    return isNodeFlag && args[i + 1] === file ? "--bin" : arg;
   });
 }
 

@@ -21,8 +21,8 @@ import type { Flags } from "../../../util/command_line.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
-import { mayNotLoad } from "./substitute.ts";
-import { openingRows, restWithin, wholeRest } from "./verdict_rows.ts";
+import { mayBeUnloadable } from "./substitute.ts";
+import { fullStoryRows, openingRows, shortStoryRows } from "./verdict_rows.ts";
 
 /** A result that is printed in place of the full verdict, and the screen rows that it may take. */
 export interface Abridged extends Pick<Output, "rows"> {
@@ -60,7 +60,8 @@ export async function runWithVerdict<T extends Flags, Options>(
       },
       started() {},
       blocks: listening.stop,
-      tellsStory: (verdict) => !abridge(verdict) && !mayNotLoad(verdict, task),
+      tellsStory: (verdict) =>
+        !abridge(verdict) && !mayBeUnloadable(verdict, task),
       printOpening(verdict) {
         // Ctrl-C must only skip the source lines, even if it comes right after the verdict.
         listening.resume();
@@ -135,10 +136,10 @@ function printRest<T extends Flags, Options>(
     for (const detail of details) console.error(detail);
   } else if (rows !== undefined) {
     const rowsLeft = rows - rowsOf(opening, style);
-    print(restWithin(result, rowsLeft, style));
+    print(shortStoryRows(result, rowsLeft, style));
   } else if (opening.length > 0) {
     const closing = closingLines?.(result) ?? [];
-    print(wholeRest(result, [...details, ...closing], style));
+    print(fullStoryRows(result, [...details, ...closing], style));
   }
   if (result.kind === "error") console.error(`${line.name}: ${result.error}`);
 }

@@ -3,7 +3,7 @@
  * substitute, such as Deno. A substitute that can't load the program makes the nodes
  * crash through no fault of theirs, so this module withdraws that verdict.
  */
-import { execFile } from "node:child_process";
+import { execFile, type ExecFileOptions } from "node:child_process";
 import process from "node:process";
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import type { NodeCommand } from "../../../tools/languages/runtime.ts";
@@ -20,18 +20,18 @@ import {
 import { system } from "../../../tools/system/system.ts";
 import type { Task, TaskResult } from "./command.ts";
 
-/** A program that still waits for input after this time has loaded, in ms. */
+/** The time that a program gets to load, in ms. If it still runs by then, it has loaded. */
 const LOAD_MS = 3000;
 /** The verdict quotes at most this many lines of the runner's error. */
 const MAX_ERROR_LINES = 8;
 
 /** Returns the result, or "no verdict" if the substitute runner is the reason for a crash. */
-export async function unlessUnloadable<Options>(
+export async function withdrawIfUnloadable<Options>(
   result: TaskResult<Options>,
   task: Task<Options>,
 ): Promise<TaskResult<Options>> {
   const { test } = task;
-  if (!test?.substitute || !mayNotLoad(result, task)) return result;
+  if (!test?.substitute || !mayBeUnloadable(result, task)) return result;
   const error = await findLoadError(test);
   if (!error) return result;
   const { used, wanted, step } = test.substitute;
@@ -52,7 +52,7 @@ export async function unlessUnloadable<Options>(
 }
 
 /** Whether a node may have crashed only because Gyre has started it with another runner. */
-export function mayNotLoad(
+export function mayBeUnloadable(
   result: CommandResult,
   { test }: Task<unknown>,
 ): boolean {
@@ -62,7 +62,9 @@ export function mayNotLoad(
 }
 
 /** Starts a program without sending it anything, so that no handler runs. Returns its stderr if it fails. */
-function findLoadError(command: NodeCommand): Promise<string | undefined> {
+async function findLoadError(
+  command: NodeCommand,
+): Promise<string | undefined> {
   const { file, args, ...quoting } = system.commandOf(
     command.bin,
     command.args,
@@ -70,22 +72,24 @@ function findLoadError(command: NodeCommand): Promise<string | undefined> {
   const folder = createRunFolder();
   const place = nodeWorkplaceIn(folder);
   const env = { ...process.env, ...place.env, ...command.env, NO_COLOR: "1" };
-  return new Promise<string | undefined>((resolve) =>
-    execFile(
-      file,
-      args,
-      {
-        ...quoting,
-        env,
-        cwd: place.cwd,
-        timeout: LOAD_MS,
-        killSignal: "SIGKILL",
-      },
-      (error, _, stderr) => {
-        // Only the timeout kills the program, which has loaded by then.
-        const hasFailed = Boolean(error?.code) && !error?.killed;
-        resolve(hasFailed ? stderr.trim() : undefined);
-      },
-    )
-  ).finally(() => removeRunFolder(folder));
+  try {
+    return await runBriefly(file, args, { ...quoting, env, cwd: place.cwd });
+  } finally {
+    removeRunFolder(folder);
+  }
+}
+
+/** Runs a program for at most `LOAD_MS`. Returns its stderr if it fails before then. */
+function runBriefly(
+  file: string,
+  args: readonly string[],
+  options: Omit<ExecFileOptions, "encoding">,
+): Promise<string | undefined> {
+  const limit = { timeout: LOAD_MS, killSignal: "SIGKILL" } as const;
+  return new Promise((resolve) => {
+    execFile(file, args, { ...options, ...limit }, (error, _stdout, stderr) => {
+      const hasFailed = Boolean(error?.code) && !error?.killed;
+      resolve(hasFailed ? stderr.trim() : undefined);
+    });
+  });
 }

@@ -1,6 +1,6 @@
 /**
- * Lays out a verdict. Its opening says what failed, and the rest has the story of the
- * failure and the place of the stored run. In a watch, both must fit on the screen.
+ * Lays out a verdict. Its opening says what failed. The story of the failure and the
+ * place of the stored run follow. In a watch, all of them must fit on the screen.
  */
 import { shadeOf } from "../../../tools/diagnosis/analysis/ending.ts";
 import { withWarning } from "../../../tools/diagnosis/words/ending_words.ts";
@@ -27,16 +27,19 @@ import type { Output } from "./command.ts";
 /** A stand-in for the directory of a run that isn't stored yet, so that the opening leaves rows for it. */
 const EXPECTED_PLACE = { directory: "store/latest", files: undefined };
 
-/** Returns the verdict and its evidence, which precede the story. */
+/**
+ * Returns the verdict and its evidence, which precede the story. In a watch, they are
+ * wrapped and cut to `maxRows`.
+ */
 export function openingRows(
   result: CommandResult,
-  { label, rows }: Pick<Output, "label" | "rows">,
+  { label, rows: maxRows }: Pick<Output, "label" | "rows">,
   style: Style,
 ): readonly string[] {
   const { ending, lines: [headline, ...statements] } = result;
   if (headline === undefined) return [];
   const wrap = (line: string) =>
-    rows === undefined ? [line] : sentenceRows(line, style);
+    maxRows === undefined ? [line] : sentenceRows(line, style);
   const layOut = (part: readonly Statement[]) =>
     statementLines(part).flatMap(wrap);
 
@@ -45,8 +48,8 @@ export function openingRows(
     .map((row) => style.paint(row, shadeOf(ending)));
   const start = [...searchOf(result)?.preface ?? [], ...verdictRows];
   const whole = [...start, ...layOut(statements)];
-  if (rows === undefined) return whole;
-  const room = rows - rowsOf(shortDetails(result, style), style);
+  if (maxRows === undefined) return whole;
+  const room = maxRows - rowsOf(shortDetails(result, style), style);
   if (rowsOf(whole, style) <= room) return whole;
 
   // Always keep the lines that say what Gyre did not check, and cut the others.
@@ -61,7 +64,7 @@ export function openingRows(
 }
 
 /** Returns the whole story, if the result has one, and then the lines `below`. */
-export function wholeRest(
+export function fullStoryRows(
   result: CommandResult,
   below: readonly string[],
   style: Style,
@@ -71,16 +74,16 @@ export function wholeRest(
   return [...storyLines(run.json, { ...style, below }), ...below];
 }
 
-/** Returns as much of the story as fits into some rows, together with the run's place. */
-export function restWithin(
+/** Returns as much of the story as fits into `maxRows`, together with the run's place. */
+export function shortStoryRows(
   result: CommandResult,
-  rows: number,
+  maxRows: number,
   style: Style,
 ): readonly string[] {
   const details = shortDetails(result, style);
   const run = runOf(result);
   if (run?.kind !== "run") return details;
-  const room = rows - rowsOf(details, style);
+  const room = maxRows - rowsOf(details, style);
   return [...storyWithin(run.json, room, style), ...details];
 }
 

@@ -32,7 +32,7 @@ export function describeProgram(
   return plainText(words.join(" "));
 }
 
-/** Tells the user how to run one of the candidates. */
+/** Tells the user how to run one of the candidates. A single candidate is doubtful, or Gyre would have run it. */
 export function adviceOn(candidates: readonly string[]): string {
   if (candidates.length === 0) return "name the program itself";
   const paths = candidates.map(quoted).join(", ");
@@ -66,14 +66,18 @@ export function noProgramError(
   files: readonly NamedFile[],
   command?: string,
 ): ProgramError {
-  const which = ids.length === 1 ? `challenge ${ids[0]}` : "these challenges";
+  const challenges = ids.length === 1
+    ? `challenge ${ids[0]}`
+    : "these challenges";
   const candidates = files
     .filter((file) => isRunnable(file) || ids.some((id) => fits(file, id)))
     .map(({ path }) => path);
   const advice = adviceOn(candidates);
-  const problem = `no program in ${bin} is named after ${which}: ${advice}`;
+  const problem =
+    `no program in ${bin} is named after ${challenges}: ${advice}`;
   const likely = files.find(isLikelyNode);
   if (!command || !likely) return new ProgramError(problem);
+  // Only `gyre test` has the flag `--save`.
   const save = command === "gyre test" ? " --save" : "";
   const example = `${command} ${ids[0]} --bin ${quoted(likely.path)}${save}`;
   return new ProgramError(`${problem}. For example:\n  ${example}`);

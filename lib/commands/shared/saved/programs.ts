@@ -27,10 +27,10 @@ export function savedPrograms(
 ): Map<string, Entry> {
   if (entries.size === 0) return new Map();
   const isProgram = mayBeProgram && isProgramFolder(bin);
-  const isTop = resolve(bin) === resolve(dirname(path));
+  const isFolderOfFile = resolve(bin) === resolve(dirname(path));
   const applies = (entry: Entry) => {
     if (isProgram) return resolve(bin) === resolve(entry.bin);
-    return isTop || isInside(bin, entry.bin);
+    return isFolderOfFile || isInside(bin, entry.bin);
   };
   const programs = new Map<string, Entry>();
   for (const [id, entry] of entries) {
@@ -47,10 +47,9 @@ export function savedPrograms(
 export function defaultFolder(file: SavedFile): string {
   const folder = dirname(file.path);
   if (folder === ".") return folder;
-  const hasSaved = [...file.entries.values()].some(({ bin }) =>
-    isInside(".", bin)
-  );
-  return hasSaved || unsavedPrograms(file, ".").length === 0 ? folder : ".";
+  const entries = [...file.entries.values()];
+  if (entries.some(({ bin }) => isInside(".", bin))) return folder;
+  return unsavedPrograms(file, ".").length > 0 ? "." : folder;
 }
 
 /** Returns the likely nodes in a folder that no entry names. */
@@ -58,12 +57,18 @@ export function unsavedPrograms(
   { entries }: SavedFile,
   folder: string,
 ): NamedFile[] {
-  const isSaved = (path: string) =>
-    [...entries.values()].some(({ bin }) =>
-      isInside(path, bin) || TOP_LEVEL_FILE.test(relative(bin, path))
-    );
+  const isSaved = ({ path }: NamedFile) =>
+    [...entries.values()].some((entry) => covers(entry, path));
   return namedFilesIn(folder).filter((file) =>
-    isRunnable(file) && !file.isTool && !file.ignoresInput &&
-    !isSaved(file.path)
+    mayBeNode(file) && !isSaved(file)
   );
+}
+
+function mayBeNode(file: NamedFile): boolean {
+  return isRunnable(file) && !file.isTool && !file.ignoresInput;
+}
+
+/** Whether an entry names a program, something inside it, or the project that it is the top of. */
+function covers({ bin }: Entry, program: string): boolean {
+  return isInside(program, bin) || TOP_LEVEL_FILE.test(relative(bin, program));
 }

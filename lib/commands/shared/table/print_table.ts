@@ -49,22 +49,23 @@ export function printTable<T extends Flags, Options>(
 
   const choices = suggestChoices(values, table, rows, saveCommand);
   // A watch repeats the commands only if one of them is new.
-  const newChoices = takeNewNotes(round, choices);
-  const commands = newChoices.length > 0 ? choices : [];
+  const hasNewChoice = takeNewNotes(round, choices).length > 0;
+  const shownChoices = hasNewChoice ? choices : [];
   const layout: TableLayout = {
     gyre,
     paint: paintFor(stdout, env),
     isTerminal: stdout.isTTY,
-    notes: stdout.isTTY ? [...remarks, ...commands] : commands,
+    notes: stdout.isTTY ? [...remarks, ...shownChoices] : shownChoices,
   };
   if (!values.verbose) {
     layout.storeDetails = () => storeDetails(rows, command);
     layout.columns = stdout.columns || undefined;
   }
   const text = tableLines(rows, layout).join("\n");
-  if (!stdout.isTTY) console.error(""); // separates the table from the progress
+  if (stdout.isTTY) return console.log(text);
+  console.error(""); // separates the table from the progress
   console.log(text);
-  if (!stdout.isTTY) printRemarks(remarks);
+  printRemarks(remarks);
 }
 
 function printRemarks(remarks: readonly string[]): void {

@@ -17,7 +17,10 @@ import {
   type Workshop,
   worstOf,
 } from "../challenges/command.ts";
-import { commonValues } from "../challenges/common_values.ts";
+import {
+  type CommonValues,
+  commonValues,
+} from "../challenges/common_values.ts";
 import { withFlags, withProgram } from "../challenges/edit_request.ts";
 import { chooseOutput, runAndPrint } from "../challenges/run_one.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
@@ -29,10 +32,10 @@ import { createRows } from "./create_rows.ts";
 import { createPreparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
 import { type EndedRow, hasEnded, type Row } from "./row.ts";
+import { createJsonPrinter } from "./row_json.ts";
 import { mergeEmptyRows } from "./row_labels.ts";
 import { RowThreads } from "./row_threads.ts";
 import { runRows } from "./run_rows.ts";
-import { formatRowAsJson } from "./table.ts";
 import { createView, type TableView } from "./table_view.ts";
 import { dropUnsolved } from "./unsolved.ts";
 
@@ -49,17 +52,15 @@ export async function runTable<T extends Flags, Options>(
   table: Table,
   workshop: Workshop,
 ): Promise<Grade> {
-  const { bin, node = "" } = commonValues(selection.parsed);
-  // `gyre sim` may name a module with `--node` in place of `--bin`.
-  const program = bin ?? String(node);
+  const bin = namedProgram(commonValues(selection.parsed));
   const { rows, others } = await createRows(
     command.line,
     selection,
     table,
-    program,
+    bin,
   );
   const run = new TableRun(command, selection, workshop, rows);
-  const ended = await run.play(program);
+  const ended = await run.play(bin);
   const unused = others.filter((path) =>
     !rows.some((row) => row.program === path)
   );
@@ -67,6 +68,11 @@ export async function runTable<T extends Flags, Options>(
   const grades = ended.filter(({ isOptional }) => !isOptional)
     .map(({ result }) => result.ending.grade);
   return worstOf(grades) ?? "valid";
+}
+
+/** Returns the program or folder that a command line names. `gyre sim` may name a module with `--node` instead. */
+function namedProgram({ bin, node }: CommonValues): string {
+  return bin ?? node?.toString() ?? "";
 }
 
 /** Brings all rows of a table to their results. */
@@ -149,7 +155,9 @@ class TableRun<T extends Flags, Options> {
         this.#workshop,
         this.#output,
       );
-      Object.assign(row, { result, finding, isPrinted: true });
+      row.result = result;
+      row.finding = finding;
+      row.isPrinted = true;
     }
   }
 
@@ -169,6 +177,7 @@ class TableRun<T extends Flags, Options> {
     console.error(`${this.#command.line.name}: ${text}`);
   }
 
+  /** In a watch, runs the short search that precedes the test of each row. */
   #search(
     rows: readonly Row[],
     tasks: Map<Row, Task<Options>>,
@@ -202,16 +211,4 @@ class TableRun<T extends Flags, Options> {
       maxJobs: commonValues(this.#selection.parsed).jobs ?? Infinity,
     });
   }
-}
-
-/** Returns a function that prints the rows that have ended since its last call, in the table's order. */
-function createJsonPrinter(rows: readonly Row[]): () => void {
-  let printed = 0;
-  return () => {
-    for (const row of rows.slice(printed)) {
-      if (!hasEnded(row)) return;
-      console.log(formatRowAsJson(row));
-      printed++;
-    }
-  };
 }

@@ -29,8 +29,11 @@ export function createSaveCommand<T extends Flags>(
 ): SaveCommand {
   const { env = [] } = commonValues(parsed);
   const challengeCount = leadingChallenges(parsed, args).length;
-  const ownArgs = [...parsed.positionals.slice(challengeCount), ...parsed.rest];
-  return (challenge, bin, programArgs = ownArgs) => {
+  const typedArgs = [
+    ...parsed.positionals.slice(challengeCount),
+    ...parsed.rest,
+  ];
+  return (challenge, bin, programArgs = typedArgs) => {
     const words = ["test", challenge];
     const isDefaultBin = challenge === "all" && bin === ".";
     if (!isDefaultBin) words.push("--bin", bin);
@@ -68,7 +71,7 @@ export function unsavedLines(
   return lines;
 }
 
-/** Prefers a challenge that one of the programs is named after. */
+/** Returns a command that saves one of the challenges, preferably one that a program is named after. */
 function exampleCommand(
   ids: Readonly<NonEmpty<string>>,
   programs: readonly NamedFile[],
@@ -111,6 +114,7 @@ export function choiceLines(
   ];
 }
 
+/** Returns the commands that would decide a row. Words in capitals are placeholders for the user to fill in. */
 function commandsToDecide(row: Row, saveCommand: SaveCommand): string[] {
   const { id, program = "PROGRAM", candidates = [], lacks, untestedReason } =
     row;

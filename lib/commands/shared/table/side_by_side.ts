@@ -12,9 +12,9 @@ export interface Job {
    * Does the job's work, and resolves when its processes have ended.
    *
    * @param slot A number from 0 that no other running job has.
-   * @param started Reports that the job's load on the machine can be measured.
+   * @param onStarted Reports that the job's load on the machine can be measured.
    */
-  run(slot: number, started: () => void): Promise<void>;
+  run(slot: number, onStarted: () => void): Promise<void>;
 }
 
 /** The limits on the jobs that run at once. */
@@ -35,13 +35,13 @@ export async function sideBySide<J extends Job>(
 ): Promise<void> {
   /** The running jobs, by slot. */
   const running = new Map<number, { job: J; ended: Promise<void> }>();
-  const runs: Promise<void>[] = [];
+  const outcomes: Promise<void>[] = [];
 
-  function hasPlace({ needs, processes }: J): boolean {
+  function isWithinLimits({ needs, processes }: J): boolean {
     const limit = needs === "core" ? Math.min(maxJobs, cores) : maxJobs;
-    let allProcesses = processes;
-    for (const { job } of running.values()) allProcesses += job.processes;
-    return running.size < limit && allProcesses <= capacity.processes;
+    let processCount = processes;
+    for (const { job } of running.values()) processCount += job.processes;
+    return running.size < limit && processCount <= capacity.processes;
   }
 
   /**
@@ -50,7 +50,7 @@ export async function sideBySide<J extends Job>(
    */
   async function waitForRoom(job: J): Promise<void> {
     while (running.size > 0 && !signal.aborted) {
-      if (!hasPlace(job)) {
+      if (!isWithinLimits(job)) {
         await Promise.race([...running.values()].map(({ ended }) => ended));
       } else if (job.needs === "core" || await staysFree(capacity)) {
         return;
@@ -63,10 +63,10 @@ export async function sideBySide<J extends Job>(
     let slot = 0;
     while (running.has(slot)) slot++;
     const started = deferred<void>();
-    const run = job.run(slot, started.resolve);
-    // `runs` keeps any error, which is rethrown once all jobs have ended.
-    const ended = run.catch(() => {}).then(() => void running.delete(slot));
-    runs.push(run);
+    const outcome = job.run(slot, started.resolve);
+    // `outcomes` keeps any error, which is rethrown once all jobs have ended.
+    const ended = outcome.catch(() => {}).then(() => void running.delete(slot));
+    outcomes.push(outcome);
     running.set(slot, { job, ended });
     if (running.size > 1) {
       for (const other of running.values()) onShared(other.job);
@@ -80,6 +80,6 @@ export async function sideBySide<J extends Job>(
     await start(job);
   }
   // Let every job stop its processes before rethrowing the first error.
-  await Promise.allSettled(runs);
-  await Promise.all(runs);
+  await Promise.allSettled(outcomes);
+  await Promise.all(outcomes);
 }

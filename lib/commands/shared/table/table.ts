@@ -1,24 +1,17 @@
-/** The results of several challenges: a table, or a line of JSON for each. */
+/** Lays out the results of several challenges as a table. */
 import { isReservedPass } from "../../../tools/diagnosis/analysis/ending.ts";
 import { reservedPassesText } from "../../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
-import { runOf } from "../../../tools/report/terminal/command_result.ts";
-import {
-  resultJson,
-  resultText,
-} from "../../../tools/report/terminal/result_text.ts";
 import {
   type Paint,
   PLAIN,
 } from "../../../tools/report/terminal/verdict_colour.ts";
-import { stringifyExact } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import { type DetailsLayout, tableDetails } from "./details.ts";
 import {
   type EndedRow,
   endingOfRow,
-  endingOfTest,
   outcomeOfRow,
   type Row,
   shadeOfRow,
@@ -39,7 +32,7 @@ export interface TableLayout extends DetailsLayout {
 }
 
 /** The groups that the line of totals counts, in its order. A "reserved" pass comes with a warning. */
-const TOTALS = [
+const GROUPS = [
   "passed",
   "reserved",
   "failed",
@@ -54,16 +47,16 @@ export function tableLines(
 ): string[] {
   const { notes = [], paint = PLAIN, columns = Infinity, isTerminal } = layout;
   const details = tableDetails(rows, layout);
-  const text = notes.length > 0
+  const prose = notes.length > 0
     ? [...details.lines, "", ...notes]
     : details.lines;
   // Shorten rows only if the details name a command that prints the full results.
   const width = details.isShort ? columns : Infinity;
   if (!isTerminal) {
-    return [...rowLines(rows, width, paint), ...untestedLines(rows), ...text];
+    return [...rowLines(rows, width, paint), ...untestedLines(rows), ...prose];
   }
   const table = rowLines(mergeEmptyRows(rows), width, paint);
-  return [...text, "", ...table, totalsLine(rows)];
+  return [...prose, "", ...table, totalsLine(rows)];
 }
 
 function rowLines(
@@ -82,10 +75,10 @@ function rowLines(
 
 function totalsLine(rows: readonly EndedRow[]): string {
   const groups = groupBy(rows, groupOf);
-  const counts = TOTALS.flatMap((total) => {
-    const group = groups.get(total);
+  const counts = GROUPS.flatMap((name) => {
+    const group = groups.get(name);
     if (group === undefined) return [];
-    if (total !== "reserved") return `${group.length} ${total}`;
+    if (name !== "reserved") return `${group.length} ${name}`;
     return reservedPassesText(
       group.map((row) => ({ name: row.id, ending: endingOfRow(row) })),
     );
@@ -93,7 +86,7 @@ function totalsLine(rows: readonly EndedRow[]): string {
   return `${plural(rows.length, "challenge")}: ${counts.join(", ")}.`;
 }
 
-function groupOf(row: EndedRow): typeof TOTALS[number] {
+function groupOf(row: EndedRow): typeof GROUPS[number] {
   if (isReservedPass(endingOfRow(row))) return "reserved";
   const outcome = outcomeOfRow(row);
   if (outcome !== "open") return outcome;
@@ -109,26 +102,4 @@ function untestedLines(rows: readonly Row[]): string[] {
     "",
     `${count} of ${plural(rows.length, "challenge")} ${verb} not tested.`,
   ];
-}
-
-/** Returns the JSON of a row's run, with the fields that all rows have. */
-export function formatRowAsJson(row: EndedRow): string {
-  const { id, program, result, unconfirmed, candidates } = row;
-  const { grade, reservations } = endingOfTest(row);
-  const errorLines = result.kind === "error" ? result.error.split("\n") : [];
-  const outcome = resultJson(result) ?? {
-    verdict: row.untestedReason ?? "unknown",
-    candidates,
-    text: [result.summary, ...resultText(result), ...errorLines],
-  };
-  const unconfirmedRun = unconfirmed ? runOf(unconfirmed) : undefined;
-  return stringifyExact({
-    challenge: { id },
-    program,
-    stated: row.stated,
-    passed: grade === "valid",
-    ...outcome,
-    reservations,
-    unconfirmed: unconfirmedRun?.stored?.directory,
-  });
 }

@@ -42,6 +42,7 @@ export function createView(rows: readonly Row[]): TableView {
     : new TableLog();
 }
 
+/** The state of a row that has failed while other rows were running. */
 const WILL_REPEAT = "did not pass beside others, so it will run again alone";
 
 /**
@@ -49,7 +50,7 @@ const WILL_REPEAT = "did not pass beside others, so it will run again alone";
  * when it ends.
  */
 class TableLog implements TableView {
-  readonly #lines = new Map<Row, StatusLine>();
+  readonly #statusLines = new Map<Row, StatusLine>();
 
   print(write: () => void): void {
     write();
@@ -59,15 +60,15 @@ class TableLog implements TableView {
     const { id, unconfirmed } = row;
     const again = unconfirmed ? ", again and alone" : "";
     console.error(`== Challenge ${id}: ${describeProgram(row)}${again}`);
-    this.#lines.set(row, new StatusLine(logMs));
+    this.#statusLines.set(row, new StatusLine(logMs));
   }
 
   progress(row: Row, text: string): void {
-    this.#lines.get(row)?.show(`${row.id}: ${text}`);
+    this.#statusLines.get(row)?.show(`${row.id}: ${text}`);
   }
 
   ended(row: Row): void {
-    this.#lines.get(row)?.end();
+    this.#statusLines.get(row)?.end();
     const text = hasEnded(row) ? summaryOfRow(row) : WILL_REPEAT;
     console.error(`${row.id}: ${text}`);
   }
@@ -85,9 +86,9 @@ export class LiveTable implements TableView {
   readonly #terminal: Terminal;
   readonly #paint: Paint;
   /** The progress of the rows that run. */
-  readonly #texts = new Map<Row, string>();
+  readonly #progressByRow = new Map<Row, string>();
   /** The number of lines on the screen. */
-  #height = 0;
+  #drawnHeight = 0;
   #drawnAt = -Infinity;
 
   constructor(rows: readonly Row[], terminal: Terminal, paint: Paint) {
@@ -103,17 +104,17 @@ export class LiveTable implements TableView {
   }
 
   began(row: Row): void {
-    this.#texts.set(row, "starting");
+    this.#progressByRow.set(row, "starting");
     this.#draw();
   }
 
   progress(row: Row, text: string): void {
-    this.#texts.set(row, text);
+    this.#progressByRow.set(row, text);
     if (performance.now() - this.#drawnAt >= UPDATE_MS) this.#draw();
   }
 
   ended(row: Row): void {
-    this.#texts.delete(row);
+    this.#progressByRow.delete(row);
     this.#draw();
   }
 
@@ -128,10 +129,7 @@ export class LiveTable implements TableView {
     const rows = mergeEmptyRows(this.#rows);
     const lines = withLabels(rows, width)
       .map(({ row, label }) => this.#formatRow(row, label, width));
-    // On a short screen, scroll down as far as the first row without a result.
-    const firstOpen = rows.findIndex((row) => !hasEnded(row));
-    const maxStart = Math.max(0, lines.length - height);
-    const start = firstOpen === -1 ? 0 : Math.min(firstOpen, maxStart);
+    const start = findFirstVisible(rows, height);
     this.#replace(lines.slice(start, start + height));
     this.#drawnAt = performance.now();
   }
@@ -146,18 +144,29 @@ export class LiveTable implements TableView {
   #describeState(row: Row): string {
     if (hasEnded(row)) return summaryOfRow(row);
     const idleText = row.unconfirmed ? WILL_REPEAT : "waiting";
-    return this.#texts.get(row) ?? idleText;
+    return this.#progressByRow.get(row) ?? idleText;
   }
 
   /** Moves the cursor up to the first line of the table, and writes the new lines over the old ones. */
   #replace(lines: readonly string[]): void {
-    const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
+    const up = this.#drawnHeight > 0 ? `\x1b[${this.#drawnHeight}A` : "";
     // Overwrite line by line. If the screen were cleared first, some terminals
     // would copy it to their scrollback.
     const text = lines.map((line) => `${line}\x1b[K\n`).join("");
     this.#terminal.write(`\r${up}${text}\x1b[J`);
-    this.#height = lines.length;
+    this.#drawnHeight = lines.length;
   }
+}
+
+/**
+ * Returns the index of the topmost row on the screen. A table that is too high scrolls
+ * down as far as its first row without a result.
+ */
+function findFirstVisible(rows: readonly Row[], height: number): number {
+  const firstOpen = rows.findIndex((row) => !hasEnded(row));
+  if (firstOpen === -1) return 0;
+  const hiddenCount = Math.max(0, rows.length - height);
+  return Math.min(firstOpen, hiddenCount);
 }
 
 /**

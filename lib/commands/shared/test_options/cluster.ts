@@ -18,8 +18,11 @@ const MAX_CLIENTS = 100_000;
  * that file is empty and no other flag names a node.
  */
 export function readNodeIds(values: TestValues): readonly string[] {
-  const { node, nodes, "nodes-file": file, "node-count": length } = values;
-  if (length !== undefined) return Array.from({ length }, (_, i) => `n${i}`);
+  const { node, nodes, "nodes-file": file, "node-count": count } = values;
+  if (count !== undefined) {
+    // Maelstrom numbers these nodes from 0, unlike its default ones.
+    return Array.from({ length: count }, (_, i) => `n${i}`);
+  }
   const inFile = file === undefined ? [] : readLines(file);
   const inList = nodes?.split(",") ?? [];
   const ids = [...inFile, ...inList, ...node]
@@ -57,7 +60,7 @@ function readLines(file: string): string[] {
  * Parses a number of clients, such as "10", or "2n" for two per node.
  *
  * @param label The name of the value in an error.
- * @throws {UsageError} The text is no value of `--concurrency`.
+ * @throws {UsageError} The text has another form, or asks for no clients or too many.
  */
 export function parseConcurrency(
   text: string,

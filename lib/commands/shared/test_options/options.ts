@@ -92,11 +92,10 @@ export function readTestCommand(
     resolveSourceOrProgram(named.bin, args, named.env);
   const { source, warning, forMaelstrom, ...command } = resolved;
   const ignored = flagsWithTrait(TEST.flags, "ignored", given);
-  const warnings = ignored.map(describeIgnoredFlag);
-  if (warning) {
-    const mentionsMaelstrom = forMaelstrom && canMaelstromRun(values);
-    warnings.push(mentionsMaelstrom ? `${warning}. ${forMaelstrom}` : warning);
-  }
+  const warnings = [
+    ...ignored.map(describeIgnoredFlag),
+    ...programWarnings({ warning, forMaelstrom }, values),
+  ];
   const challenge = id === undefined
     ? undefined
     : { id, changed: changedFlags(given, values, defaults) };
@@ -126,6 +125,19 @@ function namedProgram(
 ): NodeCommand {
   if (env.length === 0) return { bin, args };
   return { bin, args, env: Object.fromEntries(env) };
+}
+
+/** Returns the warning about a program, if any. It mentions Maelstrom only if Maelstrom could run the test. */
+function programWarnings(
+  { warning, forMaelstrom }: Record<
+    "warning" | "forMaelstrom",
+    string | undefined
+  >,
+  values: TestValues,
+): string[] {
+  if (!warning) return [];
+  const mentionsMaelstrom = forMaelstrom && canMaelstromRun(values);
+  return [mentionsMaelstrom ? `${warning}. ${forMaelstrom}` : warning];
 }
 
 function canMaelstromRun({ workload, samples }: TestValues): boolean {

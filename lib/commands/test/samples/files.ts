@@ -1,5 +1,5 @@
 /** Reads the samples that `--samples` names: a page, or a folder with pairs of files. */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/test_workload.ts";
 import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
@@ -27,16 +27,16 @@ const MAX_NAMED = 10;
  * Matches "input-1.jsonl" and "expected-1.txt". The two files of a sample have the same
  * `id`. There may be two extensions, because Notepad appends ".txt" to any name.
  */
-const PAIRED =
+const SAMPLE_FILE =
   /^(input|expected([-_ ]?output)?)[-_ ]*(?<id>([^.]|\.\d)*)(\.(jsonl?|txt))*$/i;
-const PAIR = "such as input-1.jsonl and expected-1.txt";
-const FORM =
+const EXAMPLE_PAIR = "such as input-1.jsonl and expected-1.txt";
+const FORMAT_HELP =
   `A page is plain text or Markdown in this form, with or without code fences:
   Input
   {"src":"c0","dest":"n1","body":{"type":"init", …}}
   Expected Output
   {"src":"n1","dest":"c0","body":{"type":"init_ok", …}}
-A folder has pairs of files, ${PAIR}.`;
+A folder has pairs of files, ${EXAMPLE_PAIR}.`;
 
 /**
  * Reads the samples from a copied page or from a folder.
@@ -44,7 +44,7 @@ A folder has pairs of files, ${PAIR}.`;
  * @throws {UsageError} There is no sample, or an incomplete or damaged one.
  */
 export function readSamples(path: string): SampleSet {
-  if (!orElse(() => statSync(path), undefined)) {
+  if (!existsSync(path)) {
     throw new UsageError(`--samples: ${path} does not exist`);
   }
   const { samples, skipped } = isFile(path)
@@ -52,13 +52,13 @@ export function readSamples(path: string): SampleSet {
     : readFolder(path);
   if (samples.length > 0) return { samples, skipped };
   const others = skipped.length > 0 ? `, only ${listFiles(skipped)}` : "";
-  throw new UsageError(`${path} has no samples${others}. ${FORM}`);
+  throw new UsageError(`${path} has no samples${others}. ${FORMAT_HELP}`);
 }
 
 /** Returns the files of a folder's samples. */
 export function pairedFiles(folder: string): string[] {
   return pathsIn(folder).filter((path) =>
-    idOf(path) !== undefined && isFile(path)
+    sampleIdOf(path) !== undefined && isFile(path)
   );
 }
 
@@ -69,19 +69,20 @@ export function listFiles(names: readonly string[]): string {
   return joinWithAnd(rest > 0 ? [...shown, `${rest} more`] : shown);
 }
 
-function idOf(path: string): string | undefined {
-  return PAIRED.exec(basename(path))?.groups?.["id"];
+function sampleIdOf(path: string): string | undefined {
+  return SAMPLE_FILE.exec(basename(path))?.groups?.["id"];
 }
 
 function readFolder(folder: string): SampleSet {
   const paired = new Set(pairedFiles(folder));
   const skipped = pathsIn(folder).filter((path) => !paired.has(path))
     .map((path) => basename(path));
-  const samples = [...groupBy([...paired], idOf).values()].map(readPair);
+  const samples = [...groupBy([...paired], sampleIdOf).values()].map(readPair);
   samples.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   return { samples, skipped };
 }
 
+/** Reads a sample from the files that have its id. There must be exactly two. */
 function readPair(files: readonly string[]): CopiedSample {
   const input = files.find((path) => /^input/i.test(basename(path)));
   const expected = files.find((path) => /^expected/i.test(basename(path)));
@@ -89,7 +90,7 @@ function readPair(files: readonly string[]): CopiedSample {
   if (files.length === 1) {
     const missing = input ? "expected output" : "input";
     throw new UsageError(
-      `${names} has no ${missing}: a sample needs two files with the same number, ${PAIR}`,
+      `${names} has no ${missing}: a sample needs two files with the same number, ${EXAMPLE_PAIR}`,
     );
   }
   if (!input || !expected || files.length > 2) {
@@ -98,11 +99,11 @@ function readPair(files: readonly string[]): CopiedSample {
     );
   }
   const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };
-  return sampleFrom(title, readFile(input), readFile(expected));
+  return sampleFrom(title, readBlock(input), readBlock(expected));
 }
 
 /** Reads an input or an output. It may have been copied with its code fence. */
-function readFile(path: string): Line[] {
+function readBlock(path: string): Line[] {
   const lines = withoutBlankEnd(withoutButtons(readLines(path)));
   const isFenced = [lines[0], lines.at(-1)]
     .every((line) => line && isFence(line.text));

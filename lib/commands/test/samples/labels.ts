@@ -17,6 +17,9 @@ export const NEXT_HEADING = /^(Hints|Hint 1▾?|Resources|OVERVIEW)$/;
 
 /** Matches the start of any heading in Markdown. */
 export const HEADING = /^#+\s/;
+/** Matches the number of a list item, as in "1. Echo", or a whole line of dashes. */
+const NUMBER_OR_DASHES = /^\d+\. |^-+$/;
+/** Matches the marks at the start of a line that an email quotes. */
 const QUOTING = /^(> ?)+/;
 /** Matches the place between a timeout and an "Input" that is joined to it. */
 const BEFORE_INPUT = /(?<=\d ?ms)\s*(?=Input\s*$)/;
@@ -41,7 +44,7 @@ export function withoutMarkup(text: string): string {
 
 /** Returns a sample's title, without its number and its timeout. For a line of dashes, it returns "". */
 export function titleIn(text: string): string {
-  return text.replace(TIMEOUT, "").replace(/^\d+\. |^-+$/, "").trim();
+  return text.replace(TIMEOUT, "").replace(NUMBER_OR_DASHES, "").trim();
 }
 
 /** Whether a line ends an input or an output that has no code fence. */
@@ -68,8 +71,10 @@ function splitIntoParts(text: string): string[] | undefined {
   let offset = 0;
   while (true) {
     const brace = text.indexOf("{", offset);
-    const words = text.slice(offset, brace === -1 ? undefined : brace);
-    const labels = words.split(BEFORE_INPUT).filter((part) => !isBlank(part));
+    const beforeBrace = text.slice(offset, brace === -1 ? undefined : brace);
+    const labels = beforeBrace.split(BEFORE_INPUT).filter((part) =>
+      !isBlank(part)
+    );
     if (!labels.every(isJoinedLabel)) return undefined;
     parts.push(...labels);
     if (brace === -1) return parts;
@@ -80,7 +85,10 @@ function splitIntoParts(text: string): string[] | undefined {
   }
 }
 
-/** With a colon, "Input: {…}" is an example in the exercise's prose. */
+/**
+ * Whether the text beside a message is a label or a button. A label with a colon doesn't
+ * count, because "Input: {…}" is an example in the exercise's prose.
+ */
 function isJoinedLabel(text: string): boolean {
   return isButton(text) || (isLabel(text) && !asSeen(text).endsWith(":"));
 }

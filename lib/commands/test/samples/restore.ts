@@ -41,35 +41,53 @@ export function restoreMessages(block: readonly Line[]): Restored {
   let nextIndex = 0;
   for (const [index, line] of block.entries()) {
     if (index >= nextIndex) {
-      const lineCount = restoreAt(line, index);
-      nextIndex = index + lineCount;
+      const start = { line, index, offset };
+      const { lines, usedCount } = restoreAt(
+        block,
+        text,
+        start,
+        restored.repairs,
+      );
+      for (const restoredLine of lines) restored.lines.push(restoredLine);
+      nextIndex = index + usedCount;
     }
     offset += line.text.length + 1;
   }
   return restored;
+}
 
-  /** Restores one message, or several joined ones. Returns the number of lines that they took. */
-  function restoreAt(line: Line, index: number): number {
-    const isIntact = !opensObject(line.text) || isJson(line.text);
-    if (isIntact) {
-      restored.lines.push(line);
-      return 1;
-    }
-    const { messages, end } = readMessages(text, offset, restored.repairs);
-    const breaks = text.slice(offset, end).split("\n").length - 1;
-    if (messages) {
-      for (const json of messages) restored.lines.push({ ...line, text: json });
-      return breaks + 1;
-    }
-    const following = block.slice(index, index + MAX_WRAPPED);
-    refuseDamage(following, following[breaks] ?? line);
-    // The line of the error may start a message of its own.
-    const count = Math.max(breaks, 1);
-    for (const kept of block.slice(index, index + count)) {
-      restored.lines.push(kept);
-    }
-    return count;
+/** A line, with its index in its block and its offset in the block's text. */
+interface Position {
+  line: Line;
+  index: number;
+  offset: number;
+}
+
+/**
+ * Restores one message, or several joined ones, and adds to `repairs`. Returns the new
+ * lines, and the number of the block's lines that they replace.
+ *
+ * @param text The lines of `block`, joined.
+ */
+function restoreAt(
+  block: readonly Line[],
+  text: string,
+  { line, index, offset }: Position,
+  repairs: Set<OddKind>,
+): { lines: Line[]; usedCount: number } {
+  const isIntact = !opensObject(line.text) || isJson(line.text);
+  if (isIntact) return { lines: [line], usedCount: 1 };
+  const { messages, end } = readMessages(text, offset, repairs);
+  const breakCount = text.slice(offset, end).split("\n").length - 1;
+  if (messages) {
+    const lines = messages.map((json) => ({ ...line, text: json }));
+    return { lines, usedCount: breakCount + 1 };
   }
+  const following = block.slice(index, index + MAX_WRAPPED);
+  refuseDamage(following, following[breakCount] ?? line);
+  // Leave the line in which the JSON breaks, because it may start a message of its own.
+  const usedCount = Math.max(breakCount, 1);
+  return { lines: block.slice(index, index + usedCount), usedCount };
 }
 
 /**

@@ -14,7 +14,7 @@ import type { Paint } from "../../../tools/report/terminal/verdict_colour.ts";
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isFinding, type StepResult } from "../../shared/round/round.ts";
 
-/** The words for the results that are no pass, from the worst to the best, with the grades that colour them. */
+/** The words for the results other than a pass, from the worst to the best, with the grades that colour them. */
 const NO_PASS_WORDS = {
   "failed": "invalid",
   "found a mistake": "invalid",
@@ -25,17 +25,11 @@ const NO_PASS_WORDS = {
 /** Returns a line such as "Short search: passed. Test: failed." For a table, it has counts. */
 export function lastLine(results: readonly StepResult[], paint: Paint): string {
   const isTable = new Set(results.map(({ name }) => name)).size > 1;
-  function describe(step: StepResult["step"]): string {
-    const latest = latestByName(
-      results.filter((result) => result.step === step),
-    );
-    if (latest.length === 0) return paint("not run", "unknown");
-    const parts = [
-      ...noPassParts(latest, isTable),
-      ...passParts(latest, isTable),
-    ];
+  const describe = (step: StepResult["step"]) => {
+    const ofStep = results.filter((result) => result.step === step);
+    const parts = listParts(latestByName(ofStep), isTable);
     return parts.map(([text, shade]) => paint(text, shade)).join(", ");
-  }
+  };
   return `Short search: ${describe("search")}. Test: ${describe("test")}.`;
 }
 
@@ -47,6 +41,12 @@ function latestByName(results: readonly StepResult[]): StepResult[] {
 
 /** A piece of the line, and the grade whose colour it gets. */
 type Part = [text: string, shade: Grade];
+
+/** Describes the results of one step, the worst first. */
+function listParts(results: readonly StepResult[], isTable: boolean): Part[] {
+  if (results.length === 0) return [["not run", "unknown"]];
+  return [...noPassParts(results, isTable), ...passParts(results, isTable)];
+}
 
 function noPassParts(results: readonly StepResult[], isTable: boolean): Part[] {
   return Object.entries(NO_PASS_WORDS).flatMap(([words, shade]): Part[] => {
@@ -72,7 +72,7 @@ function passParts(results: readonly StepResult[], isTable: boolean): Part[] {
     ending?.grade === "valid" ? [{ name, ending }] : []
   );
   const reserved = passes.filter(({ ending }) => isReservedPass(ending));
-  const plain = passes.length - reserved.length;
+  const plainCount = passes.length - reserved.length;
   const parts: Part[] = [];
   if (isNonEmpty(reserved)) {
     const { ending } = reserved[0];
@@ -81,6 +81,8 @@ function passParts(results: readonly StepResult[], isTable: boolean): Part[] {
       : withWarning(passText(ending.reservations), ending);
     parts.push([text, "unknown"]);
   }
-  if (plain > 0) parts.push([isTable ? `${plain} passed` : "passed", "valid"]);
+  if (plainCount > 0) {
+    parts.push([isTable ? `${plainCount} passed` : "passed", "valid"]);
+  }
   return parts;
 }

@@ -40,7 +40,8 @@ const MAX_MS = 10_000;
 
 /**
  * Searches a few seeds, and prints the failure that it finds, or else one line. In real
- * time, there is no search, because it would take as long as the test.
+ * time, there is no search, because it would take as long as the test. Nor is there one
+ * with `--samples` or `--json`.
  */
 export async function searchBriefly(
   task: Task<GradedTest>,
@@ -48,12 +49,29 @@ export async function searchBriefly(
   output: Output,
   createCommand: typeof simCommand = simCommand,
 ): Promise<Searched<GradedTest>> {
-  const { test, samples, round } = task.options;
-  const { name = "" } = task;
+  const { test, samples } = task.options;
   if (samples || !test.pace || output.isJson) return { task };
   const command = createCommand(`${workshop.gyre} sim`, workshop.gyre);
   const search = await prepare(command, task.options, workshop);
   if (search === undefined) return { task };
+  const outcome = await runSearch(command, search, task, output);
+  const hasFinding = isFinding(endingOfProgram(outcome));
+  const hasVerdict = hasFinding || outcome.ending.grade === "valid";
+  if (!hasVerdict) return { task };
+  const blindSpots = searchOf(outcome)?.blindSpots ?? [];
+  return {
+    task: { ...task, options: { ...task.options, blindSpots } },
+    finding: hasFinding ? outcome : undefined,
+  };
+}
+
+/** Runs the search that precedes a test, prints its verdict, and records it in the round. */
+function runSearch(
+  command: SimCommand,
+  search: Task<SimOptions>,
+  { name = "", options: { round } }: Task<GradedTest>,
+  output: Output,
+): Promise<CommandResult> {
   const abridge = (result: CommandResult): Abridged | undefined =>
     isFinding(endingOfProgram(result))
       ? undefined
@@ -65,24 +83,12 @@ export async function searchBriefly(
   };
   const searchOutput = {
     ...output,
-    isRow: true, // the test replaces store/latest
+    // Like a row, the search names its own folder, because the test replaces store/latest.
+    isRow: true,
     rows: output.rows ? output.rows - VERDICT_ROWS : undefined,
     label: `Short search of ${name}`,
   };
-  const outcome = await runWithVerdict(
-    command,
-    search,
-    searchOutput,
-    abridge,
-    report,
-  );
-  const hasFinding = isFinding(endingOfProgram(outcome));
-  if (!hasFinding && outcome.ending.grade !== "valid") return { task };
-  const blindSpots = searchOf(outcome)?.blindSpots ?? [];
-  return {
-    task: { ...task, options: { ...task.options, blindSpots } },
-    finding: hasFinding ? outcome : undefined,
-  };
+  return runWithVerdict(command, search, searchOutput, abridge, report);
 }
 
 /**

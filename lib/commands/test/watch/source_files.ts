@@ -2,7 +2,7 @@
 import { readdirSync, realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { FOREIGN } from "../../../tools/languages/build_tools.ts";
+import { FOREIGN_SOURCE } from "../../../tools/languages/build_tools.ts";
 import { all } from "../../../tools/languages/runtimes.ts";
 import {
   ancestorsOf,
@@ -34,7 +34,7 @@ const MANIFESTS = [...all("compiler"), ...all("projects")]
   .flatMap(({ manifests }) => manifests);
 const SOURCE_PATTERNS = [
   ...[...all("compiler"), ...all("scripts")].map(({ files }) => files),
-  FOREIGN, // the languages that Gyre doesn't build
+  FOREIGN_SOURCE, // the languages that Gyre doesn't build
   OTHER_SOURCE,
 ];
 

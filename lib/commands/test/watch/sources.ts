@@ -63,22 +63,20 @@ export class Sources {
 
   /** Waits until files have changed, and have stopped changing. Returns their paths, or none if `signal` aborts. */
   async waitForChanges(signal: AbortSignal): Promise<string[]> {
-    let last = this.#known;
+    let previous = this.#known;
     while (!signal.aborted) {
-      const start = performance.now();
+      const startMs = performance.now();
       const listing = this.#list();
-      const changed = differences(this.#known, listing);
-      if (changed.length > 0 && differences(last, listing).length === 0) {
+      const changed = changedPaths(this.#known, listing);
+      if (changed.length > 0 && isSame(previous, listing)) {
         this.#known = listing;
         return changed;
       }
-      last = listing;
-      const ms = Math.max(
-        INTERVAL_MS,
-        PAUSE_FACTOR * (performance.now() - start),
-      );
+      previous = listing;
+      const listingMs = performance.now() - startMs;
+      const pauseMs = Math.max(INTERVAL_MS, PAUSE_FACTOR * listingMs);
       // This rejects only when the signal aborts, which ends the loop.
-      await sleep(ms, undefined, { signal }).catch(() => {});
+      await sleep(pauseMs, undefined, { signal }).catch(() => {});
     }
     return [];
   }
@@ -102,8 +100,14 @@ export class Sources {
   }
 }
 
-function differences(before: Listing, after: Listing): string[] {
-  return [...new Set([...after.keys(), ...before.keys()])].filter((path) =>
+function isSame(before: Listing, after: Listing): boolean {
+  return changedPaths(before, after).length === 0;
+}
+
+/** Returns the files that were added, changed or removed. */
+function changedPaths(before: Listing, after: Listing): string[] {
+  const paths = new Set([...after.keys(), ...before.keys()]);
+  return [...paths].filter((path) =>
     before.get(path)?.stamp !== after.get(path)?.stamp
   );
 }

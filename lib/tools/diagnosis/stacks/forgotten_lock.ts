@@ -29,12 +29,14 @@ export const FORGOTTEN_LOCK: StackRule = {
     if (knowsHolder || !findLockWaits(result, stacks?.node)) return [];
     return createNotes("innocent-waits", WAITS_MAY_BE_INNOCENT);
   },
-  hasLines({ result }, { silent, waitsForLock }) {
-    const locked = findLockWaits(result, silent);
-    if (!locked || silent === result.looping) return false;
+  // The stacks of a silent node that waits for a lock already show the waiting lines.
+  hasLines({ result }, { silent: silentNode, waitsForLock }) {
+    const lockWaits = findLockWaits(result, silentNode);
+    // Another rule handles a node in an endless loop.
+    if (!lockWaits || silentNode === result.looping) return false;
     // A repeat is worthwhile only if it can find the line that took the lock.
     const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>
-      stacks?.unit === locked.unit && observer?.findsLocks
+      stacks?.unit === lockWaits.unit && observer?.findsLocks
     );
     const needsRepeat = waitsForLock && mayFindHolder;
     return !needsRepeat;

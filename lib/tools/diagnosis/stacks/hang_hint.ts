@@ -20,42 +20,37 @@ import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { findUnanswered, type Unanswered } from "../../runner/unanswered.ts";
 import { findLockWaits, hasIgnoredNode } from "../analysis/stuck.ts";
-import { stacksLines } from "../words/thread_lines.ts";
+import { stuckNodeLines } from "../words/thread_lines.ts";
 
 /**
  * Describes the first unanswered request that no fault explains, with its
  * messages and the node's stacks. Returns no lines if there is none.
  */
 export function hangLines(result: TestResult): string[] {
-  const { history, stacks = [] } = result;
   if (hasIgnoredNode(result)) return [];
+  const hang = findHang(result);
+  if (hang === undefined) return [];
+  const [first] = hang.entries;
+  const stacks = result.stacks?.find(({ node }) => node === first.node);
+  const threadLines = stacks ? stuckNodeLines(stacks, result.looping) : [];
+  return [describeHang(hang), ...messageLines(first, result), ...threadLines];
+}
+
+/** Returns the first group of unanswered requests that no fault explains. */
+function findHang(result: TestResult): Unanswered | undefined {
   // Final requests follow a recovery period. If a thread still waits for a lock
   // after that, an earlier fault is no excuse.
-  const hasRecovered = history.some(({ final }) => final);
-  for (const unanswered of findUnanswered(result)) {
-    const [first] = unanswered.entries;
-    if (first === undefined) continue;
-    const staysLocked = hasRecovered &&
-      findLockWaits(result, first.node) !== undefined;
-    if (unanswered.isExcused && !staysLocked) continue;
-    const nodeStacks = stacks.find(({ node }) => node === first.node);
-    const threadLines = nodeStacks
-      ? stacksLines(nodeStacks, result.looping)
-      : [];
-    return [
-      describeHang(first, unanswered),
-      ...messageLines(first, result),
-      ...threadLines,
-    ];
-  }
-  return [];
+  const hasRecovered = result.history.some(({ final }) => final);
+  const staysLocked = (node: string) =>
+    hasRecovered && findLockWaits(result, node) !== undefined;
+  return findUnanswered(result).find(({ isExcused, entries: [first] }) =>
+    !isExcused || staysLocked(first.node)
+  );
 }
 
 /** Returns the first sentence of the hint. */
-function describeHang(
-  first: HistoryEntry,
-  { entries, isStuck }: Unanswered,
-): string {
+function describeHang({ entries, isStuck }: Unanswered): string {
+  const [first] = entries;
   const { node, index } = first;
   const type = formatValue(requestTypeOf(first));
   const laterCount = entries.length - 1;

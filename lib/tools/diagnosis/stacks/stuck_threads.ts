@@ -8,7 +8,7 @@ import { findTellingStacks, missedFinalRequest } from "../analysis/stuck.ts";
 import { type Case, hadFlood } from "../case.ts";
 import type { SourceMark } from "../story/story.ts";
 import { hint } from "../words/note.ts";
-import { stacksLines, waitLines } from "../words/thread_lines.ts";
+import { stuckNodeLines, waitLines } from "../words/thread_lines.ts";
 import { hangLines } from "./hang_hint.ts";
 import { MAX_PLACES, stackMarks } from "./places.ts";
 import type { StackRule } from "./rule.ts";
@@ -21,7 +21,7 @@ export const STUCK_THREADS: StackRule = {
   notes({ result, causes }) {
     const stacks = findTellingStacks(result);
     if (stacks === undefined) return [];
-    const evidence = stacksLines(stacks, result.looping);
+    const evidence = stuckNodeLines(stacks, result.looping);
     // Without a wait or a loop, the note only points to the log.
     const isOptional = !showsWaits(stacks, causes) &&
       stacks.node !== result.looping;

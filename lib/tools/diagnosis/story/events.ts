@@ -66,9 +66,8 @@ function unstoredOperations({ involved, table }: Examination): Aside[] {
  */
 function relatedLogs(run: Examination, logs: readonly LogLine[]): Aside[] {
   const { isShort } = run.result;
-  const candidates = (isShort ? logs : logsDuringFailure(run, logs)).filter(
-    isInformative,
-  );
+  const inPeriod = isShort ? logs : logsDuringFailure(run, logs);
+  const candidates = inPeriod.filter(isInformative);
   if (isShort && candidates.length <= MAX_LOGS) return candidates.map(toAside);
   return candidates
     .filter(({ text }) => isTrouble(text) && !TRACEBACK.test(text))
@@ -92,8 +91,8 @@ function logsDuringFailure(
 }
 
 /**
- * Whether a log line belongs in a timeline. Stack dumps and the library's
- * warnings are shown in notes instead.
+ * Whether a log line belongs in a timeline. A node's start is no news, and stack
+ * dumps and the library's warnings are shown in notes instead.
  */
 function isInformative({ isDump, text }: LogLine): boolean {
   return !isDump && !STARTED.test(text) && !isMistake(text);

@@ -10,43 +10,49 @@ import { type Note, uncheckedNote } from "../words/note.ts";
 export function listUnchecked(ended: EndedRun): string[] {
   const { options, blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
-  const leakLoad = WORKLOADS[options.workload]?.create(options).leakLoad;
+  const workload = WORKLOADS[options.workload]?.create(options);
+  // `gyre leaks` needs a program that the user has named, and a suitable workload.
+  const canFindLeaks = options.named && workload?.leakLoad;
   return [
-    ...listUncheckedDuties(ended),
+    ...listUncheckedRequirements(ended),
     "rare orders of messages, as a test tries only one (use gyre sim)",
     "most races between threads",
     ...listMissingConditions(ended),
-    options.named && leakLoad ? "leaks (use gyre leaks)" : "leaks",
+    canFindLeaks ? "leaks (use gyre leaks)" : "leaks",
   ];
 }
 
-/** Returns a note for the terminal, which names only the limits that a user may not expect. */
+/**
+ * Returns a note for the terminal, if the run has limits that a user may not expect.
+ * Unchecked requirements of the workload come with the general limits of a test. Without
+ * such requirements, the note names only the blind spots of virtual time or a search.
+ */
 export function uncheckedNotes(ended: EndedRun): Note[] {
   const { options: { workload }, blindSpots = [] } = ended;
-  const duties = listUncheckedDuties(ended);
-  if (duties.length === 0) {
+  const requirements = listUncheckedRequirements(ended);
+  if (requirements.length === 0) {
     return blindSpots.length > 0
       ? [uncheckedNote(joinWithAnd(blindSpots))]
       : [];
   }
-  const all = [
-    ...duties,
+  const limits = [
+    ...requirements,
     `races around messages and sleeps (use gyre sim -w ${workload})`,
     "other races between threads",
     `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`,
   ];
-  return [uncheckedNote(all.join("; "))];
+  return [uncheckedNote(limits.join("; "))];
 }
 
 /** Returns the requirements of the workload that the run has not checked. */
-function listUncheckedDuties({ result, options }: EndedRun): string[] {
+function listUncheckedRequirements({ result, options }: EndedRun): string[] {
   const workload = WORKLOADS[options.workload]?.create(options);
   const unchecked = workload?.unchecked ?? [];
   const added = addedArguments(result.samples ?? []);
-  const asTyped = added
+  const originalSamples = added
     ? [`the sample cases without ${added}, which Gyre added for them`]
     : [];
-  return [...asTyped, ...missedCases(result), ...unchecked];
+  return [...originalSamples, ...missedCases(result), ...unchecked];
 }
 
 /** Returns the conditions that the run never put the nodes in. */

@@ -20,7 +20,7 @@ const NUMBER_WORDS = "One Two Three Four Five Six Seven Eight Nine".split(" ");
  * @param looping The node that was seen to keep running. In any other node, a
  * running thread is no evidence.
  */
-export function stacksLines(stacks: Stacks, looping?: string): string[] {
+export function stuckNodeLines(stacks: Stacks, looping?: string): string[] {
   const loop = stacks.node === looping ? loopLines(stacks) : [];
   const waits = stacks.waits.length > 0
     ? waitLines(stacks)
@@ -67,9 +67,9 @@ function waitCells({ frame, call }: Wait): string[] {
 /** Describes the places at which a node's threads are blocked. */
 export function waitLines(stacks: Stacks, indent = "  "): string[] {
   const { unit, waits } = stacks;
+  const sorted = waits.toSorted(byPlace);
   const places = [
-    ...groupBy(waits.toSorted(byPlace), (wait) => waitCells(wait).join())
-      .values(),
+    ...groupBy(sorted, (wait) => waitCells(wait).join()).values(),
   ];
   const rows = places.slice(0, MAX_PLACES).map((group) => {
     const count = group.length > 1 ? `(${group.length} ${unit}s)` : "";

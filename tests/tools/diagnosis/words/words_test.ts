@@ -29,7 +29,7 @@ import {
   shortName,
 } from "../../../../lib/tools/diagnosis/words/place_words.ts";
 import {
-  stacksLines,
+  stuckNodeLines,
   waitLines,
 } from "../../../../lib/tools/diagnosis/words/thread_lines.ts";
 import { historyOf } from "../../../testing/checkers/history.ts";
@@ -350,13 +350,13 @@ Deno.test("threads: a loop shows each different stack once, with up to four fram
   const deep = upTo(5).map((i) => frame(i + 1));
   const stacks = lockedStacks("n0", { waits: [], running: [deep, deep] });
   const pointer = "The log of n0 ends with the stacks of its threads.";
-  assertEquals(stacksLines(stacks, "n0"), [
+  assertEquals(stuckNodeLines(stacks, "n0"), [
     "n0 was still running:",
     "  at      main.go:1  f",
     ...[2, 3, 4].map((line) => `    from  main.go:${line}  f`),
     pointer,
   ]);
-  assertEquals(stacksLines(stacks, "n1"), [pointer]);
+  assertEquals(stuckNodeLines(stacks, "n1"), [pointer]);
 });
 
 Deno.test("threads: a name in Rust keeps only its type and function", () => {

@@ -9,7 +9,7 @@ import {
 import { orElse } from "../../../../util/or_else.ts";
 
 /** Matches folders with output, other people's code or discarded work. */
-const SKIPPED =
+const SKIPPED_FOLDER =
   /^(\..*|node_modules|vendor|venv|target|dist|store|demo|gyre|old|archived?)$/;
 // These limits keep the search short in any repository.
 const MAX_PATHS = 5000;
@@ -19,11 +19,15 @@ const MAX_BYTES = 100_000;
 /** The kind of file: targets with commands, a README, or a script. */
 export type Format = "recipes" | "prose" | "shell";
 
-const FORMATS: readonly (readonly [RegExp, Format])[] = [
+/** The format for each kind of file name. A script may lack an extension, as "run-tests" does. */
+const FORMATS: readonly (readonly [names: RegExp, format: Format])[] = [
   [/^((gnu)?makefile|\.?justfile|taskfile\.ya?ml|package\.json)$/i, "recipes"],
   [/^readme(\.\w+)?$/i, "prose"],
   [/\.(ba|z)?sh$|^(run|test)[^.]*$/, "shell"],
 ];
+
+/** Matches `-w` and `--workload`. */
+const WORKLOAD_FLAG = /-w(orkload)?\b/;
 
 /** A file that may contain `maelstrom test` commands. */
 export interface CommandFile {
@@ -39,7 +43,7 @@ export function commandFilesIn(folder: string): CommandFile[] {
   const paths = pathsIn(folder).slice(0, MAX_PATHS);
   // The loop also visits the paths that it adds.
   for (const path of paths) {
-    if (statsOf(path)?.isDirectory() && !SKIPPED.test(basename(path))) {
+    if (statsOf(path)?.isDirectory() && !SKIPPED_FOLDER.test(basename(path))) {
       paths.push(...pathsIn(path).slice(0, MAX_PATHS - paths.length));
     }
     const file = readCommandFile(folder, path);
@@ -53,13 +57,19 @@ function readCommandFile(
   folder: string,
   path: string,
 ): CommandFile | undefined {
-  const [, format] = FORMATS.find(([names]) => names.test(basename(path))) ??
-    [];
+  const format = formatOf(basename(path));
   if (format === undefined) return undefined;
   const name = nameIn(folder, path);
   const text = readSmallFile(folder, name);
-  const mentionsTest = text.includes("--bin") && /-w(orkload)?\b/.test(text);
+  const mentionsTest = text.includes("--bin") && WORKLOAD_FLAG.test(text);
   return mentionsTest ? { name, format, text } : undefined;
+}
+
+function formatOf(fileName: string): Format | undefined {
+  for (const [names, format] of FORMATS) {
+    if (names.test(fileName)) return format;
+  }
+  return undefined;
 }
 
 /** Returns the text of a small, regular file inside the repository, or else "". */

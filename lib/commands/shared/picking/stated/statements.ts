@@ -16,8 +16,11 @@ import { type MaelstromTest, readMaelstromTest } from "./test_command.ts";
 /** Matches variables that load other code, configure a tool, or only turn on logs. */
 const IGNORED_VARIABLE = RegExp(
   [
+    // Common endings, as in CLASSPATH and NODE_OPTIONS.
     "(PATH|HOME|OPTS?|OPTIONS|FLAGS|PROXY)$",
+    // The prefixes of tools, as in LD_PRELOAD.
     "^(LD|DYLD|GLIBC|BASH|JAVA|JDK|JVM|LEIN|DENO|BUN|NPM|TSX?|ESBUILD|CARGO|CGO|GEM|BUNDLE|LUA|ERL|DOTNET|CORECLR|OPENSSL|XDG|GIT|UV|PIP|LC|GYRE)_",
+    // Prefixes without an underscore, as in GOOS. A node may read GOSSIP_MS.
     "^(PYTHON|RUBY|PERL|PHP|RUST|GO(?!SSIP))",
     "^MAELSTROM(_(BIN|DIR|JAR))?$",
     "^(ENV|IFS|PS4|SHELL|ZDOTDIR|PWD|TMPDIR|LANG|CC|NODE_ENV|DEBUG|LOG_?LEVEL)$",
@@ -44,14 +47,14 @@ interface FoundTest extends MaelstromTest {
 /**
  * Reads the commands with which a repository tests its own programs.
  *
- * @param found The programs in the repository `folder`.
+ * @param programs The programs in the repository `folder`.
  */
 export async function readStatedCommands(
   folder: string,
-  found: readonly Found[],
+  programs: readonly Found[],
   warn: (text: string) => void,
 ): Promise<StatedCommand[]> {
-  const files = found.length > 0 ? commandFilesIn(folder) : [];
+  const files = programs.length > 0 ? commandFilesIn(folder) : [];
   if (files.length === 0) return [];
   const readSteps = await loadStepReader();
   if (!readSteps) {
@@ -60,7 +63,7 @@ export async function readStatedCommands(
     );
     return [];
   }
-  const sources = new Sources(folder, found);
+  const sources = new Sources(folder, programs);
   const tests = files.flatMap((file) => findTests(readSteps(file)));
   return tests.slice(0, MAX_COMMANDS).flatMap((test) => {
     const start = findStart(test, sources, readSteps);
@@ -90,7 +93,10 @@ function findTests(steps: readonly Step[]): FoundTest[] {
   });
 }
 
-/** Returns the command that starts a test's node. It is inside `--bin` if that is a wrapper script. */
+/**
+ * Returns the command that starts a test's node. If `--bin` names a shell script with
+ * only one command, such as `python3 node.py "$@"`, that command counts.
+ */
 function findStart(
   { bin, args, step }: FoundTest,
   sources: Sources,
@@ -117,7 +123,7 @@ function dropLaunchers(words: readonly string[]): string[] {
   return programIndex === -1 ? words.slice(-1) : words.slice(programIndex);
 }
 
-/** Returns `undefined` if the test's program is not in the repository. */
+/** Returns `undefined` if the test's program is not in the repository, or can't be started with its settings. */
 function createStatedCommand(
   { ids, step, builds }: FoundTest,
   start: Step,
@@ -126,18 +132,20 @@ function createStatedCommand(
 ): StatedCommand | undefined {
   const [bin = UNKNOWN, ...args] = start.words;
   const isWrapped = start.file !== step.file;
+  // The builds are in the test's file, so they say nothing about a wrapper's program.
   const program = sources.find(bin, start, isWrapped ? [] : builds);
   const env = Object.entries({ ...step.env, ...start.env })
     .filter(([name]) => !IGNORED_VARIABLE.test(name));
-  const settings = [...args, ...env.flat()].join();
+  const settings = [...args, ...env.flat()];
   // No process can get a null character.
-  if (!program || settings.includes("\0")) return undefined;
+  const hasNull = settings.some((text) => text.includes("\0"));
+  if (!program || hasNull) return undefined;
   const withRealRoot = (text: string) =>
     text.replaceAll(ROOT, () => resolve(folder));
   return {
     program,
     ids,
-    hasDynamicSettings: settings.includes(UNKNOWN),
+    hasDynamicSettings: settings.some((text) => text.includes(UNKNOWN)),
     clues: readPathClues(program, folder),
     isProse: step.file.format === "prose",
     stated: {
