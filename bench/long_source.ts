@@ -10,7 +10,7 @@ import { ExcerptRenderer } from "../lib/tools/report/pages/excerpt_renderer.ts";
 import { sourceRows } from "../lib/tools/report/story/source_rows.ts";
 import { BRIEF } from "../lib/tools/report/story/style.ts";
 import { readSources } from "../lib/tools/source/own_source.ts";
-import { neverRan } from "../lib/tools/source_lines/never_ran.ts";
+import { findBlocksThatNeverRan } from "../lib/tools/source_lines/never_ran.ts";
 import { ProgramText } from "../lib/tools/source_lines/program_text.ts";
 import { openSourceFiles } from "../lib/tools/source_lines/source_files.ts";
 import { alignColumns } from "../lib/util/columns.ts";
@@ -78,7 +78,11 @@ async function layOut(file: string, lastLine: number): Promise<void> {
   const ran = missed.filter((line) => line % 5 === 0);
   const counts = [{ file, ran, missed }];
   const report = { runtime: "", stacks: [], writes: [], counts };
-  neverRan({ processes: [{ node: "n0", report }] }, "reaper", sources);
+  findBlocksThatNeverRan(
+    { processes: [{ node: "n0", report }] },
+    "reaper",
+    sources,
+  );
   const places: SourceMark[] = [
     { file, line: lastLine, kind: "sent", tone: "blamed", label: "Sent here" },
   ];

@@ -85,39 +85,66 @@ function createHelpElement(
   return help;
 }
 
+function toCompletion(api: ApiName, explain: Explain): Completion {
+  return {
+    label: api.name,
+    detail: api.parameters,
+    type: api.kind,
+    info: () => createHelpElement(api, explain),
+  };
+}
+
 /** Completes names of the API and of the code itself. */
 function complete(
   context: CompletionContext,
   explain: Explain,
 ): CompletionResult | null {
-  const apiOptions = (variable: string | undefined) =>
-    listApiNames(variable).map((api): Completion => ({
-      label: api.name,
-      detail: api.parameters,
-      type: api.kind,
-      info: () => createHelpElement(api, explain),
-    }));
   const syntax = syntaxTree(context.state).resolveInner(context.pos, -1);
   if (TEXT.test(syntax.name)) return null;
   const member = context.matchBefore(MEMBER);
-  if (member !== null) {
-    const [variable, typed = ""] = member.text.split(".");
-    const options = apiOptions(variable);
-    if (options.length === 0) return null;
-    return { from: member.to - typed.length, options, validFor: WORD };
-  }
+  if (member !== null) return completeMember(member, explain);
+  const isInImport = syntax.parent?.name === "ImportGroup";
+  return completeWord(context, explain, { isInImport });
+}
+
+/** Completes a member access such as "node.ev", which ends at the position `to`. */
+function completeMember(
+  { text, to }: { text: string; to: number },
+  explain: Explain,
+): CompletionResult | null {
+  const [variable, typed = ""] = text.split(".");
+  const options = listApiNames(variable).map((api) =>
+    toCompletion(api, explain)
+  );
+  if (options.length === 0) return null;
+  return { from: to - typed.length, options, validFor: WORD };
+}
+
+/** Completes a top-level name of the API, or a name that the code declares. */
+function completeWord(
+  context: CompletionContext,
+  explain: Explain,
+  { isInImport }: { isInImport: boolean },
+): CompletionResult | null {
   const word = context.matchBefore(/\w+/);
   if (word === null) return null;
   if (word.text.length < MIN_TYPED && !context.explicit) return null;
   // `local` is null where the user is declaring a new name. Offer nothing
   // there, except in an import.
   const local = localCompletionSource(context);
-  if (local === null && syntax.parent?.name !== "ImportGroup") return null;
-  const all = [...apiOptions(undefined), ...local?.options ?? []];
-  const options = all.filter(({ label }, index) =>
-    all.findIndex((other) => other.label === label) === index
+  if (local === null && !isInImport) return null;
+  const topLevel = listApiNames(undefined).map((api) =>
+    toCompletion(api, explain)
   );
+  const options = withoutRepeats([...topLevel, ...local?.options ?? []]);
   return { from: word.from, options, validFor: WORD };
+}
+
+/** Keeps the first completion with each label. */
+function withoutRepeats(options: readonly Completion[]): Completion[] {
+  return options.filter(({ label }, index) =>
+    options.findIndex((other) => other.label === label) === index
+  );
 }
 
 /**
@@ -128,8 +155,10 @@ function apiNameAt(
   line: string,
   column: number,
 ): { api: ApiName; start: number; end: number } | undefined {
+  // Extend the column in both directions to the whole identifier.
   const start = line.slice(0, column).search(/[\w$]*$/);
   const end = column + line.slice(column).search(/[^\w$]|$/);
+  // In "node.every", the variable before "every" is "node".
   const variable = /([\w$]+)\.$/.exec(line.slice(0, start))?.[1];
   const api = listApiNames(variable).find(({ name }) =>
     name === line.slice(start, end)

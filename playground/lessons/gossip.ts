@@ -1,4 +1,5 @@
 /** A lesson: gossip lets a node catch up after a partition. */
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../frame.ts";
 import { createRun } from "../runs.ts";
 import { isolate, type Lesson, type LessonState } from "./lesson.ts";
@@ -63,16 +64,27 @@ export function lacksNews({ nodes }: Frame): boolean {
   );
 }
 
+/** Returns the action that reconnects all nodes, once n0 has missed some news. */
+function reconnect(frame: Frame): InterventionAction | undefined {
+  if (frame.cuts.length === 0 || !lacksNews(frame)) return undefined;
+  const allNodes = frame.nodes.map(({ id }) => id);
+  return { kind: "partition", groups: [allNodes] };
+}
+
 /**
  * Whether all nodes have the same news, one round after the user has
  * reconnected them.
  */
 function hasCaughtUp({ frame, panels }: LessonState): boolean {
-  const connectedMs = panels.interventions.findLast(
+  if (frame.cuts.length > 0) return false;
+  // Nothing is cut, so the latest change of the network has reconnected it. A
+  // partition with a single group does that too.
+  const reconnection = panels.interventions.findLast(
     ({ outcome, intervention: { kind } }) =>
       outcome === "done" && (kind === "partition" || kind === "mend"),
-  )?.intervention.atMs;
-  if (connectedMs === undefined || frame.cuts.length > 0) return false;
+  );
+  const connectedMs = reconnection?.intervention.atMs;
+  if (connectedMs === undefined) return false;
   const versions = new Set(frame.nodes.map((node) => listNews(node).join()));
   return frame.nowMs > connectedMs + ROUND_MS && versions.size === 1;
 }
@@ -116,10 +128,7 @@ export const gossip: Lesson = {
     {
       text: "connect it again",
       isAwaited: true,
-      act: (frame) =>
-        frame.cuts.length > 0 && lacksNews(frame)
-          ? { kind: "partition", groups: [frame.nodes.map(({ id }) => id)] }
-          : undefined,
+      act: reconnect,
     },
     ".",
   ],

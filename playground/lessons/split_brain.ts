@@ -61,8 +61,8 @@ function isGoodMomentToCut({ nodes, waitingClients, flying }: Frame): boolean {
     const [latest] = /\d+$/.exec(shown) ?? [];
     return latest !== undefined && Number(latest) > 1;
   });
-  return hasHandedOutTwo && waitingClients.length === 0 &&
-    flying.every(({ src }) => src !== "n0");
+  const isLeaderQuiet = flying.every(({ src }) => src !== "n0");
+  return hasHandedOutTwo && waitingClients.length === 0 && isLeaderQuiet;
 }
 
 export const splitBrain: Lesson = {
@@ -97,14 +97,14 @@ export const splitBrain: Lesson = {
   ],
   // A crash doesn't count. It makes n0 forget its numbers, so the check would
   // fail even with a single leader.
-  isDone: (seen) =>
-    hasDone(seen, "partition", "cut") && !hasDone(seen, "crash") &&
-    hasFailedCheck(seen),
-  mistake: ({ broken: [first], nodes }) =>
-    first && {
-      nodes: nodes.filter(({ role }) => role === "leader").map(({ id }) => id),
-      text: first.said,
-    },
+  isDone: (state) =>
+    hasDone(state, "partition", "cut") && !hasDone(state, "crash") &&
+    hasFailedCheck(state),
+  mistake: ({ broken: [violation], nodes }) => {
+    if (violation === undefined) return undefined;
+    const leaders = nodes.filter(({ role }) => role === "leader");
+    return { nodes: leaders.map(({ id }) => id), text: violation.said };
+  },
   answer:
     "Both leaders have handed out the same number. The client reaches both sides, so it got it twice. The next two lessons show a way out: a leader needs a majority, both to be elected and to answer.",
 };

@@ -12,15 +12,14 @@ import { writeAddress } from "./links.ts";
 import {
   frame,
   interventions,
-  isReplaced,
   notice,
   playing,
   reachedMs,
   recipe,
   undoStack,
   violations,
-  withoutChange,
 } from "./model.ts";
+import { isReplaced, withoutChange } from "./replaced_changes.ts";
 import { SessionError } from "./remote.ts";
 import { remote, trackRun } from "./run/connection.ts";
 import { load, show, showFailure, waitUntilLoaded } from "./run/frames.ts";
@@ -43,7 +42,9 @@ export async function intervene(
 ): Promise<boolean> {
   const wasPlaying = interrupt();
   if (!await waitUntilLoaded()) return false;
+  // Interventions are only possible while clients send requests.
   if (currentMs() >= activeUntil(recipe.value.options)) await extend();
+  // The user may open another run while the worker is busy.
   const isCurrent = trackRun();
   try {
     const result = await remote.call("intervene", action);
@@ -68,12 +69,11 @@ function showIntervened({ frame: next, interventions: all }: Intervened): void {
   const { nowMs } = next;
   violations.value = violations.value.filter(({ atMs }) => atMs <= nowMs);
   reachedMs.value = nowMs;
-  const [latest, previous] = all.filter(({ atMs = 0 }) => atMs <= nowMs)
-    .reverse();
+  const past = all.filter(({ atMs = 0 }) => atMs <= nowMs);
   // Two partitions at the same time appear as one change in the list, so they
   // are undone together.
   const continuesChange = undoStack.value.length > 0 &&
-    isReplaced(previous, latest);
+    isReplaced(past.at(-2), past.at(-1));
   if (!continuesChange) {
     undoStack.value = [...undoStack.value, interventions.value];
   }
@@ -85,7 +85,7 @@ function showIntervened({ frame: next, interventions: all }: Intervened): void {
  * Replaces all interventions, and runs the simulation again up to the current
  * time. A run that was playing continues to play.
  *
- * @returns Whether the interventions are possible. If not, the run stays as it
+ * @returns Whether the interventions were possible. If not, the run stays as it
  * was.
  */
 export async function changeInterventions(
@@ -100,13 +100,15 @@ export async function changeInterventions(
   };
   // Return to the same time rather than to the same step, because other
   // interventions change the number of steps.
-  if (await load({ atMs: currentMs() }, { changes }) === undefined) {
+  const loaded = await load({ atMs: currentMs() }, { changes });
+  if (loaded === undefined) {
     violations.value = before.violations;
     reachedMs.value = before.reachedMs;
     await writeAddress(interventions.value);
     return false;
   }
   undoStack.value = [...undoStack.value, before.interventions];
+  // If the new run shows a notice, it stays paused so that the user can read it.
   if (wasPlaying && notice.value === undefined) playing.value = true;
   return true;
 }
@@ -116,10 +118,11 @@ export async function changeInterventions(
  * stack; then this removes the last intervention up to the current time.
  */
 export async function undo(): Promise<void> {
-  const history = undoStack.value;
-  const restored = history.at(-1) ?? withoutLastChange();
+  const stack = undoStack.value;
+  const restored = stack.at(-1) ?? withoutLastChange();
   if (await changeInterventions(restored)) {
-    undoStack.value = history.slice(0, -1);
+    // This also discards the entry that `changeInterventions` has just added.
+    undoStack.value = stack.slice(0, -1);
   }
 }
 

@@ -48,7 +48,7 @@ function onKeyDown(event: KeyboardEvent): void {
   const hasModifier = event.ctrlKey || event.altKey || event.metaKey;
   if (!shortcut || hasModifier || targetMatches(event, shortcut.except)) return;
   event.preventDefault();
-  // Holding an arrow key goes on stepping, but holding Space must not flicker.
+  // A held arrow key keeps stepping, but a held Space must toggle only once.
   if (event.key === " " && event.repeat) return;
   if (event.shiftKey && shortcut.withShift) shortcut.withShift();
   else shortcut.action();

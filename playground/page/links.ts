@@ -65,7 +65,10 @@ export function openAddress(): void {
   location.reload();
 }
 
-/** Puts the run and the current view into the page's address. */
+/**
+ * Puts the run and the current view into the page's address. A page that is part
+ * of a report leaves its address alone.
+ */
 export async function writeAddress(
   changes: readonly Intervention[],
 ): Promise<void> {
@@ -94,12 +97,14 @@ export function writeAddressSoon(changes: readonly Intervention[]): void {
 
 function formatCurrentView(): string {
   const point = frame.value ? pointOf(frame.value) : undefined;
+  const isLessonClosed = ownLesson.value !== undefined &&
+    lesson.value === undefined;
   return formatLinkView({
     atMs: point?.atMs ?? 0,
-    step: point?.step ?? Infinity,
+    step: point?.step ?? Infinity, // the last step at that time
     speed: speed.value,
     tab: tab.value,
-    isClosed: lesson.value === undefined && ownLesson.value !== undefined,
+    isClosed: isLessonClosed,
     hasClients: diagramClients.value,
     isBroken: notice.value?.violation !== undefined,
   });

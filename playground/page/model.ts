@@ -122,13 +122,6 @@ export const isOff = computed(() => frame.value === undefined && !busy.value);
 /** The types of messages, in the order of their colours. */
 export const types = computed(() => panels.value?.types ?? []);
 
-/** Formats a time as "9999 ms", or from 10 s on as "10.00 s". */
-export function formatMs(value: number): string {
-  return value < 10_000
-    ? `${Math.round(value)} ms`
-    : `${(value / 1000).toFixed(2)} s`;
-}
-
 /** Returns the notice about a violation. */
 export function violationNotice(
   violation: Broken,
@@ -154,27 +147,4 @@ export function select(
   menuOpen.value = opensMenu && next !== undefined && !recorded.value;
   const isSameMessage = next?.kind === "message" && details.value?.m === next.m;
   if (!isSameMessage) details.value = undefined;
-}
-
-/**
- * Whether `next` is a partition that supersedes the partition `change` at the
- * same time. That happens because the user moves nodes between groups one at a
- * time.
- */
-export function isReplaced(
-  change: Intervention | undefined,
-  next: Intervention | undefined,
-): boolean {
-  return change?.kind === "partition" && next?.kind === "partition" &&
-    next.groups.length > 1 && change.atMs === next.atMs;
-}
-
-/** Removes the change at an index, and the partitions that it has replaced. */
-export function withoutChange(
-  changes: readonly Intervention[],
-  index: number,
-): Intervention[] {
-  let first = index;
-  while (isReplaced(changes[first - 1], changes[first])) first--;
-  return changes.toSpliced(first, index - first + 1);
 }

@@ -6,11 +6,11 @@ import type { Session, WorkerCall, WorkerReply } from "../protocol.ts";
  * The time after which a silent worker is terminated, in ms. The worker itself
  * stops endless loops in a node's code before that.
  */
-const SILENCE_MS = 5000;
+const MAX_SILENCE_MS = 5000;
 /** The worker counts as busy once a call has taken this many ms. */
-const LONG_MS = 500;
+const BUSY_AFTER_MS = 500;
 /** The time limit for starting the worker, in ms. */
-const START_MS = 20_000;
+const MAX_START_MS = 20_000;
 /** The interval at which the page checks that the worker is not silent, in ms. */
 const WATCH_INTERVAL_MS = 100;
 /** If two checks are more than this many ms apart, the page itself was busy. */
@@ -55,9 +55,11 @@ export class Remote {
   #worker: Worker | undefined;
   readonly #calls = new Map<number, PendingCall>();
   #nextId = 0;
+  /** The time from which the worker's silence counts. */
   #silentSince = 0;
   /** The time at which the worker began with the current call. */
   #busySince = 0;
+  /** Whether the current worker has sent a message yet. */
   #hasStarted = false;
   #watch: ReturnType<typeof setInterval> | undefined;
 
@@ -82,13 +84,15 @@ export class Remote {
     );
     this.#worker.postMessage(request);
     this.#startWatching();
+    // Types don't cross `postMessage`. The worker replies with the result of the
+    // function that `name` selects.
     return promise as ReturnType<Session[K]>;
   }
 
   /** Whether the worker has been busy with a call for some time. */
   get isBusy(): boolean {
     return this.#calls.size > 0 &&
-      performance.now() - this.#busySince > LONG_MS;
+      performance.now() - this.#busySince > BUSY_AFTER_MS;
   }
 
   /** Terminates the worker, and rejects all pending calls. */
@@ -120,7 +124,7 @@ export class Remote {
   #receive(message: WorkerReply): void {
     this.#hasStarted = true;
     this.#resetSilence();
-    if ("alive" in message) return;
+    if ("alive" in message) return; // only a sign of life during long work
     const call = this.#calls.get(message.id);
     this.#calls.delete(message.id);
     this.#busySince = performance.now();
@@ -149,7 +153,7 @@ export class Remote {
       const now = performance.now();
       if (now - checkedAt > LATE_CHECK_MS) this.#resetSilence();
       checkedAt = now;
-      const limitMs = this.#hasStarted ? SILENCE_MS : START_MS;
+      const limitMs = this.#hasStarted ? MAX_SILENCE_MS : MAX_START_MS;
       if (now - this.#silentSince < limitMs) return;
       this.end(
         new StuckError("The node's code has not paused for some seconds"),

@@ -25,9 +25,8 @@ const MIN_LABELLED_RADIUS = 20;
 function listTabs(): [PanelTab, string][] {
   const { hasPeers, hasLog } = recorded.value ?? {};
   const shown: [PanelTab, string][] = [["messages", "Messages"]];
-  if (hasPeers || textFrame.value?.clients.length) {
-    shown.push(["diagram", "Diagram"]);
-  }
+  const hasClients = (textFrame.value?.clients.length ?? 0) > 0;
+  if (hasPeers || hasClients) shown.push(["diagram", "Diagram"]);
   if (hasLog) shown.push(["log", "Log"]);
   return shown;
 }

@@ -4,7 +4,11 @@ import type {
   Intervention,
   Operation,
 } from "../../lib/testing/sim/mod.ts";
-import { formatMs, textFrame } from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
+import { textFrame } from "../page/model.ts";
+
+/** Keeps the nodes of a group on one line. */
+const NO_BREAK_SPACE = "\u00a0";
 
 /** Formats the moment of an intervention. */
 export function describeMoment({ atMs, step = 0 }: Intervention): string {
@@ -31,8 +35,8 @@ export function describeChange(
     }
     case "cut":
     case "mend": {
-      const line = change.oneWay ? "→" : "–";
-      return `${change.kind} ${change.src} ${line} ${change.dest}`;
+      const connector = change.oneWay ? "→" : "–";
+      return `${change.kind} ${change.src} ${connector} ${change.dest}`;
     }
     case "partition":
       return describePartition(change.groups);
@@ -60,11 +64,13 @@ export function describeChange(
  * group.
  */
 function describePartition(groups: readonly (readonly string[])[]): string {
-  const others = (textFrame.value?.nodes ?? []).map(({ id }) => id)
-    .filter((id) => !groups.flat().includes(id));
+  const nodeIds = textFrame.value?.nodes.map(({ id }) => id) ?? [];
+  const listed = groups.flat();
+  const others = nodeIds.filter((id) => !listed.includes(id));
   const all = others.length === 0 ? groups : [...groups, others];
   if (all.length === 1) return "connect all nodes";
-  return `partition: ${all.map((group) => group.join(",\u00a0")).join(" | ")}`;
+  const labels = all.map((group) => group.join(`,${NO_BREAK_SPACE}`));
+  return `partition: ${labels.join(" | ")}`;
 }
 
 function describeOperation({ f, key, value }: Operation): string {

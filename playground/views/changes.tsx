@@ -3,17 +3,16 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { changeInterventions, undo } from "../page/intervene.ts";
+import { formatMs } from "../page/format_ms.ts";
 import {
   busy,
-  formatMs,
   interventions,
-  isReplaced,
   panels,
   recipe,
   textFrame,
   undoStack,
-  withoutChange,
 } from "../page/model.ts";
+import { isReplaced, withoutChange } from "../page/replaced_changes.ts";
 import { seek } from "../page/run.ts";
 import { activeUntil } from "../runs.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
@@ -82,7 +81,7 @@ interface ListedChange {
 }
 
 function Item({ change, index }: ListedChange): VNode {
-  const isEdited = useSignal(false);
+  const isEditing = useSignal(false);
   const outcome = panels.value?.interventions[index]?.outcome;
   return (
     <li
@@ -92,19 +91,19 @@ function Item({ change, index }: ListedChange): VNode {
         done: outcome === "done",
       })}
     >
-      {isEdited.value
+      {isEditing.value
         ? (
           <EditChange
             change={change}
             index={index}
-            close={() => isEdited.value = false}
+            close={() => isEditing.value = false}
           />
         )
         : (
           <Summary
             change={change}
             index={index}
-            edit={() => isEdited.value = true}
+            edit={() => isEditing.value = true}
           />
         )}
     </li>
@@ -114,9 +113,11 @@ function Item({ change, index }: ListedChange): VNode {
 function Summary(
   { change, index, edit }: ListedChange & { edit: () => void },
 ): VNode {
-  const text = describeChange(change, panels.value?.changed[index]);
+  const affectedMessage = panels.value?.changed[index];
+  const text = describeChange(change, affectedMessage);
   const { outcome, why } = panels.value?.interventions[index] ?? {};
-  const answer = panels.value?.asked.find(({ number }) => number === index);
+  // If the change is a client's request, this tells how it was answered.
+  const request = panels.value?.asked.find(({ number }) => number === index);
   const remove = () =>
     changeInterventions(withoutChange(interventions.value, index));
   return (
@@ -132,7 +133,7 @@ function Summary(
         </button>{" "}
         {unbroken(text)}
         {outcome === "to come" && <span class="soft">, not yet</span>}
-        {answer?.text && <span class="soft">, {answer.text}</span>}
+        {request?.text && <span class="soft">, {request.text}</span>}
         {why && <span class="error">, without effect: {why}</span>}
       </span>
       <span class="row">

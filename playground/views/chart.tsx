@@ -1,6 +1,6 @@
 /** A chart of the number of pending requests over time. */
 import type { VNode } from "preact";
-import { formatMs } from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
 import type { Chart as ChartData, Curve } from "../panels.ts";
 import { termColours } from "./colours.ts";
 import { mix } from "./geometry.ts";

@@ -27,7 +27,7 @@ interface Space {
 
 /**
  * Returns the groups with their nodes' final places. Nodes are only moved if
- * there are exactly two groups.
+ * there are exactly two groups, with at most {@linkcode MAX_NODES} nodes in all.
  */
 export function clearLines(
   groups: readonly Group[],
@@ -40,14 +40,29 @@ export function clearLines(
   }
   // In a very low picture, there is no height to move in.
   if (space.bottom <= space.top) return groups;
-  let best = { groups, clearance: clearance(left, right) };
+  return findClearestPlacement(left, right, space);
+}
+
+/**
+ * Returns the first placement of two groups that has enough clearance, or else
+ * the one with the most. It tries the current placement first.
+ */
+function findClearestPlacement(
+  left: Group,
+  right: Group,
+  space: Space,
+): Group[] {
+  let best = {
+    groups: [left, right],
+    clearance: measureClearance(left, right),
+  };
   const rightChoices = listPlacements(right, space);
   for (const movedLeft of listPlacements(left, space)) {
     for (const movedRight of rightChoices) {
       if (best.clearance >= space.enough) return best.groups;
-      const next = clearance(movedLeft, movedRight);
-      if (next > best.clearance) {
-        best = { groups: [movedLeft, movedRight], clearance: next };
+      const clearance = measureClearance(movedLeft, movedRight);
+      if (clearance > best.clearance) {
+        best = { groups: [movedLeft, movedRight], clearance };
       }
     }
   }
@@ -62,6 +77,7 @@ function listPlacements(group: Group, { top, bottom, apart }: Space): Group[] {
   const ys = group.map(({ y }) => y);
   const groupTop = Math.min(...ys);
   const height = Math.max(...ys) - groupTop;
+  // A pair must not get so flat that its nodes are less than `apart` apart.
   const minScale = Math.min(1, apart / height);
   const scales = group.length === 2 ? PAIR_SCALES : [1];
   return scales.flatMap((wantedScale) => {
@@ -77,7 +93,7 @@ function listPlacements(group: Group, { top, bottom, apart }: Space): Group[] {
 }
 
 /** Returns the smallest distance between a node and a line from one group to the other. */
-function clearance(left: Group, right: Group): number {
+function measureClearance(left: Group, right: Group): number {
   const nodes = [...left, ...right];
   let smallest = Infinity;
   for (const from of left) {

@@ -1,7 +1,7 @@
 /** The log of the nodes, and the output of the user's code. */
 import type { VNode } from "preact";
 import { type LogLine, MAX_LOG_LINES } from "../log_line.ts";
-import { formatMs } from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
 
 /** Lists log lines with their times and nodes, or a hint if there are none. */
 export function Log({ lines, isOwnOnly = false }: {

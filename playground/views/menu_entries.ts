@@ -9,11 +9,10 @@ import { isReplicated } from "../runs.ts";
 import { GROUP_NAMES, groups, MAX_GROUPS } from "./groups.ts";
 import { createCutTest } from "./links.ts";
 
-/**
- * The time by which "Delay" holds a message back, in ms. A duplicate follows
- * its original after half of this time.
- */
+/** The time by which "Delay" holds a message back, in ms. */
 const DELAY_MS = 1000;
+/** The time by which a duplicate follows its original, in ms. */
+const DUPLICATE_MS = 500;
 
 /** The processing times of a node that the user has slowed down. */
 const SLOW = { messageMs: 200, callbackMs: 20 };
@@ -67,12 +66,13 @@ function groupEntries(id: string, { nodes }: Frame): MenuEntry[] {
     });
   }
   // Moving the only node that is cut off would repeat "Reconnect all".
-  const targets = isAlone && all.length === 2 ? [] : all.slice(0, MAX_GROUPS);
-  for (const [number, group] of targets.entries()) {
+  const isOnlyNodeCutOff = isAlone && all.length === 2;
+  const targets = isOnlyNodeCutOff ? [] : all.slice(0, MAX_GROUPS);
+  for (const [index, group] of targets.entries()) {
     if (group === own) continue;
     entries.push({
-      name: `Move to group ${GROUP_NAMES[number]}`,
-      action: () => regroup(id, number),
+      name: `Move to group ${GROUP_NAMES[index]}`,
+      action: () => regroup(id, index),
     });
   }
   if (!isAlone && nodes.length > 1) {
@@ -93,7 +93,7 @@ function timeoutEntries({ id, rate, role }: NodeView): MenuEntry[] {
     { name, action: { kind: "clock", node: id, rate: newRate } }
   );
   if (rate !== 1) return [rateEntry("Normal timeouts", 1)];
-  if (role === "leader") return [];
+  if (role === "leader") return []; // a leader starts no election
   return [rateEntry("Make it time out first", HASTY_RATE)];
 }
 
@@ -132,10 +132,13 @@ export function messageEntries(message: number): MenuEntry[] {
   };
   return [
     { name: "Drop", action: { kind: "drop", message } },
-    { name: "Delay by 1 s", action: { kind: "delay", message, ms: DELAY_MS } },
+    {
+      name: `Delay by ${DELAY_MS / 1000} s`,
+      action: { kind: "delay", message, ms: DELAY_MS },
+    },
     {
       name: "Duplicate",
-      action: { kind: "duplicate", message, ms: DELAY_MS / 2 },
+      action: { kind: "duplicate", message, ms: DUPLICATE_MS },
     },
     { name: "Deliver now", action: deliverNow },
   ];

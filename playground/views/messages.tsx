@@ -6,10 +6,10 @@ import type { VNode } from "preact";
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { goToMessage } from "../page/causes.ts";
+import { formatMs } from "../page/format_ms.ts";
 import {
   details,
   filter,
-  formatMs,
   panels,
   recorded,
   select,
@@ -41,8 +41,7 @@ const FLAT_ARRAY = /\[\n(?:"(?:\\.|[^"\\])*"|[^"[\]{}])*\]/g;
  */
 export function Messages(): VNode {
   const messages = panels.value?.messages;
-  const [firstType = "init"] = types.value;
-  const example = recorded.value ? firstType : "n1 lost";
+
   return (
     <div class="fill">
       <RaftMessages />
@@ -51,7 +50,7 @@ export function Messages(): VNode {
         Filter
         <input
           type="search"
-          placeholder={`Words to find, such as: ${example}`}
+          placeholder={`Words to find, such as: ${suggestFilter()}`}
           value={filter}
           onInput={(event) => {
             filter.value = event.currentTarget.value;
@@ -62,6 +61,12 @@ export function Messages(): VNode {
       {messages && <Table {...messages} />}
     </div>
   );
+}
+
+/** Returns an example of a filter. For a recording, it is a type that occurs there. */
+function suggestFilter(): string {
+  const [firstType = "init"] = types.value;
+  return recorded.value ? firstType : "n1 lost";
 }
 
 function Table({ rows, found, all }: NonNullable<Panels["messages"]>): VNode {
@@ -121,6 +126,11 @@ function describeFate({ fate, why }: MessageRow): string {
 function Row({ row }: { row: MessageRow }): VNode {
   const { m, atMs, src, dest, type, fate } = row;
   const [, typeStart = type, typeEnd] = LONG_TYPE.exec(type) ?? [];
+  const selectRow = () => {
+    // Only a message in flight can still be changed through its menu.
+    select({ kind: "message", m }, { opensMenu: fate === "on its way" });
+    refreshSelectedMessage();
+  };
   return (
     <tr class={selectedMessage() === m ? "selected" : ""}>
       <td class="number">{formatMs(atMs)}</td>
@@ -130,12 +140,7 @@ function Row({ row }: { row: MessageRow }): VNode {
           type="button"
           class="link"
           aria-label={`${type}, message ${m}, ${src} → ${dest}`}
-          onClick={() => {
-            select({ kind: "message", m }, {
-              opensMenu: fate === "on its way",
-            });
-            refreshSelectedMessage();
-          }}
+          onClick={selectRow}
         >
           {typeStart}
           <wbr />

@@ -9,7 +9,6 @@ import type { Frame, WaitingClient } from "../frame.ts";
 import {
   interventions,
   isOff,
-  isReplaced,
   menuOpen,
   panels,
   playing,
@@ -19,6 +18,7 @@ import {
   selected,
   textFrame,
 } from "../page/model.ts";
+import { isReplaced } from "../page/replaced_changes.ts";
 import { refreshSelectedMessage } from "../page/run.ts";
 import { Bubble } from "./bubble.tsx";
 import { Canvas } from "./canvas.tsx";

@@ -1,9 +1,9 @@
 /** The time controls: play, steps, speed and the clock. */
 import type { VNode } from "preact";
 import { writeAddressSoon } from "../page/links.ts";
+import { formatMs } from "../page/format_ms.ts";
 import {
   busy,
-  formatMs,
   frame,
   interventions,
   isOff,
@@ -156,8 +156,8 @@ function SpeedChoice(): VNode {
  */
 function Clock(): VNode {
   const { nowMs = 0, step: stepCount = 0 } = textFrame.value ?? {};
-  const isBusy = (busy.value && frame.value !== undefined) ||
-    soughtMs.value !== undefined;
+  const isReloading = busy.value && frame.value !== undefined;
+  const isSeeking = soughtMs.value !== undefined;
   return (
     <div class="clock">
       <strong>{formatMs(nowMs)}</strong>{" "}
@@ -168,7 +168,7 @@ function Clock(): VNode {
           : "One step skips those in which nothing can be seen"}
       >
         step {stepCount.toLocaleString("en")}
-        {isBusy ? " …" : ""}
+        {isReloading || isSeeking ? " …" : ""}
       </span>
     </div>
   );

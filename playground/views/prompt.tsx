@@ -8,10 +8,10 @@ import { plural } from "../../lib/util/plural.ts";
 import type { Frame } from "../frame.ts";
 import { file, lastFile, openFile, runState } from "../page/files.ts";
 import { ownLesson } from "../page/links.ts";
+import { formatMs } from "../page/format_ms.ts";
 import {
   busy,
   changesUntil,
-  formatMs,
   interventions,
   panels,
   recipe,

@@ -6,13 +6,8 @@ import { plural } from "../../lib/util/plural.ts";
 import type { Frame, Verdict } from "../frame.ts";
 import { countVoters, votesNeeded } from "../page/voters.ts";
 import { mistake } from "../page/lesson.ts";
-import {
-  codeError,
-  formatMs,
-  panels,
-  recipe,
-  violations,
-} from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
+import { codeError, panels, recipe, violations } from "../page/model.ts";
 import { isReplicated } from "../runs.ts";
 import { TraceHash } from "./trace_hash.tsx";
 

@@ -42,10 +42,11 @@ const SEED_LIMIT = 1e6;
 export function SetupDrawer(): VNode {
   const workload = useSignal(settings.value.workload);
   const options = useSignal<LinkedOptions>(settings.value.options);
-  const runsOwnFile = settings.value.source !== undefined &&
+  // A lesson's run has a source too, but that is not one of the user's files.
+  const runsUserFile = settings.value.source !== undefined &&
     ownLesson.value === undefined;
   /** The id of the chosen file; `undefined` for Gyre's own node. */
-  const fileId = useSignal(runsOwnFile ? file.value.id : undefined);
+  const fileId = useSignal(runsUserFile ? file.value.id : undefined);
   const files = offeredFiles(workload.value);
   const chosenFile = chooseFile(files, fileId.value);
 
@@ -53,8 +54,8 @@ export function SetupDrawer(): VNode {
     options.value = { ...options.value, ...changes };
   const chooseWorkload = (name: string) => {
     workload.value = name;
-    // The options of the first visit have only one client, which doesn't suit
-    // other workloads.
+    // The run that a first visit opens has only one client, which doesn't suit
+    // other workloads. Its options are replaced unless the user has edited them.
     if (options.value === OPENING.options) {
       options.value = createRun(name).options;
     }
@@ -121,7 +122,7 @@ function WorkloadChoice(
   );
 }
 
-/** Offers the user's files and Gyre's own node, for which `undefined` stands. */
+/** Offers the user's files and Gyre's own node. `undefined` means Gyre's node. */
 function NodeChoice({ files, chosen, choose }: {
   files: readonly File[];
   chosen: File | undefined;
@@ -204,7 +205,9 @@ async function startRun(
     if (!isStored(nodeFile.id)) tab.value = "code"; // the user has yet to write it
     run = { ...chosen, source: nodeFile.code };
   }
-  const keepsRules = isReplicated(run) && settings.value.hasPlainElections;
-  await begin(keepsRules ? { ...run, hasPlainElections: true } : run);
+  // The form has no field for Raft's kind of elections, so it carries over.
+  const keepsPlainElections = isReplicated(run) &&
+    settings.value.hasPlainElections;
+  await begin(keepsPlainElections ? { ...run, hasPlainElections: true } : run);
   togglePlay();
 }

@@ -44,11 +44,12 @@ effect(() => {
     clients: shown.clients,
     homes: shown.homes ?? homesOfAddedClients(shown),
     services: shown.services,
+    // A partition with too many groups is laid out as if there were none.
     groups: groups.value.length > MAX_GROUPS ? [] : groups.value,
   };
-  if (JSON.stringify(next) !== JSON.stringify(things.peek())) {
-    things.value = next;
-  }
+  // Each assignment would lay the picture out again.
+  const hasChanged = JSON.stringify(next) !== JSON.stringify(things.peek());
+  if (hasChanged) things.value = next;
 });
 
 /**
@@ -56,11 +57,12 @@ effect(() => {
  * request.
  */
 function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
-  const { clients: workloadClients = nodes.length } = recipe.value.options;
+  // By default, the workload has one client per node.
+  const workloadClientCount = recipe.value.options.clients ?? nodes.length;
   const homes: Record<string, string> = {};
   const add = (client: string, node: string) => {
     // The workload's own clients are c1, c2 and so on.
-    const isAdded = Number(client.slice(1)) > workloadClients;
+    const isAdded = Number(client.slice(1)) > workloadClientCount;
     if (isAdded) homes[client] ??= node;
   };
   for (const change of interventions.value) {
@@ -76,34 +78,36 @@ function homesOfAddedClients({ nodes }: Frame): Record<string, string> {
 export const arrange = signal(layOut);
 
 /** The layout at the current point of its animation. */
-const moving = signal(
+const animatedLayout = signal(
   layOut(size.value.width, size.value.height, things.value),
 );
 /**
  * The target of the latest animation. An animation with any other target stops.
  */
-let destination = moving.value;
+let destination = animatedLayout.value;
 
 effect(() => {
   const { width, height } = size.value;
-  const from = moving.peek();
+  const from = animatedLayout.peek();
   const to = arrange.value(width, height, things.value);
   destination = to;
   const isResized = from.width !== width || from.height !== height;
   const hasNewThings = [...to.places.keys()].some((id) => !from.places.has(id));
-  if (isResized || hasNewThings || reducesMotion()) moving.value = to;
+  if (isResized || hasNewThings || reducesMotion()) animatedLayout.value = to;
   else glide(from, to);
 });
 
 /** Animates the layout from `from` to `to`, with smoothstep easing. */
 function glide(from: Layout, to: Layout): void {
-  const began = performance.now();
+  const startMs = performance.now();
   const move = (now: number) => {
     if (destination !== to) return;
-    const part = clamp((now - began) / MOVE_MS, 0, 1);
-    const eased = part * part * (3 - 2 * part);
-    moving.value = part === 1 ? to : interpolateLayout(from, to, eased);
-    if (part < 1) requestAnimationFrame(move);
+    const progress = clamp((now - startMs) / MOVE_MS, 0, 1);
+    const eased = progress * progress * (3 - 2 * progress);
+    animatedLayout.value = progress === 1
+      ? to
+      : interpolateLayout(from, to, eased);
+    if (progress < 1) requestAnimationFrame(move);
   };
   requestAnimationFrame(move);
 }
@@ -111,9 +115,9 @@ function glide(from: Layout, to: Layout): void {
 /** The current layout, with a dragged node under the pointer. */
 export const layout = computed((): Layout => {
   const node = dragged.value;
-  if (node === undefined) return moving.value;
-  const places = new Map(moving.value.places).set(node.id, node.at);
-  return { ...moving.value, places };
+  if (node === undefined) return animatedLayout.value;
+  const places = new Map(animatedLayout.value.places).set(node.id, node.at);
+  return { ...animatedLayout.value, places };
 });
 
 /** Returns the simulated time that the picture shows. */

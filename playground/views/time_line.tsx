@@ -1,6 +1,7 @@
 /** The time line: a slider with a scale, and marks for changes, faults and violations. */
 import type { VNode } from "preact";
-import { formatMs, reachedMs, soughtMs, textFrame } from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
+import { reachedMs, soughtMs, textFrame } from "../page/model.ts";
 import { seek } from "../page/run.ts";
 import {
   buttonEdges,

@@ -2,13 +2,8 @@
 import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { Broken } from "../frame.ts";
 import { goToViolation } from "../page/causes.ts";
-import {
-  formatMs,
-  interventions,
-  panels,
-  reachedMs,
-  violations,
-} from "../page/model.ts";
+import { formatMs } from "../page/format_ms.ts";
+import { interventions, panels, reachedMs, violations } from "../page/model.ts";
 import { seek } from "../page/run.ts";
 import type { PastFault } from "../panels.ts";
 import { describeChange, describeMoment } from "./change_text.ts";

@@ -2,6 +2,7 @@
 import type {
   HistoryEntry,
   Intervention,
+  Operation,
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
@@ -11,7 +12,7 @@ type Outcome = Pick<AskedByHand, "outcome" | "text">;
 
 /** Returns the user's requests so far, in order. */
 export function listUserRequests(
-  { interventions, clients, events }: Snapshot,
+  { interventions, clients, events: eventCount }: Snapshot,
   history: readonly HistoryEntry[],
   trace: readonly string[],
 ): AskedByHand[] {
@@ -20,6 +21,7 @@ export function listUserRequests(
   // different history entry.
   const matched = new Set<HistoryEntry>();
 
+  /** Matches a request with its history entry, and returns its outcome so far. */
   function claimOutcome(ask: Ask): Outcome {
     const entry = history.find((candidate) =>
       !matched.has(candidate) && isEntryFor(ask, candidate)
@@ -39,7 +41,7 @@ export function listUserRequests(
     if (intervention.kind !== "ask" || outcome !== "done") continue;
     const { client, node, operation: { f }, atMs: askedMs = 0 } = intervention;
     const isPassedOn = f === "write" &&
-      isReplicatedByOther(intervention, trace.slice(0, events));
+      isReplicatedByOther(intervention, trace.slice(0, eventCount));
     const request = { number, client, node, f, askedMs, isPassedOn };
     requests.push({ ...request, ...claimOutcome(intervention) });
   }
@@ -50,10 +52,15 @@ function isEntryFor(
   { client, node, operation, atMs = 0 }: Ask,
   entry: HistoryEntry,
 ): boolean {
-  return entry.invokedAt >= atMs && entry.node === node &&
-    entry.process.startsWith(`${client}.`) && entry.f === operation.f &&
-    JSON.stringify([entry.key, entry.value]) ===
-      JSON.stringify([operation.key, operation.value]);
+  // A process is named after its client, as in "c1.0".
+  const isFromClient = entry.process.startsWith(`${client}.`);
+  return isFromClient && entry.node === node && entry.invokedAt >= atMs &&
+    isSameOperation(entry, operation);
+}
+
+function isSameOperation(a: Operation, b: Operation): boolean {
+  return a.f === b.f &&
+    JSON.stringify([a.key, a.value]) === JSON.stringify([b.key, b.value]);
 }
 
 /** Whether a leader other than the node that was asked has sent the write to its followers. */
@@ -61,6 +68,7 @@ function isReplicatedByOther(
   { node, operation: { key, value } }: Ask,
   trace: readonly string[],
 ): boolean {
+  // Searching the text is faster than parsing every line of the trace.
   const command = JSON.stringify({ type: "write", key, value });
   return trace.some((line) =>
     line.includes(command) && line.includes('"appendEntries"') &&

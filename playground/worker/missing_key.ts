@@ -13,7 +13,7 @@ const SEARCHED_LINES = 2000;
  * unlikely to stop asking.
  */
 const MANY_REFUSALS = 100;
-/** The limit for such errors if a node passes them on to clients. */
+/** If a node passes these refusals on to clients, this many are enough. */
 const MANY_PASSED_ON = 5;
 
 /**
@@ -26,8 +26,25 @@ export function findMissingKey(
   script: string,
   { clientsChooseKeys }: { clientsChooseKeys: boolean },
 ): Failure | undefined {
-  const lines = trace.slice(-SEARCHED_LINES);
-  const replies = listRelevantReplies(lines);
+  const traceLines = trace.slice(-SEARCHED_LINES);
+  const store = findRefusingStore(
+    listRelevantReplies(traceLines),
+    clientsChooseKeys,
+  );
+  if (store === undefined) return undefined;
+  const { fix, line } = suggestFix(store, traceLines, script);
+  return {
+    message:
+      `${store} says again and again that a key doesn't exist, and nobody creates it. ${fix}`,
+    line,
+  };
+}
+
+/** Returns the store that keeps answering "key does not exist", if nothing is stored meanwhile. */
+function findRefusingStore(
+  replies: readonly SendEvent[],
+  clientsChooseKeys: boolean,
+): string | undefined {
   const hasStored = replies.some(({ src, body }) =>
     isSharedStore(src) && STORED_REPLY_TYPE.test(body.type)
   );
@@ -42,21 +59,12 @@ export function findMissingKey(
   );
   const keepsAsking = byStores.length >= MANY_REFUSALS;
   const keepsFailing = !clientsChooseKeys && passedOn.length >= MANY_PASSED_ON;
-  const isStuck = keepsAsking || keepsFailing;
-  const store = byStores.at(-1)?.src;
-  if (!isStuck || store === undefined) return undefined;
-
-  const { fix, line } = suggestFix(store, lines, script);
-  return {
-    message:
-      `${store} says again and again that a key doesn't exist, and nobody creates it. ${fix}`,
-    line,
-  };
+  return keepsAsking || keepsFailing ? byStores.at(-1)?.src : undefined;
 }
 
 /** Returns the errors and the replies of stores. Other lines aren't parsed, to save time. */
-function listRelevantReplies(lines: readonly string[]): SendEvent[] {
-  return lines
+function listRelevantReplies(traceLines: readonly string[]): SendEvent[] {
+  return traceLines
     .filter((line) =>
       line.includes('"in_reply_to"') &&
       (line.includes('"error"') || line.includes("-kv"))
@@ -65,13 +73,14 @@ function listRelevantReplies(lines: readonly string[]): SendEvent[] {
     .filter((event) => event.e === "send");
 }
 
+/** Guesses the mistake from the script's calls, and returns a fix with its source line. */
 function suggestFix(
   store: string,
-  lines: readonly string[],
+  traceLines: readonly string[],
   script: string,
 ): { fix: string; line: number | undefined } {
   const [casLine] = findCalls("cas", script);
-  const hasSentCas = lines.some((line) =>
+  const hasSentCas = traceLines.some((line) =>
     line.includes(`"dest":"${store}"`) && line.includes('"type":"cas"')
   );
   if (hasSentCas && casLine !== undefined) {

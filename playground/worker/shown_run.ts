@@ -23,11 +23,11 @@ const SLICE_MS = 12;
  * The states of this many steps at the end of a slice are kept, because the
  * user may pause there and step back.
  */
-const LAST_STEPS = 30;
+const KEPT_AT_SLICE_END = 30;
 /** The clock is read only once in this many steps, to save time. */
 const STEPS_PER_CHECK = 16;
 /** The states of this many steps before the target of a seek are kept. */
-const KEPT_STEPS = 200;
+const KEPT_BEFORE_TARGET = 200;
 
 /**
  * A run with a current state. After a step back, that state comes from the
@@ -38,7 +38,7 @@ export class ShownRun {
   readonly playback: Playback;
   readonly #options: SimulationOptions;
   readonly #output: OwnConsole;
-  readonly #alive: () => void;
+  readonly #signalAlive: () => void;
   readonly #states = new StepHistory();
   /**
    * The current state if it comes from the history, rather than from the
@@ -47,18 +47,18 @@ export class ShownRun {
   #past: Snapshot | undefined;
 
   /**
-   * @param alive Called regularly during long work, to show that the worker
+   * @param signalAlive Called regularly during long work, to show that the worker
    * isn't stuck.
    */
   constructor(
     options: SimulationOptions,
     output: OwnConsole,
-    alive: () => void,
+    signalAlive: () => void,
   ) {
     this.#options = options;
     this.#output = output;
-    this.#alive = alive;
-    output.now = () => undefined;
+    this.#signalAlive = signalAlive;
+    this.#ignoreOutput();
     this.playback = new Playback(options);
     // The first snapshot makes the simulation record the messages in flight.
     this.playback.simulation.snapshot();
@@ -105,7 +105,7 @@ export class ShownRun {
     );
   }
 
-  /** Goes to a point. */
+  /** Goes to a time or step. If that step's state was kept, nothing is simulated. */
   async goTo(to: Point): Promise<void> {
     const kept = "step" in to ? this.#states.at(to.step) : undefined;
     if (kept !== undefined) {
@@ -131,7 +131,7 @@ export class ShownRun {
    */
   async prepare(): Promise<boolean> {
     if (this.#past === undefined) {
-      this.#output.now = () => undefined;
+      this.#ignoreOutput();
       restartLoopTimer();
       return this.playback.prepare(SLICE_MS);
     }
@@ -158,7 +158,7 @@ export class ShownRun {
           return performance.now() >= deadline;
         },
       });
-      this.#alive();
+      this.#signalAlive();
       await nextMacrotask();
     }
     return simulation.result.hash;
@@ -181,7 +181,7 @@ export class ShownRun {
         return isPaused;
       };
       await this.#runSlice(() => this.playback.goTo({ ...to, when }));
-      this.#alive();
+      this.#signalAlive();
       await nextMacrotask();
     } while (isPaused);
   }
@@ -197,8 +197,13 @@ export class ShownRun {
       await run();
     } finally { // the user's code may have thrown an error
       this.#output.markComplete(this.playback.simulation.steps);
-      this.#output.now = () => undefined;
+      this.#ignoreOutput();
     }
+  }
+
+  /** Discards what the user's code prints from now on: the console keeps only lines that have a time. */
+  #ignoreOutput(): void {
+    this.#output.now = () => undefined;
   }
 
   /**
@@ -212,11 +217,13 @@ export class ShownRun {
   }): () => boolean {
     const { nowMs, steps } = this.playback.simulation;
     const deadline = performance.now() + SLICE_MS;
-    // Estimate the time of the first step to keep, from the mean duration of a
-    // step so far.
-    const nearMs = atMs - KEPT_STEPS * nowMs / (1 + steps);
+    // For a target in ms, the first step to keep can only be estimated. The
+    // extra step avoids a division by zero.
+    const meanStepMs = nowMs / (steps + 1);
+    const keepFromMs = atMs - KEPT_BEFORE_TARGET * meanStepMs;
+    const keepFromStep = step - KEPT_BEFORE_TARGET;
     let calls = 0;
-    let stepsLeft = LAST_STEPS;
+    let stepsLeft = KEPT_AT_SLICE_END;
     let isLate = false;
     return () => {
       const { simulation } = this.playback;
@@ -225,10 +232,11 @@ export class ShownRun {
       if (!isLate && calls % STEPS_PER_CHECK === 0) {
         isLate = performance.now() >= deadline;
       }
-      const isNear = simulation.steps >= step - KEPT_STEPS ||
-        simulation.nowMs >= nearMs;
-      if (isLate || isNear) this.#states.add(simulation.snapshot());
+      const isNearTarget = simulation.steps >= keepFromStep ||
+        simulation.nowMs >= keepFromMs;
+      if (isLate || isNearTarget) this.#states.add(simulation.snapshot());
       if (!isLate) return false;
+      // After its deadline, the slice goes on for the steps whose states it keeps.
       stepsLeft--;
       return stepsLeft < 0;
     };

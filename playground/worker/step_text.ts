@@ -2,7 +2,7 @@
 import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import { isNonEmpty, type NonEmpty } from "../../lib/util/non_empty.ts";
 import type { MessageRow } from "../panels.ts";
-import { parseEvent } from "./trace_event.ts";
+import { type KnownEvent, parseEvent } from "./trace_event.ts";
 
 /** The text of a step without messages. */
 export const NO_MESSAGE = "No message is sent in this step.";
@@ -47,10 +47,19 @@ export function describeStep(
         return "A fault ends.";
     }
   }
+  return describeTimerStep(events, sent);
+}
+
+/** Describes a step that no message, start or fault has caused. */
+function describeTimerStep(
+  events: readonly KnownEvent[],
+  sent: readonly Message[],
+): string {
   // No message has arrived, so only a timeout can have ended an operation.
   if (events.some(({ e }) => e === "complete")) {
     return "A client has got no reply in time, and gives up.";
   }
+  // An RPC is "reaped" when its node stops waiting for the reply.
   const timeout = events.filter((event) => event.e === "end")
     .find(({ how }) => how === "reaped");
   if (timeout) return `A request of ${timeout.node} times out.`;

@@ -47,17 +47,23 @@ export class Traffic {
   /** Whether any node has sent a message to another node. */
   hasPeers = false;
 
-  /** Reads the next message of the trace. */
+  /** Reads the next message of the trace. `line` is its index there. */
   add(message: SendEvent, line: number): void {
     const { src, dest, body } = message;
     this.endpoints.add(src, line);
     this.endpoints.add(dest, line);
     this.#addType(message, line);
     this.#addLeader(message, line);
-    if (!isNodeId(dest)) return;
+    if (isNodeId(dest)) this.#addFields(body);
+    if (isNodeId(src) && isNodeId(dest)) this.#addBetweenNodes(message, line);
+  }
+
+  #addFields(body: SendEvent["body"]): void {
     const names = getOrInsert(this.fields, body.type, () => new Set());
     for (const name in body) names.add(name);
-    if (!isNodeId(src)) return;
+  }
+
+  #addBetweenNodes({ src, dest, body }: SendEvent, line: number): void {
     this.hasPeers ||= src !== dest;
     if (body.msg_id === undefined && body.in_reply_to === undefined) {
       this.oneWayTypes.add(body.type, line);
@@ -71,6 +77,7 @@ export class Traffic {
     if (!isSetUp && type !== "error") this.types.add(type, line);
   }
 
+  /** Only a leader sends "appendEntries", so the first one of a term reveals it. */
   #addLeader({ t, src, body: { type, term } }: SendEvent, line: number): void {
     if (type !== "appendEntries" || typeof term !== "number") return;
     const lastTerm = this.leaders.at(-1)?.term ?? 0;

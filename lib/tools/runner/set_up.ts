@@ -33,7 +33,7 @@ const MAX_SPREAD_MS = 500;
 
 /** A node has failed a request of the set-up. */
 export class SetUpFailure extends Error {
-  /** The node, if it has not replied. */
+  /** The id of the node if it has not replied, rather than replied wrongly. */
   readonly silent: string | undefined;
 
   constructor(message: string, silent?: string) {
@@ -86,6 +86,7 @@ export function sendInit(
   { options: { nodeIds }, workload: { peer }, network, time }: SetUpContext,
   node: string,
 ): Promise<void> {
+  // A peer is a node that the workload plays itself.
   const allIds = peer ? [...nodeIds, peer.id] : nodeIds;
   const request = { type: "init", node_id: node, node_ids: allIds };
   return askOnce(network, time, node, request);
@@ -112,8 +113,7 @@ export async function startNodes(
 }
 
 /**
- * Sends a request from a new client, and checks the reply. As in Maelstrom, the
- * client of `init` is gone right after that, and any other stays.
+ * Sends a request from a new client, and checks the reply.
  *
  * @param schema The reply's fields. Without it, the reply may have any.
  * @throws {SetUpFailure} There is no correct reply in time.
@@ -126,23 +126,11 @@ export async function askOnce(
   schema?: ReplySchema,
 ): Promise<void> {
   const { type } = request;
-  const isInit = type === "init";
-  const timeoutMs = isInit ? INIT_MS : REQUEST_MS;
-  const reply = await new Promise<Body | undefined>((resolve) => {
-    time.schedule(time.nowUs() + timeoutMs * 1000, () => resolve(undefined));
-    network.whenIgnored(node).then(() => resolve(undefined));
-    const client: string = network.connect(({ body }) => {
-      if (body.in_reply_to !== MSG_ID) return;
-      if (isInit) network.disconnect(client, 'it had got its reply to "init"');
-      resolve(body);
-    });
-    const numbered = { ...request, msg_id: MSG_ID };
-    network.send({ src: client, dest: node, body: numbered });
-  });
+  const reply = await sendFromNewClient(network, time, node, request);
   if (reply === undefined) {
     const limit = network.isIgnored(node)
       ? ""
-      : ` within ${timeoutMs / 1000} s`;
+      : ` within ${timeoutMsOf(request) / 1000} s`;
     throw new SetUpFailure(
       `${node} has not replied to "${type}"${limit}`,
       node,
@@ -153,6 +141,40 @@ export async function askOnce(
   throw new SetUpFailure(`${node} replied to "${type}" with ${problem}`);
 }
 
+function timeoutMsOf({ type }: SendBody): number {
+  return type === "init" ? INIT_MS : REQUEST_MS;
+}
+
+/**
+ * Sends a request from a new client. As in Maelstrom, the client of `init`
+ * disconnects once it has its reply, and any other client stays.
+ *
+ * @returns The reply, or `undefined` if the request has timed out or the network
+ * has begun to ignore the node's output.
+ */
+function sendFromNewClient(
+  network: TestNetwork,
+  time: Scheduler,
+  node: string,
+  request: SendBody,
+): Promise<Body | undefined> {
+  return new Promise((resolve) => {
+    const giveUp = () => resolve(undefined);
+    time.schedule(time.nowUs() + timeoutMsOf(request) * 1000, giveUp);
+    network.whenIgnored(node).then(giveUp);
+    const client: string = network.connect(({ body }) => {
+      if (body.in_reply_to !== MSG_ID) return;
+      if (request.type === "init") {
+        network.disconnect(client, 'it had got its reply to "init"');
+      }
+      resolve(body);
+    });
+    const numbered = { ...request, msg_id: MSG_ID };
+    network.send({ src: client, dest: node, body: numbered });
+  });
+}
+
+/** Describes a wrong reply, in words that can follow "replied with". */
 function findReplyProblem(
   reply: Body,
   type: string,

@@ -91,8 +91,13 @@ export class Traffic {
     this.#allowsLoops = true;
   }
 
+  /** Only a test in virtual time has a pace. */
+  get #isInVirtualTime(): boolean {
+    return this.#options.pace !== undefined;
+  }
+
   #createNetwork(): TestNetwork {
-    const { seed, nodeIds, latency, workload, pace } = this.#options;
+    const { seed, nodeIds, latency, workload } = this.#options;
     const { time, delaysUs, print } = this.#context;
     const slowLoopsDown = (request: Message, reply: SendBody) =>
       this.#loops.delayReply(request, reply, time.nowUs());
@@ -103,7 +108,7 @@ export class Traffic {
       isGyreOnlyWorkload: isGyreOnlyWorkload(workload),
       services: maelstromServices(new Random(seed, "services")),
       delaysUs,
-      holdsUs: pace ? slowLoopsDown : undefined,
+      holdsUs: this.#isInVirtualTime ? slowLoopsDown : undefined,
       onSend: (message) => this.#record(message),
       onArrive: ({ line }) => {
         if (this.#options.logNetRecv) print(`received ${line}`);
@@ -131,15 +136,17 @@ export class Traffic {
   }
 
   /**
-   * Ends a test that the nodes' own messages would keep from ending in virtual
-   * time.
+   * Ends the test if the nodes flood each other. In virtual time, a flood would
+   * keep the test from ending. In real time, this only looks for a flood that an
+   * earlier run has shown.
    */
   #checkFlood(): void {
-    const { pace, expectsFlood } = this.#options;
-    if (!pace && !expectsFlood) return;
+    if (!this.#isInVirtualTime && !this.#options.expectsFlood) return;
     const { kept, betweenNodes } = this.messages;
-    const find = pace ? findFlood : findKnownFlood;
-    const flood = find(kept, this.#context.history().length);
+    const requestCount = this.#context.history().length;
+    const flood = this.#isInVirtualTime
+      ? findFlood(kept, requestCount)
+      : findKnownFlood(kept, requestCount);
     if (!flood) return;
     this.#endTest(describeFlood(betweenNodes, this.#context.nowMs(), flood));
   }

@@ -25,9 +25,14 @@ export interface Unanswered {
 }
 
 /**
- * Groups the requests that never got a reply, except for final ones. A node that
- * answered again later counts only for requests that neither a fault nor its
- * start explains. Stuck nodes come first, then the earliest request.
+ * Groups the requests that never got a reply by node and type. It leaves out the
+ * final requests, which read the nodes' state at the end of a test.
+ *
+ * If a node has answered a later request of the type, a missing reply counts
+ * only if neither a fault nor the node's start explains it.
+ *
+ * @returns The groups of stuck nodes, and then the others, each in order of
+ * their first requests.
  */
 export function findUnanswered(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;
@@ -37,22 +42,20 @@ export function findUnanswered(run: FaultRecord): Unanswered[] {
     disruptions.every(({ fromMs, untilMs }) =>
       ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS
     );
-  const answered = new Set(answeredAgain);
+  const answeredOnResend = new Set(answeredAgain);
   const groups: Unanswered[] = [];
   const byNodeAndType = groupBy(history, ({ node, f }) => `${node} ${f}`);
-  for (const group of byNodeAndType.values()) {
-    const lastAnswered = group.findLastIndex((entry) =>
-      !isNeverAnswered(entry) || answered.has(entry.index)
+  for (const requests of byNodeAndType.values()) {
+    const lastAnswered = requests.findLastIndex((entry) =>
+      !isNeverAnswered(entry) || answeredOnResend.has(entry.index)
     );
-    const stuck = group.slice(lastAnswered + 1);
+    const stuck = requests.slice(lastAnswered + 1);
     if (isNonEmpty(stuck)) {
       const isExcused = !stuck.some(isFarFromFaults);
       groups.push({ entries: stuck, isStuck: true, isExcused });
     }
-    // A node may drop requests while it starts, for example until it knows a
-    // leader.
-    const readyMs = firstSuccessMs(history, group[0].node);
-    const dropped = group.slice(0, lastAnswered + 1).filter((entry) =>
+    const readyMs = findReadyMs(history, requests[0].node);
+    const dropped = requests.slice(0, lastAnswered + 1).filter((entry) =>
       isNeverAnswered(entry) && entry.invokedAt >= readyMs &&
       isFarFromFaults(entry)
     );
@@ -69,7 +72,11 @@ function byStuckThenEarliest(a: Unanswered, b: Unanswered): number {
   return a.entries[0].index - b.entries[0].index;
 }
 
-function firstSuccessMs(
+/**
+ * Returns the time of a node's first success. Until then, the node may drop
+ * requests because it is starting, for example until it knows a leader.
+ */
+function findReadyMs(
   history: readonly HistoryEntry[],
   node: string,
 ): number {
@@ -82,15 +89,17 @@ function firstSuccessMs(
 /**
  * Returns the nodes whose stacks may show why a request got no reply.
  *
- * @param countsAll Whether any request without a reply counts.
+ * @param needsEveryReply Whether the test demands a reply to every request, so
+ * that even a node that has recovered is a suspect.
  */
 export function findSuspectNodes(
   run: FaultRecord,
-  countsAll: boolean,
+  needsEveryReply: boolean,
 ): string[] {
   const { history, answeredAgain = [] } = run;
-  const open = history.filter(({ index }) => !answeredAgain.includes(index));
-  const silent = findSilentNodes(open, countsAll);
+  // A request that was answered when it was sent again shows no defect.
+  const entries = history.filter(({ index }) => !answeredAgain.includes(index));
+  const silent = findSilentNodes(entries, needsEveryReply);
   const dropping = findUnanswered(run).map(({ entries: [first] }) =>
     first.node
   );
@@ -98,19 +107,17 @@ export function findSuspectNodes(
 }
 
 /**
- * Returns the nodes that may be stuck: those that did not answer their last
- * request.
- *
- * @param countsAll Whether any request without a reply counts.
+ * Returns the nodes that did not answer their last request. With
+ * `needsEveryReply`, returns those that left any request unanswered.
  */
 function findSilentNodes(
   history: readonly HistoryEntry[],
-  countsAll: boolean,
+  needsEveryReply: boolean,
 ): string[] {
   const silent = new Set<string>();
   for (const { node, unanswered } of history) {
     if (unanswered) silent.add(node);
-    else if (!countsAll) silent.delete(node);
+    else if (!needsEveryReply) silent.delete(node);
   }
   return [...silent];
 }

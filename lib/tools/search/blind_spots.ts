@@ -11,7 +11,11 @@ import {
 } from "../languages/runtime.ts";
 import { RUNTIMES } from "../languages/runtimes.ts";
 
-/** Returns the coverage of several runs or nodes together. */
+/**
+ * Returns the coverage of several runs or nodes together. Threads, pauses and
+ * locks count if any of them had them. The other fields describe the program and
+ * the machine, so the first coverage stands for all.
+ */
 export function joinCoverage(
   all: readonly (Coverage | undefined)[],
 ): Coverage | undefined {
@@ -64,20 +68,22 @@ export function describeBlindSpots(
   { forNative, forDetector }: Advice = {},
   unchecked: readonly string[] = [],
 ): string[] {
+  // A search that reports no pauses has paused no thread.
   const pauses = coverage.pauses ?? "none";
-  const inRuntime = listRuntimeSpots({ ...coverage, pauses }).map((spot) =>
+  const runtimeSpots = listRuntimeSpots({ ...coverage, pauses }).map((spot) =>
     spot.kind === "data-races" && forDetector
       ? { ...spot, step: forDetector }
       : spot
   );
   const spots = [
     ...listMachineSpots(coverage, forNative),
-    ...inRuntime,
+    ...runtimeSpots,
     { bugs: "leaks", step: "use gyre leaks" },
   ];
   return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];
 }
 
+/** Lists the bugs that a run in real time or as WebAssembly can't reveal. */
 function listMachineSpots(
   { machine, locks }: Coverage,
   forNative: string | undefined,
@@ -88,7 +94,8 @@ function listMachineSpots(
     return [{ bugs, step: `search in virtual time${how}` }];
   }
   if (machine !== "wasm") return [];
-  const bugs = locks === "stopped"
+  const hasSwitchedAtLocks = locks === "stopped";
+  const bugs = hasSwitchedAtLocks
     ? "thread switches in libraries and at system calls"
     : "thread switches in WebAssembly";
   return [{ bugs, step: `search with a native build${how}` }];

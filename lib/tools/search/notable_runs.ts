@@ -6,13 +6,14 @@ import type { SeedPlan } from "./seed_queue.ts";
 /** Keeps the best candidates for the run to show. */
 export class NotableRuns {
   readonly #playsAll: boolean;
-  /** The first run that broke a check, or had no verdict. */
+  /** The best run to show among those that failed a check or had no verdict. */
   #broken: Played | undefined;
   /** The run of the lowest seed that had only a data race. */
   #raced: Played | undefined;
   /** The run of the highest seed. */
   #last: Played | undefined;
 
+  /** @param plan.playsAll Whether the search goes on after a seed has not passed. */
   constructor({ playsAll }: Pick<SeedPlan, "playsAll">) {
     this.#playsAll = playsAll;
   }
@@ -33,16 +34,21 @@ export class NotableRuns {
    * else the last run.
    */
   choose(): Played | undefined {
-    const hasNoVerdict = this.#broken?.result.outcome === "unknown";
-    if (hasNoVerdict) return this.#raced ?? this.#broken;
-    return this.#broken ?? this.#raced ?? this.#last;
+    if (this.#broken && hasVerdict(this.#broken)) return this.#broken;
+    return this.#raced ?? this.#broken ?? this.#last;
   }
 
   /** Orders two broken runs. The one that should be shown comes first. */
   #compare(a: Played, b: Played): number {
-    if (!this.#playsAll) return a.seed - b.seed;
-    // Among all seeds, a failure matters more than a missing verdict.
-    const rank = ({ result }: Played) => result.outcome === "unknown" ? 1 : 0;
-    return rank(a) - rank(b) || a.seed - b.seed;
+    // A search that stops early shows the seed at which it stopped. Among all
+    // seeds, a failure matters more than a missing verdict.
+    if (this.#playsAll && hasVerdict(a) !== hasVerdict(b)) {
+      return hasVerdict(a) ? -1 : 1;
+    }
+    return a.seed - b.seed;
   }
+}
+
+function hasVerdict({ result }: Played): boolean {
+  return result.outcome !== "unknown";
 }

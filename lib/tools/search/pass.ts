@@ -34,6 +34,7 @@ const ENOUGH_SEEDS = 100;
 const NOTHING_CUT =
   "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
+/** A finished search in which no seed has failed. */
 export interface PassedSearch {
   /** The run of the last seed. */
   last: Played;
@@ -89,21 +90,22 @@ function listLimits(
 ): Statement[] {
   const notes = shortfallNotes(facts, { isSearch: true });
   const limits: Statement[] = notes.map(({ text }) => text);
-  if (seeds.unread) limits.push(unreadText(seeds.unread));
-  if (facts.hasFewSeeds) limits.push(fewSeedsText(seeds.passed, elapsedMs));
+  if (seeds.unread) limits.push(describeUnreadState(seeds.unread));
+  if (facts.hasFewSeeds) limits.push(describeFewSeeds(seeds.passed, elapsedMs));
   const waitMs = seeds.warmUp?.waitMs;
-  if (waitMs) limits.push(waitText(waitMs));
+  if (waitMs) limits.push(describeWarmUp(waitMs));
   return limits;
 }
 
 function collectFacts(
   { last: { options }, seeds, plan }: PassedSearch,
-  hints: number,
+  hintCount: number,
 ): PassFacts {
   const { splits, passed } = seeds;
   // In watch mode, a test follows and the search is meant to be short, so few
   // seeds need no warning.
   const isTimed = plan.maxMs !== Infinity && !plan.precedesTest;
+  // Some seeds had partitions, but none of them cut the cluster in two.
   const lacksSplit = splits.has("unsplit") && !splits.has("split");
   return {
     workload: options.workload,
@@ -113,7 +115,7 @@ function collectFacts(
     gap: seeds.unread?.gap,
     errorReplies: seeds.errorReplies,
     missingReplies: onlyMissing(seeds.replyCounts),
-    hints,
+    hints: hintCount,
     hasMistake: seeds.hasMistake,
     lacksSplit: lacksSplit ? true : undefined,
     lacksRaceDetector: hasBlindSpot(seeds.coverage, "data-races"),
@@ -141,17 +143,20 @@ function listBlindSpots(
   return describeBlindSpots(coverage, advice, unchecked);
 }
 
-function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {
+function describeUnreadState(
+  { seed, gap }: NonNullable<Seeds["unread"]>,
+): string {
   const nodes = joinWithAnd(gap.nodes);
   return `In seed ${seed}, the final state of ${nodes} was not checked.`;
 }
 
-function fewSeedsText(passed: number, elapsedMs: number): string {
-  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60_000);
+function describeFewSeeds(passed: number, elapsedMs: number): string {
+  const msPerSeed = elapsedMs / passed;
+  const minutes = Math.ceil(msPerSeed * ENOUGH_SEEDS / 60_000);
   return `Rare bugs can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`;
 }
 
-function waitText(waitMs: number): string {
+function describeWarmUp(waitMs: number): string {
   const seconds = waitMs / 1000;
   return `The nodes don't serve at once, so most seeds wait ${seconds} s before their first request.`;
 }

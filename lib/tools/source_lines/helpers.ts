@@ -1,7 +1,9 @@
 /**
  * Recognises helpers: the functions and files that only send or dispatch
- * messages, and so say nothing about a failure. A part is a function, or one
- * branch of a dispatcher.
+ * messages, and so say nothing about a failure.
+ *
+ * A dispatcher passes incoming messages on to their handlers. A part is a
+ * function, or a dispatcher's branch for one type of message.
  */
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { Stack } from "../languages/shared/observer.ts";
@@ -16,7 +18,7 @@ export class Helpers {
   readonly #index: SenderIndex;
   /** The keys of the calls in helpers through which messages were sent. */
   readonly #calls = new Set<string>();
-  /** The ids of the helpers, including the main loops. */
+  /** The ids of the parts that are helpers, including the main loops. */
   readonly #parts = new Set<string>();
   /** The files that only pass messages on. */
   readonly #files: ReadonlySet<string>;
@@ -33,6 +35,7 @@ export class Helpers {
     for (const place of [...receiverByStack.keys()].flat()) {
       if (index.sites.isDispatcher(place)) this.#add(place);
     }
+    // So far, all known helpers are main loops or other dispatchers.
     const dispatchers = new Set(this.#parts);
     for (const [stack, dest] of receiverByStack) {
       const isToService = table.roleOf(dest) === "service";
@@ -50,7 +53,10 @@ export class Helpers {
     return this.#files.has(file);
   }
 
-  /** Returns a stack without the calls in helpers, and without the callers that only dispatch. */
+  /**
+   * Returns a stack without the known calls in helpers. The innermost of the
+   * other calls always stays. Its callers stay unless their functions are helpers.
+   */
   strip(stack: Stack): Stack {
     const [first, ...callers] = stack
       .filter((place) => !this.#calls.has(keyOf(place)));
@@ -63,9 +69,9 @@ export class Helpers {
   }
 
   /**
-   * Adds a stack's calls from the inside out, as long as they are in helpers. A helper sends
-   * several types of messages, or does nothing but call a service. However, a function
-   * that a dispatcher calls is a handler, even if it is that simple.
+   * Adds a stack's calls from the inside out, as long as they are in helpers. A
+   * helper either sends several types of messages, or only wraps a call of a
+   * service.
    */
   #addInnermost(
     stack: Stack,
@@ -76,15 +82,19 @@ export class Helpers {
   ): void {
     const parts = stack.map((place) => this.#text.partAt(place));
     for (const [i, place] of stack.entries()) {
-      const [part, caller] = parts.slice(i);
+      const part = parts[i];
+      const caller = parts[i + 1];
       if (!part || !caller || part.handles) return;
-      const isWrapper = isToService && this.#text.isPlain(part) &&
-        !dispatchers.has(idOf(caller));
-      if (!isWrapper && !this.#index.sites.isShared(place)) return;
+      // A function that a dispatcher calls is a handler, however simple it is.
+      const isHandler = dispatchers.has(idOf(caller));
+      const wrapsService = isToService && !isHandler &&
+        this.#text.isPlain(part);
+      if (!wrapsService && !this.#index.sites.isShared(place)) return;
       this.#add(place);
     }
   }
 
+  /** Marks a call and its part as a helper, unless the part handles a type of message. */
   #add(place: Place): void {
     const part = this.#text.partAt(place);
     if (!part || part.handles) return;

@@ -11,6 +11,7 @@ import { essentialLines } from "../source/routine.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import type { SourceFiles } from "./source_files.ts";
 
+/** A reaper is only guessed from its words, so few candidates are shown. */
 const MAX_REAPER_BLOCKS = 3;
 /** Matches the words of code that removes callbacks, or that starts such code. */
 const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
@@ -23,7 +24,7 @@ const INNER_WORD_BOUNDARY = /(?<=[a-z])(?=[A-Z])|[_-]/g;
  *
  * @param within The functions to look in, or "reaper" for any code that seems to remove callbacks.
  */
-export function neverRan(
+export function findBlocksThatNeverRan(
   { processes }: Pick<ObservedRun, "processes">,
   within: readonly Block[] | "reaper",
   sources: SourceFiles,
@@ -60,24 +61,28 @@ function findMissedBlocks(
   const missed = counts.flatMap((count) => count.missed);
   const counted = [...new Set([...ran, ...missed])]
     .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
-  // The lines that ran and are still ahead, with the nearest one last.
-  const laterRuns = counted.filter((line) => ran.has(line)).reverse();
+  const ranInOrder = counted.filter((line) => ran.has(line));
+  let ranSoFar = 0;
   const blocks: Block[] = [];
   // Missed lines up to this one extend the last block.
   let blockEnd = 0;
   for (const line of counted) {
-    const block = blocks.at(-1);
-    const nextRun = laterRuns.at(-1) ?? Infinity;
-    if (line === nextRun) {
-      laterRuns.pop();
-    } else if (block && line <= blockEnd) {
-      block.lastLine = line;
-    } else if (outline.endAround(line) < nextRun) {
-      // Start a block only if nothing later in the same source block ran.
-      // Otherwise the line is only a part of a statement, or was miscounted.
-      blocks.push({ file, line, lastLine: line });
-      blockEnd = outline.endAround(line);
+    if (ran.has(line)) {
+      ranSoFar++;
+      continue;
     }
+    const lastBlock = blocks.at(-1);
+    if (lastBlock && line <= blockEnd) {
+      lastBlock.lastLine = line;
+      continue;
+    }
+    // If a later line in the same scope ran, this line is only a part of a
+    // statement, or was miscounted.
+    const scopeEnd = outline.endAround(line);
+    const nextLineThatRan = ranInOrder[ranSoFar] ?? Infinity;
+    if (nextLineThatRan <= scopeEnd) continue;
+    blocks.push({ file, line, lastLine: line });
+    blockEnd = scopeEnd;
   }
   return blocks;
 }

@@ -2,7 +2,7 @@
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { FoundLines } from "../diagnosis/story/create_story.ts";
 import { inFailedRun } from "./in_failed_run.ts";
-import { neverRan } from "./never_ran.ts";
+import { findBlocksThatNeverRan } from "./never_ran.ts";
 import { listObservableRuntimes } from "./observable.ts";
 import { findPlaces, type Repeat } from "./places.ts";
 import { quoter } from "./quoter.ts";
@@ -24,7 +24,7 @@ export function withUnusedCode(
   const places = findPlaces(run, files);
   const { functions = [] } = places.lines;
   const within = run.symptoms.keepsCallback ? "reaper" : functions;
-  const blocks = neverRan(run, within, files);
+  const blocks = findBlocksThatNeverRan(run, within, files);
   if (blocks === undefined) {
     const lack = explainMissingCounts(failed, run);
     if (lack) throw new NoLines(lack);

@@ -20,6 +20,7 @@ const REPORT_MS = 4000;
  * Starts a process that is asked for its report before it is stopped or killed. The request
  * is a file, which needs neither signals nor a list of processes.
  *
+ * @param options.reports The folder through which Gyre and the observer exchange files.
  * @param onUnobserved Called if the node sends a message although no observer has started.
  */
 export async function startInRealTime(
@@ -34,23 +35,24 @@ export async function startInRealTime(
     onLine(line) {
       if (!hasSent && !isObserved(options.reports)) onUnobserved();
       hasSent = true;
-      // A node that has been killed only lives on for its report.
+      // Once its report is due, the node counts as ended, so its messages are
+      // dropped.
       if (!reporting) options.onLine(line);
     },
   });
   const signal = process.signal.bind(process);
   const stop = process.stop.bind(process);
-  const report = () =>
+  const reportOnce = () =>
     reporting ??= askForReport(process.exited, options.reports, signal);
   let isKilled = false;
   process.signal = (name) => {
     // The first kill waits for the report. A second one doesn't.
     if (name !== "SIGKILL" || isKilled) return signal(name);
     isKilled = true;
-    report().then(() => signal(name));
+    reportOnce().then(() => signal(name));
   };
-  process.dumpStacks = report;
-  process.stop = () => report().then(() => stop());
+  process.dumpStacks = reportOnce; // the report contains the stacks
+  process.stop = () => reportOnce().then(() => stop());
   return process;
 }
 
@@ -66,7 +68,9 @@ function askForReport(
   signal: NodeProcess["signal"],
 ): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, isObserved(reports) ? REPORT_MS : 0);
+    // Without an observer, there is no report to wait for.
+    const limitMs = isObserved(reports) ? REPORT_MS : 0;
+    const timer = setTimeout(resolve, limitMs);
     // An observer ends its process after the report.
     exited.then(() => {
       clearTimeout(timer);
@@ -88,6 +92,7 @@ export async function startWithStacks(
   onStacks: (stacks: Stacks | undefined) => void,
 ): Promise<NodeProcess> {
   const dump: string[] = [];
+  // The side that has first asked for the stacks, if any has.
   let askedBy: "test" | "observer" | undefined;
   const process = await machine.start({
     ...options,

@@ -20,23 +20,27 @@ const QUERY_LIMITED_INFORMATION = 0x1000;
 const LIMITS = { id: 9, bytes: 144, flagsAt: 16 };
 const PROCESS_IDS = { id: 3, countAt: 4, listAt: 8, entryBytes: 8 };
 const KILL_ON_JOB_CLOSE = 0x2000;
+/** The exit code of the processes of a job that Gyre kills. */
+const KILLED_EXIT_CODE = 1;
 
 /** The number of a job's processes that can be listed. */
 const MAX_LISTED = 256;
 /** The longest path, in UTF-16 code units. */
-const MAX_PATH = 32_768;
+const MAX_PATH_LENGTH = 32_768;
 
-let hasOwnJob = false;
+let hasTriedOwnJob = false;
 
 /**
  * Puts Gyre itself into a job. Call it before spawning a process. A process
  * gets its own job only after it has started, and on a busy machine it may have
  * children by then. Gyre's job catches those children.
+ *
+ * The job's handle is never closed, because that would kill Gyre.
  */
 export function guardDescendants(): void {
   const api = loadKernel32();
-  if (api && !hasOwnJob) createJobHandle(api, process.pid);
-  hasOwnJob = true;
+  if (api && !hasTriedOwnJob) createJobHandle(api, process.pid);
+  hasTriedOwnJob = true;
 }
 
 /**
@@ -55,7 +59,10 @@ export function assignToNewJob(
   let isOpen = true;
   return {
     signal(name) {
-      if (isOpen && name === "SIGKILL") api.TerminateJobObject(job, 1);
+      // A job can only be killed. Windows has no other signals for it.
+      if (isOpen && name === "SIGKILL") {
+        api.TerminateJobObject(job, KILLED_EXIT_CODE);
+      }
     },
     programs: () => isOpen ? listPrograms(api, job) : [],
     release() {
@@ -69,21 +76,31 @@ export function assignToNewJob(
 function createJobHandle(api: Kernel32, pid: number): bigint | undefined {
   const job = api.CreateJobObjectW(null, null);
   if (!job) return undefined;
-  const limits = Buffer.alloc(LIMITS.bytes);
-  limits.writeUInt32LE(KILL_ON_JOB_CLOSE, LIMITS.flagsAt);
-  const isAssigned =
-    api.SetInformationJobObject(job, LIMITS.id, limits, limits.length) &&
-    withProcess(
-      api,
-      pid,
-      TERMINATE | SET_QUOTA,
-      (handle) => api.AssignProcessToJobObject(job, handle),
-    );
-  if (isAssigned) return job;
+  if (setKillOnClose(api, job) && addProcess(api, job, pid)) return job;
   api.CloseHandle(job);
   return undefined;
 }
 
+/** Makes Windows kill a job's processes when its handle closes. Returns whether that has succeeded. */
+function setKillOnClose(api: Kernel32, job: bigint): boolean {
+  const limits = Buffer.alloc(LIMITS.bytes);
+  limits.writeUInt32LE(KILL_ON_JOB_CLOSE, LIMITS.flagsAt);
+  const result = api.SetInformationJobObject(
+    job,
+    LIMITS.id,
+    limits,
+    limits.length,
+  );
+  return result !== 0;
+}
+
+/** Adds a process to a job. Returns whether that has succeeded. */
+function addProcess(api: Kernel32, job: bigint, pid: number): boolean {
+  const assign = (handle: bigint) => api.AssignProcessToJobObject(job, handle);
+  return withProcess(api, pid, TERMINATE | SET_QUOTA, assign);
+}
+
+/** Lists a job's processes. The path is empty if Windows doesn't reveal it. */
 function listPrograms(
   api: Kernel32,
   job: bigint,
@@ -98,10 +115,10 @@ function listPrograms(
 }
 
 function queryProgramPath(api: Kernel32, pid: number): string | undefined {
-  const text = Buffer.alloc(2 * MAX_PATH);
+  const text = Buffer.alloc(2 * MAX_PATH_LENGTH);
   // The call replaces the size of the buffer with the length of the path.
   const length = Buffer.alloc(4);
-  length.writeUInt32LE(MAX_PATH);
+  length.writeUInt32LE(MAX_PATH_LENGTH);
   const isRead = withProcess(
     api,
     pid,

@@ -4,10 +4,10 @@ import type { Frame } from "../../frame.ts";
 import type { Point } from "../../protocol.ts";
 import { compile } from "../editor_module.ts";
 import { withInterventions, writeAddress, writeAddressSoon } from "../links.ts";
+import { formatMs } from "../format_ms.ts";
 import {
   busy,
   codeError,
-  formatMs,
   frame,
   interventions,
   isHeld,

@@ -8,6 +8,7 @@ import {
   sampleMessage,
   sampleNodes,
 } from "../sample_frames.ts";
+import { formatMs } from "../../../playground/page/format_ms.ts";
 import {
   causes,
   changes,
@@ -233,7 +234,7 @@ Deno.test("select: details stay only for the same message, and a recording has n
 });
 
 Deno.test("times are in ms below 10 s", () => {
-  assertEquals([0.4, 9999, 10_000].map(model.formatMs), [
+  assertEquals([0.4, 9999, 10_000].map(formatMs), [
     "0 ms",
     "9999 ms",
     "10.00 s",

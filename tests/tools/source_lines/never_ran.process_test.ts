@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { neverRan } from "../../../lib/tools/source_lines/never_ran.ts";
+import { findBlocksThatNeverRan } from "../../../lib/tools/source_lines/never_ran.ts";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { test } from "../../support/permissions.ts";
 import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
@@ -30,7 +30,7 @@ function chosen(
     ],
   } as unknown as ObservedRun;
   const quoted = lines(/^>/).map((lastLine) => ({ file, line: 1, lastLine }));
-  const blocks = neverRan(
+  const blocks = findBlocksThatNeverRan(
     run,
     keepsCallback ? "reaper" : quoted,
     openSourceFiles(),

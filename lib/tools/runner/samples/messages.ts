@@ -66,18 +66,25 @@ export function findReplies(
   requests: readonly Request[],
   output: readonly string[],
 ): Map<Request, SampleMessage> {
-  const waiting = groupBy(requests, ({ msgId }) => canonical(msgId));
+  const waitingById = groupBy(requests, ({ msgId }) => canonical(msgId));
   const replies = new Map<Request, SampleMessage>();
   for (const message of output.flatMap((line) => readMessage(line) ?? [])) {
-    const { envelope, body: { in_reply_to: repliesTo } } = message;
+    const repliesTo = message.body["in_reply_to"];
     if (repliesTo === undefined) continue;
-    const candidates: Request[] = waiting.get(canonical(repliesTo)) ?? [];
-    const request = candidates.find(({ src }) =>
-      src === undefined || envelope === undefined || src === envelope["dest"]
-    );
+    const waiting: Request[] = waitingById.get(canonical(repliesTo)) ?? [];
+    const request = waiting.find(({ src }) => mayBeSentTo(message, src));
     if (request === undefined) continue;
-    candidates.splice(candidates.indexOf(request), 1);
+    waiting.splice(waiting.indexOf(request), 1);
     replies.set(request, message);
   }
   return replies;
+}
+
+/**
+ * Whether a reply may be meant for a request's sender. If either line is only a
+ * body, there are no addresses to compare.
+ */
+function mayBeSentTo({ envelope }: SampleMessage, sender: unknown): boolean {
+  if (envelope === undefined || sender === undefined) return true;
+  return envelope["dest"] === sender;
 }

@@ -9,10 +9,11 @@ const MAX_DUMP_LINES = 200_000;
 
 /** The evidence on the threads of a test's nodes. */
 export class ThreadEvidence {
-  /** The node that seems to be in an endless loop. */
+  /** The node that seems to be in an endless loop. The test sets it. */
   looping: string | undefined;
   /** The first race between each pair of places. */
   readonly #races = new Map<string, Race>();
+  /** The log lines in which each node has printed its stacks. */
   readonly #dumps = new Map<string, string[]>();
 
   get races(): Race[] {
@@ -42,11 +43,7 @@ export class ThreadEvidence {
       if (findDeadlockReporter(line) && isUnderTest()) this.expectStacks(node);
       const dump = this.#dumps.get(node);
       if (dump === undefined) return reader.read(line);
-      // A loop may log many lines before the first stack. If the buffer fills
-      // up without one, start again.
-      const isLastFreeLine = dump.length === MAX_DUMP_LINES - 1;
-      if (isLastFreeLine && !parseStacks(node, dump)) dump.length = 0;
-      if (dump.length < MAX_DUMP_LINES) dump.push(line);
+      appendToDump(node, dump, line);
       return true;
     };
   }
@@ -66,6 +63,16 @@ export class ThreadEvidence {
       ? undefined
       : findDeadlockReporter(firstLine);
   }
+}
+
+/**
+ * Adds a log line to a node's dump, if it has room. An endless loop may log many
+ * lines before the first stack, so a dump that fills up without one is emptied.
+ */
+function appendToDump(node: string, dump: string[], line: string): void {
+  const isAboutToFill = dump.length === MAX_DUMP_LINES - 1;
+  if (isAboutToFill && !parseStacks(node, dump)) dump.length = 0;
+  if (dump.length < MAX_DUMP_LINES) dump.push(line);
 }
 
 /** Returns the runtime that announces a deadlock with this log line, if any. */

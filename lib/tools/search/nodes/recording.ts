@@ -12,7 +12,8 @@ import { ownFrames, ownPlace } from "./own_frames.ts";
  * explain a failure.
  */
 export const MAX_EXPLAINED = 500_000;
-const HAS_FRAME = /\n\s+at /;
+/** Matches the start of a stack frame, such as "    at handle (main.ts:3:5)". */
+const STACK_FRAME = /\n\s+at /;
 
 export interface RecordingOptions {
   /** Whether to keep the whole trace, however long it is. */
@@ -29,8 +30,8 @@ export class Recording {
   readonly logs: LogLine[] = [];
   readonly mistakes: LoggedMistakes = new LoggedMistakes();
   /**
-   * The first unhandled rejection, or other error with a line of the user's
-   * code.
+   * The first error that is an unhandled rejection, or that points to a line of
+   * the user's code.
    */
   threadError: ThreadError | undefined;
   readonly #options: RecordingOptions;
@@ -44,7 +45,9 @@ export class Recording {
   addEvent(line: string): void {
     const { inFull, observer } = this.#options;
     const hasRoom = this.trace.length < MAX_EXPLAINED;
-    if (line.includes('"e":"send"')) {
+    // Parsing every line would slow a search down.
+    const isSend = line.includes('"e":"send"');
+    if (isSend) {
       this.#messageCount++;
       if (hasRoom) observer?.recordSend();
     }
@@ -84,6 +87,6 @@ function toThreadError(
 
 /** Returns the lines of a log entry. A stack keeps only the user's frames. */
 function splitIntoLines({ level, text }: LogEntry): string[] {
-  const isStack = level === "debug" && HAS_FRAME.test(text);
+  const isStack = level === "debug" && STACK_FRAME.test(text);
   return isStack ? ownFrames(text) : text.split("\n");
 }

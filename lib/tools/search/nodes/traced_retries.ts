@@ -17,15 +17,17 @@ import type { TraceEvent } from "../../../testing/trace/event.ts";
  */
 const RELEVANT = /"e":"(?:lost|fault)"|"(?:src|dest)":"(?:c\d+|\w+-kv)"/;
 
+/** A message, and the time at which it was sent. */
+interface TimedMessage extends Message {
+  sentMs: number;
+}
+
 /** Reads a trace line by line, until a fault could explain the retries. */
 export class TracedRetries {
   /** The first loop of retries that has kept a client waiting. */
   endless: RetryLoop | undefined;
-  /**
-   * The unanswered requests from clients and to stores, by sender and `msg_id`.
-   * `t` is the time of sending, in ms.
-   */
-  readonly #unanswered = new Map<string, Message & { t: number }>();
+  /** The unanswered requests from clients and to stores, by sender and `msg_id`. */
+  readonly #unanswered = new Map<string, TimedMessage>();
   readonly #loops = new RetryLoops((loop) => this.#recordIfBlocking(loop));
   /** Whether a fault may explain a long wait. */
   #isDisrupted = false;
@@ -34,27 +36,41 @@ export class TracedRetries {
   add(line: string): void {
     if (this.#isDisrupted || !RELEVANT.test(line)) return;
     const event: TraceEvent = JSON.parse(line);
-    const { e, t, kind, src = "", dest = "", body } = event;
-    // A partition counts only once it has cut a message.
-    this.#isDisrupted = e === "lost" || (e === "fault" && kind !== "partition");
-    if (e !== "send" || !body) return;
-    if (isClient(src)) this.#loops.countRequest(dest);
-    if (isClient(src) || isStore(dest)) {
-      this.#unanswered.set(`${src} ${body.msg_id}`, { t, src, dest, body });
+    this.#isDisrupted = isDisruption(event);
+    const { e, t: sentMs, src, dest, body } = event;
+    if (e !== "send" || src === undefined || dest === undefined || !body) {
       return;
     }
-    const id = `${dest} ${body.in_reply_to}`;
-    const request = this.#unanswered.get(id);
-    this.#unanswered.delete(id);
-    if (request && isStore(src)) {
-      this.#loops.delayReply(request, body, 1000 * t);
-    }
+    const message = { sentMs, src, dest, body };
+    if (isClient(src) || isStore(dest)) this.#addRequest(message);
+    else this.#addReply(message);
+  }
+
+  #addRequest(request: TimedMessage): void {
+    const { src, dest, body } = request;
+    if (isClient(src)) this.#loops.countRequest(dest);
+    this.#unanswered.set(`${src} ${body.msg_id}`, request);
+  }
+
+  #addReply({ sentMs, src, dest, body }: TimedMessage): void {
+    const key = `${dest} ${body.in_reply_to}`;
+    const request = this.#unanswered.get(key);
+    this.#unanswered.delete(key);
+    if (!request || !isStore(src)) return;
+    // This call counts the try. The delay that it returns is of no use here,
+    // because the reply has already been sent.
+    this.#loops.delayReply(request, body, 1000 * sentMs);
   }
 
   #recordIfBlocking(loop: RetryLoop): void {
-    const blocksClient = [...this.#unanswered.values()].some(({ dest, t }) =>
-      beganDuring(loop, { node: dest, invokedAt: t })
+    const blocksClient = [...this.#unanswered.values()].some((request) =>
+      beganDuring(loop, { node: request.dest, invokedAt: request.sentMs })
     );
     if (blocksClient) this.endless ??= loop;
   }
+}
+
+/** Whether an event is a loss or a fault. A partition counts only by the messages that it loses. */
+function isDisruption({ e, kind }: TraceEvent): boolean {
+  return e === "lost" || (e === "fault" && kind !== "partition");
 }

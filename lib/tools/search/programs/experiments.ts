@@ -38,12 +38,12 @@ export interface Budget {
   width: number;
   /**
    * The real time for the runs of all experiments, in ms. It is generous, so
-   * that a busy machine finds the same line.
+   * that a busy machine blames the same source line as an idle one.
    */
   maxMs: number;
 }
 
-const IN_VIRTUAL_TIME: Budget = { width: 6, maxMs: 120_000 };
+const VIRTUAL_TIME_BUDGET: Budget = { width: 6, maxMs: 120_000 };
 
 /** One experiment. */
 export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
@@ -87,6 +87,7 @@ export class Experiments {
    * numbers.
    */
   bin: string;
+  /** The number of runs that are started together. */
   readonly width: number;
   readonly #maxMs: number;
   readonly #whole: ScriptedRun;
@@ -94,12 +95,12 @@ export class Experiments {
   readonly #play: Play;
   #spentMs = 0;
 
-  /** @param whole The run of the seed, before it was cut. */
+  /** @param whole The run of the seed, before it was cut down to `failing`. */
   constructor(
     whole: ScriptedRun,
     failing: Played,
     play: Play,
-    { width, maxMs }: Budget = IN_VIRTUAL_TIME,
+    { width, maxMs }: Budget = VIRTUAL_TIME_BUDGET,
   ) {
     this.width = width;
     this.#maxMs = maxMs;
@@ -134,6 +135,7 @@ export class Experiments {
    * Plays a single variant, within the same time budget.
    *
    * @throws {NoSwitch}
+   * @throws {OutOfTime}
    */
   async play(variant: Variant): Promise<Outcome> {
     const [outcome] = await this.playAll([variant]);
@@ -147,35 +149,46 @@ export class Experiments {
    * @throws {NoSwitch} The run has failed although no thread was held up.
    */
   async #playOne(variant: Variant): Promise<Outcome> {
-    const { timing, isCrowded, hasSlowNetwork, wantsStacks, ...plan } = variant;
-    const { cut, demands, result: original } = this.#failing;
-    const options = cutRun(this.#whole, {
-      ...cut,
-      timing: (cut.timing ?? 0) + timing,
-      waitMs: original.hasPauses ? shiftedWait(cut, timing) : cut.waitMs,
-      maxGapMs: isCrowded ? 0 : cut.maxGapMs,
-    });
-    const isEverywhere = plan.action !== undefined && !plan.place;
-    const meanMs = isEverywhere ? EVERYWHERE_MS : inTurn(MEAN_WAITS_MS, timing);
-    const scripted = hasSlowNetwork
-      ? withSlowNetwork(options, meanMs)
-      : options;
-    const { result, logs, record } = await this.#play({
-      ...scripted,
-      bin: this.bin,
-      pace: options.pace ? { ...options.pace, interleaves: true } : undefined,
-      skipsStacks: !wantsStacks,
-      experiment: { ...plan, meanMs },
-    }, demands);
+    const { demands, result: original } = this.#failing;
+    const options = this.#retime(variant);
+    const experiment = this.#toExperiment(options, variant);
+    const { result, logs, record } = await this.#play(experiment, demands);
     // Without a record, the program has no threads that Gyre can hold up.
     if (record === undefined) throw new NoSwitch();
     const fails = failureKind(result) === failureKind(original);
-    const wasHeld = plan.action === "hold" && record.waits.length > 0;
+    const wasHeld = variant.action === "hold" && record.waits.length > 0;
     // Printing a stack may end a node, so that failure proves nothing.
-    if (fails && !wasHeld && plan.action !== "print") throw new NoSwitch();
+    if (fails && !wasHeld && variant.action !== "print") throw new NoSwitch();
     const passes = result.outcome === "valid" || hasOnlyRaces(result);
     const run = { ...this.#failing, options, result, logs };
     return { variant, run, record, fails, passes };
+  }
+
+  /** Returns the failing run with a variant's timing. */
+  #retime({ timing, isCrowded }: Variant): ScriptedRun {
+    const { cut, result } = this.#failing;
+    return cutRun(this.#whole, {
+      ...cut,
+      timing: (cut.timing ?? 0) + timing,
+      waitMs: result.hasPauses ? shiftedWait(cut, timing) : cut.waitMs,
+      maxGapMs: isCrowded ? 0 : cut.maxGapMs,
+    });
+  }
+
+  /** Returns a run with a variant's network, and its plan for threads at locks. */
+  #toExperiment(run: ScriptedRun, variant: Variant): ScriptedRun {
+    const { timing, isCrowded: _, hasSlowNetwork, wantsStacks, ...plan } =
+      variant;
+    const isEverywhere = plan.action !== undefined && !plan.place;
+    const meanMs = isEverywhere ? EVERYWHERE_MS : inTurn(MEAN_WAITS_MS, timing);
+    const scripted = hasSlowNetwork ? withSlowNetwork(run, meanMs) : run;
+    return {
+      ...scripted,
+      bin: this.bin,
+      pace: run.pace ? { ...run.pace, interleaves: true } : undefined,
+      skipsStacks: !wantsStacks,
+      experiment: { ...plan, meanMs },
+    };
   }
 }
 

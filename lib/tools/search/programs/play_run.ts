@@ -12,8 +12,8 @@ import type { TestResult } from "../../runner/result.ts";
 import { TestRun } from "../../runner/run.ts";
 import type { LogLine } from "../../diagnosis/words/log_lines.ts";
 
-/** The number of log lines that are kept for each node, at least. */
-const KEPT_LINES = 10_000;
+/** A run keeps at least its latest log lines, this many times the number of nodes. */
+const KEPT_LINES_PER_NODE = 10_000;
 
 /** The result of a short run, and its logs. */
 export interface PlayedRun {
@@ -49,12 +49,12 @@ export async function playRun(
 ): Promise<PlayedRun> {
   const { time } = machine;
   const logs: LogLine[] = [];
-  const kept = KEPT_LINES * run.nodeIds.length;
-  const resends = !demands.onlyRaces;
+  const keptLines = KEPT_LINES_PER_NODE * run.nodeIds.length;
   const supervisor = new Supervisor(run, time, onProgress, stallMs);
   const pauses = ThreadPauses.open(run, machine);
   const options = {
-    resends,
+    // A search for data races ignores missing replies, so it resends nothing.
+    resends: !demands.onlyRaces,
     ...run,
     pauseToleranceMs: () => pauses?.delayMs ?? 0,
   };
@@ -68,27 +68,39 @@ export async function playRun(
     },
     onLog(node, text, isDump) {
       if (isDump) onProgress(test); // stacks are printed after time has stopped
-      const line = { atMs: time.nowUs() / 1000, node, text, isDump };
-      logs.push(line);
+      logs.push({ atMs: time.nowUs() / 1000, node, text, isDump });
       // Drop old lines in bulk, which is cheaper than one at a time.
-      if (logs.length > 2 * kept) logs.splice(0, kept);
+      if (logs.length > 2 * keptLines) logs.splice(0, keptLines);
     },
   });
   supervisor.start(test);
   const played = await test.run();
   const result = judged(pauses?.describe(played) ?? played, demands);
-  const { overtime } = supervisor;
-  // The time may end while unanswered requests are sent again, which proves
-  // nothing.
-  if (overtime && result.outcome === "valid") {
-    result.outcome = "unknown";
-    result.failure = overtime;
-  }
-  countFrom(result, logs);
-  const suspects = namedOperations(result)
-    .flatMap((index) => test.originOf(index) ?? [])
-    .map((request) => run.script.requests.indexOf(request));
+  if (supervisor.overtime) withdrawPass(result, supervisor.overtime);
+  countFrom(result, logs); // makes all times count from the first request
+  const suspects = findSuspects(result, test, run);
   return { result, logs, suspects, record: pauses?.record };
+}
+
+/**
+ * Turns a pass into a run without a verdict. A run that has run out of time may
+ * have been resending unanswered requests, so its pass proves nothing.
+ */
+function withdrawPass(result: TestResult, reason: string): void {
+  if (result.outcome !== "valid") return;
+  result.outcome = "unknown";
+  result.failure = reason;
+}
+
+/** Returns the positions in the script of the requests that the first problem names. */
+function findSuspects(
+  result: TestResult,
+  test: TestRun,
+  { script }: ScriptedRun,
+): number[] {
+  return namedOperations(result)
+    .flatMap((index) => test.originOf(index) ?? [])
+    .map((request) => script.requests.indexOf(request));
 }
 
 /**

@@ -6,6 +6,7 @@ import { deferred } from "../../../util/deferred.ts";
 import { Random } from "../../../util/random.ts";
 import type { Capacity } from "../../process/capacity.ts";
 import type { Machine } from "../../process/machine.ts";
+import type { TestRun } from "../../runner/run.ts";
 import { Dropped, type IsWanted } from "../engine.ts";
 import type { Demands } from "../judge.ts";
 import type { ScriptedRun } from "../programs/draw_run.ts";
@@ -31,7 +32,7 @@ export class Runs {
   readonly #capacity: Capacity;
   readonly #open: OpenMachine;
   readonly #signal: AbortSignal;
-  #nodes = 0;
+  #runningNodes = 0;
   /** Resolves when the latest run has been set up. */
   #latest: Promise<void> = Promise.resolve();
   /**
@@ -52,9 +53,9 @@ export class Runs {
     this.#signal = signal;
   }
 
-  /** The number of nodes that run. */
+  /** The number of nodes that are running. */
   get nodes(): number {
-    return this.#nodes;
+    return this.#runningNodes;
   }
 
   /**
@@ -70,16 +71,16 @@ export class Runs {
     const previous = this.#latest;
     const setUp = deferred<void>();
     this.#latest = setUp.promise;
-    const shouldContinue = (hasStarted: boolean) =>
-      !this.#signal.aborted && isWanted(hasStarted);
+    const mayStart = () => !this.#signal.aborted && isWanted(false);
+    const mayContinue = () => !this.#signal.aborted && isWanted(true);
     try {
       await previous;
-      while (shouldContinue(false)) {
+      while (mayStart()) {
         if (await this.#hasRoom(run.nodeIds.length)) break;
       }
-      if (!shouldContinue(false)) throw new Dropped();
+      if (!mayStart()) throw new Dropped();
       this.#restAfter(setUp.promise);
-      return await this.#playNow(run, demands, shouldContinue, setUp.resolve);
+      return await this.#playNow(run, demands, mayContinue, setUp.resolve);
     } finally {
       setUp.resolve();
     }
@@ -93,7 +94,8 @@ export class Runs {
     const startMs = performance.now();
     setUp.then(() => {
       const nowMs = performance.now();
-      this.#restsUntilMs = nowMs + (nowMs - startMs);
+      const tookMs = nowMs - startMs;
+      this.#restsUntilMs = nowMs + tookMs;
     });
   }
 
@@ -105,23 +107,23 @@ export class Runs {
   async #playNow(
     run: ScriptedRun,
     demands: Demands,
-    shouldContinue: IsWanted,
+    mayContinue: () => boolean,
     onSetUp: () => void,
   ): Promise<PlayedRun> {
     const nodeCount = run.nodeIds.length;
-    this.#nodes += nodeCount;
+    this.#runningNodes += nodeCount;
     let isDropped = false;
-    const played = await playRun(
-      { ...run, pace: undefined },
-      demands,
-      this.#open(createInputDelays(run)),
-      (test) => {
-        if (test.progress.nowMs > 0) onSetUp();
-        isDropped ||= !shouldContinue(true);
-        if (isDropped) test.abandon("it was dropped");
-      },
-    ).finally(() => this.#nodes -= nodeCount);
-    if (isDropped || !shouldContinue(true)) throw new Dropped();
+    const onProgress = (test: TestRun) => {
+      // A test's clock starts once its nodes are set up.
+      if (test.progress.nowMs > 0) onSetUp();
+      isDropped ||= !mayContinue();
+      if (isDropped) test.abandon("it was dropped");
+    };
+    const machine = this.#open(createInputDelays(run));
+    const inRealTime = { ...run, pace: undefined };
+    const played = await playRun(inRealTime, demands, machine, onProgress)
+      .finally(() => this.#runningNodes -= nodeCount);
+    if (isDropped || !mayContinue()) throw new Dropped();
     return played;
   }
 
@@ -130,9 +132,11 @@ export class Runs {
    * so a loop around this doesn't spin.
    */
   async #hasRoom(nodes: number): Promise<boolean> {
-    if (this.#nodes === 0) return true;
+    if (this.#runningNodes === 0) return true;
     const load = await this.#capacity.load();
-    if (this.#nodes + nodes > this.maxNodes || load === "full") return false;
+    if (this.#runningNodes + nodes > this.maxNodes || load === "full") {
+      return false;
+    }
     return load === "free" || performance.now() >= this.#restsUntilMs;
   }
 }
