@@ -23,32 +23,49 @@ import {
   withoutOutput,
 } from "./executables.ts";
 
+/** The source files that would outdate a program, and the way to rebuild it. */
+interface Build {
+  sources: string[];
+  /** The command that builds the program, if it is known. */
+  command?: string | undefined;
+  /** The folder in which that command runs. */
+  root?: string;
+}
+
 /**
  * Describes an executable that is older than its source. Returns `undefined` if
  * it is up to date.
  */
 export function staleExecutable(path: string): StaleBuild | undefined {
-  const { sources, command, root } = findSources(path);
+  const { sources, command, root } = findBuild(path);
   if (!isOlder(path, sources, builtMs(path))) return undefined;
   return staleBuild(path, command, root);
 }
 
-/** Returns the sources whose edits would outdate a program, and the command that would then build it. */
-function findSources(
-  path: string,
-): { sources: string[]; command?: string | undefined; root?: string } {
+function findBuild(path: string): Build {
+  // `isExecutable` leaves out programs in Go and Rust, which list their sources.
   if (!isExecutable(path)) return { sources: listedSources(path) };
-  const { dir, name } = parse(path);
-  for (const tool of toolsFor(dir)) {
+  return findEditedProject(path) ?? findLoneSource(path) ?? { sources: [] };
+}
+
+/** Finds the project around an executable that was edited since the build. */
+function findEditedProject(path: string): Build | undefined {
+  for (const tool of toolsFor(parse(path).dir)) {
     const edited = editedSince(path, tool);
     if (edited.length === 0) continue;
     const { command, root } = tool;
     return { sources: keepAffecting(path, edited, root), command, root };
   }
+  return undefined;
+}
+
+/** Finds a source file beside an executable, such as "echo.c" beside "echo". */
+function findLoneSource(path: string): Build | undefined {
+  const { dir, name } = parse(path);
   const source = pathsIn(dir).find((file) =>
     FOREIGN_SOURCE.test(file) && parse(file).name === name
   );
-  if (source === undefined) return { sources: [] };
+  if (source === undefined) return undefined;
   return { sources: [source], command: compilerCommand(source), root: dir };
 }
 
@@ -60,16 +77,20 @@ function editedSince(
   const sinceMs = builtMs(executable);
   // A build generates source in its output folders. Only bin/ may also hold the
   // user's own source.
-  const isGenerated = (file: string) =>
-    withoutOutput(root, file) !== file && basename(dirname(file)) !== "bin";
+  const isGenerated = (file: string) => {
+    const isInOutputFolder = withoutOutput(root, file) !== file;
+    return isInOutputFolder && basename(dirname(file)) !== "bin";
+  };
   return ownFiles(root).filter((file) =>
     sources.test(file) && changedMs(file) > sinceMs && !isGenerated(file)
   );
 }
 
 /**
- * Keeps the edited files that may affect an executable. A build skips the programs
- * that an edit doesn't affect, so a shared file counts only if no build has followed.
+ * Keeps the edited files that may affect an executable: its own source, and
+ * shared files that are newer than all executables. If another executable is
+ * newer than a shared file, a build has run since the edit, and has found this
+ * executable unaffected.
  */
 function keepAffecting(
   executable: string,

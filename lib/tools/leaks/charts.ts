@@ -17,17 +17,17 @@ import type { GrownSite, Leak, LeakResult, Verdict } from "./verdict.ts";
 interface Axis {
   field: keyof Sample;
   title: string;
-  /** The divisor that converts the field to the title's unit. */
-  unit: number;
+  /** Converts the field to the unit in the title. */
+  divisor: number;
 }
 
 const AXES = {
-  bytes: { field: "bytes", title: "Memory in MB", unit: 1e6 },
-  threads: { field: "threads", title: "Threads", unit: 1 },
-  files: { field: "files", title: "Open files", unit: 1 },
-  requests: { field: "requests", title: "requests", unit: 1 },
-  messages: { field: "unanswered", title: "unanswered messages", unit: 1 },
-  time: { field: "ms", title: "virtual minutes", unit: 60_000 },
+  bytes: { field: "bytes", title: "Memory in MB", divisor: 1e6 },
+  threads: { field: "threads", title: "Threads", divisor: 1 },
+  files: { field: "files", title: "Open files", divisor: 1 },
+  requests: { field: "requests", title: "requests", divisor: 1 },
+  messages: { field: "unanswered", title: "unanswered messages", divisor: 1 },
+  time: { field: "ms", title: "virtual minutes", divisor: 60_000 },
 } as const satisfies Record<string, Axis>;
 
 /** Returns the charts for a run, or none if the run has too few samples. */
@@ -44,8 +44,11 @@ export function growthCharts({ verdict, samples, byLine }: LeakResult): Html[] {
 function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
   const leak = verdict.verdict === "leak" ? verdict : undefined;
   const x = chooseXAxis(leak?.per, samples);
-  const yAxes = new Set([AXES[leak?.resource ?? "bytes"], AXES.bytes]);
-  return [...yAxes].map((y) => {
+  const resource = leak?.resource ?? "bytes";
+  const yAxes = resource === "bytes"
+    ? [AXES.bytes]
+    : [AXES[resource], AXES.bytes];
+  return yAxes.map((y) => {
     const points = samples.map((sample): Point => {
       return [valueOn(x, sample), valueOn(y, sample)];
     });
@@ -53,8 +56,8 @@ function sizeCharts(verdict: Verdict, samples: readonly Sample[]): Html[] {
   });
 }
 
-function valueOn({ field, unit }: Axis, sample: Sample): number {
-  return sample[field] / unit;
+function valueOn({ field, divisor }: Axis, sample: Sample): number {
+  return sample[field] / divisor;
 }
 
 /**
@@ -63,9 +66,11 @@ function valueOn({ field, unit }: Axis, sample: Sample): number {
  */
 function chooseXAxis(per: Leak["per"], samples: readonly Sample[]): Axis {
   if (per === "request") return AXES.requests;
+  if (per === "hour") return AXES.time;
   const secondHalf = samples.slice(Math.floor(samples.length / 2));
   const counts = new Set(secondHalf.map(({ unanswered }) => unanswered));
-  return per !== "hour" && counts.size > 1 ? AXES.messages : AXES.time;
+  const wasStillSending = counts.size > 1;
+  return wasStillSending ? AXES.messages : AXES.time;
 }
 
 /** Charts all live memory, with a curve for each condition that was tested. */
@@ -100,11 +105,15 @@ function sitesChart(
 }
 
 function curveLabel(site: GrownSite): string {
-  const place = site.dependency ? "in a library" : "";
-  return `${siteLocation(site)} ${site.unit ?? site.variable ?? place}`;
+  const libraryRemark = site.dependency ? "in a library" : "";
+  const detail = site.unit ?? site.variable ?? libraryRemark;
+  return `${siteLocation(site)} ${detail}`;
 }
 
-/** Returns a point in kB for each sample of a question that had requests. */
+/**
+ * Returns a point in kB for each sample of a question (a tested condition).
+ * Skips the samples of rounds without requests.
+ */
 function plot(
   samples: readonly LineSample[],
   question: string,

@@ -12,11 +12,11 @@ const OWN_FILES = 64;
 /** The memory that is reserved for each process. */
 const BYTES_PER_PROCESS = 48e6;
 /**
- * A machine is full if it has less free memory than this, or than half of its
- * total.
+ * A machine is full if it has less free memory than this. A small machine needs
+ * only half of its memory to be free.
  */
 const SPARE_BYTES = 1e9;
-/** The length of one sample of the load. */
+/** The length of one sample of the load, in ms. */
 const SAMPLE_MS = 50;
 /**
  * A timer that is later than this shows that Gyre itself lacks CPU time, in ms.
@@ -25,9 +25,11 @@ const MAX_LATE_MS = 15;
 /** A machine is free if this share of one core is idle. */
 const MIN_IDLE_CORES = 0.4;
 /**
- * A single sample is too short to tell a free machine from a gap in its load.
+ * The number of samples in `staysFree`. A single one is too short to tell a
+ * free machine from a gap in its load.
  */
 const SAMPLES = 6;
+/** This many of those samples must find the machine free. */
 const MIN_FREE_SAMPLES = 5;
 
 /**
@@ -39,7 +41,7 @@ export type Load = "free" | "busy" | "full";
 
 /** The room that this machine has for further processes. */
 export interface Capacity {
-  /** The number of processes that open files and memory allow. */
+  /** The number of processes that open files and memory allow, not rounded. */
   processes: number;
   /** Watches the machine for a moment. */
   load(): Promise<Load>;
@@ -49,10 +51,9 @@ export interface Capacity {
 export function measureCapacity(
   memory: MemoryShare = memoryShare(),
 ): Capacity {
-  const processes = Math.min(
-    (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS,
-    memory.totalBytes / BYTES_PER_PROCESS,
-  );
+  const limitByFiles = (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS;
+  const limitByMemory = memory.totalBytes / BYTES_PER_PROCESS;
+  const processes = Math.min(limitByFiles, limitByMemory);
   return { processes, load: () => sampleLoad(memory) };
 }
 
@@ -71,11 +72,11 @@ export async function staysFree(
 }
 
 async function sampleLoad(memory: MemoryShare): Promise<Load> {
-  const spareCores = watchCores(cpuShare());
+  const countSpareCores = watchCores(cpuShare());
   const startMs = performance.now();
   await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
   const ms = performance.now() - startMs;
-  return judgeLoad(ms, spareCores(ms), memory);
+  return judgeLoad(ms, countSpareCores(ms), memory);
 }
 
 /**
@@ -94,9 +95,9 @@ export function judgeLoad(
 
 /** Whether too little memory is free to start further processes. */
 export function lacksMemory(memory: MemoryShare): boolean {
-  // macOS keeps almost no memory free.
-  return process.platform !== "darwin" &&
-    memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
+  // macOS keeps almost no memory free, so the figure says nothing there.
+  if (process.platform === "darwin") return false;
+  return memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
 }
 
 /**
@@ -131,7 +132,8 @@ export function watchCores(
 
 /** Returns the number of cores that Gyre can keep busy. */
 export function usableCores(): number {
-  // Node.js 20 overlooks a quota.
+  // `availableParallelism` respects a container's quota in Deno, but not in
+  // Node.js 20.
   const quota = "deno" in process.versions ? undefined : cpuShare().quota;
   return Math.min(availableParallelism(), Math.ceil(quota?.cores ?? Infinity));
 }

@@ -8,10 +8,10 @@ import process from "node:process";
 const ELF_PROCESSORS: Readonly<Record<number, string>> = {
   3: "ia32", 21: "ppc64", 22: "s390x", 40: "arm", 62: "x64", 183: "arm64", 243: "riscv64",
 };
-/** The numbers of the ABIs of Linux. */
+/** Programs for Linux name one of these ABIs: System V or GNU. */
 const LINUX_ABIS = [0, 3];
 /** The offsets of the ABI and the processor in the header of ELF. */
-const ELF_HEADER = { abi: 7, processor: 18 };
+const ELF_OFFSETS = { abi: 7, processor: 18 };
 // The first bytes of programs, in hex.
 const ELF = "7f454c46";
 const WINDOWS = "4d5a";
@@ -20,7 +20,8 @@ const WINDOWS = "4d5a";
  * also start with "cafebabe", but not with the zeros after it.
  */
 const MACH_O = /^(c[ef]faedfe|cafebabe000000)/;
-const NAMES: Readonly<Record<string, string>> = {
+/** The usual names for the ids that Node.js gives to systems and processors. */
+const DISPLAY_NAMES: Readonly<Record<string, string>> = {
   linux: "Linux",
   darwin: "macOS",
   win32: "Windows",
@@ -41,22 +42,23 @@ interface Target {
   processor?: string;
 }
 
-const platformName = (id: string): string => NAMES[id] ?? id;
+const displayName = (id: string): string => DISPLAY_NAMES[id] ?? id;
 
 /**
  * Says what a program was built for, if this machine can't run it.
  *
- * @param start The first bytes of the file.
+ * @param header The first bytes of the file.
  */
 export function problemWithFormat(
   path: string,
-  start: Buffer,
+  header: Buffer,
 ): string | undefined {
   const { platform, arch, env } = process;
-  const { system = platform, processor = arch } = readTarget(start);
+  // A file of an unknown format, such as a script, is assumed to fit.
+  const { system = platform, processor = arch } = readTarget(header);
   const describe = (neededId: string, ownId: string) => {
-    const theirs = platformName(neededId);
-    const ours = platformName(ownId);
+    const theirs = displayName(neededId);
+    const ours = displayName(ownId);
     return `${path} is a program for ${theirs}, not for ${ours}: build it on this machine`;
   };
   const runsInWsl = system === "win32" && env["WSL_DISTRO_NAME"] !== undefined;
@@ -66,18 +68,21 @@ export function problemWithFormat(
   return describe(processor, arch);
 }
 
-function readTarget(start: Buffer): Target {
-  const hex = start.toString("hex");
+function readTarget(header: Buffer): Target {
+  const hex = header.toString("hex");
   if (MACH_O.test(hex)) return { system: "darwin" };
-  // A text may start with the same letters, but has no null byte.
-  if (hex.startsWith(WINDOWS) && start.includes(0)) return { system: "win32" };
-  if (!hex.startsWith(ELF)) return {};
-  // The rest assumes that ELF programs for other ABIs than Linux's can't run.
+  // A text may also start with the letters "MZ", but has no null byte.
+  if (hex.startsWith(WINDOWS) && header.includes(0)) return { system: "win32" };
+  return hex.startsWith(ELF) ? readElfTarget(header) : {};
+}
+
+function readElfTarget(header: Buffer): Target {
+  // A BSD runs its own ELF programs, which would be refused as "another Unix".
   if (process.platform.endsWith("bsd")) return {};
-  const isLinux = LINUX_ABIS.some((abi) => abi === start[ELF_HEADER.abi]);
+  const isLinux = LINUX_ABIS.some((abi) => abi === header[ELF_OFFSETS.abi]);
   if (!isLinux) return { system: "another Unix" };
-  const number = start[ELF_HEADER.processor];
-  const processor = number === undefined ? undefined : ELF_PROCESSORS[number];
+  const code = header[ELF_OFFSETS.processor];
+  const processor = code === undefined ? undefined : ELF_PROCESSORS[code];
   return { system: "linux", processor: processor ?? "another processor" };
 }
 

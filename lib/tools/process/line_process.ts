@@ -47,7 +47,7 @@ const CLOSE_MS = 1000;
 
 /**
  * For each command, the kinds of bugs that its runs could show. This is cached,
- * because finding it out holds up all other runs.
+ * because inspecting the processes blocks the thread, and so all other runs.
  */
 const coverages = new Map<string, Coverage>();
 
@@ -68,9 +68,10 @@ export class LineProcess implements NodeProcess {
   readonly #holdMs: LineProcessOptions["holdMs"];
   readonly #onLoop: ProcessOptions["onLoop"];
   #outputBytes = 0;
-  /** Lines to write at the end of this turn of the event loop. */
+  /** The lines that wait for the next write to stdin. */
   #unsent = "";
-  #isOver = false;
+  /** Whether the process has exited, and its output is no longer read. */
+  #hasEnded = false;
 
   private constructor(
     child: ChildProcess,
@@ -114,7 +115,7 @@ export class LineProcess implements NodeProcess {
     });
     this.signal("SIGKILL");
     await waitAtMost(CLOSE_MS, allRead);
-    this.#isOver = true;
+    this.#hasEnded = true;
     const released = this.#tree.release();
     this.#output.close();
     onExit?.(exit);
@@ -166,7 +167,7 @@ export class LineProcess implements NodeProcess {
 
   /**
    * Writes a line to the process's stdin. All lines of one turn of the event
-   * loop are written together.
+   * loop are written together, and so are all lines during `holdMs`.
    *
    * @param line The line, without a line break.
    */
@@ -202,26 +203,33 @@ export class LineProcess implements NodeProcess {
     this.#tree.signal(name);
   }
 
+  /** Returns the kinds of bugs that runs of this program could show. */
   coverage(): Coverage {
     const { spawnfile, spawnargs } = this.#child;
     const command = [spawnfile, ...spawnargs].join(" ");
     return getOrInsert(coverages, command, () => findTreeCoverage(this.#tree));
   }
 
+  /** Signals the memory probes inside the process to write their reports. */
   askProbe(): void {
     signalRuntimes(this.#tree, "probe");
   }
 
-  /** Makes the process's runtime print the stacks of its threads to its log. */
+  /**
+   * Makes the process's runtime print the stacks of its threads to its log.
+   * Calls `onLoop` if the process computes without sending anything.
+   */
   async dumpStacks(): Promise<void> {
-    if (this.#isOver) return;
+    if (this.#hasEnded) return;
     const bytesBefore = this.#outputBytes;
     const busy = await findBusyPrinters(this.#tree);
-    if (this.#isOver) return; // the process has ended meanwhile
+    if (this.#hasEnded) return; // the process has ended meanwhile
     const isSignalled = signalRuntimes(this.#tree, "stacks", busy);
     if (!isSignalled) return;
     // A node that still sends messages may only be working off a backlog.
-    if (busy.size > 0 && this.#outputBytes === bytesBefore) this.#onLoop?.();
+    const isSilent = this.#outputBytes === bytesBefore;
+    if (busy.size > 0 && isSilent) this.#onLoop?.();
+    // Java prints its stacks to stdout, so treat that as the log.
     this.#output.divert();
     await waitAtMost(DUMP_MS, this.exited);
   }

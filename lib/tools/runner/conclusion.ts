@@ -62,13 +62,23 @@ export function provenFailures(
   // would meet any lower demand.
   if (availability === 1) certain.push(checkAvailability(ended, availability));
   const proven = certain.filter(({ outcome }) => outcome === "fail");
-  const firstRefused = proven.filter(({ kind }) => kind === "unavailable")
+  return [...proven, ...findRefusedTypes(proven, ended)];
+}
+
+/**
+ * If `failures` blame a refused request, and no request of its type has
+ * succeeded, returns the finding about that type. It says more than a single
+ * refusal. Both findings start with the same operation.
+ */
+function findRefusedTypes(
+  failures: readonly Finding[],
+  history: readonly HistoryEntry[],
+): Finding[] {
+  const refusedOperations = failures
+    .filter(({ kind }) => kind === "unavailable")
     .map(firstOperationOf);
-  // If all requests of a refused request's type have failed too, report that as
-  // well, because it says more than a single refusal.
-  const refusals = checkEachTypeSucceeds(ended)
-    .filter((finding) => firstRefused.includes(firstOperationOf(finding)));
-  return [...proven, ...refusals];
+  return checkEachTypeSucceeds(history)
+    .filter((finding) => refusedOperations.includes(firstOperationOf(finding)));
 }
 
 /** Returns the index of the first operation that a finding blames, if any. */
@@ -86,12 +96,14 @@ export function isCertainFailure(
   history: readonly HistoryEntry[],
   availability: number | undefined,
 ): boolean {
-  const startsWithReply = (finding: Finding) => {
+  const blamesAnsweredRequest = (finding: Finding) => {
     const firstIndex = firstOperationOf(finding);
     const first = history.find(({ index }) => index === firstIndex);
     return first !== undefined && !first.unanswered;
   };
-  return provenFailures(workload, history, availability).some(startsWithReply);
+  return provenFailures(workload, history, availability).some(
+    blamesAnsweredRequest,
+  );
 }
 
 /**
@@ -104,17 +116,21 @@ export function findHints(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
 ): Finding[] {
-  const size = history.reduce(
-    (sum, { result }) => sum + (Array.isArray(result) ? result.length : 1),
-    0,
-  );
-  if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
+  const isTooLarge = countResultElements(history) > MAX_HINT_SIZE;
+  if (isTooLarge || !isComplete(history)) return [];
   const findings = [
     ...workload.checkBeyondMaelstrom?.(history) ?? [],
     ...checkEachTypeSucceeds(history)
       .filter((finding) => isOptional(finding, workload)),
   ];
   return findings.filter(({ outcome }) => outcome === "fail");
+}
+
+function countResultElements(history: readonly HistoryEntry[]): number {
+  return history.reduce(
+    (sum, { result }) => sum + (Array.isArray(result) ? result.length : 1),
+    0,
+  );
 }
 
 /** Whether a finding is about a type of request that Maelstrom doesn't require to succeed. */
@@ -140,11 +156,13 @@ function checkAvailability(
 ): Finding {
   const check = "availability";
   const failed = history.filter(({ status }) => status !== "ok");
-  const requests = countRequests(history); // a failed commit counts for its poll
-  const count = `${failed.length} of ${requests} requests failed`;
+  // A follow-up, such as the commit after a Kafka poll, isn't counted as a
+  // request. If it fails, that counts against the request that it follows.
+  const requests = countRequests(history);
+  const summary = `${failed.length} of ${requests} requests failed`;
   const hasEnough = requests - failed.length >= availability * requests;
   if (hasEnough || !isNonEmpty(failed)) {
-    return { check, outcome: "pass", text: count };
+    return { check, outcome: "pass", text: summary };
   }
   const allowed = Math.floor((1 - availability) * requests);
   const limit = availability === 1
@@ -152,7 +170,7 @@ function checkAvailability(
     : `an availability of ${availability} allows ${allowed}`;
   const [first] = failed;
   const { index, error = "no reply" } = first;
-  const text = `${count}, but ${limit}: operation ${index} got "${error}"`;
+  const text = `${summary}, but ${limit}: operation ${index} got "${error}"`;
   return {
     check,
     outcome: "fail",

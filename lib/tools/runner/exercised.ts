@@ -12,10 +12,10 @@ import type { TestResult } from "./result.ts";
  */
 const CATCH_UP_MS = 2000;
 /**
- * The time that nodes get instead if they never send each other a message, in
- * ms.
+ * Replaces `CATCH_UP_MS` if the nodes never send each other a message. Faults
+ * don't matter then, because they can't have delayed any message.
  */
-const SILENT_MS = 1000;
+const SILENT_CATCH_UP_MS = 1000;
 /**
  * The smallest number of `chances` that proves a lack of replication. With
  * fewer, it may be luck that no read returned another node's write.
@@ -52,6 +52,7 @@ export class Exercised {
   /** Adds a run that broke no check. */
   add(result: TestResult): this {
     const { causedFaults } = result;
+    // A disruption is a fault that had an effect.
     const disruptions = findDisruptions(result);
     const isPartition = ({ kind }: { kind: string }) => kind === "partition";
     if (causedFaults.some(isPartition)) this.partitioned++;
@@ -71,20 +72,25 @@ export class Exercised {
   ): void {
     const reads = transactionReads(history);
     const firstWrite = reads.find((read) => read.latestWriter)?.latestWriter;
-    const startMs = firstWrite?.completedAt ?? 0;
-    const hadTime = (ms: number) => {
-      if (messagesBetweenNodes === 0) return ms > startMs + SILENT_MS;
-      const isCalm = disruptions.every(({ fromMs, untilMs }) =>
-        ms < fromMs || ms > untilMs + CATCH_UP_MS
-      );
-      return isCalm && ms > startMs + CATCH_UP_MS;
+    const firstWriteMs = firstWrite?.completedAt ?? 0;
+    const hadTimeToReplicate = (readMs: number) => {
+      if (messagesBetweenNodes === 0) {
+        return readMs > firstWriteMs + SILENT_CATCH_UP_MS;
+      }
+      return readMs > firstWriteMs + CATCH_UP_MS && isCalm(readMs, disruptions);
     };
     for (const { reader, writers, latestWriter } of reads) {
       const isRemote = ({ node }: { node: string }) => node !== reader.node;
       if (writers.some(isRemote)) this.sharedReads++;
-      if (latestWriter && isRemote(latestWriter) && hadTime(reader.invokedAt)) {
-        this.chances++;
-      }
+      if (!latestWriter || !isRemote(latestWriter)) continue;
+      if (hadTimeToReplicate(reader.invokedAt)) this.chances++;
     }
   }
+}
+
+/** Whether a time is neither during a disruption nor shortly after one. */
+function isCalm(ms: number, disruptions: readonly Disruption[]): boolean {
+  return disruptions.every(({ fromMs, untilMs }) =>
+    ms < fromMs || ms > untilMs + CATCH_UP_MS
+  );
 }

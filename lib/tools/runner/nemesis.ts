@@ -40,8 +40,9 @@ export interface NemesisTarget {
 }
 
 /**
- * The longest pause of a node, in ms. After 5 s, clients are gone. A correct
- * node would then answer too late, and its further output would be ignored.
+ * The longest pause of a node, in ms. Clients time out after 5 s. After a longer
+ * pause, a correct node would answer too late, and its further output would be
+ * ignored.
  */
 export const MAX_PAUSE_MS = 4000;
 
@@ -91,6 +92,7 @@ export class Nemesis {
   readonly #active: Set<CausedFault> = new Set();
   /** The restarts in progress, by node. */
   readonly #restarts = new Map<string, Promise<void>>();
+  /** The time at which the clients stop sending requests. */
   #endUs = 0;
   #isOver = false;
 
@@ -118,6 +120,7 @@ export class Nemesis {
         if (nodeIds.length > 1) this.#begin(kind);
         continue;
       }
+      // Begin in the first half, so that even a short test gets this fault.
       const latestMs = Math.min(nemesisIntervalMs, timeLimitMs / 2);
       this.#after(latestMs * this.#random.fraction(), () => this.#begin(kind));
     }
@@ -135,14 +138,15 @@ export class Nemesis {
     await Promise.all(this.#restarts.values());
   }
 
-  /** Ends all faults. */
+  /** Ends all faults. Call {@linkcode Nemesis.stop} first. */
   heal(): void {
     for (const fault of this.#active) this.#end(fault);
   }
 
-  #after(ms: number, fn: () => void): void {
+  /** Schedules an action, which is dropped if the nemesis has stopped by then. */
+  #after(ms: number, action: () => void): void {
     this.#time.schedule(this.#time.nowUs() + Math.round(ms * 1000), () => {
-      if (!this.#isOver) fn();
+      if (!this.#isOver) action();
     });
   }
 
@@ -151,6 +155,7 @@ export class Nemesis {
     return this.#options.nemesisIntervalMs * 2 * this.#random.fraction();
   }
 
+  /** Causes a fault, and schedules its end and the next fault of its kind. */
   #begin(kind: NemesisFault): void {
     const nodes = this.#random.shuffle(this.#options.nodeIds);
     const isPartition = kind === "partition";
@@ -176,7 +181,7 @@ export class Nemesis {
   }
 
   /**
-   * Returns at least one and at most a minority of the shuffled nodes, unless
+   * Returns a minority of the shuffled nodes, but at least one. Returns none if
    * all are restarting.
    */
   #drawVictims(shuffled: readonly string[]): string[] {
@@ -200,14 +205,15 @@ export class Nemesis {
     fault.untilUs = this.#time.nowUs();
     if (fault.kind === "partition") this.#target.partition({});
     for (const node of fault.nodes) {
-      if (fault.kind === "pause") {
-        this.#target.resume(node);
-        continue;
-      }
-      const restart = this.#target.restart(node).then(() => {
-        this.#restarts.delete(node);
-      });
-      this.#restarts.set(node, restart);
+      if (fault.kind === "pause") this.#target.resume(node);
+      else this.#restart(node);
     }
+  }
+
+  #restart(node: string): void {
+    const restart = this.#target.restart(node).then(() => {
+      this.#restarts.delete(node);
+    });
+    this.#restarts.set(node, restart);
   }
 }

@@ -14,21 +14,24 @@ import { canonical } from "../../util/canonical.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
 
-/** The shortest wait for a reply, in ms. */
+/** The default wait for a reply is at least this long, in ms. */
 const MIN_PATIENCE_MS = 30_000;
 /**
  * A request is sent this often during that wait, because a node may drop it
  * until it knows a leader.
  */
-const ATTEMPTS = 4;
+const QUIET_ATTEMPTS = 4;
 /**
- * The most attempts for one request. More than `ATTEMPTS` can be needed,
+ * The most attempts for one request. More than `QUIET_ATTEMPTS` can be needed,
  * because a late reply to an earlier request shows a backlog and restarts the
  * wait.
  */
 const MAX_ATTEMPTS = 12;
 /** After this time, each node gets only one request of each type, in ms. */
 const BUDGET_MS = 10_000;
+
+/** The parts of a history entry from which a workload creates a request. */
+type Operation = Parameters<TestWorkload["request"]>[0];
 
 /** A request that is sent again, without its times and its outcome. */
 type Attempt = Omit<
@@ -69,7 +72,9 @@ export class Resender {
   readonly answered: Set<number> = new Set();
   readonly #context: ResendContext;
   readonly #patienceMs: number;
+  /** The number of replies to the test's own clients since the search began. */
   #lateReplies = 0;
+  /** The next value to write. No request of the test has used it. */
   #nextValue = FIRST_PROBE_KEY;
 
   constructor(context: ResendContext) {
@@ -80,19 +85,22 @@ export class Resender {
 
   /**
    * Sends the unanswered requests again, and returns the first one that still
-   * gets no reply. Leaves the history unchanged.
+   * gets no reply. Gives up if a node keeps working off a backlog. Leaves the
+   * history unchanged.
    */
   async findHang(history: readonly HistoryEntry[]): Promise<Hang | undefined> {
     const { time, network } = this.#context;
-    const untilUs = time.nowUs() + BUDGET_MS * 1000;
+    const budgetEndUs = time.nowUs() + BUDGET_MS * 1000;
     const last = history.at(-1);
     const nextIndex = last ? last.index + 1 : 0;
+    // This holds both the requests and the types that each node has answered.
     const answeredKeys = new Set<string>();
     network.replaceClients(() => this.#lateReplies++);
     for (const entry of history.filter(isNeverAnswered)) {
       const typeKey = `${entry.node} ${entry.f}`;
       const requestKey = `${entry.node} ${canonical(entry.request)}`;
-      const key = time.nowUs() > untilUs ? typeKey : requestKey;
+      const isOverBudget = time.nowUs() > budgetEndUs;
+      const key = isOverBudget ? typeKey : requestKey;
       if (!answeredKeys.has(key)) {
         const outcome = await this.#resend(entry, nextIndex);
         if (outcome === "undecided") break;
@@ -116,15 +124,13 @@ export class Resender {
     const { time, network, workload } = this.#context;
     let onReply = () => {};
     const client = network.connect(() => onReply());
-    const takeValue = () => this.#nextValue++;
+    const waitUs = Math.round(this.#patienceMs / QUIET_ATTEMPTS * 1000);
     let first: HistoryEntry | undefined;
     let quietAttempts = 0;
     for (let msg_id = 1; msg_id <= MAX_ATTEMPTS; msg_id++) {
-      const operation = { f, key, value };
-      const renewed = workload.withNewValues?.(operation, takeValue) ??
-        operation;
+      const renewed = this.#withNewValues({ f, key, value });
       const request = workload.request(renewed);
-      first ??= this.#unansweredProbe({
+      first ??= this.#createUnansweredEntry({
         ...renewed,
         index,
         process: `${client}.0`,
@@ -133,7 +139,6 @@ export class Resender {
       });
       const lateRepliesBefore = this.#lateReplies;
       const isAnswered = await new Promise<boolean>((resolve) => {
-        const waitUs = Math.round(this.#patienceMs / ATTEMPTS * 1000);
         onReply = () => resolve(true);
         time.schedule(time.nowUs() + waitUs, () => resolve(false));
         network.send({ src: client, dest: node, body: { ...request, msg_id } });
@@ -141,15 +146,22 @@ export class Resender {
       if (isAnswered) return "answered";
       const hasBacklog = this.#lateReplies > lateRepliesBefore;
       quietAttempts = hasBacklog ? 0 : quietAttempts + 1;
-      if (quietAttempts === ATTEMPTS) return first;
+      if (quietAttempts === QUIET_ATTEMPTS) return first;
     }
     return "undecided";
+  }
+
+  /** Gives an operation unused values, if the workload needs unique ones. */
+  #withNewValues(operation: Operation): Operation {
+    const { workload } = this.#context;
+    const takeValue = () => this.#nextValue++;
+    return workload.withNewValues?.(operation, takeValue) ?? operation;
   }
 
   /**
    * Returns the history entry of an attempt that is sent now and gets no reply.
    */
-  #unansweredProbe(attempt: Attempt): HistoryEntry {
+  #createUnansweredEntry(attempt: Attempt): HistoryEntry {
     return {
       ...attempt,
       status: "info",
@@ -162,15 +174,16 @@ export class Resender {
     };
   }
 
-  #toHang(original: HistoryEntry, entry: HistoryEntry): Hang {
+  #toHang(original: HistoryEntry, resent: HistoryEntry): Hang {
     const { node, index } = original;
     const type = requestTypeOf(original);
     const seconds = Math.round(this.#patienceMs / 1000);
     const text =
       `${node} never answered operation ${index}, "${type}". Sent again on a healed network, it got no reply in ${seconds} s`;
     // The new request comes first, because no fault can explain its fate.
-    const facts = problem("no-progress", [entry, original], text, { type });
-    return { entry, finding: { check: "hang", outcome: "fail", ...facts } };
+    const facts = problem("no-progress", [resent, original], text, { type });
+    const finding: Finding = { check: "hang", outcome: "fail", ...facts };
+    return { entry: resent, finding };
   }
 }
 

@@ -12,10 +12,16 @@ import { functionsOf, readBuildInfo } from "./tables.ts";
 const FIRST_MINOR_VERSION = 21;
 /** A program without this function reads its input in some other way. */
 const READ_OF_FILE = "internal/poll.(*FD).Read";
-/** With these functions, a program could pass stdin to other code, or notice the poller. The linker drops them if they are unused. */
+/**
+ * With these functions, a program could pass stdin to other code, or notice the
+ * poller. The linker drops them if they are unused.
+ */
 const UNSAFE_ANYWHERE =
   /^(syscall\.(forkExec|Exec)|plugin\.open|internal\/poll\.setDeadlineImpl|os\.\(\*rawConn\)\.Read)$/;
-/** These functions can read or change a descriptor behind the back of `os.Stdin`. Most programs contain some. */
+/**
+ * These functions can read or change a descriptor without `os.Stdin`. Most
+ * programs contain some, so only their callers matter.
+ */
 const RAW_ACCESS =
   /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall\b/i;
 /**
@@ -24,7 +30,10 @@ const RAW_ACCESS =
  * return at once.
  */
 const YIELD = /^runtime\.(Gosched|gosched_m)$/;
-/** The packages that use those functions only for their own descriptors, or on behalf of their callers. */
+/**
+ * The packages that may use `RAW_ACCESS` and `YIELD`. They do so only for their
+ * own descriptors, or on behalf of their callers.
+ */
 const TRUSTED =
   /^(runtime|internal|syscall|os|time|net|crypto|golang\.org\/x\/sys\/unix)[./]/;
 /** The sections with variables and function values. Go 1.27 keeps the latter in `.go.func`. */
@@ -34,8 +43,11 @@ const DATA = /^\.(data|rodata|go\.func)/;
  * function values misses this function, the search is unreliable.
  */
 const KNOWN_VALUE = /^runtime\.forcegchelper$/;
-/** The opcodes of `call` and `lea`, and the offsets of their relative addresses. */
-const REFERENCES = [[0xe8, 1], [0x8d, 2]] as const;
+/** The instructions that refer to a function by a relative address. */
+const REFERENCES = [
+  { opcode: 0xe8, addressOffset: 1 }, // call
+  { opcode: 0x8d, addressOffset: 2 }, // lea
+] as const;
 const WORD_BYTES = 8;
 
 /**
@@ -44,27 +56,46 @@ const WORD_BYTES = 8;
  */
 export function canPollInput(elf: Elf): boolean {
   const code = elf.section(".text");
-  const [, minor = 0] = /go1\.(\d+)/.exec(readBuildInfo(elf)) ?? [];
-  if (!code || Number(minor) < FIRST_MINOR_VERSION) return false;
+  if (!hasRecentGo(elf) || !code) return false;
   const functions = functionsOf(elf);
   if (!functions.some(({ name }) => name === READ_OF_FILE)) return false;
   if (!findsKnownCall(code, functions)) return false;
   if (functions.some(({ name }) => UNSAFE_ANYWHERE.test(name))) return false;
+  return !mayUseRiskyFunction(elf, code, functions);
+}
 
-  // A function value is the address of a constant that points to the function.
-  const riskyFunctions = [RAW_ACCESS, YIELD].flatMap((name) =>
-    startsOf(functions, name)
-  );
+function hasRecentGo(elf: Elf): boolean {
+  const [, minor] = /go1\.(\d+)/.exec(readBuildInfo(elf)) ?? [];
+  return minor !== undefined && Number(minor) >= FIRST_MINOR_VERSION;
+}
+
+/**
+ * Whether untrusted code may call a function of `RAW_ACCESS` or `YIELD`,
+ * directly or through a function value. A function value is the address of a
+ * constant that points to the function.
+ */
+function mayUseRiskyFunction(
+  elf: Elf,
+  code: Section,
+  functions: readonly Span[],
+): boolean {
   const data = elf.sections.filter(({ name }) => DATA.test(name));
   const knownValues = pointersTo(startsOf(functions, KNOWN_VALUE), data);
-  if (knownValues.length === 0) return false;
+  const isSearchReliable = knownValues.length > 0;
+  if (!isSearchReliable) return true;
+
+  const riskyFunctions = [RAW_ACCESS, YIELD].flatMap((pattern) =>
+    startsOf(functions, pattern)
+  );
   const functionValues = pointersTo(riskyFunctions, data);
+  // Any code could call a function value that is stored in a variable.
   const isInVariable = pointersTo(functionValues, data).length > 0;
+  if (isInVariable) return true;
+
   const targets = new Set([...riskyFunctions, ...functionValues]);
-  return !isInVariable &&
-    functions.every((caller) =>
-      TRUSTED.test(caller.name) || !refersTo(code, caller, targets)
-    );
+  return functions.some((caller) =>
+    !TRUSTED.test(caller.name) && refersTo(code, caller, targets)
+  );
 }
 
 /**
@@ -86,12 +117,15 @@ function refersTo(
 ): boolean {
   const isTarget = (at: number) =>
     targets.has(code.start + targetOf(code.bytes, at));
-  return REFERENCES.some(([opcode, offset]) =>
-    scan(code, caller, opcode, (at) => isTarget(at + offset)).length > 0
+  return REFERENCES.some(({ opcode, addressOffset }) =>
+    scan(code, caller, opcode, (at) => isTarget(at + addressOffset)).length > 0
   );
 }
 
-/** Returns the addresses of the words that point to one of the targets. Addresses in a file fit into 32 bits. */
+/**
+ * Returns the addresses of the words that point to one of the targets.
+ * Addresses in a file fit into 32 bits.
+ */
 function pointersTo(
   targets: readonly number[],
   sections: readonly Section[],

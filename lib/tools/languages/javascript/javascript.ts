@@ -12,19 +12,24 @@ import { observer } from "./observer.ts";
 import { probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
-/** The place that Node.js prints above an error. */
+/** The place that Node.js prints above an error, such as "/src/node.js:3". */
 const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
 /** A frame of a stack, such as "    at send (/src/node.js:3:7)". */
 const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
 /**
- * Matches an unhandled rejection in the log of Gyre's library, or another error
- * that has a line of the user's code.
+ * Captures an error that Gyre's library has logged: an unhandled rejection, or
+ * a failed callback with a place in the user's code. An example of the capture
+ * is `the handler of "echo" failed: TypeError: … (/src/node.js:3:7)`.
  */
 const LIBRARY_ERROR =
   /^[^:]* error: (a promise that nobody handles failed: .*|(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\))$/;
 /** The place that Gyre's library adds to such a line, such as " (/src/node.js:3:7)". */
 const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
+/** Captures the file and the line of a place, which may end in a column. */
+const FILE_AND_LINE = /^(.*?):(\d+)(?::\d+)?$/;
+/** Shrinks V8's space for new objects to 1 MB, so that it collects often. */
+const COLLECT_EARLY = "--max-semi-space-size=1";
 /** The folders of Deno's cache that hold downloads. */
 const DENO_DOWNLOADS = ["remote", "npm"];
 
@@ -39,6 +44,7 @@ export const javascript: Runtime = {
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
   scripts: {
+    // Declarations, such as "types.d.ts", are not scripts.
     files: /(?<!\.d)\.[cm]?[jt]s$/,
     main: STARTS_NODE,
     entry: /^(main|index)\./,
@@ -66,7 +72,7 @@ function variables(env: Variables, virtual?: VirtualRun): Variables {
     DENO_DIR: createDenoCache(join(virtual.directory, "deno"), env),
   };
   if (!virtual.collectsEarly) return repeatable;
-  const NODE_OPTIONS = `--max-semi-space-size=1 ${env["NODE_OPTIONS"] ?? ""}`;
+  const NODE_OPTIONS = `${COLLECT_EARLY} ${env["NODE_OPTIONS"] ?? ""}`;
   return { ...repeatable, NODE_OPTIONS };
 }
 
@@ -89,7 +95,7 @@ function findErrors(log: readonly string[]): Crash[] {
 }
 
 function startsException(line: string, next: string): boolean {
-  // Node.js prints this after a thrown value that is no Error.
+  // Node.js prints this after a thrown value that is not an Error.
   if (next.startsWith("(Use `node --trace-uncaught")) return true;
   // A quoted line of the source has carets below it.
   if (/^\s*\^+$/.test(next)) return false;
@@ -101,7 +107,7 @@ function startsException(line: string, next: string): boolean {
 function placesIn(lines: readonly string[], pattern: RegExp): Crash["places"] {
   const texts = lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
   return texts.flatMap((text) => {
-    const [, file, line] = /^(.*?):(\d+)(:\d+)?$/.exec(text) ?? [];
+    const [, file, line] = FILE_AND_LINE.exec(text) ?? [];
     if (file === undefined) return [];
     return {
       file: pathOf(file),

@@ -21,8 +21,9 @@ import { findInstalled, type Project } from "./project.ts";
 import type { StartCommand } from "./start_script.ts";
 
 /** The flags of `deno run` that tell where its imports come from. */
-const FOR_IMPORTS =
+const IMPORT_FLAG =
   /^(-[cI]|--((no-)?(config|lock|remote|npm)|import-map|cert|cached-only|frozen|vendor|node-modules-dir|conditions|env-file|(allow|deny)-import|unstable-[\w-]+))(=|$)/;
+/** Matches `--allow-all` and `-A`, also in a group of flags such as `-qA`. */
 const ALLOW_ALL = /^(-[a-zA-Z]*A[a-zA-Z]*|--allow-all)$/;
 /** A script that still runs after this time has loaded, in ms. */
 const LOAD_MS = 5000;
@@ -52,11 +53,13 @@ export interface Script extends ScriptFile {
  */
 export function checkPackages(script: Script, launched?: Launch): void {
   const { path, project, needs } = script;
-  const missing = needs.packages.find((name) =>
-    project.packages.includes(name) && !isBuiltin(name) &&
-    !findInstalled(project, `${name}/package.json`) &&
-    (!launched || trialFailsWith(name, script, launched))
-  );
+  const isMissing = (name: string) => {
+    const isDependency = project.packages.includes(name) && !isBuiltin(name);
+    if (!isDependency) return false;
+    if (findInstalled(project, `${name}/package.json`)) return false;
+    return launched === undefined || trialFailsWith(name, script, launched);
+  };
+  const missing = needs.packages.find(isMissing);
   if (missing === undefined) return;
   const manager = project.hasDenoJson ? "deno" : project.manager;
   throw new UnreadyProgram(
@@ -68,7 +71,8 @@ export function checkPackages(script: Script, launched?: Launch): void {
 }
 
 /**
- * Lets Deno download the imports. Virtual time has no network, and in real time `init` could time out.
+ * Lets Deno download the imports before the test. A node in virtual time has no
+ * network, and in real time the download could make `init` time out.
  *
  * @throws {UnreadyProgram | UnbuiltProgram} Deno can't load the script.
  */
@@ -76,13 +80,16 @@ export function cacheImports(script: Script, launched: Launch): void {
   const { path } = script;
   const argsBeforeScript = launched.args.slice(0, -1);
   const flags = flagsForCache(argsBeforeScript);
-  const { status, stderr } = run(launched.bin, ["cache", ...flags, path], {
+  const result = run(launched.bin, ["cache", ...flags, path], {
     cwd: dirname(path),
   });
-  if (!status) return;
+  if (!hasFailed(result)) return;
+  const { stderr } = result;
   const [error] = /^error: .*/m.exec(stderr) ?? [];
-  // The node may not need the missing module, which may have only types.
+  // `deno cache` also loads modules that the node doesn't need, such as types.
+  // So the error counts only if the script itself fails with it.
   if (!error || !trialFailsWith(error, script, launched)) return;
+  // If the cause is a missing package, report that, because it has a known fix.
   checkPackages(script, launched);
   throw new UnbuiltProgram(
     `Deno can't load ${shownPath(path)} and its imports`,
@@ -94,9 +101,10 @@ export function cacheImports(script: Script, launched: Launch): void {
 export function flagsForCache(args: readonly string[]): string[] {
   return args.flatMap((arg, i) => {
     if (ALLOW_ALL.test(arg)) return "--allow-import";
+    // A value is kept along with its flag, as in "--config deno.json".
     const isValue = !arg.startsWith("-") && arg !== "run";
     const flag = isValue ? args[i - 1] : arg;
-    return flag !== undefined && FOR_IMPORTS.test(flag) ? arg : [];
+    return flag !== undefined && IMPORT_FLAG.test(flag) ? arg : [];
   });
 }
 
@@ -108,16 +116,23 @@ function trialFailsWith(
 ): boolean {
   const env = { ...launched.env, ...script.start?.env, ...script.env };
   const error = getOrInsert(loadErrors, JSON.stringify([launched, env]), () => {
-    const { status, stderr } = run(launched.bin, launched.args, {
+    const result = run(launched.bin, launched.args, {
       cwd: tmpdir(),
       env,
       timeout: LOAD_MS,
       killSignal: "SIGKILL",
     });
-    // A script that is killed at the timeout has no status, and has loaded.
-    return status ? stderr : "";
+    return hasFailed(result) ? result.stderr : "";
   });
   return error.includes(text);
+}
+
+/**
+ * Whether a process has exited with an error code. A process that was killed,
+ * as at a timeout, has no code.
+ */
+function hasFailed({ status }: SpawnSyncReturns<string>): boolean {
+  return Boolean(status);
 }
 
 /** Runs an interpreter to its end, with plain output. */

@@ -6,9 +6,11 @@ import type { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { inflateRawSync } from "node:zlib";
 
-/** The offsets in an entry of a ZIP file's directory, and in the header before the entry's data. */
+/** The offsets of the fields in an entry of a ZIP file's directory. */
 const ENTRY = { method: 10, size: 20, nameLength: 28, header: 42, name: 46 };
+/** The offsets of the fields in the header before a file's data. */
 const HEADER = { extraLength: 28, name: 30 };
+/** The signature with which each entry of the directory starts. */
 // deno-lint-ignore no-control-regex
 const DIRECTORY_ENTRY = /PK\x01\x02/g;
 /** The method of an entry that is not compressed. */
@@ -23,7 +25,7 @@ const TAG = { text: 1, long: 5, double: 6, class: 7 };
  */
 // deno-fmt-ignore
 const CONSTANT_SIZES = [0, 3, 0, 5, 5, 9, 9, 3, 3, 5, 5, 5, 5, 0, 0, 4, 3, 5, 5, 3, 3];
-/** Arrays, and the classes of the JDK. */
+/** Matches arrays, such as "[I", and the classes of the JDK. */
 const BUILT_IN = /^(\[|(javax?|jdk|sun|com\/sun|org\/(w3c|xml))\/)/;
 
 /** A jar that has a main class. */
@@ -51,6 +53,7 @@ export function readJar(path: string): Jar | undefined {
     if (mainClass === undefined) return undefined;
     const hasAllClasses = neededClasses(mainClass, files)
       .every((name) => BUILT_IN.test(name) || files.has(`${name}.class`));
+    // Spring Boot sets "Start-Class", and loads jars from inside the jar.
     const namesOtherJars = /^(Class-Path|Start-Class): /im.test(manifest);
     return { mainClass, isComplete: hasAllClasses || namesOtherJars };
   } catch {
@@ -60,7 +63,8 @@ export function readJar(path: string): Jar | undefined {
 
 /**
  * Returns the classes that the user's code refers to. Libraries have optional
- * dependencies, so their classes aren't followed.
+ * dependencies, so their classes aren't followed. A class counts as the user's
+ * if it has the same organization as the main class.
  */
 function neededClasses(mainClass: string, files: ZipFiles): string[] {
   const needed = new Set([mainClass.replaceAll(".", "/")]);
@@ -84,21 +88,27 @@ function organizationOf(className: string): string {
  */
 function readZip(bytes: Buffer): ZipFiles {
   const files = new Map<string, () => Buffer>();
-  // The directory is at the end, so its entries replace those of nested archives.
+  // The search also finds the entries of nested archives. The real directory is
+  // at the end, so its entries replace those with the same name.
   for (const { index } of bytes.toString("latin1").matchAll(DIRECTORY_ENTRY)) {
     const nameLength = bytes.readUint16LE(index + ENTRY.nameLength);
     const nameAt = index + ENTRY.name;
-    files.set(bytes.toString("utf8", nameAt, nameAt + nameLength), () => {
-      const header = bytes.readUint32LE(index + ENTRY.header);
-      const start = header + HEADER.name + nameLength +
-        bytes.readUint16LE(header + HEADER.extraLength);
-      const size = bytes.readUint32LE(index + ENTRY.size);
-      const data = bytes.subarray(start, start + size);
-      const isStored = bytes.readUint16LE(index + ENTRY.method) === STORED;
-      return isStored ? data : inflateRawSync(data);
-    });
+    const name = bytes.toString("utf8", nameAt, nameAt + nameLength);
+    files.set(name, () => extractFile(bytes, index));
   }
   return files;
+}
+
+/** Returns the contents of the file whose directory entry is at `entryAt`. */
+function extractFile(zip: Buffer, entryAt: number): Buffer {
+  const headerAt = zip.readUint32LE(entryAt + ENTRY.header);
+  const nameLength = zip.readUint16LE(entryAt + ENTRY.nameLength);
+  const extraLength = zip.readUint16LE(headerAt + HEADER.extraLength);
+  const dataAt = headerAt + HEADER.name + nameLength + extraLength;
+  const size = zip.readUint32LE(entryAt + ENTRY.size);
+  const data = zip.subarray(dataAt, dataAt + size);
+  const isStored = zip.readUint16LE(entryAt + ENTRY.method) === STORED;
+  return isStored ? data : inflateRawSync(data);
 }
 
 /** Returns the classes in the constant pool of a class file. */
@@ -108,16 +118,17 @@ function classesIn(bytes: Buffer): string[] {
   let at = CONSTANTS.first;
   for (let index = 1; index < bytes.readUint16BE(CONSTANTS.count); index++) {
     const tag = bytes.readUint8(at);
-    // This is the length of a text, or the index of a class's name.
-    const value = bytes.readUint16BE(at + 1);
+    const operand = bytes.readUint16BE(at + 1);
     const size = CONSTANT_SIZES[tag];
     if (size === undefined) throw new RangeError(`unknown constant ${tag}`);
     at += size;
     if (tag === TAG.text) {
-      texts.set(index, bytes.toString("utf8", at, at + value));
-      at += value;
+      // The operand is the length of the text, which follows it.
+      texts.set(index, bytes.toString("utf8", at, at + operand));
+      at += operand;
     } else if (tag === TAG.class) {
-      nameIndices.push(value);
+      // The operand is the index of the text with the class's name.
+      nameIndices.push(operand);
     } else if (tag === TAG.long || tag === TAG.double) {
       index++; // a long or a double takes two slots
     }

@@ -16,13 +16,16 @@ import {
 import { JAVA, probe } from "./probe.ts";
 import { projects } from "./project.ts";
 
+/** Captures a thread's state, such as "BLOCKED", in a dump of the stacks. */
 const STATE = /^\s+java\.lang\.Thread\.State: (\w+)/;
 /**
- * Captures the method, the file and the line in a frame such as "\tat
- * java.base/java.lang.Thread.run(Thread.java:840)".
+ * Captures the method, the file and the line in a frame such as
+ * "\tat java.base/java.lang.Thread.run(Thread.java:840)". A slash ends the name
+ * of a module, except in a lambda's name, such as "Main$$Lambda$1/0x08.run".
  */
 const FRAME =
   /^\tat (?:[\w.@-]*\/)*?([^/\s]+|\S+\$\$Lambda\S+)\((?:.*\/)?([^:]*)(?::(\d+))?\)$/;
+/** Matches the methods in the standard libraries of the JVM's languages. */
 const LIBRARY = /^(javax?|jdk|sun|com\.sun|kotlinx?|scala|clojure\.lang)\./;
 /**
  * Matches the error for a class from a newer Java. The launcher prints it
@@ -37,6 +40,8 @@ const LOCK = /^java\.util\.concurrent\.locks\.(.*\.(lock\w*|\w+Lock))$/;
  * after its process id. Both would make runs differ.
  */
 const REPEATABLE = "-XX:-UsePerfData -XX:-UseContainerSupport";
+/** A small initial heap makes the JVM collect its garbage often. */
+const COLLECT_EARLY = "-Xms16m -Xmn4m";
 
 /** The runtime for the JVM. */
 export const jvm: Runtime = {
@@ -71,22 +76,27 @@ export const jvm: Runtime = {
   probe,
 };
 
-/** Adds the options that the JVM needs in virtual time. */
+/**
+ * Adds the options that the JVM needs in virtual time. If the user has set
+ * `JAVA_TOOL_OPTIONS`, those options replace `REPEATABLE`.
+ */
 function variables(env: Variables, virtual?: VirtualRun): Variables {
   if (virtual === undefined) return env;
   const { JAVA_TOOL_OPTIONS = REPEATABLE, TMPDIR } = env;
-  const heap = virtual.collectsEarly ? "-Xms16m -Xmn4m " : "";
+  const options: string[] = [];
+  if (virtual.collectsEarly) options.push(COLLECT_EARLY);
   // The JVM ignores TMPDIR.
-  const folder = TMPDIR ? `"-Djava.io.tmpdir=${TMPDIR}" ` : "";
-  return { ...env, JAVA_TOOL_OPTIONS: heap + folder + JAVA_TOOL_OPTIONS };
+  if (TMPDIR) options.push(`"-Djava.io.tmpdir=${TMPDIR}"`);
+  options.push(JAVA_TOOL_OPTIONS);
+  return { ...env, JAVA_TOOL_OPTIONS: options.join(" ") };
 }
 
 function findErrors(log: readonly string[]): Crash[] {
-  // A message may have several lines, and other threads may log before the stack.
-  const thrown = findExceptions(
-    log,
-    (_, below) => placesOf(framesOf(below.filter((line) => FRAME.test(line)))),
-  );
+  const thrown = findExceptions(log, (_above, below) => {
+    // Skip the further lines of the message, and those that other threads log.
+    const stack = below.filter((line) => FRAME.test(line));
+    return placesOf(framesOf(stack));
+  });
   const refused = log.flatMap((line, at) =>
     WRONG_VERSION.test(line) ? { at, text: line.trim(), places: [] } : []
   );
@@ -96,7 +106,8 @@ function findErrors(log: readonly string[]): Crash[] {
 function framesOf(lines: readonly string[]): Frame[] {
   // The stack ends before the next thread's name, and before the JVM's report of a deadlock.
   const end = lines.findIndex((line) => !/^\s/.test(line));
-  return lines.slice(0, end === -1 ? undefined : end).flatMap((text) => {
+  const stack = end === -1 ? lines : lines.slice(0, end);
+  return stack.flatMap((text) => {
     const [, name, file, line] = FRAME.exec(text) ?? [];
     if (name === undefined) return [];
     const isOwn = !LIBRARY.test(name);

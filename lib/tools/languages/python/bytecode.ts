@@ -20,8 +20,10 @@ import { filesIn, isFile, pathsIn } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
 
 const CACHE = "__pycache__";
+/** Matches the name of a script in Python or a shell, or any name without a dot. */
 const PYTHON_OR_WRAPPER = /^[^.]*$|\.(py|sh|cmd|bat)$/;
-const SKIPPED = /^(\..*|node_modules)$/;
+const SKIPPED_FOLDER = /^(\..*|node_modules)$/;
+/** The depth of folders to which the search for bytecode goes. */
 const MAX_DEPTH = 6;
 /** Python reads the source up to this long before it writes the bytecode, in ms. */
 const COMPILE_MS = 1000;
@@ -37,7 +39,11 @@ interface Bytecode {
   sourceFolder: string;
 }
 
-/** Removes the stale bytecode near a program, which is a script in Python or a wrapper that may start one. */
+/**
+ * Removes the stale bytecode that a program might import: below its own folder,
+ * the working directory and `PYTHONPATH`. Does nothing unless the program is a
+ * script in Python, or a wrapper that may start one.
+ */
 export function removeStaleCaches(program: string, env: Variables): void {
   if (!isFile(program) || !PYTHON_OR_WRAPPER.test(basename(program))) return;
   const imported = env["PYTHONPATH"]?.split(delimiter) ?? [];
@@ -45,20 +51,27 @@ export function removeStaleCaches(program: string, env: Variables): void {
   const prefixes = listCachePrefixes(env);
   for (const root of new Set(roots.map((path) => resolve(path)))) {
     const candidates = [
-      ...bytecodeIn(root),
-      ...prefixes.flatMap((prefix) => bytecodeUnder(prefix, root)),
+      ...listLocalBytecode(root),
+      ...prefixes.flatMap((prefix) => listMirroredBytecode(prefix, root)),
     ];
-    for (const bytecode of candidates.filter(({ file }) => isOwnFile(file))) {
-      try {
-        if (mayHideEdit(bytecode)) rmSync(bytecode.file);
-      } catch {
-        // The source is gone, or the cache is read-only.
-      }
+    for (const bytecode of candidates) {
+      if (isOwnFile(bytecode.file)) removeIfStale(bytecode);
     }
   }
 }
 
-/** Returns the folders that may take the place of `__pycache__`. A wrapper may start any Python, so both count. */
+function removeIfStale(bytecode: Bytecode): void {
+  try {
+    if (mayHideEdit(bytecode)) rmSync(bytecode.file);
+  } catch {
+    // The source is gone, or the cache is read-only.
+  }
+}
+
+/**
+ * Returns the folders that may take the place of `__pycache__`. Apple's folder
+ * is always among them, because a wrapper may start any Python.
+ */
 function listCachePrefixes(env: Variables): string[] {
   const apple = join(env["HOME"] ?? homedir(), APPLE_PREFIX);
   const chosen = env["PYTHONPYCACHEPREFIX"];
@@ -69,9 +82,14 @@ function listCachePrefixes(env: Variables): string[] {
  * Lists the bytecode for `root` in a cache prefix. Under a prefix, Python
  * repeats the absolute path of each source, without its drive.
  */
-function bytecodeUnder(prefix: string, root: string): Bytecode[] {
-  const mirror = join(prefix, root.slice(parse(root).root.length));
-  return filesIn(mirror, MAX_DEPTH, (folder) => SKIPPED.test(basename(folder)))
+function listMirroredBytecode(prefix: string, root: string): Bytecode[] {
+  const drive = parse(root).root;
+  const mirror = join(prefix, root.slice(drive.length));
+  return filesIn(
+    mirror,
+    MAX_DEPTH,
+    (folder) => SKIPPED_FOLDER.test(basename(folder)),
+  )
     .filter((file) => file.endsWith(".pyc"))
     .map((file) => {
       const sourceFolder = join(root, relative(mirror, dirname(file)));
@@ -84,12 +102,14 @@ function bytecodeUnder(prefix: string, root: string): Bytecode[] {
  * as large as the user's home, so beyond its direct subfolders, the search
  * enters only folders with Python files.
  */
-function bytecodeIn(root: string): Bytecode[] {
+function listLocalBytecode(root: string): Bytecode[] {
   const hasPython = (folder: string) =>
     pathsIn(folder).some((path) => /\.pyc?$/.test(path));
-  const skips = (folder: string) =>
-    SKIPPED.test(basename(folder)) ||
-    (dirname(folder) !== root && !hasPython(folder));
+  const skips = (folder: string) => {
+    if (SKIPPED_FOLDER.test(basename(folder))) return true;
+    const isDirectSubfolder = dirname(folder) === root;
+    return !isDirectSubfolder && !hasPython(folder);
+  };
   return filesIn(root, MAX_DEPTH, skips)
     .filter((file) =>
       file.endsWith(".pyc") && basename(dirname(file)) === CACHE
@@ -99,6 +119,7 @@ function bytecodeIn(root: string): Bytecode[] {
 
 /** Whether Python would accept the file's time, although the source may have changed since. */
 function mayHideEdit({ file, sourceFolder }: Bytecode): boolean {
+  // The bytecode of "node.py" has a name such as "node.cpython-312.pyc".
   const [module] = basename(file).split(".");
   const source = statSync(join(sourceFolder, `${module}.py`));
   const mayHaveChanged = source.ctimeMs > statSync(file).mtimeMs - COMPILE_MS;

@@ -1,6 +1,6 @@
 /**
  * Turns the log of the Rust observer into a report. The observer, in
- * `embedded/observer.rs`, runs inside a node. It writes a binary record with a
+ * `embedded/observer.rs`, runs inside a node. It logs a binary entry with a
  * stack of addresses for each write to stdout, and for each thread at the end
  * of the run.
  */
@@ -19,7 +19,7 @@ import {
   type Thread,
 } from "./stacks.ts";
 
-/** The kinds of records, which are numbered from 1. */
+/** The kinds of entries, which are numbered from 1. */
 const KINDS = [
   "write",
   "thread",
@@ -28,15 +28,15 @@ const KINDS = [
   "profile",
   "copy",
 ] as const;
-/** The offsets in a record. Its addresses are followed by its data. */
-const RECORD = { kind: 0, addressCount: 4, dataBytes: 8, addresses: 12 };
+/** The offsets in an entry. Its addresses are followed by its data. */
+const OFFSETS = { kind: 0, addressCount: 4, dataBytes: 8, addresses: 12 };
 const ADDRESS_BYTES = 4;
 const NEEDS_LLVM = "that needs llvm-tools (rustup component add llvm-tools)";
 /** Matches the function in which Tokio copies output for the thread that writes it. */
 const TOKIO_WRITE =
   /tokio::io::(stdout::Stdout|blocking::Blocking)\b.*poll_write/;
 
-/** A record in the observer's log. */
+/** An entry in the observer's log. */
 export interface Entry {
   kind: typeof KINDS[number];
   addresses: number[];
@@ -59,7 +59,7 @@ export const observer: Observer = {
 };
 
 async function translate(
-  _: unknown,
+  _contents: unknown,
   path: string,
   program: ProbedProgram,
 ): Promise<Report> {
@@ -69,7 +69,8 @@ async function translate(
     addresses.flatMap((address) => framesByAddress.get(address) ?? []);
   const threads = threadsIn(entries, framesOf);
   const running = findRunningStack(threads);
-  // A thread that computes may stand between two lines, which would hide its unfinished call.
+  // The counts from the profile need each thread's unfinished calls. A running
+  // thread may stand between two source lines, which hides its call.
   const profile = running
     ? undefined
     : entries.find(({ kind }) => kind === "profile");
@@ -91,6 +92,8 @@ async function translate(
 /**
  * Adds the frames at the entries' addresses to the program's cache, and returns
  * that cache.
+ *
+ * @throws {Error} No address could be looked up.
  */
 async function lookUpFrames(
   program: ProbedProgram,
@@ -111,19 +114,20 @@ async function lookUpFrames(
   return cache;
 }
 
-/** Splits the observer's log into its records. */
+/** Splits the observer's log into its entries. */
 export function parseLog(log: Buffer): Entry[] {
   const entries: Entry[] = [];
   let rest = log;
   while (rest.length > 0) {
-    const kind = KINDS[rest.readUint32LE(RECORD.kind) - 1];
-    if (kind === undefined) break; // the signal interrupted this record
+    const kind = KINDS[rest.readUint32LE(OFFSETS.kind) - 1];
+    // The kind is still 0 if the run ended while a thread was adding the entry.
+    if (kind === undefined) break;
     const addresses = Array.from(
-      { length: rest.readUint32LE(RECORD.addressCount) },
-      (_, i) => rest.readUint32LE(RECORD.addresses + i * ADDRESS_BYTES),
+      { length: rest.readUint32LE(OFFSETS.addressCount) },
+      (_, i) => rest.readUint32LE(OFFSETS.addresses + i * ADDRESS_BYTES),
     );
-    const start = RECORD.addresses + addresses.length * ADDRESS_BYTES;
-    const end = start + rest.readUint32LE(RECORD.dataBytes);
+    const start = OFFSETS.addresses + addresses.length * ADDRESS_BYTES;
+    const end = start + rest.readUint32LE(OFFSETS.dataBytes);
     entries.push({ kind, addresses, data: rest.subarray(start, end) });
     rest = rest.subarray(end);
   }
@@ -146,8 +150,8 @@ export function threadsIn(
 
 /**
  * Joins the writes into whole lines, each with the stack of its last write.
- * Rust buffers a short line until its end, so a long line is treated in the
- * same way.
+ * Rust writes a short line only at its line break, so this gives a long line
+ * the stack that a short one would have.
  */
 export function writesIn(
   entries: readonly Entry[],
@@ -155,12 +159,12 @@ export function writesIn(
 ): Pick<Report, "stacks" | "writes"> {
   const stacks: Stack[] = [];
   const writes: [number, string][] = [];
-  const indices = new Map<string, number>();
+  const stackIndices = new Map<string, number>();
   let parts: Buffer[] = [];
   for (const entry of outputIn(entries, framesOf)) {
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
-    const index = getOrInsert(indices, entry.addresses.join(), () => {
+    const index = getOrInsert(stackIndices, entry.addresses.join(), () => {
       stacks.push(findSendingStack(framesOf(entry)));
       return stacks.length - 1;
     });

@@ -56,6 +56,42 @@ interface Freed extends Suspect {
   shareLeft: number;
 }
 
+/** Lets time pass, and keeps track of the suspects that aren't freed yet. */
+class SuspectWatch {
+  readonly #cluster: Cluster;
+  readonly #lastSample: LineSample;
+  #unfreed: readonly Suspect[];
+
+  constructor(cluster: Cluster, samples: Readonly<NonEmpty<LineSample>>) {
+    this.#cluster = cluster;
+    this.#lastSample = lastItem(samples);
+    this.#unfreed = findSuspects(samples);
+  }
+
+  get hasSuspects(): boolean {
+    return this.#unfreed.length > 0;
+  }
+
+  /**
+   * Runs phases without loss, each with a pause of `pauseMs`. Then removes and
+   * returns the suspects that were freed.
+   */
+  async waitAndTakeFreed(phases: number, pauseMs: number): Promise<Freed[]> {
+    const idle = [{ loses: false, pauseMs }];
+    const measured = await this.#cluster.use(() =>
+      this.#cluster.measureAfter(phases, idle)
+    );
+    // Without a new measurement, nothing counts as freed.
+    const live = measured?.live ?? this.#lastSample.live;
+    const freed = this.#unfreed.flatMap((suspect) =>
+      checkFreed(suspect, this.#lastSample, live) ?? []
+    );
+    const freedIds = new Set(freed.map(({ id }) => id));
+    this.#unfreed = this.#unfreed.filter(({ id }) => !freedIds.has(id));
+    return freed;
+  }
+}
+
 /**
  * Waits in virtual time until the memory for lost messages is freed, but at
  * most about as long as it took to collect the samples.
@@ -69,41 +105,21 @@ export async function findLingering(
   round: Round,
 ): Promise<Lingering | undefined> {
   if (!isNonEmpty(samples)) return undefined;
-  const last = lastItem(samples);
-  let unfreed = findSuspects(samples);
-
-  /**
-   * Lets time pass, and then removes and returns the suspects that were freed.
-   */
-  async function waitAndTakeFreed(
-    phases: number,
-    pauseMs: number,
-  ): Promise<Freed[]> {
-    const idle = [{ loses: false, pauseMs }];
-    const measured = await cluster.use(() =>
-      cluster.measureAfter(phases, idle)
-    );
-    const live = measured?.live ?? last.live;
-    const freed = unfreed.flatMap((suspect) =>
-      checkFreed(suspect, last, live) ?? []
-    );
-    unfreed = unfreed.filter((suspect) =>
-      !freed.some(({ id }) => id === suspect.id)
-    );
-    return freed;
-  }
-
+  const watch = new SuspectWatch(cluster, samples);
+  if (!watch.hasSuspects) return undefined;
   // First let the nodes run without pauses. A backlog doesn't drain while they
-  // are suspended, and a timeout that counts ticks doesn't expire.
-  if (unfreed.length > 0) await waitAndTakeFreed(DEADLINE_MS / RUNNING_MS, 0);
+  // are suspended, and a timeout that counts ticks doesn't expire. Memory that
+  // is freed this early doesn't linger.
+  await watch.waitAndTakeFreed(DEADLINE_MS / RUNNING_MS, 0);
+
   const roundMs = lengthOf(round) + round.length * DEADLINE_MS;
-  const patienceMs = (last.rounds + 1) * roundMs;
+  const patienceMs = (lastItem(samples).rounds + 1) * roundMs;
   const sites: GrownSite[] = [];
   let stayMs = 0;
-  while (unfreed.length > 0 && cluster.sinceLossMs < patienceMs) {
+  while (watch.hasSuspects && cluster.sinceLossMs < patienceMs) {
     const fromMs = cluster.sinceLossMs;
     const pauseMs = Math.round(STEP * fromMs) - RUNNING_MS;
-    const freed = await waitAndTakeFreed(1, pauseMs);
+    const freed = await watch.waitAndTakeFreed(1, pauseMs);
     for (const { excess, shareLeft } of freed) {
       sites.push(excess);
       // Entries expire at a constant rate, so extrapolate to the time when the
@@ -118,16 +134,18 @@ export async function findLingering(
 
 /**
  * Returns the sites whose excess is large enough to be memory for lost
- * messages: roughly one object for each message that a round loses.
+ * messages: an object for most of the messages that a round loses.
  */
 function findSuspects(samples: Readonly<NonEmpty<LineSample>>): Suspect[] {
   const last = lastItem(samples);
-  const busy = spanOf(samples)?.to ?? last;
-  const { count } = countLost({ from: noCounts(), to: busy });
-  const lost = Math.min(count, busy.writes);
+  const lastWithRequests = spanOf(samples)?.to ?? last;
+  const { writes, rounds } = lastWithRequests;
+  const { count } = countLost({ from: noCounts(), to: lastWithRequests });
+  // Retries can lose many messages for one write, and share its memory.
+  const lost = Math.min(count, writes);
   if (lost === 0) return [];
   const thresholds = {
-    objects: Math.max(1, THRESHOLDS.most * lost / busy.rounds),
+    objects: Math.max(1, THRESHOLDS.most * lost / rounds),
     bytes: visibleBytes(samples),
   };
   return Object.entries(last.live).flatMap(([id, { site, objects }]) => {

@@ -58,6 +58,16 @@ export function idOf(site: Site): string {
   return [file, line, name, calls, unit, dependency, variable].join("\t");
 }
 
+/**
+ * Drops the called function from a site, so that all allocations of a source
+ * line share one id. Calls into a dependency or a leaky library stay apart.
+ */
+function mergeCalls(site: Site): Site {
+  if (site.dependency || leakyLibraryOf(site)) return site;
+  const { calls: _, ...withoutCalls } = site;
+  return withoutCalls;
+}
+
 /** The probes of one cluster, and their latest reports. */
 export class Probes {
   /** The memory that the probes have reported since the latest request. */
@@ -81,15 +91,16 @@ export class Probes {
     mkdtempSync(join(tmpdir(), "gyre-probes-")),
   );
   readonly #requestFile: string = join(this.#folder, PROBE_FILE);
+  /** Each of these adds the variables that make a runtime load its probe. */
   readonly #loaders: ((env: Variables) => Variables)[];
 
   constructor(program: ProbedProgram) {
     writeFileSync(this.#requestFile, "");
     this.#loaders = all("probe")
       .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
-    const [wrapped = program] = all("probe")
+    const wrappers = all("probe")
       .flatMap((probe) => probe.wrap?.(this.#folder, program) ?? []);
-    this.command = wrapped;
+    this.command = wrappers[0] ?? program;
   }
 
   /** Returns the options for a node's process. */
@@ -102,9 +113,10 @@ export class Probes {
       variables: (env) => this.#addVariables(env),
       takes: (text) => {
         // Each reader must see each line, because a report may span several.
-        const [line] = readers.flatMap((read) => read(text) ?? []);
-        if (line) this.#record(node, line);
-        return line !== undefined;
+        const [parsed] = readers.flatMap((read) => read(text) ?? []);
+        if (parsed === undefined) return false;
+        this.#record(node, parsed);
+        return true;
       },
     };
   }
@@ -136,11 +148,7 @@ export class Probes {
   add(reported: Site, objects: number, bytes: number): void {
     const holdsMemory = bytes > 0; // false for a garbled report's NaN, too
     if (!holdsMemory) return;
-    // Merge all allocations of a line into one site, except those inside a
-    // dependency or a leaky library, which are kept apart by the called
-    // function.
-    const { calls: _, ...line } = reported;
-    const site = line.dependency || leakyLibraryOf(reported) ? reported : line;
+    const site = mergeCalls(reported);
     const id = idOf(site);
     const held = this.live[id] ?? { site, objects: 0, bytes: 0 };
     this.live[id] = held;
@@ -148,6 +156,7 @@ export class Probes {
     held.bytes += bytes;
   }
 
+  /** Removes the probes' files. */
   close(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }

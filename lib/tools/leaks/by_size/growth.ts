@@ -31,28 +31,27 @@ const MIN_MS = 240_000;
  * Memory must grow by at least this factor to count as a leak, because a
  * runtime's warm-up can explain less.
  */
-const WARM_UP = 4;
+const MIN_GROWTH_FACTOR = 4;
 /**
  * Memory must also grow by this much in the second half of the run. A small
  * heap can gain that much before its first garbage collection.
  */
-const MIN_LEAKED = 6 * MB;
+const MIN_LEAKED_BYTES = 6 * MB;
 /**
  * Free space in the heap can hide a leak. It is estimated as this fraction of
- * the memory, but at least `MIN_FREE`, the free space in a small Go heap.
+ * the memory, but at least `MIN_FREE_BYTES`, the free space in a small Go heap.
  */
 const FREE_SHARE = 1 / 5;
-const MIN_FREE = 3 * MB;
+const MIN_FREE_BYTES = 3 * MB;
 /**
  * A plateau may gain this many threads, because runtimes start a few on demand.
  */
 const SPARE_THREADS = 2;
 /**
- * Samples are grouped into time windows. This many windows cover one doubling
- * of the run's length, so the middle of the run is `WINDOWS` windows before its
- * end.
+ * Samples are grouped into time windows, which grow with the run. This many
+ * windows cover its second half, and as many cover the quarter before that.
  */
-const WINDOWS = 4;
+const WINDOWS_PER_DOUBLING = 4;
 /**
  * In a leak, doubling the run adds at most this many times as much memory as
  * the previous doubling.
@@ -71,22 +70,21 @@ export function findLastingGrowth(
   samples: readonly Sample[],
 ): Growth | undefined {
   if (!isLongEnough(samples)) return undefined;
-  const quarter = lowestInWindow(samples, 2 * WINDOWS);
-  const half = lowestInWindow(samples, WINDOWS);
+  const quarter = lowestInWindow(samples, 2 * WINDOWS_PER_DOUBLING);
+  const half = lowestInWindow(samples, WINDOWS_PER_DOUBLING);
   const end = lowestInWindow(samples, 0);
   const earlierGain = half.bytes - quarter.bytes;
   const lastGain = end.bytes - half.bytes;
-  const isLarge = end.bytes >= WARM_UP * samples[0].bytes &&
-    lastGain >= MIN_LEAKED;
+  const isLarge = end.bytes >= MIN_GROWTH_FACTOR * samples[0].bytes &&
+    lastGain >= MIN_LEAKED_BYTES;
   // A leak adds twice as much in each doubling. Tables grow in jumps, so the
   // bounds are wide.
   const continues = earlierGain <= lastGain &&
     earlierGain >= lastGain / MAX_SPEED_UP;
   // Uncollected garbage rises and falls. Only a leak lifts even the latest
   // minimum above all early peaks.
-  const exceedsEarlyPeaks = samples.every(({ ms, bytes }) =>
-    ms > quarter.ms || bytes < end.bytes
-  );
+  const early = samples.filter(({ ms }) => ms <= quarter.ms);
+  const exceedsEarlyPeaks = early.every(({ bytes }) => bytes < end.bytes);
   return isLarge && continues && exceedsEarlyPeaks
     ? [quarter, half, end]
     : undefined;
@@ -99,11 +97,11 @@ export function findLastingGrowth(
 export function findPlateau(samples: readonly Sample[]): Plateau | undefined {
   if (!isLongEnough(samples)) return undefined;
   const lows: NonEmpty<Sample> = [lowestInWindow(samples, 0)];
-  for (let back = 1; back <= WINDOWS + 1; back++) {
+  for (let back = 1; back <= WINDOWS_PER_DOUBLING + 1; back++) {
     lows.unshift(lowestInWindow(samples, back));
   }
   const to = lastItem(lows);
-  const freeBytes = Math.max(MIN_FREE, to.bytes * FREE_SHARE);
+  const freeBytes = Math.max(MIN_FREE_BYTES, to.bytes * FREE_SHARE);
   const risenBytes = largestRise(lows, "bytes");
   const isFlat = risenBytes <= freeBytes * FLAT_SHARE &&
     largestRise(lows, "threads") <= SPARE_THREADS &&
@@ -135,8 +133,8 @@ function largestRise(samples: Samples, resource: keyof Usage): number {
  */
 function lowestInWindow(samples: Samples, back: number): Sample {
   const last = lastItem(samples);
-  const endMs = last.ms / 2 ** (back / WINDOWS);
-  const startMs = endMs / 2 ** (1 / WINDOWS);
+  const endMs = last.ms / 2 ** (back / WINDOWS_PER_DOUBLING);
+  const startMs = endMs / 2 ** (1 / WINDOWS_PER_DOUBLING);
   // A window between two samples gets the later one.
   const [first = last, ...later] = samples.filter(({ ms }) => ms >= startMs);
   const window = [first, ...later.filter(({ ms }) => ms <= endMs)];

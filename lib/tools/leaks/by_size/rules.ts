@@ -24,6 +24,8 @@ const MAX_SILENT_MS = HOUR_MS;
  * doubles.
  */
 const MAX_STEADY_RISE = 1.4;
+/** The fraction that counts as "most" of a quantity. */
+const MOST = 1 / 2;
 
 /**
  * A second run, without requests, compared with the same part of the first run.
@@ -38,7 +40,10 @@ export interface Comparison {
   rpcs: number;
 }
 
-/** Returns a verdict if nothing has grown for long enough. */
+/**
+ * Returns a verdict if nothing has grown for long enough, or `undefined` if the
+ * run must go on.
+ */
 export function judgePlateau(
   samples: readonly Sample[],
 ): NoLeak | NoVerdict | undefined {
@@ -46,8 +51,9 @@ export function judgePlateau(
   if (plateau === undefined) return undefined;
   const { from, to, visibleBytes } = plateau;
   const gain = (name: keyof Sample) => to[name] - from[name];
-  // A message that asks for no reply can't leave a callback behind.
   const sendsRpcs = gain("rpcs") * MAX_REQUESTS_PER_RPC >= gain("requests");
+  // Of the messages to peers only RPCs count, because a message that asks for
+  // no reply can't leave a callback behind.
   const messages = sendsRpcs
     ? gain("rpcs")
     : gain("requests") + gain("serviceCalls");
@@ -55,11 +61,13 @@ export function judgePlateau(
   const isSensitive = smallestLeak <= MAX_HIDDEN_BYTES;
   // A node that answers most requests without any peer can pass without RPCs.
   const needsNoPeers = to.unanswered === 0 &&
-    gain("replies") >= gain("requests") / 2;
+    gain("replies") >= gain("requests") * MOST;
   if (sendsRpcs || needsNoPeers) {
     if (!isSensitive) return undefined;
     return { verdict: "no-leak", messages, bytes: to.bytes, smallestLeak };
   }
+  // The node needs its peers, but has sent too few RPCs to show a leak of
+  // callbacks. It can't pass, so the only question is when to give up.
   const hasWaitedEnough = isSensitive || gain("ms") >= MAX_SILENT_MS;
   return hasWaitedEnough
     ? { verdict: "unknown", reason: "too-few" }
@@ -68,20 +76,22 @@ export function judgePlateau(
 
 /**
  * Decides what a leak grows with, by comparison with a run without requests. A
- * quantity counts as independent of requests if that run has over half of it.
+ * quantity counts as independent of requests if that run has most of it.
+ *
+ * @param quiet The comparison with the run without requests.
  */
 export function findDriver(
   [from, middle, to]: Growth,
   quiet: Comparison,
 ): Leak["per"] {
-  const sendsRpcs =
-    (to.rpcs - from.rpcs) * MAX_REQUESTS_PER_RPC > to.requests - from.requests;
-  const growsWithoutRequests = quiet.growth > 1 / 2;
+  const gain = (name: keyof Sample) => to[name] - from[name];
+  const sendsRpcs = gain("rpcs") * MAX_REQUESTS_PER_RPC > gain("requests");
+  const growsWithoutRequests = quiet.growth > MOST;
   if (growsWithoutRequests) return sendsRpcs ? "message" : "hour";
-  // If each request starts retries that never end, the messages come faster and
-  // faster.
+  // If each request starts retries that never end, the RPCs come faster and
+  // faster. Then the requests drive the leak, and not the RPCs.
   const rate = (a: Sample, b: Sample) => (b.rpcs - a.rpcs) / (b.ms - a.ms);
   const isSteady = rate(middle, to) < MAX_STEADY_RISE * rate(from, middle);
-  const rpcsNeedRequests = quiet.rpcs < 1 / 2;
+  const rpcsNeedRequests = quiet.rpcs < MOST;
   return sendsRpcs && isSteady && rpcsNeedRequests ? "message" : "request";
 }

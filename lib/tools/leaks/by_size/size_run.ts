@@ -41,17 +41,16 @@ interface Growing {
 }
 
 /** The outcome of one start of the node, with its samples, errors and log. */
-interface Played<T> extends Pick<LeakResult, "samples" | "errors" | "log"> {
+interface Trial<T> extends Pick<LeakResult, "samples" | "errors" | "log"> {
   outcome: T | NoVerdict;
 }
 
+/** A leak check that judges one node by the total size of its memory. */
 export class SizeRun {
   readonly #options: LeakOptions;
   readonly #abandoned: Deferred<NoVerdict>;
 
   /**
-   * Prepares a run that judges a node by the total size of its memory.
-   *
    * @param abandoned Resolving it ends the run early. A leak that was already
    * found is still reported.
    */
@@ -63,20 +62,22 @@ export class SizeRun {
   /**
    * Runs the node, and stops it before returning.
    *
-   * @throws {MachineError}
+   * @throws {MachineError} The node's machine can't be used.
    */
   async run(): Promise<LeakResult> {
     let executables: Uint8Array[] = [];
-    const { outcome, ...record } = await this.#play(
+    const { outcome, ...record } = await this.#withNode(
       { keepsAsking: true },
       async (node) => {
         const result = await this.#watch(node);
+        // The executables can be read only while the node runs.
         if ("growth" in result) executables = node.executables();
         return result;
       },
     );
     if ("verdict" in outcome) return { verdict: outcome, ...record };
-    const per = await this.#findDriver(outcome);
+    const per = await this.#repeatWithoutRequests(outcome);
+    // The known libraries leak a callback for each unanswered message.
     const library = per === "message"
       ? findLeakyLibrary([readFileSync(this.#options.bin), ...executables])
       : undefined;
@@ -88,21 +89,21 @@ export class SizeRun {
    * Starts a node, and passes it to `use`. Stops the node when `use` finishes
    * or the run is abandoned.
    */
-  async #play<T>(
+  async #withNode<T>(
     requests: { keepsAsking: boolean },
     use: (node: Experiment) => Promise<T>,
-  ): Promise<Played<T>> {
+  ): Promise<Trial<T>> {
     const { promise: abandoned, resolve: abandon } = this.#abandoned;
-    const failed = (failure: string) => abandon(failureOf(failure));
+    const abandonWithFailure = (failure: string) => abandon(failureOf(failure));
     const machine = await this.#options.openMachine(this.#options);
-    const node = new Experiment(this.#options, machine, failed);
+    const node = new Experiment(this.#options, machine, abandonWithFailure);
     try {
-      const playing = node.start(requests).then(() => use(node), (error) => {
+      const finished = node.start(requests).then(() => use(node), (error) => {
         if (!(error instanceof SetUpFailure)) throw error;
-        failed(error.message);
+        abandonWithFailure(error.message);
         return abandoned;
       });
-      const outcome: T | NoVerdict = await Promise.race([abandoned, playing]);
+      const outcome: T | NoVerdict = await Promise.race([abandoned, finished]);
       const { samples, errors, log } = node;
       return { outcome, samples, errors, log };
     } finally {
@@ -135,6 +136,7 @@ export class SizeRun {
     while (true) {
       const sample = await this.#step(node);
       for (const watch of watches) {
+        // Threads and files that only wait for a timeout are gone after a pause.
         if (!watch.needsPause(sample)) continue;
         await node.pause(PAUSE_MS);
         pausedAtMs = sample.ms;
@@ -156,16 +158,21 @@ export class SizeRun {
     }
   }
 
-  /** Repeats the run without requests, to see whether they cause the growth. */
-  async #findDriver({ resource, growth }: Growing): Promise<Leak["per"]> {
+  /**
+   * Repeats the run without requests, and returns the quantity that the leak
+   * grows with. Returns `undefined` if the run is abandoned.
+   */
+  async #repeatWithoutRequests(
+    { resource, growth }: Growing,
+  ): Promise<Leak["per"]> {
     const [from, middle, to] = growth;
-    const { outcome } = await this.#play(
+    const { outcome } = await this.#withNode(
       { keepsAsking: false },
       async (node) => {
         // If the runs are alike halfway, skip the rest. Otherwise compare their
         // second halves, which the warm-up doesn't distort.
         const half = await this.#compare(node, resource, from, middle);
-        if (Math.min(half.level, half.growth) > ALIKE) return half;
+        if (half.level > ALIKE && half.growth > ALIKE) return half;
         return await this.#compare(node, resource, middle, to);
       },
     );

@@ -17,7 +17,7 @@ import type { Leak, LeakResult, NoLeak } from "../verdict.ts";
 /**
  * Memory counts as growing if the second half of the run has added this share.
  */
-const GROWING = 0.1;
+const MIN_GROWTH_SHARE = 0.1;
 
 /**
  * Puts the result of a run that measured only total sizes into words.
@@ -28,7 +28,7 @@ export function describeBySize(result: LeakResult, node: string): LeakText {
   const { verdict, samples } = result;
   if (verdict.verdict === "unknown") {
     const statements = isNonEmpty(samples)
-      ? [...describeTrend(samples, node), adviseOnLines(result)]
+      ? [...describeTrend(samples, node), adviseOnProbe(result)]
       : [];
     return { headline: noVerdictHeadline(verdict), statements };
   }
@@ -36,10 +36,11 @@ export function describeBySize(result: LeakResult, node: string): LeakText {
   const { headline, statements } = verdict.verdict === "leak"
     ? describeLeak(verdict, samples, node)
     : describePass(verdict, lastItem(samples), node);
-  return { headline, statements: [...statements, adviseOnLines(result)] };
+  return { headline, statements: [...statements, adviseOnProbe(result)] };
 }
 
-function adviseOnLines({ probeFailure, source }: LeakResult): string {
+/** Says how to get a probe, or why the probe has failed. */
+function adviseOnProbe({ probeFailure, source }: LeakResult): string {
   if (probeFailure) {
     return `Gyre measured only the node's size, as its own probe failed. That is no fault of the node: ${probeFailure}`;
   }
@@ -54,7 +55,7 @@ function describeTrend(
   const last = lastItem(samples);
   const middle = samples.find(({ ms }) => ms >= last.ms / 2) ?? last;
   const size = amount("bytes", last.bytes);
-  const trend = last.bytes > middle.bytes * (1 + GROWING)
+  const trend = last.bytes > middle.bytes * (1 + MIN_GROWTH_SHARE)
     ? `was growing: from ${amount("bytes", middle.bytes)} to ${size}`
     : `was not growing: it stayed near ${size}`;
   const time = duration(last.ms);
@@ -98,9 +99,9 @@ function describeLeak(
 ): LeakText {
   const { resource, per, hourly } = leak;
   const last = lastItem(samples);
-  const sizes = [samples[0], last].map((sample) =>
-    amount(resource, sample[resource])
-  ).join(" to ");
+  const before = amount(resource, samples[0][resource]);
+  const after = amount(resource, last[resource]);
+  const events = describeEvents(leak, last);
   // Pauses distort the hourly growth of threads and files. For a leak that
   // grows with time, the headline already has the rate.
   const showsRate = resource === "bytes" &&
@@ -111,8 +112,8 @@ function describeLeak(
     headline: `Leak: ${node} ${describeClaim(leak)}.`,
     statements: [
       `Its peers were silent for ${time}. It got nothing new to remember,`,
-      `${describeEvents(leak, last)}, and grew from ${sizes}${rate}.`,
-      ...describeProof(leak),
+      `${events}, and grew from ${before} to ${after}${rate}.`,
+      ...describeSecondRun(leak),
     ],
   };
 }
@@ -140,7 +141,7 @@ function describeEvents(
 }
 
 /** Says what the second run, without requests, has shown. */
-function describeProof({ per }: Leak): string[] {
+function describeSecondRun({ per }: Leak): string[] {
   switch (per) {
     case "message":
       return [];

@@ -1,8 +1,10 @@
 /**
- * Go's monitor thread wakes every 20 µs to look at the other threads, which
- * would cause half of all the tracer's stops. A sleep may always take longer
- * than asked, so this module lets the monitor sleep until it has work to do. A
- * processor is Go's permit to run goroutines.
+ * Lets Go's monitor thread sleep until it has work to do. It would otherwise
+ * wake every 20 µs to look at the other threads, and cause half of all the
+ * tracer's stops. This is safe, because a sleep may always last longer than asked.
+ *
+ * A processor is Go's permit to run goroutines. The monitor takes it from a
+ * thread that blocks in a system call, and gives it to another thread.
  */
 import type { Variables } from "../../languages/runtime.ts";
 import type { Executable } from "./executable.ts";
@@ -40,6 +42,7 @@ const IDLE_CALLS: readonly number[] = [
 
 /** Decides when the monitor of one process wakes. */
 export class GoMonitor implements Monitor {
+  /** The monitor's thread, once its first sleep has identified it. */
   thread: Thread | undefined;
   readonly #processors: number;
   /**
@@ -68,10 +71,11 @@ export class GoMonitor implements Monitor {
     if (ns === FIRST_SLEEP_NS) this.thread ??= thread;
     if (thread !== this.thread) return undefined;
     const latestNs = thread.node.clock.ns + MAX_SLEEP_NS;
-    const dueNs = () => this.#looksLeft > 0 ? this.#dueNs : latestNs;
+    const wakeNs = () => this.#looksLeft > 0 ? this.#dueNs : latestNs;
     return {
+      // The time changes if another thread blocks while the monitor sleeps.
       get untilNs(): number {
-        return dueNs();
+        return wakeNs();
       },
       isReady: () => this.#stops >= STOPS_PER_LOOK,
       isReadyWhenIdle: () =>
@@ -95,7 +99,8 @@ export class GoMonitor implements Monitor {
   }
 
   /**
-   * Whether goroutines may be waiting for a processor, while no thread can run.
+   * Whether running and blocked threads hold all processors, so that goroutines
+   * may be waiting for one.
    */
   #lacksProcessors({ node, process }: Thread): boolean {
     const occupying = node.tasks.threadsOf(process)

@@ -25,7 +25,10 @@ import { REGISTERS, SYSCALL } from "./x86_64.ts";
 /** Records the writes of all processes of one node. */
 export class Observation {
   readonly #folder: string;
-  /** The recorder of each process that has written to stdout. */
+  /**
+   * The recorder of each process that has written to stdout, by its pid. It is
+   * `undefined` if the program's stacks can't be read.
+   */
   readonly #recorders = new Map<number, Recorder | undefined>();
   #hasEnded = false;
 
@@ -42,30 +45,38 @@ export class Observation {
     if (hasEnded(status)) return false;
     const { pid } = thread.process;
     const event = eventOf(status);
+    // After `execve`, the process runs another program, with other addresses.
     if (event === EVENT.EXEC) this.#recorders.delete(pid);
     if (event === INTERRUPTED && wasBlockedOnStdout(thread)) {
       // The thread will repeat the write.
       this.#recorders.get(pid)?.undo();
     }
-    if (event !== EVENT.SECCOMP) return false;
+    const isAtCall = event === EVENT.SECCOMP;
+    if (!isAtCall) return false;
     thread.loadRegisters();
     const call = thread.get(REGISTERS.call);
-    // Go exits by itself if all its goroutines are blocked.
+    // A process may exit before the test ends, as Go does after a deadlock.
     if (call === SYSCALL.exit_group) this.#save(pid);
     if (!writesStdout(thread)) return false;
+    this.#recordWrite(thread);
+    return true;
+  }
+
+  /** Records the call `write(fd, address, length)` at which a thread stands. */
+  #recordWrite(thread: Thread): void {
+    const { pid } = thread.process;
     const recorder = getOrInsert(this.#recorders, pid, () => openRecorder(pid));
+    if (recorder === undefined) return;
     const writer = {
       instruction: thread.get(REGISTERS.instruction),
       stack: thread.get(REGISTERS.stack),
     };
-    if (recorder) {
-      const written = bytesAt(thread, thread.long(1), thread.long(2));
-      recorder.add(writer, written.toString());
-    }
-    return true;
+    const address = thread.long(1);
+    const length = thread.long(2);
+    recorder.add(writer, bytesAt(thread, address, length).toString());
   }
 
-  /** Writes the reports, once. */
+  /** Saves the remaining reports. Nothing is saved after the first call. */
   end(): void {
     for (const pid of this.#recorders.keys()) this.#save(pid);
     this.#hasEnded = true;
@@ -95,6 +106,7 @@ function openRecorder(pid: number): Recorder | undefined {
 function memoryOf(pid: number, path: string): Memory {
   const tracee = new Tracee(pid);
   // Each line starts with a range of addresses, such as "00400000-004a2000".
+  // `parseInt` ignores the text after the second address.
   const bounds = readProc(`${pid}/maps`).split("\n")
     .filter((line) => line.endsWith(path))
     .flatMap((line) => line.split("-", 2))

@@ -12,10 +12,16 @@ import { REGISTERS } from "./x86_64.ts";
  * code to a lock.
  */
 const MAX_DEPTH = 16;
-/** `push rbp; mov rbp, rsp`, perhaps after `endbr64`. */
+const WORD_BYTES = 8;
+/** The number of bytes of code that the two patterns below may need. */
+const PATTERN_BYTES = 8;
+/**
+ * Matches the start of a function that sets up a frame pointer, in hex:
+ * `push rbp; mov rbp, rsp`, perhaps after `endbr64`.
+ */
 const PROLOGUE = /^(f30f1efa)?554889e5/;
-/** A jump to a function of a shared library. */
-const JUMP = /^ff25/;
+/** Matches `jmp [rip + …]`, which leads to a function of a shared library. */
+const LIBRARY_JUMP = /^ff25/;
 /** Matches the name of a section with the program's code, or with such jumps. */
 const CODE_SECTION = /^\.(plt|text)/;
 
@@ -32,8 +38,8 @@ type ReturnPlace = "top" | "frame" | "unknown";
 type ReturnPlaceFinder = (address: number) => ReturnPlace | undefined;
 
 /**
- * The finder of each program. Only experiments need one, so the code is read on
- * first use.
+ * The finder of each program. Most runs read no stack, so the program's code is
+ * read on first use.
  */
 const finders = new WeakMap<Executable, ReturnPlaceFinder>();
 
@@ -61,7 +67,10 @@ export function readStack(
     if (place === undefined) break;
     stack.push(address);
     if (place === "unknown") break;
-    const slot = place === "top" ? thread.get(REGISTERS.stack) : frame + 8;
+    // A frame starts with the caller's frame pointer and the return address.
+    const slot = place === "top"
+      ? thread.get(REGISTERS.stack)
+      : frame + WORD_BYTES;
     // A return address may belong to the next line, but the byte before it is
     // part of the call.
     address = thread.wordAt(slot) - offset - 1;
@@ -80,9 +89,11 @@ function createFinder(pid: number, { runtime }: Executable): ReturnPlaceFinder {
     const section = sections.find(contains);
     if (section === undefined) return undefined;
     if (runtime?.hasFramePointers) return "frame";
-    const codeAt = (at: number) => hexAt(section.bytes, at - section.start, 8);
+    const codeAt = (at: number) =>
+      hexAt(section.bytes, at - section.start, PATTERN_BYTES);
     const entry = functions.find(contains)?.start;
-    if (entry === address || JUMP.test(codeAt(address))) return "top";
+    // In both places, nothing has been pushed since the call.
+    if (entry === address || LIBRARY_JUMP.test(codeAt(address))) return "top";
     if (!entry) return "unknown";
     return PROLOGUE.test(codeAt(entry)) ? "frame" : "unknown";
   };

@@ -1,15 +1,21 @@
-/** The stdin, stdout and stderr of a traced program. They are real pipes. */
+/**
+ * The stdin, stdout and stderr of a traced program. They are real pipes.
+ *
+ * A shell starts the program. It first prints an empty line, and then waits for
+ * one, so that the tracer can attach in between.
+ */
 import type { GuestHost } from "../guest.ts";
 import { hangUp } from "./forks.ts";
 import { errno, libc } from "./libc.ts";
 import { ERRNO, FCNTL, OPEN, PIPE_BUF } from "./linux.ts";
 import { closeOnError, openInputPipe, type OutputPipes } from "./pipes.ts";
 
-const NEWLINE = Uint8Array.of(10);
-const buffer = new Uint8Array(1 << 16);
+const NEWLINE = new TextEncoder().encode("\n");
+/** All reads share this buffer. It has the default capacity of a pipe. */
+const buffer = new Uint8Array(64 * 1024);
 const BUFFER_SIZE = BigInt(buffer.length);
 
-/** Moves bytes between the pipes and the test, and never blocks. */
+/** Moves bytes between the pipes and the test. Only `awaitShell` blocks. */
 export class Streams {
   /** The program's ends of the pipes. */
   readonly programEnds: readonly number[];
@@ -20,6 +26,7 @@ export class Streams {
   readonly #host: GuestHost;
   /** The input that doesn't fit into its pipe yet. */
   readonly #unwritten: Uint8Array[] = [];
+  /** Whether stdin is to be closed once all input is written. */
   #endsInput = false;
 
   constructor(host: GuestHost, outputs: OutputPipes) {
@@ -35,8 +42,8 @@ export class Streams {
   }
 
   /**
-   * Closes the program's ends here, and waits for the line of the shell that
-   * starts it.
+   * Closes this process's copies of the program's ends, and blocks until the
+   * shell has printed its line.
    */
   awaitShell(): void {
     for (const fd of this.programEnds) libc.close(fd);
@@ -54,10 +61,12 @@ export class Streams {
     libc.write(this.#stdin, NEWLINE, 1n);
   }
 
+  /** Queues input for {@linkcode Streams.fillInput}. */
   write(bytes: Uint8Array): void {
     this.#unwritten.push(bytes);
   }
 
+  /** Makes {@linkcode Streams.fillInput} close stdin after the queued input. */
   endInput(): void {
     this.#endsInput = true;
   }
@@ -71,7 +80,7 @@ export class Streams {
     let hasMoved = false;
     for (let bytes = this.#unwritten[0]; bytes; bytes = this.#unwritten[0]) {
       const count = libc.write(this.#stdin, bytes, BigInt(bytes.length));
-      if (count < 0) return hasMoved;
+      if (count < 0) return hasMoved; // the pipe is full, or has no reader
       hasMoved = true;
       if (count === bytes.length) this.#unwritten.shift();
       else this.#unwritten[0] = bytes.subarray(count);
@@ -93,12 +102,18 @@ export class Streams {
     return hasInput || wasStdoutFull || wasStderrFull;
   }
 
+  /** Closes stdin. The output pipes belong to the caller. */
   close(): void {
     if (this.#isStdinOpen) libc.close(this.#stdin);
   }
 }
 
-/** Empties a pipe. Returns whether it may have been full. */
+/**
+ * Empties a pipe. Returns whether it may have been full: every pipe has room
+ * for at least `PIPE_BUF` bytes.
+ *
+ * @param take Gets a view of the shared buffer, which the next read overwrites.
+ */
 function drain(fd: number, take: (bytes: Uint8Array) => void): boolean {
   let total = 0;
   let count: number;

@@ -56,16 +56,18 @@ export interface Wait {
   untilNs: number;
   /** Whether Gyre imposes the wait, and the program has not asked for it. */
   isImposed?: boolean;
+  /** Whether the event that the thread waits for has happened. */
   isReady?(): boolean;
   /** Like `isReady`, but all other threads go first. */
   isReadyWhenIdle?(): boolean;
   /**
-   * The signals that don't end the wait, if they aren't those that the thread
-   * blocks.
+   * The mask of the signals that don't end the wait. By default, these are the
+   * signals that the thread blocks.
    */
   blocked?: bigint | undefined;
-  /** The signals that end the wait in any case. */
+  /** The mask of the signals that end the wait even if they are blocked. */
   wanted?: bigint;
+  /** The futex that the thread waits on, its expected value, and its bit set. */
   futex?: { address: number; value: number; bits: number };
   /** Continues the call. */
   finish(reason: "ready" | "timeout" | "signal"): Outcome;
@@ -89,6 +91,7 @@ export interface TracedNode {
   readonly entropy: Random;
   /** The real time at which the node's test began, in ms since 1970. */
   readonly realStartMs: number;
+  /** Reports the use of an address or a system call that virtual time lacks. */
   readonly refused: GuestHost["refused"];
 }
 
@@ -113,9 +116,10 @@ export interface Process {
   readonly pid: number;
   /** The id that the program sees. */
   readonly id: number;
+  /** Gyre's descriptor for the process, from `pidfd_open`. */
   readonly pidfd: number;
   readonly parent: Process | undefined;
-  /** The children that the process has not collected. */
+  /** The children that the process has not collected with `wait`. */
   readonly children: Set<Process>;
   /** The id of the process group, as the program sees it. */
   group: number;
@@ -162,16 +166,17 @@ export class Thread extends Tracee {
   wait: Wait | undefined;
   /** Changes the result of the system call that the kernel is performing. */
   after: After | undefined;
-  /** The signal that the thread takes when it continues. */
+  /** The signal that the thread takes when it continues, or 0 for none. */
   signal = 0;
   /** Whether the thread lets all other threads go first. */
   hasYielded = false;
-  /** The number of the last choice among threads that the thread won. */
+  /** The serial number of the last turn in which the thread was chosen to run. */
   lastTurn = 0;
   /** The thread doesn't run before this time, as if it had lost its core. */
   heldUntilNs = 0;
   /** Whether the thread ends its whole process when it continues. */
   isExiting = false;
+  /** Whether the thread has ended, and has been removed from its node. */
   isGone = false;
 
   constructor(tid: number, id: number, process: Process, node: TracedNode) {
@@ -188,9 +193,9 @@ export class Tasks {
   readonly threads: Thread[] = [];
   #lastId: number;
 
-  /** @param index Tells the nodes of a test apart. */
-  constructor(index: number) {
-    this.#lastId = firstProcessId(index) - 1;
+  /** @param nodeIndex Gives each node of a test its own range of ids. */
+  constructor(nodeIndex: number) {
+    this.#lastId = firstProcessId(nodeIndex) - 1;
   }
 
   get processes(): Process[] {
@@ -247,8 +252,9 @@ export class Tasks {
   }
 
   /**
-   * Collects the threads of a dying process. The kernel gives up the first one
-   * last.
+   * Waits until all threads of a dying process have ended, and records its end.
+   * The kernel reports the first thread only after all others, so this goes
+   * from the newest to the oldest, whose status is that of the process.
    */
   collect(process: Process): void {
     let status = 0;
@@ -259,6 +265,7 @@ export class Tasks {
     this.ended(process, status);
   }
 
+  /** Kills a process, and waits until it has ended. */
   kill(process: Process): void {
     libc.kill(process.pid, SIGNAL.SIGKILL);
     this.collect(process);

@@ -8,7 +8,10 @@ import { groupBy } from "../../../util/group_by.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import type { TimelineEvent } from "../story/events.ts";
 
-/** The kinds of events, by importance. Faults and log lines count as internal. */
+/**
+ * The kinds of events, the most important first. An internal event involves no
+ * client: it is a message between nodes or services, a fault, or a log line.
+ */
 const RANKS = { blamed: 0, internal: 1, request: 2, reply: 3 };
 
 /**
@@ -32,15 +35,26 @@ export function reservedRows(
 ): number {
   // Only the shrunken run of a search has a title.
   if (title) return RESERVED_ROWS.shrunken;
-  const internal = events.filter(({ ends, hasClient }) => ends && !hasClient);
-  if (internal.some(({ isBlamed }) => isBlamed)) return RESERVED_ROWS.blamed;
-  // The rows "expected" and "found" already tell what the other clients saw.
-  return problems.contrast && internal.length === 0 ? 0 : RESERVED_ROWS.other;
+  const internalMessages = events.filter(isInternalMessage);
+  if (internalMessages.some(({ isBlamed }) => isBlamed)) {
+    return RESERVED_ROWS.blamed;
+  }
+  // A contrast (the rows "expected" and "found") already tells what the other
+  // clients saw, so their messages need no rows.
+  if (problems.contrast && internalMessages.length === 0) return 0;
+  return RESERVED_ROWS.other;
+}
+
+function isInternalMessage({ ends, hasClient }: TimelineEvent): boolean {
+  const isMessage = Boolean(ends);
+  return isMessage && !hasClient;
 }
 
 /**
- * Yields ever shorter selections of the events, each in the order of time. It starts
- * with all of them, and drops the least important until only the essential ones are left.
+ * Yields ever shorter selections of the events, each in the order of time. It
+ * starts with all of them, and drops the least important until only the
+ * essential ones are left. It stops before a selection that is empty, or has
+ * only calls that may serve other requests, because those would mislead.
  */
 export function* shorterTimelines(
   events: readonly TimelineEvent[],
@@ -49,40 +63,55 @@ export function* shorterTimelines(
   const leastCount = essentialEvents(events).length;
   for (let count = ranked.length; count >= leastCount; count--) {
     const kept = ranked.slice(0, count);
-    // On their own, calls that may serve other requests would only mislead.
-    if (kept.every(({ isUnowned, isBlamed }) => isUnowned && !isBlamed)) return;
+    if (kept.every(mayBeUnrelated)) return;
     const keptSet = new Set(kept);
     yield events.filter((event) => keptSet.has(event));
   }
 }
 
+function mayBeUnrelated({ isUnowned, isBlamed }: TimelineEvent): boolean {
+  return isUnowned === true && !isBlamed;
+}
+
 /**
- * Sorts events by importance: first the essential events, and then the others
- * by `RANKS`. Within a rank, the order goes back in time from the first blamed
- * event, or else from the first event.
+ * Sorts events by importance: first the essential events, then the blamed and
+ * internal events without their repeats, and then the others by `RANKS`.
  */
 export function rankEvents(events: readonly TimelineEvent[]): TimelineEvent[] {
+  const ranked = backFromMistake(events).sort((a, b) => rankOf(a) - rankOf(b));
+  const novel = withoutRepeats(
+    ranked.filter((event) => rankOf(event) <= RANKS.internal),
+  );
+  // The set keeps each event at its first position.
+  return [...new Set([...essentialEvents(events), ...novel, ...ranked])];
+}
+
+/**
+ * Orders events backwards in time from the first blamed event, or else from the
+ * first event, and wraps around. If c is blamed, a b c d e becomes c b a e d.
+ */
+function backFromMistake(events: readonly TimelineEvent[]): TimelineEvent[] {
   const firstBlamed = events.findIndex(({ isBlamed }) => isBlamed);
   const anchor = firstBlamed === -1 ? 0 : firstBlamed;
   const afterAnchor = anchor + 1;
-  // Go back from the anchor to the start, and then from the end to the anchor.
-  const ranked = [
+  return [
     ...events.slice(0, afterAnchor).reverse(),
     ...events.slice(afterAnchor).reverse(),
-  ].sort((a, b) => rankOf(a) - rankOf(b));
-  // A second message with the same type, link and source line says less than
-  // any new message, so the first of each kind moves ahead.
-  const alike = groupBy(
-    ranked.filter((event) => rankOf(event) <= RANKS.internal),
-    likenessKey,
-  );
-  const novel = [...alike.values()].map(([first]) => first);
-  return [...new Set([...essentialEvents(events), ...novel, ...ranked])];
+  ];
+}
+
+/**
+ * Keeps the first of the events with the same type, link and source line. A
+ * repeat says less than any new message.
+ */
+function withoutRepeats(events: readonly TimelineEvent[]): TimelineEvent[] {
+  return [...groupBy(events, likenessKey).values()].map(([first]) => first);
 }
 
 function rankOf({ isBlamed, hasClient, origin }: TimelineEvent): number {
   if (isBlamed) return RANKS.blamed;
   if (!hasClient) return RANKS.internal;
+  // The origin is the operation that a request starts, or else a source line.
   const startsOperation = typeof origin === "string";
   return startsOperation ? RANKS.request : RANKS.reply;
 }

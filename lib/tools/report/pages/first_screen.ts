@@ -21,11 +21,13 @@ const LAPTOP = {
   codeRows: 33,
   /** The height of a verdict's row, in rows of code. */
   verdictRowHeight: 1.35,
+  /** The number of characters after which a headline wraps. */
   headlineColumns: 100,
+  /** The number of characters after which a note wraps. */
   noteColumns: 160,
 };
 
-/** A note on a page, which may also have a label of the page's own. */
+/** A note below the headline. Its label may be any text, such as "Error". */
 export type PageNote = Pick<Note, "text" | "rows"> & { label?: string };
 
 /** The verdict at the top of a report. */
@@ -65,19 +67,21 @@ export function namesOf(
   const title = challenge ? CHALLENGES.get(challenge.id)?.title : undefined;
   return [
     challenge && title ? `Challenge ${challenge.id}, ${title}` : workload,
-    // A path such as "." would say nothing.
+    // Resolving turns a path such as "." into the name of its folder.
     program ? basename(resolve(program)) : undefined,
   ];
 }
 
 /** Returns the number of rows of code that fit below a verdict, on a laptop. */
 export function roomBelow({ headline, notes }: Verdict): number {
-  const verdictRows = notes.reduce(
-    (sum, { text, rows = [] }) =>
-      sum + Math.ceil(text.length / LAPTOP.noteColumns) + rows.length,
-    Math.ceil(headline.length / LAPTOP.headlineColumns),
-  );
-  return Math.floor(LAPTOP.codeRows - LAPTOP.verdictRowHeight * verdictRows);
+  const headlineRows = Math.ceil(headline.length / LAPTOP.headlineColumns);
+  const noteRows = notes.reduce((sum, note) => sum + countRows(note), 0);
+  const verdictHeight = LAPTOP.verdictRowHeight * (headlineRows + noteRows);
+  return Math.floor(LAPTOP.codeRows - verdictHeight);
+}
+
+function countRows({ text, rows = [] }: PageNote): number {
+  return Math.ceil(text.length / LAPTOP.noteColumns) + rows.length;
 }
 
 /** Returns one half of the first screen. Its body scrolls if it doesn't fit. */
@@ -128,9 +132,10 @@ function firstScreenHtml(report: Report): Html {
   const panesHtml = panes.some(Boolean)
     ? markup`<div class="panes">${panes}</div>`
     : "";
+  const factsText = plainText(facts.filter(Boolean).join(" · "));
   return markup`<div class="first">
 <header class="top"><span class="brand">${new Html(LOGO)}Gyre</span>
-<p class="soft">${plainText(facts.filter(Boolean).join(" · "))}</p></header>
+<p class="soft">${factsText}</p></header>
 <section class="card verdict ${shade}" tabindex="0">
 <h1>${badge}${plainText(headline)}</h1>
 ${notes.map(noteHtml)}</section>

@@ -6,9 +6,10 @@ import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Hide } from "./secrets.ts";
 
-/** The largest number of messages in the player, and of log lines. */
+/** These limits keep a report small enough for a browser. */
 const MAX_MESSAGES = 20_000;
-/** The largest number of characters of these messages. */
+const MAX_LOG_LINES = 20_000;
+/** The largest number of characters in all messages together. */
 const MAX_CHARACTERS = 10_000_000;
 /**
  * A shortened recording begins this long before the moment at which the player
@@ -21,7 +22,9 @@ const JSON_SCALAR = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 interface RecordedMessage
   extends Pick<SentMessage, "sentUs" | "src" | "dest" | "line"> {
   arrivedUs: number | undefined;
+  /** The time at which a duplicate arrived. */
   againUs: number | undefined;
+  /** The reason for which the message was lost. */
   lost: string | undefined;
 }
 
@@ -57,11 +60,13 @@ export function record(
   hide: Hide | undefined,
 ): Recording {
   const kept = selectMessages(messages, startMs * 1000);
-  const range = kept.length < messageCount ? rangeOf(kept) : undefined;
+  // The run itself may have kept fewer messages than it has counted.
+  const isShortened = kept.length < messageCount;
+  const range = isShortened ? rangeOf(kept) : undefined;
   const keptLogs = logs.filter(({ atMs }) => !range || isDuring(range, atMs));
   return {
     messages: kept.map((message) => recordMessage(message, hide)),
-    logs: keptLogs.slice(0, MAX_MESSAGES).map((log) => recordLog(log, hide)),
+    logs: keptLogs.slice(0, MAX_LOG_LINES).map((log) => recordLog(log, hide)),
     range,
   };
 }
@@ -121,7 +126,10 @@ function recordLog(
   return { atMs, node, text: hide ? hide(shown) : shown };
 }
 
-/** Hides secrets in the strings and numbers of a message, so that it stays JSON. */
+/**
+ * Hides the secrets in a message. Each string and number is replaced on its
+ * own, so that the result is still valid JSON.
+ */
 function hideInJson(json: string, hide: Hide): string {
   return json.replace(JSON_SCALAR, (token) => {
     const text: string = token.startsWith('"') ? JSON.parse(token) : token;

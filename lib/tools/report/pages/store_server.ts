@@ -17,7 +17,7 @@ import { filesPage, runsPage } from "./runs_page.ts";
 const HTML = "text/html; charset=utf-8";
 const TEXT = "text/plain; charset=utf-8";
 /** Content types by extension. Other files, such as logs, are text. */
-const TYPES: Readonly<Record<string, string>> = {
+const CONTENT_TYPES: Readonly<Record<string, string>> = {
   ".html": HTML,
   ".json": "application/json",
   ".png": "image/png",
@@ -27,7 +27,10 @@ const TYPES: Readonly<Record<string, string>> = {
  * The accepted `Host` headers. Refusing others prevents DNS rebinding, in which
  * a website points its own name at 127.0.0.1.
  */
-const LOCAL = /^(127\.0\.0\.1|localhost)(:\d+)?$/;
+const LOCAL_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/;
+
+/** A page that the server has generated, or the path of a file to send. */
+type Content = { html: string } | { file: string };
 
 /** Sends the list of runs, a file, or the entries of a directory. */
 export async function answer(
@@ -41,7 +44,7 @@ export async function answer(
       "cache-control": "no-store",
       "x-content-type-options": "nosniff",
     });
-  if (!LOCAL.test(request.headers.host ?? "")) {
+  if (!LOCAL_HOST.test(request.headers.host ?? "")) {
     writeHead(403, TEXT).end("Use the address 127.0.0.1 or localhost.");
     return;
   }
@@ -53,7 +56,7 @@ export async function answer(
     } else if ("html" in content) {
       writeHead(200, HTML).end(content.html);
     } else {
-      const type = TYPES[extname(content.file)] ?? TEXT;
+      const type = CONTENT_TYPES[extname(content.file)] ?? TEXT;
       await pipeline(createReadStream(content.file), writeHead(200, type));
     }
   } catch (error) {
@@ -62,30 +65,43 @@ export async function answer(
   }
 }
 
-/** Returns the page or the file for the path of a URL. A run's directory leads to its report, unless `wantsFiles` is set. */
+/**
+ * Returns the page or the file for the path of a URL. A run's directory leads
+ * to its report, unless `wantsFiles` is set.
+ */
 function findContent(
   store: string,
   path: string,
   { wantsFiles }: { wantsFiles: boolean },
-): { html: string } | { file: string } | undefined {
+): Content | undefined {
   if (path === "/") {
     const runs = storedRuns(store)
       .map((run) => ({ ...run, results: readResults(store, run) }));
     return { html: runsPage(runs) };
   }
-  const file = resolveInStore(store, path);
-  if (file === undefined) return undefined;
-  const stat = statSync(file);
-  if (!stat.isDirectory()) return stat.isFile() ? { file } : undefined;
-  if (!wantsFiles && existsSync(join(file, "index.html"))) {
+  const target = resolveInStore(store, path);
+  if (target === undefined) return undefined;
+  const stat = statSync(target);
+  if (stat.isFile()) return { file: target };
+  if (!stat.isDirectory()) return undefined; // such as a pipe, which could block
+  if (!wantsFiles && existsSync(join(target, "index.html"))) {
+    // The report may be a link, so it must be resolved in the store, too.
     return findContent(store, `${path}/index.html`, { wantsFiles });
   }
-  const names = readdirSync(file, { withFileTypes: true })
-    .map((entry) => entry.name + (entry.isFile() ? "" : "/")).sort();
-  return { html: filesPage(decodeURIComponent(path), names) };
+  return { html: filesPage(decodeURIComponent(path), listEntries(target)) };
 }
 
-/** Resolves the path of a URL; `undefined` if it doesn't exist, or leads out of the store. */
+/** Returns the sorted names in a directory. All but plain files end in a slash. */
+function listEntries(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true })
+    .map((entry) => entry.isFile() ? entry.name : `${entry.name}/`)
+    .sort();
+}
+
+/**
+ * Returns the real path for the path of a URL, or `undefined` if it doesn't
+ * exist or leads out of the store.
+ */
 function resolveInStore(store: string, path: string): string | undefined {
   try {
     const file = realpathSync(join(store, decodeURIComponent(path)));

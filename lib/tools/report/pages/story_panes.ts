@@ -32,7 +32,10 @@ const NO_LINE = "Gyre knows no line of your code for this run.";
 /** The pane scrolls, so whole functions may take this many rows. */
 const SCROLLED_ROWS = 200;
 
-/** Returns the first screen, and the source lines of a pass, which come below it. */
+/**
+ * Returns the contents of the first screen. If a pass has hints, their source
+ * lines get a section below it.
+ */
 export async function layOutPanes(
   run: Diagnosed,
   sources: Sources,
@@ -76,7 +79,7 @@ function listFacts(run: Diagnosed, invocation: Invocation): Report["facts"] {
 }
 
 /**
- * Returns the notes on what the source lines can't show. If the pane would
+ * Returns the notes on the limits of the quoted source. If the pane would
  * otherwise be empty, a note says that no line is known.
  */
 function listCaveats({ places, functions, caveats }: Story): string[] {
@@ -89,27 +92,32 @@ function listCaveats({ places, functions, caveats }: Story): string[] {
 function describeVerdict(run: Diagnosed): Verdict {
   const { story } = run.diagnosis;
   const { heading, word, error, rest = "" } = story.headline;
-  const rows = [...story.problems.details, ...story.problems.others];
+  const { contrast, details, others } = story.problems;
   const notes: PageNote[] = [
     { label: "Error", text: error ?? "" },
     { text: story.aboutRepeat.join(" ") },
     {
       label: "Reply",
       text: "",
-      rows: contrastRows(story.problems.contrast).map((row) => row.trim()),
+      rows: contrastRows(contrast).map((row) => row.trim()),
     },
     ...story.notes,
-    { label: "More", text: "", rows },
+    { label: "More", text: "", rows: [...details, ...others] },
     { text: rest },
     { text: reportTexts(story.remarks).join(" ") },
   ];
   const ending = endingOf(run);
   return {
     shade: shadeOf(ending),
+    // A warning belongs to the verdict's word, or else to the headline.
     word: word ? withWarning(word, ending) : undefined,
     headline: word ? heading : withWarning(heading, ending),
-    notes: notes.filter((note) => note.text !== "" || note.rows?.length),
+    notes: notes.filter(hasContent),
   };
+}
+
+function hasContent({ text, rows = [] }: PageNote): boolean {
+  return text !== "" || rows.length > 0;
 }
 
 /** Returns the lines of those notes that are not only for the terminal. */
@@ -144,7 +152,10 @@ function codePane(
   );
 }
 
-/** Returns the messages of a failure, or else the figures of a valid run that missed a limit. */
+/**
+ * Returns the pane with the messages of a failure. Without messages, a valid
+ * run gets its figures, as it has missed a limit, and any other run gets nothing.
+ */
 function evidencePane(run: Diagnosed): Content {
   const { arrows, periods } = run.diagnosis.story;
   if (!isNonEmpty(arrows)) {

@@ -28,11 +28,11 @@ const PARTIAL_LATENCIES =
 export function listOpeningLines(run: Diagnosed): Statement[] {
   const { headline: { line }, opening, isSearch } = run.diagnosis.story;
   if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
-  const lines = run.passed ? passLines(run) : shortfallLines(run);
+  const lines = run.passed ? describePass(run) : describeValidFailure(run);
   return [...lines, ...challengeLines(run)];
 }
 
-function passLines(run: Diagnosed): Statement[] {
+function describePass(run: Diagnosed): Statement[] {
   const { headline: { line }, opening } = run.diagnosis.story;
   return [
     `${line}. ${describeCost(run)}`,
@@ -44,15 +44,22 @@ function passLines(run: Diagnosed): Statement[] {
   ];
 }
 
-/** Describes a run that is valid, but doesn't pass. The reason comes first: a limit, or else a hint. */
-function shortfallLines(run: Diagnosed): Statement[] {
-  const { headline: { line }, opening } = run.diagnosis.story;
+/**
+ * Describes a run that is valid, but doesn't pass. The reason comes first: the
+ * table with a limit that is not met, or else the hints.
+ */
+function describeValidFailure(run: Diagnosed): Statement[] {
+  const { headline: { line }, opening: hints } = run.diagnosis.story;
   const table = [...figureTable(run), ...lateLines(run)];
-  const but = run.undecided ? "but the limits can't be judged" : "but";
-  const reasons = run.limits.every(({ met }) => met)
-    ? [`${line}, but --strict allows no such hints:`, ...opening, ...table]
-    : [`${line}, ${but}:`, ...table, ...opening];
-  return [...reasons, ...inflatedLines(run), describeCost(run)];
+  const closing = [...inflatedLines(run), describeCost(run)];
+  if (run.limits.every(({ met }) => met)) {
+    const intro = `${line}, but --strict allows no such hints:`;
+    return [intro, ...hints, ...table, ...closing];
+  }
+  const intro = run.undecided
+    ? `${line}, but the limits can't be judged:`
+    : `${line}, but:`;
+  return [intro, ...table, ...hints, ...closing];
 }
 
 /**
@@ -62,30 +69,36 @@ function shortfallLines(run: Diagnosed): Statement[] {
  */
 function inflatedLines({ inflated, traffic }: Diagnosed): Statement[] {
   if (inflated === undefined) return [];
-  const kinds = traffic ? figureLines(inflated.figure, traffic) : [];
-  return [...inflatedNotes(inflated), ...kinds.map((line) => `    ${line}`)];
+  const types = traffic ? figureLines(inflated.figure, traffic) : [];
+  return [...inflatedNotes(inflated), ...types.map((line) => `    ${line}`)];
 }
 
+/**
+ * Returns the figures that matter for a run's challenge: those with limits, or
+ * else its requests to services, or else its latencies.
+ */
 function figureTable(run: Diagnosed): string[] {
   const { limits, figures, gap, traffic, challenge } = run;
-  const { last } = run.diagnosis.story;
+  const { last: lastRun } = run.diagnosis.story;
+  const hasPartialLatencies = Boolean(gap);
   if (limits.length > 0) {
-    const table = limitLines(limits, traffic, last?.limits ?? []);
-    return gap ? [...table, PARTIAL_LATENCIES] : table;
+    const table = limitLines(limits, traffic, lastRun?.limits ?? []);
+    return hasPartialLatencies ? [...table, PARTIAL_LATENCIES] : table;
   }
   const official = challenge ? CHALLENGES.get(challenge.id) : undefined;
   if (traffic && official?.showsServiceRequestCount) {
     return [
-      ...serviceLines(traffic, last?.traffic),
+      ...serviceLines(traffic, lastRun?.traffic),
       ...analysisGapLines(traffic),
     ];
   }
-  return gap ? [] : latencyLines(figures);
+  return hasPartialLatencies ? [] : latencyLines(figures);
 }
 
 /** Describes the time until all nodes knew a value. */
 function latencyLines({ stableLatenciesMs }: Figures): string[] {
   if (stableLatenciesMs === undefined) return [];
+  // The keys are quantiles.
   const { 0.5: median, 1: maximum } = stableLatenciesMs;
   return [
     `All nodes had a message ${median} ms (median), ${maximum} ms (maximum) after a client knew that it was stored.`,

@@ -23,7 +23,7 @@ export const FIGURES: readonly (keyof Limits)[] = [
   "maximumLatencyMs",
 ];
 
-/** Formats a figure with its unit, such as "1,097 ms". */
+/** Formats a figure, such as "12.5" or "1,097 ms". A missing figure is "-". */
 export function figureText(
   figure: keyof Limits,
   value: number | undefined,
@@ -48,10 +48,11 @@ export function limitLines(
 ): string[] {
   const [heading = "", ...rows] = alignFigures(limits, last);
   const lines = limits.flatMap((checked, i) => {
-    if (checked.met) return rows.slice(i, i + 1);
+    const row = rows[i] ?? "";
+    if (checked.met) return [row];
     const reasons = traffic ? figureLines(checked.figure, traffic) : [];
     return [
-      `${rows[i]}   ${missText(checked)}`,
+      `${row}   ${missText(checked)}`,
       ...reasons.map((line) => `    ${line}`),
     ];
   });
@@ -78,8 +79,12 @@ function alignFigures(
     ];
   });
   const heading = ["", "this run", hasLast ? "last run" : "", "limit"];
-  const { name, thisRun, lastRun } = COLUMN_WIDTHS;
-  const widths = [name, thisRun, hasLast ? lastRun : 0, COLUMN_WIDTHS.limit];
+  const widths = [
+    COLUMN_WIDTHS.name,
+    COLUMN_WIDTHS.thisRun,
+    hasLast ? COLUMN_WIDTHS.lastRun : 0,
+    COLUMN_WIDTHS.limit,
+  ];
   return alignColumns([heading, ...rows], { ...FIGURE_LAYOUT, widths });
 }
 

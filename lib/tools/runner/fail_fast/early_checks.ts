@@ -61,11 +61,14 @@ export function createEarlyChecks(
   };
 }
 
+/** Returns `undefined` if no start of the history could prove a failure. */
 function chooseChecker(
   options: TestOptions,
   test: RunningTest,
 ): Checker | undefined {
   const { workload, history } = test;
+  // A check of the final reads proves nothing before the end. Such a test can
+  // fail early only if it demands total availability.
   const needsWholeRun = workload.checksOnlyFinalReads &&
     options.availability !== 1;
   if (needsWholeRun) return undefined;
@@ -93,7 +96,8 @@ function createLocalChecker(
     poll() {
       const newMessages = messageCount() - messagesAtLastCheck;
       if (newMessages < checkCost * history.length) return false;
-      const elapsedMs = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);
+      const loadStartMs = history[0]?.invokedAt ?? 0;
+      const elapsedMs = time.nowUs() / 1000 - loadStartMs;
       if (elapsedMs > CHECKED_SHARE * timeLimitMs) return false;
       messagesAtLastCheck = messageCount();
       return isCertainFailure(workload, history, availability);

@@ -18,7 +18,10 @@ import {
  * A library answers with these errors if a handler is missing or has thrown.
  * Another error may be the right reply.
  */
-const UNHANDLED: readonly unknown[] = [ErrorCode.notSupported, ErrorCode.crash];
+const UNHANDLED_CODES: readonly number[] = [
+  ErrorCode.notSupported,
+  ErrorCode.crash,
+];
 
 /**
  * The result of a comparison. Its lists are empty if there is a difference.
@@ -32,7 +35,7 @@ export interface Comparison {
   unanswered: readonly Request[];
   /**
    * The requests whose reply is not in the sample, and is an error of
-   * {@linkcode UNHANDLED}.
+   * {@linkcode UNHANDLED_CODES}.
    */
   unhandled: readonly (Request & { code: number })[];
 }
@@ -47,6 +50,7 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
 
   const difference = findDifference(expected, lines, isPartial);
   if (difference) {
+    // Find out whether the lines differ only in their `msg_id`.
     const differenceWithoutIds = findDifference(
       expected.map(withoutId),
       lines.map(withoutId),
@@ -56,6 +60,19 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
     return { difference, uncompared: [], unanswered: [], unhandled: [] };
   }
 
+  return checkRest(unlisted, expected, lines);
+}
+
+/**
+ * Checks the output after the expected lines.
+ *
+ * @param unlisted The requests that have no reply among the expected lines.
+ */
+function checkRest(
+  unlisted: readonly Request[],
+  expected: readonly string[],
+  lines: readonly string[],
+): Comparison {
   const uncompared = lines.slice(expected.length);
   const replies = findReplies(unlisted, uncompared);
   // An exercise may answer with text, and Gyre can't tell which request that is
@@ -64,12 +81,12 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
   const unanswered = hasText
     ? []
     : unlisted.filter((request) => !replies.has(request));
-  const unhandled = [...replies]
-    .filter(([, { body }]) =>
-      body["type"] === "error" && UNHANDLED.includes(body["code"])
-    )
-    .map(([request, { body }]) => ({ ...request, code: Number(body["code"]) }));
-  return { difference, uncompared, unanswered, unhandled };
+  const unhandled = [...replies].flatMap(([request, { body }]) => {
+    if (body["type"] !== "error") return [];
+    const code = UNHANDLED_CODES.find((known) => known === body["code"]);
+    return code === undefined ? [] : { ...request, code };
+  });
+  return { difference: undefined, uncompared, unanswered, unhandled };
 }
 
 /**
@@ -84,7 +101,14 @@ function findDifference(
 ): Difference | undefined {
   if (!isPartial) return firstDifference(expected, lines);
   const inStart = firstDifference(expected, lines.slice(0, expected.length));
-  if (inStart) return inStart;
+  return inStart ?? findTextInRest(expected, lines);
+}
+
+/** Finds the first line after the expected ones that is not a message. */
+function findTextInRest(
+  expected: readonly string[],
+  lines: readonly string[],
+): Difference | undefined {
   // A body without an envelope counts as a message only if the expected lines
   // have one too.
   const allowsBodies = expected.some((line) => !readMessage(line)?.envelope);

@@ -1,4 +1,7 @@
-/** Writes the partial findings of a leak check that ended without a verdict. */
+/**
+ * Writes the partial findings of a leak check that ended without a verdict. A
+ * question is a condition that the check tests, such as the loss of messages.
+ */
 import { joinWithAnd } from "../../../../util/join_with_and.ts";
 import { isNonEmpty, lastItem } from "../../../../util/non_empty.ts";
 import { counted, rounded } from "../../amounts.ts";
@@ -29,19 +32,20 @@ export function describePartialFindings(
     }];
   }
   const healthy = samples.findLast(({ question }) => question === "healthy");
-  if (reason === "too-few" && run.question === undefined && healthy) {
+  const lacksReplies = reason === "too-few" && run.question === undefined;
+  if (lacksReplies && healthy) {
     const replies = rounded(healthy.replies);
     const requests = counted(healthy.requests, "request");
     return [`A healthy cluster answered only ${replies} of ${requests}.`];
   }
 
-  const wasWaiting = reason === "too-few" || reason === "out-of-time";
+  const lackedEvidence = reason === "too-few" || reason === "out-of-time";
+  // If some sites were growing, more lost messages would not have made a pass.
+  const mightHavePassed = lackedEvidence && run.sites.length === 0;
   const questionSamples = samples.filter(({ question }) =>
     question === run.question
   );
-  const shortfall = wasWaiting && run.sites.length === 0
-    ? describeShortfall(questionSamples)
-    : [];
+  const shortfall = mightHavePassed ? describeShortfall(questionSamples) : [];
   return [...shortfall, ...describeGrowthSoFar(run, shown)];
 }
 

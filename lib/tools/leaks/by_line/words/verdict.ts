@@ -10,6 +10,7 @@ import type {
   ByLine,
   LeakResult,
   Lingering,
+  NoLeak,
   NoVerdict,
 } from "../../verdict.ts";
 import { isLineSample, type LineSample, spanOf } from "../samples.ts";
@@ -39,18 +40,7 @@ export function describeByLine(
     return { headline: noVerdictHeadline(verdict), statements };
   }
   if (verdict.verdict === "no-leak") {
-    const withLoss = samples.filter(({ question }) => question === "lost");
-    const text = describePass(
-      verdict,
-      run,
-      withLoss,
-      listUncheckedBugs(workload),
-    );
-    const longestMs = Math.max(...samples.map(({ ms }) => ms));
-    text.statements.push(
-      ...describeWait(run, longestMs, ", as nothing was left after that"),
-    );
-    return text;
+    return describeNoLeak(verdict, run, samples, workload);
   }
   if (run.lingering) return describeLingeringLeak(run.lingering, workload);
   if (!shown) throw new RangeError("a leak needs the samples of its question");
@@ -58,12 +48,31 @@ export function describeByLine(
   text.statements.push(
     ...describeWait(run, run.deadlineMs, ": a longer one can look like a leak"),
   );
+  // If a known library leaks, the user has nothing to look for in the code.
   if (!result.library) text.statements.push(...nextStep(run.sites));
   return text;
 }
 
+/** Describes a pass, and the wait that it rests on. */
+function describeNoLeak(
+  verdict: NoLeak,
+  run: ByLine,
+  samples: readonly LineSample[],
+  workload: LeakOptions["load"],
+): LeakText {
+  const withLoss = samples.filter(({ question }) => question === "lost");
+  const unchecked = listUncheckedBugs(workload);
+  const text = describePass(verdict, run, withLoss, unchecked);
+  const longestMs = Math.max(...samples.map(({ ms }) => ms));
+  text.statements.push(
+    ...describeWait(run, longestMs, ", as nothing was left after that"),
+  );
+  return text;
+}
+
 /**
- * Returns the question that the verdict is about, with its sites and samples.
+ * Returns the question (the tested condition, such as lost messages) that the
+ * verdict is about, with its sites and samples.
  */
 function findShown(
   { question, sites }: ByLine,
@@ -107,6 +116,7 @@ function describeWait(
   ];
 }
 
+/** Describes memory that is freed, but later than the workload allows. */
 function describeLingeringLeak(
   lingering: Lingering,
   { leakLoad: { maxCallbackLifetimeMs = Infinity } }: LeakOptions["load"],

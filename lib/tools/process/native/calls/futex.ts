@@ -17,7 +17,14 @@ const WAKE_BITSET = 10;
 const PRIVATE = 128;
 const ON_WALL_CLOCK = 256;
 const OPERATION_MASK = 127;
+/** The bit set that matches every waiter. */
 const ALL_BITS = -1;
+/**
+ * The positions of the arguments of `futex`. The value is the expected content
+ * of the futex for a wait, and the number of threads for a wake.
+ */
+const ARG = { address: 0, flags: 1, value: 2, timeout: 3, bits: 5 } as const;
+const FUTEX_BYTES = 4;
 /**
  * Replaces the wait of a woken thread. It is due at once, and returns success.
  */
@@ -26,9 +33,15 @@ const WOKEN: Wait = { untilNs: 0, finish: () => 0 };
 const finish: Wait["finish"] = (reason) =>
   reason === "timeout" ? -ERRNO.ETIMEDOUT : -ERRNO.EINTR;
 
+function readFutex(thread: Thread, address: number): number {
+  return thread.peek(address, FUTEX_BYTES).getInt32(0, true);
+}
+
+/** Lets a thread wait, unless the futex no longer has the expected value. */
 function wait(thread: Thread, untilNs: number, bits: number): Outcome {
-  const [address, value] = [thread.long(0), thread.int(2)];
-  if (thread.peek(address, 4).getInt32(0, true) !== value) return -ERRNO.EAGAIN;
+  const address = thread.long(ARG.address);
+  const value = thread.int(ARG.value);
+  if (readFutex(thread, address) !== value) return -ERRNO.EAGAIN;
   return {
     untilNs: Math.max(untilNs, thread.node.clock.ns + SLACK_NS),
     futex: { address, value, bits },
@@ -36,10 +49,11 @@ function wait(thread: Thread, untilNs: number, bits: number): Outcome {
   };
 }
 
+/** Wakes random waiters that share one of the `bits`, and returns their number. */
 function wake(thread: Thread, maxCount: number, bits: number): number {
   const { tasks, order } = thread.node;
-  const address = thread.long(0);
-  const isPrivate = (thread.int(1) & PRIVATE) !== 0;
+  const address = thread.long(ARG.address);
+  const isPrivate = (thread.int(ARG.flags) & PRIVATE) !== 0;
   // A shared futex has the same address in a forked child.
   const waiting = tasks.threads.filter((other) => {
     const futex = other.wait?.futex;
@@ -55,23 +69,23 @@ function wake(thread: Thread, maxCount: number, bits: number): number {
 }
 
 /**
- * Wakes the threads that wait for the end of a thread. The kernel has cleared
- * the word with its id.
+ * Wakes the threads that wait for the end of a thread. They wait on a futex
+ * with its id, which the kernel sets to 0 when it ends. So this wakes each
+ * waiter in the process whose futex has become 0.
  */
 export function wakeJoiners({ node, process }: Thread): void {
   for (const thread of node.tasks.threadsOf(process)) {
     const futex = thread.wait?.futex;
     if (futex === undefined || futex.value === 0) continue;
-    if (thread.peek(futex.address, 4).getInt32(0, true) === 0) {
-      thread.wait = WOKEN;
-    }
+    if (readFutex(thread, futex.address) === 0) thread.wait = WOKEN;
   }
 }
 
+/** The handler of the system call `futex`. */
 export const FUTEX_CALLS: Handlers = {
   futex(thread) {
-    const flags = thread.int(1);
-    const timeoutAddress = thread.long(3);
+    const flags = thread.int(ARG.flags);
+    const timeoutAddress = thread.long(ARG.timeout);
     const operation = flags & OPERATION_MASK;
     switch (operation) {
       case WAIT:
@@ -79,14 +93,16 @@ export const FUTEX_CALLS: Handlers = {
       case WAIT_BITSET: {
         const isWall = (flags & ON_WALL_CLOCK) !== 0;
         const untilNs = readDeadline(thread, timeoutAddress, isWall);
-        return wait(thread, untilNs, thread.int(5));
+        return wait(thread, untilNs, thread.int(ARG.bits));
       }
       case WAKE:
-        return wake(thread, thread.int(2), ALL_BITS);
+        return wake(thread, thread.int(ARG.value), ALL_BITS);
       case WAKE_BITSET:
-        return wake(thread, thread.int(2), thread.int(5));
+        return wake(thread, thread.int(ARG.value), thread.int(ARG.bits));
       case REQUEUE:
-      case CMP_REQUEUE: // waiters must expect needless wake-ups
+      case CMP_REQUEUE:
+        // Linux would move most waiters to another futex. Waking them all is
+        // correct too, because waiters must expect spurious wake-ups.
         return wake(thread, Infinity, ALL_BITS);
       default:
         throw new Unsupported(
