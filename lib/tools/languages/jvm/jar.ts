@@ -119,8 +119,8 @@ function classesIn(bytes: Buffer): string[] {
   for (let index = 1; index < bytes.readUint16BE(CONSTANTS.count); index++) {
     const tag = bytes.readUint8(at);
     const operand = bytes.readUint16BE(at + 1);
-    const size = CONSTANT_SIZES[tag];
-    if (size === undefined) throw new RangeError(`unknown constant ${tag}`);
+    const size = CONSTANT_SIZES[tag] ?? 0;
+    if (size === 0) throw new RangeError(`unknown constant ${tag}`);
     at += size;
     if (tag === TAG.text) {
       // The operand is the length of the text, which follows it.

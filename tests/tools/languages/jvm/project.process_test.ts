@@ -34,11 +34,19 @@ function classFile(...names: string[]) {
   ]);
 }
 
-/** The manifest is stored, and the classes are compressed. */
-function jar(manifest: string, classes: Record<string, string[]> = {}) {
-  const files = Object.entries(classes).map(([name, uses]) =>
-    [`${name}.class`, deflateRawSync(classFile(...uses)), 8] as const
-  );
+/**
+ * The manifest is stored, and the classes are compressed.
+ *
+ * @param classes For each class, the classes that it refers to, or its bytes.
+ */
+function jar(
+  manifest: string,
+  classes: Record<string, string[] | Buffer> = {},
+) {
+  const files = Object.entries(classes).map(([name, given]) => {
+    const bytes = Array.isArray(given) ? classFile(...given) : given;
+    return [`${name}.class`, deflateRawSync(bytes), 8] as const;
+  });
   const bodies: Buffer[] = [];
   const directory = [
     ["META-INF/MANIFEST.MF", Buffer.from(manifest), 0] as const,
@@ -95,6 +103,16 @@ posixTest(
     );
   },
 );
+
+Deno.test("a jar is damaged if its class has a constant of an unknown kind", () => {
+  const firstTagAt = 10;
+  for (const tag of [0, 2, 13, 14, 21]) {
+    const bytes = classFile();
+    bytes[firstTagAt] = tag;
+    const folder = folderWith({ "a.jar": jar("Main-Class: A", { A: bytes }) });
+    assertEquals(readJar(join(folder, "a.jar")), undefined, `tag ${tag}`);
+  }
+});
 
 posixTest(
   "the JVM: each program counts once, with its newest complete build",
