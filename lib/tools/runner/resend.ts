@@ -6,6 +6,7 @@ import { problem } from "../../testing/checkers/finding.ts";
 import {
   type Finding,
   type HistoryEntry,
+  type Operation,
   requestTypeOf,
 } from "../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
@@ -29,9 +30,6 @@ const QUIET_ATTEMPTS = 4;
 const MAX_ATTEMPTS = 12;
 /** After this time, each node gets only one request of each type, in ms. */
 const BUDGET_MS = 10_000;
-
-/** The parts of a history entry from which a workload creates a request. */
-type Operation = Parameters<TestWorkload["request"]>[0];
 
 /** A request that is sent again, without its times and its outcome. */
 type Attempt = Omit<
