@@ -1,5 +1,5 @@
 /** The server of `gyre serve` and `gyre playground`. */
-import type { Server } from "node:http";
+import type { Server, ServerResponse } from "node:http";
 import { assertEquals, assertRejects } from "@std/assert";
 import { main as playground } from "../../lib/commands/playground/main.ts";
 import { serveLocally } from "../../lib/commands/shared/local_server.ts";
@@ -12,10 +12,11 @@ import { runMain } from "../support/run_script.ts";
 test("a local server announces its address, and serves until it closes", async () => {
   const announced = deferred<string>();
   using _ = replaced(console, { log: announced.resolve });
-  const serving = serveLocally(0, "2 runs", ({ socket }, response) => {
+  function answerOnce(this: Server, _: unknown, response: ServerResponse) {
     response.setHeader("connection", "close").end("a page");
-    (socket as unknown as { server: Server }).server.close();
-  });
+    this.close();
+  }
+  const serving = serveLocally(0, "2 runs", answerOnce);
   const [, url, port] =
     /^2 runs: (http:\/\/127\.0\.0\.1:(\d+)\/) \(Ctrl\+C ends it\)$/.exec(
       await announced.promise,

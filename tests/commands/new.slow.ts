@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { main } from "../../lib/commands/new/main.ts";
-import { root } from "../support/root.ts";
+import { CONFIG_FILES, root } from "../support/root.ts";
 import { Project } from "../support/project.ts";
 import { runMain } from "../support/run_script.ts";
 import { test } from "../support/permissions.ts";
@@ -16,9 +16,7 @@ const MESSAGES = `
 /** Copies the files that `gyre new` needs. */
 function copyCheckout(to: string): void {
   const folders = ["lib", "scripts", "templates"];
-  for (
-    const name of [...folders, "main.ts", "deno.json", "playground/deno.json"]
-  ) {
+  for (const name of [...folders, "main.ts", ...CONFIG_FILES]) {
     cpSync(new URL(name, root), `${to}/${name}`, { recursive: true });
   }
 }

@@ -8,6 +8,7 @@ import type {
   Task,
 } from "../../lib/commands/shared/challenges/command.ts";
 import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import { listCandidateFiles } from "../../lib/commands/shared/picking/pick_program.ts";
 import { eventsIn } from "../../lib/commands/shared/round/round.ts";
 import { recordRows } from "../../lib/commands/shared/round/rows.ts";
 import { readSaved } from "../../lib/commands/shared/saved/file.ts";
@@ -17,6 +18,10 @@ import {
   packResult,
   RowThreads,
 } from "../../lib/commands/shared/table/row_threads.ts";
+import {
+  createSaveCommand,
+  unsavedLines,
+} from "../../lib/commands/shared/table/saving_advice.ts";
 import {
   dropUnsolved,
   untested,
@@ -31,6 +36,7 @@ import {
 } from "../../lib/tools/report/terminal/command_result.ts";
 import type { Knowledge } from "../../lib/tools/runner/knowledge.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
+import { test } from "../support/permissions.ts";
 import { replaced } from "../support/replaced.ts";
 import { resultWith } from "../support/results.ts";
 import { root } from "../support/root.ts";
@@ -474,3 +480,28 @@ posixTest(
     assertEquals(rows, [28, 28]);
   },
 );
+
+test("advice: programs and challenges that gyre.json lacks are named, with a command that fits one", () => {
+  const rows: Row[] = [{ id: "1", program: "./used" }, {
+    id: "2",
+    program: undefined,
+  }];
+  const save = createSaveCommand({
+    args: ["all"],
+    parsed: parseWithoutHelp(TEST, ["all"]),
+  }, "gyre");
+  const advice = (unlisted: string[], ...paths: string[]) => {
+    const found = paths.map((path) => ({ path, kind: "program" as const }));
+    const unsaved = listCandidateFiles(found, ".");
+    return unsavedLines({ unlisted, unsaved }, rows, "FILE", save);
+  };
+  assertEquals(advice([], "used"), []);
+  assertEquals(advice([], "."), ["Programs that FILE doesn't name: ."]);
+  assertEquals(advice(["4", "5a"], "used"), [
+    "Not in FILE: 4, 5a. To add one: gyre test 4 --bin PROGRAM --save",
+  ]);
+  assertEquals(advice(["4", "5a"], "tool", "kafka"), [
+    "Programs that FILE doesn't name: tool, kafka",
+    "Not in FILE: 4, 5a. To add one: gyre test 5a --bin kafka --save",
+  ]);
+});

@@ -2,7 +2,6 @@
 import process from "node:process";
 import { assertEquals } from "@std/assert";
 import type { Task } from "../../lib/commands/shared/challenges/command.ts";
-import { listCandidateFiles } from "../../lib/commands/shared/picking/pick_program.ts";
 import { describeProgram } from "../../lib/commands/shared/picking/words.ts";
 import { startPrintingFailures } from "../../lib/commands/shared/round/failures.ts";
 import { searchRows } from "../../lib/commands/shared/round/rows.ts";
@@ -29,7 +28,6 @@ import {
 import {
   choiceLines,
   createSaveCommand,
-  unsavedLines,
 } from "../../lib/commands/shared/table/saving_advice.ts";
 import { formatRowAsJson } from "../../lib/commands/shared/table/row_json.ts";
 import { tableLines } from "../../lib/commands/shared/table/table.ts";
@@ -54,7 +52,6 @@ import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { parseExact, stringifyExact } from "../../lib/util/exact_json.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { replaced } from "../support/replaced.ts";
-import { test } from "../support/permissions.ts";
 import { resultWith, storedIn } from "../support/results.ts";
 import { captureConsole, words } from "./helpers.ts";
 
@@ -333,32 +330,6 @@ Deno.test("advice: a command to save keeps the user's variables and arguments", 
       "gyre test all --bin d --env A=1 --save",
     ],
   );
-});
-
-test("advice: programs and challenges that gyre.json lacks are named, with a command that fits one", () => {
-  const rows: Row[] = [{ id: "1", program: "./used" }, {
-    id: "2",
-    program: undefined,
-  }];
-  const advice = (unlisted: string[], ...paths: string[]) => {
-    const found = paths.map((path) => ({ path, kind: "program" as const }));
-    const unsaved = listCandidateFiles(found, ".");
-    return unsavedLines(
-      { unlisted, unsaved },
-      rows,
-      "FILE",
-      saveCommandFor("all"),
-    );
-  };
-  assertEquals(advice([], "used"), []);
-  assertEquals(advice([], "."), ["Programs that FILE doesn't name: ."]);
-  assertEquals(advice(["4", "5a"], "used"), [
-    "Not in FILE: 4, 5a. To add one: gyre test 4 --bin PROGRAM --save",
-  ]);
-  assertEquals(advice(["4", "5a"], "tool", "kafka"), [
-    "Programs that FILE doesn't name: tool, kafka",
-    "Not in FILE: 4, 5a. To add one: gyre test 5a --bin kafka --save",
-  ]);
 });
 
 Deno.test("advice: each undecided row gets its commands, after those that ran are saved", () => {

@@ -1,4 +1,5 @@
 /** The real editor in a simulated DOM: its files, marks, completions and keys. */
+import "../../support/without_env.ts";
 import { assertEquals } from "@std/assert";
 // Each pinned package must load before those that depend on it. Otherwise, they get a newer copy.
 import "@codemirror/state";
@@ -42,6 +43,9 @@ async function loadEditor() {
   return await import("../../../playground/editor/code_mirror.ts");
 }
 const { createEditor } = await loadEditor();
+
+/** Before 2.9, Deno hides the global `window` from npm packages, and CodeMirror needs it. */
+const ignore = /^2\.[0-8]\./.test(Deno.version.deno);
 
 let fileCount = 0;
 
@@ -139,31 +143,41 @@ class Editor implements AsyncDisposable {
   }
 }
 
-Deno.test("editor: only the user's own changes count as edits", async () => {
-  await using editor = await Editor.open("a");
-  editor.handle.show({ id: "other", code: "x" });
-  editor.handle.show({ id: "other", code: "y" });
-  assertEquals([editor.code, editor.calls], ["y", []]);
-  await editor.type(";");
-  assertEquals(editor.calls, ["edited y;"]);
-});
+Deno.test(
+  "editor: only the user's own changes count as edits",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("a");
+    editor.handle.show({ id: "other", code: "x" });
+    editor.handle.show({ id: "other", code: "y" });
+    assertEquals([editor.code, editor.calls], ["y", []]);
+    await editor.type(";");
+    assertEquals(editor.calls, ["edited y;"]);
+  },
+);
 
-Deno.test("editor: each file keeps its undo history, unless its code has changed elsewhere", async () => {
-  await using editor = await Editor.open("a");
-  const { id } = editor.file;
-  await editor.type(";");
-  editor.handle.show({ id: "other", code: "x" });
-  assertEquals(undo(editor.view), false);
-  editor.handle.show({ id, code: "a;" });
-  assertEquals([undo(editor.view), editor.code], [true, "a"]);
+Deno.test(
+  "editor: each file keeps its undo history, unless its code has changed elsewhere",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("a");
+    const { id } = editor.file;
+    await editor.type(";");
+    editor.handle.show({ id: "other", code: "x" });
+    assertEquals(undo(editor.view), false);
+    editor.handle.show({ id, code: "a;" });
+    assertEquals([undo(editor.view), editor.code], [true, "a"]);
 
-  await editor.type("!");
-  editor.handle.show({ id: "other", code: "x" });
-  editor.handle.show({ id, code: "changed" });
-  assertEquals([undo(editor.view), editor.code], [false, "changed"]);
-});
+    await editor.type("!");
+    editor.handle.show({ id: "other", code: "x" });
+    editor.handle.show({ id, code: "changed" });
+    assertEquals([undo(editor.view), editor.code], [false, "changed"]);
+  },
+);
 
-Deno.test("editor: the copy that an edit creates is already on the screen", async () => {
+Deno.test("editor: the copy that an edit creates is already on the screen", {
+  ignore,
+}, async () => {
   await using editor = await Editor.open("a");
   editor.copyId = "copy";
   await editor.type(";");
@@ -172,47 +186,61 @@ Deno.test("editor: the copy that an edit creates is already on the screen", asyn
   assertEquals(editor.view.state === state, true);
 });
 
-Deno.test("editor: the undo history outlasts the editor", async () => {
-  let file;
-  {
-    await using editor = await Editor.open("a");
+Deno.test(
+  "editor: the undo history outlasts the editor",
+  { ignore },
+  async () => {
+    let file;
+    {
+      await using editor = await Editor.open("a");
+      await editor.type(";");
+      file = { id: editor.file.id, code: "a;" };
+    }
+    const page = await RenderedPage.open({ view: () => null });
+    await using editor = new Editor(page, file);
+    assertEquals([undo(editor.view), editor.code], [true, "a"]);
+  },
+);
+
+Deno.test(
+  "editor: differences from earlier code are highlighted until the code changes",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("a\nx\ny\nd", "a\nb\nc\nd\ne");
+    assertEquals(editor.lines(), ["a", "-b\nc", "+x", "+y", "d", "-e"]);
+    editor.handle.show({ ...editor.file, before: "x\ny\nd" });
+    assertEquals(editor.lines(), ["+a", "x", "y", "d"]);
+    editor.handle.show({ id: editor.file.id, code: editor.code });
+    assertEquals(editor.lines(), ["a", "x", "y", "d"]);
+    editor.handle.show({ ...editor.file, before: "a\nz\nx\ny\nd" });
+    assertEquals(editor.lines(), ["a", "-z", "x", "y", "d"]);
     await editor.type(";");
-    file = { id: editor.file.id, code: "a;" };
-  }
-  const page = await RenderedPage.open({ view: () => null });
-  await using editor = new Editor(page, file);
-  assertEquals([undo(editor.view), editor.code], [true, "a"]);
-});
+    assertEquals(editor.lines(), ["a", "x", "y", "d;"]);
+  },
+);
 
-Deno.test("editor: differences from earlier code are highlighted until the code changes", async () => {
-  await using editor = await Editor.open("a\nx\ny\nd", "a\nb\nc\nd\ne");
-  assertEquals(editor.lines(), ["a", "-b\nc", "+x", "+y", "d", "-e"]);
-  editor.handle.show({ ...editor.file, before: "x\ny\nd" });
-  assertEquals(editor.lines(), ["+a", "x", "y", "d"]);
-  editor.handle.show({ id: editor.file.id, code: editor.code });
-  assertEquals(editor.lines(), ["a", "x", "y", "d"]);
-  editor.handle.show({ ...editor.file, before: "a\nz\nx\ny\nd" });
-  assertEquals(editor.lines(), ["a", "-z", "x", "y", "d"]);
-  await editor.type(";");
-  assertEquals(editor.lines(), ["a", "x", "y", "d;"]);
-});
+Deno.test(
+  "editor: an error is marked only at a line that exists",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("one\ntwo");
+    const markAt = (line?: number) => {
+      editor.handle.mark({ message: "Wrong", line } as never);
+      return editor.errors();
+    };
+    assertEquals(markAt(2), ["error at two: Wrong"]);
+    assertEquals(markAt(3), []);
+    assertEquals(markAt(1), ["error at one: Wrong"]);
+    assertEquals(markAt(undefined), []);
+    markAt(1);
+    editor.handle.mark(undefined);
+    assertEquals(editor.errors(), []);
+  },
+);
 
-Deno.test("editor: an error is marked only at a line that exists", async () => {
-  await using editor = await Editor.open("one\ntwo");
-  const markAt = (line?: number) => {
-    editor.handle.mark({ message: "Wrong", line } as never);
-    return editor.errors();
-  };
-  assertEquals(markAt(2), ["error at two: Wrong"]);
-  assertEquals(markAt(3), []);
-  assertEquals(markAt(1), ["error at one: Wrong"]);
-  assertEquals(markAt(undefined), []);
-  markAt(1);
-  editor.handle.mark(undefined);
-  assertEquals(editor.errors(), []);
-});
-
-Deno.test("editor: completions fit the variable and the place in the code", async () => {
+Deno.test("editor: completions fit the variable and the place in the code", {
+  ignore,
+}, async () => {
   const expected: [before: string, typed: string, completions: string[]][] = [
     ["", "node.", ["every", "on"]],
     ["", "node.ev", ["every"]],
@@ -238,24 +266,30 @@ Deno.test("editor: completions fit the variable and the place in the code", asyn
   assertEquals(found, expected);
 });
 
-Deno.test("editor: Enter accepts only a completion that the user has chosen, and Tab any", async () => {
-  await using editor = await Editor.open("");
-  async function codeAfter(typed: string, ...keys: string[]) {
-    editor.handle.show({ id: `file ${++fileCount}`, code: "" });
-    await editor.type(typed);
-    for (const key of keys) {
-      if (key === "ask") await editor.askForCompletions();
-      else editor.press(key);
+Deno.test(
+  "editor: Enter accepts only a completion that the user has chosen, and Tab any",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("");
+    async function codeAfter(typed: string, ...keys: string[]) {
+      editor.handle.show({ id: `file ${++fileCount}`, code: "" });
+      await editor.type(typed);
+      for (const key of keys) {
+        if (key === "ask") await editor.askForCompletions();
+        else editor.press(key);
+      }
+      return editor.code.trimEnd();
     }
-    return editor.code.trimEnd();
-  }
-  assertEquals(await codeAfter("node.", "Enter"), "node.");
-  assertEquals(await codeAfter("node.", "Tab"), "node.every");
-  assertEquals(await codeAfter("node.", "ArrowDown", "Enter"), "node.on");
-  assertEquals(await codeAfter("s", "ask", "Enter"), "sleep");
-});
+    assertEquals(await codeAfter("node.", "Enter"), "node.");
+    assertEquals(await codeAfter("node.", "Tab"), "node.every");
+    assertEquals(await codeAfter("node.", "ArrowDown", "Enter"), "node.on");
+    assertEquals(await codeAfter("s", "ask", "Enter"), "sleep");
+  },
+);
 
-Deno.test("editor: a completion's help has its signature and its description", async () => {
+Deno.test("editor: a completion's help has its signature and its description", {
+  ignore,
+}, async () => {
   await using editor = await Editor.open("");
   await editor.type("node.ev");
   const [completion] = currentCompletions(editor.view.state);
@@ -268,34 +302,47 @@ Deno.test("editor: a completion's help has its signature and its description", a
   );
 });
 
-Deno.test("editor: the documentation opens on a click, as from Enter or Space, and the mouse leaves the focus in the code", async () => {
-  await using editor = await Editor.open("");
-  await editor.type("node.ev");
-  const { info } = currentCompletions(editor.view.state)[0]!;
-  const button = (info as () => HTMLElement)().querySelector("button")!;
-  const preventDefault = () => editor.calls.push("keep the focus");
-  await editor.page.fire(button, "mousedown", { preventDefault });
-  assertEquals(editor.calls.at(-1), "keep the focus");
-  button.click();
-  assertEquals(editor.calls.slice(1), ["keep the focus", "explain node.every"]);
-});
+Deno.test(
+  "editor: the documentation opens on a click, as from Enter or Space, and the mouse leaves the focus in the code",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open("");
+    await editor.type("node.ev");
+    const { info } = currentCompletions(editor.view.state)[0]!;
+    const button = (info as () => HTMLElement)().querySelector("button")!;
+    const preventDefault = () => editor.calls.push("keep the focus");
+    await editor.page.fire(button, "mousedown", { preventDefault });
+    assertEquals(editor.calls.at(-1), "keep the focus");
+    button.click();
+    assertEquals(editor.calls.slice(1), [
+      "keep the focus",
+      "explain node.every",
+    ]);
+  },
+);
 
-Deno.test("editor: pointing at a name of the API shows its help, and pointing at another name doesn't", async () => {
-  await using editor = await Editor.open(
-    "x;\nmyKv.read(sleep, other.on, every)",
-  );
-  const helpAt = async (text: string) => {
-    editor.view.dispatch({ effects: closeHoverTooltips });
-    activateHover(editor.view, editor.code.indexOf(text), 1);
-    await editor.page.update();
-    return editor.page.text(".api-help");
-  };
-  assertEquals(await helpAt("read"), "kv.read(key) [Documentation]");
-  assertEquals(await helpAt("eep"), "sleep(ms) [Documentation]");
-  assertEquals([await helpAt("on,"), await helpAt("every")], ["", ""]);
-});
+Deno.test(
+  "editor: pointing at a name of the API shows its help, and pointing at another name doesn't",
+  { ignore },
+  async () => {
+    await using editor = await Editor.open(
+      "x;\nmyKv.read(sleep, other.on, every)",
+    );
+    const helpAt = async (text: string) => {
+      editor.view.dispatch({ effects: closeHoverTooltips });
+      activateHover(editor.view, editor.code.indexOf(text), 1);
+      await editor.page.update();
+      return editor.page.text(".api-help");
+    };
+    assertEquals(await helpAt("read"), "kv.read(key) [Documentation]");
+    assertEquals(await helpAt("eep"), "sleep(ms) [Documentation]");
+    assertEquals([await helpAt("on,"), await helpAt("every")], ["", ""]);
+  },
+);
 
-Deno.test("editor: Ctrl+Enter closes the completions and runs the code", async () => {
+Deno.test("editor: Ctrl+Enter closes the completions and runs the code", {
+  ignore,
+}, async () => {
   await using editor = await Editor.open("");
   await editor.type("node.");
   const modifier = Deno.build.os === "darwin" ? "metaKey" : "ctrlKey";
@@ -304,16 +351,20 @@ Deno.test("editor: Ctrl+Enter closes the completions and runs the code", async (
   assertEquals(editor.calls, ["edited node.", "run"]);
 });
 
-Deno.test("editor: its bundle leaves its exports, and the documentation that the build adds, in a global variable", async () => {
-  using _globals = replaced<object>(globalThis, {
-    gyreReference: "<p>API</p>",
-    gyreEditor: undefined,
-  });
-  await import("../../../playground/editor/editor.ts");
-  assertEquals(Reflect.get(globalThis, "gyreEditor"), {
-    createEditor,
-    strip,
-    guideFor,
-    reference: "<p>API</p>",
-  });
-});
+Deno.test(
+  "editor: its bundle leaves its exports, and the documentation that the build adds, in a global variable",
+  { ignore },
+  async () => {
+    using _globals = replaced<object>(globalThis, {
+      gyreReference: "<p>API</p>",
+      gyreEditor: undefined,
+    });
+    await import("../../../playground/editor/editor.ts");
+    assertEquals(Reflect.get(globalThis, "gyreEditor"), {
+      createEditor,
+      strip,
+      guideFor,
+      reference: "<p>API</p>",
+    });
+  },
+);

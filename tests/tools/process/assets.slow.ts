@@ -1,7 +1,7 @@
 /** A checkout builds its assets on demand. `tests/end_to_end/npm/commands.system.ts` uses the built ones. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync } from "node:fs";
-import { root } from "../../support/root.ts";
+import { CONFIG_FILES, root } from "../../support/root.ts";
 import { Project } from "../../support/project.ts";
 import { test } from "../../support/permissions.ts";
 
@@ -13,9 +13,8 @@ test("assets: a checkout reuses one until a source changes, and reports a failed
       "lib",
       "scripts",
       "main.ts",
-      "deno.json",
       "package.json",
-      "playground/deno.json",
+      ...CONFIG_FILES,
     ]
   ) {
     cpSync(new URL(name, root), `${checkout.dir}/${name}`, { recursive: true });
