@@ -93,9 +93,10 @@ export class PanelUpdater {
     } catch (error) {
       this.#isStale = false; // another update would fail in the same way
       if (isCurrent()) await this.#controls.showFailure(error);
+    } finally {
+      this.#pending = undefined;
+      update.resolve();
     }
-    this.#pending = undefined;
-    update.resolve();
     if (playing.value) return; // a later frame causes the next update
     const hasMoved = frame.value?.step !== step;
     if (this.#isStale || hasMoved) this.refresh();
@@ -163,8 +164,9 @@ export class PanelUpdater {
       while (isIdle() && await remote.call("prepare")) hasWorked = true;
     } catch (error) {
       if (isCurrent()) await this.#controls.showFailure(error);
+    } finally {
+      this.#isPreparing = false;
     }
-    this.#isPreparing = false;
     // Preparing moves the simulation, so the panels may have been computed at
     // another step.
     if (hasWorked && isIdle()) await this.refresh();

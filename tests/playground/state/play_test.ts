@@ -1,5 +1,5 @@
 /** Playing, pausing and stepping. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { OPENING } from "../../../playground/runs.ts";
 import { sampleBroken, sampleFrame, sampleNodes } from "../sample_frames.ts";
@@ -340,4 +340,15 @@ Deno.test("hash: it pauses the run, and a failure becomes a notice", async () =>
     tone: "bad",
     text: "No",
   }]);
+});
+
+Deno.test("play: the panels still update after an update has failed for a bug in the page", async () => {
+  await using page = await FakePage.at(0);
+  const { panels } = page.session;
+  page.session.panels = () => undefined; // showing that throws a TypeError
+  await assertRejects(() => run.refreshPanels(), TypeError);
+  page.session.panels = panels;
+  page.takeCalls();
+  await run.refreshPanels();
+  assertEquals(page.takeCalls("panels").length, 1);
 });
