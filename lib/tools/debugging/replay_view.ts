@@ -1,9 +1,8 @@
 /**
  * Prints a replay, which feeds a node the messages that it received in a stored
- * run, and compares the node's replies to clients with the stored replies.
+ * run.
  *
- * A message is "marked" if it is part of the stored run's failure. A message's
- * "role" is a key that is equal for corresponding messages of the two runs.
+ * A message is "marked" if it is part of the stored run's failure.
  * Lines that are far from the failure are "folded", that is, left out.
  */
 import { SERVICES } from "../../core/node/services.ts";
@@ -18,26 +17,18 @@ import {
 } from "../diagnosis/words/event_words.ts";
 import { logText, repeatsMessage } from "../diagnosis/words/log_lines.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
-import { parseLine } from "../runner/parse_line.ts";
 import { Folding } from "./folding.ts";
 import { OperationLabels, timedLine } from "./listing.ts";
-import {
-  type Input,
-  type NodeScript,
-  replyRoleOf,
-  roleOf,
-  type TimedMessage,
-} from "./node_script.ts";
-import { contentOf } from "./pairing.ts";
+import type { Input, NodeScript, TimedMessage } from "./node_script.ts";
 import { isRepeatOf, Recurrence, type ReplayCourse } from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
 import {
   describeResult,
   isAsStored,
-  type OutputCounts,
   type ReplayResult,
 } from "./replay_result.ts";
 import { describeDifference, describeStored } from "./replay_words.ts";
+import { type Comparison, ReplyComparison } from "./reply_comparison.ts";
 import { WrongLine } from "./wrong_line.ts";
 
 /**
@@ -68,22 +59,13 @@ export class ReplayView implements ReplayListener {
   /** The marked messages that the node has not sent again yet. */
   readonly #unrepeated: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
-  /** The first stored message of each role, for comparing replies. */
-  readonly #storedByRole: ReadonlyMap<string, AddressedBody>;
-  /** The clients' unanswered requests, by the role of the expected reply. */
-  readonly #unanswered = new Map<string, TimedMessage>();
-  readonly #counts: OutputCounts = {
-    replies: 0,
-    different: 0,
-    misprinted: 0,
-    ignored: 0,
-  };
+  readonly #replies: ReplyComparison;
+  /** The number of printed lines that were no messages. */
+  #misprintedCount = 0;
   /** The first stored message whose place a request with another content has taken. */
   #firstReplaced: TimedMessage | undefined;
   /** The number of inputs so far. */
   #givenCount = 0;
-  /** The first client's request whose reply differs from the stored one. */
-  #firstDifferent: TimedMessage | undefined;
 
   /** Creates a view that prints the replay of one node's script. */
   constructor(
@@ -101,7 +83,7 @@ export class ReplayView implements ReplayListener {
       ? undefined
       : new WrongLine(rejected, script);
     this.#unrepeated = new Set(awaited.filter((output) => marked.has(output)));
-    this.#storedByRole = indexByRole(script);
+    this.#replies = new ReplyComparison(script);
   }
 
   /** Whether the failure is a wrong line, and the node has printed it again. */
@@ -111,7 +93,7 @@ export class ReplayView implements ReplayListener {
 
   /** Whether a client is still waiting for a reply. */
   get hasUnansweredRequest(): boolean {
-    return this.#unanswered.size > 0;
+    return this.#replies.hasUnansweredRequest;
   }
 
   /** Prints a line that is never folded. */
@@ -121,9 +103,7 @@ export class ReplayView implements ReplayListener {
 
   gave(input: Input): void {
     const { message, atMs } = input;
-    if (isClient(message.src)) {
-      this.#unanswered.set(replyRoleOf(message), message);
-    }
+    if (isClient(message.src)) this.#replies.addRequest(message);
     this.#givenCount++;
     this.#lines.moveTo(input);
     const { label } = this.#labels.add(message);
@@ -134,37 +114,13 @@ export class ReplayView implements ReplayListener {
 
   sent(message: AddressedBody, printed: string): void {
     this.#recurrence.recordOutput(printed, message);
-    const role = roleOf(message);
-    const request = this.#unanswered.get(role);
-    this.#printSent(message, printed, request);
-    if (!request) return;
-    this.#unanswered.delete(role);
-    this.#compareReply(
-      request,
-      message.body,
-      this.#storedByRole.get(role)?.body,
-    );
-  }
+    const repeated = this.#takeRepeated(message);
+    const isWrongLine = this.#rejected?.consume(printed) ?? false;
+    const request = this.#replies.takeRequest(message);
 
-  /**
-   * Prints a message that the node has sent, and marks it if it repeats the
-   * stored failure.
-   *
-   * @param request The client's request that the message answers, if any.
-   */
-  #printSent(
-    message: AddressedBody,
-    printed: string,
-    request: TimedMessage | undefined,
-  ): void {
     const linked = this.#labels.add(message);
     const line = NO_TIME + plainText(linked.label + sentText(linked));
-    const repeated = [...this.#unrepeated].find((stored) =>
-      this.#isDue(stored) && isRepeatOf(this.#script, stored, message)
-    );
-    if (repeated) this.#unrepeated.delete(repeated);
-    const isRejected = this.#rejected?.consume(printed);
-    if (repeated || isRejected) {
+    if (repeated || isWrongLine) {
       const wasLost = Boolean(repeated?.lost);
       this.#lines.show(
         line + this.#marker({ operation: request?.op, wasLost }),
@@ -174,29 +130,37 @@ export class ReplayView implements ReplayListener {
     } else {
       this.#lines.addSent(line);
     }
+
+    if (!request) return;
+    const followsWrongLine = this.#rejected?.hasRecurred ?? false;
+    const comparison = this.#replies.compare(request, message, {
+      followsWrongLine,
+    });
+    this.#printComparison(comparison, message.body);
   }
 
-  /** Counts a reply to a client, and prints how it differs from the stored reply. */
-  #compareReply(
-    request: TimedMessage,
-    reply: TracedBody,
-    stored: TracedBody | undefined,
-  ): void {
-    if (!stored && this.#rejected?.hasRecurred) {
-      this.#counts.ignored++;
-      this.#addRemark(
+  /** Returns the marked message that a message repeats, if any. Each is returned only once. */
+  #takeRepeated(message: AddressedBody): TimedMessage | undefined {
+    const repeated = [...this.#unrepeated].find((stored) =>
+      this.#isDue(stored) && isRepeatOf(this.#script, stored, message)
+    );
+    if (repeated) this.#unrepeated.delete(repeated);
+    return repeated;
+  }
+
+  /** Prints how a reply to a client differs from the stored reply. */
+  #printComparison(comparison: Comparison, reply: TracedBody): void {
+    if (comparison.kind === "same") return;
+    if (comparison.kind === "ignored") {
+      return this.#addRemark(
         "Not compared: the run ignored all output from the wrong line on.",
       );
-      return;
     }
-    this.#counts.replies++;
-    if (stored && contentOf(stored) === contentOf(reply)) return;
-    this.#counts.different++;
-    const text = plainText(`DIFFERS: ${describeDifference(stored, reply)}`);
+    const difference = describeDifference(comparison.stored, reply);
+    const text = plainText(`DIFFERS: ${difference}`);
     const line = NO_TIME + this.#paint(text, "invalid");
-    if (this.#firstDifferent) return this.#lines.add(line);
+    if (!comparison.isFirst) return this.#lines.add(line);
     // The first difference is never folded, and comes with the lines before it.
-    this.#firstDifferent = request;
     this.#lines.reveal();
     this.#lines.show(line);
   }
@@ -231,7 +195,7 @@ export class ReplayView implements ReplayListener {
   }
 
   misprinted(line: string, problem: string): void {
-    this.#counts.misprinted++;
+    this.#misprintedCount++;
     this.#recurrence.recordOutput(line);
     this.#rejected?.consume(line);
     const start = line.slice(0, MAX_QUOTED_LINE_LENGTH);
@@ -286,24 +250,17 @@ export class ReplayView implements ReplayListener {
     });
     const result: ReplayResult = {
       ...end,
-      counts: this.#counts,
+      counts: { ...this.#replies.counts, misprinted: this.#misprintedCount },
       lastInput: this.#script.inputs[this.#givenCount - 1],
       crashError: this.#recurrence.errors.crashReason()?.text,
       firstReplaced: this.#firstReplaced,
-      firstDifferent: this.#firstDifferent,
-      neverAnswered: this.#listNeverAnswered(),
+      firstDifferent: this.#replies.firstDifferent,
+      neverAnswered: this.#replies.listNeverAnswered(),
       hasRecurred,
     };
     if (end.exit) this.#lines.reveal();
     for (const line of describeResult(this.#script, result)) this.note(line);
     return isAsStored(result);
-  }
-
-  /** Returns the clients' requests that have a reply in neither run. */
-  #listNeverAnswered(): TimedMessage[] {
-    return [...this.#unanswered]
-      .filter(([role]) => !this.#storedByRole.has(role))
-      .map(([_role, request]) => request);
   }
 
   /** Whether the failure has occurred again, or `undefined` if the replay can't tell. */
@@ -319,19 +276,4 @@ export class ReplayView implements ReplayListener {
   #addRemark(text: string): void {
     this.#lines.add(NO_TIME + plainText(text));
   }
-}
-
-/** Maps each role to the first message that the node had sent in it. */
-function indexByRole(
-  { awaited, rejected }: NodeScript,
-): Map<string, AddressedBody> {
-  const messages: AddressedBody[] = [...awaited];
-  // The rejected line may be a valid reply that came after its client had
-  // timed out. Compare with that reply too.
-  const parsed = rejected === undefined ? undefined : parseLine(rejected);
-  if (parsed && "message" in parsed) messages.push(parsed.message);
-  // In reverse order, the first message of each role overwrites the others.
-  return new Map(
-    messages.reverse().map((message) => [roleOf(message), message]),
-  );
 }

@@ -27,8 +27,8 @@ export interface TestResult {
   /** The reason why the test ended early. */
   failure: string | undefined;
   /**
-   * Whether the test left out requests, because its failure was certain, or
-   * likely with `stopsIfMalformed`.
+   * Whether the test left out requests because it was bound to fail. With the
+   * option `stopsIfMalformed`, a likely failure is enough.
    */
   stoppedEarly?: true | undefined;
   /** Whether a node did something that works only in real time. */
@@ -71,19 +71,20 @@ export interface TestResult {
    * The thread switch that the failure needs, if experiments have shown one.
    */
   threadSwitch?: ThreadSwitch | undefined;
-  /** The node that was in an endless loop when the test ended. */
+  /** Whether a search has paused threads of a program in Python. */
+  hasPauses?: boolean;
+  /** The id of the node that was in an endless loop when the test ended. */
   looping?: string | undefined;
   /** The first loop of retries that virtual time has slowed down. */
   slowedLoop?: RetryLoop | undefined;
   /** The loop of retries that has ended the test. */
   endlessLoop?: RetryLoop | undefined;
   /**
-   * For each node of a short run, or of one in virtual time, the kinds of bugs
-   * that it could show.
+   * The kinds of bugs that the test could reveal in each node, or `undefined`
+   * where that is unknown. It is empty after a test in real time, unless that
+   * belongs to a search.
    */
   coverage?: readonly (Coverage | undefined)[] | undefined;
-  /** Whether a search has paused threads of a program in Python. */
-  hasPauses?: boolean;
   /** The files that the nodes have left in their working directory. */
   files?: NodeFiles | undefined;
   /** The nodes' ids. */

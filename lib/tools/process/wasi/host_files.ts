@@ -1,16 +1,14 @@
 /**
- * The files that a native program would find: copies of the machine's, and
- * devices. A folder's listing has only the files that the program has named so
- * far. Paths with a drive letter don't work.
+ * The files that a native program would find, as copies of the machine's. A
+ * folder's listing has only the files that the program has named so far. Paths
+ * with a drive letter don't work.
  */
 import { readFileSync, statSync } from "node:fs";
-import type { Random } from "../../../util/random.ts";
-import { Directory, type Fd, File, type Inode, wasi } from "./shim.ts";
-import { Stream } from "./streams.ts";
+import { Directory, File, type Inode } from "./shim.ts";
 
 /**
- * A larger file seems to be missing. It is probably an old log, which each node
- * would copy.
+ * Larger files are hidden from the program. Such a file is probably an old log,
+ * which each node would copy.
  */
 const MAX_COPY_BYTES = 16 * 2 ** 20;
 
@@ -20,7 +18,10 @@ const MAX_COPY_BYTES = 16 * 2 ** 20;
  */
 export class HostEntries extends Map<string, Inode> {
   readonly #path: string;
-  /** A file that the program has removed must not come back. */
+  /**
+   * The names that the program has looked up. Each is copied only once, so that
+   * a file that the program has removed doesn't come back.
+   */
   readonly #named = new Set<string>();
 
   constructor(path: string, own: [string, Inode][] = []) {
@@ -47,43 +48,5 @@ function copyFromHost(path: string): Inode | undefined {
   } catch {
     // For the guest, a file that can't be read for any reason does not exist.
     return undefined;
-  }
-}
-
-/** Returns the directory `/dev`. */
-export function devices(
-  [stdin, stdout, stderr]: readonly Fd[],
-  random: Random,
-): Directory {
-  const urandom = new Device((length) =>
-    Uint8Array.from({ length }, () => random.int(256))
-  );
-  const empty = new Device(() => new Uint8Array());
-  const all = { stdin, stdout, stderr, urandom, random: urandom, null: empty };
-  // Opening such an entry returns its device, instead of a file.
-  return new Directory(
-    Object.entries(all).map(([name, fd]) => {
-      const file = new File([]);
-      const path_open = () => ({ ret: wasi.ERRNO_SUCCESS, fd_obj: fd });
-      return [name, Object.assign(file, { path_open })];
-    }),
-  );
-}
-
-/** A device that reads from a function, and discards writes. */
-class Device extends Stream {
-  readonly #read: (size: number) => Uint8Array;
-
-  constructor(read: (size: number) => Uint8Array) {
-    super();
-    this.#read = read;
-  }
-
-  override fd_read(size: number): ReturnType<Fd["fd_read"]> {
-    return { ret: wasi.ERRNO_SUCCESS, data: this.#read(size) };
-  }
-
-  override fd_write(data: Uint8Array): ReturnType<Fd["fd_write"]> {
-    return { ret: wasi.ERRNO_SUCCESS, nwritten: data.length };
   }
 }

@@ -12,7 +12,7 @@ import { callNamed, type Calls } from "./calls.ts";
 import { type Launch, Value } from "./channel.ts";
 import type { Disk } from "./disk.ts";
 import { hostCalls } from "./host_calls.ts";
-import { devices } from "./host_files.ts";
+import { createDevices } from "./devices.ts";
 import { poll } from "./poll.ts";
 import type { Scheduler } from "./scheduler.ts";
 import { WASI, wasi, WASIProcExit } from "./shim.ts";
@@ -59,7 +59,7 @@ export function runProgram(
   const { module, args, pid, seed } = launch;
   const env = { ...disk.env, ...launch.env };
   const system = createSystem(args, env, scheduler, disk);
-  const dev = devices(system.fds, new Random(seed, "devices"));
+  const dev = createDevices(system.fds, new Random(seed, "devices"));
   disk.root.dir.contents.set("dev", dev);
   const calls = {
     ...system.wasiImport,
