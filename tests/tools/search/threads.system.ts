@@ -48,7 +48,7 @@ Deno.test("threads: a data race in Go fails a search, shrinks and repeats", asyn
   });
   match(
     halted.stdout,
-    /its race detector ended it[^]*data race:\n {2}harmless_race.go/,
+    /its race detector ended it[^]*> 16 \| .*Data race: a (read|write)/,
   );
 });
 
@@ -74,9 +74,16 @@ Deno.test("threads: a data race under a read lock, or under a copied mutex, gets
 });
 
 Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {
-  using project = new Project({ "README": "" });
+  using project = withFile("race.cpp");
   const flags = "-std=c++17 -g -fsanitize=thread -pthread -o node".split(" ");
-  await project.run(["g++", ...flags, pathOf("race.cpp")]);
+  // Gyre quotes only the project's files, so this compiles the copy. Its header stays in the fixtures.
+  await project.run([
+    "g++",
+    ...flags,
+    "-I",
+    pathOf("."),
+    project.path("race.cpp"),
+  ]);
   const accesses = /data race:\n( {2}race.cpp:10 {2}note {2}write\n){2}/;
   const { stdout } = await project.gyre(
     "sim 2 --bin node --seeds 6 --shrink-seconds 0",
@@ -180,7 +187,7 @@ Deno.test("threads: the advice for data races in WebAssembly finds one", async (
   const test = await project.gyre(
     `sim 2 --bin node --seeds 3 --time-limit 1 --shrink-seconds 0 ${flag}`,
   );
-  match(test.stdout, /are a data race/);
+  match(test.stdout, /n\d has a data race at race.go:10/);
 });
 
 Deno.test("threads: a deadlock that Go notices itself is shown in the same way", async () => {
@@ -208,7 +215,7 @@ Deno.test("threads: a search that passes says what it can't see in that program"
   assertEquals(unseen(await project.gyre(search("1 --bin alone.py"))), "leaks");
   assertEquals(
     unseen(await project.gyre(search("1 --bin stuck.py"))),
-    "races between threads and leaks",
+    "races inside libraries, before Python 3.10, or without the GIL and leaks",
   );
   // Only the second seed holds threads up.
   const calm = await project.gyre(search("2 --bin node"));
@@ -293,8 +300,9 @@ Deno.test("threads: advice on races can be followed", async () => {
     await tested("two.py"),
     /races, which virtual time can hide \(use gyre sim\)\./,
   );
-  const searched = async (args: string) =>
-    (await project.gyre(`sim 1 --seeds 2 --bin ${args}`)).stdout;
+  const searched = async (...program: string[]) =>
+    (await project.run([...GYRE, "sim", "1", "--seeds=2", "--bin", ...program]))
+      .stdout;
   match(
     await searched("two.py"),
     /Not checked: races inside libraries.*without the GIL/,
@@ -302,7 +310,7 @@ Deno.test("threads: advice on races can be followed", async () => {
   match(await searched("one.py"), /Not checked: leaks/);
   // With this option, Python ignores the variable that loads Gyre's pauses.
   match(
-    await searched(`${PYTHON} -- -I ${project.path("two.py")}`),
+    await searched(PYTHON, "--", "-I", project.path("two.py")),
     /Not checked: races between threads/,
   );
   match(

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Lack } from "../../../../lib/tools/diagnosis/analysis/source_lines.ts";
-import { type Facts, parse, says } from "../fact.ts";
+import { codeAt, type Facts, parse, says } from "../fact.ts";
 import {
   allLogs,
   asked,
@@ -51,6 +51,13 @@ function hasLines({ story }: Run): boolean {
   const senders = story.arrows.flatMap((arrow) => arrow.senders);
   return [...story.places, ...story.functions, ...senders].some(({ line }) =>
     line
+  );
+}
+
+/** Whether the story quotes a file of this name, and that file has the line. */
+function hasSourceLine(run: Run, name: string, line: number): boolean {
+  return run.story.places.some((place) =>
+    place.file?.endsWith(name) && codeAt({ ...place, line }, run) !== ""
   );
 }
 
@@ -238,6 +245,19 @@ export const COMMAND = {
         "Before shrinking, this seed failed in another way, which may be a second bug: {problem}",
         (run, { problem }) =>
           hasFlag(run, "sim") && problem !== run.story.problems.headline,
+      ),
+      says(
+        "Two accesses in {node} are a data race, in seed {count}:",
+        (run, { node }) => hasFlag(run, "sim") && run.nodes.includes(node),
+      ),
+      says(
+        "  {file}:{count}  {call} <read|write>",
+        (run, { file, count }) =>
+          hasFlag(run, "sim") && hasSourceLine(run, file, +count),
+      ),
+      says(
+        "No other check failed in {count} seeds",
+        (run) => hasFlag(run, "sim") && /data race/i.test(allLogs(run)),
       ),
       says(
         "A smaller run may exist: --shrink-seconds allows more time",
