@@ -46,10 +46,19 @@ async function check(entry: Entry): Promise<void> {
     arg !== "--virtual-time" && arg !== "--date" && all[i - 1] !== "--date"
   );
   args.push(...OPTIONS[entry.name] ?? []);
-  const { stdout, stderr } = await outcome([...GYRE, ...args], {
-    cwd: folderFor(entry, entry.source),
-    env: { GYRE_NATIVE: "off" },
-  });
+  const run = () =>
+    outcome([...GYRE, ...args], {
+      cwd: folderFor(entry, entry.source),
+      env: { GYRE_NATIVE: "off" },
+    });
+  let { stdout, stderr } = await run();
+  // On a busy machine, a note on CPU time takes rows from the quoted code.
+  if (
+    stdout.includes("Gyre lacked CPU time") && stdout.includes("Not shown:")
+  ) {
+    args.push("--verbose");
+    ({ stdout, stderr } = await run());
+  }
   try {
     assertBugNamed(entry, stdout);
   } catch (cause) {
