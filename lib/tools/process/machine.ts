@@ -178,8 +178,12 @@ export interface NodeProcess {
    * Makes the program's runtime print the stacks of its threads to its log, if
    * the runtime supports it. All further output goes there, too, and the
    * program may end. Call it once the test's time has stopped.
+   *
+   * @param isInEndlessLoop Whether the program must first be stopped in an
+   * endless loop. A process in virtual time calls this method itself when it
+   * notices such a loop, so a wrapper must pass the argument on.
    */
-  dumpStacks?(): Promise<void> | void;
+  dumpStacks?(isInEndlessLoop?: boolean): Promise<void> | void;
   stop(): Promise<ProcessExit>;
 }
 

@@ -106,9 +106,9 @@ export async function startWithStacks(
   });
   const dumpStacks = process.dumpStacks?.bind(process);
   const stop = process.stop.bind(process);
-  process.dumpStacks = () => {
+  process.dumpStacks = (isInEndlessLoop) => {
     askedBy ??= "test";
-    return dumpStacks?.();
+    return dumpStacks?.(isInEndlessLoop);
   };
   process.stop = async () => {
     if (!askedBy) {

@@ -105,3 +105,22 @@ test("stacks are taken once before a stop, and reach the log only if the test ha
     ]);
   }
 });
+
+test("a process that prints its stacks still learns that it is in an endless loop", async () => {
+  const requests: unknown[] = [];
+  const machine = {
+    start: () =>
+      Promise.resolve({
+        stop: () => Promise.resolve(),
+        dumpStacks: (isInEndlessLoop: boolean) =>
+          requests.push(isInEndlessLoop),
+      }),
+  } as unknown as Machine;
+  const process = await startWithStacks(
+    machine,
+    oneProcess().options,
+    () => {},
+  );
+  await process.dumpStacks!(true);
+  assertEquals(requests, [true]);
+});
