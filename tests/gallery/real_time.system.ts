@@ -5,7 +5,7 @@ import { outcome } from "../support/outcome.ts";
 import { GYRE } from "../support/gyre.ts";
 import { type Entry, readEntry } from "./entry.ts";
 import { pickNames, readNames, WANTED } from "./selection.ts";
-import { assertBugNamed, folderFor } from "./transcript.ts";
+import { assertBugNamed, folderFor, marksBug } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
 const AT_ONCE = 6;
@@ -52,10 +52,9 @@ async function check(entry: Entry): Promise<void> {
       env: { GYRE_NATIVE: "off" },
     });
   let { stdout, stderr } = await run();
-  // On a busy machine, a note on CPU time takes rows from the quoted code.
-  if (
-    stdout.includes("Gyre lacked CPU time") && stdout.includes("Not shown:")
-  ) {
+  // A verdict in real time has other notes, such as that on a lack of CPU time,
+  // which take rows from the quoted code.
+  if (stdout.includes("Not shown:") && !marksBug(entry, stdout)) {
     args.push("--verbose");
     ({ stdout, stderr } = await run());
   }

@@ -79,18 +79,25 @@ export function assertExpected({ path }: Entry, transcript: string): void {
   );
 }
 
+function excerptsOf(name: string, transcript: string): string[] {
+  const excerpt = RegExp(`^  ${name}:.*(\\n  [ >] +\\d* \\|.*)*`, "gm");
+  return transcript.match(excerpt) ?? [];
+}
+
+/** Whether a transcript names or marks the line of the entry's bug. */
+export function marksBug({ name, bug }: Entry, transcript: string): boolean {
+  if (bug === undefined) return false;
+  const markedLine = RegExp(`^  > +${bug.line} \\|`, "m");
+  return RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
+    excerptsOf(name, transcript).some((text) => markedLine.test(text));
+}
+
 /** `GYRE_UPDATE` has no effect here, so that no line is lost by accident. */
-export function assertBugNamed(
-  { name, source, bug }: Entry,
-  transcript: string,
-): void {
+export function assertBugNamed(entry: Entry, transcript: string): void {
+  const { name, source, bug } = entry;
   if (bug === undefined) return;
-  const excerpts = transcript.match(
-    RegExp(`^  ${name}:.*(\\n  [ >] +\\d* \\|.*)*`, "gm"),
-  );
-  const isMarked = RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
-    RegExp(`^  > +${bug.line} \\|`, "m").test(excerpts?.join("\n") ?? "");
-  const isShown = excerpts?.some((text) =>
+  const isMarked = marksBug(entry, transcript);
+  const isShown = excerptsOf(name, transcript).some((text) =>
     isQuoted(text, { source, line: bug.line })
   );
   const commentFor = (isNamed: boolean, isShown = false) =>
