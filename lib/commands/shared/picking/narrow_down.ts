@@ -6,7 +6,7 @@
  */
 export function narrowDown<T>(
   candidates: readonly T[],
-  preferences: readonly ((candidate: T) => boolean)[],
+  preferences: readonly ((candidate: NoInfer<T>) => boolean)[],
 ): readonly T[] {
   let remaining = candidates;
   for (const isPreferred of preferences) {
