@@ -146,8 +146,8 @@ function interpretArrays(
 ): { asTuples: boolean; asLists: boolean } {
   if (!mayBeTuples(cells)) return { asTuples: false, asLists: true };
   // The enclosing list is taken to be the batch, so its items are tuples.
-  const isInsideList = path.includes("[]");
-  if (isInsideList) return { asTuples: true, asLists: false };
+  const isItemOfList = path.at(-1) === "[]";
+  if (isItemOfList) return { asTuples: true, asLists: false };
   return { asTuples: true, asLists: mayBeBatches(cells) };
 }
 

@@ -62,6 +62,14 @@ Deno.test("tuples may also be batches, unless they overlap or lie in a list", ()
   assertEquals(listPaths([[1, 2]]), [".a [] .0", ".a [] .1"]);
 });
 
+Deno.test("a list in a record may be a batch, even if the record lies in a list", () => {
+  assertEquals(listPaths([{ b: [1, 2] }]), [
+    ".a [] .b .0",
+    ".a [] .b .1",
+    ".a [] .b []",
+  ]);
+});
+
 Deno.test("splitting stops after 13 steps", () => {
   const deep = upTo(20).reduce<unknown>((inner) => [inner], 1);
   assertEquals(listPaths(deep), [".a" + " []".repeat(12)]);
