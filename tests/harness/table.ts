@@ -3,13 +3,14 @@ import { type Checks, type Stage, tests } from "./check.ts";
 import { BASICS, TESTS } from "./checks/basics.ts";
 import { LONG } from "./checks/long.ts";
 import { PACKAGES } from "./checks/packages.ts";
-import { PROGRAMS } from "./checks/programs.ts";
+import { EACH_LANGUAGE, PROGRAMS } from "./checks/programs.ts";
 import { REAL_TIME } from "./checks/real_time.ts";
 
 /** The stages run in this order. */
 export const STAGES: readonly Stage[] = [
   { title: "Basics", checks: BASICS, jobs: 3, isRequired: true },
   { title: "Tests", checks: TESTS, jobs: 1, isRequired: true },
+  { title: "In each language", checks: EACH_LANGUAGE, jobs: 1 },
   {
     title: "With other programs",
     checks: { ...PROGRAMS, ...PACKAGES, ...LONG },

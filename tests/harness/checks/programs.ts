@@ -1,21 +1,11 @@
-/** The checks of Gyre's tools with compilers, interpreters and browsers. The longest come first. */
+/** The checks of Gyre's tools with compilers, interpreters and browsers. */
 import { BINARY, type Checks, PACKAGE, tests } from "../check.ts";
 
-export const PROGRAMS: Checks = {
-  "gallery": {
-    does:
-      "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
-    details:
-      "tests/gallery/README.md explains the entries, GYRE_ENTRY and GYRE_UPDATE.",
-    full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
-    short: tests("gallery/programs.system"),
-  },
-  "languages": {
-    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
-    details:
-      "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
-    full: tests("repository/embedded.system"),
-  },
+/**
+ * Each of these keeps all cores busy. Side by side, they make Gyre exceed its
+ * limits in real time, such as that for the experiments on a thread switch.
+ */
+export const EACH_LANGUAGE: Checks = {
   "lines": {
     does:
       "the source lines behind failures, in each language; needs their compilers",
@@ -49,6 +39,24 @@ export const PROGRAMS: Checks = {
       "tools/search/python_races.system",
     ),
     reuses: BINARY,
+  },
+};
+
+/** The longest come first. */
+export const PROGRAMS: Checks = {
+  "gallery": {
+    does:
+      "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
+    details:
+      "tests/gallery/README.md explains the entries, GYRE_ENTRY and GYRE_UPDATE.",
+    full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
+    short: tests("gallery/programs.system"),
+  },
+  "languages": {
+    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
+    details:
+      "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
+    full: tests("repository/embedded.system"),
   },
   "playground": {
     does: "the playground in Chromium and Firefox",
