@@ -71,6 +71,9 @@ export const OPTIONS: ParameterKind = {
   accepts: isOptions,
 };
 
+/** The usual last parameter of a function. */
+export const OPTIONAL_OPTIONS: Parameter = ["options", OPTIONS, "optional"];
+
 /** Creates a parameter kind that accepts any object with all the given methods. */
 export function withMethods(name: string, ...methods: string[]): ParameterKind {
   return {

@@ -1,5 +1,10 @@
 /** Maelstrom's error codes, and the error class that carries them. */
-import { CallForm, OPTIONS, type ParameterKind, STRING } from "./call_form.ts";
+import {
+  CallForm,
+  OPTIONAL_OPTIONS,
+  type ParameterKind,
+  STRING,
+} from "./call_form.ts";
 import { isObject } from "./is_object.ts";
 
 // Keep each code's doc comment on one line. `deno pack` puts the comment between
@@ -94,7 +99,7 @@ const CONSTRUCTOR_FORM = new CallForm(
   "new RpcError",
   ["code", INTEGER, "essential"],
   ["text", STRING, "optional"],
-  ["options", OPTIONS, "optional"],
+  OPTIONAL_OPTIONS,
 );
 
 /**

@@ -9,6 +9,7 @@ import {
   CallForm,
   FUNCTION,
   NUMBER,
+  OPTIONAL_OPTIONS,
   OPTIONS,
   type Parameter,
   type ParameterKind,
@@ -63,7 +64,7 @@ const ERROR: ParameterKind = { name: "an Error", accepts: isObject };
 
 /** The signatures by method name. `create` is the constructor. */
 export const FORMS = {
-  create: new CallForm("new Node", ["options", OPTIONS, "optional"]),
+  create: new CallForm("new Node", OPTIONAL_OPTIONS),
   receive: new CallForm(
     "node.receive",
     ["line", LINE, "expected"],
@@ -73,7 +74,7 @@ export const FORMS = {
     "node.on",
     ["type", STRING, "essential"],
     ["handler", FUNCTION, "essential"],
-    ["options", OPTIONS, "optional"],
+    OPTIONAL_OPTIONS,
   ),
   reply: new CallForm(
     "node.reply",

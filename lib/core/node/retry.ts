@@ -8,7 +8,7 @@ import {
 import {
   CallForm,
   FUNCTION,
-  OPTIONS,
+  OPTIONAL_OPTIONS,
   optionsOrEmpty,
 } from "../../util/call_form.ts";
 import { MAX_DELAY_MS } from "../../util/clock.ts";
@@ -23,7 +23,7 @@ const RETRY_FORM = new CallForm(
   "retry",
   ["node", NODE, "essential"],
   ["attempt", FUNCTION, "essential"],
-  ["options", OPTIONS, "optional"],
+  OPTIONAL_OPTIONS,
 );
 
 /** Default values of {@linkcode RetryOptions}. */

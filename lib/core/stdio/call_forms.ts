@@ -1,5 +1,9 @@
 /** The signatures of `serve` and `run`, against which calls are checked at run time. */
-import { CallForm, OPTIONS, type ParameterKind } from "../../util/call_form.ts";
+import {
+  CallForm,
+  OPTIONAL_OPTIONS,
+  type ParameterKind,
+} from "../../util/call_form.ts";
 import { isObject } from "../../util/is_object.ts";
 import { NODE } from "../node/call_forms.ts";
 
@@ -17,11 +21,11 @@ export const CALL_FORMS = {
   serve: new CallForm(
     "serve",
     ["node", NODE, "essential"],
-    ["options", OPTIONS, "optional"],
+    OPTIONAL_OPTIONS,
   ),
   run: new CallForm(
     "run",
     ["setUp", SET_UP_OR_WORKLOADS, "essential"],
-    ["options", OPTIONS, "optional"],
+    OPTIONAL_OPTIONS,
   ),
 } as const;

@@ -13,7 +13,7 @@ import {
   CallForm,
   JSON_VALUE,
   NUMBER,
-  OPTIONS,
+  OPTIONAL_OPTIONS,
   type Parameter,
   withMethods,
 } from "../../util/call_form.ts";
@@ -62,5 +62,5 @@ export const FORMS = {
     ["list", ARRAY, "expected"],
     ["max", NUMBER, "expected"],
   ),
-  star: new CallForm("star", ["options", OPTIONS, "optional"]),
+  star: new CallForm("star", OPTIONAL_OPTIONS),
 } as const;

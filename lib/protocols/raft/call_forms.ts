@@ -3,7 +3,7 @@ import { NODE, RPC_OPTIONS } from "../../core/node/call_forms.ts";
 import {
   CallForm,
   JSON_VALUE,
-  OPTIONS,
+  OPTIONAL_OPTIONS,
   type Parameter,
   withMethods,
 } from "../../util/call_form.ts";
@@ -17,7 +17,7 @@ export const FORMS = {
     "new Replica",
     ["node", NODE, "essential"],
     ["machine", MACHINE, "expected"],
-    ["options", OPTIONS, "optional"],
+    OPTIONAL_OPTIONS,
   ),
   command: new CallForm(
     "replica.command",

@@ -7,7 +7,7 @@ import {
   ANYTHING,
   CallForm,
   FUNCTION,
-  OPTIONS,
+  OPTIONAL_OPTIONS,
   type ParameterKind,
 } from "../../util/call_form.ts";
 
@@ -25,7 +25,7 @@ export const FORMS = {
   create: new CallForm(
     "new TestNode",
     ["setUp", SET_UP_FUNCTION, "essential"],
-    ["options", OPTIONS, "optional"],
+    OPTIONAL_OPTIONS,
   ),
   deliver: new CallForm("test.deliver", ["message", ANYTHING, "essential"]),
   sent: new CallForm("test.sent"),
