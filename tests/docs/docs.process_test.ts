@@ -6,18 +6,18 @@ import { assert, assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
+import { documented } from "../support/documented.ts";
 import { NPX_DENO, succeedTyped } from "../support/ordinary_shell.ts";
-import { root } from "../support/root.ts";
+import { readFromRoot, root } from "../support/root.ts";
 import { test, variable } from "../support/permissions.ts";
 import { filesLike } from "../support/files.ts";
 
 const NPX = NPX_DENO.join(" ");
 const binary = variable("GYRE_BIN");
-const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
 
 /** Returns a page's blocks of commands, each with the lines of the output below it. */
 function blocksOf(path: string) {
-  const blocks = read(path).matchAll(
+  const blocks = readFromRoot(path).matchAll(
     /^```sh\n([^`]*)```\n(?:\n```text\n([^`]*)\n```)?/gm,
   );
   return Array.from(
@@ -111,7 +111,7 @@ test({
 });
 
 test("the README's first 62 lines show the reaper, and a tour that starts there and has the stated length", () => {
-  const [start = ""] = read("README.md").split("\n## Solving");
+  const [start = ""] = readFromRoot("README.md").split("\n## Solving");
   assert(start.trimEnd().split("\n").length <= 62);
   assert(start.includes("](docs/reaper.png)"));
   assert(start.includes("reaped 1 expired callback"));
@@ -119,7 +119,7 @@ test("the README's first 62 lines show the reaper, and a tour that starts there 
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
   assertEquals(links[0]![2], "lib/core/rpc/reaper.ts");
   const texts = links.map(([, name, path]) =>
-    name ? functionIn(read(path!), name) : read(path!)
+    name ? functionIn(readFromRoot(path!), name) : readFromRoot(path!)
   );
   const length = texts.join("").split("\n").length - 1;
   assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
@@ -135,9 +135,9 @@ function functionIn(source: string, name: string): string {
 }
 
 test("the node of docs/reaper.md answers null when its RPC times out, and keeps no callback", async () => {
-  const [, source] = /^```ts\n(.*?)^```/ms.exec(read("docs/reaper.md"))!;
+  const source = documented("docs/reaper.md", "import { ErrorCode,");
   const { setUp } = await import(
-    `data:text/typescript,${encodeURIComponent(source!)}`
+    `data:text/typescript,${encodeURIComponent(source)}`
   );
   const tested = new TestNode(setUp);
   await tested.deliver({ src: "c1", body: { type: "ask", msg_id: 7 } });
@@ -149,7 +149,7 @@ test("the node of docs/reaper.md answers null when its RPC times out, and keeps 
 });
 
 test("the README starts with Gyre, and has its two commands on the first screen", () => {
-  const lines = read("README.md").split("\n");
+  const lines = readFromRoot("README.md").split("\n");
   assert(lines[2]!.startsWith("Gyre is "));
   const screen = lines.slice(0, 20).join("\n");
   assert(screen.includes(`${NPX} task demo`));
@@ -157,13 +157,15 @@ test("the README starts with Gyre, and has its two commands on the first screen"
 });
 
 test("README.md has at most 125 lines", () => {
-  assert(read("README.md").trimEnd().split("\n").length <= 125);
+  assert(readFromRoot("README.md").trimEnd().split("\n").length <= 125);
 });
 
 /** Returns the text of a page that counts towards the limit on words. */
 function countedText(path: string): string {
   const isReference = path.startsWith("docs/reference/");
-  return isReference ? read(path).replace(/^\|.*/gm, "") : read(path);
+  return isReference
+    ? readFromRoot(path).replace(/^\|.*/gm, "")
+    : readFromRoot(path);
 }
 
 test("the manual has at most 25,000 words, besides the tables of the reference", () => {
@@ -173,7 +175,7 @@ test("the manual has at most 25,000 words, besides the tables of the reference",
 });
 
 test("the index lists every page, except those that keep printed links working", () => {
-  const index = read("docs/README.md");
+  const index = readFromRoot("docs/README.md");
   const pages = filesLike(/\.md$/, "docs/")
     .map((path) => path.slice("docs/".length));
   assertEquals(

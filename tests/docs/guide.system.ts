@@ -3,11 +3,10 @@ import { assert, assertEquals } from "@std/assert";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isFull } from "../support/form.ts";
-import { root } from "../support/root.ts";
+import { readFromRoot, root } from "../support/root.ts";
 import { Project } from "../support/source_project.ts";
 
-const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
-const GUIDE = read("docs/guide.md");
+const GUIDE = readFromRoot("docs/guide.md");
 const BLOCKS = /^```(console|diff)\n([^]*?)\n```$/gm;
 
 /** Hides the width of columns, and the figures that depend on the machine or on Go's version. Line numbers stay. */
@@ -83,7 +82,7 @@ Deno.test("they do so with WebAssembly too, as on macOS and Windows", {
 });
 
 Deno.test("the README shows a real failure", async () => {
-  assertEquals(await follow(read("README.md")), [1]);
+  assertEquals(await follow(readFromRoot("README.md")), [1]);
 });
 
 /** The exit codes on each page. "debugging" uses the run that "gyre-sim" has stored. */
@@ -101,7 +100,7 @@ Deno.test(
   { ignore: !isFull },
   async () => {
     const pages = Object.keys(PAGES).map((name) =>
-      read(`docs/solutions/${name}.md`)
+      readFromRoot(`docs/solutions/${name}.md`)
     );
     assertEquals(await follow(pages.join("\n")), Object.values(PAGES).flat());
   },

@@ -4,9 +4,7 @@ import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
 import { test } from "../support/permissions.ts";
-import { root } from "../support/root.ts";
-
-const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
+import { readFromRoot } from "../support/root.ts";
 
 /** The causes that come from a program's stacks, and so have no rule for messages. */
 const STACK_CAUSES = ["data-race", "thread-switch"];
@@ -20,14 +18,16 @@ const CODE_BLOCK = /^```.*?^```$/gms;
 
 /** Returns the names in the first column of the table below a heading. */
 function namesInTable(path: string, heading: string): string[] {
-  const [, section = ""] = read(path).split(`# ${heading}\n`);
+  const [, section = ""] = readFromRoot(path).split(`# ${heading}\n`);
   const [, rows = ""] = /^\| -.*\n((?:\|.*\n)+)/m.exec(section) ?? [];
   return rows.match(/(?<=^\| `)[^`]+/gm) ?? [];
 }
 
 /** Returns the fields of the interfaces in a file whose names end in "Options". */
 function optionsDeclaredIn(path: string): string[] {
-  const interfaces = read(path).match(/^export interface \w+Options\b.*?^}/gms);
+  const interfaces = readFromRoot(path).match(
+    /^export interface \w+Options\b.*?^}/gms,
+  );
   assert(interfaces, `${path} declares no options`);
   return interfaces.join("\n").match(/(?<=^ {2})\w+(?=\??[:(])/gm) ?? [];
 }
@@ -52,13 +52,13 @@ test("the manual lists exactly the simulator's nodes that aren't named after a w
 
 test("the manual's text explains each option that the tutorial or a recipe uses", () => {
   const options = OPTION_FILES.flatMap(optionsDeclaredIn);
-  const reference = read("docs/reference/node-api.md");
+  const reference = readFromRoot("docs/reference/node-api.md");
   for (const page of ["docs/nodes/first-node.md", "docs/nodes/recipes.md"]) {
-    const code = read(page).match(CODE_BLOCK)!.join("\n");
+    const code = readFromRoot(page).match(CODE_BLOCK)!.join("\n");
     const fieldsInCode: string[] = code.match(/(?<![\w.])\w+(?=[:(])/g) ?? [];
     const used = options.filter((name) => fieldsInCode.includes(name));
     assert(used.length > 0, page);
-    const text = `${read(page)}\n${reference}`.replace(CODE_BLOCK, "");
+    const text = `${readFromRoot(page)}\n${reference}`.replace(CODE_BLOCK, "");
     const namedInText: string[] = text.match(/(?<=`(?:{ )?)\w+/g) ?? [];
     assertEquals(used.filter((name) => !namedInText.includes(name)), [], page);
   }

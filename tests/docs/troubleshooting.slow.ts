@@ -4,9 +4,8 @@ import { filesLike } from "../support/files.ts";
 import { TEST } from "../support/gyre.ts";
 import { outcome } from "../support/outcome.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
-import { root } from "../support/root.ts";
+import { readFromRoot } from "../support/root.ts";
 
-const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
 const READS_STDIN = "import sys\nsys.stdin.read()\n";
 
 /** Programs that Gyre refuses to start, which the gallery lacks. */
@@ -25,7 +24,7 @@ test({
     const texts = [
       ...filesLike(/\.out$/, "tests/gallery/"),
       ...filesLike(/\.ts$/, "lib/"),
-    ].map(read);
+    ].map(readFromRoot);
     for (const { bin, files, text, mode = 0o644 } of REFUSED) {
       const cwd = temporaryFolder("gyre-refused-");
       for (const file of files) {
@@ -33,7 +32,9 @@ test({
       }
       texts.push((await outcome([...TEST, "1", "--bin", bin], { cwd })).stderr);
     }
-    const quotes = read("docs/troubleshooting.md").match(/(?<=^> ).*/gm);
+    const quotes = readFromRoot("docs/troubleshooting.md").match(
+      /(?<=^> ).*/gm,
+    );
     assert(quotes);
     const isReal = (quote: string) =>
       texts.some((text) => text.includes(quote.replace("…", "").trim()));

@@ -13,6 +13,7 @@ import {
   compileOptions,
   hasOfficialRuntime,
 } from "../support/official_runtime.ts";
+import { gitIn } from "../support/git.ts";
 import { succeed } from "../support/succeed.ts";
 import { SAMPLES } from "../support/samples.ts";
 
@@ -130,15 +131,7 @@ Deno.test(
       "The project has its own copy of Gyre in gyre/.",
     );
 
-    const settings = [
-      "user.name=Test",
-      "user.email=test@example.com",
-      "commit.gpgsign=false",
-      "core.autocrlf=false",
-    ]
-      .flatMap((setting) => ["-c", setting]);
-    const git = (...args: string[]) =>
-      succeed(["git", ...settings, ...args], `${home.dir}/node`);
+    const git = gitIn(`${home.dir}/node`);
     await git("init");
     await git("add", ".");
     await git("commit", "--quiet", "--message", "Start");

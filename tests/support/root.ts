@@ -8,3 +8,8 @@ export const CONFIG_FILES: readonly string[] = [
   "deno.json",
   ...config.workspace.map((member) => `${member}/deno.json`),
 ];
+
+/** Reads a text file by its path from {@linkcode root}. */
+export function readFromRoot(path: string): string {
+  return Deno.readTextFileSync(new URL(path, root));
+}

@@ -3,20 +3,13 @@ import { assert } from "@std/assert";
 import { join } from "node:path";
 import { isOlder } from "../../../lib/tools/languages/shared/stale.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
-import { succeed } from "../../support/succeed.ts";
-
-const SETTINGS = [
-  "user.name=Test",
-  "user.email=test@example.com",
-  "commit.gpgsign=false",
-].flatMap((setting) => ["-c", setting]);
+import { gitIn } from "../../support/git.ts";
 
 test("a committed build is stale only if its source has changed since that commit", async () => {
   const cwd = Deno.realPathSync(temporaryFolder());
   const build = join(cwd, "node");
   const source = join(cwd, "main.go");
-  const git = (...args: string[]) =>
-    succeed(["git", ...SETTINGS, ...args], cwd);
+  const git = gitIn(cwd);
   const commit = async (file: string) => {
     await git("add", file);
     await git("commit", "--message", "Change");
