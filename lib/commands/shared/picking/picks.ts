@@ -27,36 +27,29 @@ export interface Folder {
 /**
  * Returns the pick for each challenge, in their order.
  *
- * @param named The challenges as the user has typed them, possibly with "all".
+ * @param requested The challenges as the user has typed them, possibly with "all".
  */
 export async function pickAll(
   ids: readonly string[],
-  named: readonly string[],
+  requested: readonly string[],
   folder: Folder,
   warn: (text: string) => void,
 ): Promise<Map<string, Picked>> {
-  const { bin, files } = folder;
-  const byName = ids.map((id) => pickProgram(id, files));
-  const fitsNoName = byName.every(({ candidates }) => candidates.length === 0);
-  const mayUseBin = fitsNoName && mayBeOneProgram(folder, named);
+  const { files } = folder;
+  const filenamePicks = ids.map((id) => pickProgram(id, files));
+  const mayUseBin = !filenamePicks.some(hasCandidates) &&
+    mayBeOneProgram(folder, requested);
   const commands = await readCommands(folder, mayUseBin, warn);
-  const hasOnlyCommands = files.length === 0 && commands.usable.length > 0;
-  const isBinForAll = mayUseBin && !hasOnlyCommands;
-  const hasMainForAll = isMainForAll(files, byName);
-
-  function pickWithoutCommands(id: string): Picked {
-    if (isBinForAll) return { program: bin, candidates: [bin], isForAll: true };
-    const mayUseMain = named.includes(id) || hasMainForAll;
-    return mayUseMain ? pickNamed(id, files) : pickProgram(id, files);
-  }
+  const context = { folder, requested, filenamePicks, mayUseBin, commands };
 
   const picks = new Map<string, Picked>();
   for (const id of ids) {
-    picks.set(id, correctPick(id, pickWithoutCommands(id), files, commands));
+    const initialPick = chooseInitialPick(id, context);
+    picks.set(id, correctPick(id, initialPick, files, commands));
   }
   warnOfSkippedCommand(picks, commands, warn);
-  if (!mayUseBin && named.includes("all")) {
-    addTopProgramAsGuess(picks, named, files, commands.usable);
+  if (!mayUseBin && requested.includes("all")) {
+    addTopProgramAsGuess(picks, requested, files, commands.usable);
   }
   return picks;
 }
@@ -68,20 +61,56 @@ interface Commands {
   skipped: StatedCommand[];
 }
 
+/** The facts that the picks of all challenges share. */
+interface PickContext {
+  folder: Folder;
+  /** The challenges as the user has typed them, possibly with "all". */
+  requested: readonly string[];
+  /** The pick for each challenge, judging only by the names of the files. */
+  filenamePicks: readonly Picked[];
+  /** Whether no file fits a challenge, and `--bin` itself may be the program. */
+  mayUseBin: boolean;
+  commands: Commands;
+}
+
+/** Picks `--bin` itself, the main program, or a file that fits the challenge. */
+function chooseInitialPick(id: string, context: PickContext): Picked {
+  const { folder, requested, filenamePicks, mayUseBin, commands } = context;
+  const { bin, files } = folder;
+  // Without a file that fits, `--bin` is the best choice. The exception is a
+  // folder whose programs Gyre knows only from the commands.
+  const hasOnlyCommands = files.length === 0 && commands.usable.length > 0;
+  if (mayUseBin && !hasOnlyCommands) {
+    return { program: bin, candidates: [bin], isForAll: true };
+  }
+  // The main program may stand in if the user expects a solution to this
+  // challenge, or if the folder has no other solution.
+  if (requested.includes(id) || isMainForAll(files, filenamePicks)) {
+    return pickNamed(id, files);
+  }
+  // The challenge may be unsolved, so only a file with a fitting name counts.
+  return pickProgram(id, files);
+}
+
+function hasCandidates({ candidates }: Picked): boolean {
+  return candidates.length > 0;
+}
+
 /** Corrects the pick for one challenge with the repository's own commands. */
 function correctPick(
   id: string,
-  byName: Picked,
+  initialPick: Picked,
   files: readonly NamedFile[],
   { usable, skipped }: Commands,
 ): Picked {
   const namesExactPart = files
-    .some((file) => file.path === byName.program && namesPart(file, id));
-  const picked = pickStated(id, usable, { ...byName, namesExactPart });
-  // A skipped command still shows that the challenge has a solution.
+    .some((file) => file.path === initialPick.program && namesPart(file, id));
+  const picked = pickStated(id, usable, { ...initialPick, namesExactPart });
+  // A skipped command shows that the challenge has a solution. Keep the initial
+  // candidates, so that Gyre offers them instead of calling it unsolved.
   const hasSkippedCommand = skipped.some(({ ids }) => ids.includes(id));
-  if (hasSkippedCommand && picked.candidates.length === 0) {
-    return { program: undefined, candidates: byName.candidates };
+  if (hasSkippedCommand && !hasCandidates(picked)) {
+    return { program: undefined, candidates: initialPick.candidates };
   }
   return picked;
 }
@@ -89,10 +118,10 @@ function correctPick(
 /** Whether `--bin` is a program, or a folder whose compiler can choose one. */
 function mayBeOneProgram(
   { bin, files }: Folder,
-  named: readonly string[],
+  requested: readonly string[],
 ): boolean {
   if (files.length === 0 || findTopProgram(files)) return true;
-  return sourceAt(bin) !== undefined && !named.includes("all");
+  return sourceAt(bin) !== undefined && !requested.includes("all");
 }
 
 /**
@@ -124,11 +153,11 @@ async function readCommands(
  */
 function isMainForAll(
   files: readonly NamedFile[],
-  byName: readonly Picked[],
+  filenamePicks: readonly Picked[],
 ): boolean {
   const main = findMainProgram(files);
   if (!main || main.ignoresInput || main.numbers.length > 0) return false;
-  return byName
+  return filenamePicks
     .every(({ program }) => program === undefined || program === main.path);
 }
 
@@ -157,7 +186,7 @@ function warnOfSkippedCommand(
  */
 function addTopProgramAsGuess(
   picks: Map<string, Picked>,
-  named: readonly string[],
+  requested: readonly string[],
   files: readonly NamedFile[],
   usableCommands: readonly StatedCommand[],
 ): void {
@@ -165,10 +194,12 @@ function addTopProgramAsGuess(
   if (!top || top.numbers.length > 0) return;
   if (usableCommands.some(({ program }) => program === top.path)) return;
   const solved = [...picks]
-    .filter(([, { candidates }]) => candidates.length > 0)
+    .filter(([, pick]) => hasCandidates(pick))
     .map(([id]) => challengeNumber(id));
   for (const id of picks.keys()) {
-    if (solved.includes(challengeNumber(id)) || named.includes(id)) continue;
+    if (solved.includes(challengeNumber(id)) || requested.includes(id)) {
+      continue;
+    }
     picks.set(id, {
       program: top.path,
       candidates: [],
