@@ -10,6 +10,7 @@ import type {
 import { explain } from "../../lib/testing/explain/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
+import { parseEvent } from "./trace_event.ts";
 import { describeViolation } from "./violation.ts";
 
 /** The resolution of the simulated clock, in ms. */
@@ -32,7 +33,7 @@ export function findFailed(findings: readonly Finding[]): Finding | undefined {
 
 /** Whether any of these trace lines completes a client's operation. */
 export function hasReply(lines: readonly string[]): boolean {
-  return lines.some((line) => line.includes('"e":"complete"'));
+  return lines.some((line) => parseEvent(line).e === "complete");
 }
 
 /**
@@ -44,7 +45,8 @@ export function hasReply(lines: readonly string[]): boolean {
  * @param goTo Goes to a point of the run.
  * @param passedMs A time at which the checker is known to have passed.
  * @returns The first break. If only the end of the run shows the failure, the
- * result is `undefined` and the run doesn't move.
+ * result is `undefined` and the run doesn't move. It is also `undefined` if the
+ * repeated run ends without a reply at which the checker fails.
  */
 export async function goToFirstBreak(
   playback: Playback,
@@ -55,14 +57,24 @@ export async function goToFirstBreak(
   if (replyMs === undefined) return undefined;
   // Several steps may happen at that time, so they are tried one by one.
   await goTo({ atMs: replyMs - TICK_MS });
-  while (true) {
-    const before = playback.simulation.snapshot();
-    await goTo({ step: before.steps + 1 });
-    const { events } = playback.simulation.snapshot();
-    if (!hasReply(playback.trace.slice(before.events, events))) continue;
+  while (!hasEnded(playback)) {
+    const firstEventIndex = countPastEvents(playback);
+    await goTo({ step: playback.simulation.steps + 1 });
+    const eventCount = countPastEvents(playback);
+    if (!hasReply(playback.trace.slice(firstEventIndex, eventCount))) continue;
     const finding = findFailed(playback.simulation.verdicts());
-    if (finding) return describeBreak(playback, finding, before.events);
+    if (finding) return describeBreak(playback, finding, firstEventIndex);
   }
+  return undefined;
+}
+
+function hasEnded({ simulation }: Playback): boolean {
+  return simulation.result !== undefined;
+}
+
+/** Counts the trace events up to and including the current step. */
+function countPastEvents({ simulation }: Playback): number {
+  return simulation.snapshot().events;
 }
 
 function findFirstWrongReplyMs(
@@ -79,20 +91,25 @@ function findFirstWrongReplyMs(
   });
 }
 
-/** Describes a check that has failed in the current step, whose first trace line is `event`. */
+/**
+ * Describes a check that has failed in the current step.
+ *
+ * @param firstEventIndex The index of the step's first event in the trace.
+ */
 function describeBreak(
-  { simulation, trace, log }: Playback,
+  playback: Playback,
   finding: Finding,
-  event: number,
+  firstEventIndex: number,
 ): FirstBreak {
+  const { simulation, trace, log } = playback;
   const { history, steps: step, nowMs: atMs } = simulation;
   // The trace and the log keep later entries when a run goes back.
-  const pastTrace = trace.slice(0, simulation.snapshot().events);
+  const pastTrace = trace.slice(0, countPastEvents(playback));
   const warning = log.find((entry) =>
     entry.level === "warn" && entry.atMs <= atMs
   );
   const causes = explain({ findings: [finding], history, trace: pastTrace });
-  const violation = { ...finding, event, atMs };
+  const violation = { ...finding, event: firstEventIndex, atMs };
   const broken = describeViolation(violation, history, causes, warning?.text);
   return { finding, broken, step };
 }
