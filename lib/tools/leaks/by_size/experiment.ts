@@ -128,10 +128,12 @@ export class Experiment {
   /**
    * Starts the node, and sends its first requests.
    *
-   * @param options.keepsAsking Whether further requests follow.
+   * @param options.repeatsRequests Whether further requests follow.
    * @throws {SetUpFailure}
    */
-  async start({ keepsAsking }: { keepsAsking: boolean }): Promise<void> {
+  async start(
+    { repeatsRequests }: { repeatsRequests: boolean },
+  ): Promise<void> {
     const { load, topology: shape } = this.#options;
     const { time } = this.#machine;
     const node = this.#node;
@@ -146,7 +148,7 @@ export class Experiment {
     for (const operation of load.leakLoad.repeated) {
       this.#sendRequest(operation);
     }
-    if (keepsAsking) this.#keepAsking();
+    if (repeatsRequests) this.#repeatRequests();
   }
 
   /** Lets the node run for a moment, and measures it. */
@@ -191,7 +193,7 @@ export class Experiment {
    * Waits for the quiet period, and then sends requests at a constant rate,
    * whether or not the node replies. The loop ends when `close` stops the time.
    */
-  async #keepAsking(): Promise<void> {
+  async #repeatRequests(): Promise<void> {
     const { time } = this.#machine;
     const { repeated } = this.#options.load.leakLoad;
     await time.sleep(HALF_QUIET_MS);

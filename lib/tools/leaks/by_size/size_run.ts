@@ -29,10 +29,19 @@ const PAUSE_MS = 300_000;
 /** The time that a node gets after a pause to act on its expired timeouts. */
 const AFTER_PAUSE_MS = 100;
 /**
- * The run without requests resembles the first run if it reaches this fraction
+ * The run without requests resembles the first run if it exceeds this fraction
  * of that run's usage and growth.
  */
-const ALIKE = 0.75;
+const SIMILARITY_THRESHOLD = 0.75;
+
+/** The quantity that a leak grows with, or `undefined` if it is unknown. */
+type Driver = Leak["per"];
+
+/** The requests that a node gets in an experiment. */
+interface Traffic {
+  /** Whether further requests follow the first ones. */
+  repeatsRequests: boolean;
+}
 
 /** A resource that keeps growing. */
 interface Growing {
@@ -65,57 +74,78 @@ export class SizeRun {
    * @throws {MachineError} The node's machine can't be used.
    */
   async run(): Promise<LeakResult> {
-    let executables: Uint8Array[] = [];
-    const { outcome, ...record } = await this.#withNode(
-      { keepsAsking: true },
-      async (node) => {
-        const result = await this.#watch(node);
+    const { outcome, ...record } = await this.#withExperiment(
+      { repeatsRequests: true },
+      async (experiment) => {
+        const result = await this.#watch(experiment);
+        if ("verdict" in result) return result;
         // The executables can be read only while the node runs.
-        if ("growth" in result) executables = node.executables();
-        return result;
+        return { ...result, executables: experiment.executables() };
       },
     );
     if ("verdict" in outcome) return { verdict: outcome, ...record };
-    const per = await this.#repeatWithoutRequests(outcome);
+    const { executables } = outcome;
+    const driver = await this.#repeatWithoutRequests(outcome);
     // The known libraries leak a callback for each unanswered message.
-    const library = per === "message"
+    const library = driver === "message"
       ? findLeakyLibrary([readFileSync(this.#options.bin), ...executables])
       : undefined;
-    const verdict = createLeak(outcome, per, library);
+    const verdict = createLeak(outcome, driver, library);
     return { verdict, ...record, library };
   }
 
   /**
-   * Starts a node, and passes it to `use`. Stops the node when `use` finishes
-   * or the run is abandoned.
+   * Starts an experiment, and passes it to `use`. Stops its node when `use`
+   * finishes or the run is abandoned.
    */
-  async #withNode<T>(
-    requests: { keepsAsking: boolean },
-    use: (node: Experiment) => Promise<T>,
+  async #withExperiment<T>(
+    traffic: Traffic,
+    use: (experiment: Experiment) => Promise<T>,
   ): Promise<Trial<T>> {
-    const { promise: abandoned, resolve: abandon } = this.#abandoned;
-    const abandonWithFailure = (failure: string) => abandon(failureOf(failure));
     const machine = await this.#options.openMachine(this.#options);
-    const node = new Experiment(this.#options, machine, abandonWithFailure);
+    const experiment = new Experiment(
+      this.#options,
+      machine,
+      (failure) => this.#abandonWithFailure(failure),
+    );
     try {
-      const finished = node.start(requests).then(() => use(node), (error) => {
-        if (!(error instanceof SetUpFailure)) throw error;
-        abandonWithFailure(error.message);
-        return abandoned;
-      });
-      const outcome: T | NoVerdict = await Promise.race([abandoned, finished]);
-      const { samples, errors, log } = node;
+      const outcome: T | NoVerdict = await Promise.race([
+        this.#abandoned.promise,
+        this.#startAndUse(experiment, traffic, use),
+      ]);
+      const { samples, errors, log } = experiment;
       return { outcome, samples, errors, log };
     } finally {
-      await node.close();
+      await experiment.close();
     }
+  }
+
+  /** Starts the node, and calls `use`. A failed set-up abandons the run instead. */
+  async #startAndUse<T>(
+    experiment: Experiment,
+    traffic: Traffic,
+    use: (experiment: Experiment) => Promise<T>,
+  ): Promise<T | NoVerdict> {
+    try {
+      await experiment.start(traffic);
+    } catch (error) {
+      if (!(error instanceof SetUpFailure)) throw error;
+      this.#abandonWithFailure(error.message);
+      // An earlier reason to abandon the run, such as a crash, takes precedence.
+      return await this.#abandoned.promise;
+    }
+    return await use(experiment);
+  }
+
+  #abandonWithFailure(failure: string): void {
+    this.#abandoned.resolve(failureOf(failure));
   }
 
   /**
    * Runs and samples the node, and abandons the run if the node is too large.
    */
-  async #step(node: Experiment, ms?: number): Promise<Sample> {
-    const sample = await node.step(ms);
+  async #step(experiment: Experiment, ms?: number): Promise<Sample> {
+    const sample = await experiment.step(ms);
     this.#options.onSample(sample);
     if (isTooLarge(sample)) {
       this.#abandoned.resolve({ verdict: "unknown", reason: "too-large" });
@@ -126,34 +156,31 @@ export class SizeRun {
   /**
    * Samples the node until a resource keeps growing, or all have levelled off.
    */
-  async #watch(node: Experiment): Promise<Growing | NoLeak | NoVerdict> {
-    const first = await this.#step(node);
+  async #watch(experiment: Experiment): Promise<Growing | NoLeak | NoVerdict> {
+    const first = await this.#step(experiment);
     const watches = [
       new HandleWatch("threads", first),
       new HandleWatch("files", first),
     ];
     let pausedAtMs = 0;
     while (true) {
-      const sample = await this.#step(node);
+      const sample = await this.#step(experiment);
       for (const watch of watches) {
         // Threads and files that only wait for a timeout are gone after a pause.
         if (!watch.needsPause(sample)) continue;
-        await node.pause(PAUSE_MS);
+        await experiment.pause(PAUSE_MS);
         pausedAtMs = sample.ms;
-        const after = await this.#step(node, AFTER_PAUSE_MS);
+        const after = await this.#step(experiment, AFTER_PAUSE_MS);
         const handleGrowth = watch.addPause(sample, after);
         if (handleGrowth) {
           return { resource: watch.resource, growth: handleGrowth };
         }
       }
-      // A correct node frees its pending callbacks after a pause, and then
-      // accumulates new ones. That must not count as a leak, so the growth must
-      // begin long after the last pause.
-      const growth = findLastingGrowth(node.samples);
-      if (growth && growth[0].ms >= 2 * pausedAtMs) {
+      const growth = findLastingGrowth(experiment.samples);
+      if (growth && beginsLongAfterPause(growth, pausedAtMs)) {
         return { resource: "bytes", growth };
       }
-      const verdict = judgePlateau(node.samples);
+      const verdict = judgePlateau(experiment.samples);
       if (verdict) return verdict;
     }
   }
@@ -164,16 +191,21 @@ export class SizeRun {
    */
   async #repeatWithoutRequests(
     { resource, growth }: Growing,
-  ): Promise<Leak["per"]> {
+  ): Promise<Driver> {
     const [from, middle, to] = growth;
-    const { outcome } = await this.#withNode(
-      { keepsAsking: false },
-      async (node) => {
+    const { outcome } = await this.#withExperiment(
+      { repeatsRequests: false },
+      async (experiment) => {
         // If the runs are alike halfway, skip the rest. Otherwise compare their
         // second halves, which the warm-up doesn't distort.
-        const half = await this.#compare(node, resource, from, middle);
-        if (half.level > ALIKE && half.growth > ALIKE) return half;
-        return await this.#compare(node, resource, middle, to);
+        const firstHalf = await this.#compare(
+          experiment,
+          resource,
+          from,
+          middle,
+        );
+        if (resemblesFirstRun(firstHalf)) return firstHalf;
+        return await this.#compare(experiment, resource, middle, to);
       },
     );
     return "verdict" in outcome ? undefined : findDriver(growth, outcome);
@@ -184,14 +216,14 @@ export class SizeRun {
    * between the first run's samples `from` and `to`.
    */
   async #compare(
-    node: Experiment,
+    experiment: Experiment,
     resource: keyof Usage,
     from: Sample,
     to: Sample,
   ): Promise<Comparison> {
-    let end = await this.#step(node);
-    while (end.ms < to.ms) end = await this.#step(node);
-    const start = node.samples.find(({ ms }) => ms >= from.ms) ?? end;
+    let end = await this.#step(experiment);
+    while (end.ms < to.ms) end = await this.#step(experiment);
+    const start = experiment.samples.find(({ ms }) => ms >= from.ms) ?? end;
     const shareOfGain = (name: keyof Sample) =>
       (end[name] - start[name]) / (to[name] - from[name]);
     return {
@@ -200,6 +232,19 @@ export class SizeRun {
       rpcs: shareOfGain("rpcs"),
     };
   }
+}
+
+/**
+ * Whether a growth begins too late to be an effect of the last pause. A correct
+ * node frees its pending callbacks after a pause, and then accumulates new
+ * ones. That must not count as a leak.
+ */
+function beginsLongAfterPause([from]: Growth, pausedAtMs: number): boolean {
+  return from.ms >= 2 * pausedAtMs;
+}
+
+function resemblesFirstRun({ level, growth }: Comparison): boolean {
+  return level > SIMILARITY_THRESHOLD && growth > SIMILARITY_THRESHOLD;
 }
 
 /** Finds a library with a known leak by a marker string in the executables. */
@@ -213,7 +258,7 @@ function findLeakyLibrary(
 
 function createLeak(
   { resource, growth: [from, , to] }: Growing,
-  per: Leak["per"],
+  driver: Driver,
   library: LeakyLibrary | undefined,
 ): Leak {
   const growthPer = (name: keyof Sample) =>
@@ -227,8 +272,8 @@ function createLeak(
   return {
     verdict: "leak",
     resource,
-    per,
-    each: rates[per ?? "hour"],
+    per: driver,
+    each: rates[driver ?? "hour"],
     hourly,
     usesGoLibrary: library?.language === "Go",
   };
