@@ -8,7 +8,7 @@ import type { Functions } from "./functions.ts";
 import type { Outline } from "./outline.ts";
 import { linesOf, type Span } from "./span.ts";
 
-/** These match statements that only log, declare, document, or parse a request. */
+/** These match statements that only log, declare, document, clean up, or parse a request. */
 const INERT: readonly RegExp[] = [
   // log.Printf(…), self.logger.info(…)
   /^(\w+\.)?(s?log|logger|logging)\.(print|debug|info|warn|error)/i,
@@ -20,16 +20,25 @@ const INERT: readonly RegExp[] = [
   /^((global|nonlocal) |""")/i,
   // var body Request, or a field of a struct with its tag
   /^((var|type) \w+ [^=]*$|\w+ +\S+ +`json:)/i,
+  // defer cancel(), which only releases a Go context
   /^defer cancel/i,
   // json.Unmarshal(msg.Body, &body)
   /\bUnmarshal\(\w+\.Body, &\w+\)$/i,
 ];
-/** Matches Go's test of an error, alone or with the parsing of a request. */
-const ERROR_TEST = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
+/**
+ * Matches any Go error check, including `if err := send(); err != nil {`. Its
+ * block may be routine even if the check itself does essential work.
+ */
+const ANY_ERROR_CHECK = /err != nil \{$/;
+/**
+ * Matches an error check that does no work, or only parses a request. Only such
+ * a check is left out along with its block.
+ */
+const PLAIN_ERROR_CHECK = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
 /** Matches the last line of a signature, which ends in `{`, `:` or `=>`, or in a comment after that. */
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
 /** Matches a statement such as `return nil, err` or `log.Fatal(err)`. */
-const PASSES_ERROR = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
+const RETURN_OR_ABORT = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
 
 /**
  * Returns the lines of a span without its signature, comments, brackets,
@@ -44,14 +53,16 @@ export function essentialLines(
   blamed?: number,
 ): number[] {
   const { outline } = functions;
-  const passesOn = memoized((opener: number) => {
+  const opensRoutineBlock = memoized((opener: number) => {
     const followsBlamed = opener - 1 === blamed;
-    const testsError = outline.text(opener).endsWith("err != nil {");
-    return !followsBlamed && testsError && onlyPassesError(outline, opener);
+    const checksError = ANY_ERROR_CHECK.test(outline.text(opener));
+    return !followsBlamed && checksError && onlyExitsWithError(outline, opener);
   });
+  const isRoutineCheck = (line: number) =>
+    PLAIN_ERROR_CHECK.test(outline.text(line)) && opensRoutineBlock(line);
   const isRoutine = (line: number) =>
-    isInert(outline, line) || passesOn(outline.parent(line)) ||
-    (ERROR_TEST.test(outline.text(line)) && passesOn(line));
+    isInert(outline, line) || opensRoutineBlock(outline.parent(line)) ||
+    isRoutineCheck(line);
   return bodyLines(functions, span).filter((line) => !isRoutine(line));
 }
 
@@ -72,13 +83,13 @@ function isInert(outline: Outline, line: number): boolean {
 }
 
 /**
- * Whether the block of an `if` does nothing but return its error, or panic with
- * it.
+ * Whether the block of an `if` does nothing but return its error, or abort the
+ * program.
  */
-function onlyPassesError(outline: Outline, opener: number): boolean {
+function onlyExitsWithError(outline: Outline, opener: number): boolean {
   const statements = linesOf({ from: opener + 1, to: outline.end(opener) })
     .filter((line) => !isInert(outline, line))
     .map((line) => outline.text(line));
   return statements.length === 1 &&
-    statements.every((text) => PASSES_ERROR.test(text));
+    statements.every((text) => RETURN_OR_ABORT.test(text));
 }
