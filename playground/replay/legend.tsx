@@ -16,7 +16,7 @@ import { layout } from "../views/stage.ts";
 export function Legend(): VNode {
   const { nodes = [], cuts = [], clients = [] } = textFrame.value ?? {};
   const { places, areas } = layout.value;
-  const { cut, disc } = palette.value;
+  const { error, disc } = palette.value;
   const states = new Set(nodes.map(({ state }) => state));
   const hasClients = clients.some((id) => places.has(id));
   const isApart = areas.length > 0;
@@ -29,7 +29,7 @@ export function Legend(): VNode {
       <FailureEntries />
       {states.has("down") && (
         <li>
-          <Dot colour={cut} kind="reply dashed" /> down
+          <Dot colour={error} kind="reply dashed" /> down
         </li>
       )}
       {states.has("paused") && (

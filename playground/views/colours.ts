@@ -13,15 +13,16 @@ export interface Palette {
   ink: string;
   /** The colour of secondary text and outlines. */
   soft: string;
+  /** The colour of intact links, and of the tracks behind the rings of timers. */
   line: string;
-  /** The colour of cut links and errors. */
-  cut: string;
-  /** The background. */
-  ground: string;
+  /** The colour of errors, cut links and nodes that are down. */
+  error: string;
+  /** The colour behind the network, which also fills hollow shapes. */
+  background: string;
   /** The background of a node without a term, by its state. */
   disc: Record<NodeState, string>;
   /** The colour with which a node flashes when an RPC ends, by the outcome. */
-  how: Record<RpcOutcome, string>;
+  rpcOutcome: Record<RpcOutcome, string>;
   /** The colour of the rings of pending requests. */
   waiting: string;
   /** The colour of the rings of other timers. */
@@ -35,8 +36,8 @@ export const LIGHT: Palette = {
   ink: "#1b2230",
   soft: "#667085",
   line: "#d3d9e4",
-  cut: "#c5221f",
-  ground: "#ffffff",
+  error: "#c5221f",
+  background: "#ffffff",
   disc: {
     up: "#edf0f6",
     starting: "#f7f8fa",
@@ -45,7 +46,7 @@ export const LIGHT: Palette = {
     paused: "#dfe3ea",
     down: "#ffffff",
   },
-  how: { replied: "#1e9e4a", reaped: "#d93025", cancelled: "#8a929c" },
+  rpcOutcome: { replied: "#1e9e4a", reaped: "#d93025", cancelled: "#8a929c" },
   waiting: "#4263eb",
   timer: "#e8890c",
   mark: "#e8890c",
@@ -56,8 +57,8 @@ export const DARK: Palette = {
   ink: "#e8ecf3",
   soft: "#98a2b3",
   line: "#323d50",
-  cut: "#ff7b72",
-  ground: "#151b26",
+  error: "#ff7b72",
+  background: "#151b26",
   disc: {
     up: "#263149",
     starting: "#1d2430",
@@ -66,7 +67,7 @@ export const DARK: Palette = {
     paused: "#39414f",
     down: "#151b26",
   },
-  how: { replied: "#4cc975", reaped: "#ff7b72", cancelled: "#9aa4b2" },
+  rpcOutcome: { replied: "#4cc975", reaped: "#ff7b72", cancelled: "#9aa4b2" },
   waiting: "#91a7ff",
   timer: "#ffb454",
   mark: "#ffb454",
@@ -108,7 +109,7 @@ export function termColours(term: number, { isDark }: Palette): TermColours {
 }
 
 /** The types of messages, in the order of their colours. */
-export type Types = readonly string[];
+export type MessageTypes = readonly string[];
 
 /**
  * Returns the colour of a message's Raft term or, if it has no term, of its
@@ -116,7 +117,7 @@ export type Types = readonly string[];
  */
 export function colourOf(
   { type, term }: Pick<Flying, "type" | "term">,
-  types: Types,
+  types: MessageTypes,
   palette: Palette,
 ): string {
   if (term !== undefined) return termColours(term, palette).strong;

@@ -102,7 +102,7 @@ export function FailureEntries(): VNode {
     <>
       {hasErrors && (
         <li>
-          <Dot colour={palette.value.cut} kind="reply" /> error
+          <Dot colour={palette.value.error} kind="reply" /> error
         </li>
       )}
       {panels.value?.hasLosses && (
@@ -226,7 +226,7 @@ function NodeEntries(
 
 /** The entries for the rings of a node's requests, and for how they end. */
 function RequestEntries(): VNode {
-  const { waiting, how: endings } = palette.value;
+  const { waiting, rpcOutcome: endings } = palette.value;
   return (
     <>
       <li>

@@ -56,7 +56,7 @@ function paintFlashes(
     const place = layout.places.get(node);
     if (place === undefined || !showsCallbacks.has(node)) continue;
     ctx.globalAlpha = fadingOpacity(left);
-    const pen = { colour: palette.how[how], width: 3 };
+    const pen = { colour: palette.rpcOutcome[how], width: 3 };
     strokeCircle(ctx, place, layout.nodeRadius + 2.5, pen);
   }
   ctx.globalAlpha = 1;
@@ -69,7 +69,7 @@ function paintLosses(ctx: Context, { lost, palette }: Picture): void {
     strokeLines(ctx, [
       [{ x: x - CROSS, y: y - CROSS }, { x: x + CROSS, y: y + CROSS }],
       [{ x: x + CROSS, y: y - CROSS }, { x: x - CROSS, y: y + CROSS }],
-    ], { colour: palette.cut, width: 3 });
+    ], { colour: palette.error, width: 3 });
   }
   ctx.globalAlpha = 1;
 }

@@ -69,7 +69,7 @@ export function paintMessages(
     const involvesClient = frame.clients.includes(message.src) ||
       frame.clients.includes(message.dest);
     const colour = dotColour(message, picture, { involvesClient, hasTerms });
-    const inside = message.isReply ? palette.ground : undefined;
+    const inside = message.isReply ? palette.background : undefined;
     const image = dotImage({ colour, inside, isSquare: involvesClient }, scale);
     const size = image.width / scale;
     ctx.globalAlpha = message.isCut ? doomedOpacity(message, shownMs) : 1;
@@ -92,7 +92,7 @@ function dotColour(
   { frame, palette, types }: Picture,
   { involvesClient, hasTerms }: { involvesClient: boolean; hasTerms: boolean },
 ): string {
-  if (error) return palette.cut;
+  if (error) return palette.error;
   if (involvesClient) return palette.soft;
   if (!hasTerms) return colourOf({ type, term }, types, palette);
   const shownTerm = term ?? frame.nodes.find(({ id }) => id === src)?.term;

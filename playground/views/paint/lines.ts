@@ -39,8 +39,8 @@ export function paintLinks(ctx: Context, picture: Picture): void {
   strokeLines(ctx, temporaryLines(frame, layout), { ...pen, dashes: [2, 5] });
   const { solid, broken, bars } = linesBetweenNodes(frame, layout);
   strokeLines(ctx, solid, pen);
-  strokeLines(ctx, broken, { ...pen, colour: palette.cut, dashes: [2, 6] });
-  strokeLines(ctx, bars, { colour: palette.cut, width: 3 });
+  strokeLines(ctx, broken, { ...pen, colour: palette.error, dashes: [2, 6] });
+  strokeLines(ctx, bars, { colour: palette.error, width: 3 });
 }
 
 /**

@@ -73,7 +73,7 @@ export function paintNode(
   const usedWidth = node.timers === undefined
     ? Math.min(ringRoom, CALLBACK_PITCH * node.pending)
     : TIMER_PITCH * node.timers.length + OUTER_GAP;
-  fillCircle(ctx, centre, band.innerRadius + usedWidth, palette.ground);
+  fillCircle(ctx, centre, band.innerRadius + usedWidth, palette.background);
   fillCircle(ctx, centre, nodeRadius, fill);
   strokeCircle(ctx, centre, nodeRadius, pen);
   if (hasCrown) {
@@ -98,7 +98,7 @@ function nodeStyle(
   const dashes = isOff || isCandidate ? DASHES : [];
   const plainFill = palette.disc[state];
   if (isOff || (term === undefined && role === undefined)) {
-    const colour = state === "down" ? palette.cut : palette.soft;
+    const colour = state === "down" ? palette.error : palette.soft;
     const pen = { colour, width: 1.5, dashes };
     return { fill: plainFill, pen, hasCrown: false };
   }

@@ -3,7 +3,7 @@
  * basic shapes.
  */
 import type { Cut, Ended, Frame } from "../../frame.ts";
-import type { Palette, Types } from "../colours.ts";
+import type { MessageTypes, Palette } from "../colours.ts";
 import { FULL_TURN, type Point } from "../geometry.ts";
 import type { Layout } from "../layout.ts";
 
@@ -19,7 +19,7 @@ export interface Picture {
   /** The number of device pixels per px. */
   scale: number;
   palette: Palette;
-  types: Types;
+  types: MessageTypes;
   /** The number of the selected or hovered message. */
   marked: number | undefined;
   /** The selected link. */

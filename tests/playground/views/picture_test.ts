@@ -333,16 +333,26 @@ function contrast(a: string, b: string): number {
 
 Deno.test("colours: in both themes, text is readable on its background, and marks stand out", () => {
   for (const palette of [LIGHT, DARK]) {
-    const { ink, soft, cut, ground, line, disc, how, waiting, timer, mark } =
-      palette;
+    const {
+      ink,
+      soft,
+      error,
+      background,
+      line,
+      disc,
+      rpcOutcome,
+      waiting,
+      timer,
+      mark,
+    } = palette;
     const terms = Array.from(
       { length: 7 },
       (_, index) => termColours(index + 1, palette),
     );
     const strong = terms.map(({ strong }) => strong);
     assertEquals(new Set(strong).size, 7);
-    for (const text of [ink, soft, cut, ...strong]) {
-      assert(contrast(text, ground) >= 4.5, text);
+    for (const text of [ink, soft, error, ...strong]) {
+      assert(contrast(text, background) >= 4.5, text);
     }
     for (
       const background of [
@@ -352,10 +362,10 @@ Deno.test("colours: in both themes, text is readable on its background, and mark
     ) {
       assert(contrast(ink, background) >= 4.5, background);
     }
-    for (const ring of [waiting, timer, mark, ...Object.values(how)]) {
-      assert(contrast(ring, ground) >= 2.5, ring);
+    for (const ring of [waiting, timer, mark, ...Object.values(rpcOutcome)]) {
+      assert(contrast(ring, background) >= 2.5, ring);
     }
-    assert(contrast(line, ground) > 1.3, line);
+    assert(contrast(line, background) > 1.3, line);
   }
 });
 
@@ -533,7 +543,7 @@ class RecordingCanvas {
 const NAMED = {
   ...LIGHT,
   ...Object.fromEntries(
-    ["soft", "line", "cut", "ground", "waiting", "timer", "mark"].map((
+    ["soft", "line", "error", "background", "waiting", "timer", "mark"].map((
       name,
     ) => [name, name]),
   ),
@@ -576,8 +586,8 @@ Deno.test("paint: links are solid, cut in one direction, or broken", () => {
   assertEquals(lines({ cuts }, { link: { src: "n0", dest: "n2" } }), [
     "mark 4px: 100,50 to 100,150",
     "line 1.25px: 100,50 to 300,50 100,50 to 100,150",
-    "cut 1.25px 2,6: 300,50 to 100,150",
-    "cut 3px: 244,58 to 244,42 92,78 to 108,78 196.42,92.84 to 203.57,107.15",
+    "error 1.25px 2,6: 300,50 to 100,150",
+    "error 3px: 244,58 to 244,42 92,78 to 108,78 196.42,92.84 to 203.57,107.15",
   ]);
   const flying = [HELLO, { ...HELLO, src: "c1" }, { ...HELLO, dest: "c1" }];
   assertEquals(
@@ -589,7 +599,7 @@ Deno.test("paint: links are solid, cut in one direction, or broken", () => {
       "soft 2px 4,8: 150,8 to 150,192",
       "line 1.25px 2,5: 100,250 to 300,50 100,50 to 100,250",
       "line 1.25px: 100,50 to 100,150",
-      "cut 3px opacity 0.75: 4,14 to 16,26 16,14 to 4,26",
+      "error 3px opacity 0.75: 4,14 to 16,26 16,14 to 4,26",
     ],
   );
 });
@@ -604,7 +614,7 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
   }];
   const flashes = [{ ended: { node: "n0", how: "reaped" }, left: 0.4 }];
   assertEquals(node({ role: "leader", term: 2, timers }, { flashes }), [
-    "fill ground: circle 100,50 r46",
+    "fill background: circle 100,50 r46",
     "fill #0b7a5e: circle 100,50 r20",
     "#0b7a5e 3px: circle 100,50 r20",
     "#0b7a5e 2px: circle 100,50 r25",
@@ -619,7 +629,7 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
       waiting: [{ sinceMs: 0, untilMs: 10 }, { sinceMs: 0, untilMs: 4 }],
     }, { flashes }),
     [
-      "fill ground: circle 100,50 r32",
+      "fill background: circle 100,50 r32",
       "fill #edf0f6: circle 100,50 r20",
       "soft 1.5px: circle 100,50 r20",
       "waiting 2.97px: 100,24.75 arc r25.25 from -1.57 by 0.5 100,20.25 arc r29.75 from -1.57 by 0",
@@ -627,7 +637,7 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
     ],
   );
   assertEquals(node({ pending: 200, left: [4, 0, 2, 0.1] }), [
-    "fill ground: circle 100,50 r41",
+    "fill background: circle 100,50 r41",
     "fill #edf0f6: circle 100,50 r20",
     "soft 1.5px: circle 100,50 r20",
     "fill waiting: arc r39 from -1.57 by 0.20 arc r23 from -0.28 by -0.20",
@@ -643,7 +653,7 @@ Deno.test("paint: a node's disc shows its state, and its rings the time that is 
   assertEquals(discs, [
     "fill #dbe4ff; #2f55d4 1.5px 4,4",
     "fill #fff0cc; #0b7a5e 1.5px",
-    "fill #ffffff; cut 1.5px 4,4",
+    "fill #ffffff; error 1.5px 4,4",
     "fill #f7f8fa; soft 1.5px 4,4",
   ]);
 });
@@ -661,11 +671,11 @@ Deno.test("paint: a message's dot shows its type or term, and passes behind othe
   );
   assertEquals(
     dots({ isReply: true, dest: "c1" }),
-    "image 87.5,147,15,15: fill ground: rect 3,3,9,9 soft 2px: rect 3,3,9,9",
+    "image 87.5,147,15,15: fill background: rect 3,3,9,9 soft 2px: rect 3,3,9,9",
   );
   assertEquals(
     dots({ isCut: true, error: "failed" }),
-    "image 192.5,47.5,15,15 opacity 0.3: fill cut: circle 7.5,7.5 r5.5",
+    "image 192.5,47.5,15,15 opacity 0.3: fill error: circle 7.5,7.5 r5.5",
   );
   const colour = (fields: object, nodes: object[]) =>
     /fill (\S+):/.exec(dots(fields, nodes))![1];
