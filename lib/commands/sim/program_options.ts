@@ -16,11 +16,7 @@ import {
   listFaultKinds,
 } from "../../tools/search/programs/engine.ts";
 import { NOT_IN_REAL_TIME } from "../../tools/search/real_time/engine.ts";
-import {
-  flagsWithTrait,
-  numberIn,
-  UsageError,
-} from "../../util/command_line.ts";
+import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import {
   describeIgnoredFlag,
@@ -36,8 +32,8 @@ import {
 
 /** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 45;
-/** `--ops` has a narrower range for a program than for the simulator, so it is parsed again. */
-const parseRequestCount = numberIn({ min: 1, max: 100_000 });
+/** The range of `--ops` for a program. The flag's parser allows the simulator's wider range. */
+const REQUEST_COUNT_RANGE = { min: 1, max: 100_000 } as const;
 
 /** The search for a program. */
 export interface ProgramSearch {
@@ -54,13 +50,13 @@ export interface ProgramSearch {
 /**
  * Turns the flags into the plan of a search, and decides between virtual and real time.
  *
- * @param lack The reason why virtual time can't run native programs, if any.
+ * @param lackOfNative The reason why virtual time can't run native programs, if any.
  * @param builtPath The program that was built from the source, once there is one.
  * @throws {UsageError} An argument is wrong.
  */
 export function readProgramSearch(
   request: SimRequest,
-  lack?: Lack,
+  lackOfNative?: Lack,
   builtPath?: string,
 ): ProgramSearch {
   const { parsed } = request;
@@ -77,7 +73,7 @@ export function readProgramSearch(
 
   const { isRealTime, offersRealTime } = chooseClock(command, {
     wantsRealTime: values["real-time"],
-    canTraceNative: lack === undefined,
+    lackOfNative,
     builtPath,
   });
   const { space, addedKinds } = readRunSpace(parsed, command.options, {
@@ -86,7 +82,7 @@ export function readProgramSearch(
 
   const ignored = flagsWithTrait(SIM.flags, "ignored-by-sim", given);
   const warnings = [...command.warnings, ...ignored.map(describeIgnoredFlag)];
-  if (isRealTime) warnings.push(describeRealTimeSearch(parsed, lack));
+  if (isRealTime) warnings.push(describeRealTimeSearch(parsed, lackOfNative));
   const plan: SearchPlan = {
     ...seedRange,
     playsAll: false,
@@ -96,7 +92,7 @@ export function readProgramSearch(
       : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge: describeChallenge(command, addedKinds),
-    forNative: lack?.step,
+    forNative: lackOfNative?.step,
     offersRealTime,
     noVerdictGrade: "unknown",
     json: values.json,
@@ -107,8 +103,8 @@ export function readProgramSearch(
 /** The facts that decide between virtual and real time, apart from the program. */
 interface ClockFacts {
   wantsRealTime: boolean;
-  /** Whether virtual time can run native programs on this machine. It can always run WebAssembly. */
-  canTraceNative: boolean;
+  /** The reason why virtual time can't run native programs, if any. It can always run WebAssembly. */
+  lackOfNative: Lack | undefined;
   builtPath: string | undefined;
 }
 
@@ -119,7 +115,7 @@ interface ClockFacts {
  */
 function chooseClock(
   { source, options: { bin } }: TestCommand,
-  { wantsRealTime, canTraceNative, builtPath }: ClockFacts,
+  { wantsRealTime, lackOfNative, builtPath }: ClockFacts,
 ): { isRealTime: boolean; offersRealTime: boolean } {
   if (!source && isWebAssembly(bin)) {
     if (!wantsRealTime) return { isRealTime: false, offersRealTime: false };
@@ -131,7 +127,8 @@ function chooseClock(
   const isWasm = builtPath
     ? isWebAssembly(builtPath)
     : source?.compiler.wasmCommand !== undefined;
-  const isRealTime = wantsRealTime || !(canTraceNative || isWasm);
+  const needsRealTime = lackOfNative !== undefined && !isWasm;
+  const isRealTime = wantsRealTime || needsRealTime;
   return { isRealTime, offersRealTime: !isRealTime };
 }
 
@@ -189,15 +186,18 @@ function readRunSpace(
 
 function describeRealTimeSearch(
   { values }: Parsed,
-  lack: Lack | undefined,
+  lackOfNative: Lack | undefined,
 ): string {
-  const reason = lack && !values["real-time"] ? `, as ${lack.reason}` : "";
+  const reason = lackOfNative && !values["real-time"]
+    ? `, as ${lackOfNative.reason}`
+    : "";
   const text =
     `running in real time${reason}. A seed repeats only the requests and faults.`;
-  // The user expects every kind with `--faults all`, and pauses in any search.
-  const lacksExpectedKind = values.faults === "all" ||
+  // Mention the impossible faults only if the user would miss one. `--faults all`
+  // asks for all of them. Pauses, which Windows can't cause, need no flag.
+  const omitsExpectedFault = values.faults === "all" ||
     NOT_IN_REAL_TIME.includes("pause");
-  if (!lacksExpectedKind) return text;
+  if (!omitsExpectedFault) return text;
   return `${text} The runs have no ${joinWithAnd(NOT_IN_REAL_TIME)} faults.`;
 }
 
@@ -219,17 +219,26 @@ function createSpace(
       `the workload ${test.workload} can't be checked with --faults: leave it out`,
     );
   }
+  const faults = listFaultKinds(test, addedKinds);
+  if (ops !== undefined) checkRequestCount(ops);
   return {
     test,
-    faults: listFaultKinds(test, addedKinds),
+    faults,
     fixed: {
-      requests: ops === undefined
-        ? undefined
-        : parseRequestCount(String(ops), "--ops"),
+      requests: ops,
       concurrency: given.includes("concurrency") ? test.concurrency : undefined,
       keyCount: given.includes("key-count") ? test.keyCount : undefined,
     },
   };
+}
+
+/** Throws if `--ops` is out of range for a program. */
+function checkRequestCount(count: number): void {
+  const { min, max } = REQUEST_COUNT_RANGE;
+  if (count >= min && count <= max) return;
+  throw new UsageError(
+    `--ops must be a whole number from ${min} to ${max}, not '${count}'`,
+  );
 }
 
 /** Reads the flags that make one run smaller, such as `--only-ops`. */
