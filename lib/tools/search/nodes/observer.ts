@@ -3,6 +3,8 @@
  * that a report can show the source line that sent the message.
  */
 import type { ObservedRun } from "../../source_lines/observed_run.ts";
+import type { AnyNode, Transport } from "../../../core/node/node.ts";
+import type { NodeOptions } from "../../../core/node/options.ts";
 import { WATCHER, type Watcher } from "../../../core/node/watcher.ts";
 import type { TestResult } from "../../runner/result.ts";
 import {
@@ -12,6 +14,8 @@ import {
 } from "../../languages/shared/observer.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { ownCalls } from "./own_frames.ts";
+
+type NodeClass = new (options?: NodeOptions) => AnyNode;
 
 /** Collects the stacks of one simulation. */
 export class SimulationObserver implements Watcher<Stack> {
@@ -23,6 +27,8 @@ export class SimulationObserver implements Watcher<Stack> {
   readonly #indices = new Map<string, number>();
   /** The index of each message's stack. */
   readonly #senders: number[] = [];
+  /** The index of the stack that wrote each line into a node's output buffer. */
+  readonly #bufferedBy = new Map<string, number>();
 
   calls(): Stack {
     return ownCalls();
@@ -45,13 +51,41 @@ export class SimulationObserver implements Watcher<Stack> {
    * sent.
    */
   recordSend(): void {
-    const stack = ownCalls().concat(this.startedBy ?? []);
-    const key = JSON.stringify(stack);
-    const index = getOrInsert(this.#indices, key, () => {
+    this.#senders.push(this.#addCurrentStack());
+  }
+
+  /**
+   * Returns a subclass whose nodes record a stack for each line that they buffer.
+   * On simulated pipes, a message is sent only when the buffer is flushed, so
+   * `recordSend` no longer finds the user's code on the stack.
+   */
+  watchBuffers(Base: NodeClass): NodeClass {
+    const record = (line: string) => this.#recordBuffered(line);
+    return class extends Base {
+      override connect(transport: Transport): void {
+        super.connect(reportBufferedLines(transport, record));
+      }
+    };
+  }
+
+  #recordBuffered(line: string): void {
+    const index = this.#addCurrentStack();
+    const earlier = this.#bufferedBy.get(line);
+    // A crash loses buffered lines, so equal ones can't be told apart by their order.
+    const isAmbiguous = earlier !== undefined && earlier !== index;
+    this.#bufferedBy.set(line, isAmbiguous ? this.#addStack([]) : index);
+  }
+
+  #addCurrentStack(): number {
+    return this.#addStack(ownCalls().concat(this.startedBy ?? []));
+  }
+
+  /** Adds a stack unless it is known, and returns its index. */
+  #addStack(stack: Stack): number {
+    return getOrInsert(this.#indices, JSON.stringify(stack), () => {
       this.#stacks.push(stack);
       return this.#stacks.length - 1;
     });
-    this.#senders.push(index);
   }
 
   /** Converts a simulation to the form that reports use for real processes. */
@@ -71,9 +105,10 @@ export class SimulationObserver implements Watcher<Stack> {
   }
 
   #createReport(node: string, { messages }: TestResult): Report {
-    const writes = this.#senders.flatMap((stack, index) => {
+    const writes = this.#senders.flatMap((sender, index) => {
       const message = messages[index];
       if (message?.src !== node) return [];
+      const stack = this.#bufferedBy.get(message.line) ?? sender;
       return [[stack, `${message.line}\n`] as const];
     });
     return {
@@ -83,4 +118,28 @@ export class SimulationObserver implements Watcher<Stack> {
       handlers: [...this.#handlers],
     };
   }
+}
+
+/** Wraps a transport so that it reports each line that its buffer has accepted. */
+function reportBufferedLines(
+  transport: Transport,
+  onBuffered: (line: string) => void,
+): Transport {
+  const { sendReply } = transport;
+  // Only transports with a buffer have this method.
+  if (sendReply === undefined) return transport;
+  return {
+    ...transport,
+    send(line) {
+      transport.send(line);
+      onBuffered(line);
+    },
+    sendReply(line, expiresAt) {
+      sendReply.call(transport, line, expiresAt);
+      onBuffered(line);
+    },
+    get droppedReplies() {
+      return transport.droppedReplies ?? 0;
+    },
+  };
 }

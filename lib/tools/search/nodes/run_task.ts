@@ -63,11 +63,13 @@ async function planWatched(
   { choices, task }: Task,
   report: ReportProgress,
   retries?: TracedRetries,
+  observer?: SimulationObserver,
 ): Promise<Planned> {
   const { options, ...planned } = await plan(choices);
-  const nodeClass = task === "follow"
+  const watchedClass = task === "follow"
     ? createFollowedClass((step) => report({ alive: step }))
     : createBeatingClass(() => report({ alive: undefined }));
+  const nodeClass = observer?.watchBuffers(watchedClass) ?? watchedClass;
   const limited = runsUsersNode(choices)
     ? withFloodLimit(options, choices.floodShare, retries)
     : options;
@@ -104,12 +106,8 @@ async function runSeed(
   report: ReportProgress,
   observer?: SimulationObserver,
 ): Promise<RunResult> {
-  const { choices, inFull, logLevel } = task;
-  const finished = await record(
-    task,
-    report,
-    new Recording({ inFull, logLevel, observer }),
-  );
+  const { choices, inFull } = task;
+  const finished = await record(task, report, observer);
   const { planned, result, recording } = finished;
   const { options } = planned;
   const passes = result.outcome === "pass";
@@ -141,13 +139,14 @@ interface Finished {
 
 /** Plans, simulates and judges a seed. */
 async function record(
-  task: Task,
+  task: Task & { task: "run" },
   report: ReportProgress,
-  recording: Recording,
+  observer?: SimulationObserver,
 ): Promise<Finished> {
-  const { choices } = task;
+  const { choices, inFull, logLevel } = task;
+  const recording = new Recording({ inFull, logLevel, observer });
   const retries = new TracedRetries();
-  const planned = await planWatched(task, report, retries);
+  const planned = await planWatched(task, report, retries, observer);
   checkOptions(planned.options);
   const simulated = await simulate(planned, choices, {
     onLog: (entry) => recording.addLogEntry(entry),

@@ -353,6 +353,32 @@ test("an observed run has the user's calls behind each message", async () => {
   assertEquals(engineOf({ node: undefined }).observerOf(found), undefined);
 });
 
+test("messages have the same source lines whether or not they go through pipes", async () => {
+  const setUp = (node: Node) => {
+    node.on("tell", () => {});
+    node.on("echo", (request) => {
+      node.send("n0", { type: "tell" });
+      node.reply(request, { type: "echo_ok", echo: "" });
+    });
+  };
+  const findLinesByType = async (bytes: boolean) => {
+    const engine = engineOf({ nodes: 1, operations: 1, bytes });
+    const observe = engine.observerOf(await play(setUp, engine))!;
+    const { writes, stacks } = (await observe())!.processes[0]!.report!;
+    return new Map(
+      writes.map((
+        [index, text],
+      ) => [JSON.parse(text).body.type, stacks[index]![0]?.line]),
+    );
+  };
+  const direct = await findLinesByType(false);
+  const piped = await findLinesByType(true);
+  assertEquals(direct.get("echo_ok"), direct.get("tell")! + 1);
+  for (const type of ["tell", "echo_ok"]) {
+    assertEquals(piped.get(type), direct.get(type), type);
+  }
+});
+
 test("a seed that stalls runs again, and the verdict has its last step", async () => {
   const steps: string[] = [];
   const engine = engineOf(

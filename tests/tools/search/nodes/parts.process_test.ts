@@ -1,5 +1,6 @@
 /** The small parts of the engine for Gyre's own nodes. */
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { Node } from "../../../../lib/core/node/node.ts";
 import { SimulationObserver } from "../../../../lib/tools/search/nodes/observer.ts";
 import { prepareNode } from "../../../../lib/tools/search/nodes/prepare.ts";
 import { scenarioNamed } from "../../../../lib/tools/search/nodes/scenario_named.ts";
@@ -84,4 +85,41 @@ Deno.test("a simulation's observer gives each node its own messages, and keeps e
     [runtime, stacks.map((s) => s.at(-1)?.line), handlers.map(([t]) => t)],
     ["JavaScript", [1, 2, 3], ["echo"]],
   );
+});
+
+Deno.test("equal buffered messages get a stack only if they come from one place", () => {
+  const observer = new SimulationObserver();
+  const node = new (observer.watchBuffers(Node))({ log() {} });
+  const buffer: string[] = [];
+  node.connect({
+    send: (line) => buffer.push(line),
+    sendReply() {},
+  });
+  const init = { type: "init", msg_id: 1, node_id: "n0", node_ids: ["n0"] };
+  node.receive(messageOf("c0", "n0", init).line);
+  buffer.length = 0;
+  const sends = [["a", 1], ["a", 1], ["b", 2], ["b", 3], ["b", 2]] as const;
+  for (const [type, line] of sends) {
+    observer.startedBy = [{ file: "a.ts", line }];
+    node.send("n1", { type });
+  }
+  observer.startedBy = [{ file: "flush.ts", line: 9 }];
+  const messages = buffer.map((line) => {
+    observer.recordSend();
+    return messageOf("n0", "n1", {}, { line });
+  });
+  const { processes } = observer.toObservedRun(resultOf({ messages }), 1);
+  const { stacks, writes } = processes[0]!.report!;
+  assertEquals(
+    writes.map(([index]) => stacks[index]!.at(-1)?.line),
+    [1, 1, undefined, undefined, undefined],
+  );
+});
+
+Deno.test("an observed node still counts the replies that its buffer drops", () => {
+  const node = new (new SimulationObserver().watchBuffers(Node))();
+  const transport = { send() {}, sendReply() {}, droppedReplies: 0 };
+  node.connect(transport);
+  transport.droppedReplies = 3;
+  assertEquals(node.stats().dropped_replies, 3);
 });
