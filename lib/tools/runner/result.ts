@@ -17,7 +17,11 @@ import type { Stacks } from "./threads/stacks.ts";
 import type { ThreadSwitch } from "./threads/switch.ts";
 
 /** The result of a test. */
-export interface TestResult {
+export interface TestResult
+  extends Judgement, Conditions, Traffic, NodeErrors, NodeEvidence, Timing {}
+
+/** The outcome of a test, and the checks behind it. */
+interface Judgement {
   /**
    * "failed" means that the test could not go on, such as after a crash.
    * "unknown" means that a check had no verdict, the test was interrupted, or a
@@ -42,53 +46,35 @@ export interface TestResult {
    */
   samples?: readonly SampleResult[];
   /**
-   * The first message that was held back because its receiver had not yet
-   * answered `init`.
+   * The causes of a simulation's problem. A program's causes are derived later
+   * from `messages`.
    */
-  heldBack?: Message | undefined;
-  /** The nodes' output that Maelstrom doesn't accept. */
-  rejections: readonly Rejection[];
+  causes?: readonly Cause[];
+}
+
+/** The conditions under which the nodes ran. */
+interface Conditions {
+  /** The nodes' ids. */
+  nodes?: readonly string[] | undefined;
   /** The faults that the nemesis caused. */
   causedFaults: readonly CausedFault[];
-  /** For each node, an error in its log, or else the last warning. */
-  warnings: Readonly<Record<string, LoggedError>>;
-  /** The first warnings of Gyre's library about its wrong use. */
-  mistakes?: readonly LoggedMistake[];
-  /** The first uncaught error of a thread. */
-  threadError?: ThreadError | undefined;
-  /** The first crash of a node. */
-  crash?: NodeCrash | undefined;
-  /**
-   * The trace events "eof", "exit" and "unfinished": closed inputs, crashes,
-   * and output without a line break.
-   */
-  pipeEvents: readonly TraceEvent[];
-  /** The data races that the nodes' detectors have reported. */
-  races?: readonly Race[];
-  /** The stacks of the nodes that seemed to be stuck. */
-  stacks?: readonly Stacks[];
-  /**
-   * The thread switch that the failure needs, if experiments have shown one.
-   */
-  threadSwitch?: ThreadSwitch | undefined;
-  /** Whether a search has paused threads of a program in Python. */
-  hasPauses?: boolean;
-  /** The id of the node that was in an endless loop when the test ended. */
-  looping?: string | undefined;
-  /** The first loop of retries that virtual time has slowed down. */
-  slowedLoop?: RetryLoop | undefined;
-  /** The loop of retries that has ended the test. */
-  endlessLoop?: RetryLoop | undefined;
   /**
    * The kinds of bugs that the test could reveal in each node, or `undefined`
    * where that is unknown. It is empty after a test in real time, unless that
    * belongs to a search.
    */
   coverage?: readonly (Coverage | undefined)[] | undefined;
-  /** The files that the nodes have left in their working directory. */
-  files?: NodeFiles | undefined;
-  /** The nodes' ids. */
-  nodes?: readonly string[] | undefined;
+  /** Whether a search has paused threads of a program in Python. */
+  hasPauses?: boolean;
+  /**
+   * Whether this is a run of `gyre sim`, which has too few requests for counts
+   * per request to mean anything.
+   */
+  isShort?: boolean;
+}
+
+/** The clients' operations, and the messages on the network. */
+interface Traffic {
   /** All operations. */
   history: readonly HistoryEntry[];
   /**
@@ -100,11 +86,6 @@ export interface TestResult {
    * The messages of the set-up, if that has ended. Their times are negative.
    */
   setUp?: readonly SentMessage[];
-  /**
-   * The time of the first request on the machine's clock, in µs. The other
-   * times count from it.
-   */
-  startUs?: number;
   /**
    * The messages that were sent after the set-up; the first ones, if there are
    * very many.
@@ -118,23 +99,66 @@ export interface TestResult {
    */
   messagesBetweenNodes: number;
   /**
-   * Whether this is a run of `gyre sim`, which has too few requests for counts
-   * per request to mean anything.
+   * The first message that was held back because its receiver had not yet
+   * answered `init`.
    */
-  isShort?: boolean;
+  heldBack?: Message | undefined;
+  /** The nodes' output that Maelstrom doesn't accept. */
+  rejections: readonly Rejection[];
+  /** The first loop of retries that virtual time has slowed down. */
+  slowedLoop?: RetryLoop | undefined;
+  /** The loop of retries that has ended the test. */
+  endlessLoop?: RetryLoop | undefined;
+}
+
+/** The errors that have ended a node's thread, process or pipe. */
+export interface NodeErrors {
+  /** The first uncaught error of a thread. */
+  threadError?: ThreadError | undefined;
+  /** The first crash of a node. */
+  crash?: NodeCrash | undefined;
   /**
-   * The causes of a simulation's problem. A program's causes are derived later
-   * from `messages`.
+   * The trace events "eof", "exit" and "unfinished": closed inputs, crashes,
+   * and output without a line break.
    */
-  causes?: readonly Cause[];
+  pipeEvents: readonly TraceEvent[];
+}
+
+/** Further evidence from the nodes' logs, threads and files. */
+interface NodeEvidence {
+  /** For each node, an error in its log, or else the last warning. */
+  warnings: Readonly<Record<string, LoggedError>>;
+  /** The first warnings of Gyre's library about its wrong use. */
+  mistakes?: readonly LoggedMistake[];
+  /** The data races that the nodes' detectors have reported. */
+  races?: readonly Race[];
+  /** The stacks of the nodes that seemed to be stuck. */
+  stacks?: readonly Stacks[];
+  /**
+   * The thread switch that the failure needs, if experiments have shown one.
+   */
+  threadSwitch?: ThreadSwitch | undefined;
+  /** The id of the node that was in an endless loop when the test ended. */
+  looping?: string | undefined;
+  /** The files that the nodes have left in their working directory. */
+  files?: NodeFiles | undefined;
+}
+
+/** The times of a test, and Gyre's own delays. */
+interface Timing {
+  /**
+   * The time of the first request on the machine's clock, in µs. The other
+   * times count from it.
+   */
+  startUs?: number;
   /** The duration of the load, in ms. */
   loadMs: number;
+  /** The duration of the whole test in its own time, real or virtual, in ms. */
+  elapsedMs: number;
   /** In real time: the delays of Gyre's own timers during the load. */
   lag?: Lag | undefined;
   /** In real time: the longest delay of Gyre's timers in any phase, in ms. */
   longestLagMs?: number | undefined;
-  /** The duration of the whole test in its own time, real or virtual, in ms. */
-  elapsedMs: number;
 }
 
 /**
@@ -150,9 +174,3 @@ export interface NodeCrash extends ThreadError {
   /** Whether the process exited with code 0 before it had printed a line. */
   isEarlyEnd?: boolean;
 }
-
-/** The part of a result with the errors of its nodes. */
-export type NodeErrors = Pick<
-  TestResult,
-  "pipeEvents" | "threadError" | "crash"
->;
