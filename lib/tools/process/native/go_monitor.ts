@@ -8,7 +8,8 @@
  */
 import type { Variables } from "../../languages/runtime.ts";
 import type { Executable } from "./executable.ts";
-import type { Monitor, Thread, Wait } from "./tasks.ts";
+import type { Wait } from "./outcome.ts";
+import type { Monitor, Thread } from "./tasks.ts";
 import { REGISTERS, SYSCALL } from "./x86_64.ts";
 
 /**

@@ -6,13 +6,8 @@ import gyreProcess from "node:process";
 import { Unsupported } from "../guest.ts";
 import { libc, readProc, syscall } from "./libc.ts";
 import { ints, longs, PTRACE, SIGINFO, SIGNAL, viewOf } from "./linux.ts";
-import {
-  findChild,
-  type Process,
-  type Tasks,
-  type Thread,
-  type Wait,
-} from "./tasks.ts";
+import type { Wait } from "./outcome.ts";
+import { findChild, type Process, type Tasks, type Thread } from "./tasks.ts";
 import { SYSCALL } from "./x86_64.ts";
 
 // A set of signals is a bit mask, whose lowest bit stands for signal 1.

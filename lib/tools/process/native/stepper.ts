@@ -26,11 +26,9 @@ import {
   isEmulatedResult,
   isWait,
   type Outcome,
-  type Process,
-  type Tasks,
-  type Thread,
   type Wait,
-} from "./tasks.ts";
+} from "./outcome.ts";
+import type { Process, Tasks, Thread } from "./tasks.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 import {
   CALL_ENDED,

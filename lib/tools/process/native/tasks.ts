@@ -1,6 +1,6 @@
 /**
- * The state of a traced node: its processes and threads, and the conditions
- * that they wait for. Programs see virtual ids, which are the same in each run.
+ * The state of a traced node: its processes and threads. Programs see virtual
+ * ids, which are the same in each run.
  */
 import type { Random } from "../../../util/random.ts";
 import type { GuestHost } from "../guest.ts";
@@ -11,6 +11,7 @@ import type { Breakpoints } from "./breakpoints.ts";
 import type { Forks } from "./forks.ts";
 import { libc, syscall } from "./libc.ts";
 import { SIGNAL } from "./linux.ts";
+import type { After, Wait } from "./outcome.ts";
 import type { Timers } from "./timers.ts";
 import {
   exitCodeOf,
@@ -19,61 +20,6 @@ import {
   type Status,
   Tracee,
 } from "./tracee.ts";
-import type { CallName } from "./x86_64.ts";
-
-/** The kernel performs the call. It must not block. */
-export const REAL = undefined;
-/** The kernel performs the call, and this function changes its result. */
-export type After = (result: number) => number;
-/**
- * A handler's decision on a system call. A number is its result, or its negated
- * error code.
- */
-export type Outcome = number | typeof REAL | After | Wait;
-
-/** Whether the thread stays stopped until its call can go on. */
-export function isWait(outcome: Outcome): outcome is Wait {
-  return typeof outcome === "object";
-}
-
-/** Whether the kernel performs the call, and a handler then changes its result. */
-export function changesResult(outcome: Outcome): outcome is After {
-  return typeof outcome === "function";
-}
-
-/** Whether a handler has computed the result, so that the kernel skips the call. */
-export function isEmulatedResult(outcome: Outcome): outcome is number {
-  return typeof outcome === "number";
-}
-
-/** Decides on the system call at which a thread has stopped. */
-export type Handler = (thread: Thread) => Outcome;
-export type Handlers = Partial<Record<CallName, Handler>>;
-
-/** The conditions on which a stopped thread continues. */
-export interface Wait {
-  /** The timeout, on the node's monotonic clock. */
-  untilNs: number;
-  /** Whether Gyre imposes the wait, and the program has not asked for it. */
-  isImposed?: boolean;
-  /** Whether the event that the thread waits for has happened. */
-  isReady?(): boolean;
-  /** Like `isReady`, but all other threads go first. */
-  isReadyWhenIdle?(): boolean;
-  /**
-   * The mask of the signals that don't end the wait. By default, these are the
-   * signals that the thread blocks.
-   */
-  blocked?: bigint | undefined;
-  /** The mask of the signals that end the wait even if they are blocked. */
-  wanted?: bigint;
-  /** The futex that the thread waits on, its expected value, and its bit set. */
-  futex?: { address: number; value: number; bits: number };
-  /** Continues the call. */
-  finish(reason: "ready" | "timeout" | "signal"): Outcome;
-  /** Frees the descriptors that the wait holds. */
-  release?(): void;
-}
 
 /** The parts of a node that all of its threads share. */
 export interface TracedNode {

@@ -8,12 +8,14 @@ import {
 } from "../../../../lib/tools/process/native/executable.ts";
 import { Forks } from "../../../../lib/tools/process/native/forks.ts";
 import { ints, longs } from "../../../../lib/tools/process/native/linux.ts";
+import type {
+  After,
+  Wait,
+} from "../../../../lib/tools/process/native/outcome.ts";
 import {
-  type After,
   Tasks,
   type Thread,
   type TracedNode,
-  type Wait,
 } from "../../../../lib/tools/process/native/tasks.ts";
 import { Timers } from "../../../../lib/tools/process/native/timers.ts";
 import type { CallName } from "../../../../lib/tools/process/native/x86_64.ts";

@@ -5,7 +5,7 @@ import type {
 } from "../../../../lib/tools/process/lock_experiment.ts";
 import type { Breakpoints } from "../../../../lib/tools/process/native/breakpoints.ts";
 import { Scheduler } from "../../../../lib/tools/process/native/scheduler.ts";
-import type { Wait } from "../../../../lib/tools/process/native/tasks.ts";
+import type { Wait } from "../../../../lib/tools/process/native/outcome.ts";
 import { signalSet } from "./fake_kernel.ts";
 import { FakeNode, START_NS } from "./fake_node.ts";
 

@@ -7,7 +7,7 @@ import {
   noteTakenSignals,
   signalProcess,
 } from "../../../../lib/tools/process/native/signals.ts";
-import type { Wait } from "../../../../lib/tools/process/native/tasks.ts";
+import type { Wait } from "../../../../lib/tools/process/native/outcome.ts";
 import { PID, signalSet, type Task } from "./fake_kernel.ts";
 import { FakeNode, ID } from "./fake_node.ts";
 

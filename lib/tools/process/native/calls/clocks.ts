@@ -1,6 +1,8 @@
 /** System calls that read the time, or sleep. */
 import { ERRNO, longs } from "../linux.ts";
-import type { Handlers, Thread, Wait } from "../tasks.ts";
+import type { Wait } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import {
   ABSOLUTE,
   isWallClock,

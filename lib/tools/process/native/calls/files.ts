@@ -1,7 +1,8 @@
 /** System calls that return the times of files, or map their code. */
 import { patchRandomInstructions } from "../instructions.ts";
 import { FILE_TYPE, longs } from "../linux.ts";
-import type { Handler, Handlers, Thread } from "../tasks.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handler, Handlers } from "./handler.ts";
 import type { Position } from "../tracee.ts";
 import { STAT } from "../x86_64.ts";
 import { readNs, TIME_SIZE, TIMESPEC, writeNs } from "./time_values.ts";

@@ -4,7 +4,9 @@
  */
 import { Unsupported } from "../../guest.ts";
 import { ERRNO } from "../linux.ts";
-import type { Handlers, Outcome, Thread, Wait } from "../tasks.ts";
+import type { Outcome, Wait } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import { readDeadline, readTimeout, SLACK_NS } from "./time_values.ts";
 
 // The operations and flags, from linux/futex.h.

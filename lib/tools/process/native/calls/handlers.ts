@@ -2,7 +2,9 @@
  * The system calls that stop a thread: those that can block, and those whose
  * results differ between runs.
  */
-import type { Handler, Outcome, Thread } from "../tasks.ts";
+import type { Outcome } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handler } from "./handler.ts";
 import { type CallName, REGISTERS, SYSCALL } from "../x86_64.ts";
 import { CLOCK_CALLS } from "./clocks.ts";
 import { FILE_CALLS } from "./files.ts";

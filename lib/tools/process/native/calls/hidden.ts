@@ -3,7 +3,7 @@
  * exist, and most use older ones.
  */
 import { ERRNO } from "../linux.ts";
-import type { Handler, Handlers } from "../tasks.ts";
+import type { Handler, Handlers } from "./handler.ts";
 import type { CallName } from "../x86_64.ts";
 
 /**

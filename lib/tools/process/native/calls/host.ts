@@ -1,7 +1,8 @@
 /** System calls that ask about the machine, or reach beyond the node. */
 import { Unsupported } from "../../guest.ts";
 import { ints, longs } from "../linux.ts";
-import type { Handlers, Thread } from "../tasks.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import type { Position } from "../tracee.ts";
 
 export const RUSAGE_SIZE = 144;

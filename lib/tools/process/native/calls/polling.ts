@@ -4,13 +4,9 @@
  * between a copy of a descriptor and the events that are awaited on it.
  */
 import { listBits, POLL, viewOf } from "../linux.ts";
-import {
-  type Handlers,
-  type Outcome,
-  REAL,
-  type Thread,
-  type Wait,
-} from "../tasks.ts";
+import { type Outcome, REAL, type Wait } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import { closeAll, copyDescriptor, isAnyReady } from "./descriptors.ts";
 import { readSignalSet } from "./signals.ts";
 import { readTimeout, TIMESPEC, TIMEVAL, writeLeft } from "./time_values.ts";

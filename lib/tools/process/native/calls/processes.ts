@@ -9,15 +9,9 @@ import { PARENT_ID } from "../../process_ids.ts";
 import { libc } from "../libc.ts";
 import { ERRNO, EVENT, ints, PTRACE, SIGINFO, viewOf } from "../linux.ts";
 import { hideRealValues } from "../signals.ts";
-import {
-  type After,
-  findChild,
-  type Handlers,
-  type Outcome,
-  type Process,
-  REAL,
-  type Thread,
-} from "../tasks.ts";
+import { type After, type Outcome, REAL } from "../outcome.ts";
+import { findChild, type Process, type Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import type { Position } from "../tracee.ts";
 import { CLONE, REGISTERS } from "../x86_64.ts";
 import { RUSAGE_SIZE } from "./host.ts";

@@ -5,7 +5,9 @@
 import { Unsupported } from "../../guest.ts";
 import { ERRNO, SIGINFO } from "../linux.ts";
 import { hideRealValues, signalProcess, signalThread } from "../signals.ts";
-import { type Handlers, REAL, type Thread } from "../tasks.ts";
+import { REAL } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import { readTimeout } from "./time_values.ts";
 
 const MAX_SIGNAL = 64;

@@ -4,7 +4,9 @@
  */
 import { Buffer } from "node:buffer";
 import { ERRNO } from "../linux.ts";
-import { type Handlers, REAL, type Thread } from "../tasks.ts";
+import { REAL } from "../outcome.ts";
+import type { Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 
 const AF_UNSPEC = 0;
 const AF_UNIX = 1;

@@ -7,14 +7,9 @@ import { Buffer } from "node:buffer";
 import { Unsupported } from "../../guest.ts";
 import { IOVEC, libc } from "../libc.ts";
 import { ERRNO, getLong, PIPE_BUF, POLL, STDIN } from "../linux.ts";
-import {
-  type Handlers,
-  type Outcome,
-  randomBytes,
-  REAL,
-  type Thread,
-  type Wait,
-} from "../tasks.ts";
+import { type Outcome, REAL, type Wait } from "../outcome.ts";
+import { randomBytes, type Thread } from "../tasks.ts";
+import type { Handlers } from "./handler.ts";
 import { REGISTERS, SYSCALL } from "../x86_64.ts";
 import {
   closeCopy,

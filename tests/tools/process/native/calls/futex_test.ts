@@ -1,10 +1,8 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
 import { wakeJoiners } from "../../../../../lib/tools/process/native/calls/futex.ts";
-import type {
-  Thread,
-  Wait,
-} from "../../../../../lib/tools/process/native/tasks.ts";
+import type { Wait } from "../../../../../lib/tools/process/native/outcome.ts";
+import type { Thread } from "../../../../../lib/tools/process/native/tasks.ts";
 import { A, B, FakeNode, START_NS, WALL_S } from "../fake_node.ts";
 
 const [WAIT, WAKE, WAIT_BITSET, WAKE_BITSET] = [0, 1, 9, 10];

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import type { After } from "../../../../../lib/tools/process/native/tasks.ts";
+import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
 import { A, B, C, D, FakeNode, START_NS } from "../fake_node.ts";
 
 const [IN, OUT] = [1, 4];

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { addStartedTask } from "../../../../../lib/tools/process/native/calls/processes.ts";
-import type { After } from "../../../../../lib/tools/process/native/tasks.ts";
+import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
 import { PID, STOP } from "../fake_kernel.ts";
 import { A, B, FakeNode, ID } from "../fake_node.ts";
 

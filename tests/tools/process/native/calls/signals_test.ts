@@ -1,6 +1,6 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Unsupported } from "../../../../../lib/tools/process/guest.ts";
-import type { After } from "../../../../../lib/tools/process/native/tasks.ts";
+import type { After } from "../../../../../lib/tools/process/native/outcome.ts";
 import { PID } from "../fake_kernel.ts";
 import { A, B, C, FakeNode, ID, START_NS } from "../fake_node.ts";
 
