@@ -86,6 +86,11 @@ export interface ProcessOptions {
    */
   onLoop?(): void;
   /**
+   * Called before a program in virtual time is asked for its stacks. Its
+   * process also asks by itself, for example when it notices an endless loop.
+   */
+  onStackRequest?(): void;
+  /**
    * Called after each of the program's turns in virtual time, with the real
    * time that the turn took.
    */
@@ -178,12 +183,8 @@ export interface NodeProcess {
    * Makes the program's runtime print the stacks of its threads to its log, if
    * the runtime supports it. All further output goes there, too, and the
    * program may end. Call it once the test's time has stopped.
-   *
-   * @param isInEndlessLoop Whether the program must first be stopped in an
-   * endless loop. A process in virtual time calls this method itself when it
-   * notices such a loop, so a wrapper must pass the argument on.
    */
-  dumpStacks?(isInEndlessLoop?: boolean): Promise<void> | void;
+  dumpStacks?(): Promise<void> | void;
   stop(): Promise<ProcessExit>;
 }
 

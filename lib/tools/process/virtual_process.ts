@@ -212,6 +212,7 @@ export class VirtualProcess implements NodeProcess {
    * @param isInEndlessLoop Whether the program is in an {@linkcode EndlessLoop}.
    */
   dumpStacks(isInEndlessLoop = false): void {
+    this.#options.onStackRequest?.();
     try {
       if (this.#isOver) return;
       const canPrint = this.#guest.askForStacks?.(isInEndlessLoop);
@@ -237,7 +238,9 @@ export class VirtualProcess implements NodeProcess {
     const clock = this.#clock;
     const endBytes = this.#logBytes + MAX_DUMP_BYTES;
     const endNs = clock.ns + DUMP_MS * 1e6;
-    // A loop may go on afterwards, and its slices take long in real time.
+    // A loop may go on afterwards, and its slices take long in real time. Other
+    // guests have only the limit on CPU time, so that a busy machine doesn't cut
+    // their stacks short.
     const endMs = isInEndlessLoop
       ? performance.now() + MAX_COMPUTE_MS
       : Infinity;

@@ -45,6 +45,8 @@ export async function startInRealTime(
   const reportOnce = () =>
     reporting ??= askForReport(process.exited, options.reports, signal);
   let isKilled = false;
+  // The process also calls this method itself, to kill its children after it has
+  // exited. Those may have observers too, which then get time to report.
   process.signal = (name) => {
     // The first kill waits for the report. A second one doesn't.
     if (name !== "SIGKILL" || isKilled) return signal(name);
@@ -83,8 +85,9 @@ function askForReport(
 }
 
 /**
- * Starts a process whose runtime prints its stacks before it is stopped. Unless the
- * test itself has asked for them, they stay out of its log and its result.
+ * Starts a process in virtual time whose runtime prints its stacks before it is
+ * stopped. Unless the test itself has asked for them, they stay out of its log
+ * and its result.
  */
 export async function startWithStacks(
   machine: Machine,
@@ -96,6 +99,9 @@ export async function startWithStacks(
   let askedBy: "test" | "observer" | undefined;
   const process = await machine.start({
     ...options,
+    onStackRequest() {
+      askedBy ??= "test";
+    },
     onLog(line) {
       if (askedBy) dump.push(line);
       if (askedBy !== "observer") options.onLog?.(line);
@@ -104,16 +110,11 @@ export async function startWithStacks(
       if (askedBy !== "observer") options.onLoop?.();
     },
   });
-  const dumpStacks = process.dumpStacks?.bind(process);
   const stop = process.stop.bind(process);
-  process.dumpStacks = (isInEndlessLoop) => {
-    askedBy ??= "test";
-    return dumpStacks?.(isInEndlessLoop);
-  };
   process.stop = async () => {
     if (!askedBy) {
       askedBy = "observer";
-      await dumpStacks?.();
+      await process.dumpStacks?.();
     }
     onStacks(parseStacks(options.node ?? "", dump));
     return stop();

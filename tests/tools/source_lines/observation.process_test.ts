@@ -57,6 +57,7 @@ async function start(
         signal: (name: string) => events.push(name),
         stop: () => events.push("stop"),
         dumpStacks() {
+          options.onStackRequest?.();
           for (const line of GO_DUMP) options.onLog?.(line);
           options.onLoop?.();
         },

@@ -6,10 +6,17 @@ import {
   END_FILE,
   WATCHING_FILE,
 } from "../../../lib/tools/languages/shared/observer.ts";
+import {
+  EndlessLoop,
+  type GuestHost,
+  type Guests,
+} from "../../../lib/tools/process/guest.ts";
 import type {
   Machine,
   ProcessOptions,
 } from "../../../lib/tools/process/machine.ts";
+import { VirtualProcess } from "../../../lib/tools/process/virtual_process.ts";
+import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import {
   startInRealTime,
   startWithStacks,
@@ -32,7 +39,10 @@ function oneProcess() {
         exited: exit.promise,
         signal: (name: string) => events.push(name),
         stop: () => Promise.resolve(events.push("stop")),
-        dumpStacks: () => STACK.forEach((line) => options.onLog!(line)),
+        dumpStacks() {
+          options.onStackRequest?.();
+          STACK.forEach((line) => options.onLog!(line));
+        },
       });
     },
   } as unknown as Machine;
@@ -106,21 +116,34 @@ test("stacks are taken once before a stop, and reach the log only if the test ha
   }
 });
 
-test("a process that prints its stacks still learns that it is in an endless loop", async () => {
-  const requests: unknown[] = [];
+test("the stacks of an endless loop are kept, although the process has asked for them by itself", async () => {
+  const { options, events } = oneProcess();
+  const createLoopingGuest = (_: unknown, host: GuestHost) => ({
+    run() {
+      throw new EndlessLoop("loops");
+    },
+    askForStacks(isInEndlessLoop: boolean) {
+      events.push(`is in a loop: ${isInEndlessLoop}`);
+      host.log(new TextEncoder().encode(`${STACK.join("\n")}\n`));
+      return true;
+    },
+    kill() {},
+  });
+  const context = {
+    time: new VirtualTime(),
+    guests: { create: createLoopingGuest } as unknown as Guests,
+    seed: 1,
+    startMs: 0,
+    index: 0,
+    busyMs: 0,
+  };
   const machine = {
-    start: () =>
-      Promise.resolve({
-        stop: () => Promise.resolve(),
-        dumpStacks: (isInEndlessLoop: boolean) =>
-          requests.push(isInEndlessLoop),
-      }),
+    start: (given: ProcessOptions) => new VirtualProcess(given, context),
   } as unknown as Machine;
-  const process = await startWithStacks(
-    machine,
-    oneProcess().options,
-    () => {},
-  );
-  await process.dumpStacks!(true);
-  assertEquals(requests, [true]);
+  const process = await startWithStacks(machine, options, (stacks) => {
+    events.push(`line ${stacks?.threads[0]?.[0]?.line}`);
+  });
+  await process.exited;
+  await process.stop();
+  assertEquals(events, ["loop", "is in a loop: true", ...STACK, "line 5"]);
 });
