@@ -25,6 +25,10 @@ export function readTask<const T extends Flags>(
     if (!(error instanceof UsageError)) throw error;
     usageError(line, error.message);
   }
-  console.log(formatHelp(line));
+  // Removed options have no help text, and stay out of the summary.
+  const common = Object.keys(line.flags).filter((name) =>
+    line.flags[name]?.help
+  );
+  console.log(formatHelp({ common, ...line }, Deno.args));
   Deno.exit(0);
 }

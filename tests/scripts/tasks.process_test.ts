@@ -100,3 +100,13 @@ test("removed options are accepted with a message that they have no effect", asy
     assertStringIncludes(stderr, told);
   }
 });
+
+test("a task's -h prints a summary, without the removed options", async () => {
+  const { stdout } = await outcome(
+    [Deno.execPath(), "run", "-A", "tests/harness/mutants/main.ts", "-h"],
+    { cwd: root },
+  );
+  assertStringIncludes(stdout, "--help' for all options and details.");
+  assertStringIncludes(stdout, "--list");
+  assert(!stdout.includes("--suite"), stdout);
+});
