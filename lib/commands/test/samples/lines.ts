@@ -17,6 +17,8 @@ export interface Line {
 const BUTTON =
   /^(json|text)? ?(copy( code| to clipboard)?|copied!?)( ?edit)?$/i;
 const FENCE = /^(```|~~~)[^`]*$/;
+/** Matches every JSON value, and other text that starts and ends like one. */
+const LIKE_JSON = /^(\{.*\}|\[.*\]|".*"|-?\d[-+.\deE]*|true|false|null)$/s;
 
 /** Splits the contents of the file at `path` into numbered lines. */
 export function linesIn(contents: string, path: string): Line[] {
@@ -53,7 +55,8 @@ export function isButton(text: string): boolean {
 }
 
 export function isJson(text: string): boolean {
-  return tryParseExact(text) !== undefined;
+  // A failed parse is slow, and a file may have millions of broken lines.
+  return LIKE_JSON.test(text.trim()) && tryParseExact(text) !== undefined;
 }
 
 export function isMessage(text: string): boolean {
