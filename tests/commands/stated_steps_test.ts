@@ -219,6 +219,18 @@ Deno.test("make: any definition but a single plain one is doubtful", () => {
   }
 });
 
+Deno.test("builds: the value of a flag is not the source", () => {
+  const sources = {
+    "rustc a.rs --edition 2021": "R/a.rs",
+    "rustc a.rs --out-dir bin": "R/a.rs",
+    "bun build a.ts --target node": "R/a.ts",
+    "go build -mod vendor": "R",
+  };
+  for (const [command, source] of Object.entries(sources)) {
+    assertEquals(shown(readBuild(stepsIn(command)[0]!)!.source), source);
+  }
+});
+
 Deno.test("builds: the source is the last operand, unless options change the program", () => {
   const build = (text: string) => {
     const found = readBuild(stepsIn(text)[0]!);

@@ -7,8 +7,8 @@ const BUILD = /^(go (build|install)|deno compile|bun build|rustc)\b/;
 /** Matches options that change the program. Gyre's own build would lack them, so the source counts as unknown. */
 const VARIANT = /-tags\b|-X |--cfg\b/;
 const OUTPUT_FLAG = /^(-o|--output|--outfile)$/;
-/** Matches the flags whose value is a path, but not that of the source. */
-const PATH_FLAG = /^(-[oC]|--out\w+)$/;
+/** Matches the common flags that take the next word as their value. */
+const VALUE_FLAG = /^(-[oC]|-mod|--edition|--target|--out[\w-]+)$/;
 
 /** A command such as `go build -o node .`, with resolved paths. */
 export interface BuildCommand {
@@ -46,10 +46,9 @@ function valueAfter(
 
 /** The source is the last operand, or else the working directory. */
 function findSource(words: readonly string[]): string {
-  const isOperand = (word: string, index: number) => {
-    const previous = words[index - 1];
-    if (previous === undefined || PATH_FLAG.test(previous)) return false;
-    return !word.startsWith("-") && word !== "build" && word !== "install";
-  };
-  return words.findLast(isOperand) ?? ".";
+  const hasSubcommand = words[0] !== "rustc";
+  const args = words.slice(hasSubcommand ? 2 : 1);
+  const isOperand = (word: string, index: number) =>
+    !word.startsWith("-") && !VALUE_FLAG.test(args[index - 1] ?? "");
+  return args.findLast(isOperand) ?? ".";
 }
