@@ -10,5 +10,5 @@ export function faultKinds({ faults = [] }: LinkedOptions): FaultKind[] {
   const kinds = faults.map((fault) =>
     typeof fault === "string" ? fault : fault.kind
   );
-  return [...new Set(kinds)] as FaultKind[];
+  return [...new Set(kinds)];
 }

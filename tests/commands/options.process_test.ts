@@ -312,7 +312,7 @@ test("sim: a program's search has default limits, which a seed or a count lifts"
         clientsPerNode: 2,
         addedFaults: ["loss"],
       },
-      forNative: undefined,
+      virtualTimeFix: undefined,
       offersRealTime: true,
       noVerdictGrade: "unknown",
       json: false,
@@ -396,7 +396,7 @@ test("sim: without a tracer, a native program runs in real time, and the user le
     return [
       isRealTime,
       plan.offersRealTime,
-      plan.forNative,
+      plan.virtualTimeFix,
       warnings.map((text) => text.replace(/ The runs have no .*/, "")),
     ];
   };

@@ -215,7 +215,7 @@ posixTest(
       requestOf(SIM, "1", wasm),
       LACK,
     );
-    assertEquals([isRealTime, plan.offersRealTime, plan.forNative], [
+    assertEquals([isRealTime, plan.offersRealTime, plan.virtualTimeFix], [
       false,
       false,
       "get one",

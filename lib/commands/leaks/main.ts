@@ -7,11 +7,11 @@ import { eachChallenge } from "../shared/challenges/each_challenge.ts";
 import type { Self } from "../shared/commands.ts";
 import { typedCommand } from "../shared/typed_command.ts";
 import { CHECKABLE, LEAKS } from "./flags.ts";
-import { type Experiment, prepareExperiment } from "./prepare.ts";
+import { type ExperimentSettings, prepareExperiment } from "./prepare.ts";
 import { runExperiment } from "./run.ts";
 
 /** The parts of `gyre leaks` that worker threads need too. {@linkcode main} adds the rest. */
-export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
+export const LEAKS_COMMAND: ChallengeCommand<Flags, ExperimentSettings> = {
   line: LEAKS,
   ids: [...CHALLENGES.keys()]
     .filter((id) => CHECKABLE.some((workload) => workload === workloadOf(id))),

@@ -24,7 +24,7 @@ import { CHECKABLE, type LEAKS, MAX_SECONDS } from "./flags.ts";
 const LOG_MS = 20_000;
 
 /** The settings for one run of `gyre leaks`, with a program that is ready to start. */
-export interface Experiment {
+export interface ExperimentSettings {
   test: TestOptions & { date: string };
   /** The path of the program's source, as the user has typed it. */
   source: string | undefined;
@@ -32,9 +32,9 @@ export interface Experiment {
   hasFixedNodeCount: boolean;
   /** The time limit, in real ms. */
   maxMs: number;
-  /** The value of `--table-limit`. */
+  /** The number of entries up to which a growing collection is watched for a cap. */
   tableLimit: number;
-  /** The value of `--strict`. */
+  /** Whether a leak fails even if it needs a service that answers late, twice or never. */
   strict: boolean;
   challenge: ChosenChallenge | undefined;
   /** The arguments that repeat this experiment. */
@@ -49,7 +49,7 @@ export interface Experiment {
 export async function prepareExperiment(
   request: Request<typeof LEAKS.flags>,
   workshop: Workshop,
-): Promise<Task<Experiment>> {
+): Promise<Task<ExperimentSettings>> {
   const { warn, gyre } = workshop;
   const { parsed, args } = request;
   const invocation = startInvocation(gyre, parsed.values.bin, parsed.values);

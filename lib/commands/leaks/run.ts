@@ -29,7 +29,7 @@ import {
   withSeed,
 } from "../shared/challenges/raw_arguments.ts";
 import { computer } from "../shared/computer.ts";
-import type { Experiment } from "./prepare.ts";
+import type { ExperimentSettings } from "./prepare.ts";
 
 /** The contents of `results.json`, which `--json` prints, too. */
 interface StoredExperiment extends StoredLeaks {
@@ -47,10 +47,10 @@ interface StoredExperiment extends StoredLeaks {
  * @param find Runs the nodes and measures them. Tests replace it.
  */
 export async function runExperiment(
-  experiment: Experiment,
+  experiment: ExperimentSettings,
   context: RunContext,
   find: typeof findLeaks = findLeaks,
-): Promise<TaskResult<Experiment>> {
+): Promise<TaskResult<ExperimentSettings>> {
   const load = createLoad(experiment.test);
   const result = await measure(experiment, load, context, find);
   const outcome = await judgeAndStore(experiment, load, result, context);
@@ -60,11 +60,11 @@ export async function runExperiment(
 }
 
 function judgeAndStore(
-  experiment: Experiment,
+  experiment: ExperimentSettings,
   load: LeakOptions["load"],
   result: LeakResult,
   context: RunContext,
-): Promise<TaskResult<Experiment>> {
+): Promise<TaskResult<ExperimentSettings>> {
   const { test, args, invocation } = experiment;
   const { workload, seed } = test;
   const { verdict, errors } = result;
@@ -115,7 +115,7 @@ function judgeAndStore(
  *
  * @throws {Error} The workload has no `leakLoad`. `prepareExperiment` refuses such workloads.
  */
-function createLoad(test: Experiment["test"]): LeakOptions["load"] {
+function createLoad(test: ExperimentSettings["test"]): LeakOptions["load"] {
   const workload = createWorkload(test.workload, test);
   const { leakLoad } = workload;
   if (!leakLoad) throw new Error(`${test.workload} has no load for leaks`);
@@ -129,7 +129,7 @@ function createLoad(test: Experiment["test"]): LeakOptions["load"] {
  */
 function judge(
   verdict: LeakResult["verdict"],
-  { test, strict }: Experiment,
+  { test, strict }: ExperimentSettings,
 ): Ending {
   if ("needsSilentService" in verdict && !strict) {
     return checkEnding("valid", test, [{ kind: "service-leak" }]);
@@ -138,7 +138,7 @@ function judge(
 }
 
 function toJson(
-  { test, challenge, args, invocation }: Experiment,
+  { test, challenge, args, invocation }: ExperimentSettings,
   { verdict, samples, byLine }: LeakResult,
   ending: Ending,
   text: string[],
@@ -164,7 +164,7 @@ function toJson(
 
 /** Runs the node and shows its progress, until there is a verdict, a signal, or no more time. */
 async function measure(
-  { test, source, hasFixedNodeCount, maxMs, tableLimit }: Experiment,
+  { test, source, hasFixedNodeCount, maxMs, tableLimit }: ExperimentSettings,
   load: LeakOptions["load"],
   { signal, progress, core }: RunContext,
   find: typeof findLeaks,

@@ -16,7 +16,11 @@ import {
   listFaultKinds,
 } from "../../tools/search/programs/engine.ts";
 import { NOT_IN_REAL_TIME } from "../../tools/search/real_time/engine.ts";
-import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
+import {
+  flagsWithTrait,
+  numberIn,
+  UsageError,
+} from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import {
   describeIgnoredFlag,
@@ -32,10 +36,10 @@ import {
 
 /** The default of `--shrink-seconds`. */
 const SHRINK_SECONDS = 45;
-/** The range of `--ops` for a program. The flag's parser allows the simulator's wider range. */
-const REQUEST_COUNT_RANGE = { min: 1, max: 100_000 } as const;
+/** `--ops` has a narrower range for a program than for the simulator, so it is parsed again. */
+const parseRequestCount = numberIn({ min: 1, max: 100_000 });
 
-/** The search for a program. */
+/** The settings of a search for failures in a program. */
 export interface ProgramSearch {
   plan: SearchPlan;
   /** The runs that the search may draw. */
@@ -61,7 +65,7 @@ export function readProgramSearch(
 ): ProgramSearch {
   const { parsed } = request;
   const { values, given } = parsed;
-  refuseOtherFlags(parsed);
+  refuseIncompatibleFlags(parsed);
   const seedRange = readSeedRange(parsed);
   const isCut = isCutRequested(parsed, seedRange.seeds);
   const command = readTestFlags(parsed, request);
@@ -92,7 +96,7 @@ export function readProgramSearch(
       : undefined,
     shrinkMs: (values["shrink-seconds"] ?? SHRINK_SECONDS) * 1000,
     challenge: describeChallenge(command, addedKinds),
-    forNative: lackOfNative?.step,
+    virtualTimeFix: lackOfNative?.step,
     offersRealTime,
     noVerdictGrade: "unknown",
     json: values.json,
@@ -132,7 +136,7 @@ function chooseClock(
   return { isRealTime, offersRealTime: !isRealTime };
 }
 
-function refuseOtherFlags(parsed: Parsed): void {
+function refuseIncompatibleFlags(parsed: Parsed): void {
   if (parsed.given.includes("node")) {
     throw new UsageError("use --bin or --node, not both");
   }
@@ -147,7 +151,7 @@ function refuseOtherFlags(parsed: Parsed): void {
 /**
  * Whether a flag such as `--only-ops` cuts the run down to a smaller one.
  *
- * @throws {UsageError} It does, but the user hasn't chosen a single run with `--seed`.
+ * @throws {UsageError} Such a flag is given without a single `--seed`.
  */
 function isCutRequested(
   { values, given }: Parsed,
@@ -219,26 +223,17 @@ function createSpace(
       `the workload ${test.workload} can't be checked with --faults: leave it out`,
     );
   }
-  const faults = listFaultKinds(test, addedKinds);
-  if (ops !== undefined) checkRequestCount(ops);
   return {
     test,
-    faults,
+    faults: listFaultKinds(test, addedKinds),
     fixed: {
-      requests: ops,
+      requests: ops === undefined
+        ? undefined
+        : parseRequestCount(String(ops), "--ops"),
       concurrency: given.includes("concurrency") ? test.concurrency : undefined,
       keyCount: given.includes("key-count") ? test.keyCount : undefined,
     },
   };
-}
-
-/** Throws if `--ops` is out of range for a program. */
-function checkRequestCount(count: number): void {
-  const { min, max } = REQUEST_COUNT_RANGE;
-  if (count >= min && count <= max) return;
-  throw new UsageError(
-    `--ops must be a whole number from ${min} to ${max}, not '${count}'`,
-  );
 }
 
 /** Reads the flags that make one run smaller, such as `--only-ops`. */
@@ -259,14 +254,14 @@ function readCut({ values }: Parsed, run: ScriptedRun): Cut {
   if (cut.nodes?.length === 0) {
     throw new UsageError("--only-nodes must leave at least one node");
   }
-  checkNumbers(cut, "nodes", run.nodeIds.length);
-  checkNumbers(cut, "requests", run.script.requests.length);
-  checkNumbers(cut, "faults", run.script.faults.length);
+  checkIndices(cut, "nodes", run.nodeIds.length);
+  checkIndices(cut, "requests", run.script.requests.length);
+  checkIndices(cut, "faults", run.script.faults.length);
   return cut;
 }
 
 /** Throws if a cut names a node, request or fault that the run doesn't have. */
-function checkNumbers(
+function checkIndices(
   cut: Cut,
   part: "nodes" | "requests" | "faults",
   count: number,

@@ -50,11 +50,11 @@ function listRuntimeSpots(coverage: Coverage): readonly BlindSpot[] {
 /** The steps that this machine needs before a search can find more. */
 export interface Advice {
   /** The way to make native programs run in virtual time, if they can't. */
-  forNative?: string | undefined;
+  virtualTimeFix?: string | undefined;
   /**
    * The way to get the race detector, if Gyre's own build has failed to add it.
    */
-  forDetector?: string | undefined;
+  raceDetectorFix?: string | undefined;
 }
 
 /**
@@ -65,18 +65,18 @@ export interface Advice {
  */
 export function describeBlindSpots(
   coverage: Coverage,
-  { forNative, forDetector }: Advice = {},
+  { virtualTimeFix, raceDetectorFix }: Advice = {},
   unchecked: readonly string[] = [],
 ): string[] {
   // A search that reports no pauses has paused no thread.
   const pauses = coverage.pauses ?? "none";
   const runtimeSpots = listRuntimeSpots({ ...coverage, pauses }).map((spot) =>
-    spot.kind === "data-races" && forDetector
-      ? { ...spot, step: forDetector }
+    spot.kind === "data-races" && raceDetectorFix
+      ? { ...spot, step: raceDetectorFix }
       : spot
   );
   const spots = [
-    ...listMachineSpots(coverage, forNative),
+    ...listMachineSpots(coverage, virtualTimeFix),
     ...runtimeSpots,
     { bugs: "leaks", step: "use gyre leaks" },
   ];
@@ -86,9 +86,9 @@ export function describeBlindSpots(
 /** Lists the bugs that a run in real time or as WebAssembly can't reveal. */
 function listMachineSpots(
   { machine, locks }: Coverage,
-  forNative: string | undefined,
+  virtualTimeFix: string | undefined,
 ): Pick<BlindSpot, "bugs" | "step">[] {
-  const how = forNative ? `: ${forNative}` : "";
+  const how = virtualTimeFix ? `: ${virtualTimeFix}` : "";
   if (machine === "real") {
     const bugs = "rare timings and thread switches";
     return [{ bugs, step: `search in virtual time${how}` }];

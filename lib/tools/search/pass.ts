@@ -44,7 +44,7 @@ export interface PassedSearch {
   /**
    * The way to get the race detector, if Gyre's own build has failed to add it.
    */
-  forDetector: string | undefined;
+  raceDetectorFix: string | undefined;
 }
 
 /** The text of a pass. */
@@ -135,11 +135,12 @@ function collectHints({ hints, exercised }: Seeds): Note[] {
 }
 
 function listBlindSpots(
-  { last: { options }, seeds: { coverage }, plan, forDetector }: PassedSearch,
+  { last: { options }, seeds: { coverage }, plan, raceDetectorFix }:
+    PassedSearch,
 ): string[] {
   if (coverage === undefined) return [];
   const unchecked = WORKLOADS[options.workload]?.create(options).unchecked;
-  const advice = { forNative: plan.forNative, forDetector };
+  const advice = { virtualTimeFix: plan.virtualTimeFix, raceDetectorFix };
   return describeBlindSpots(coverage, advice, unchecked);
 }
 

@@ -16,7 +16,7 @@ export interface SearchPlan extends SeedPlan {
   /**
    * If this machine can't run native programs in virtual time: how to fix that.
    */
-  forNative?: string | undefined;
+  virtualTimeFix?: string | undefined;
   /** Whether `--real-time` is the next step if there is no verdict. */
   offersRealTime?: boolean;
   /** Whether a test follows, which may pass because it has fewer clients. */

@@ -221,10 +221,10 @@ export class Search {
     const seeds = this.#seeds;
     const plan = this.#plan;
     const elapsedMs = this.#elapsedMs();
-    const forDetector = hasBlindSpot(seeds.coverage, "data-races")
+    const raceDetectorFix = hasBlindSpot(seeds.coverage, "data-races")
       ? await this.#context.adviseOnRaces?.()
       : undefined;
-    return describePass({ last, seeds, plan, elapsedMs, forDetector });
+    return describePass({ last, seeds, plan, elapsedMs, raceDetectorFix });
   }
 
   /** Ends a search that has passed. It shows the run only if that was the only seed. */

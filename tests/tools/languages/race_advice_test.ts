@@ -41,7 +41,7 @@ Deno.test("that advice replaces the command that has failed, and no other step",
   const go = coverage("Go", { locks: "none-found" });
   match(describeBlindSpots(go)[0]!, /go build -race/);
   assertEquals(
-    describeBlindSpots(go, { forDetector: "install gcc" }).slice(0, 2),
+    describeBlindSpots(go, { raceDetectorFix: "install gcc" }).slice(0, 2),
     [
       "data races (install gcc)",
       "thread switches at locks (Gyre has found no lock in your code)",

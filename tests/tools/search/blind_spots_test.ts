@@ -35,7 +35,7 @@ Deno.test("each machine has its own blind spots, and leaks come last", () => {
   ]);
   assertEquals(
     describeBlindSpots({ ...TRACED, machine: "real" }, {
-      forNative: "use Linux",
+      virtualTimeFix: "use Linux",
     })[0],
     "rare timings and thread switches (search in virtual time: use Linux)",
   );
@@ -62,7 +62,7 @@ Deno.test("data races are a blind spot without a detector, and advice replaces t
   );
   assertEquals(
     describeBlindSpots({ ...GO, hasThreads: true, locks: "none-found" }, {
-      forDetector: "install gcc",
+      raceDetectorFix: "install gcc",
     }),
     [
       "data races (install gcc)",
