@@ -3,10 +3,10 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gitIn } from "../../support/git.ts";
 import { outcome } from "../../support/outcome.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
-import { succeed } from "../../support/succeed.ts";
 
 const MAIN = fileURLToPath(new URL("main.ts", import.meta.url));
 
@@ -59,11 +59,10 @@ async function newProject() {
   for (const path of ["harness/faults/run_tests", "support/forget_probes"]) {
     cpSync(new URL(`tests/${path}.ts`, root), join(cwd, `tests/${path}.ts`));
   }
-  const author = ["-c", "user.name=a", "-c", "user.email=a@example.com"];
-  const git = (...args: string[]) => succeed(["git", ...author, ...args], cwd);
+  const git = gitIn(cwd);
   await git("init", "--initial-branch=main");
   await git("add", ".");
-  await git("commit", "--no-gpg-sign", "-m", "first");
+  await git("commit", "-m", "first");
   const faults = (...args: string[]) =>
     outcome([Deno.execPath(), "run", "-A", MAIN, ...args], { cwd });
   return { cwd, write, git, faults };
@@ -113,7 +112,7 @@ test("faults: --since takes changed lines and new files, and a stuck test is end
   const { write, git, faults } = await newProject();
   // Later commits on main are no part of the change.
   write("lib/names.ts", 'export const NAME = "later";\n');
-  await git("commit", "--no-gpg-sign", "-am", "second");
+  await git("commit", "-am", "second");
   await git("switch", "-c", "change", "HEAD~");
   const words = FILES["lib/words.ts"];
   write(
