@@ -221,3 +221,13 @@ Deno.test("grades: an interruption outweighs a refusal, which outweighs any verd
     2,
   ]);
 });
+
+Deno.test("the command that repeats a run names only the last --node", () => {
+  const repeat = (line: string) => argumentsWith(line.split(" "), {});
+  assertEquals(repeat("--node a.ts 3b --node b.ts"), "3b --node b.ts");
+  assertEquals(repeat("--node=a.ts 3b --node b.ts"), "3b --node b.ts");
+  assertEquals(repeat("--node a.ts --node=b.ts"), repeat("--node=b.ts"));
+  for (const line of ["--node a.ts --nodes 3", "-- app --node a --node b"]) {
+    assertEquals(repeat(line), line);
+  }
+});

@@ -403,5 +403,15 @@ export function argumentsWith(
     words.push(`--${name}`);
     if (value !== "") words.push(value);
   }
-  return [...words, ...args.slice(end)].map(quoted).join(" ");
+  return [...keepLastNode(words), ...args.slice(end)].map(quoted).join(" ");
+}
+
+/** Removes each `--node` that a later one overrides, such as that of a project's sim task. */
+function keepLastNode(words: readonly string[]): string[] {
+  const isNodeFlag = (word: string) => /^--node(=|$)/.test(word);
+  const last = words.findLastIndex(isNodeFlag);
+  return words.filter((word, index) => {
+    const namesNode = isNodeFlag(word) || words[index - 1] === "--node";
+    return !namesNode || index >= last;
+  });
 }
