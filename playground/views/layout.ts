@@ -15,13 +15,13 @@ import {
 import { clearLines } from "./clear_lines.ts";
 import { along, around, clamp, mix, type Point } from "./geometry.ts";
 import {
-  formOf,
+  heightInHalfAxes,
   LABEL_HEIGHT,
   largestRoom,
+  narrowestShape,
+  type PictureSpace,
   radiusOf,
-  type Setting,
-  spanOf,
-  topOf,
+  topNodeY,
 } from "./node_size.ts";
 import { centralClient, type Things } from "./things.ts";
 
@@ -68,18 +68,18 @@ export function layOut(width: number, height: number, things: Things): Layout {
   const groups = things.groups.length > 1 ? things.groups : [things.nodes];
   const isApart = groups.length > 1;
   const central = centralClient(shown);
-  const setting = {
+  const space = {
     width: width - GROUP_GAP * (groups.length - 1),
     height,
     hasClients: shown.clients.some((id) => id !== central),
     hasMiddle: !isApart &&
       (central !== undefined || things.services.length > 0),
   };
-  const room = largestRoom(groups.map(({ length }) => length), setting);
+  const room = largestRoom(groups.map(({ length }) => length), space);
   if (isApart && room < MIN_ROOM) { // too many nodes for separate areas
     return layOut(width, height, { ...things, groups: [] });
   }
-  const circles = placeCircles(groups, room, setting);
+  const circles = placeCircles(groups, room, space);
   const nodeRadius = radiusOf(room);
   return {
     width,
@@ -98,38 +98,38 @@ export function layOut(width: number, height: number, things: Things): Layout {
 function placeCircles(
   groups: Things["groups"],
   room: number,
-  setting: Setting,
+  space: PictureSpace,
 ): PlacedGroup[] {
   const shapedGroups = groups
-    .map((ids) => ({ ids, form: formOf(ids.length, room, setting) }));
-  const needed = shapedGroups.reduce((sum, { form }) => sum + form.width, 0);
-  const top = topOf(room, setting);
-  const bottom = setting.height - LABEL_HEIGHT - room;
+    .map((ids) => ({ ids, shape: narrowestShape(ids.length, room, space) }));
+  const needed = shapedGroups.reduce((sum, { shape }) => sum + shape.width, 0);
+  const top = topNodeY(room, space);
+  const bottom = space.height - LABEL_HEIGHT - room;
   let left = 0;
-  const circles = shapedGroups.map(({ ids, form }): PlacedGroup => {
-    const area = { x: left, width: form.width * setting.width / needed };
+  const circles = shapedGroups.map(({ ids, shape }): PlacedGroup => {
+    const area = { x: left, width: shape.width * space.width / needed };
     left = area.x + area.width + GROUP_GAP;
     // Prefer a circle. A single group in a low picture is widened instead, to
     // make space for the labels.
     const wantedHalfWidth = groups.length > 1
-      ? form.y
-      : Math.max(form.y, PREFERRED_HALF_WIDTH);
-    const maxHalfWidth = form.x + (area.width - form.width) / 2;
+      ? shape.halfAxisY
+      : Math.max(shape.halfAxisY, PREFERRED_HALF_WIDTH);
+    const maxHalfWidth = shape.halfAxisX + (area.width - shape.width) / 2;
     const halfAxes = {
-      x: clamp(wantedHalfWidth, form.x, maxHalfWidth),
-      y: form.y,
+      x: clamp(wantedHalfWidth, shape.halfAxisX, maxHalfWidth),
+      y: shape.halfAxisY,
     };
     // An odd number of nodes has none at the very bottom, so the centre moves down.
-    const belowCentre = form.y * (spanOf(ids.length) - 1);
+    const belowCentre = shape.halfAxisY * (heightInHalfAxes(ids.length) - 1);
     const centre = {
       x: area.x + area.width / 2,
-      y: (top + bottom + form.y - belowCentre) / 2,
+      y: (top + bottom + shape.halfAxisY - belowCentre) / 2,
     };
     const nodes = ids.map((id, index) => ({
       id,
       place: around(centre, halfAxes, index / ids.length),
     }));
-    return { area, halfHeight: form.y, nodes };
+    return { area, halfHeight: shape.halfAxisY, nodes };
   });
   const cleared = clearLines(
     circles.map(({ nodes }) => nodes.map(({ place }) => place)),

@@ -40,7 +40,7 @@ const MIDDLE_RADIUS = 22;
 /** The minimum distance of a client's centre from the edge of its node, in px. */
 const CLIENT_GAP = 30;
 /** Half the size of a client's box, in px. */
-const CLIENT_SIZE = { x: 14, y: 11 };
+const CLIENT_HALF_SIZE = { x: 14, y: 11 };
 /** The gap between a node's outermost ring and a client's box, in px. */
 const RING_CLEARANCE = 4;
 
@@ -51,7 +51,7 @@ const MAX_RADIUS = 36;
 const NODE_SHARE = 0.56;
 
 /** The picture that the nodes have to fit into. */
-export interface Setting {
+export interface PictureSpace {
   width: number;
   height: number;
   /** Whether nodes have clients beside them. */
@@ -60,13 +60,12 @@ export interface Setting {
   hasMiddle: boolean;
 }
 
-/**
- * The shape of a group: its nodes are on an ellipse with the half axes `x` and
- * `y`.
- */
-export interface Form {
-  x: number;
-  y: number;
+/** The ellipse on which the nodes of a group lie. */
+export interface GroupShape {
+  /** The horizontal half axis, in px. */
+  halfAxisX: number;
+  /** The vertical half axis, in px. */
+  halfAxisY: number;
   /** The width that the group needs, in px. */
   width: number;
 }
@@ -77,16 +76,16 @@ export interface Form {
  */
 export function largestRoom(
   groupSizes: readonly number[],
-  setting: Setting,
+  space: PictureSpace,
 ): number {
   let [room, tooMuch] = [1, MAX_ROOM + 1];
   while (tooMuch - room > 0.5) {
     const middle = (room + tooMuch) / 2;
     const needed = groupSizes.reduce(
-      (sum, count) => sum + formOf(count, middle, setting).width,
+      (sum, count) => sum + narrowestShape(count, middle, space).width,
       0,
     );
-    if (needed <= setting.width) room = middle;
+    if (needed <= space.width) room = middle;
     else tooMuch = middle;
   }
   return room;
@@ -108,20 +107,21 @@ export function radiusOf(room: number): number {
 export function clientDistance(room: number): number {
   return Math.max(
     radiusOf(room) + CLIENT_GAP,
-    room + CLIENT_SIZE.x + RING_CLEARANCE,
+    room + CLIENT_HALF_SIZE.x + RING_CLEARANCE,
   );
 }
 
 /** Returns the position of the first node's centre, in px from the top. */
-export function topOf(room: number, { hasClients }: Setting): number {
-  return MARGIN + (hasClients ? clientDistance(room) + CLIENT_SIZE.y : room);
+export function topNodeY(room: number, { hasClients }: PictureSpace): number {
+  return MARGIN +
+    (hasClients ? clientDistance(room) + CLIENT_HALF_SIZE.y : room);
 }
 
 /**
  * Returns the height of a group of `count` nodes, as a multiple of its vertical
  * half axis. An odd count has no node at the very bottom.
  */
-export function spanOf(count: number): number {
+export function heightInHalfAxes(count: number): number {
   return count % 2 === 0 ? 2 : 1 + Math.cos(Math.PI / count);
 }
 
@@ -129,41 +129,79 @@ export function spanOf(count: number): number {
  * Returns the narrowest shape of a group of `count` nodes that each have the
  * given room. Its height is fixed by the picture, so only its width varies.
  */
-export function formOf(count: number, room: number, setting: Setting): Form {
-  const { height, hasClients, hasMiddle } = setting;
-  if (count < 2) return { x: 0, y: 0, width: Math.max(2 * room, LABEL_WIDTH) };
-  const freeHeight = height - LABEL_HEIGHT - room - topOf(room, setting);
-  const y = Math.min(
-    Math.max(LABEL_HEIGHT, freeHeight) / spanOf(count),
-    count * room + 2 * LABEL_HEIGHT,
-  );
-  // This must not depend on the room. Otherwise a larger room might need less
-  // width, which would break the bisection.
-  const labelHeight = count <= MAX_STACKED && height > LOW_PICTURE_HEIGHT
-    ? LABEL_HEIGHT
-    : 0;
-  /**
-   * Returns the horizontal half axis at which two points of the unit circle end
-   * up `wanted` px apart.
-   */
-  const halfAxisFor = (a: Point, b: Point, wanted: number): number => {
-    const vertical = Math.max(0, Math.abs(a.y - b.y) * y - labelHeight);
-    if (vertical >= wanted) return 0;
-    return Math.sqrt(wanted ** 2 - vertical ** 2) / Math.abs(a.x - b.x);
-  };
-  const centre = { x: 0, y: 0 };
-  const points = Array.from({ length: count }, (_, index) => {
+export function narrowestShape(
+  count: number,
+  room: number,
+  space: PictureSpace,
+): GroupShape {
+  if (count < 2) {
+    const width = Math.max(2 * room, LABEL_WIDTH);
+    return { halfAxisX: 0, halfAxisY: 0, width };
+  }
+  const points = spreadOnUnitCircle(count);
+  const halfAxisY = verticalHalfAxis(count, room, space);
+  const halfAxisX = horizontalHalfAxis(points, { room, halfAxisY }, space);
+  const rightmostX = halfAxisX * Math.max(...points.map(({ x }) => x));
+  const overhang = space.hasClients
+    ? clientDistance(room) + CLIENT_HALF_SIZE.x
+    : room;
+  return { halfAxisX, halfAxisY, width: 2 * (rightmostX + overhang) };
+}
+
+/** Returns evenly spaced points, of which the first is on the vertical axis. */
+function spreadOnUnitCircle(count: number): Point[] {
+  return Array.from({ length: count }, (_, index) => {
     const angle = FULL_TURN * index / count;
     return { x: Math.sin(angle), y: Math.cos(angle) };
   });
-  const halfAxes = pairs(points)
-    .map(([a, b]) => halfAxisFor(a, b, 2 * room * NODE_SPACING));
+}
+
+/** Returns the half axis that fills the picture's height, up to a limit. */
+function verticalHalfAxis(
+  count: number,
+  room: number,
+  space: PictureSpace,
+): number {
+  const freeHeight = space.height - LABEL_HEIGHT - room - topNodeY(room, space);
+  const groupHeight = Math.max(LABEL_HEIGHT, freeHeight);
+  // Keep a small group together in a tall picture: its ellipse is at most as
+  // tall as a stack of all its nodes, plus two labels in each half.
+  const maxHalfAxis = count * room + 2 * LABEL_HEIGHT;
+  return Math.min(groupHeight / heightInHalfAxes(count), maxHalfAxis);
+}
+
+/**
+ * Returns the smallest half axis that keeps the nodes clear of each other, and
+ * of a client or a service in the middle.
+ *
+ * @param points The positions of the nodes on the unit circle.
+ */
+function horizontalHalfAxis(
+  points: Point[],
+  { room, halfAxisY }: { room: number; halfAxisY: number },
+  { height, hasMiddle }: PictureSpace,
+): number {
+  // This must not depend on the room. Otherwise a larger room might need less
+  // width, which would break the bisection.
+  const reservesLabels = points.length <= MAX_STACKED &&
+    height > LOW_PICTURE_HEIGHT;
+  const labelHeight = reservesLabels ? LABEL_HEIGHT : 0;
+  const halfAxisToSeparate = (a: Point, b: Point, distance: number): number => {
+    const gapY = Math.max(0, Math.abs(a.y - b.y) * halfAxisY - labelHeight);
+    if (gapY >= distance) return 0;
+    // Pythagoras gives the horizontal gap that the distance needs. The half
+    // axis is the factor that stretches the gap on the unit circle to it.
+    const gapX = Math.sqrt(distance ** 2 - gapY ** 2);
+    return gapX / Math.abs(a.x - b.x);
+  };
+  const lowerBounds = pairs(points)
+    .map(([a, b]) => halfAxisToSeparate(a, b, 2 * room * NODE_SPACING));
   if (hasMiddle) {
-    const wanted = room + Math.min(MIDDLE_RADIUS, y / 2);
-    halfAxes.push(...points.map((point) => halfAxisFor(point, centre, wanted)));
+    const centre = { x: 0, y: 0 };
+    const distance = room + Math.min(MIDDLE_RADIUS, halfAxisY / 2);
+    for (const point of points) {
+      lowerBounds.push(halfAxisToSeparate(point, centre, distance));
+    }
   }
-  const x = halfAxes.reduce((a, b) => Math.max(a, b));
-  const rightmost = Math.max(...points.map((point) => point.x));
-  const side = hasClients ? clientDistance(room) + CLIENT_SIZE.x : room;
-  return { x, y, width: 2 * (x * rightmost + side) };
+  return lowerBounds.reduce((a, b) => Math.max(a, b));
 }

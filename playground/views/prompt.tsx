@@ -24,7 +24,7 @@ import { type Opening, opening } from "../page/opening.ts";
 import { hasTouchPointer } from "../page/device.ts";
 import { runToEnd } from "../page/run.ts";
 import { describeChange, describeMoment } from "./change_text.ts";
-import { Do, NextLesson, nextLesson } from "./do.tsx";
+import { InlineButton, NextLesson, nextLesson } from "./inline_buttons.tsx";
 import { faultKinds } from "./faults.ts";
 import { groups } from "./groups.ts";
 import { RaftStory } from "./raft_story.tsx";
@@ -162,7 +162,7 @@ function NextStepLinks(): VNode | null {
   }
   if (recipe.value.source === undefined) return <NextLesson />;
   if (speed.value === Infinity || textFrame.value?.ended) return null;
-  return <Do act={runToEnd}>Run to the end</Do>;
+  return <InlineButton onClick={runToEnd}>Run to the end</InlineButton>;
 }
 
 /**
@@ -176,5 +176,5 @@ function BackLink(): VNode {
     openFile(last);
     tab.value = "code";
   };
-  return <Do act={open}>Back to your node</Do>;
+  return <InlineButton onClick={open}>Back to your node</InlineButton>;
 }

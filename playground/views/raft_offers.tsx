@@ -25,7 +25,7 @@ import {
 } from "../page/model.ts";
 import { closedFor, firstLeader } from "../page/opening.ts";
 import { seek, togglePlay } from "../page/run.ts";
-import { Do, NextLesson, nextLesson } from "./do.tsx";
+import { InlineButton, NextLesson, nextLesson } from "./inline_buttons.tsx";
 import { newValue } from "./requests.ts";
 
 /**
@@ -47,7 +47,9 @@ export function Crash(
   { node, children }: { node: string; children: ComponentChildren },
 ): VNode {
   return (
-    <Do act={() => interveneAndPlay({ kind: "crash", node })}>{children}</Do>
+    <InlineButton onClick={() => interveneAndPlay({ kind: "crash", node })}>
+      {children}
+    </InlineButton>
   );
 }
 
@@ -63,9 +65,11 @@ export function Next(): VNode {
 export function Connect(): VNode {
   const nodes = textFrame.value?.nodes.map(({ id }) => id) ?? [];
   return (
-    <Do act={() => interveneAndPlay({ kind: "partition", groups: [nodes] })}>
+    <InlineButton
+      onClick={() => interveneAndPlay({ kind: "partition", groups: [nodes] })}
+    >
       Connect all nodes
-    </Do>
+    </InlineButton>
   );
 }
 
@@ -80,11 +84,11 @@ export function Mend({ lost }: { lost: readonly Loss[] }): VNode {
   const isOneKind = remedies.every(({ verb }) => verb === firstVerb);
   const verb = isOneKind ? firstVerb : "Bring back";
   return (
-    <Do act={() => interveneAndPlay(...remedies.map(({ action }) => action))}>
-      {verb} {joinWithAnd(lost.map(({ node }) =>
-        node
-      ))}
-    </Do>
+    <InlineButton
+      onClick={() => interveneAndPlay(...remedies.map(({ action }) => action))}
+    >
+      {verb} {joinWithAnd(lost.map(({ node }) => node))}
+    </InlineButton>
   );
 }
 
@@ -111,10 +115,10 @@ export function AfterElection({ lost }: { lost: Loss }): VNode {
     <>
       <Mend lost={[lost]} />
       {nextLesson.value && ", "}
-      <NextLesson isInside />
+      <NextLesson isMidSentence />
       {" or "}
       <span class="kept">
-        <Do act={openEditor}>write your own node</Do>.
+        <InlineButton onClick={openEditor}>write your own node</InlineButton>.
       </span>
     </>
   );
@@ -130,7 +134,7 @@ export function UndoCrash(): VNode {
     const changes = withoutLastCrash(interventions.value, outcomes);
     if (changes !== undefined) changeInterventions(changes);
   };
-  return <Do act={undo}>Undo the last crash</Do>;
+  return <InlineButton onClick={undo}>Undo the last crash</InlineButton>;
 }
 
 /**

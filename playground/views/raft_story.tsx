@@ -10,7 +10,7 @@ import { changeInterventions } from "../page/intervene.ts";
 import { type Stuck, votesNeeded } from "../page/voters.ts";
 import { changesUntil, interventions, playing, recipe } from "../page/model.ts";
 import { firstLeader, type Opening } from "../page/opening.ts";
-import { Do, Play } from "./do.tsx";
+import { InlineButton, Play } from "./inline_buttons.tsx";
 import {
   AfterElection,
   Connect,
@@ -121,7 +121,9 @@ function Introduction(
         ? (
           <>
             Your earlier changes will be repeated.{" "}
-            <Do act={() => changeInterventions(past)}>Remove them</Do>
+            <InlineButton onClick={() => changeInterventions(past)}>
+              Remove them
+            </InlineButton>
           </>
         )
         : <Crash node={leader}>Crash the leader.</Crash>}
@@ -244,9 +246,9 @@ function WriteOffer(
     replica.lastIndex > replica.commitIndex;
   return (
     <>
-      <Do act={() => rewindAndWrite(id, cutMs, frame)}>
+      <InlineButton onClick={() => rewindAndWrite(id, cutMs, frame)}>
         What if {id} had got {hasUncommittedWrite ? "another" : "a"} write?
-      </Do>
+      </InlineButton>
       {" (That rewinds the run.) Or: "}
     </>
   );

@@ -13,7 +13,7 @@ import {
   recipe,
   textFrame,
 } from "../page/model.ts";
-import { Play } from "./do.tsx";
+import { Play } from "./inline_buttons.tsx";
 import { submitting } from "./elements.ts";
 import {
   type Field,

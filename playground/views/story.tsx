@@ -19,7 +19,7 @@ import {
 } from "../page/model.ts";
 import { isStuck } from "../page/opening.ts";
 import { begin, runToEnd, seek, togglePlay } from "../page/run.ts";
-import { Do } from "./do.tsx";
+import { InlineButton } from "./inline_buttons.tsx";
 import { faultKinds } from "./faults.ts";
 import { Prompt } from "./prompt.tsx";
 
@@ -98,9 +98,9 @@ function Details(
   const renderPart = (part: Linked, index: number) => {
     if (typeof part === "string") return part;
     return (
-      <Do key={index} act={() => follow(part, shown)}>
+      <InlineButton key={index} onClick={() => follow(part, shown)}>
         {describeLinked(part)}
-      </Do>
+      </InlineButton>
     );
   };
   return (

@@ -1,4 +1,7 @@
-/** Refuses the flags of `gyre sim` without `--bin` that would fail later, or have no effect. */
+/**
+ * Validates the flags of `gyre sim` when it runs without `--bin`. It rejects a
+ * flag that would have no effect, or that would make the search fail later.
+ */
 import { appendFileSync, statSync } from "node:fs";
 import { planReplay } from "../../tools/search/nodes/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
@@ -28,11 +31,11 @@ export function checkCombination(
   } else {
     refuse(parsed, "not-with-challenge", "can't be used with a challenge");
   }
-  const [inLink] = flagsWithTrait(SIM.flags, "in-link", given);
-  if (replay !== undefined && inLink !== undefined) {
-    const flag = labels[inLink];
+  const [conflictingFlag] = flagsWithTrait(SIM.flags, "in-link", given);
+  if (replay !== undefined && conflictingFlag !== undefined) {
+    const label = labels[conflictingFlag];
     throw new UsageError(
-      `--replay can't be combined with ${flag}: the link defines the run`,
+      `--replay can't be combined with ${label}: the link defines the run`,
     );
   }
   if (!isSingle) {
@@ -53,7 +56,10 @@ export function checkCombination(
   }
 }
 
-/** Checks the output files, which this creates, and the link of `--replay`. */
+/**
+ * Throws if an output file isn't writable, or if the `--replay` link is
+ * invalid. As a side effect, it creates output files that don't exist yet.
+ */
 export async function checkFilesAndLink({ values }: Parsed): Promise<void> {
   checkWritable("trace", values.trace);
   checkWritable("diagram", values.diagram);

@@ -50,7 +50,7 @@ const RACES_MS = 3000;
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 500;
 
-/** The surroundings of a {@linkcode Search}. */
+/** The engines and callbacks that the command gives a {@linkcode Search}. */
 export interface SearchContext extends ComparisonContext {
   /** Returns an engine that detects data races, if `engine` can't. */
   forRaces?: (() => Promise<Engine | undefined>) | undefined;
@@ -63,7 +63,7 @@ export interface SearchContext extends ComparisonContext {
   commandWith(flags: Record<string, string | undefined>): string;
   /** Aborts when the user interrupts. The engine's runs then reject. */
   signal: AbortSignal;
-  /** Describes the present step. */
+  /** Replaces the text of the progress line. */
   progress(text: string): void;
 }
 
@@ -74,25 +74,25 @@ export interface FoundRun {
   /** The flags that select the run. */
   flags: Record<string, string | undefined>;
   elapsedMs: number;
-  /** The parts of the result that the search as a whole decides. */
+  /** The facts and the grade of the whole search, rather than of this run. */
   searched: { facts: SearchFacts; grade: Grade };
 }
 
 /** The end of a search that has no run to show. */
 interface EndWithText {
-  verdict: TestResult["outcome"];
+  outcome: TestResult["outcome"];
   lines: readonly Statement[];
   reservations: readonly Reservation[];
 }
 
 /** The end of a search that shows a run. */
 interface EndWithRun {
-  verdict: TestResult["outcome"];
+  outcome: TestResult["outcome"];
   run: Played;
   words: SearchWords;
 }
 
-/** One use of `gyre sim`. */
+/** Plays the seeds of a plan, and shrinks and describes a run that fails. */
 export class Search {
   readonly #plan: SearchPlan;
   #context: SearchContext;
@@ -116,11 +116,11 @@ export class Search {
     const timer = setInterval(() => this.#showStep(this.#step), PROGRESS_MS);
     const end = await this.#search().finally(() => clearInterval(timer));
     const { passed, failed } = this.#seeds;
-    const grade = this.#grade(end.verdict);
+    const grade = this.#grade(end.outcome);
     const facts: SearchFacts = {
       preface: this.#preface,
       blindSpots: this.#blindSpots,
-      verdict: end.verdict,
+      verdict: end.outcome,
       seeds: { first: this.#plan.firstSeed, passed, failed },
     };
     if ("lines" in end) {
@@ -139,9 +139,9 @@ export class Search {
     return { played, words, flags, elapsedMs, searched: { facts, grade } };
   }
 
-  #grade(verdict: TestResult["outcome"]): Grade {
+  #grade(outcome: TestResult["outcome"]): Grade {
     if (this.#context.signal.aborted) return "interrupted";
-    return verdict === "unknown" ? this.#plan.noVerdictGrade : verdict;
+    return outcome === "unknown" ? this.#plan.noVerdictGrade : outcome;
   }
 
   async #search(): Promise<EndWithText | EndWithRun> {
@@ -158,7 +158,7 @@ export class Search {
     if (chosen === undefined || mayBeDisturbed) {
       const passed = plural(seeds.passed, "passed seed");
       const summary = `Interrupted after ${passed}.`;
-      return { verdict: "unknown", lines: [summary], reservations: [] };
+      return { outcome: "unknown", lines: [summary], reservations: [] };
     }
     return await this.#conclude(chosen);
   }
@@ -206,13 +206,9 @@ export class Search {
     const raceSeeds = new Seeds({ ...this.#plan, ...limits }, engine);
     const chosen = await raceSeeds.run(MAX_RUNS, () => {});
     signal.throwIfAborted();
-    const { coverage, races } = this.#seeds;
-    if (coverage && raceSeeds.coverage?.detectsRaces) {
-      coverage.detectsRaces = true;
-    }
+    this.#seeds.addRaceCoverage(raceSeeds);
     if (!chosen || chosen.result.outcome === "valid") return passed;
-    for (const [key, race] of raceSeeds.races) races.set(key, race);
-    this.#seeds.revoke(raceSeeds.failed);
+    this.#seeds.addRaceFailures(raceSeeds);
     this.#context = { ...this.#context, engine };
     return chosen;
   }
@@ -233,10 +229,10 @@ export class Search {
     { blindSpots, ...words }: Pass,
   ): EndWithText | EndWithRun {
     this.#blindSpots = blindSpots;
-    if (this.#plan.seeds === 1) return { verdict: "valid", run, words };
+    if (this.#plan.seeds === 1) return { outcome: "valid", run, words };
     const { verdict, opening, reservations } = words;
     return {
-      verdict: "valid",
+      outcome: "valid",
       lines: [`${verdict}.`, ...opening],
       reservations,
     };
@@ -249,18 +245,18 @@ export class Search {
       ...last,
       result: { ...last.result, outcome: "unknown", failure },
     };
-    return { verdict: "unknown", run, words: noVerdictWords(run) };
+    return { outcome: "unknown", run, words: noVerdictWords(run) };
   }
 
   #concludeNoVerdict(run: Played): EndWithText | EndWithRun {
     const words = noVerdictWords(run, this.#partitionsHint(run));
-    if (isWorthShowing(run.result)) return { verdict: "unknown", run, words };
+    if (isWorthShowing(run.result)) return { outcome: "unknown", run, words };
     const summary = `${words.verdict}: ${problemText(run.result)}.`;
     const advice = this.#plan.offersRealTime
       ? [realTimeLine(this.#context.commandWith)]
       : [];
     const reservations = listBuildWarnings(run.options);
-    return { verdict: "unknown", lines: [summary, ...advice], reservations };
+    return { outcome: "unknown", lines: [summary, ...advice], reservations };
   }
 
   /**
@@ -269,22 +265,30 @@ export class Search {
    */
   async #concludeFailure(chosen: Played): Promise<EndWithRun> {
     this.#showStep(`Seed ${chosen.seed} fails. Playing it again`);
-    const repeated = await this.#playAgain(chosen);
-    const shrinks = this.#mayShrink(chosen, repeated);
-    const smallest = shrinks ? await this.#shrink(chosen) : undefined;
-    const small = smallest?.small ?? chosen;
-    const isCutShort = smallest?.isCutShort ?? false;
+    const firstReplay = await this.#playAgain(chosen);
+    const mayShrink = this.#mayShrink(chosen, firstReplay);
+    const shrinkResult = mayShrink ? await this.#shrink(chosen) : undefined;
+    const smallestRun = shrinkResult?.small ?? chosen;
 
-    const again = small === chosen ? repeated : await this.#playAgain(small);
-    const shown = await this.#findSwitch(small, again) ?? small;
+    const lastReplay = smallestRun === chosen
+      ? firstReplay
+      : await this.#playAgain(smallestRun);
+    const runToShow = await this.#findSwitch(smallestRun, lastReplay) ??
+      smallestRun;
 
-    const compared = shrinks
-      ? await this.#compareWithMilderRuns(small)
+    const comparison = mayShrink
+      ? await this.#compareWithMilderRuns(smallestRun)
       : undefined;
-    const beyond = compared ?? { remarks: this.#partitionsHint(small) };
-    const failure = { found: chosen, small, shown, isCutShort, again, beyond };
+    const failure = {
+      found: chosen,
+      small: smallestRun,
+      shown: runToShow,
+      isCutShort: shrinkResult?.isCutShort ?? false,
+      again: lastReplay,
+      beyond: comparison ?? { remarks: this.#partitionsHint(smallestRun) },
+    };
     const words = failureWords(failure, this.#seeds, this.#plan);
-    return { verdict: chosen.result.outcome, run: shown, words };
+    return { outcome: chosen.result.outcome, run: runToShow, words };
   }
 
   /**
@@ -292,15 +296,15 @@ export class Search {
    * must not have cut the run already. A run that can be played again must have
    * failed in the same way then.
    *
-   * @param repeated The result of playing the run again, if that was done.
+   * @param replay The result of playing the run again, if that was done.
    */
-  #mayShrink(chosen: Played, repeated: TestResult | undefined): boolean {
+  #mayShrink(chosen: Played, replay: TestResult | undefined): boolean {
     const { cut, shrinkMs } = this.#plan;
     if (cut || shrinkMs <= 0) return false;
     // Slow runs and runs in real time aren't played again before shrinking.
     if (this.#context.engine.isRealTime || chosen.isSlow) return true;
-    return repeated !== undefined &&
-      failureKind(repeated) === failureKind(chosen.result);
+    return replay !== undefined &&
+      failureKind(replay) === failureKind(chosen.result);
   }
 
   /**
@@ -337,10 +341,10 @@ export class Search {
       }));
     const cause = provenCause(chosen.result);
     if (engine.isRealTime) return await shrink(cause);
-    const smallest = await shrink();
-    const hasLostCause = smallest !== undefined &&
-      !keepsCause(smallest.small.result, cause);
-    return hasLostCause ? await shrink(cause) : smallest;
+    const shrinkResult = await shrink();
+    const hasLostCause = shrinkResult !== undefined &&
+      !keepsCause(shrinkResult.small.result, cause);
+    return hasLostCause ? await shrink(cause) : shrinkResult;
   }
 
   /**
@@ -348,14 +352,14 @@ export class Search {
    * already has source lines: for a data race, or for a crash in a run with a
    * race. In virtual time, it also skips a run that doesn't repeat exactly.
    *
-   * @param again The result of playing the run again, if that was done.
+   * @param replay The result of playing the run again, if that was done.
    */
   async #findSwitch(
     run: Played,
-    again: TestResult | undefined,
+    replay: TestResult | undefined,
   ): Promise<Played | undefined> {
     const { engine, signal } = this.#context;
-    const isRepeatable = again !== undefined && isSameRun(run.result, again);
+    const isRepeatable = replay !== undefined && isSameRun(run.result, replay);
     if (!engine.isRealTime && !isRepeatable) return undefined;
     const { races = [], crash } = run.result;
     const hasCrashStack = (crash?.stack?.length ?? 0) > 0;
@@ -419,11 +423,11 @@ function withStatistics(
   { options }: Played,
 ): EndWithText {
   const warnings = listBuildWarnings(options);
-  if (!passes) return { verdict: "invalid", lines, reservations: warnings };
+  if (!passes) return { outcome: "invalid", lines, reservations: warnings };
   const hasOnlyWarnings = reservations.length === warnings.length;
-  if (hasOnlyWarnings) return { verdict: "valid", lines, reservations };
+  if (hasOnlyWarnings) return { outcome: "valid", lines, reservations };
   return {
-    verdict: "valid",
+    outcome: "valid",
     lines: [`${verdict}.`, ...opening, ...lines],
     reservations,
   };

@@ -148,6 +148,19 @@ export class Seeds {
     return notable.choose();
   }
 
+  /** Marks data races as covered, if `raceSeeds` ran under a race detector. */
+  addRaceCoverage(raceSeeds: Seeds): void {
+    if (this.coverage && raceSeeds.coverage?.detectsRaces) {
+      this.coverage.detectsRaces = true;
+    }
+  }
+
+  /** Adds the races and failed seeds of a search under a race detector. */
+  addRaceFailures(raceSeeds: Seeds): void {
+    for (const [key, race] of raceSeeds.races) this.races.set(key, race);
+    this.revoke(raceSeeds.failed);
+  }
+
   /**
    * Turns passed seeds into failed seeds, after a race detector has found races
    * in them. Raced seeds that this search never played are added as failed,

@@ -32,18 +32,24 @@ const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
 const AWAIT = /\bawait\b/;
-/** Matches the start of an open loop: one that may be meant to run forever. */
-const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
+/** Matches the start of a loop that may run forever: `while`, `do` or `for (;;)`. */
+const UNBOUNDED_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
 
-/**
- * A frame of a stack. Lines and columns count from 1. `isAsync` marks a caller
- * that only awaits the result.
- */
-type Call = [file: string, line: number, column: number, isAsync: boolean];
+/** A stack frame in the running code. Lines and columns count from 1. */
+interface Frame {
+  file: string;
+  line: number;
+  column: number;
+  /** Whether the frame is a caller that only awaits the result. */
+  isAsync: boolean;
+}
+
+/** A {@linkcode Frame} as the report stores it. */
+type RawFrame = [file: string, line: number, column: number, isAsync: boolean];
 
 /** The contents of the file that `embedded/observer/main.cjs` writes. Numbers are indices of stacks. */
 export interface RawReport extends Pick<Report, "runtime" | "writes"> {
-  stacks: Call[][];
+  stacks: RawFrame[][];
   scripts: (Script & Pick<CountedScript, "functions">)[];
   /** Whether the runtime has applied source maps to the stacks, as Deno does. */
   isMapped: boolean;
@@ -95,7 +101,12 @@ export function translate(raw: RawReport): Report {
 }
 
 function hasUserCode({ origins }: MappedScript): boolean {
-  return origins.flat().some(([, file]) => file);
+  return origins.flat().some((origin) => toPlace(origin) !== undefined);
+}
+
+/** Returns the source line of an origin, or `undefined` for generated code. */
+function toPlace([_column, file, line]: Origin): Place | undefined {
+  return file ? { file, line } : undefined;
 }
 
 /** Whether the innermost line of a stack has an `await`. */
@@ -114,35 +125,38 @@ function translateStacks(
   scripts: MappedScript[],
   files: readonly string[],
 ): Stack[] {
-  const placeOf = (call: Call): Place | undefined => {
-    if (!raw.isMapped) return mapToSource(call, scripts);
-    const [file, line] = call;
+  const placeOf = (frame: Frame): Place | undefined => {
+    if (!raw.isMapped) return mapToSource(frame, scripts);
+    const { file, line } = frame;
     return files.includes(file) ? { file, line } : undefined;
   };
-  return raw.stacks.map((calls) => {
+  return raw.stacks.map((rawFrames) => {
+    const frames = rawFrames.map(toFrame);
     // A library may send while the user's code only awaits the library's main loop.
-    const isUserActive = calls.some((call) => !isAsync(call) && placeOf(call));
-    return isUserActive ? calls.flatMap((call) => placeOf(call) ?? []) : [];
+    const isUserActive = frames.some((frame) =>
+      !frame.isAsync && placeOf(frame)
+    );
+    return isUserActive ? frames.flatMap((frame) => placeOf(frame) ?? []) : [];
   });
 }
 
-function isAsync([, , , onlyAwaits]: Call): boolean {
-  return onlyAwaits;
+function toFrame([file, line, column, isAsync]: RawFrame): Frame {
+  return { file, line, column, isAsync };
 }
 
 /** Maps a position in the running code to the user's line. */
 function mapToSource(
-  [path, row, column]: Call,
+  frame: Frame,
   scripts: readonly MappedScript[],
 ): Place | undefined {
-  const [script, ...others] = scripts.filter(({ file }) => file === path);
+  const [script, ...others] = scripts.filter(({ file }) => file === frame.file);
   if (script === undefined) return undefined;
   // If a file was loaded with different code, a position may belong to either version.
   if (others.some(({ code }) => code !== script.code)) return undefined;
-  // The rows and columns of a call count from 1, and those of origins from 0.
-  const origins = script.origins[row - 1] ?? [];
-  const [, file, line] = origins.findLast(([from]) => from < column) ?? [];
-  return file ? { file, line } : undefined;
+  // A frame's line and column count from 1, but `origins` counts both from 0.
+  const origins = script.origins[frame.line - 1] ?? [];
+  const origin = origins.findLast(([column]) => column < frame.column);
+  return origin && toPlace(origin);
 }
 
 /**
@@ -162,21 +176,21 @@ function keepBlocked(
   return waits.filter((stack) => !isHealthy(stack) && !isCaller(stack));
 }
 
-/** Whether a line awaits input or a timer, or awaits anything in an open loop. */
+/** Whether a line awaits input or a timer, or awaits anything in an unbounded loop. */
 function isIdle(lines: LinesUpwards): boolean {
   const [first = ""] = lines;
   if (!AWAIT.test(first)) return false;
-  return IDLE_LINE.test(first) || isInOpenLoop(lines);
+  return IDLE_LINE.test(first) || isInUnboundedLoop(lines);
 }
 
-/** Whether a line is in an open loop of its function. */
-function isInOpenLoop(lines: LinesUpwards): boolean {
+/** Whether a line is in an unbounded loop of its function. */
+function isInUnboundedLoop(lines: LinesUpwards): boolean {
   // Visit the lines that open the blocks around the first one, up to its function.
   let depth = Infinity;
   for (const text of lines) {
     const indentation = text.search(/\S/);
     if (indentation < 0 || indentation >= depth) continue;
-    if (OPEN_LOOP.test(text)) return true;
+    if (UNBOUNDED_LOOP.test(text)) return true;
     const isFirst = depth === Infinity;
     if (!isFirst && FUNCTION_START.test(text.trim())) break;
     depth = indentation;

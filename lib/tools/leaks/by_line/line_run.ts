@@ -21,6 +21,7 @@ import { checkLateReplies, findDoubt, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
 import { QuestionRun } from "./question_run.ts";
 import { type Question, QUESTIONS } from "./questions.ts";
+import type { LineSample } from "./samples.ts";
 import { Stop } from "./stop.ts";
 
 /** The result of a {@linkcode LineRun}, and the facts that decide which run follows. */
@@ -28,15 +29,16 @@ export interface LineOutcome {
   result: LineResult;
   /** Whether the nodes of a cluster have answered the requests that set them up. */
   hasStarted: boolean;
-  /** The question that has found a leak, if one has. */
+  /** The question run that has found a leak, if one has. */
   leaking: QuestionRun | undefined;
   /** Whether the run has reproduced a leak that was found with fewer nodes. */
   hasConfirmed: boolean;
 }
 
 /**
- * The result of checking late and repeated replies: the question that has found
- * a leak, or else a summary. It is `undefined` if the check doesn't apply.
+ * The result of checking late and repeated replies: the question run that has
+ * found a leak, or else a summary. It is `undefined` if the check doesn't
+ * apply.
  */
 type ReplyFinding = QuestionRun | LateReplies | undefined;
 
@@ -45,10 +47,10 @@ export class LineRun {
   readonly #options: LeakOptions;
   readonly #abandoned: Promise<NoVerdict>;
   /**
-   * Stops when the run can't go on, or when a leak makes the other questions
-   * needless.
+   * The stop signal that all questions share. It fires when the check is over
+   * or can't go on, or when a leak makes the other questions needless.
    */
-  readonly #end: Stop = new Stop();
+  readonly #sharedSignal: Stop = new Stop();
   readonly #questionRuns: QuestionRun[] = [];
   readonly #meter: Meter = new Meter();
   #hasStarted = false;
@@ -73,53 +75,63 @@ export class LineRun {
   /**
    * Asks the questions, and stops all nodes before returning.
    *
-   * @param suspect A leak found with fewer nodes. The run ends as soon as it
-   * reproduces that leak.
+   * @param leakingRun The question run that found a leak with fewer nodes. The
+   * check ends as soon as it reproduces that leak.
    * @throws {MachineError}
    */
-  async run(suspect?: QuestionRun): Promise<LineOutcome> {
-    this.#abandoned.then((reason) => this.#end.stop(reason));
+  async run(leakingRun?: QuestionRun): Promise<LineOutcome> {
+    this.#abandoned.then((reason) => this.#sharedSignal.stop(reason));
     const isRealTime = !this.#options.pace;
     const conclusion = isRealTime
-      ? await this.#runInRealTime(suspect)
-      : await this.#runInVirtualTime(suspect);
+      ? await this.#runInRealTime(leakingRun)
+      : await this.#runInVirtualTime(leakingRun);
     return this.#toOutcome(conclusion);
   }
 
   /** Runs all checks at once, because the nodes are mostly idle in real time. */
-  async #runInRealTime(suspect: QuestionRun | undefined): Promise<Conclusion> {
-    const replyCheck = this.#checkLateReplies();
-    await this.#askAtOnce(suspect);
+  async #runInRealTime(
+    leakingRun: QuestionRun | undefined,
+  ): Promise<Conclusion> {
+    // No question has run yet, so the check of replies gets no samples.
+    const replyCheck = this.#checkLateReplies([]);
+    await this.#askAtOnce(leakingRun);
     let conclusion = this.#concludeQuestions();
     if (isPass(conclusion)) {
       conclusion = this.#addLateReplies(conclusion, await replyCheck);
     }
     // After any other verdict, the check of replies may still have nodes.
-    this.#end.stop();
+    this.#sharedSignal.stop();
     await replyCheck;
     return conclusion;
   }
 
   /** Runs one check after the other. */
   async #runInVirtualTime(
-    suspect: QuestionRun | undefined,
+    leakingRun: QuestionRun | undefined,
   ): Promise<Conclusion> {
-    await this.#askInTurn(suspect);
+    await this.#askInTurn(leakingRun);
     let conclusion = this.#concludeQuestions();
     if (isPass(conclusion)) {
-      const finding = await this.#checkLateReplies();
+      const lossRun = this.#questionRuns.find(({ question }) =>
+        question === "lost"
+      );
+      const finding = await this.#checkLateReplies(lossRun?.samples ?? []);
       conclusion = this.#addLateReplies(conclusion, finding);
     }
-    this.#end.stop();
+    this.#sharedSignal.stop();
     return conclusion;
   }
 
   #concludeQuestions(): Conclusion {
-    return conclude(this.#questionRuns, this.#end.reason, this.#options);
+    return conclude(
+      this.#questionRuns,
+      this.#sharedSignal.reason,
+      this.#options,
+    );
   }
 
   #toOutcome(conclusion: Conclusion): LineOutcome {
-    const runs = this.#questionRuns;
+    const questionRuns = this.#questionRuns;
     return {
       result: {
         ...conclusion,
@@ -129,16 +141,16 @@ export class LineRun {
         effort: this.#meter.effort,
       },
       hasStarted: this.#hasStarted,
-      leaking: runs.find(({ judgement }) => judgement.state === "leak"),
-      hasConfirmed: runs.some(({ hasConfirmed }) => hasConfirmed),
+      leaking: questionRuns.find(({ judgement }) => judgement.state === "leak"),
+      hasConfirmed: questionRuns.some(({ hasConfirmed }) => hasConfirmed),
     };
   }
 
-  async #askInTurn(suspect: QuestionRun | undefined): Promise<void> {
-    for (const question of this.#listQuestions(suspect?.question)) {
-      const run = await this.#ask(question, suspect);
-      this.#stopIfLeaking(run);
-      if (this.#end.isStopped) return;
+  async #askInTurn(leakingRun: QuestionRun | undefined): Promise<void> {
+    for (const question of this.#listQuestions(leakingRun?.question)) {
+      const questionRun = await this.#ask(question, leakingRun);
+      this.#stopIfLeaking(questionRun);
+      if (this.#sharedSignal.isStopped) return;
     }
   }
 
@@ -147,17 +159,19 @@ export class LineRun {
    * questions have their answers, because a leak under their simpler conditions
    * would explain more.
    */
-  async #askAtOnce(suspect: QuestionRun | undefined): Promise<void> {
-    const answers = this.#listQuestions(suspect?.question)
-      .map((question) => this.#ask(question, suspect));
+  async #askAtOnce(leakingRun: QuestionRun | undefined): Promise<void> {
+    const pendingRuns = this.#listQuestions(leakingRun?.question)
+      .map((question) => this.#ask(question, leakingRun));
     const stopAtFirstLeak = async () => {
-      for (const answer of answers) this.#stopIfLeaking(await answer);
+      for (const pendingRun of pendingRuns) {
+        this.#stopIfLeaking(await pendingRun);
+      }
     };
-    await Promise.all([...answers, stopAtFirstLeak()]);
+    await Promise.all([...pendingRuns, stopAtFirstLeak()]);
   }
 
   #stopIfLeaking({ judgement, hasConfirmed }: QuestionRun): void {
-    if (judgement.state === "leak" || hasConfirmed) this.#end.stop();
+    if (judgement.state === "leak" || hasConfirmed) this.#sharedSignal.stop();
   }
 
   /** Lists the questions that apply to this cluster, starting with `first`. */
@@ -173,32 +187,37 @@ export class LineRun {
 
   async #ask(
     question: Question,
-    suspect: QuestionRun | undefined,
+    leakingRun: QuestionRun | undefined,
   ): Promise<QuestionRun> {
-    const run = new QuestionRun(question, this.#options, suspect?.bounded);
-    this.#questionRuns.push(run);
-    const knownLeaks = suspect?.judgement.sites;
+    const questionRun = new QuestionRun(
+      question,
+      this.#options,
+      leakingRun?.bounded,
+    );
+    this.#questionRuns.push(questionRun);
+    const knownLeaks = leakingRun?.judgement.sites;
     const { log, errors, stacks } = await this.#play(
-      (open) => run.run(open, knownLeaks),
-      this.#end,
+      (open) => questionRun.run(open, knownLeaks),
+      this.#sharedSignal,
     );
     this.#log = log;
     this.#errors = errors ?? this.#errors;
     this.#stacks ??= stacks;
-    return run;
+    return questionRun;
   }
 
   /**
    * Checks late and repeated replies, if messages can be lost at all.
+   *
+   * @param lossSamples The samples of the "lost" question, if it has ended.
    */
-  async #checkLateReplies(): Promise<ReplyFinding> {
+  async #checkLateReplies(
+    lossSamples: readonly LineSample[],
+  ): Promise<ReplyFinding> {
     if (!this.#listQuestions().includes("lost")) return undefined;
-    const withLoss = this.#questionRuns.find(({ question }) =>
-      question === "lost"
-    );
     return await checkLateReplies(
       this.#options,
-      withLoss?.samples ?? [],
+      lossSamples,
       (steps) => this.#playSeparately(steps),
     );
   }
@@ -208,13 +227,15 @@ export class LineRun {
    * replace the verdict of the other questions. Returns the failure, if any.
    */
   async #playSeparately(steps: Steps): Promise<NoVerdict | undefined> {
-    const end = new Stop();
-    this.#end.stopped.then(() => end.stop(this.#end.reason));
-    const { errors } = await this.#play(steps, end);
+    const ownSignal = new Stop();
+    this.#sharedSignal.stopped.then(() =>
+      ownSignal.stop(this.#sharedSignal.reason)
+    );
+    const { errors } = await this.#play(steps, ownSignal);
     // A node whose input thread has died keeps no replies, but must not pass.
     const error = errors?.threadError;
-    if (error) end.stop(failureOf(errorNote(error, error.atMs).text));
-    return end.reason;
+    if (error) ownSignal.stop(failureOf(errorNote(error, error.atMs).text));
+    return ownSignal.reason;
   }
 
   /** Records a finding on late replies, and returns the revised conclusion. */
@@ -233,11 +254,11 @@ export class LineRun {
   }
 
   /**
-   * Runs steps until they are done or `end` stops, and closes their clusters. A
-   * failure stops `end`.
+   * Runs steps until they are done or `signal` fires, and closes their
+   * clusters. A failure fires `signal`.
    */
-  async #play(steps: Steps, end: Stop): Promise<Evidence> {
-    const clusters = new ClusterGroup(this.#options, this.#meter, end);
+  async #play(steps: Steps, signal: Stop): Promise<Evidence> {
+    const clusters = new ClusterGroup(this.#options, this.#meter, signal);
     const open = async () => {
       const cluster = await clusters.open();
       await cluster.use(() => cluster.start());
@@ -245,14 +266,14 @@ export class LineRun {
       return cluster;
     };
     try {
-      const reason = await Promise.race([end.stopped, steps(open)]);
-      if (reason) end.stop(reason);
+      const reason = await Promise.race([signal.stopped, steps(open)]);
+      if (reason) signal.stop(reason);
     } catch (error) {
       if (!(error instanceof SetUpFailure)) {
         await clusters.close();
         throw error;
       }
-      end.stop(failureOf(error.message));
+      signal.stop(failureOf(error.message));
     }
     return await clusters.close();
   }

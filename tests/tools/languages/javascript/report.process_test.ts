@@ -163,7 +163,7 @@ posixTest(
 );
 
 posixTest(
-  "an await is blocked unless it sleeps, is in an open loop, or waits for another blocked one",
+  "an await is blocked unless it sleeps, is in an unbounded loop, or waits for another blocked one",
   () => {
     const script = scriptWith(
       "while (true) {",

@@ -11,16 +11,18 @@ import { ownLesson } from "../page/links.ts";
 import { playing } from "../page/model.ts";
 import { togglePlay } from "../page/run.ts";
 
-/** A button inside a sentence, which calls `act` when it is clicked. */
-export function Do(
-  { act, children }: { act: () => void; children: ComponentChildren },
+/** A button that looks like a link, for use inside a sentence. */
+export function InlineButton(
+  { onClick, children }: { onClick: () => void; children: ComponentChildren },
 ): VNode {
-  return <button type="button" class="do" onClick={act}>{children}</button>;
+  return <button type="button" class="do" onClick={onClick}>{children}</button>;
 }
 
 /** A button that starts playing. It is shown only while the run is paused. */
 export function Play(): VNode | null {
-  return playing.value ? null : <Do act={togglePlay}>Play</Do>;
+  return playing.value
+    ? null
+    : <InlineButton onClick={togglePlay}>Play</InlineButton>;
 }
 
 /**
@@ -36,11 +38,14 @@ export const nextLesson = computed((): Lesson | undefined => {
 });
 
 /**
- * A button that starts the suggested lesson, if there is one. With `isInside`,
- * its text starts in lower case, to continue a sentence.
+ * A button that starts the suggested lesson, if there is one. Its text starts
+ * with "Open" for the current run's lesson, and with "Take" for any other.
+ *
+ * With `isMidSentence`, both become "take", because the button then continues
+ * a list of next steps: "…, take lesson 2 or write your own node".
  */
 export function NextLesson(
-  { isInside = false }: { isInside?: boolean },
+  { isMidSentence = false }: { isMidSentence?: boolean },
 ): VNode | null {
   const next = nextLesson.value;
   if (next === undefined) return null;
@@ -48,8 +53,8 @@ export function NextLesson(
   const name = index === 0 ? "the first lesson" : `lesson ${index + 1}`;
   const verb = next === ownLesson.value ? "Open" : "Take";
   return (
-    <Do act={() => beginLesson(next)}>
-      {isInside ? "take" : verb} {name}
-    </Do>
+    <InlineButton onClick={() => beginLesson(next)}>
+      {isMidSentence ? "take" : verb} {name}
+    </InlineButton>
   );
 }
