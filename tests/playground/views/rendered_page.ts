@@ -1,7 +1,7 @@
 /** The whole page in a simulated DOM, with a worker that makes frames up. */
 import "../../support/without_env.ts";
 import { Window } from "happy-dom";
-import { type ComponentType, h, render } from "preact";
+import { type ComponentType, h, options, render } from "preact";
 import type { LinkedRun } from "../../../lib/testing/sim/mod.ts";
 import type { Frame } from "../../../playground/frame.ts";
 import type { Panels } from "../../../playground/panels.ts";
@@ -76,6 +76,11 @@ export class RenderedPage extends FakePage {
     window.document.body.innerHTML =
       '<i id="worker-code"></i><i id="painter-code"></i><div id="app"></div>';
     this.#replacements = [
+      // Deno 2.7 gives npm packages real timers even if the global ones are
+      // replaced, so Preact's own scheduler would run effects after the test.
+      replaced(options, {
+        requestAnimationFrame: (runEffects) => void setTimeout(runEffects),
+      }),
       replaced<object>(editor, {
         createEditor: () => ({ show() {}, mark() {}, end() {} }),
       }),
