@@ -218,18 +218,35 @@ function findSumWithoutCopies(
   const distinct = groups.map((copies) =>
     copies.find((copy) => !isLost(copy)) ?? copies[0]
   );
-  const sum = findMissingSum(distinct, subject);
+  // Some nodes give all their messages the same id, but true copies also have
+  // the same amount.
+  const isSameInCopies = (field: string) =>
+    groups.every((copies) => haveSameAmount(copies, field, subject.table));
+  const sum = findMissingSum(distinct, subject, isSameInCopies);
   if (sum === undefined) return undefined;
   return { messages, count: lostGroups.length, sum };
+}
+
+function haveSameAmount(
+  messages: readonly TracedMessage[],
+  field: string,
+  table: MessageTable,
+): boolean {
+  const amountOf = (message: TracedMessage) =>
+    sumNumbers(table.payloadOf(message)[field]);
+  return new Set(messages.map(amountOf)).size === 1;
 }
 
 /**
  * Returns the amount that a counter lacks, if one field of the lost messages in
  * `sent` adds up to that amount.
+ *
+ * @param mayHoldAmount Selects the fields to try.
  */
 function findMissingSum(
   sent: readonly TracedMessage[],
   { table, problem: { kind, values = [] } }: Subject,
+  mayHoldAmount: (field: string) => boolean = () => true,
 ): number | undefined {
   if (kind !== "wrong-sum") return undefined;
   const { result, least, most } = readWrongSum(values);
@@ -241,7 +258,8 @@ function findMissingSum(
   const addsUp = (field: string) =>
     sumNumbers(payloads.map((payload) => payload[field])) === missing &&
     passesOnAdditions(field, sent, table);
-  return Object.keys(payloads[0]).some(addsUp) ? missing : undefined;
+  const fields = Object.keys(payloads[0]).filter(mayHoldAmount);
+  return fields.some(addsUp) ? missing : undefined;
 }
 
 /**

@@ -102,6 +102,15 @@ Deno.test("losses: the copies of a message count once, and not at all if one arr
   });
 });
 
+Deno.test("losses: messages with the same id are not copies if their amounts differ", () => {
+  const script: Script = (run) => {
+    add(run, 2);
+    for (const delta of [2, 3]) tell(run, delta, LOST, { msg_id: 0 });
+  };
+  const losses = lossesIn(script, sum(0, 2));
+  assertEquals([losses?.count, losses?.sum], [2, undefined]);
+});
+
 Deno.test("losses: only a loss without a later message is final", () => {
   const script: Script = (
     run,
