@@ -337,6 +337,17 @@ export const RESULTS = {
         },
       ),
       says(
+        "operation {op}, a read of {node}, returned {count}, but {node} had returned {count2} in operation {op2}",
+        (run, { op, node, count, count2, op2 }) => {
+          const later = operation(run, op);
+          const earlier = operation(run, op2);
+          if (later?.dest !== node || earlier?.dest !== node) return false;
+          return arrival(earlier.reply) <= later.t && +count < +count2 &&
+            later.reply?.body.value === +count &&
+            earlier.reply?.body.value === +count2;
+        },
+      ),
+      says(
         "{node}'s final read contains {value}, which no client sent",
         (run, { node, value }) => {
           const reply = asked(run, node, "read").at(-1)?.reply;
