@@ -18,6 +18,7 @@ import { asksForReply, isNonZeroId, isReplyLike, Linker } from "./linker.ts";
 import {
   isClient,
   isInternal,
+  isLost,
   type TracedFault,
   type TracedMessage,
 } from "./message.ts";
@@ -234,7 +235,7 @@ export class Links {
     }
     // The second argument is the value that the linker returns for a reply.
     const request = this.#linker.add(message, message);
-    if (request) {
+    if (request && mayAnswer(message, request)) {
       request.reply ??= m;
       message.request = request.m;
     }
@@ -287,4 +288,12 @@ function explainsLoss(
     return fault.kind === "crash" && fault.node === receiver;
   }
   return fault.kind === reason;
+}
+
+/**
+ * Whether a message can be the reply to the request that its id matches. An
+ * `in_reply_to` of 0 may just be unset, which it is if that request was lost.
+ */
+function mayAnswer({ body }: TracedMessage, request: TracedMessage): boolean {
+  return isReplyLike({ body }) || !isLost(request);
 }

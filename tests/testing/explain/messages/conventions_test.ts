@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { findAcknowledgementTypes } from "../../../../lib/testing/explain/messages/conventions.ts";
 import {
   type Delivery,
+  LOST,
   play,
   Run,
   type Script,
@@ -95,4 +96,17 @@ Deno.test("a reply makes 0 an id, unless the request has a zero in both id field
     countRequests((run) => upTo(2).forEach(() => run.call("n0", "n1", body)));
   assertEquals(callTwice({ msg_id: 0 }), 2);
   assertEquals(callTwice({ msg_id: 0, in_reply_to: 0 }), 0);
+});
+
+Deno.test("an id that may be unset doesn't make a message the reply to a lost one", () => {
+  const isLinked = (type: string, delivery: Delivery) => {
+    const run = new Run();
+    run.send("n0", "n1", { msg_id: 0, in_reply_to: 0 }, delivery);
+    run.send("n1", "n0", { type, msg_id: 0, in_reply_to: 0 });
+    return run.table().internal[1]!.request !== undefined;
+  };
+  assertEquals(isLinked("state", {}), true);
+  assertEquals(isLinked("state", LOST), false);
+  // This type is certainly a reply, perhaps to an earlier copy.
+  assertEquals(isLinked("tell_ok", LOST), true);
 });
