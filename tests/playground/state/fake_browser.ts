@@ -1,5 +1,7 @@
 /** Stand-ins for the globals of a browser that the page's state uses. */
 import "../../support/without_env.ts";
+// happy-dom keeps the timers that it finds while it loads, and needs real ones.
+import "happy-dom";
 // Unless the pinned Preact is loaded first, the signals get its latest version as a second copy.
 import "preact";
 import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";

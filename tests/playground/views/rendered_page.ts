@@ -252,5 +252,7 @@ export class RenderedPage extends FakePage {
     themes.theme.value = "light";
     for (const replacement of this.#replacements) replacement[Symbol.dispose]();
     await super[Symbol.asyncDispose]();
+    // A new window starts real timers, which would outlast a quick test.
+    await this.#window.happyDOM.close();
   }
 }
