@@ -10,7 +10,9 @@ import {
   leavesOf,
   marked,
   operation,
+  operations,
   sent,
+  sumOf,
 } from "../queries.ts";
 import type { Message, Run } from "../run.ts";
 import { isAt, itemsOf, json, shows } from "../texts.ts";
@@ -345,6 +347,22 @@ export const RESULTS = {
           return arrival(earlier.reply) <= later.t && +count < +count2 &&
             later.reply?.body.value === +count &&
             earlier.reply?.body.value === +count2;
+        },
+      ),
+      says(
+        "operation {op}, a read of {node}, returned {count}, but the sum was between {count2} and {count3} at that time",
+        (run, { op, node, count, count2, count3 }) => {
+          const read = operation(run, op);
+          if (read?.dest !== node) return false;
+          const begun = operations(run, "add").filter(({ t }) =>
+            t <= arrival(read.reply)
+          );
+          const confirmedToReader = begun.filter((add) =>
+            add.src === read.src && isOk(add) && arrival(add.reply) < read.t
+          );
+          const isOutside = +count < +count2 || +count > +count3;
+          return read.reply?.body.value === +count && isOutside &&
+            sumOf(confirmedToReader) === +count2 && sumOf(begun) === +count3;
         },
       ),
       says(
