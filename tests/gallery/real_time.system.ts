@@ -26,6 +26,7 @@ const OPTIONS: Record<string, string[]> = {
     "--rate=100",
     "--time-limit=10",
   ],
+  "txn_locks_cross.cjs": ["--latency=5", "--concurrency=10"],
 };
 
 const picked = pickNames(readNames(), WANTED);
