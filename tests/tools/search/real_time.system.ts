@@ -41,7 +41,8 @@ Deno.test("real time: Go in WebAssembly also gets runs with the race detector", 
     /Repeat: .* (sim .*)/.exec(stdout)![1]!,
     OFF,
   );
-  match(again.stdout, /data race:\n {2}race.go/);
+  // In real time, the race may also cause a duplicate id, which is then the headline.
+  match(again.stdout, /n\d has a data race at race.go:1[01]/);
   assertEquals([code, again.code], [1, 1]);
 });
 
