@@ -67,6 +67,7 @@ export class LineProcess implements NodeProcess {
   readonly #output: ProcessOutput;
   readonly #holdMs: LineProcessOptions["holdMs"];
   readonly #onLoop: ProcessOptions["onLoop"];
+  readonly #kill: () => void;
   #outputBytes = 0;
   /** The lines that wait for the next write to stdin. */
   #unsent = "";
@@ -83,6 +84,7 @@ export class LineProcess implements NodeProcess {
     this.#child = child;
     this.#holdMs = options.holdMs;
     this.#onLoop = options.onLoop;
+    this.#kill = options.kill ?? (() => this.signal("SIGKILL"));
     this.#tree = system.treeOf(child);
     const output = new ProcessOutput(options);
     this.#output = output;
@@ -113,7 +115,7 @@ export class LineProcess implements NodeProcess {
     const exit = await new Promise<ProcessExit>((resolve) => {
       this.#child.once("exit", (code, signal) => resolve({ code, signal }));
     });
-    this.signal("SIGKILL");
+    this.#kill();
     await waitAtMost(CLOSE_MS, allRead);
     this.#hasEnded = true;
     const released = this.#tree.release();
@@ -244,7 +246,7 @@ export class LineProcess implements NodeProcess {
     this.signal("SIGCONT"); // a paused process would not notice SIGTERM
     this.signal("SIGTERM");
     this.#stdin.end();
-    const killing = setTimeout(() => this.signal("SIGKILL"), graceMs);
+    const killing = setTimeout(() => this.#kill(), graceMs);
     const exit = await this.exited;
     clearTimeout(killing);
     return exit;

@@ -74,6 +74,12 @@ export interface ProcessOptions {
   /** Called when the program has ended, and all of its output has been read. */
   onExit?(exit: ProcessExit): void;
   /**
+   * Replaces the SIGKILL that a real process sends by itself: to its children
+   * after its exit, and when `stop` takes too long. The function must send that
+   * signal, but may delay it.
+   */
+  kill?(): void;
+  /**
    * Called when the program is ended because it did something that can't be
    * simulated, such as "is a 32-bit program". The text may end with a next
    * step.
@@ -162,29 +168,29 @@ export interface NodeProcess {
    * Changes the program's clocks from now on. A real process has no such
    * method.
    */
-  setClock?(fault: ClockFault): void;
+  setClock?: ((fault: ClockFault) => void) | undefined;
   /** Measures the program. A real process has no such method. */
-  usage?(): Usage;
+  usage?: (() => Usage) | undefined;
   /**
    * Says which kinds of bugs the program's run could show. It must still be
    * running.
    */
-  coverage?(): Coverage | undefined;
+  coverage?: (() => Coverage | undefined) | undefined;
   /**
    * Asks the program's probe for a report, for probes that can't poll a file.
    */
-  askProbe?(): void;
+  askProbe?: (() => void) | undefined;
   /**
    * Reads the executables that the program's processes run. Only a traced
    * program has any.
    */
-  executables?(): Uint8Array[];
+  executables?: (() => Uint8Array[]) | undefined;
   /**
    * Makes the program's runtime print the stacks of its threads to its log, if
    * the runtime supports it. All further output goes there, too, and the
    * program may end. Call it once the test's time has stopped.
    */
-  dumpStacks?(): Promise<void> | void;
+  dumpStacks?: (() => Promise<void> | void) | undefined;
   stop(): Promise<ProcessExit>;
 }
 

@@ -6,6 +6,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { END_FILE, WATCHING_FILE } from "../languages/shared/observer.ts";
+import { delegateTo } from "../process/delegate.ts";
 import type {
   Machine,
   NodeProcess,
@@ -29,6 +30,7 @@ export async function startInRealTime(
   onUnobserved: () => void,
 ): Promise<NodeProcess> {
   let hasSent = false;
+  let isKilled = false;
   let reporting: Promise<void> | undefined;
   const process = await machine.start({
     ...options,
@@ -39,23 +41,27 @@ export async function startInRealTime(
       // dropped.
       if (!reporting) options.onLine(line);
     },
+    // The process kills its children after it has exited. Those may have
+    // observers too, which then get time to report.
+    kill,
   });
-  const signal = process.signal.bind(process);
-  const stop = process.stop.bind(process);
-  const reportOnce = () =>
-    reporting ??= askForReport(process.exited, options.reports, signal);
-  let isKilled = false;
-  // The process also calls this method itself, to kill its children after it has
-  // exited. Those may have observers too, which then get time to report.
-  process.signal = (name) => {
-    // The first kill waits for the report. A second one doesn't.
-    if (name !== "SIGKILL" || isKilled) return signal(name);
+
+  function reportOnce(): Promise<void> {
+    return reporting ??= askForReport(process, options.reports);
+  }
+
+  /** The first kill waits for the report. A second one doesn't. */
+  function kill(): void {
+    if (isKilled) return process.signal("SIGKILL");
     isKilled = true;
-    reportOnce().then(() => signal(name));
-  };
-  process.dumpStacks = reportOnce; // the report contains the stacks
-  process.stop = () => reportOnce().then(() => stop());
-  return process;
+    reportOnce().then(() => process.signal("SIGKILL"));
+  }
+
+  return delegateTo(process, {
+    signal: (name) => name === "SIGKILL" ? kill() : process.signal(name),
+    dumpStacks: reportOnce, // the report contains the stacks
+    stop: () => reportOnce().then(() => process.stop()),
+  });
 }
 
 /** Whether an observer has announced itself in its folder for reports. */
@@ -65,22 +71,21 @@ function isObserved(reports: string): boolean {
 
 /** Asks an observer for its report. Resolves when the process has ended, or the time for the report is up. */
 function askForReport(
-  exited: NodeProcess["exited"],
+  process: NodeProcess,
   reports: string,
-  signal: NodeProcess["signal"],
 ): Promise<void> {
   return new Promise((resolve) => {
     // Without an observer, there is no report to wait for.
     const limitMs = isObserved(reports) ? REPORT_MS : 0;
     const timer = setTimeout(resolve, limitMs);
     // An observer ends its process after the report.
-    exited.then(() => {
+    process.exited.then(() => {
       clearTimeout(timer);
       resolve();
     });
     writeFileSync(join(reports, END_FILE), "");
     // A paused node couldn't report.
-    signal("SIGCONT");
+    process.signal("SIGCONT");
   });
 }
 
@@ -110,14 +115,14 @@ export async function startWithStacks(
       if (askedBy !== "observer") options.onLoop?.();
     },
   });
-  const stop = process.stop.bind(process);
-  process.stop = async () => {
-    if (!askedBy) {
-      askedBy = "observer";
-      await process.dumpStacks?.();
-    }
-    onStacks(parseStacks(options.node ?? "", dump));
-    return stop();
-  };
-  return process;
+  return delegateTo(process, {
+    async stop() {
+      if (!askedBy) {
+        askedBy = "observer";
+        await process.dumpStacks?.();
+      }
+      onStacks(parseStacks(options.node ?? "", dump));
+      return process.stop();
+    },
+  });
 }

@@ -171,6 +171,18 @@ test("a real node gets 300 ms to stop, and its output may then stay open for 1 s
   assertEquals(prompt.timers.size, 0);
 });
 
+test("the option `kill` replaces a real node's own kills, after a slow stop and after its exit", async () => {
+  using run = await start({ kill: () => run.events.push("kill") });
+  const stopped = run.node.stop();
+  run.fire(300);
+  run.child.end(0);
+  await stopped;
+  const kills = run.events.filter((event) => /kill/i.test(`${event}`));
+  assertEquals(kills, ["kill", "kill"]);
+  run.node.signal("SIGKILL");
+  assertEquals(run.events.at(-1), "SIGKILL");
+});
+
 test("only a runtime that understands it gets a signal, and its stacks go to the log", async () => {
   using run = await start({ onLoop: () => run.events.push("loop") }, {
     sh: "\x7fELF",

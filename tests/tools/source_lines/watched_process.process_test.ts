@@ -86,6 +86,17 @@ test("the first kill of a node waits for its report, and its lines no longer cou
   assertEquals(events, ["SIGKILL", "stop"]);
 });
 
+test("the kill that a process sends by itself waits for the report, too", async () => {
+  const { process, node, events, exit } = await startWatched({
+    [WATCHING_FILE]: "",
+  });
+  node.kill!();
+  assertEquals(events.splice(0), ["SIGCONT"]);
+  exit();
+  await process.stop();
+  assertEquals(events, ["SIGKILL", "stop"]);
+});
+
 test("a node without an observer is noticed at its first line, and stopped without a report", async () => {
   const { process, node, events } = await startWatched({});
   node.onLine("a");
