@@ -9,6 +9,7 @@ import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
+import { confirmRequest } from "./lost_requests.ts";
 import {
   isCoincidence,
   keysIn,
@@ -105,7 +106,8 @@ export class Filter {
   #link(message: StoredMessage, hasKey: boolean): StoredMessage | undefined {
     const isSelected = (this.#keyPattern !== undefined && hasKey) ||
       this.#startsOperation(message);
-    return this.#linker.add(message, isSelected ? message : undefined);
+    const matched = this.#linker.add(message, isSelected ? message : undefined);
+    return confirmRequest(message, matched);
   }
 
   #startsOperation({ op }: StoredMessage): boolean {

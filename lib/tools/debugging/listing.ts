@@ -23,6 +23,7 @@ import type {
 } from "../report/store/messages_file.ts";
 import { placeNamer } from "../source/place_namer.ts";
 import type { Filter } from "./filter.ts";
+import { confirmRequest, type Fate } from "./lost_requests.ts";
 
 /**
  * A delivery that takes less than this many ms is printed without its time of
@@ -37,19 +38,20 @@ export function timedLine(t: number, text: string): string {
 
 /** Finds the operations that requests and replies belong to. */
 export class OperationLabels {
-  readonly #linker = new Linker<string>();
+  readonly #linker = new Linker<Fate & { label: string }>();
 
   /**
    * Records a message, and returns it with the prefix of its line, such as
    * "operation 5: ". A request must be added before its reply.
    */
   add(
-    message: LinkedMessage & { op?: number },
+    message: LinkedMessage & Fate & { op?: number },
   ): LinkedMessage & { label: string } {
-    const { src, dest, body, op } = message;
-    const own = op === undefined ? "" : `operation ${op}: `;
-    const request = this.#linker.add(message, own);
-    return { src, dest, body, request, label: request ?? own };
+    const { src, dest, body, op, lost, arrived } = message;
+    const label = op === undefined ? "" : `operation ${op}: `;
+    const matched = this.#linker.add(message, { label, lost, arrived });
+    const request = confirmRequest(message, matched);
+    return { src, dest, body, request, label: request?.label ?? label };
   }
 }
 

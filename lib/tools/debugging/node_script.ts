@@ -15,6 +15,7 @@ import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
+import { confirmRequest } from "./lost_requests.ts";
 import { eachEvent } from "./read_messages.ts";
 import type { OpenRun } from "./stored_run.ts";
 
@@ -154,7 +155,7 @@ function linkMessages(
   const outputs: TimedMessage[] = [];
   const linker = new Linker<TimedMessage>();
   for (const message of messages) {
-    const request = linker.add(message, message);
+    const request = confirmRequest(message, linker.add(message, message));
     if (message.dest === node) {
       for (const atMs of message.arrived) {
         inputs.push({ message, atMs, request });

@@ -10,6 +10,11 @@ import type {
   StoredMessage,
 } from "../../../lib/tools/report/store/messages_file.ts";
 
+/** The ids of a Go struct without `omitempty`. */
+export const UNSET_IDS = { msg_id: 0, in_reply_to: 0 };
+/** The fate of a message that never arrived. */
+export const LOST = { lost: "partition", arrived: [] };
+
 export function send(
   t: number,
   src: string,

@@ -4,7 +4,7 @@ import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";
 import type { StoredEvent } from "../../../lib/tools/report/store/messages_file.ts";
-import { numbered, read, send } from "./events.ts";
+import { LOST, numbered, read, send, UNSET_IDS } from "./events.ts";
 
 function selected(conditions: Conditions, events: StoredEvent[]): number[] {
   const filter = new Filter(conditions);
@@ -202,4 +202,23 @@ Deno.test("filter: each kind of step in a transaction has a key, and a top field
     selected({ key: "k" }, bodies.map((body, t) => send(t, "n0", "n1", body))),
     [0, 1, 2, 5],
   );
+});
+
+/** Returns a request for the key "k", and a message back whose ids may be unset. */
+function exchangeWithUnsetIds(fate: object): StoredEvent[] {
+  return [
+    send(0, "n0", "n1", { key: "k", ...UNSET_IDS }, fate),
+    send(1, "n1", "n0", { type: "state", ...UNSET_IDS }),
+  ];
+}
+
+Deno.test("filter: an id that may be unset doesn't give a message the key of a lost one", () => {
+  assertEquals(selected({ key: "k" }, exchangeWithUnsetIds({})), [0, 1]);
+  assertEquals(selected({ key: "k" }, exchangeWithUnsetIds(LOST)), [0]);
+});
+
+Deno.test("listing: an id that may be unset doesn't make a message the reply to a lost one", () => {
+  const showsReply = (fate: object) =>
+    listed({}, exchangeWithUnsetIds(fate)).join().includes("n1 replied");
+  assertEquals([showsReply({}), showsReply(LOST)], [true, false]);
 });
