@@ -245,16 +245,14 @@ export class VirtualProcess implements NodeProcess {
       ? performance.now() + MAX_COMPUTE_MS
       : Infinity;
     const readCpuMs = () => this.#guest.cpuMs?.() ?? 0;
-    let usedCpuMs = 0;
+    const endCpuMs = readCpuMs() + MAX_DUMP_CPU_MS;
     while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
-      if (performance.now() > endMs || usedCpuMs > MAX_DUMP_CPU_MS) return;
+      if (performance.now() > endMs || readCpuMs() > endCpuMs) return;
       // Go sleeps before it prints its stacks. A slice must take time, as it
       // does in a test, or that sleep would never end beside a busy thread.
       const sliceEndNs = clock.ns + SLICE_US * 1000;
       const calls = isInEndlessLoop ? MIN_CALLS : MAX_CALLS;
-      const cpuBeforeMs = readCpuMs();
       const untilNs = this.#guest.run(calls) ?? sliceEndNs;
-      usedCpuMs += readCpuMs() - cpuBeforeMs;
       clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
     }
   }
