@@ -21,6 +21,7 @@
  */
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import { MemoryJournal } from "../../protocols/raft/journal.ts";
 import {
   type Body,
@@ -30,7 +31,6 @@ import {
   show,
 } from "../../core/rpc/message.ts";
 import { idOf } from "../../core/node/hooks.ts";
-import type { LogFacts } from "../../core/node/log_facts.ts";
 import {
   type AnyNode,
   type LogLevel,
@@ -148,8 +148,6 @@ export class TestNode {
    * no `init`, or the node answered synchronously.
    */
   readonly #initSettled: Promise<void> | undefined;
-  /** The structured data of the log line that the node is about to write. */
-  #nextLogFacts: LogFacts | undefined;
   #initOk: Message | undefined;
   #serviceRequests: ServiceRequest[] = [];
   readonly #messages: Message[] = [];
@@ -190,10 +188,13 @@ export class TestNode {
     this.#services = new Map(Object.entries(allServices));
     const nodeRandom = new Random(seed, `numbers ${nodeId}`);
     const { random = () => nodeRandom.fraction() } = nodeOptions;
-    this.node = createNode(
-      { ...nodeOptions, random, replyLimitMs, log, clock: this.clock },
-      (facts) => this.#nextLogFacts = facts,
-    );
+    this.node = new Node({
+      ...nodeOptions,
+      random,
+      replyLimitMs,
+      log,
+      clock: this.clock,
+    });
     this.node.connect({ send: (line) => this.#capture(line) });
     const process = new SetUpProcess({
       random: new Random(seed, `node ${nodeId}`),
@@ -267,10 +268,8 @@ export class TestNode {
   }
 
   #log(level: LogLevel, text: string): void {
-    const isMistake = this.#nextLogFacts?.kind === "mistake";
-    this.#nextLogFacts = undefined;
     this.logged.push([level, text]);
-    if (isMistake) console.warn(`${level}: ${text}`);
+    if (text.startsWith(MISTAKE_PREFIX)) console.warn(`${level}: ${text}`);
   }
 
   #passToNode(line: string): void {
@@ -338,19 +337,6 @@ export class TestNode {
       body: { ...reply, in_reply_to: body.msg_id },
     }));
   }
-}
-
-/** Creates a node that calls `onLogFacts` before each log line that has structured data. */
-function createNode(
-  options: NodeOptions,
-  onLogFacts: (facts: LogFacts) => void,
-): Node {
-  class NodeUnderTest extends Node {
-    protected override beforeLog(facts: LogFacts): void {
-      onLogFacts(facts);
-    }
-  }
-  return new NodeUnderTest(options);
 }
 
 function checkIds(nodeId: unknown, nodeIds: unknown): void {

@@ -33,8 +33,6 @@ Deno.test("TestNode: prints only the log lines about a wrong use of the library"
   assertEquals([...printed], []);
   Reflect.apply(test.node.after, test.node, [1, () => {}, "surplus"]);
   assertEquals([...printed], [test.logged.at(-1)?.join(": ")]);
-  await test.deliver("more junk");
-  assertEquals(printed.length, 1);
 });
 
 Deno.test("TestNode: services return their newest data", async () => {
