@@ -82,7 +82,10 @@ export class SetValues {
       .filter((candidate) => candidate !== undefined);
     const widest = this.#buildHypothesis(candidates);
     const plausible = dropLessPlausible(widest.candidates);
-    const chosen = this.#chooseHypothesis(dropRangeEnds(plausible), widest);
+    const best = this.#chooseHypothesis(dropRangeEnds(plausible), widest);
+    // A field that is no candidate may have the values in an encoded form.
+    const mayEncodeValues = candidates.length < this.fields.length;
+    const chosen = mayEncodeValues ? this.#discardIfCoincidence(best) : best;
 
     this.valueFields = chosen.candidates;
     this.firstArrivals = chosen.firstArrivals;
@@ -163,6 +166,42 @@ export class SetValues {
     );
     const wider = this.#buildHypothesis(widerCandidates);
     return wider.explainsReads ? wider : this.#buildHypothesis(candidates);
+  }
+
+  /**
+   * Returns a hypothesis without fields if `hypothesis` may hold by chance.
+   *
+   * If no read has returned a value from another node, any small numbers
+   * explain the reads, such as a counter beside encoded values. The fields then
+   * count only if they have the values that clients gave to their senders,
+   * which a counter rarely does.
+   */
+  #discardIfCoincidence(hypothesis: Hypothesis): Hypothesis {
+    const withoutFields = this.#buildHypothesis([]);
+    const mayBeCoincidence = withoutFields.explainsReads &&
+      this.#omitsAddedValue(hypothesis.candidates);
+    return mayBeCoincidence ? withoutFields : hypothesis;
+  }
+
+  /**
+   * Whether a node never put a value that a client gave it into the fields,
+   * although it sent them afterwards.
+   */
+  #omitsAddedValue(candidates: readonly Candidate[]): boolean {
+    const allCells = candidates
+      .flatMap(({ cells }) => cells)
+      .sort((a, b) => bySendOrder(a.message, b.message));
+    const cellsBySender = groupBy(allCells, ({ message }) => message.src);
+    return [...cellsBySender].some(([sender, cells]) => {
+      const lastSent = lastItem(cells).message;
+      const sentRanks = new Set(cells.flatMap(({ parts }) => parts));
+      const givenRanks = this.#added.requests
+        .filter(({ message }) =>
+          message.dest === sender && arrivedBeforeSending(message, lastSent)
+        )
+        .flatMap(({ parts }) => parts);
+      return givenRanks.some((rank) => !sentRanks.has(rank));
+    });
   }
 
   /** Whether a field probably holds a counter or an id, rather than values. */

@@ -95,6 +95,31 @@ Deno.test("a field that counts messages has values only if it reaches the newest
   assertEquals([5, 6].map(countTo), [[], [".a"]]);
 });
 
+Deno.test("beside other data, a field that no read needs has values only if it omits none", () => {
+  const sending = (values: number[], more: object, result: number[] = []) =>
+    findFields((run) => {
+      for (const a of values) run.send("n0", "n1", { a, ...more });
+      readAtN1(run, result);
+    });
+  const encoded = { data: "WzVd" };
+  assertEquals(sending([1, 2, 3, 4, 5], encoded), []);
+  assertEquals(sending([0, 1, 2, 3, 4, 5], encoded), [".a"]);
+  assertEquals(sending([1, 2, 3, 4, 5], encoded, [5]), [".a"]);
+  assertEquals(sending([1, 2, 3, 4, 5], {}), [".a"]);
+});
+
+Deno.test("a field doesn't omit a value that was added later, or at another node", () => {
+  const encoded = { data: "WzVd" };
+  const run = new Run().broadcast(0);
+  run.send("c1", "n1", { message: 1 });
+  run.send("n0", "n1", { a: 0, ...encoded });
+  run.broadcast(2);
+  run.send("n1", "n0", { a: 1, ...encoded });
+  assertEquals(toPaths(run.table().values.valueFields), [".a"]);
+  run.send("n0", "n1", { a: 0, ...encoded });
+  assertEquals(toPaths(run.table().values.valueFields), []);
+});
+
 Deno.test("a single number in a peer's reply is no value, but one in a store's reply is", () => {
   const echo = (dest: string, b: unknown) =>
     findFields((run) => run.call("n0", dest, { a: 5 }, { b })).length;
