@@ -20,6 +20,7 @@ import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import type { Mark } from "../../../testing/explain/pointers.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem } from "../../../util/non_empty.ts";
+import { preferRequests } from "./prefer_requests.ts";
 
 /**
  * The largest number of sources whose last message is marked. A source is a
@@ -180,19 +181,4 @@ function markInput(input: TracedMessage, table: MessageTable): Mark[] {
     // the input.
     ...mark(table.at(input.reply), "receipt"),
   ];
-}
-
-/**
- * Drops the peers' replies if the peers also send data unasked. The replies are
- * then probably mere acknowledgements, whatever fields they have.
- */
-function preferRequests(
-  messages: readonly TracedMessage[],
-  table: MessageTable,
-): readonly TracedMessage[] {
-  const requests = messages.filter((message) =>
-    !table.isAcknowledgement(message)
-  );
-  const hasPayload = requests.some((request) => table.hasPayload(request));
-  return hasPayload ? requests : messages;
 }

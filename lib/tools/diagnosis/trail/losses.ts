@@ -22,6 +22,7 @@ import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import { preferRequests } from "./prefer_requests.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
 const KINDS_WITH_LACK: readonly FindingKind[] = [
@@ -52,11 +53,12 @@ export function findLosses(
   subject: Subject,
 ): Losses | undefined {
   if (!lacksSomething(subject)) return undefined;
-  const fromPeers = subject.table.internal.filter((message) =>
+  const { table } = subject;
+  const fromPeers = table.internal.filter((message) =>
     message.m < reply.m && message.dest === operation.node &&
     isBetweenNodes(message) && hasData(message)
   );
-  const candidates = selectRelevant(fromPeers, subject)
+  const candidates = selectRelevant(preferRequests(fromPeers, table), subject)
     .flatMap(splitByType)
     .flatMap((ofOneType) =>
       findLossesAmong(ofOneType, operation, subject) ?? []
@@ -93,9 +95,9 @@ function readWrongSum(
  * were all lost.
  */
 function selectRelevant(
-  sent: TracedMessage[],
+  sent: readonly TracedMessage[],
   subject: Subject,
-): TracedMessage[][] {
+): (readonly TracedMessage[])[] {
   const key = subject.problem.keys?.[0];
   if (key === undefined) return [sent];
   return findWrongValues(subject)

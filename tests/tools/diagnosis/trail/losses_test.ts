@@ -154,6 +154,19 @@ Deno.test("losses: an equal message, or a repeated state, makes up for a loss", 
   );
 });
 
+Deno.test("losses: a lost reply counts only if the peers send no data unasked", () => {
+  const loseReply: Script = (run) =>
+    run.reply(run.ask("n0", "n1"), { delta: 9 }, LOST);
+  assertEquals(lossesIn(loseReply, lacking)?.deltas, [9]);
+  assertEquals(
+    lossesIn(
+      (run) => [add(run, 1), loseReply(run), tell(run, 1, LOST)],
+      lacking,
+    )?.deltas,
+    [1],
+  );
+});
+
 Deno.test("losses: with a key, all carriers of the wrong value must be lost", () => {
   const problem = { ...lacking, keys: ["k"], values: [7] };
   const lose: Script = (
