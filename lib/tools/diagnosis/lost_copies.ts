@@ -1,6 +1,7 @@
 /** Finds the copies of a lost message, so that a timeline can show one for all of them. */
 import {
   isLost,
+  linkOf,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
 import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
@@ -18,12 +19,23 @@ export function createCopyLookup(table: MessageTable): CopyLookup {
     if (!isLost(message)) return [m];
     const cached = cache.get(m);
     if (cached) return cached;
-    const content = toExactContentKey(message);
-    const isCopy = (other: TracedMessage) =>
-      isLost(other) && other.src === message.src &&
-      other.dest === message.dest && toExactContentKey(other) === content;
-    const copies = table.messages.filter(isCopy).map((copy) => copy.m);
+    const copies = findLostCopies(message, table).map((copy) => copy.m);
     for (const copy of copies) cache.set(copy, copies);
     return copies;
   };
+}
+
+/**
+ * Returns a lost message and its lost copies. Replies to different requests are
+ * not copies, although they often differ only in their ids.
+ */
+function findLostCopies(
+  message: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
+  const content = toExactContentKey(message);
+  return table.messages.filter((other) =>
+    isLost(other) && linkOf(other) === linkOf(message) &&
+    other.request === message.request && toExactContentKey(other) === content
+  );
 }

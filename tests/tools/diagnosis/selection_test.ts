@@ -108,6 +108,16 @@ Deno.test("selection: a lost message stands for its lost copies on the same link
   ]);
 });
 
+Deno.test("selection: a lost reply doesn't stand for the reply to another request", () => {
+  const loseTwoReplies: Script = (run) => {
+    echoes(run, 1);
+    for (const value of [1, 2]) {
+      run.reply(run.ask("n1", "n2", { value }), {}, LOST);
+    }
+  };
+  assertEquals(ascending(chosen(loseTwoReplies, short)), upTo(6));
+});
+
 Deno.test("selection: beside a data race, the other requests of a large shrunken run are noise", () => {
   const race = { ...short, findings: [finding({ kind: "data-race" })] };
   assertEquals(chosen((run) => echoes(run, 4), race).length, 8);
