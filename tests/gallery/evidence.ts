@@ -11,6 +11,8 @@ const LANGUAGES: Record<string, RegExp> = {
   ".cjs .ts": /JavaScript|Node\.js|console\.\w+/g,
 };
 
+const NOTHING_CHECKED = "so nothing was checked";
+
 /** @param described The run that the story describes, which may be the repeat. */
 export function falseEvidence(run: StoredRun, described: Run): string[] {
   const extension = extname(run.results.program);
@@ -90,7 +92,9 @@ function falseSource(
     printed,
   );
   if (rows.length === 0) {
-    const needsLines = !results.passed && !story.isComplete;
+    // A run that had nothing to check blames no code.
+    const isUnchecked = results.diagnosis.headline.endsWith(NOTHING_CHECKED);
+    const needsLines = !results.passed && !story.isComplete && !isUnchecked;
     return needsLines && !explains ? ["it has no source, and no reason"] : [];
   }
   const files = new Set(
