@@ -48,6 +48,17 @@ export function isReplyLike(
   return isReply(message) || hasReplyType(message.body);
 }
 
+/**
+ * Whether a message can be the reply to the request that its id matches. An
+ * `in_reply_to` of 0 may just be unset, which it is if that request was lost.
+ */
+export function mayAnswer(
+  { body }: AddressedBody,
+  { isRequestLost }: { isRequestLost: boolean },
+): boolean {
+  return isReplyLike({ body }) || !isRequestLost;
+}
+
 function hasReplyType({ type }: TracedBody): boolean {
   return REPLY_TYPE.test(type);
 }

@@ -14,7 +14,13 @@ import {
   findAcknowledgementTypes,
   findTypesWithoutIds,
 } from "./conventions.ts";
-import { asksForReply, isNonZeroId, isReplyLike, Linker } from "./linker.ts";
+import {
+  asksForReply,
+  isNonZeroId,
+  isReplyLike,
+  Linker,
+  mayAnswer,
+} from "./linker.ts";
 import {
   isClient,
   isInternal,
@@ -235,7 +241,7 @@ export class Links {
     }
     // The second argument is the value that the linker returns for a reply.
     const request = this.#linker.add(message, message);
-    if (request && mayAnswer(message, request)) {
+    if (request && mayAnswer(message, { isRequestLost: isLost(request) })) {
       request.reply ??= m;
       message.request = request.m;
     }
@@ -288,12 +294,4 @@ function explainsLoss(
     return fault.kind === "crash" && fault.node === receiver;
   }
   return fault.kind === reason;
-}
-
-/**
- * Whether a message can be the reply to the request that its id matches. An
- * `in_reply_to` of 0 may just be unset, which it is if that request was lost.
- */
-function mayAnswer({ body }: TracedMessage, request: TracedMessage): boolean {
-  return isReplyLike({ body }) || !isLost(request);
 }
