@@ -33,9 +33,16 @@ export class SessionError extends Error {
 }
 
 /** The error for the pending calls of a run that another run has replaced. */
-export class ReplacedError extends Error {}
+export class ReplacedError extends Error {
+  override name = "ReplacedError";
+}
 
-/** The error if the worker was terminated because it was silent. */
+/** The error if the worker was terminated before it had loaded. No node has run in it. */
+export class StartTimeoutError extends Error {
+  override name = "StartTimeoutError";
+}
+
+/** The error if the worker was terminated because it fell silent after its start. */
 export class StuckError extends Error {
   override name = "StuckError";
 }
@@ -153,11 +160,20 @@ export class Remote {
       const now = performance.now();
       if (now - checkedAt > LATE_CHECK_MS) this.#resetSilence();
       checkedAt = now;
-      const limitMs = this.#hasStarted ? MAX_SILENCE_MS : MAX_START_MS;
-      if (now - this.#silentSince < limitMs) return;
+      this.#endIfSilent(now - this.#silentSince);
+    }, WATCH_INTERVAL_MS);
+  }
+
+  #endIfSilent(silentMs: number): void {
+    if (!this.#hasStarted && silentMs >= MAX_START_MS) {
+      const seconds = MAX_START_MS / 1000;
+      this.end(
+        new StartTimeoutError(`The simulator didn't start within ${seconds} s`),
+      );
+    } else if (this.#hasStarted && silentMs >= MAX_SILENCE_MS) {
       this.end(
         new StuckError("The node's code has not paused for some seconds"),
       );
-    }, WATCH_INTERVAL_MS);
+    }
   }
 }

@@ -18,7 +18,12 @@ import {
   soughtMs,
   violations,
 } from "../model.ts";
-import { ReplacedError, SessionError, StuckError } from "../remote.ts";
+import {
+  ReplacedError,
+  SessionError,
+  StartTimeoutError,
+  StuckError,
+} from "../remote.ts";
 import { remote, replaceRun, trackRun } from "./connection.ts";
 import { display, type Urgency } from "./display.ts";
 import { endNotice, showCodeError, showViolationHere } from "./notices.ts";
@@ -88,6 +93,7 @@ export async function showFailure(error: unknown): Promise<void> {
   playing.value = false;
   busy.value = false;
   if (error instanceof StuckError) return await restartStuckRun();
+  if (error instanceof StartTimeoutError) return await showStartTimeout(error);
   if (!(error instanceof SessionError)) throw error;
   const { message, line, column, printed } = error;
   if (recipe.value.source === undefined) {
@@ -109,6 +115,17 @@ async function restartStuckRun(): Promise<void> {
   const text = `${problem}. Is there an endless loop?`;
   if (last !== undefined) await load({ step: last.step });
   codeError.value = { message: text };
+  notice.value = { tone: "bad", text };
+}
+
+/**
+ * Shows that the worker didn't start, which is no error in the user's code. A
+ * run that is on the page has lost its worker, so it is loaded into a new one.
+ */
+async function showStartTimeout({ message }: StartTimeoutError): Promise<void> {
+  const last = frame.value;
+  if (last !== undefined) await load({ step: last.step });
+  const text = `${message}. Try again, or reload the page.`;
   notice.value = { tone: "bad", text };
 }
 

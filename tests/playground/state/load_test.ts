@@ -3,10 +3,20 @@ import { assertEquals } from "@std/assert";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { createRun, OPENING } from "../../../playground/runs.ts";
 import { sampleBroken, sampleMessage, samplePanels } from "../sample_frames.ts";
-import { ECHO, failWith, FakePage, model, OWN, run } from "./fake_page.ts";
+import {
+  connection,
+  ECHO,
+  failWith,
+  FakePage,
+  model,
+  OWN,
+  run,
+} from "./fake_page.ts";
 
 const { codeError, frame, notice, playing, tab } = model;
 const CRASH = { kind: "crash", node: "n0", atMs: 5 } as const;
+const START_TIMEOUT =
+  "The simulator didn't start within 20 s. Try again, or reload the page.";
 
 Deno.test("begin: a new run forgets all about the last one, and keeps its interventions apart", async () => {
   await using page = await FakePage.at(500, OPENING);
@@ -169,6 +179,34 @@ Deno.test("failure: code that gets stuck while it loads isn't tried again", asyn
     "The code doesn't end. Is there an endless loop?",
     1,
   ]);
+});
+
+Deno.test("failure: a worker that doesn't start is not blamed on the code", async () => {
+  await using page = new FakePage();
+  page.session.load = () => deferred().promise;
+  const loading = run.begin(OWN);
+  await page.settle();
+  page.wait(20_000);
+  await loading;
+  assertEquals([codeError.value, notice.value], [undefined, {
+    tone: "bad",
+    text: START_TIMEOUT,
+  }]);
+});
+
+Deno.test("failure: if a new worker doesn't start, the run on the page returns to its step in another", async () => {
+  await using page = await FakePage.at(40, OWN);
+  connection.remote.end(new Error("The worker was busy"));
+  page.session.step = () => deferred().promise;
+  const stepping = run.step();
+  await page.settle();
+  page.wait(20_000);
+  await stepping;
+  assertEquals([codeError.value, notice.value?.text], [
+    undefined,
+    START_TIMEOUT,
+  ]);
+  assertEquals(page.takeCalls("load")[0]![2], { step: 40 });
 });
 
 Deno.test("panels: the worker only computes the open tab", async () => {

@@ -4,6 +4,7 @@ import { Painter } from "../../../playground/page/painter.ts";
 import {
   Remote,
   SessionError,
+  StartTimeoutError,
   StuckError,
 } from "../../../playground/page/remote.ts";
 import { replaced } from "../../support/replaced.ts";
@@ -47,7 +48,10 @@ Deno.test("remote: a worker may be silent for 20 s at its start, and later for 5
       0,
       false,
     ]);
-    await assertRejects(() => call, StuckError, "has not paused");
+    const error = limitMs === 5000
+      ? await assertRejects(() => call, StuckError, "has not paused")
+      : await assertRejects(() => call, StartTimeoutError, "within 20 s");
+    assertEquals(error.name, error.constructor.name);
   }
 });
 
