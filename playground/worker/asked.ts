@@ -6,6 +6,7 @@ import type {
   Snapshot,
 } from "../../lib/testing/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
+import { isPassedOn } from "./passed_on.ts";
 
 type Ask = Extract<Intervention, { kind: "ask" }>;
 type Outcome = Pick<AskedByHand, "outcome" | "text">;
@@ -21,29 +22,47 @@ export function listUserRequests(
   // different history entry.
   const matched = new Set<HistoryEntry>();
 
-  /** Matches a request with its history entry, and returns its outcome so far. */
-  function claimOutcome(ask: Ask): Outcome {
+  /** Matches a request with its history entry. It has none until it is sent. */
+  function claimEntry(ask: Ask): HistoryEntry | undefined {
     const entry = history.find((candidate) =>
       !matched.has(candidate) && isEntryFor(ask, candidate)
     );
+    if (entry !== undefined) matched.add(entry);
+    return entry;
+  }
+
+  function outcomeSoFar(ask: Ask, entry: HistoryEntry | undefined): Outcome {
     if (entry === undefined) {
       const text = `sent as soon as ${ask.client} has its previous answer`;
       return { outcome: "waits", text };
     }
-    matched.add(entry);
     return pendingIndexes.has(entry.index)
       ? { outcome: "waits", text: "no answer yet" }
       : describeOutcome(entry);
+  }
+
+  function isPassedOnWrite(entry: HistoryEntry | undefined): boolean {
+    if (entry?.f !== "write") return false;
+    const repeats = history.slice(history.indexOf(entry) + 1).filter((later) =>
+      later.node === entry.node && isSameOperation(later, entry)
+    );
+    return isPassedOn(entry, repeats, trace.slice(0, eventCount));
   }
 
   const requests: AskedByHand[] = [];
   for (const [number, { intervention, outcome }] of interventions.entries()) {
     if (intervention.kind !== "ask" || outcome !== "done") continue;
     const { client, node, operation: { f }, atMs: askedMs = 0 } = intervention;
-    const isPassedOn = f === "write" &&
-      isReplicatedByOther(intervention, trace.slice(0, eventCount));
-    const request = { number, client, node, f, askedMs, isPassedOn };
-    requests.push({ ...request, ...claimOutcome(intervention) });
+    const entry = claimEntry(intervention);
+    requests.push({
+      number,
+      client,
+      node,
+      f,
+      askedMs,
+      isPassedOn: isPassedOnWrite(entry),
+      ...outcomeSoFar(intervention, entry),
+    });
   }
   return requests;
 }
@@ -61,19 +80,6 @@ function isEntryFor(
 function isSameOperation(a: Operation, b: Operation): boolean {
   return a.f === b.f &&
     JSON.stringify([a.key, a.value]) === JSON.stringify([b.key, b.value]);
-}
-
-/** Whether a leader other than the node that was asked has sent the write to its followers. */
-function isReplicatedByOther(
-  { node, operation: { key, value } }: Ask,
-  trace: readonly string[],
-): boolean {
-  // Searching the text is faster than parsing every line of the trace.
-  const command = JSON.stringify({ type: "write", key, value });
-  return trace.some((line) =>
-    line.includes(command) && line.includes('"appendEntries"') &&
-    !line.includes(`"src":"${node}"`)
-  );
 }
 
 function describeOutcome(

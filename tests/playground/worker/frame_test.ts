@@ -278,24 +278,64 @@ Deno.test("asked: each of the user's requests has an operation of its own, and i
   );
 });
 
+/** Returns the Raft command that a node has created for `WRITE`. */
+const commandOf = (node: string, number: number) => ({
+  session: `${node}/0`,
+  number,
+  command: { type: "write", key: 1, value: 2 },
+});
+const replicate = (atMs: number, leader: string, command: unknown) =>
+  send(atMs, 0, leader, "n2", {
+    type: "appendEntries",
+    entries: [{ command }],
+  });
+const forward = (atMs: number, command: unknown) =>
+  send(atMs, 0, "n0", "n1", { type: "raft_request", command });
+
+/** Returns whether each of some identical writes is passed on. */
+function arePassedOn(
+  writes: { node: string; atMs: number }[],
+  events: object[],
+  eventCount = events.length,
+): boolean[] {
+  const interventions = writes.map((write) => done({ ...ASK, ...write }));
+  const history = writes.map(({ node, atMs }, index) =>
+    operation({ ...WRITE, index, node, invokedAt: atMs })
+  );
+  const state = snapshot({ interventions, events: eventCount });
+  return listUserRequests(state, history, toTrace(...events))
+    .map(({ isPassedOn }) => isPassedOn);
+}
+
 Deno.test("asked: a write is passed on once another node has sent it as a leader", () => {
-  const entries = [{ type: "write", key: 1, value: 2 }];
-  const trace = toTrace(
-    send(0, 0, "n0", "n1", { type: "appendEntries", entries }),
-    send(0, 1, "n1", "n2", { type: "raft_request", entries }),
-    send(0, 2, "n1", "n2", { type: "appendEntries" }),
-    send(0, 3, "n1", "n2", { type: "appendEntries", entries }),
-  );
-  assertEquals(
-    [3, 4].map((events) =>
-      listUserRequests(
-        snapshot({ interventions: [done(ASK)], events }),
-        [],
-        trace,
-      )[0]!.isPassedOn
-    ),
-    [false, true],
-  );
+  const command = commandOf("n0", 0);
+  const events = [
+    replicate(11, "n0", command),
+    forward(12, command),
+    send(13, 0, "n1", "n2", { type: "appendEntries" }),
+    replicate(14, "n1", command.command),
+    replicate(15, "n1", command),
+  ];
+  const writes = [{ node: "n0", atMs: 10 }];
+  assertEquals(arePassedOn(writes, events, 4), [false]);
+  assertEquals(arePassedOn(writes, events, 5), [true]);
+});
+
+Deno.test("asked: an identical write to another node doesn't count as passed on", () => {
+  const writes = [{ node: "n1", atMs: 10 }, { node: "n0", atMs: 20 }];
+  const events = [11, 21].map((ms) => replicate(ms, "n1", commandOf("n1", 0)));
+  assertEquals(arePassedOn(writes, events), [false, false]);
+});
+
+Deno.test("asked: identical writes to one node are each passed on by their own command", () => {
+  const writes = [{ node: "n0", atMs: 10 }, { node: "n0", atMs: 20 }];
+  const [first, second] = [commandOf("n0", 0), commandOf("n0", 1)];
+  const onlyFirst = [forward(11, first), replicate(21, "n1", first)];
+  assertEquals(arePassedOn(writes, onlyFirst), [true, false]);
+  const onlySecond = [replicate(21, "n1", second)];
+  assertEquals(arePassedOn(writes, onlySecond), [false, true]);
+  const both = [replicate(21, "n1", first), replicate(22, "n1", second)];
+  assertEquals(arePassedOn(writes, both), [true, true]);
 });
 
 Deno.test("history: it keeps the first state of each of the latest 2000 steps", () => {
