@@ -1,9 +1,9 @@
 /** `gyre ask`: sends a request to a node of `gyre up`. */
 import { checkToken } from "../../protocols/nats/subjects.ts";
-import { readRequest, showReply } from "../../tools/up/ask.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { network, withCluster } from "../shared/cluster_flags.ts";
 import { ASK } from "./flags.ts";
+import { readRequest, showReply } from "./text.ts";
 
 /** Runs `gyre ask`, and returns the exit code. */
 export function main(args: readonly string[]): Promise<number> {

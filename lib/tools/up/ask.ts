@@ -1,9 +1,8 @@
 /** `gyre ask`: sends one request to a node of a cluster on NATS. */
 import { type Body, decode } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
-import { UsageError } from "../../util/command_line.ts";
-import { ErrorCode, type RpcError } from "../../util/errors.ts";
-import { orElse } from "../../util/or_else.ts";
+import { errorMessage } from "../../util/describe_error.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
 import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
@@ -29,40 +28,50 @@ export async function ask(
   body: Record<string, unknown>,
 ): Promise<Body> {
   const src = `c${crypto.randomUUID().slice(0, 8)}`;
-  const { promise: reply, resolve } = deferred<Body>();
-  const fail = (code: number, text: string) =>
-    resolve({ type: "error", code, text });
+  // The node's reply, or the server's notice that the node is not running.
+  const incoming = deferred<Body>();
   const endpoint = new Endpoint(
     connection,
     subjects,
     src,
-    (line) => resolve(decode(line).body),
+    (line) => incoming.resolve(decode(line).body),
   );
   await openForReplies(endpoint, connection);
-  // The server reports a missing node only if nobody subscribes to its
-  // subjects, so silence must also count as "not running". That error promises
-  // that the request had no effect, so the request is sent only after a ping
-  // has succeeded.
-  let timer = setTimeout(() => resolve(notRunning(dest)), PING_MS);
   try {
+    // The server reports a missing node only if nobody subscribes to its
+    // subjects, so silence must also count as "not running". That error promises
+    // that the request had no effect, so the request is sent only after a ping
+    // has succeeded.
     const alive = pingNode(connection, subjects, endpoint, dest);
-    const earlyResult = await Promise.race([reply, alive]);
-    if (earlyResult !== undefined) return earlyResult;
-    clearTimeout(timer);
-    timer = setTimeout(
-      () => fail(ErrorCode.timeout, noReplyText(dest)),
-      TIMEOUT_MS,
+    const pingFailure = await withTimeout(
+      Promise.race([incoming.promise, alive]),
+      PING_MS,
+      notRunning(dest),
     );
+    if (pingFailure !== undefined) return pingFailure;
+
     const line = JSON.stringify({ src, dest, body: { ...body, msg_id: 1 } });
     endpoint.send(line, { dest, msgId: 1 });
-    return await reply;
+    return await withTimeout(incoming.promise, TIMEOUT_MS, noReply(dest));
   } catch (error) {
-    const { code, message } = error as RpcError;
-    fail(code, message);
-    return await reply;
+    return notSent(error);
+  } finally {
+    endpoint.close();
+  }
+}
+
+/** Returns the result of a promise, or `timeoutReply` if it takes more than `ms`. */
+async function withTimeout<T>(
+  promise: Promise<T>,
+  ms: number,
+  timeoutReply: Body,
+): Promise<T | Body> {
+  const timeout = deferred<Body>();
+  const timer = setTimeout(() => timeout.resolve(timeoutReply), ms);
+  try {
+    return await Promise.race([promise, timeout.promise]);
   } finally {
     clearTimeout(timer);
-    endpoint.close();
   }
 }
 
@@ -81,9 +90,22 @@ async function openForReplies(
   }
 }
 
-function noReplyText(dest: string): string {
+/** Returns the error reply for a request that has timed out. */
+function noReply(dest: string): Body {
   const seconds = TIMEOUT_MS / 1000;
-  return `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
+  const text =
+    `no reply from ${dest} within ${seconds} s: its gyre up shows whether it crashed`;
+  return { type: "error", code: ErrorCode.timeout, text };
+}
+
+/**
+ * Returns the error reply for a ping or a request that could not be sent. The
+ * endpoint throws an `RpcError`. The NATS client throws errors without a code,
+ * for example if its connection has closed.
+ */
+function notSent(error: unknown): Body {
+  const code = error instanceof RpcError ? error.code : undefined;
+  return { type: "error", code, text: errorMessage(error) };
 }
 
 /**
@@ -95,50 +117,12 @@ function pingNode(
   subjects: Subjects,
   endpoint: Endpoint,
   dest: string,
-): Promise<void> {
+): Promise<undefined> {
   return new Promise((resolve, reject) => {
-    endpoint.ping(dest).then(resolve, reject);
+    const confirm = () => resolve(undefined);
+    endpoint.ping(dest).then(confirm, reject);
     // A failure of this request proves nothing, because the ping may still succeed.
     client.request(subjects.presence(dest), "", { timeout: PING_MS })
-      .then(() => resolve(), () => {});
+      .then(confirm, () => {});
   });
-}
-
-/**
- * Reads a request from a command line.
- *
- * @param type The request's type.
- * @param fields Its fields, such as `key=x` or `value=1`. A value that is JSON is taken as such, any other as text.
- * @throws {UsageError} A field has no `=`, or is given twice.
- */
-export function readRequest(
-  type: string,
-  fields: readonly string[],
-): Record<string, unknown> {
-  const body: Record<string, unknown> = { type };
-  for (const field of fields) {
-    const at = field.indexOf("=");
-    if (at < 1) {
-      throw new UsageError(`write fields as NAME=VALUE, not '${field}'`);
-    }
-    const [name, text] = [field.slice(0, at), field.slice(at + 1)];
-    if (Object.hasOwn(body, name)) {
-      throw new UsageError(`the field '${name}' is given twice`);
-    }
-    body[name] = orElse(() => JSON.parse(text), text);
-  }
-  return body;
-}
-
-/**
- * Formats the body of a reply as a line, such as `read_ok value=1`.
- */
-export function showReply(
-  { type, code, text, msg_id: _id, in_reply_to: _request, ...fields }: Body,
-): string {
-  if (type === "error") return `error ${code}: ${text}`;
-  const shown = Object.entries({ code, text, ...fields })
-    .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return [type, ...shown].join(" ");
 }

@@ -312,6 +312,18 @@ test("ask: the request follows a sign of life, and each kind of silence has its 
   });
 });
 
+test("ask: an error of the NATS client becomes an error reply without a code", async () => {
+  const client = new FakeClient();
+  client.publish = () => {
+    throw new Error("closed connection");
+  };
+  assertEquals(await ask(client.connection, SUBJECTS, "n1", { type: "read" }), {
+    type: "error",
+    code: undefined,
+    text: "closed connection",
+  });
+});
+
 test("ask: a user who may not subscribe is told to log in as another", async () => {
   const client = new FakeClient();
   client.forbidden.has = () => true;

@@ -1,10 +1,8 @@
-/** The status of a cluster, and the requests of `gyre ask`. */
-import { assertEquals, assertThrows } from "@std/assert";
+/** The status of a cluster. */
+import { assertEquals } from "@std/assert";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
-import { readRequest, showReply } from "../../../lib/tools/up/ask.ts";
 import { describeWait } from "../../../lib/tools/up/recovery.ts";
 import { summarize } from "../../../lib/tools/up/status.ts";
-import { UsageError } from "../../../lib/util/command_line.ts";
 import { announced } from "./announcements.ts";
 
 const WAIT = { missing: 1, awaited: ["n2"], strangers: [] };
@@ -76,38 +74,5 @@ Deno.test("status: a node shows its most serious problem", () => {
   assertEquals(
     describeWait({ missing: 1, awaited: ["n2", "n3"], strangers: ["n4"] }),
     "waits for 1 more of n2,n3 to start with the same --recover. Another cluster runs on n4: to give up its data, stop it, then use new directories there",
-  );
-});
-
-Deno.test("ask: a field is JSON or else text, and needs a name of its own", () => {
-  assertEquals(readRequest("write", ["k=a=b", "value=[1]"]), {
-    type: "write",
-    k: "a=b",
-    value: [1],
-  });
-  for (const field of ["key", "=1"]) {
-    assertThrows(() => readRequest("read", [field]), UsageError, "NAME=VALUE");
-  }
-  assertThrows(
-    () => readRequest("read", ["type=x"]),
-    UsageError,
-    "given twice",
-  );
-});
-
-Deno.test("ask: a reply is shown without its ids", () => {
-  assertEquals(
-    showReply({
-      type: "ok",
-      msg_id: 1,
-      in_reply_to: 2,
-      value: null,
-      text: "a",
-    }),
-    'ok text="a" value=null',
-  );
-  assertEquals(
-    showReply({ type: "error", code: 20, text: "no" }),
-    "error 20: no",
   );
 });
