@@ -2,14 +2,13 @@
  * The network between processes, clients and services. It accepts what
  * Maelstrom accepts.
  */
-import type { Facts, FindingKind } from "../../testing/checkers/facts.ts";
+import type { Facts } from "../../testing/checkers/facts.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import {
   drawLatencyUs,
   type Latency,
 } from "../../testing/maelstrom/latency.ts";
 import type { Service } from "../../testing/maelstrom/services.ts";
-import { MAX_LINE } from "../process/output.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { Body, Message } from "../../core/rpc/message.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
@@ -18,11 +17,18 @@ import { parsesExactly, stringifyExact } from "../../util/exact_json.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
-import { WholeFloat } from "../../util/whole_float.ts";
+import {
+  type Addresses,
+  type BadLine,
+  describeBadLine,
+  describeMisreading,
+  judgeAddresses,
+  judgeLongLine,
+  judgeSyntax,
+} from "./bad_output.ts";
 import { parseLine } from "./parse_line.ts";
 import { Mailbox } from "./mailbox.ts";
 import { excerpt } from "../../util/shorten.ts";
-import { TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {
@@ -119,17 +125,6 @@ interface Parcel {
 /** The maximum length of a line in a rejection. */
 export const MAX_SHOWN = 1000;
 
-/** The consequence of a line that Gyre rejects, although Maelstrom may not. */
-const OWN_LIMIT =
-  "That is Gyre's limit, and it ignores the node's later output";
-const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
-/**
- * In Maelstrom, the second reply races with the end of the client that sent
- * `init`.
- */
-const SECOND_INIT_OK_IN_MAELSTROM =
-  `Maelstrom only sometimes notices, and then ignores the node's later output`;
-
 /**
  * Delivers each message, after its latency, unless a partition separates sender
  * and receiver.
@@ -151,6 +146,10 @@ export class TestNetwork {
   readonly #clients = new Map<string, (message: Message) => void>();
   /** The clients that are gone, with the reason. */
   readonly #goneClients = new Map<string, string>();
+  readonly #addresses: Addresses = {
+    exists: (id) => this.#mailboxes.has(id) || this.#clients.has(id),
+    whyGone: (id) => this.#goneClients.get(id),
+  };
   /**
    * The nodes whose output is ignored: as in Maelstrom, those that have printed
    * a wrong line.
@@ -241,16 +240,17 @@ export class TestNetwork {
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) {
-      return this.#rejectSyntax(node, line, parsed.problem);
+      return this.#reject(node, line, judgeSyntax(node, parsed.problem));
     }
     const { message, rest } = parsed;
-    const problem = this.#findAddressProblem(message, node);
-    if (problem !== undefined) {
-      return this.#rejectAddress(node, line, message, problem);
-    }
-    const warning = describeMisreading(message, rest);
-    if (warning !== undefined) {
-      this.#report("misread-output", node, line, warning);
+    const badLine = judgeAddresses(node, message, this.#addresses);
+    if (badLine !== undefined) return this.#reject(node, line, badLine);
+    const misreading = describeMisreading(message, rest);
+    if (misreading !== undefined) {
+      this.#options.onRejection({
+        kind: "misread-output",
+        ...quoteLine(node, line, misreading),
+      });
     }
     this.send(message, printed);
   }
@@ -260,11 +260,7 @@ export class TestNetwork {
    */
   lineTooLong(node: string, start: string): void {
     if (this.isIgnored(node)) return;
-    this.#ignore(
-      node,
-      start,
-      `a line of more than ${MAX_LINE} characters: end each message with a line break. Its later output is ignored`,
-    );
+    this.#reject(node, start, judgeLongLine());
   }
 
   /**
@@ -320,94 +316,16 @@ export class TestNetwork {
     }
   }
 
-  #rejectSyntax(node: string, line: string, problem: string): void {
-    const isOwnLimit = problem === TOO_DEEP_DESCRIPTION;
-    if (isOwnLimit) this.#reject(node, line, problem, {}, OWN_LIMIT);
-    else this.#reject(node, line, problem);
-  }
-
-  #rejectAddress(
-    node: string,
-    line: string,
-    { dest, body }: Message,
-    problem: string,
-  ): void {
-    if (!this.#goneClients.has(dest)) return this.#reject(node, line, problem);
-    if (body.type !== "init_ok") {
-      return this.#reject(node, line, problem, { goneClient: dest });
-    }
-    this.#reject(
-      node,
-      line,
-      SECOND_INIT_OK,
-      { goneClient: dest, pitfall: "secondInit" },
-      SECOND_INIT_OK_IN_MAELSTROM,
-    );
-  }
-
-  /**
-   * Rejects a line, and ignores its node from now on.
-   *
-   * @param effect The consequence in Maelstrom, as a sentence.
-   */
-  #reject(
-    node: string,
-    line: string,
-    problem: string,
-    facts: Partial<Rejection> = {},
-    effect = `Maelstrom ignores all later output of ${node}`,
-  ): void {
-    const text = this.#options.isGyreOnlyWorkload
-      ? problem
-      : `${problem}. ${effect}`;
-    this.#ignore(node, line, text, facts);
-  }
-
-  /** Ignores a node from now on, and reports the line that has caused that. */
-  #ignore(
-    node: string,
-    line: string,
-    problem: string,
-    facts: Partial<Rejection> = {},
-  ): void {
+  /** Reports a bad line, and ignores its node from now on. */
+  #reject(node: string, line: string, badLine: BadLine): void {
     this.#ignored.add(node);
-    const atUs = this.#options.time.nowUs();
-    this.#report("invalid-output", node, line, problem, { ...facts, atUs });
-    getOrInsert(this.#whenIgnored, node, deferred<void>).resolve();
-  }
-
-  #report(
-    kind: FindingKind,
-    node: string,
-    line: string,
-    problem: string,
-    facts: Partial<Rejection> = {},
-  ): void {
-    const text = `${node} printed ${problem}`;
     this.#options.onRejection({
-      ...facts,
-      kind,
-      nodes: [node],
-      text,
-      line: excerpt(line, 0, MAX_SHOWN),
+      ...badLine.lateMessage,
+      atUs: this.#options.time.nowUs(),
+      kind: "invalid-output",
+      ...quoteLine(node, line, describeBadLine(badLine, this.#options)),
     });
-  }
-
-  /** Returns the reason why Maelstrom would not deliver a message. */
-  #findAddressProblem(
-    { src, dest }: Message,
-    node: string,
-  ): string | undefined {
-    const exists = (id: string) =>
-      this.#mailboxes.has(id) || this.#clients.has(id);
-    if (!exists(src)) {
-      return `a message whose 'src' is '${src}' instead of '${node}'`;
-    }
-    if (exists(dest)) return undefined;
-    const gone = this.#goneClients.get(dest);
-    return gone === undefined
-      ? `a message to '${dest}', which does not exist`
-      : `a message to ${dest}, which is gone: ${gone}`;
+    getOrInsert(this.#whenIgnored, node, deferred<void>).resolve();
   }
 
   #dropIfPartitioned(sent: SentMessage): boolean {
@@ -457,6 +375,19 @@ export class TestNetwork {
   }
 }
 
+/** Returns the fields of a rejection that show the line, its node and its problem. */
+function quoteLine(
+  node: string,
+  line: string,
+  problem: string,
+): Pick<Rejection, "nodes" | "text" | "line"> {
+  return {
+    nodes: [node],
+    text: `${node} printed ${problem}`,
+    line: excerpt(line, 0, MAX_SHOWN),
+  };
+}
+
 /**
  * Copies a body that has only strings and numbers, which is faster than parsing
  * it later.
@@ -467,23 +398,4 @@ function copyIfFlat(body: Body): Body | undefined {
     if (typeof value !== "string" && !Number.isFinite(value)) return undefined;
   }
   return { ...body };
-}
-
-/**
- * Describes a part of a message that Maelstrom reads in another way than its
- * sender means it.
- *
- * @param rest The text after the message in its line.
- */
-function describeMisreading(
-  { dest, body }: Message,
-  rest: string,
-): string | undefined {
-  if (rest !== "") {
-    return "text after a message, which is dropped: print one message per line, and logs to stderr";
-  }
-  const repliesTo: unknown = body.in_reply_to;
-  return repliesTo instanceof WholeFloat && isClient(dest)
-    ? `a reply whose 'in_reply_to' is ${repliesTo}, which no client recognizes: send it as an integer`
-    : undefined;
 }
