@@ -23,7 +23,11 @@ import {
   withSeed,
 } from "../../lib/commands/shared/challenges/raw_arguments.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { argumentsWith, SIM } from "../../lib/commands/sim/flags.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
+import {
+  changeFlags,
+  formatRepeatCommand,
+} from "../../lib/commands/sim/repeat_command.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
@@ -168,13 +172,18 @@ Deno.test("arguments: a repeat gets the seed and the date that it lacks", () => 
 });
 
 Deno.test("arguments: gyre sim replaces a flag in both spellings, with its value", () => {
-  const changes = { seed: "2", seeds: undefined, json: undefined, twice: "" };
+  const changes = {
+    seed: "2",
+    seeds: undefined,
+    json: undefined,
+    twice: true,
+  } as const;
   assertEquals(
-    argumentsWith(
+    changeFlags(
       words("--seed 1 --json 3c --seeds=9 --ops 3 -- --seed"),
       changes,
     ),
-    "3c --ops 3 --seed 2 --twice -- --seed",
+    words("3c --ops 3 --seed 2 --twice -- --seed"),
   );
   assertEquals(
     ["--seed", "-w", "--json", "seed", undefined].map((arg) =>
@@ -222,8 +231,15 @@ Deno.test("grades: an interruption outweighs a refusal, which outweighs any verd
   ]);
 });
 
+Deno.test("the command that repeats a run quotes its arguments, but not its start", () => {
+  assertEquals(
+    formatRepeatCommand("gyre sim", ["--bin", "my node"], { seed: "2" }),
+    `gyre sim --bin ${quoted("my node")} --seed 2`,
+  );
+});
+
 Deno.test("the command that repeats a run names only the last --node", () => {
-  const repeat = (line: string) => argumentsWith(line.split(" "), {});
+  const repeat = (line: string) => changeFlags(line.split(" "), {}).join(" ");
   assertEquals(repeat("--node a.ts 3b --node b.ts"), "3b --node b.ts");
   assertEquals(repeat("--node=a.ts 3b --node b.ts"), "3b --node b.ts");
   assertEquals(repeat("--node a.ts --node=b.ts"), repeat("--node=b.ts"));

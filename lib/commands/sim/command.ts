@@ -5,7 +5,7 @@ import {
   startInvocation,
 } from "../../tools/report/invocation.ts";
 import { errorResult } from "../../tools/report/terminal/command_result.ts";
-import type { Engine } from "../../tools/search/engine.ts";
+import type { Engine, FlagChanges } from "../../tools/search/engine.ts";
 import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
 import { realTimeLine } from "../../tools/search/words.ts";
@@ -18,14 +18,15 @@ import type {
 } from "../shared/challenges/command.ts";
 import { conclude } from "../shared/conclude.ts";
 import { needsBin } from "./arguments.ts";
-import { argumentsWith, SIM } from "./flags.ts";
+import { SIM } from "./flags.ts";
 import { prepareNodeSearch } from "./node_search.ts";
 import { type Prepared, prepareProgramSearch } from "./program_search.ts";
+import { formatRepeatCommand } from "./repeat_command.ts";
 import { toShownRun } from "./shown_run.ts";
 
 /**
- * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
- * command that repeats a single run.
+ * Overrides that remove flags such as `--seeds` from the command that
+ * repeats a single run.
  */
 const NOT_REPEATED = Object.fromEntries(
   flagsWithTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
@@ -48,7 +49,7 @@ export interface SimOptions extends Prepared {
 }
 
 /** Returns the user's command with other values for some flags. `command` replaces its first words. */
-type CommandWith = (flags: FoundRun["flags"], command?: string) => string;
+type CommandWith = (flags: FlagChanges, command?: string) => string;
 
 export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 
@@ -94,7 +95,7 @@ async function search(
   const stopListening = onAbort(signal, () => workers.end());
   const cleanUps = [() => workers.end(), stopListening];
   const commandWith: CommandWith = (flags, command = simWords) =>
-    `${command} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
+    formatRepeatCommand(command, args, { ...NOT_REPEATED, ...flags });
   try {
     const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
@@ -163,7 +164,7 @@ function explainWorkerError(
 function describeSeeds({ plan, args }: SimOptions, simWords: string): string {
   const flags: Record<string, string> = { seed: String(plan.firstSeed) };
   if (plan.maxMs === Infinity) flags["seeds"] = String(plan.seeds);
-  const command = `${simWords} ${argumentsWith(args, flags)}`;
+  const command = formatRepeatCommand(simWords, args, flags);
   return `Seeds from ${plan.firstSeed}: ${command}`;
 }
 

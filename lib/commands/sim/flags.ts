@@ -17,12 +17,7 @@ import {
   type Parser,
   UsageError,
 } from "../../util/command_line.ts";
-import { quoted } from "../../util/shell.ts";
 import type { Request } from "../shared/challenges/command.ts";
-import {
-  endOfOptions,
-  takesValue,
-} from "../shared/challenges/raw_arguments.ts";
 import { COMMANDS } from "../shared/commands.ts";
 import {
   flagList,
@@ -378,40 +373,3 @@ export const SIM: CommandLine<typeof FLAGS> = {
   positionals: true,
   allowsRepeats: true,
 };
-
-/**
- * Changes some flags of a command line, and joins its arguments for a shell.
- *
- * @param changes The new values. `undefined` removes a flag, and "" adds it without a value.
- */
-export function argumentsWith(
-  args: readonly string[],
-  changes: Readonly<Record<string, string | undefined>>,
-): string {
-  const end = endOfOptions(args);
-  const changed = Object.keys(changes).map((name) => `--${name}`);
-  const isChangedFlag = (arg: string) =>
-    changed.includes(arg.replace(/=.*/s, ""));
-  const isChangedValue = (index: number) => {
-    const previous = args[index - 1] ?? "";
-    return changed.includes(previous) && takesValue(FLAGS, previous);
-  };
-  const words = args.slice(0, end)
-    .filter((arg, index) => !isChangedFlag(arg) && !isChangedValue(index));
-  for (const [name, value] of Object.entries(changes)) {
-    if (value === undefined) continue;
-    words.push(`--${name}`);
-    if (value !== "") words.push(value);
-  }
-  return [...keepLastNode(words), ...args.slice(end)].map(quoted).join(" ");
-}
-
-/** Removes each `--node` that a later one overrides, such as that of a project's sim task. */
-function keepLastNode(words: readonly string[]): string[] {
-  const isNodeFlag = (word: string) => /^--node(=|$)/.test(word);
-  const last = words.findLastIndex(isNodeFlag);
-  return words.filter((word, index) => {
-    const namesNode = isNodeFlag(word) || words[index - 1] === "--node";
-    return !namesNode || index >= last;
-  });
-}

@@ -8,7 +8,7 @@ import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
-import type { Engine, Played } from "./engine.ts";
+import type { Engine, FlagChanges, Played } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
 import { Seeds } from "./seeds.ts";
 
@@ -47,7 +47,7 @@ export interface ComparisonContext {
    * Returns the user's command with other values for some flags, and without
    * those for a single seed.
    */
-  searchWith(flags: Record<string, string | undefined>): string;
+  searchWith(flags: FlagChanges): string;
 }
 
 /**

@@ -124,6 +124,12 @@ export interface Statistics {
 }
 
 /**
+ * Changes to the flags of the user's command, by name. A string is a flag's new
+ * value, `true` adds a switch, and `undefined` removes a flag.
+ */
+export type FlagChanges = Readonly<Record<string, string | true | undefined>>;
+
+/**
  * Runs nodes: programs in virtual or real time, or Gyre's nodes in the
  * simulator.
  */
@@ -155,11 +161,8 @@ export interface Engine {
   observerOf?(
     run: Played,
   ): (() => Promise<ObservedRun | undefined>) | undefined;
-  /**
-   * Returns the flags that repeat a trial, besides its seed and demands.
-   * `undefined` removes a flag.
-   */
-  flagsOf(trial: Trial): Record<string, string | undefined>;
+  /** Returns the flags that repeat a trial, besides its seed and demands. */
+  flagsOf(trial: Trial): FlagChanges;
   /**
    * Returns an engine whose runs have only the clients and faults of the
    * challenge, or without one, only partitions.

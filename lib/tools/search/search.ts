@@ -24,7 +24,13 @@ import {
   partitionsHint,
 } from "./beyond_challenge.ts";
 import { hasBlindSpot } from "./blind_spots.ts";
-import type { Engine, Played, Smallest, Statistics } from "./engine.ts";
+import type {
+  Engine,
+  FlagChanges,
+  Played,
+  Smallest,
+  Statistics,
+} from "./engine.ts";
 import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
 import { describePass, type Pass } from "./pass.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -60,7 +66,7 @@ export interface SearchContext extends ComparisonContext {
    */
   adviseOnRaces?: (() => Promise<string>) | undefined;
   /** Returns the user's command with other values for some flags. */
-  commandWith(flags: Record<string, string | undefined>): string;
+  commandWith(flags: FlagChanges): string;
   /** Aborts when the user interrupts. The engine's runs then reject. */
   signal: AbortSignal;
   /** Replaces the text of the progress line. */
@@ -72,7 +78,7 @@ export interface FoundRun {
   played: Played;
   words: SearchWords;
   /** The flags that select the run. */
-  flags: Record<string, string | undefined>;
+  flags: FlagChanges;
   elapsedMs: number;
   /** The facts and the grade of the whole search, rather than of this run. */
   searched: { facts: SearchFacts; grade: Grade };

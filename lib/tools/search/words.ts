@@ -8,7 +8,7 @@ import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey, withoutEchoes } from "../runner/threads/races.ts";
 import { plural } from "../../util/plural.ts";
 import { type Beyond, crowdLines } from "./beyond_challenge.ts";
-import type { Played, RunProgress } from "./engine.ts";
+import type { FlagChanges, Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
@@ -186,8 +186,8 @@ function totalSuffix({ seeds, maxMs }: SearchPlan): string {
 
 /** Returns the next step after virtual time has given no verdict. */
 export function realTimeLine(
-  commandWith: (flags: Record<string, string | undefined>) => string,
+  commandWith: (flags: FlagChanges) => string,
 ): string {
-  const command = commandWith({ date: undefined, "real-time": "" });
+  const command = commandWith({ date: undefined, "real-time": true });
   return `To search in real time: ${command}`;
 }

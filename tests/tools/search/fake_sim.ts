@@ -4,7 +4,8 @@ import { relative } from "node:path";
 import { assert } from "@std/assert";
 import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { EXIT_CODES } from "../../../lib/commands/shared/challenges/command.ts";
-import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
+import { SIM } from "../../../lib/commands/sim/flags.ts";
+import { formatRepeatCommand } from "../../../lib/commands/sim/repeat_command.ts";
 import { readProgramSearch } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
 import type { Lack } from "../../../lib/tools/process/native/open.ts";
@@ -106,13 +107,13 @@ export async function sim(
   const directory = Deno.makeTempDirSync();
   try {
     const commandWith = (flags: FoundRun["flags"]) =>
-      `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`;
+      formatRepeatCommand("sim", args, { seeds: undefined, ...flags });
     const searched = await new Search(plan, {
       engine,
       width: 2,
       signal,
       commandWith,
-      searchWith: (flags) => `sim ${argumentsWith(args, flags)}`,
+      searchWith: (flags) => formatRepeatCommand("sim", args, flags),
       progress() {},
     }).run();
     const isVerbose = args.includes("--verbose");

@@ -126,7 +126,7 @@ Deno.test("a warm-up runs in real time, too, and so does the printed command", a
   assertEquals((await engine.warmUp()).succeeded, ["read"]);
   const flags = engine.flagsOf({ ...TRIAL, cut: { waitMs: 5 } });
   assertEquals([flags["real-time"], flags["wait"], "date" in flags], [
-    "",
+    true,
     "5",
     true,
   ]);

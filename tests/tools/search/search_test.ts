@@ -178,7 +178,7 @@ Deno.test("a run without a verdict is shown, unless Gyre has refused it", async 
   const refused = engineOf(() => ({ ...UNKNOWN, failure: "n0 forks" }));
   assertEquals((await search(refused, plan)).lines, [
     "No verdict for seed 1: n0 forks.",
-    "To search in real time: date= real-time=",
+    "To search in real time: date= real-time=true",
   ]);
   assertEquals((await search(refused)).lines.length, 1);
 });

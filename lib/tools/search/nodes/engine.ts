@@ -15,6 +15,7 @@ import { UsageError } from "../../../util/command_line.ts";
 import {
   Dropped,
   type Engine,
+  type FlagChanges,
   type IsWanted,
   type Played,
   type ShrinkLimits,
@@ -169,7 +170,7 @@ export class NodeEngine implements Engine {
   }
 
   /** Returns the flags that select a run. `undefined` removes a flag from the user's command. */
-  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+  flagsOf({ cut }: Trial): FlagChanges {
     const { nodes, requests, faults } = cut;
     const { replay, challenge } = this.#settings.choices;
     const flags: Record<string, string | undefined> = {};

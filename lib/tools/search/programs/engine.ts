@@ -9,6 +9,7 @@ import {
   type Cut,
   Dropped,
   type Engine,
+  type FlagChanges,
   type IsWanted,
   type Played,
   type RunProgress,
@@ -186,7 +187,7 @@ export class ProgramEngine implements Engine {
     );
   }
 
-  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+  flagsOf({ cut }: Trial): FlagChanges {
     return { date: this.#space.test.date, ...cutFlags(cut) };
   }
 

@@ -9,6 +9,7 @@ import type { NonEmpty } from "../../../util/non_empty.ts";
 import { mayBeDelay } from "../delays.ts";
 import {
   type Engine,
+  type FlagChanges,
   type IsWanted,
   type Played,
   type ShrinkLimits,
@@ -191,8 +192,8 @@ export class RealTimeEngine implements Engine {
     return { ...shown, options: markAsRealTime(shown.options) };
   }
 
-  flagsOf({ cut }: Trial): Record<string, string | undefined> {
-    return { date: undefined, "real-time": "", ...cutFlags(cut) };
+  flagsOf({ cut }: Trial): FlagChanges {
+    return { date: undefined, "real-time": true, ...cutFlags(cut) };
   }
 
   /** Plays a run several more times, with few nodes running at once. */
