@@ -5,6 +5,7 @@
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { anyOf } from "../../../util/any_of.ts";
 import type { Launch } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
 import { GYRE_PACKAGE, hasGyreManifest, pathOf } from "../shared/own_files.ts";
@@ -15,12 +16,22 @@ import {
   type Project,
 } from "./project.ts";
 
+/** Matches an unindented call that starts a node, such as "await node.run()" or "Deno.exit(main())". */
+const START_CALL =
+  /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(/;
+/** Matches a listener that is chained to a `require`, as in `require("readline").….on("line", …)`. */
+const LISTENER_ON_REQUIRE = /^require\(.*\.on\(/;
+/** Matches the check that a script is the entry point, in an ES module or in CommonJS. */
+const MAIN_GUARD = /^if \((import\.meta|require)\.main\b/;
 /**
  * Matches a script that starts its node itself, with a line such as "await
  * node.run()" or "if (import.meta.main)".
  */
-export const STARTS_NODE: RegExp =
-  /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^require\(.*\.on\(|^if \((import\.meta|require)\.main\b/m;
+export const STARTS_NODE: RegExp = anyOf([
+  START_CALL,
+  LISTENER_ON_REQUIRE,
+  MAIN_GUARD,
+], "m");
 /** The two ways to export a node: as `setUp`, or as a default function that takes a `node`. */
 const NAMED_EXPORT = /^export (.*|\{[^}]*)\bsetUp\b/m;
 const DEFAULT_EXPORT = /^export default [\w ]*\(\s*(node|\w+: Node)\b/m;
