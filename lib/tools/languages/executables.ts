@@ -28,13 +28,13 @@ import {
   UnreadyProgram,
 } from "./shared/program_errors.ts";
 
-/**
- * Matches the names of folders with dependencies, tests, or a build tool's own
- * programs. Hidden folders match too, except for the output folders of Stack
- * and Swift.
- */
-const SKIPPED =
-  /^(\.(?!stack-work$|build$).*|node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?)$/;
+/** Matches hidden folders, except for the output folders of Stack and Swift. */
+const HIDDEN = /\.(?!stack-work$|build$).*/;
+/** Matches the folders with dependencies, tests, or a build tool's own programs. */
+const OTHER_PROGRAMS =
+  /node_modules|vendor|venv|store|demo|CMakeFiles|meson-private|vcpkg.*|_?deps|obj|zig-cache|setup|tests?/;
+/** Matches the names of the folders that the search skips. */
+const SKIPPED = new RegExp(`^(${HIDDEN.source}|${OTHER_PROGRAMS.source})$`);
 /** Matches a path with the word "test" or "spec". */
 const TEST = /(\b|_)(tests?|spec)(\b|_)/i;
 /**

@@ -43,23 +43,43 @@ const SERIES =
   /\b\d[a-e]+( (to |and )?(\d[a-e]+|[a-e])\b)+|\b\d[a-e]* (to|and) \d[a-e]*\b/;
 /** Matches Maelstrom workloads that are not among the challenges. */
 const OTHER_WORKLOAD = /\b(\d[f-z]|raft|datomic|pn\w*|g?set|lin|append)\b/;
+/** Matches the words for tests, analyses and other helpers. */
+const HELPER_WORD =
+  /tests?|spec|bench\w*|plots?|analy[sz]\w*|visuali\w*|stats|report|client|check(er)?|run|lib|utils?|tools?|scripts?/;
+/** Matches the words for discarded code. */
+const DISCARDED_WORD = /old|archived?|backup/;
 /**
  * Matches words that suggest a helper tool or discarded code, not a solution.
  */
-const TOOL =
-  /\b(tests?|spec|bench\w*|plots?|analy[sz]\w*|visuali\w*|stats|report|client|check(er)?|run|lib|utils?|tools?|scripts?|old|archived?|backup)\b/;
+const TOOL = new RegExp(
+  String.raw`\b(${HELPER_WORD.source}|${DISCARDED_WORD.source})\b`,
+);
+/** Matches a challenge's number, its letters, or both, as in "3c". */
+const NUMBER_WORD = /\d*[a-e]*/;
+/** Matches the words that fit any challenge. */
+const FILLER_WORD = /challenge|ch|part|maelstrom|node|to|and/;
+/** Matches the words in the titles of the challenges, and their short forms. */
+const TITLE_WORD =
+  /echo|unique|[ug]?u?ids?|broadcast|g|grow|only|g?counter|kafka|style|log|txn?|transactions?|single|multi|fault|tolerant|efficient|read|(un)?committed/;
 /**
  * Matches a word that is typical of a solution's name: a challenge number such
  * as "3c", a word from a challenge's title, or a filler such as "part".
  */
-const USUAL_WORD =
-  /^(\d*[a-e]*|challenge|ch|part|maelstrom|node|to|and|echo|unique|[ug]?u?ids?|broadcast|g|grow|only|g?counter|kafka|style|log|txn?|transactions?|single|multi|fault|tolerant|efficient|read|(un)?committed)$/;
+const USUAL_WORD = new RegExp(
+  `^(${NUMBER_WORD.source}|${FILLER_WORD.source}|${TITLE_WORD.source})$`,
+);
+/** Matches the names that any program, source folder or language has. */
+const GENERIC_NAME =
+  /main|index|node|app|server|service|solution|program|src|go|rust|python|js/;
+/** Matches a folder of commands, with the command's name if that ends the path. */
+const COMMAND_FOLDER = /(cmd|bin)( \/ [^/]+$)?/;
 /**
  * Matches trailing path segments that don't identify a challenge, such as
  * "main", "src / app" or "cmd / anything".
  */
-const GENERIC_ENDING =
-  /( \/ (maelstrom )?(main|index|node|app|server|service|solution|program|src|go|rust|python|js|(cmd|bin)( \/ [^/]+$)?))+$/;
+const GENERIC_ENDING = new RegExp(
+  `( / (maelstrom )?(${GENERIC_NAME.source}|${COMMAND_FOLDER.source}))+$`,
+);
 
 /** Matches a part's letter as the last word, as in "broadcast b". */
 const LAST_LETTER = /(?:^| )([a-e])$/;

@@ -16,12 +16,18 @@ import { FILE_NAME } from "../../shared/saved/location.ts";
 /** A watch looks this many levels below a project's folder. */
 const MAX_DEPTH = 10;
 
-/**
- * Matches hidden folders, those with output or other people's code, and those of
- * Gyre's runs, such as "20250101T120000.000Z".
- */
-const SKIPPED =
-  /^(\..*|node_modules|vendor|site-packages|target|dist|dist-newstyle|_?build|out|obj|CMakeFiles|gyre-run-.*|\d{8}T[\d.]+Z)$/;
+/** Matches the name of a hidden folder. */
+const HIDDEN = /\..*/;
+/** Matches the folders with other people's code. */
+const INSTALLED = /node_modules|vendor|site-packages/;
+/** Matches the folders with the output of a build. */
+const BUILD_FOLDER = /target|dist|dist-newstyle|_?build|out|obj|CMakeFiles/;
+/** Matches the folders of Gyre's runs, such as "20250101T120000.000Z". */
+const GYRE_RUN = /gyre-run-.*|\d{8}T[\d.]+Z/;
+/** Matches the names of the folders that a watch skips. */
+const SKIPPED = new RegExp(
+  `^(${HIDDEN.source}|${INSTALLED.source}|${BUILD_FOLDER.source}|${GYRE_RUN.source})$`,
+);
 /**
  * Matches headers, shell scripts and `go.sum`. A change in `go.sum` can fix a build.
  * Other lock files are not watched, because a build may write them.

@@ -30,9 +30,18 @@ const MINUS_ONE = "ffffffff";
 /** The -1 is within this many bytes before the instruction. */
 const OPERAND_DISTANCE = 12;
 const CALL_OPCODE = 0xe8;
+/** Matches the rest of a name such as "sync.(*RWMutex).RLock". */
+const MUTEX_LOCK = /\.\(\*(RW)?Mutex\)\.R?Lock$/;
+/** Matches the part after "sync" in the methods of `sync.Map`, and of the trie inside it. */
+const MAP_METHOD = /\.\(\*(HashTrie)?Map\b/;
+/** Matches the part after "sync" in the functions of `sync/atomic`. */
+const ATOMIC = /\/atomic\./;
+/** Matches the functions behind a send, a receive and a `select`. */
+const CHANNEL_OPERATION = /^runtime\.(chansend1|chanrecv[12]|selectgo)$/;
 /** The functions that synchronize goroutines: those of mutexes, `sync.Map`, atomics and channels. */
-const LOCK =
-  /^(internal\/)?sync(\.\(\*(RW)?Mutex\)\.R?Lock$|\.\(\*(HashTrie)?Map\b|\/atomic\.)|^runtime\.(chansend1|chanrecv[12]|selectgo)$/;
+const LOCK = new RegExp(
+  `^(internal/)?sync(${MUTEX_LOCK.source}|${MAP_METHOD.source}|${ATOMIC.source})|${CHANNEL_OPERATION.source}`,
+);
 
 /**
  * Returns the addresses of the locks in the user's functions, as one group. Go

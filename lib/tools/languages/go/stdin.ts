@@ -4,6 +4,7 @@
  * 0 would get the error EAGAIN. A read in the user's own assembly code goes
  * unnoticed. Such a program needs a wrapper script, which keeps stdin blocking.
  */
+import { anyOf } from "../../../util/any_of.ts";
 import type { Elf, Section, Span } from "../shared/elf.ts";
 import { scan, startsOf, targetOf } from "../shared/machine_code.ts";
 import { functionsOf, readBuildInfo } from "./tables.ts";
@@ -18,12 +19,18 @@ const READ_OF_FILE = "internal/poll.(*FD).Read";
  */
 const UNSAFE_ANYWHERE =
   /^(syscall\.(forkExec|Exec)|plugin\.open|internal\/poll\.setDeadlineImpl|os\.\(\*rawConn\)\.Read)$/;
+/** Matches the system calls that read or change a descriptor, and those that may do anything. */
+const SYSTEM_CALL =
+  /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)/;
+/** Matches the functions that wrap a descriptor in another `os.File`. */
+const NEW_FILE = /^os\.newFile/;
+/** Matches the function through which Go calls C. */
+const CALL_OF_C = /^runtime\.cgocall\b/;
 /**
  * These functions can read or change a descriptor without `os.Stdin`. Most
  * programs contain some, so only their callers matter.
  */
-const RAW_ACCESS =
-  /^(syscall|golang\.org\/x\/sys\/unix)\.(p?read|splice|dup|fcntl|setNonblock|(raw)?syscall6?\b)|^os\.newFile|^runtime\.cgocall\b/i;
+const RAW_ACCESS = anyOf([SYSTEM_CALL, NEW_FILE, CALL_OF_C], "i");
 /**
  * Matches the functions that yield. While a goroutine yields in a loop, the
  * scheduler checks its poller only every 10 ms, whereas a blocking read would

@@ -17,13 +17,19 @@ const PLACE_ABOVE = /^((?:file:\/\/|[A-Z]:\\|\/).*\.[cm]?[jt]sx?:\d+)$/;
 /** A frame of a stack, such as "    at send (/src/node.js:3:7)". */
 const PLACE_BELOW =
   /^ {4,6}at (?:.*? \(|async )?((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)?$/;
+/** Matches the library's words for an unhandled rejection. */
+const UNHANDLED_REJECTION = /a promise that nobody handles failed: .*/;
+/** Matches the library's words for a failed callback, if they end with a place. */
+const FAILED_CALLBACK =
+  /(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\)/;
 /**
  * Captures an error that Gyre's library has logged: an unhandled rejection, or
  * a failed callback with a place in the user's code. An example of the capture
  * is `the handler of "echo" failed: TypeError: … (/src/node.js:3:7)`.
  */
-const LIBRARY_ERROR =
-  /^[^:]* error: (a promise that nobody handles failed: .*|(?:the (?:handler of|reply to) ".*?"|\w+ work|an RPC callback) failed: .*:\d+:\d+\))$/;
+const LIBRARY_ERROR = new RegExp(
+  `^[^:]* error: (${UNHANDLED_REJECTION.source}|${FAILED_CALLBACK.source})$`,
+);
 /** The place that Gyre's library adds to such a line, such as " (/src/node.js:3:7)". */
 const PLACE_BEHIND = / \(((?:file:\/\/|[A-Z]:\\|\/).*:\d+:\d+)\)$/;
 /** Captures the file and the line of a place, which may end in a column. */

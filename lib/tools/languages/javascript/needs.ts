@@ -6,9 +6,21 @@ import { dirname, resolve } from "node:path";
 import { isFile, textOf } from "../shared/folders.ts";
 
 const COMMENT = /^\s*\/\*[^]*?\*\/|(^|\s)\/\/.*/gm;
+/** Matches the start of a line, or the place after another import in the same line. */
+const STATEMENT_START = /(?:^|(?<=["']; ?))/;
+/** Matches `import … from` and `export … from`, unless they only concern types. */
+const IMPORT_FROM = /(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*/;
+/** Matches the start of an import without names, such as `import "./a.js"`. */
+const BARE_IMPORT = /import\s*/;
+/** Matches `require(`, with or without a declaration before it. */
+const REQUIRE_CALL = /(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\(/;
+/** Captures a specifier without its quotes. */
+const QUOTED_SPECIFIER = /["']([^"'\n]+)["']/;
 /** An import or a `require` at the top level. An indented one may be optional. */
-const IMPORT =
-  /(?:^|(?<=["']; ?))(?:(?:import|export)(?!\s+type\s)[\w\s{},*$]*?\bfrom\s*|import\s*|(?:(?:const|let|var|import)\b[\w\s{},:$]*=\s*)?require\()["']([^"'\n]+)["']/gm;
+const IMPORT = new RegExp(
+  `${STATEMENT_START.source}(?:${IMPORT_FROM.source}|${BARE_IMPORT.source}|${REQUIRE_CALL.source})${QUOTED_SPECIFIER.source}`,
+  "gm",
+);
 /** The package in a specifier, such as "@scope/name" in "@scope/name/sub.js". */
 const PACKAGE = /^(@[^/]*\/)?[^/]*/;
 /** Matches the globals that only CommonJS has. */

@@ -3,6 +3,7 @@
  * stacks of threads.
  */
 import process from "node:process";
+import { anyOf } from "../../../util/any_of.ts";
 import type {
   BlindSpot,
   Coverage,
@@ -40,9 +41,19 @@ const MARGIN = /^ +\| /;
 const CHAINED = /^(During handling of the above|The above exception was)/;
 /** A line that may take a lock, such as "with self.lock:". */
 const LOCK = /^with [\w.[\], ]+:|[\w.[\]]+\.acquire\(\)/;
+/** A line that mentions stdin, such as "for line in sys.stdin:". */
+const USES_STDIN = /\bstdin\b/;
+/** A call that sleeps, reads, or waits for a lock or a descriptor. */
+const BLOCKING_CALL = /\b(sleep|input|readline|acquire|select|poll|control)\(/;
+/** A `get` or `join` of a queue or a thread. Those of a dict or a string take other arguments. */
+const QUEUE_OR_THREAD_WAIT = /\.(get|join)\((\)|block|timeout)/;
 /** A line that sleeps, or waits for input or work. Such built-in calls have no frames. */
-const IDLE =
-  /\bstdin\b|\b(sleep|input|readline|acquire|select|poll|control)\(|\.(get|join)\((\)|block|timeout)/;
+const IDLE = anyOf([USES_STDIN, BLOCKING_CALL, QUEUE_OR_THREAD_WAIT]);
+/** The heading of an exception that has ended a thread. */
+const THREAD_ERROR = /^Exception (in|ignored in) thread /;
+/** The heading of an exception in a callback, task or future of `asyncio`. */
+const ASYNCIO_ERROR =
+  /^(\S*asyncio\S*)?(Exception in callback |(Task|Future) exception was never retrieved)/;
 
 /** The runtime for CPython and PyPy. */
 export const python: Runtime = {
@@ -68,9 +79,8 @@ export const python: Runtime = {
   variables,
   errors: {
     find: findErrors,
-    endsThread: /^Exception (in|ignored in) thread /,
-    inThread:
-      /^Exception (in|ignored in) thread |^(\S*asyncio\S*)?(Exception in callback |(Task|Future) exception was never retrieved)/,
+    endsThread: THREAD_ERROR,
+    inThread: anyOf([THREAD_ERROR, ASYNCIO_ERROR]),
   },
   stacks: {
     signal: "SIGABRT",

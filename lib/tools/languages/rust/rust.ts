@@ -2,6 +2,7 @@
  * Gyre's support for Rust: building, reading panics, and finding locks in the
  * machine code.
  */
+import { anyOf } from "../../../util/any_of.ts";
 import type { BlindSpot, Crash, Runtime } from "../runtime.ts";
 import { atLocks } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
@@ -13,19 +14,33 @@ import { observer } from "./observer.ts";
 import { FOREIGN } from "./stacks.ts";
 import { pathsOf } from "./symbols.ts";
 
+/** Matches the methods that lock a `Mutex` or an `RwLock`, in the legacy mangling. */
+const LEGACY_LOCK = /(Mutex|RwLock)\$LT\$\S*\$GT\$(4lock|4read|5write)17h/;
+/** Matches the same methods in the v0 mangling. */
+const V0_LOCK = /_(5Mutex|6RwLock)\w*E(4lock|4read|5write)/;
+/** Matches the method that polls for a permit of Tokio's semaphore. */
+const TOKIO_SEMAPHORE = /batch_semaphore.*Acquire.*4poll/;
 /**
  * Matches the mangled symbols of the locks in the standard library and
  * `parking_lot`, and of the semaphore inside Tokio's locks.
  */
-const LOCK =
-  /(Mutex|RwLock)\$LT\$\S*\$GT\$(4lock|4read|5write)17h|_(5Mutex|6RwLock)\w*E(4lock|4read|5write)|batch_semaphore.*Acquire.*4poll/;
+const LOCK = anyOf([LEGACY_LOCK, V0_LOCK, TOKIO_SEMAPHORE]);
 const LIBRARY_CRATE = /^(std|core|alloc|tokio|parking_lot(_core)?)(::|$)/;
+/** Matches the standard modules for synchronization, stdio and panics. */
+const PURE_STANDARD_MODULE = /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)/;
+/** Matches all modules of `parking_lot`. */
+const PARKING_LOT_MODULE = /^parking_lot(_core)?::/;
+/** Matches the modules of Tokio, except for those of tasks. */
+const PURE_TOKIO_MODULE = /^tokio::(?!(.*::)?task)/;
 /**
  * Matches the library modules that contain none of the user's code. The user's
  * code may be inlined in any other module, such as Tokio's tasks.
  */
-const PURE_LIBRARY_MODULE =
-  /^(std|core|alloc)(::\w+)*?::(sync|stdio|panic)|^parking_lot(_core)?::|^tokio::(?!(.*::)?task)/;
+const PURE_LIBRARY_MODULE = anyOf([
+  PURE_STANDARD_MODULE,
+  PARKING_LOT_MODULE,
+  PURE_TOKIO_MODULE,
+]);
 /** A word of a Make rule, in which a backslash escapes a space. */
 const MAKE_WORD = /(\\ |\S)+/g;
 const PANIC = /^thread '.*panicked at/;

@@ -5,11 +5,27 @@
 import { execFile } from "node:child_process";
 import process from "node:process";
 import { promisify } from "node:util";
+import { anyOf } from "../../../util/any_of.ts";
 import type { Frame } from "../runtime.ts";
 
+/** Matches the paths of the system's headers and libraries, and of the headers of C++. */
+const SYSTEM_PATH = /^\/usr\/(include|lib(64)?)\/|\/include\/c\+\+\//;
+/** Matches the paths under which Rust's own libraries were compiled. */
+const RUST_BUILD_PATH = /^\/rust(c|\/deps)\/|^library\//;
+/** Matches the paths of the sources that rustup and Cargo have downloaded. */
+const INSTALLED_RUST_PATH = /\/(rustlib|registry\/src|git\/checkouts)\//;
+/** Matches the paths of the sanitizers of GCC and Clang. */
+const SANITIZER_PATH = /libsanitizer|compiler-rt/;
+/** Matches a shared library, such as "libc.so.6". */
+const SHARED_OBJECT = /\.so(\.\d+)*$/;
 /** Matches the paths of system libraries, of Rust's own, and of downloaded crates. */
-export const LIBRARY =
-  /^\/usr\/(include|lib(64)?)\/|\/include\/c\+\+\/|^\/rust(c|\/deps)\/|^library\/|\/(rustlib|registry\/src|git\/checkouts)\/|libsanitizer|compiler-rt|\.so(\.\d+)*$/;
+export const LIBRARY: RegExp = anyOf([
+  SYSTEM_PATH,
+  RUST_BUILD_PATH,
+  INSTALLED_RUST_PATH,
+  SANITIZER_PATH,
+  SHARED_OBJECT,
+]);
 /** Matches the functions of those libraries, for frames without a path. */
 const STANDARD =
   /^(<?(std|core|alloc|tokio|lock_api|parking_lot\w*)::|__|pthread_|<null>|\?\?)/;

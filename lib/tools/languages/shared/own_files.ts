@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { anyOf } from "../../../util/any_of.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { LIB_URL } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
@@ -11,9 +12,13 @@ import { ancestorsOf, textOf } from "./folders.ts";
 
 /** The name of Gyre's package. */
 export const GYRE_PACKAGE = "@gyre/node";
-/** Matches a URL on the web, and the folders in which package managers keep other people's code. */
-const INSTALLED =
-  /^https?:|\/(node_modules|(site|dist)-packages|vendor|pkg\/mod|\.cargo|\.rustup|deno\/npm|npm\/registry[^/]*)\//;
+/** Matches a URL on the web. */
+const WEB_URL = /^https?:/;
+/** Matches the folders in which package managers keep other people's code. */
+const PACKAGE_FOLDER =
+  /\/(node_modules|(site|dist)-packages|vendor|pkg\/mod|\.cargo|\.rustup|deno\/npm|npm\/registry[^/]*)\//;
+/** Matches the location of other people's code. */
+const INSTALLED = anyOf([WEB_URL, PACKAGE_FOLDER]);
 /** The library's folder in a checkout, and in the npm package. */
 const IN_GYRE = /\/(dist\/npm|lib)\//;
 

@@ -1,11 +1,16 @@
 /** Turns scripts, recipes and READMEs into lines for a shell. */
+import { anyOf } from "../../../../util/any_of.ts";
 import type { CommandFile } from "./files.ts";
 import { folderOf, limited, type Line, UNKNOWN } from "./line.ts";
 import { readRecipes } from "./recipes.ts";
 
+/** Matches `$(cd "$(dirname "$0")" && pwd)`. */
+const ABSOLUTE_OWN_FOLDER =
+  /\$\( ?cd [-" ]*\$\( ?dirname [^()]*\)"? [^()]*pwd ?\)/;
+/** Matches `$(dirname "$0")` and `$(dirname "${BASH_SOURCE[0]}")`. */
+const PLAIN_OWN_FOLDER = /\$\(dirname "?\$\{?(0|BASH_SOURCE)[^()]*\)/;
 /** Matches `$(dirname "$0")`, with or without `cd` and `pwd` around it. */
-const OWN_FOLDER =
-  /\$\( ?cd [-" ]*\$\( ?dirname [^()]*\)"? [^()]*pwd ?\)|\$\(dirname "?\$\{?(0|BASH_SOURCE)[^()]*\)/g;
+const OWN_FOLDER = anyOf([ABSOLUTE_OWN_FOLDER, PLAIN_OWN_FOLDER], "g");
 /** Matches `$(dirname "$NAME")`, and captures the name. */
 const PARENT_FOLDER = /\$\(dirname "?\$\{?(\w+)\}?"?\)/g;
 /** Matches `"$@"` and `$*`. */

@@ -19,12 +19,20 @@ const GLOBAL_FEATURES = [
 /** Matches the start of a condition, or of a definition with several lines. */
 const BLOCK_START = /^ *(ifn?(eq|def)|((export|override) +)*define)\b/;
 const BLOCK_END = /^ *end(if|ef)\b/;
+/** Captures the keywords at the start of a line, and the variable's name after them. */
+const KEYWORDS_AND_NAME =
+  /^( *(?:(?:export|override|private|define|undefine)\s+)*)([\w-]+)/;
+/** Matches the operator of a definition, such as `:=`. */
+const ASSIGNMENT_OPERATOR = /\s*[:?+!]*=/;
+/** Captures the rest of a declaration, up to a comment. */
+const FURTHER_NAMES = /([\w ]*)(?:#|$)/;
 /**
  * Matches a definition, such as `export A := 1`, or a declaration, such as `export A B C`.
  * It captures the keywords and the first name. Only for a declaration, it also captures the further names.
  */
-const VARIABLE =
-  /^( *(?:(?:export|override|private|define|undefine)\s+)*)([\w-]+)(?:\s*[:?+!]*=|([\w ]*)(?:#|$))/;
+const VARIABLE = new RegExp(
+  `${KEYWORDS_AND_NAME.source}(?:${ASSIGNMENT_OPERATOR.source}|${FURTHER_NAMES.source})`,
+);
 /** Captures both sides of the colon in a rule, such as `test: build` or `test: BIN = x`. */
 const RULE = /^([^\t#:=][^#:=]*)::?(?![:=])([^#;]*)/;
 /** Matches a recipe that runs Make again, which may override variables. */
