@@ -124,9 +124,11 @@ async function restartStuckRun(): Promise<void> {
  */
 async function showStartTimeout({ message }: StartTimeoutError): Promise<void> {
   const last = frame.value;
-  if (last !== undefined) await load({ step: last.step });
+  const reloading = last && load({ step: last.step });
+  // The new worker may not start either, so the notice doesn't wait for it.
   const text = `${message}. Try again, or reload the page.`;
   notice.value = { tone: "bad", text };
+  await reloading;
 }
 
 /**

@@ -209,6 +209,21 @@ Deno.test("failure: if a new worker doesn't start, the run on the page returns t
   assertEquals(page.takeCalls("load")[0]![2], { step: 40 });
 });
 
+Deno.test("failure: the notice appears even if the next worker doesn't start either", async () => {
+  await using page = await FakePage.at(40, OWN);
+  connection.remote.end(new Error("The worker was busy"));
+  const { load } = page.session;
+  page.session.step = page.session.load = () => deferred().promise;
+  const stepping = run.step();
+  await page.settle();
+  page.wait(20_000);
+  await page.settle();
+  assertEquals(notice.value?.text, START_TIMEOUT);
+  page.session.load = load;
+  page.wait(20_000);
+  await stepping;
+});
+
 Deno.test("panels: the worker only computes the open tab", async () => {
   await using page = await FakePage.at(0);
   model.filter.value = "n1";
