@@ -34,4 +34,5 @@ Deno.test("ask: a reply is shown without its ids", () => {
     showReply({ type: "error", code: 20, text: "no" }),
     "error 20: no",
   );
+  assertEquals(showReply({ type: "error", text: "closed" }), "error: closed");
 });

@@ -35,7 +35,10 @@ export function readRequest(
 export function showReply(
   { type, code, text, msg_id: _id, in_reply_to: _request, ...fields }: Body,
 ): string {
-  if (type === "error") return `error ${code}: ${text}`;
+  if (type === "error") {
+    // An error of the connection has no code.
+    return code === undefined ? `error: ${text}` : `error ${code}: ${text}`;
+  }
   const shown = Object.entries({ code, text, ...fields })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
