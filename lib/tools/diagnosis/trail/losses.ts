@@ -260,8 +260,29 @@ function findMissingSum(
   const addsUp = (field: string) =>
     sumNumbers(payloads.map((payload) => payload[field])) === missing &&
     passesOnAdditions(field, sent, table);
-  const fields = Object.keys(payloads[0]).filter(mayHoldAmount);
-  return fields.some(addsUp) ? missing : undefined;
+  const fields = Object.keys(payloads[0]);
+  // In a few messages, a counter beside the data may match the amounts by chance.
+  const mayBeCounter = (field: string) =>
+    fields.length > 1 && neverFalls(field, sent, table);
+  const hasMissingAmount = fields.some((field) =>
+    mayHoldAmount(field) && addsUp(field) && !mayBeCounter(field)
+  );
+  return hasMissingAmount ? missing : undefined;
+}
+
+/** Whether no sender has put a smaller number into a field than it did before. */
+function neverFalls(
+  field: string,
+  sent: readonly TracedMessage[],
+  table: MessageTable,
+): boolean {
+  const lastBySender = new Map<string, number>();
+  for (const message of sent) {
+    const number = sumNumbers(table.payloadOf(message)[field]);
+    if (number < (lastBySender.get(message.src) ?? -Infinity)) return false;
+    lastBySender.set(message.src, number);
+  }
+  return true;
 }
 
 /**

@@ -73,6 +73,19 @@ Deno.test("losses: a number that no client added doesn't explain a sum", () => {
   assertEquals(lossesIn(script, sum(3, 5))?.sum, undefined);
 });
 
+Deno.test("losses: beside other data, a field that never falls doesn't explain a sum", () => {
+  const explainedSum = (first: number, second: number) =>
+    lossesIn((run) => {
+      add(run, first);
+      tell(run, first, LOST, { note: "a" });
+      add(run, second);
+      tell(run, second, LOST, { note: "b" });
+    }, sum(0, first + second))?.sum;
+  assertEquals(explainedSum(3, 2), 5);
+  assertEquals(explainedSum(2, 3), undefined);
+  assertEquals(explainedSum(2, 2), undefined);
+});
+
 Deno.test("losses: in a sum, a delta without an equal that arrived comes first", () => {
   const script: Script = (
     run,
