@@ -83,11 +83,13 @@ function describeStorm(storm: Storm): Phrase[] {
   if (perRequest !== undefined && perRequest > 0) {
     sentences.push(`The nodes sent ${perRequest} messages per request`);
   }
-  if (count > 1) {
-    const message = `the same ${formatType(first)} to ${first.dest}`;
-    sentences.push(`${node} sent ${message} at least ${count} times`);
-  }
+  const message = `${formatType(first)} to ${first.dest}`;
   const gotError = replyOrCopy !== undefined && isError(replyOrCopy);
+  if (count > 1) {
+    sentences.push(`${node} sent the same ${message} at least ${count} times`);
+  } else if (gotError) {
+    sentences.push(`${node} sent ${message}`);
+  }
   const outcome = gotError
     ? `, and got ${describeErrorReply(replyOrCopy)}`
     : "";

@@ -71,10 +71,12 @@ function chooseRemedy(
   copies: NonEmpty<TracedMessage>,
   error: TracedMessage,
   table: MessageTable,
-): Remedy {
+): Remedy | undefined {
   if (error.body["code"] === ErrorCode.keyDoesNotExist) {
     const isCas = copies[0].body.type === "cas";
     return { kind: isCas ? "create-key" : "start-empty" };
   }
+  // A node that tries another `from` each time already knows that it must match.
+  if (copies.length === 1) return undefined;
   return remedyForRepeats(copies, table) ?? { kind: "check-from" };
 }

@@ -99,7 +99,7 @@ export const FLOODS = {
         (run, { count }) => isRatio(run, count),
       ),
       says(
-        '[The nodes sent {count} messages per request. ]{src} sent the same "{type}" to {dest} at least {count2} times[, and got {error}]',
+        '[The nodes sent {count} messages per request. ]{src} sent [the same ]"{type}" to {dest}[ at least {count2} times][, and got {error}]',
         (run, parts, { label }) =>
           (label !== "Cause" || mayDelayReply(run, parts.src, parts.error)) &&
           (!parts.count || isRatio(run, parts.count)) &&

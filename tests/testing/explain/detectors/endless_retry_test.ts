@@ -70,6 +70,15 @@ Deno.test("a loop on a missing key should create it, or start empty", () => {
   }]);
 });
 
+Deno.test("a loop whose requests all differ is explained by its first, without advice", () => {
+  const countUp: Script = (run) =>
+    upTo(9).forEach((from) => fail(run, 1, 22, { from }));
+  assertEquals(
+    tell(explainLoop(countUp)),
+    'n0 sent "cas" to lin-kv, and got error 22',
+  );
+});
+
 Deno.test("a loop has no cause if the table lacks its failures", () => {
   assert(
     !explainLoop((run) => run.call("n0", "lin-kv", { type: "cas", key: "k" })),
