@@ -11,7 +11,9 @@ const LANGUAGES: Record<string, RegExp> = {
   ".cjs .ts": /JavaScript|Node\.js|console\.\w+/g,
 };
 
-const NOTHING_CHECKED = "so nothing was checked";
+/** The end of the first line of a test, or of a search, that had nothing to check. */
+const NOTHING_CHECKED =
+  /, so (nothing was checked|there was nothing to check)\.$/m;
 
 /** @param described The run that the story describes, which may be the repeat. */
 export function falseEvidence(run: StoredRun, described: Run): string[] {
@@ -93,7 +95,7 @@ function falseSource(
   );
   if (rows.length === 0) {
     // A run that had nothing to check blames no code.
-    const isUnchecked = results.diagnosis.headline.endsWith(NOTHING_CHECKED);
+    const isUnchecked = NOTHING_CHECKED.test(printed);
     const needsLines = !results.passed && !story.isComplete && !isUnchecked;
     return needsLines && !explains ? ["it has no source, and no reason"] : [];
   }
