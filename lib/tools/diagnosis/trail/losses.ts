@@ -53,12 +53,11 @@ export function findLosses(
   subject: Subject,
 ): Losses | undefined {
   if (!lacksSomething(subject)) return undefined;
-  const { table } = subject;
-  const fromPeers = table.internal.filter((message) =>
+  const fromPeers = subject.table.internal.filter((message) =>
     message.m < reply.m && message.dest === operation.node &&
     isBetweenNodes(message) && hasData(message)
   );
-  const candidates = selectRelevant(preferRequests(fromPeers, table), subject)
+  const candidates = selectRelevant(fromPeers, subject)
     .flatMap(splitByType)
     .flatMap((ofOneType) =>
       findLossesAmong(ofOneType, operation, subject) ?? []
@@ -91,15 +90,15 @@ function readWrongSum(
 
 /**
  * Returns the lists of messages to examine. Without a key, that is one list of
- * all messages. With a key, there is a list for each wrong value whose carriers
- * were all lost.
+ * all messages except mere acknowledgements. With a key, there is a list for
+ * each wrong value whose carriers were all lost.
  */
 function selectRelevant(
   sent: readonly TracedMessage[],
   subject: Subject,
 ): (readonly TracedMessage[])[] {
   const key = subject.problem.keys?.[0];
-  if (key === undefined) return [sent];
+  if (key === undefined) return [preferRequests(sent, subject.table)];
   return findWrongValues(subject)
     .map((value) =>
       sent.filter(({ body }) => containsUnderKey(body, key, value))

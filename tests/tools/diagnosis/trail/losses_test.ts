@@ -195,4 +195,6 @@ Deno.test("losses: with a key, all carriers of the wrong value must be lost", ()
     lossesIn((run) => [lose(run), run.send("n2", "n0", { k: 7 })], problem),
     undefined,
   );
+  const pull: Script = (run) => run.call("n0", "n2", {}, { k: 7 });
+  assertEquals(lossesIn((run) => [lose(run), pull(run)], problem), undefined);
 });
