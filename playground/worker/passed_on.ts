@@ -70,7 +70,7 @@ function traceCommands(
 function listCommands(body: TracedBody): SessionCommand[] {
   const { type, command, entries } = body;
   if (type === "raft_request") return [command].filter(isSessionCommand);
-  if (type !== "appendEntries" || !Array.isArray(entries)) return [];
+  if (!Array.isArray(entries)) return [];
   return entries.map((entry) => entry?.command).filter(isSessionCommand);
 }
 

@@ -327,6 +327,13 @@ Deno.test("asked: an identical write to another node doesn't count as passed on"
   assertEquals(arePassedOn(writes, events), [false, false]);
 });
 
+Deno.test("asked: another command in the same message doesn't pass a write on", () => {
+  const other = { ...commandOf("n0", 1), command: { type: "write", key: 9 } };
+  const entries = [{ command: commandOf("n1", 0) }, { command: other }];
+  const events = [send(11, 0, "n1", "n2", { type: "appendEntries", entries })];
+  assertEquals(arePassedOn([{ node: "n0", atMs: 10 }], events), [false]);
+});
+
 Deno.test("asked: identical writes to one node are each passed on by their own command", () => {
   const writes = [{ node: "n0", atMs: 10 }, { node: "n0", atMs: 20 }];
   const [first, second] = [commandOf("n0", 0), commandOf("n0", 1)];

@@ -1,5 +1,6 @@
 /** Sections, symbols, locks and frames of native programs. */
 import { assertEquals, assertThrows } from "@std/assert";
+import { rust } from "../../../../lib/tools/languages/rust/rust.ts";
 import { Buffer } from "node:buffer";
 import { Elf } from "../../../../lib/tools/languages/shared/elf.ts";
 import {
@@ -111,6 +112,20 @@ Deno.test("locks: an inlined one counts outside of libraries, unless its operand
   ]]);
   assertEquals(mutexSites(elfWith()), []);
   assertEquals([targetOf(ints(-1), 0), targetOf(ints(0), 1)], [3, NaN]);
+});
+
+Deno.test("locks: Rust's are found in both manglings, whatever type they guard", () => {
+  const names = [
+    "_ZN3std4sync5mutex14Mutex$LT$T$GT$4lock17h0123456789abcdefE",
+    "_RNvMs5_NtCs1_3std5mutexINtB5_5MutexlE4lock",
+    "_RNvMs5_NtCs1_3std5mutexINtB5_5MutexINtNtCs2_5alloc3vec3VechEE4lock",
+    "_RNvMNtCs1_3std5futexNtB2_5Mutex14lock_contended",
+  ];
+  const elf = elfWith(
+    ...symbolTable(".symtab", names.map((name, i) => [name, 100 + 4 * i, 4])),
+    [".text", 100, layOut(16, {})],
+  );
+  assertEquals(rust.lockSites!(elf), [[100, 104, 108], []]);
 });
 
 Deno.test("native frames: a name loses its types", () => {
