@@ -77,14 +77,21 @@ export class RetryLoops {
   readonly #requests = new Map<string, number>();
   readonly #reported = new WeakSet<RetryLoop>();
   readonly #onLong: (loop: RetryLoop) => void;
+  readonly #holdUs: number;
   #sweptUs = 0;
 
   /**
    * @param onLong Called once for each slowed loop that outlasts a client's
    * timeout.
+   * @param options.holdUs The delay of a slowed loop's replies. It must be 0 if
+   * the caller only watches the replies.
    */
-  constructor(onLong: (loop: RetryLoop) => void) {
+  constructor(
+    onLong: (loop: RetryLoop) => void,
+    { holdUs = HOLD_US }: { holdUs?: number } = {},
+  ) {
     this.#onLong = onLong;
+    this.#holdUs = holdUs;
   }
 
   /** Counts a client's request. */
@@ -147,13 +154,13 @@ export class RetryLoops {
       return 0;
     }
     // The node's next pause starts only when it gets the delayed reply.
-    loop.lastUs = nowUs + HOLD_US;
+    loop.lastUs = nowUs + this.#holdUs;
     this.slowed ??= loop;
     if (nowUs - loop.firstUs > TIMEOUT_US && !this.#reported.has(loop)) {
       this.#reported.add(loop);
       this.#onLong(loop);
     }
-    return HOLD_US;
+    return this.#holdUs;
   }
 
   /** Returns the loop that a failed request continues or starts. */

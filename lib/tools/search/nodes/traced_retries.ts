@@ -28,7 +28,11 @@ export class TracedRetries {
   endless: RetryLoop | undefined;
   /** The unanswered requests from clients and to stores, by sender and `msg_id`. */
   readonly #unanswered = new Map<string, TimedMessage>();
-  readonly #loops = new RetryLoops((loop) => this.#recordIfBlocking(loop));
+  /** It only counts tries, because the replies in a trace have already been sent. */
+  readonly #loops = new RetryLoops(
+    (loop) => this.#recordIfBlocking(loop),
+    { holdUs: 0 },
+  );
   /** Whether a fault may explain a long wait. */
   #isDisrupted = false;
 
@@ -57,8 +61,6 @@ export class TracedRetries {
     const request = this.#unanswered.get(key);
     this.#unanswered.delete(key);
     if (!request || !isStore(src)) return;
-    // This call counts the try. The delay that it returns is of no use here,
-    // because the reply has already been sent.
     this.#loops.delayReply(request, body, 1000 * sentMs);
   }
 
