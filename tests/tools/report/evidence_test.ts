@@ -132,6 +132,19 @@ function chosen(
   return [cause, facts, uncaught, advice].map(texts);
 }
 
+Deno.test("events: a fault doesn't repeat another that begins with the same word", () => {
+  const fault = (text: string) => ({ atMs: 0, order: 0, text });
+  const events = [
+    fault("until 1 s crash"),
+    event("new"),
+    fault("until 2 s partition"),
+  ];
+  assertEquals(
+    texts(rankEvents(events)),
+    "until 1 s crash,until 2 s partition,new",
+  );
+});
+
 Deno.test("notes: an observation leads unless a cause is proven", () => {
   assertEquals(chosen(NOTES), ["seen", "fact", "error", "fix,hint,also"]);
   assertEquals(chosen([...NOTES, note("Cause", "cause")]), [

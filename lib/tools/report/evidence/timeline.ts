@@ -117,6 +117,8 @@ function rankOf({ isBlamed, hasClient, origin }: TimelineEvent): number {
 }
 
 function likenessKey({ ends, text, origin }: TimelineEvent): string {
+  // A fault or a log line has no type, so only an equal one repeats it.
+  if (ends === undefined) return text;
   const [type] = text.split(" ");
   const line = typeof origin === "object" ? origin.line : undefined;
   return `${ends} ${type} ${line}`;
