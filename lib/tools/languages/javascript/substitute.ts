@@ -16,35 +16,71 @@ import { RUNNERS } from "./runners.ts";
 import type { Flag } from "./start_script.ts";
 import { checkPackages, type Script } from "./trials.ts";
 
-/** Starts a script whose project names no runner, or one that is missing. */
+/** The runner that the user should install. */
+interface Recommendation {
+  runner: string;
+  /** Whether the project asks for that runner. Otherwise, it is Gyre's choice. */
+  isRequired: boolean;
+  /** The command that installs it. */
+  install: string;
+}
+
+/**
+ * Starts a script whose project names no runner, or one that is missing.
+ *
+ * @param namedRunner The runner that the script or its project names, if any.
+ * @param flags The flags for that runner.
+ */
 export function launchWithSubstitute(
   script: Script,
-  wanted: string | undefined,
+  namedRunner: string | undefined,
   flags: readonly Flag[],
 ): Launch {
-  const { path, project } = script;
-  const missing = wanted === "bun" ? wanted : findUninstalledRunner(project);
-  const recommended = missing ?? "tsx";
-  const install = installCommand(project, missing);
-  const launchWithNodeOrFail = (): Launch => {
-    const nodeFlags = wanted === "node" ? flags : [];
-    const launched = launchWithAnyRunner(script, nodeFlags);
-    if (launched) return launched;
-    // Missing packages are reported before the missing runner.
-    checkPackages(script);
-    throw new UnreadyProgram(path, recommended, install, project.folder);
-  };
-  const isNodeProject = wanted !== undefined ||
+  const { project } = script;
+  const recommendation = recommendRunner(project, namedRunner);
+  const isNodeProject = namedRunner !== undefined ||
     hasAny(project.folder, ["package.json", "tsconfig.json"]);
   const withDeno = prefersDeno(script, flags)
     ? tryDeno(script, { isNodeProject })
     : undefined;
-  const launched = withDeno ?? launchWithNodeOrFail();
+  const nodeFlags = namedRunner === "node" ? flags : [];
+  const launched = withDeno ??
+    launchWithNodeOrFail(script, nodeFlags, recommendation);
+
+  const { runner, isRequired, install } = recommendation;
   const used = launched.interpreter;
-  const isAsRecommended = missing === undefined && used === "tsx";
+  const isAsRecommended = !isRequired && used === runner;
   if (!isNodeProject || isAsRecommended) return launched;
   const step = stepOf(install, project.folder);
-  return { ...launched, substitute: { used, wanted: recommended, step } };
+  return { ...launched, substitute: { used, wanted: runner, step } };
+}
+
+/** Recommends the runner that a project lacks, or else tsx. */
+function recommendRunner(
+  project: Project,
+  namedRunner: string | undefined,
+): Recommendation {
+  const missing = namedRunner === "bun"
+    ? namedRunner
+    : findUninstalledRunner(project);
+  return {
+    runner: missing ?? "tsx",
+    isRequired: missing !== undefined,
+    install: installCommand(project, missing),
+  };
+}
+
+/** Starts a script in Node.js, or throws an error that says what to install. */
+function launchWithNodeOrFail(
+  script: Script,
+  nodeFlags: readonly Flag[],
+  { runner, install }: Recommendation,
+): Launch {
+  const launched = launchWithAnyRunner(script, nodeFlags);
+  if (launched) return launched;
+  // Missing packages are reported before the missing runner.
+  checkPackages(script);
+  throw new UnreadyProgram(script.path, runner, install, script.project.folder);
 }
 
 /**
