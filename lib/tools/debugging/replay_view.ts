@@ -10,11 +10,8 @@ import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
-import {
-  gotText,
-  plainText,
-  sentText,
-} from "../diagnosis/words/event_words.ts";
+import { gotText, sentText } from "../diagnosis/words/event_words.ts";
+import { plainText } from "../../util/plain_text.ts";
 import { logText, repeatsMessage } from "../diagnosis/words/log_lines.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import { Folding } from "./folding.ts";

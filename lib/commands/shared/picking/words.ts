@@ -1,5 +1,5 @@
 /** The messages that tell the user which program Gyre has chosen, or why it can't choose one. */
-import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { ProgramError } from "../../../tools/languages/shared/program_errors.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";

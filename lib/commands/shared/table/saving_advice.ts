@@ -1,6 +1,6 @@
 /** The commands that record a row's program in `gyre.json`, for the user to copy. */
 import { relative } from "node:path";
-import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";

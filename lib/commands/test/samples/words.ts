@@ -7,7 +7,7 @@ import { formatValue } from "../../../testing/explain/phrases.ts";
 import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
-import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { exitText } from "../../../tools/process/machine.ts";
 import type { SampleResult } from "../../../tools/runner/samples/check.ts";
 import { wholeLine } from "../../../tools/runner/samples/marked_lines.ts";

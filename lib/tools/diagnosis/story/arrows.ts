@@ -24,7 +24,8 @@ import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
 import { messageAt } from "../message_at.ts";
 import { repeatMarks } from "../stacks/places.ts";
-import { describeFate, plainText } from "../words/event_words.ts";
+import { describeFate } from "../words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { briefFields, briefValue, type Focus, focusOn } from "./brief_body.ts";
 import type { Arrow } from "./story.ts";
 

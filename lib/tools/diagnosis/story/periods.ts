@@ -14,7 +14,8 @@ import type { TestResult } from "../../runner/result.ts";
 import { plainFaults } from "../../runner/trace.ts";
 import { listParticipants } from "../selection.ts";
 import { STACK_RULES } from "../stacks/rules.ts";
-import { faultText, plainText, rejectionText } from "../words/event_words.ts";
+import { faultText, rejectionText } from "../words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import type { Period } from "./story.ts";
 
 /** The largest number of faults in a diagram. */

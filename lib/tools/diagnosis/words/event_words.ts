@@ -2,7 +2,6 @@
  * Describes messages and faults in words. Timelines, `gyre show` and `gyre
  * replay` share these descriptions.
  */
-import { stripVTControlCharacters } from "node:util";
 import { formatBody } from "../../../testing/explain/evidence_lines.ts";
 import {
   type AddressedBody,
@@ -17,16 +16,6 @@ import {
   type Fault,
 } from "../../../testing/trace/fault.ts";
 import { excerpt } from "../../../util/shorten.ts";
-
-/**
- * Removes control characters, so that a node's output can't manipulate the
- * terminal.
- */
-export function plainText(text: string): string {
-  return /\p{Cc}/u.test(text)
-    ? stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ")
-    : text;
-}
 
 /** Formats a body without its ids. */
 export function contentText(

@@ -7,7 +7,7 @@ import { type Content, Html, markup } from "../../../util/html.ts";
 import { memoized } from "../../../util/memoized.ts";
 import type { Block } from "../../diagnosis/analysis/source_lines.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import { chooseQuotes } from "../../source/quotes.ts";

@@ -9,7 +9,7 @@ import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import { type Content, Html, mapText, markup } from "../../../util/html.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import type { Invocation } from "../invocation.ts";
 import { LOGO, page } from "./page.ts";

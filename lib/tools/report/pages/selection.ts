@@ -8,7 +8,7 @@ import { isClient } from "../../../testing/explain/messages/message.ts";
 import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { type Html, markup } from "../../../util/html.ts";
 import type { Arrow } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import type { ExcerptRenderer } from "./excerpt_renderer.ts";
 
 /** The rows that a short body and its heading take from the code. */

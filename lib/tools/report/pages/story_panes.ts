@@ -9,7 +9,7 @@ import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { withWarning } from "../../diagnosis/words/ending_words.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { type Note, statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { sequence } from "../diagram/sequence.ts";

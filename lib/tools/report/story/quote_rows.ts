@@ -13,7 +13,7 @@ import {
   type NonEmpty,
 } from "../../../util/non_empty.ts";
 import type { SourceMark } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { markAt, type Quote } from "../../source/quote.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { depthOf, joinShortBlocks } from "./short_blocks.ts";

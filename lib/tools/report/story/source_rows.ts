@@ -1,7 +1,7 @@
 /** Fits the functions of a failure into the rows that a terminal has left. */
 import { isAbsolute, relative } from "node:path";
 import type { Story } from "../../diagnosis/story/story.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 import { placeNamer } from "../../source/place_namer.ts";
 import type { NamedFunction, Quote } from "../../source/quote.ts";
 import { chooseQuotes } from "../../source/quotes.ts";

@@ -17,7 +17,7 @@ import { plural } from "../../../util/plural.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import { plainText } from "../../diagnosis/words/event_words.ts";
+import { plainText } from "../../../util/plain_text.ts";
 
 /** A message type's label is cut after this many characters. */
 const MAX_LABEL_LENGTH = 40;
