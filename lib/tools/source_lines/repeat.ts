@@ -180,8 +180,9 @@ export function examineRepeat(
   { ended, first }: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun,
 ): Repeat {
-  // The machine's load was not measured for the repeat.
-  const grading = { ...ended.grading, wasFree: false };
+  // Gyre's lag can make a missed limit doubtful. But the failed run has already
+  // shown that miss, and the repeat only supplies its lines.
+  const grading = { ...ended.grading, ignoresLag: true };
   const examined = examine({ ...ended, result: run.result, grading });
   const { symptoms, result: { outcome } } = examined;
   if (symptoms === undefined) {

@@ -7,10 +7,13 @@ import { assertEquals } from "@std/assert";
 import { UnbuiltProgram } from "../../../lib/tools/languages/shared/program_errors.ts";
 import { InterruptedBuild } from "../../../lib/tools/languages/shared/toolchain.ts";
 import {
+  examineRepeat,
   type FailedRun,
   lackAfter,
   repeatInRealTime,
 } from "../../../lib/tools/source_lines/repeat.ts";
+import type { ObservedProcess } from "../../../lib/tools/source_lines/observed_run.ts";
+import { testCommand } from "../../support/test_command.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
@@ -71,6 +74,25 @@ for (const [elapsedMs, repeats, reason] of CASES) {
       assertEquals(played, repeats.length);
     }));
 }
+
+test("repeat: one that misses a limit again doesn't pass because Gyre has lagged", () => {
+  const reads = Array.from({ length: 25 }, (_, i) => (
+    { f: "read", result: [7], final: true, node: `n${i}` }
+  ));
+  const { result, options } = testOn(
+    ["3d"],
+    [{ f: "add", value: 7 }, ...reads],
+    { messagesBetweenNodes: 40 * 26 },
+  );
+  const ended = endedRun(result, options, testCommand(["3d"]));
+  const first = examine(ended) as Failed;
+  const { symptoms } = examineRepeat({ ended, first }, {
+    result: { ...result, lag: { share: 0.05, longestMs: 100 } },
+    processes: [{ report: {} } as ObservedProcess],
+    printed: [],
+  });
+  assertEquals(symptoms.key, "message limit");
+});
 
 test("repeat: an error is reported with its first line that says something", () => {
   assertReason(new InterruptedBuild(), "the repeat was interrupted");

@@ -45,6 +45,8 @@ export interface Grading {
   strict: boolean;
   /** Whether the machine had CPU time to spare before and after the test. */
   wasFree?: boolean;
+  /** Whether a missed limit counts even if Gyre's lag may explain it. */
+  ignoresLag?: boolean;
 }
 
 /** The largest number of rejected outputs in a summary. */
@@ -131,10 +133,10 @@ export function summarizeTest(
 function findRelevantLag(
   result: TestResult,
   options: TestOptions,
-  { wasFree = false }: Grading,
+  { wasFree = false, ignoresLag = false }: Grading,
   { hasStableLatencies }: { hasStableLatencies: boolean },
 ): LateRun | undefined {
-  if (result.isShort || result.stoppedEarly) return undefined;
+  if (ignoresLag || result.isShort || result.stoppedEarly) return undefined;
   const showsLatencies = result.outcome === "valid" && hasStableLatencies;
   return findLateRun(result, options, { wasFree, showsLatencies });
 }
