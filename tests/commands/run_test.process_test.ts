@@ -158,6 +158,26 @@ posixTest(
 );
 
 posixTest(
+  "test: a slow reply in a pass gets no retry, nor does a missing reply beside a malformed one",
+  async () => {
+    const slow: FakeProgram = (node) => ({ echo }) =>
+      node.sleep(2000).then(() => ({ echo }));
+    const silentOnce: FakeProgram = () => {
+      let count = 0;
+      return () => ++count === 1 ? new Promise(() => {}) : { type: "wrong" };
+    };
+    const cases = [[slow, "valid"], [silentOnce, "invalid"]] as const;
+    for (const [program, expected] of cases) {
+      using _ = fakeComputer(program);
+      const { grade, result } = await run(
+        "1 --time-limit 0.5 --seed 3 --concurrency 2 --no-fail-fast",
+      );
+      assertEquals([grade, result.retry], [expected, undefined]);
+    }
+  },
+);
+
+posixTest(
   "test: the machine's load is measured only around a run with limits in real time",
   async () => {
     const cases = [

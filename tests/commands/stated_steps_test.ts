@@ -219,6 +219,15 @@ Deno.test("make: any definition but a single plain one is doubtful", () => {
   }
 });
 
+Deno.test("make: a definition may have any operator, with any space before it", () => {
+  for (
+    const text of ["A=1", "A  = 1", "A\t?= 1", "A::=1", "A += 1", "A != x"]
+  ) {
+    const { exported } = findDoubts([{ text: `export ${text}`, number: 0 }]);
+    assertEquals([...exported], ["A"], text);
+  }
+});
+
 Deno.test("builds: the value of a flag is not the source", () => {
   const sources = {
     "rustc a.rs --edition 2021": "R/a.rs",

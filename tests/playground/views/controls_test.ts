@@ -1,5 +1,6 @@
 /** The header, the drawers, the time controls and the editor's tab. */
 import { assert, assertEquals } from "@std/assert";
+import { h } from "preact";
 import type { EditorCallbacks } from "../../../playground/editor/code_mirror.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { createRun, isReplicated, OPENING } from "../../../playground/runs.ts";
@@ -18,6 +19,9 @@ import {
 import { documentation, editor, RenderedPage } from "./rendered_page.ts";
 
 // `rendered_page.ts` has loaded these modules with the globals that they need.
+const { Documentation } = await import(
+  "../../../playground/views/documentation.tsx"
+);
 const { Code } = await import("../../../playground/views/code.tsx");
 const { FileName } = await import("../../../playground/views/file_name.tsx");
 const { Player } = await import("../../../playground/views/player.tsx");
@@ -374,6 +378,22 @@ Deno.test("code: the help starts with the guide for the file's workload, and fin
   assertEquals(page.scrolledTo.at(-1), page.find(".found"));
   await page.click("Help");
   assertEquals(page.lines(".documentation"), []);
+});
+
+Deno.test("code: the help centres the explanation of a name, and stays in place if there is none", async () => {
+  using _editor = replaced<object>(editor, {
+    guideFor: () => "",
+    reference: "<p><code>node.rpc()</code> asks.</p>",
+  });
+  await using page = await RenderedPage.open({ view: () => null });
+  const scrolls: unknown[] = [];
+  using _scrolling = replaced(Element.prototype, {
+    scrollIntoView: (options) => void scrolls.push(options),
+  });
+  for (const name of ["node.unknown", "node.rpc"]) {
+    await page.render(() => h(Documentation, { name }));
+  }
+  assertEquals(scrolls, [{ block: "center" }]);
 });
 
 Deno.test("header: its buttons tell screen readers what is open", async () => {

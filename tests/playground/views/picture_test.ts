@@ -168,6 +168,14 @@ Deno.test("layout: everything lies inside the picture", () => {
   fc.assert(isInside, { seed: 1, numRuns: 400 });
 });
 
+Deno.test("layout: the clients above a node form a row up to the very edge, and then a column", () => {
+  const isInRow = (width: number) => {
+    const { places } = layOut(width, 460, things(1, 3));
+    return places.get("c3")!.y === places.get("c1")!.y;
+  };
+  assertEquals([180, 179].map(isInRow), [true, false]);
+});
+
 Deno.test("layout: a client that has no room above the others goes beside them", () => {
   const groups = [["n0", "n1"], ["n2"]];
   const { places } = layOut(200, 260, things(3, 9, { groups }));

@@ -377,13 +377,19 @@ Deno.test("diagram: it fills the width, unless the lanes would be too close", ()
 /** Draws the last `most` of the first `events` lines of a run of Raft with a client and a store. */
 function drawTrace(
   trace: object[],
-  { events = trace.length, most = 20, clients = false, brokenAt = -99 } = {},
+  {
+    events = trace.length,
+    most = 20,
+    clients = false,
+    brokenAt = -99,
+    isReplicated = true,
+  } = {},
 ): string {
   const firstBreak = { broken: sampleBroken(brokenAt) };
   const run = {
     recorder: record(...trace),
     checker: { firstBreak },
-    isReplicated: true,
+    isReplicated,
   };
   const state = snapshot({
     events,
@@ -392,6 +398,18 @@ function drawTrace(
   });
   return drawRun(run as LoadedRun, state, { most, clients, width: 500 });
 }
+
+Deno.test("diagram: Raft's types take the first colours only in a replicated run", () => {
+  const trace = [send(1, 0, "n0", "n1", { type: "a" })];
+  const excerpt = record(...trace).excerpt(1, 20);
+  const withFirstColour = drawDiagram(excerpt, ["a"], ["n0", "n1"], 500);
+  assertEquals(
+    [false, true].map((isReplicated) =>
+      drawTrace(trace, { isReplicated }) === withFirstColour
+    ),
+    [true, false],
+  );
+});
 
 Deno.test("diagram: only those that have sent or received get a lane, and clients only on request", () => {
   const trace = [

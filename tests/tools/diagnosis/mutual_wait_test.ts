@@ -4,6 +4,8 @@ import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { assertEquals } from "@std/assert";
 import { MUTUAL_WAIT } from "../../../lib/tools/diagnosis/stacks/mutual_wait.ts";
+import { examined } from "./diagnosed.ts";
+import { resultOf } from "./scripted_result.ts";
 
 const TEST = "3b --node-count 3 --time-limit 2 --rate 20 --latency 100";
 const WAIT = /seem to wait for each other's replies: n\d sent "copy" to n\d/;
@@ -42,4 +44,20 @@ Deno.test("mutual wait: stuck nodes whose messages never needed a reply don't wa
   const { text } = await testProgram(TEST, program);
   match(text, /stuck|No final read/);
   doesNotMatch(text, WAIT);
+});
+
+Deno.test("mutual wait: it is an observation in a failed run, and a hint in a valid one", () => {
+  const result = resultOf((run) => {
+    for (const [node, peer] of [["n0", "n1"], ["n1", "n0"]] as const) {
+      run.operation(
+        { f: "add", node, unanswered: "timeout", completedAt: 5000 },
+        () => run.ask(node, peer, { type: "copy" }),
+      );
+    }
+  });
+  const notes = [
+    ...MUTUAL_WAIT.notes!(examined(result)),
+    ...MUTUAL_WAIT.cautions!(result),
+  ];
+  assertEquals(notes.map(({ label }) => label), ["Seen", "Hint"]);
 });

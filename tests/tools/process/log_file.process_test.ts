@@ -3,6 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { assert, assertEquals } from "@std/assert";
 import { LogFile, MAX_LOG_BYTES } from "../../../lib/tools/process/log_file.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
+import { replaced } from "../../support/replaced.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -24,6 +25,23 @@ test("a batch reaches the file while the program still runs", async () => {
   assertEquals(Deno.readTextFileSync(path), "");
   while (Deno.readTextFileSync(path) === "") await setImmediate();
   assertEquals(Deno.readTextFileSync(path), "a");
+  file.close();
+});
+
+test("each batch gets one timer of its own", () => {
+  const timers: (() => void)[] = [];
+  using _timers = replaced<object>(globalThis, {
+    setTimeout: (fire: () => void) => timers.push(fire),
+    clearTimeout() {},
+  });
+  const path = join(temporaryFolder(), "n0.log");
+  const file = new LogFile(path, { isBatched: true });
+  for (const batch of ["ab", "cd"]) {
+    for (const letter of batch) file.write(encode(letter));
+    assertEquals(timers.length, 1);
+    timers.pop()!();
+  }
+  assertEquals(Deno.readTextFileSync(path), "abcd");
   file.close();
 });
 

@@ -199,6 +199,22 @@ Deno.test("shrinking tries the same cuts on every machine, and finds the request
   ]]);
 });
 
+Deno.test("shrinking tries the suspects with new timings only if there are several, as in a race", async () => {
+  const triesNewTiming = async (needed: number[]) => {
+    const { first } = failingWith(needed);
+    const tried: Cut[] = [];
+    await shrinkRun(WHOLE, first, {
+      run: (cut) => (tried.push(cut), Promise.resolve(undefined)),
+      // The removal of nodes is the step after the suspects.
+      isOver: () => tried.some(({ nodes }) => nodes),
+      onAttempt() {},
+    });
+    return tried.some(({ timing }) => timing !== undefined);
+  };
+  assertEquals(await triesNewTiming([4]), false);
+  assertEquals(await triesNewTiming([4, 15]), true);
+});
+
 Deno.test("shrinking in real time draws its cuts from the seed, and keeps the smallest failure", async () => {
   const { first, tried, context } = failingWith([4]);
   const { cut } = await shrinkAtOnce(WHOLE, first, context);

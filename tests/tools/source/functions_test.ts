@@ -87,6 +87,20 @@ Deno.test("functions: a decorator registers a handler, but the event of a stream
   assertEquals(handles("a.js", 'input.on("line", () => {', "  x"), undefined);
 });
 
+Deno.test("functions: a registration may have a longer name, type arguments and any quotes", () => {
+  const handles = (call: string) =>
+    functionsIn("a.js", `${call}, () => {`, "  x").around(2).handles;
+  const calls = [
+    'node.onMessage("poll"',
+    'node.on<Poll>("poll"',
+    "node.handle('poll'",
+    "router.route(`poll`",
+  ];
+  for (const call of calls) assertEquals(handles(call), "poll", call);
+  assertEquals(handles('node.on("data-sync"'), "data-sync");
+  assertEquals(handles('button("poll"'), undefined);
+});
+
 /** Returns the essential lines of a function in Go. */
 function essential(body: string[], blamed?: number): string[] {
   const lines = [

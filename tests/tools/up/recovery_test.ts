@@ -74,3 +74,15 @@ for (const [states, expected] of Object.entries(CASES)) {
     assertEquals(steps.join(", "), expected);
   });
 }
+
+Deno.test("--recover: a node without data consents only if it waits to join, and isn't the source", () => {
+  const stepWith = (states: string) => {
+    const running = states.split(" ")
+      .flatMap((state, i) => nodeIn(state, `n${i + 1}`, "n1,n2,n3"));
+    return decideStep(running.find(({ journal }) => journal)!, source, running);
+  };
+  assertEquals(["journal empty absent", "blank journal blank"].map(stepWith), [
+    { missing: 1, awaited: ["n2", "n3"], strangers: [] },
+    { missing: 1, awaited: ["n1"], strangers: [] },
+  ]);
+});

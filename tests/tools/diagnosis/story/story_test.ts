@@ -184,6 +184,25 @@ Deno.test("story: the remarks name a substitute only in the report, and lag only
   );
 });
 
+Deno.test("story: if no partition has split the cluster, a test suggests a search, and a search more seeds", () => {
+  const result = resultOf((run) =>
+    run.operation({ f: "echo" }, () => run.call("n0", "n1", { type: "a" }))
+  );
+  const stepAfter = (search: EndedRun["search"]) =>
+    storyIn(result, {
+      ...endedRun(result, {
+        ...options,
+        nodeIds: ["n0", "n1"],
+        nemesis: ["partition"],
+      }),
+      search,
+    }).remarks.find(({ kind }) => kind === "no-split")?.text.split(". ").at(-1);
+  assertEquals([undefined, { verdict: "Passed" }].map(stepAfter), [
+    "To try more partitions, use gyre sim.",
+    "Try more seeds.",
+  ]);
+});
+
 Deno.test("story: the counts of messages include the set-up", () => {
   const setUp =
     resultOf((run) => run.at(-1).call("c0", "n0", { type: "init" })).messages;

@@ -2,10 +2,12 @@
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { match, notDeepEqual } from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { HOLD_IMPORT } from "../../../../lib/tools/languages/runtime.ts";
 import {
   type Guest,
   Unsupported,
 } from "../../../../lib/tools/process/guest.ts";
+import type { NodeExperiment } from "../../../../lib/tools/process/lock_experiment.ts";
 import {
   MachineError,
   type ProcessExit,
@@ -61,7 +63,12 @@ interface Observed {
   exit?: ProcessExit;
 }
 type Start = (
-  options?: { node?: string; seed?: number; args?: string[] },
+  options?: {
+    node?: string;
+    seed?: number;
+    args?: string[];
+    experiment?: NodeExperiment | undefined;
+  },
 ) => Observed;
 
 /** Runs one test of a program. `use` may start it several times. */
@@ -72,10 +79,11 @@ function withGuests<T>(
   return withProgram(code, async (file) => {
     const guests = await openWasiGuests(file);
     const started: Guest[] = [];
-    const start: Start = ({ seed = 1, ...options } = {}) => {
+    const start: Start = ({ seed = 1, experiment, ...options } = {}) => {
       const clock = new NodeClock(Date.UTC(2024, 0, 1));
       const guest = guests.create({ file, ...options }, {
         clock,
+        experiment,
         index: started.length,
         random: (purpose) => new Random(seed, purpose),
         output: (bytes) => seen.stdout = Buffer.concat([seen.stdout, bytes]),
@@ -120,6 +128,14 @@ test("wasi: a read blocks until input arrives, and returns nothing at its end", 
     assertEquals(String(node.stdout), "one\n");
     assertEquals(node.exit, { code: 0, signal: null });
   }));
+
+test("wasi: a lock is asked for its place only in an experiment", async () => {
+  const code = [call("gyre.hold", 0), write(STDOUT, ERRNO_AT, 4)];
+  const answerIn = async (experiment?: NodeExperiment) =>
+    (await runOnce(code, { experiment })).stdout.readInt32LE();
+  assertEquals(await answerIn(), 0);
+  assertEquals(await answerIn({} as NodeExperiment), HOLD_IMPORT.askPlace);
+});
 
 test("wasi: a read doesn't block after the program sets NONBLOCK", async () => {
   const { exit } = await runOnce([
