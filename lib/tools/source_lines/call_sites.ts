@@ -61,7 +61,7 @@ export class CallSites {
     const sendingFiles = new Set<string | undefined>();
     for (const stack of this.#usualStacks) {
       const [lead] = this.trim(stack);
-      if (lead && this.#countTypes(lead) === 1) sendingFiles.add(lead.file);
+      if (lead && !this.isShared(lead)) sendingFiles.add(lead.file);
     }
     // Without a file that sends its own messages, no file can be its helper.
     if (sendingFiles.size === 0) return [];

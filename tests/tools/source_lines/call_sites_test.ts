@@ -74,6 +74,13 @@ Deno.test("call sites: a file that only passes on the messages of another is a h
   assertEquals(shared.helperFiles(), []);
 });
 
+Deno.test("call sites: a file whose handlers return their replies is not a helper", () => {
+  const sites = new CallSites();
+  sites.add([{ ...at(3, "node"), isHandler: true }], ["read_ok"]);
+  sites.add([at(5, "gossip")], ["gossip"]);
+  assertEquals(sites.helperFiles(), []);
+});
+
 Deno.test("call sites: a recursive call is named once", () => {
   const stack = [at(1), at(2), at(2)];
   const sites = new CallSites();
