@@ -25,9 +25,10 @@ const TIMESTAMP = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/;
 const REPORT_END = /^Total +\d+ +\d+$/;
 /**
  * Matches the classes with which the garbage collector fills gaps in the heap.
- * Older JVMs use arrays of `int` for that, whose class is "[I".
+ * Older JVMs use arrays of `int` for that, whose class is "[I". So a node's own
+ * arrays of `int` don't count either, on any JVM.
  */
-const FILLER = /Filler|^\[I$/;
+const FILLER = /\bL?jdk\.internal\.vm\.Filler|^\[I$/;
 /** Captures the outer class and the suffix of a lambda or an anonymous class, such as "Node$1". */
 const UNNAMED = /^(.+?)(\$\$Lambda.*|(?:\$\d+)+)$/;
 /** The separator before an inner class. That of a local class includes a number. */
