@@ -9,7 +9,10 @@ import type { Reservation } from "../../../tools/diagnosis/analysis/reservations
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../../util/plain_text.ts";
 import { exitText } from "../../../tools/process/machine.ts";
-import type { SampleResult } from "../../../tools/runner/samples/check.ts";
+import {
+  isFailed,
+  type SampleResult,
+} from "../../../tools/runner/samples/check.ts";
 import { wholeLine } from "../../../tools/runner/samples/marked_lines.ts";
 import {
   readMessage,
@@ -64,9 +67,8 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 
 /** Returns the evidence of a failure, or the remarks on a pass. */
 export function describeSample(result: Judged, isVerbose: boolean): string[] {
-  const { number, difference, doubt, uncompared, unanswered, exit, log } =
-    result;
-  if (difference) {
+  const { number, doubt, uncompared, unanswered, exit, log } = result;
+  if (isFailed(result)) {
     const evidence = evidenceLines(result);
     if (doubt) evidence.push(adviseOnDoubt(doubt));
     return formatParagraph(number, `${failureText(result)}.`, evidence);

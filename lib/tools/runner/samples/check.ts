@@ -7,6 +7,7 @@ import { isObject } from "../../../util/is_object.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { compare, type Comparison } from "./compare.ts";
+import type { Difference } from "./difference.ts";
 import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
 import type { Output, Piping } from "./pipe.ts";
 import { readJson } from "./messages.ts";
@@ -52,6 +53,16 @@ export interface SampleResult extends Output, Comparison {
   addedArgs?: readonly string[];
   /** Whether lines are missing only if the input ends. */
   losesAtEnd?: boolean;
+}
+
+/** The result of a sample whose output differs from the expected one. */
+export interface FailedSample extends SampleResult {
+  difference: Difference;
+}
+
+/** Whether a sample has failed. */
+export function isFailed(result: SampleResult): result is FailedSample {
+  return result.difference !== undefined;
 }
 
 /**

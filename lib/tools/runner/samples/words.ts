@@ -4,8 +4,7 @@
 import { exitText } from "../../process/machine.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
-import type { SampleResult } from "./check.ts";
-import type { Difference } from "./difference.ts";
+import type { FailedSample, SampleResult } from "./check.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
@@ -14,21 +13,15 @@ import { excerpt } from "../../../util/shorten.ts";
 /** The number of log lines that are shown, and the most characters of each. */
 const LOG = { lines: 8, width: 200 };
 
-function requireDifference({ difference, sample }: SampleResult): Difference {
-  if (!difference) throw new Error(`${sample.name} has not failed`);
-  return difference;
-}
-
 /** Describes the difference of a sample that has failed. */
-export function failureText(result: SampleResult): string {
+export function failureText(result: FailedSample): string {
   const { runs } = result;
   const when = runs > 1 ? `, but only in run ${runs}` : "";
   return differenceText(result) + when;
 }
 
-function differenceText(result: SampleResult): string {
-  const { sample, exit, lines } = result;
-  const difference = requireDifference(result);
+function differenceText(result: FailedSample): string {
+  const { sample, difference, exit, lines } = result;
   const { line, expected, found, allowsMessages, isOnlyMsgId } = difference;
   if (isOnlyMsgId) {
     return `the output differs only in msg_id, first in line ${line}`;
@@ -47,9 +40,8 @@ function differenceText(result: SampleResult): string {
 }
 
 /** Shows the difference, the end of stderr, and any cause. */
-export function evidenceLines(result: SampleResult): string[] {
-  const { log, losesAtEnd } = result;
-  const difference = requireDifference(result);
+export function evidenceLines(result: FailedSample): string[] {
+  const { difference, log, losesAtEnd } = result;
   const lines = [...markedLines(difference), ...logLines(log)];
   if (losesAtEnd) {
     lines.push(

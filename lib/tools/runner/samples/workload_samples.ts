@@ -10,6 +10,7 @@ import { logFileIn, type ProcessesContext } from "../processes.ts";
 import {
   checkSample,
   explainEarlyExit,
+  isFailed,
   type Pipe,
   type SampleOptions,
   type SampleResult,
@@ -57,12 +58,11 @@ function chooseMode(
 /** Converts the results of samples to the findings of a test. */
 export function sampleFindings(results: readonly SampleResult[]): Finding[] {
   if (results.length === 0) return [];
-  const problems = results.flatMap((result): Problem[] => {
-    if (!result.difference) return [];
+  const problems = results.filter(isFailed).map((result): Problem => {
     const { found, expected } = result.difference;
     const headline = `${result.sample.name}: ${failureText(result)}`;
     const text = [headline, ...evidenceLines(result)].join("\n");
-    return [{ kind: "wrong-value", values: [found, expected], text }];
+    return { kind: "wrong-value", values: [found, expected], text };
   });
   return toFindings(SAMPLES_CHECK, problems, `${results.length} sample cases`);
 }

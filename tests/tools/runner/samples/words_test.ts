@@ -1,5 +1,8 @@
-import { assertEquals } from "@std/assert";
-import type { SampleResult } from "../../../../lib/tools/runner/samples/check.ts";
+import { assert, assertEquals } from "@std/assert";
+import {
+  isFailed,
+  type SampleResult,
+} from "../../../../lib/tools/runner/samples/check.ts";
 import { compare } from "../../../../lib/tools/runner/samples/compare.ts";
 import { markedLines } from "../../../../lib/tools/runner/samples/marked_lines.ts";
 import {
@@ -33,36 +36,42 @@ function resultOf(
   };
 }
 
+function failureOf(...args: Parameters<typeof resultOf>) {
+  const result = resultOf(...args);
+  assert(isFailed(result));
+  return result;
+}
+
 Deno.test("each kind of difference has its own sentence", () => {
   assertEquals(
-    failureText(resultOf(["a"], ["b"], { runs: 2 })),
+    failureText(failureOf(["a"], ["b"], { runs: 2 })),
     "line 1 of the output differs, but only in run 2",
   );
   assertEquals(
-    failureText(resultOf(["a"], ["a", "b"])),
+    failureText(failureOf(["a"], ["a", "b"])),
     "line 2 of the output is not expected",
   );
   assertEquals(
-    failureText(resultOf(["a"], ["a", "b"], {}, [withId(1)])),
+    failureText(failureOf(["a"], ["a", "b"], {}, [withId(1)])),
     "line 2 of the output is not a message",
   );
   assertEquals(
-    failureText(resultOf([withId(0)], [withId(1)])),
+    failureText(failureOf([withId(0)], [withId(1)])),
     "the output differs only in msg_id, first in line 1",
   );
   assertEquals(
-    failureText(resultOf(["a", "b"], ["a"])),
+    failureText(failureOf(["a", "b"], ["a"])),
     "the program printed 1 of 2 lines within 2 s",
   );
   assertEquals(
-    failureText(resultOf(["a"], [], exit(1))),
+    failureText(failureOf(["a"], [], exit(1))),
     "the program exited with code 1 after 0 of 1 line",
   );
 });
 
 Deno.test("advice on msg_id needs a sample that counts from 0, and names the flag for a random id", () => {
   const advice = (expected: number, found: number) =>
-    evidenceLines(resultOf([withId(expected)], [withId(found)])).slice(2);
+    evidenceLines(failureOf([withId(expected)], [withId(found)])).slice(2);
   assertEquals(advice(1, 2), []);
   assertEquals(advice(0, 1), [
     "Fix: give each message, including replies, a msg_id that counts up from 0.",
