@@ -17,11 +17,16 @@ import { TEST } from "../shared/test_options/flags.ts";
 
 /** A test that fails within this many requests needs no shorter run. */
 const FEW_REQUESTS = 3;
-/** The flags that `gyre sim` refuses, ignores, or reads differently. */
+/** The flags that `simArguments` doesn't copy from the test's command line. */
 const NOT_COPIED: readonly string[] = [
+  // It writes these itself, in the form that `gyre sim` takes.
   "workload",
-  ...flagsWithTrait(TEST.flags, "neutral"),
   ...flagsWithTrait(TEST.flags, "names-nodes"),
+  // It also writes `--bin` and `--env`. The other neutral flags, such as `--seed`,
+  // `--date` and `--strict`, don't define the challenge, so the search uses its
+  // own defaults.
+  ...flagsWithTrait(TEST.flags, "neutral"),
+  // These would have no effect.
   ...flagsWithTrait(TEST.flags, "ignored-by-sim"),
 ];
 
