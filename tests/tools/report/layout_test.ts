@@ -2,10 +2,8 @@
 import { assertEquals } from "@std/assert";
 import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
 import type { Story } from "../../../lib/tools/diagnosis/story/story.ts";
-import {
-  layOutStory,
-  layOutWithin,
-} from "../../../lib/tools/report/story/layout.ts";
+import { layOutStory } from "../../../lib/tools/report/story/layout.ts";
+import { layOutWithin } from "../../../lib/tools/report/story/layout_within.ts";
 import { BRIEF, type Style } from "../../../lib/tools/report/story/style.ts";
 import { block, mark, outlined, PYTHON, sourcesOf } from "../source/sources.ts";
 import { arrow, failure, note, TAGGED } from "./story_parts.ts";

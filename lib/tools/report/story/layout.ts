@@ -3,25 +3,19 @@
  * everything below the verdict's opening lines: the cause, the timeline, the
  * quoted source and the advice.
  */
-import { stripVTControlCharacters } from "node:util";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { statementLines } from "../../diagnosis/words/note.ts";
 import type { Sources } from "../../source/sources.ts";
 import { essentialEvents, reservedRows } from "../evidence/timeline.ts";
-import { firstLines, shortTimeline } from "./fit.ts";
+import { shortTimeline } from "./fit.ts";
 import { listOpeningLines } from "./opening.ts";
 import { type Parts, renderParts, terminalLines } from "./parts.ts";
-import { rowsOf, SCREEN, sentenceRows, type Style } from "./style.ts";
+import { rowsOf, SCREEN, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
 
 /** Placeholders for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
-/**
- * One part may take the share `most` of a small screen, but always gets
- * `leastRows`, which fit a whole sentence.
- */
-const PART_SHARE = { most: 0.4, leastRows: 4 };
 /** The largest number of rows of source, which `--verbose` shows. */
 const MAX_SOURCE_ROWS = 200;
 
@@ -45,7 +39,10 @@ export function layOutStory(
   return joinParts(parts, fitEvidence(run, parts, style));
 }
 
-function hasOnlyCaveats({ isComplete, hasLookedForLines }: Story): boolean {
+/** Whether a story has nothing to add to the opening lines, except caveats. */
+export function hasOnlyCaveats(
+  { isComplete, hasLookedForLines }: Story,
+): boolean {
   return isComplete && !hasLookedForLines;
 }
 
@@ -107,74 +104,12 @@ function joinParts(
   ];
 }
 
-/**
- * Lays out as much of a story as fits into `rows`. The parts take their rows in
- * the order of their importance.
- */
-export function layOutWithin(
-  run: Diagnosed,
-  sources: Sources,
-  rows: number,
-  style: Style,
-): string[] {
-  const { story } = run.diagnosis;
-  if (hasOnlyCaveats(story)) {
-    return [...firstLines(terminalLines(story.caveats), rows, style)];
-  }
-  const parts = renderParts(run, sources, style);
-  const share = Math.max(
-    PART_SHARE.leastRows,
-    Math.floor(rows * PART_SHARE.most),
-  );
-  let rowsLeft = rows;
-  // Takes up to `most` of the remaining rows for a part.
-  const take = (lines: readonly string[], most = rowsLeft) => {
-    const limit = Math.min(most, rowsLeft);
-    const taken = firstLines(wrapLongLines(lines, style), limit, style);
-    rowsLeft -= rowsOf(taken, style);
-    return taken;
-  };
-
-  // Without this sentence, the other parts would seem to describe the first run.
-  const repeat = take(parts.repeat, share);
-  if (repeat.length === 0 && parts.repeat.length > 0) return [];
-  const keptForTimeline = Math.min(rowsLeft, countEssentialRows(parts, style));
-  rowsLeft -= keptForTimeline;
-  const source = take(parts.source({ room: Math.min(share, rowsLeft) }));
-  const caveats = take(parts.caveats, share);
-  const cause = take(parts.cause, share);
-  const advice = take(parts.advice, share);
-  const uncaught = take(parts.uncaught, share);
-  const details = take(parts.details, share);
-  const facts = take(parts.facts, share);
-  rowsLeft += keptForTimeline;
-  const timeline = take(shortTimeline(parts.events, rowsLeft, style));
-  const end = [...caveats, ...take(parts.remarks({ isFolded: false }))];
-
-  const below = [cause, timeline, facts, uncaught, source, advice, end];
-  const blanks = [repeat, ...below].filter((part) => part.length > 0).length;
-  return blanks <= rowsLeft
-    ? [...spaced([repeat]), ...details, ...spaced(below)]
-    : [repeat, details, ...below].flat();
-}
-
-function countEssentialRows({ events }: Parts, style: Style): number {
+/** Counts the rows of those events that a timeline should never lose. */
+export function countEssentialRows({ events }: Parts, style: Style): number {
   return timelineRows(essentialEvents(events), style).length;
 }
 
-/**
- * Splits the lines that the terminal would wrap, so that they can be cut. Split
- * lines lose their colours.
- */
-function wrapLongLines(lines: readonly string[], style: Style): string[] {
-  return lines.flatMap((line) =>
-    rowsOf([line], style) > 1
-      ? sentenceRows(stripVTControlCharacters(line), style)
-      : line
-  );
-}
-
 /** Puts a blank line before each part that isn't empty. */
-function spaced(parts: readonly (readonly string[])[]): string[] {
+export function spaced(parts: readonly (readonly string[])[]): string[] {
   return parts.flatMap((part) => part.length > 0 ? ["", ...part] : []);
 }

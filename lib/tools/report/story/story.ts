@@ -9,7 +9,8 @@ import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { statementLines } from "../../diagnosis/words/note.ts";
 import { readSources } from "../../source/own_source.ts";
 import type { Sources } from "../../source/sources.ts";
-import { layOutStory, layOutWithin } from "./layout.ts";
+import { layOutStory } from "./layout.ts";
+import { layOutWithin } from "./layout_within.ts";
 import { listOpeningLines } from "./opening.ts";
 import type { Style } from "./style.ts";
 
