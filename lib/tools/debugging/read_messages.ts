@@ -36,10 +36,11 @@ export async function readHeader(file: string): Promise<RunHeader | undefined> {
     if (firstLine === undefined) continue; // the line is longer than one chunk
     const header = tryParseExact(firstLine);
     if (!isObject(header) || header["e"] !== "run") return undefined;
-    if (header["format"] !== FORMAT) {
+    const { format } = header;
+    if (typeof format === "number" && format > FORMAT) {
       throw new UsageError(`${file} is from a later version: update Gyre`);
     }
-    return hasHeaderFields(header) ? header : undefined;
+    return format === FORMAT && hasHeaderFields(header) ? header : undefined;
   }
   return undefined;
 }

@@ -46,6 +46,9 @@ const outcomeOfLines = (...lines: unknown[]) =>
 test("stored run: a header with a field of the wrong type is damaged", async () => {
   const flaws = [
     { e: "log" },
+    { format: undefined },
+    { format: "2" },
+    { format: 0 },
     { nodes: 1 },
     { leftOut: null },
     { blame: { operations: 1 } },
