@@ -28,7 +28,8 @@ let shell: Shell | undefined;
 const groups = new Set<number>();
 
 /**
- * Makes sure that a process group is killed when this process ends.
+ * Makes sure that a process group is killed when this process ends. The group
+ * is unguarded from its start until this returns, usually a few ms later.
  *
  * @param pid The id of the group's leader.
  */
