@@ -6,6 +6,7 @@
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
+import { isNonZeroId } from "../../../testing/explain/messages/linker.ts";
 import {
   bySendOrder,
   hasArrived,
@@ -209,9 +210,9 @@ function findSumWithoutCopies(
 ): Omit<Losses, "isFinal"> | undefined {
   // A message without an id is a group of its own.
   const copyKeyOf = (message: TracedMessage) =>
-    message.body.msg_id === undefined
-      ? message
-      : `${message.src} ${message.body.msg_id}`;
+    isNonZeroId(message.body.msg_id)
+      ? `${message.src} ${message.body.msg_id}`
+      : message;
   const groups = [...groupBy(sent, copyKeyOf).values()];
   const lostGroups = groups.filter((copies) => copies.every(isLost));
   const messages = lostGroups.flat().sort(bySendOrder);

@@ -118,10 +118,21 @@ Deno.test("losses: the copies of a message count once, and not at all if one arr
 Deno.test("losses: messages with the same id are not copies if their amounts differ", () => {
   const script: Script = (run) => {
     add(run, 2);
-    for (const delta of [2, 3]) tell(run, delta, LOST, { msg_id: 0 });
+    for (const delta of [2, 3]) tell(run, delta, LOST, { msg_id: 70 });
   };
   const losses = lossesIn(script, sum(0, 2));
   assertEquals([losses?.count, losses?.sum], [2, undefined]);
+});
+
+Deno.test("losses: equal messages are not copies if their id is a zero value", () => {
+  for (const msg_id of [undefined, null, 0, ""]) {
+    const script: Script = (run) => {
+      add(run, 2);
+      for (const delta of [2, 2]) tell(run, delta, LOST, { msg_id });
+    };
+    const losses = lossesIn(script, sum(0, 2));
+    assertEquals([msg_id, losses?.count, losses?.sum], [msg_id, 2, undefined]);
+  }
 });
 
 Deno.test("losses: only a loss without a later message is final", () => {
