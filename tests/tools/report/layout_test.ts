@@ -154,6 +154,17 @@ Deno.test("layout: in few rows, the essential events, the source and the caveats
   assertEquals(within(23).filter((line) => line === "").length, 8);
 });
 
+Deno.test("layout: a repeat's story is left out if there is no room to say that it is a repeat", () => {
+  const run = failure({
+    ...ALL_PARTS,
+    aboutRepeat: ["A repeat.", "It differs."],
+    arrows: [],
+  });
+  const within = (rows: number) => layOutWithin(run, SOURCES, rows, BRIEF);
+  assertEquals(within(1), []);
+  assertEquals(within(2), ["A repeat.", "It differs."]);
+});
+
 Deno.test("layout: in few rows, a part takes at most two fifths of them, or four", () => {
   const run = failure({
     notes: [note("Cause", "a", { rows: Array(30).fill("row") })],
