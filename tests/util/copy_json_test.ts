@@ -1,11 +1,11 @@
-import { assertEquals, assertNotStrictEquals, assertThrows } from "@std/assert";
+import { assert, assertEquals, assertThrows } from "@std/assert";
 import { copyJson } from "../../lib/util/copy_json.ts";
 
 Deno.test("a copy shares no object with its original", () => {
   const original = { list: [{ n: 1 }] };
   const copy = copyJson(original);
   assertEquals(copy, original);
-  assertNotStrictEquals(copy.list[0], original.list[0]);
+  assert(copy.list[0] !== original.list[0]);
 });
 
 Deno.test("a copy has only what a message would carry", () => {
