@@ -160,18 +160,14 @@ test("README.md has at most 125 lines", () => {
   assert(readFromRoot("README.md").trimEnd().split("\n").length <= 125);
 });
 
-/** Returns the text of a page that counts towards the limit on words. */
-function countedText(path: string): string {
-  const isReference = path.startsWith("docs/reference/");
-  return isReference
-    ? readFromRoot(path).replace(/^\|.*/gm, "")
-    : readFromRoot(path);
-}
-
-test("the manual has at most 25,000 words, besides the tables of the reference", () => {
-  const text = filesLike(/\.md$/, "docs/").map(countedText).join("\n");
-  const { length } = text.trim().split(/\s+/);
-  assert(length <= 25_000, `it has ${length} words: leave out a topic`);
+test("the manual has at most 21,000 words, besides the reference", () => {
+  const pages = filesLike(/\.md$/, "docs/")
+    .filter((path) => !path.startsWith("docs/reference/"));
+  const { length } = pages.map(readFromRoot).join("\n").trim().split(/\s+/);
+  assert(
+    length <= 21_000,
+    `it has ${length} words: remove a topic, and don't shorten sentences`,
+  );
 });
 
 test("the index lists every page, except those that keep printed links working", () => {
