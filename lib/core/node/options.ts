@@ -95,7 +95,7 @@ export interface NodeOptions {
   /**
    * The interval at which the node looks for expired RPCs, in ms.
    *
-   * @default none: the node looks at the earliest deadline
+   * @default none, so the node looks when the earliest deadline is due
    */
   reapIntervalMs?: number | undefined;
   /**
@@ -106,10 +106,10 @@ export interface NodeOptions {
    */
   inputGraceMs?: number | undefined;
   /**
-   * The time limit for a reply, from when a client's request became readable, in ms
-   * from 1; `Infinity` for no limit. Overdue replies are dropped, logged, and
-   * counted in `dropped_replies`: Maelstrom removes clients that have timed out,
-   * and stops reading the output of a node that sends a message to one of them.
+   * The time limit for a reply to a client, in ms: at least 1, or `Infinity` for no
+   * limit. It counts from when the request became readable. Overdue replies are
+   * dropped, logged, and counted in `dropped_replies`, because Maelstrom stops
+   * reading the output of a node that replies to a client that has timed out.
    * {@linkcode Node.on} takes a limit for one type of request. The limit of
    * `init` is at least 9.5 s. Replies to other nodes have no limit. The default is
    * half a second less than Maelstrom's clients wait.

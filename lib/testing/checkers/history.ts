@@ -38,7 +38,7 @@ export interface HistoryEntry extends Operation {
   completedAt: number;
   /** Whether the operation took effect. */
   status: OperationStatus;
-  /** The result in the reply. */
+  /** The result that the workload took from the reply, if the status is "ok". */
   result?: unknown;
   /** A description of the error reply or timeout. */
   error?: string;
@@ -78,11 +78,11 @@ export interface HistoryEntry extends Operation {
 
 /** A result of a checker. */
 export interface Finding extends Facts {
-  /** The check's name. */
+  /** The check's name. Your own checks may have any name. */
   check: string;
   /**
-   * "unknown" means that the checker reached a limit, or that there was nothing
-   * to check.
+   * The verdict. "unknown" means that the checker reached a limit, or that there
+   * was nothing to check.
    */
   outcome: "pass" | "fail" | "unknown";
   /** A human-readable description. Its wording may change between versions. */

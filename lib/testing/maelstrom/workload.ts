@@ -15,7 +15,7 @@ export interface WorkloadClient {
   readonly id: string;
   /** The node that gets the client's next operation. */
   readonly node: string;
-  /** The client's completed operations, in order. */
+  /** The client's operations that have ended, whatever their status, oldest first. */
   readonly history: readonly HistoryEntry[];
 }
 
@@ -45,11 +45,11 @@ export interface WorkloadClient {
  */
 export interface Workload {
   /**
-   * Generates an operation. If the implementation declares the `client`
-   * parameter, it is called just before the client sends each operation.
-   * Otherwise all operations are generated in advance. The test is
-   * `generate.length`, so don't use default values or rest parameters, and give
-   * a wrapper as many parameters as the function that it wraps.
+   * Generates an operation. If your function declares the `client` parameter,
+   * the simulator calls it just before the client sends each operation.
+   * Otherwise it generates the operations in advance. It counts the parameters
+   * with `generate.length`, so don't use default values or rest parameters, and
+   * give a wrapper as many parameters as the function that it wraps.
    *
    * @param index The operation's number, from 0.
    * @param nodes The nodes' ids.
@@ -64,9 +64,10 @@ export interface Workload {
     client?: WorkloadClient,
   ): Operation;
   /**
-   * Builds the request for an operation. As in Maelstrom, the reply's type must
-   * be the request's type followed by `_ok`. Any other type is a `reply-type`
-   * violation.
+   * Returns the body of an operation's request: its `type` and its other fields.
+   * The client adds the `msg_id`. As in Maelstrom, the reply must be an error,
+   * or have the request's type followed by `_ok`. Any other type is a
+   * `reply-type` violation.
    */
   request(operation: Operation): SendBody;
   /**
@@ -76,15 +77,15 @@ export interface Workload {
    */
   replies?: ReplySchemas;
   /**
-   * Extracts an operation's result from its reply. By default this is the
-   * body's `value`.
+   * Extracts an operation's result from its reply. It isn't called for an error
+   * reply. By default, the result is the reply's field `value`.
    */
   result?(operation: Operation, reply: Body): unknown;
   /**
-   * Returns the operations to send as soon as `entry` has completed. The same
-   * client sends them to the same node.
+   * Returns the operations to send as soon as `entry` has ended, whatever its
+   * status. The same client sends them to the same node.
    *
-   * @param entry The completed operation.
+   * @param entry The operation that has ended.
    */
   followUp?(entry: HistoryEntry, client: WorkloadClient): Operation[];
   /**
@@ -142,7 +143,7 @@ export interface Workload {
    */
   latencies?(history: readonly HistoryEntry[]): Record<string, number[]>;
   /**
-   * Checks a whole history.
+   * Checks the whole history at the end of a run, and returns the findings.
    *
    * @param history All operations, in the order in which they were invoked.
    */

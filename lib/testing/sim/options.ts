@@ -65,7 +65,8 @@ export interface SimulationOptions {
    */
   bytes?: BytesOptions | undefined;
   /**
-   * The faults to inject. Given only kinds, the seed chooses times and details.
+   * The faults to inject. If you list only their kinds, the seed chooses their
+   * times and details.
    *
    * @default {[]}
    */
@@ -127,8 +128,7 @@ export interface SimulationOptions {
   /** Replaces `clients`: each node gets this many clients of its own, as in Maelstrom. */
   clientsPerNode?: number;
   /**
-   * The time during which clients send requests and faults occur, in ms. A quiet
-   * period follows.
+   * The time during which clients send requests and faults occur, in ms.
    *
    * @default {10_000}
    */
@@ -151,7 +151,7 @@ export interface SimulationOptions {
    * it once.
    */
   checks?: readonly Check[] | (() => readonly Check[]) | undefined;
-  /** Runs only the faults with these indexes, counted from 0. */
+  /** Injects only the faults with these indexes, counted from 0. */
   onlyFaults?: readonly number[] | undefined;
   /** Runs only the operations with these indexes, counted from 0. */
   onlyOperations?: readonly number[] | undefined;

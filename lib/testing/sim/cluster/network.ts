@@ -8,14 +8,14 @@ export interface NetworkOptions {
   /**
    * The latency of messages between nodes, and between nodes and services.
    *
-   * @default {exponential, 5 ms}
+   * @default an exponential distribution with a mean of 5 ms
    */
   latency?: Latency;
   /**
    * The latency of messages to and from clients. The default is zero, as in
    * Maelstrom, because client latency would hide problems between the nodes.
    *
-   * @default {constant, 0 ms}
+   * @default a constant 0 ms
    */
   clientLatency?: Latency;
 }
