@@ -22,12 +22,25 @@ const PROMISE: LossyType = { name: "a promise", fix: "await it" };
 export function warnOfLostContents(body: Body, mistakes: MistakeLogger): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
-    if (!mistakes.wouldWarn(place)) continue; // already reported
-    const lossyType = findLossyType(value);
-    if (lossyType === undefined) continue;
-    const text = `${place} holds ${lossyType.name}, which JSON turns into {}`;
-    mistakes.warn(place, `${text}: ${lossyType.fix}`);
+    warnIfLossy(value, place, mistakes);
   }
+}
+
+/**
+ * Warns if a part of a value loses its contents in JSON, once per place.
+ *
+ * @param place Names the value in the warning, such as "a command".
+ */
+export function warnIfLossy(
+  value: unknown,
+  place: string,
+  mistakes: MistakeLogger,
+): void {
+  if (!mistakes.wouldWarn(place)) return; // already reported
+  const lossyType = findLossyType(value);
+  if (lossyType === undefined) return;
+  const text = `${place} holds ${lossyType.name}, which JSON turns into {}`;
+  mistakes.warn(place, `${text}: ${lossyType.fix}`);
 }
 
 /**

@@ -1,6 +1,9 @@
 /** Sends a node's commands and queries to the current leader, and retries them. */
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { retry, type RetryOptions } from "../../core/node/retry.ts";
+import { checkDuration } from "../../util/check_range.ts";
+import { copyJson } from "../../util/copy_json.ts";
+import { eitherSignal } from "../../util/either_signal.ts";
 import { RpcError } from "../../util/errors.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { memoized } from "../../util/memoized.ts";
@@ -72,7 +75,8 @@ export class Forwarder {
    * Sends a request to the leader, retrying until it is answered or times out.
    *
    * @param createRequest Returns the request. Called before each attempt.
-   * @param options Time limits and what may be retried.
+   * @param options Time limits and what may be retried. `timeoutMs` limits all
+   * attempts together.
    * @returns The state machine's result.
    * @throws {RpcError} The state machine's error, or the last attempt's error.
    */
@@ -81,6 +85,8 @@ export class Forwarder {
     options: RetryOptions,
   ): Promise<unknown> {
     const { requestTimeoutMs, unavailableAfterMs } = this.#settings;
+    const { timeoutMs: totalMs = requestTimeoutMs } = options;
+    if (totalMs !== Infinity) checkDuration(totalMs, "timeoutMs");
     const unavailableAtMs = this.#node.now() + unavailableAfterMs;
     let isMaybeApplied = false;
     // Once an attempt may have been applied, ignore `unavailableAfterMs` and keep
@@ -97,11 +103,11 @@ export class Forwarder {
     const result = await retry(
       this.#node,
       (limits) => this.#attempt(createRequest, unavailableError, limits),
-      { ...options, ...RETRY_DELAYS_MS, totalMs: requestTimeoutMs, retryIf },
+      { ...options, ...RETRY_DELAYS_MS, totalMs, retryIf },
     );
     // The state machine's errors arrive as results, so that they are not retried.
-    if ("code" in result) throw new RpcError(result.code, result.text);
-    return result.value;
+    if (!("code" in result)) return result.value;
+    throw new RpcError(result.code, result.text, { details: result.details });
   }
 
   /** Sends a request once to the current leader, which may be this node. */
@@ -120,18 +126,28 @@ export class Forwarder {
     const request = { ...createRequest(), leader, term };
     if (request.command) checkSize(this.#node, request.command);
     if (leader === this.#journaled.ensureOpen().raft.id) {
-      return await this.#requests.handle(request, limits);
+      const result = await this.#requests.handle(request, limits);
+      // The sessions keep the result of a command, and save it in snapshots.
+      return request.command ? copyJson(result) : result;
     }
     const timeoutMs = ELECTION_TIMEOUTS_PER_RPC *
       this.#settings.electionTimeoutMs;
-    const { result } = await this.#node.rpc<{ result: Result }>(
-      serverOf(leader),
-      { type: "raft_request", ...request },
-      { ...limits, timeoutMs, signal: this.#leaderRpcController.signal },
-    ).catch((error: RpcError) => {
-      throw downgradeUnlessFromLeader(error, leader);
-    });
-    return result;
+    const { signal, release } = eitherSignal(
+      this.#leaderRpcController.signal,
+      limits.signal,
+    );
+    try {
+      const { result } = await this.#node.rpc<{ result: Result }>(
+        serverOf(leader),
+        { type: "raft_request", ...request },
+        { ...limits, timeoutMs, signal },
+      ).catch((error: RpcError) => {
+        throw downgradeUnlessFromLeader(error, leader);
+      });
+      return result;
+    } finally {
+      release();
+    }
   }
 
   /** An error message if the configuration has too few members to commit anything. */

@@ -1,5 +1,5 @@
 /**
- * Exposes a replica's Raft state to invariant checks and visualizations, which
+ * Exposes a replica's Raft state and state machine to invariant checks and visualizations, which
  * only have a reference to the node.
  */
 import type { AnyNode } from "../../core/node/node.ts";
@@ -25,15 +25,14 @@ export function clusterOf(node: AnyNode): string | undefined {
   return rafts.get(node)?.clusterId;
 }
 
-const tickListeners = new WeakMap<AnyNode, () => void>();
+const lastTicksMs = new WeakMap<AnyNode, number>();
 
 /**
- * Sets the listener that runs before each tick of a node's replica, replacing any
- * previous listener. The simulator uses this to show the time left until an
- * election.
+ * Returns the time of the last tick of a node's replica, in ms on the node's
+ * clock; `undefined` before the first tick.
  */
-export function onReplicaTick(node: AnyNode, listener: () => void): void {
-  tickListeners.set(node, listener);
+export function lastTickOf(node: AnyNode): number | undefined {
+  return lastTicksMs.get(node);
 }
 
 /**
@@ -48,7 +47,58 @@ export function registerRaft(
   rafts.set(node, { raft, clusterId });
 }
 
-/** Runs the node's tick listener, if any. A replica calls this before each tick. */
-export function notifyOfTick(node: AnyNode): void {
-  tickListeners.get(node)?.();
+/** Records the time of a tick. A replica calls this before each tick. */
+export function recordTick(node: AnyNode): void {
+  lastTicksMs.set(node, node.now());
+}
+
+/** A state machine's command, and the position of its entry in the log. */
+export interface LoggedCommand {
+  index: number;
+  term: number;
+  command: unknown;
+}
+
+/** Observes a replica's state machine. */
+export interface MachineObserver {
+  /** Must call `apply` once, and return its result. */
+  observeApply<T>(logged: LoggedCommand, apply: () => T): T;
+  /**
+   * Must call `restore` once.
+   *
+   * @param state The state in the snapshot, which `restore` may change.
+   */
+  observeRestore(state: unknown, restore: () => void): void;
+  /** Called when a snapshot was due, but the machine's `save` failed. */
+  onFailedSnapshot(error: unknown): void;
+}
+
+/** Returns a state machine's state as JSON. Throws if the machine's `save` is faulty. */
+export type SaveState = () => string | undefined;
+
+const NO_OBSERVER: MachineObserver = {
+  observeApply: (_logged, apply) => apply(),
+  observeRestore: (_state, restore) => restore(),
+  onFailedSnapshot() {},
+};
+
+const observerFactories = new WeakMap<
+  AnyNode,
+  (saveState: SaveState) => MachineObserver
+>();
+
+/** Observes the state machine of the replica that a node may create later. */
+export function observeMachine(
+  node: AnyNode,
+  createObserver: (saveState: SaveState) => MachineObserver,
+): void {
+  observerFactories.set(node, createObserver);
+}
+
+/** Creates the observer of a new replica's state machine. By default, it does nothing. */
+export function createMachineObserver(
+  node: AnyNode,
+  saveState: SaveState,
+): MachineObserver {
+  return observerFactories.get(node)?.(saveState) ?? NO_OBSERVER;
 }

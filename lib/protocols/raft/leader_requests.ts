@@ -1,6 +1,7 @@
 /** The leader's side of commands and queries. */
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
+import { eitherSignal } from "../../util/either_signal.ts";
 import { maybeApplied, notApplied } from "./errors.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
 import { checkSize } from "./message_size.ts";
@@ -135,14 +136,18 @@ export class LeaderRequests {
 
   /**
    * Executes a request as the leader. Rejects with an indefinite error at the
-   * deadline or after `requestTimeoutMs`, whichever comes first.
+   * deadline or after `requestTimeoutMs`, whichever comes first, and with the
+   * signal's reason if it is aborted.
    */
   async handle(
     request: LeaderRequest,
-    { deadline = Infinity }: RpcOptions,
+    { deadline = Infinity, signal: callerSignal }: RpcOptions,
   ): Promise<Result> {
     const timeoutController = new AbortController();
-    const { signal } = timeoutController;
+    const { signal, release } = eitherSignal(
+      timeoutController.signal,
+      callerSignal,
+    );
     const remainingMs = Math.ceil(deadline - this.#node.now());
     const timeoutMs = Math.min(
       this.#settings.requestTimeoutMs,
@@ -157,6 +162,7 @@ export class LeaderRequests {
       ]);
     } finally {
       timeoutController.abort("settled"); // a reason saves creating a costly DOMException
+      release();
     }
   }
 

@@ -32,7 +32,7 @@ export interface ReplicaOptions {
    */
   heartbeatMs?: number | undefined;
   /**
-   * Time limit of a command or query, in ms.
+   * Time limit of a command or query, in ms, unless the call has a `timeoutMs`.
    *
    * @default {2000}
    */
@@ -40,7 +40,7 @@ export interface ReplicaOptions {
   /**
    * Time that a request waits for a leader, in ms. Then it fails with the definite
    * error 11 (temporarily unavailable). A request that a leader may have accepted
-   * is retried until `requestTimeoutMs` instead.
+   * is retried until its time limit instead.
    *
    * @default {Infinity}
    */

@@ -2,13 +2,17 @@
 import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { optionsOrEmpty } from "../../util/call_form.ts";
+import { errorMessage } from "../../util/describe_error.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { FORMS } from "./call_forms.ts";
-import { logFailure, notApplied } from "./errors.ts";
+import { notApplied } from "./errors.ts";
 import { Forwarder } from "./forwarder.ts";
-import { notifyOfTick, registerRaft } from "./inspection.ts";
+import { recordTick, registerRaft } from "./inspection.ts";
 import { Founding } from "./founding.ts";
 import { clusterIdOf, uniqueName } from "./identity.ts";
+import { IsolatedMachine } from "./isolated_machine.ts";
 import { JournaledRaft } from "./journaled_raft.ts";
+import { toJsonValue } from "./json_values.ts";
 import { LauncherLink } from "./launcher_link.ts";
 import { LeaderRequests } from "./leader_requests.ts";
 import {
@@ -16,7 +20,6 @@ import {
   MESSAGE_TYPES,
   type RaftMessage,
   serverOf,
-  type Snapshot,
 } from "./messages.ts";
 import {
   type ReplicaOptions,
@@ -25,13 +28,8 @@ import {
 } from "./options.ts";
 import { checkPeer, sendToPeer } from "./peers.ts";
 import { Rejoining } from "./rejoining.ts";
-import {
-  type Result,
-  type SavedSessions,
-  type SessionCommand,
-  Sessions,
-} from "./sessions.ts";
-import { captureResult, type StateMachine } from "./state_machine.ts";
+import { type SessionCommand, Sessions } from "./sessions.ts";
+import type { StateMachine } from "./state_machine.ts";
 
 export type { ReplicaOptions, StateMachine };
 
@@ -41,12 +39,6 @@ export type { ReplicaOptions, StateMachine };
  * @deprecated Use {@linkcode StateMachine}.
  */
 export type Machine<Command, Query> = StateMachine<Command, Query>;
-
-/** The data of a snapshot, as JSON. */
-interface SavedState {
-  state: unknown;
-  sessions: SavedSessions;
-}
 
 /** The number of ticks between attempts to join or rejoin the cluster. */
 const JOIN_INTERVAL_TICKS = 2;
@@ -72,10 +64,13 @@ const COMMANDS_PER_PROCESS = 2 ** 32;
  * applied at most once, however often it is sent. If it fails with a definite
  * error, it was not applied and never will be. After an indefinite error, it may
  * have been applied.
+ *
+ * Commands, queries and results are copied as JSON, on the leader too. A caller
+ * may therefore change any object after a call, and a `Date` arrives as a string.
  */
 export class Replica<Command, Query> {
   readonly #node: AnyNode;
-  readonly #machine: StateMachine<Command, Query>;
+  readonly #machine: IsolatedMachine;
   readonly #settings: ReplicaSettings;
   readonly #sessions = new Sessions();
   readonly #journaled: JournaledRaft;
@@ -91,6 +86,8 @@ export class Replica<Command, Query> {
   #hasTickedRaft = false;
   #isFlushScheduled = false;
   #nextCommandNumber = 0;
+  /** The commit index at the last attempt to take a snapshot. */
+  #lastSaveIndex = 0;
   /** The sequence numbers of the commands in flight, in ascending order. */
   readonly #unsettledNumbers: Set<number> = new Set();
 
@@ -110,7 +107,7 @@ export class Replica<Command, Query> {
     FORMS.create.check(arguments, node);
     const settings = replicaSettings(optionsOrEmpty(options));
     this.#node = node;
-    this.#machine = machine;
+    this.#machine = new IsolatedMachine(node, machine);
     this.#settings = settings;
     const journaled = new JournaledRaft(node, settings, (raft, founders) => {
       this.#sessions.setMembers(founders);
@@ -153,7 +150,7 @@ export class Replica<Command, Query> {
     const node = this.#node;
     const journaled = this.#journaled;
     node.every(this.#settings.heartbeatMs, () => {
-      notifyOfTick(node);
+      recordTick(node);
       journaled.ignoreJournalErrors(() => this.#tick());
       if (node.startsIndependently) {
         journaled.ignoreJournalErrors(() => this.#launcher.report());
@@ -170,28 +167,49 @@ export class Replica<Command, Query> {
    * Applies a command on all nodes: exactly once if the call succeeds, and at most
    * once otherwise.
    *
-   * @param limits The time limit of the client's request: the second argument
-   * of its handler.
+   * @param limits Usually the second argument of the client's handler. `timeoutMs`
+   * limits the whole call, including retries, and defaults to `requestTimeoutMs`.
+   * `signal` ends the call at once, but the command may still be applied.
    * @returns The result of the state machine.
    * @throws {RpcError} The state machine's error. Or a definite error, such as
    * code 11 when there is no leader, if the command was not applied and never
-   * will be. Or an indefinite error if it may have been applied.
+   * will be. Or an indefinite error if it may have been applied. A command that
+   * is too large, or not JSON, gets the definite error 12.
+   * @throws The signal's reason, if it is aborted.
    */
   command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.command.check(arguments, this.#node);
-    const number = this.#nextCommandNumber++;
-    this.#unsettledNumbers.add(number);
-    return this.#forwarder.send(
-      () => ({ command: this.#toSessionCommand(command, number) }),
-      { ...optionsOrEmpty(limits), idempotent: true },
-    ).finally(() => this.#unsettledNumbers.delete(number));
+    return this.#withCopy(command, "the command", (copy) => {
+      const number = this.#nextCommandNumber++;
+      this.#unsettledNumbers.add(number);
+      return this.#forwarder.send(
+        () => ({ command: this.#toSessionCommand(copy, number) }),
+        { ...optionsOrEmpty(limits), idempotent: true, readOnly: false },
+      ).finally(() => this.#unsettledNumbers.delete(number));
+    });
+  }
+
+  /** Copies a caller's value for `send`. Rejects with error 12 if it is not JSON. */
+  #withCopy(
+    value: unknown,
+    name: string,
+    send: (copy: unknown) => Promise<unknown>,
+  ): Promise<unknown> {
+    let copy: unknown;
+    try {
+      copy = toJsonValue(this.#node, value, name);
+    } catch (error) {
+      const text = errorMessage(error);
+      return Promise.reject(new RpcError(ErrorCode.malformedRequest, text));
+    }
+    return send(copy);
   }
 
   /**
    * Adds the session fields that deduplicate a command. Throws a definite error if
    * this node is not a member yet.
    */
-  #toSessionCommand(command: Command, number: number): SessionCommand {
+  #toSessionCommand(command: unknown, number: number): SessionCommand {
     const { raft, startCount } = this.#journaled.ensureOpen();
     const session = raft.id;
     if (!raft.log.members.includes(session)) {
@@ -216,18 +234,19 @@ export class Replica<Command, Query> {
    * Answers a query from a state that includes every command that had completed
    * before this call.
    *
-   * @param limits The time limit of the client's request: the second argument
-   * of its handler.
+   * @param limits The same limits as for {@linkcode Replica.command}.
    * @returns The result of the state machine.
    * @throws {RpcError} The state machine's error, or the last attempt's if no
    * leader answered in time.
+   * @throws The signal's reason, if it is aborted.
    */
   read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.read.check(arguments, this.#node);
-    return this.#forwarder.send(
-      () => ({ query }),
-      { ...optionsOrEmpty(limits), readOnly: true },
-    );
+    return this.#withCopy(query, "the query", (copy) =>
+      this.#forwarder.send(
+        () => ({ query: copy }),
+        { ...optionsOrEmpty(limits), readOnly: true },
+      ));
   }
 
   // ---- Raft input ----
@@ -318,14 +337,10 @@ export class Replica<Command, Query> {
     this.#launcher.reportLeader();
     const { raft } = this.#journaled.ensureOpen();
     const { snapshot, committed, reads, messages } = raft.ready();
-    if (snapshot) this.#restore(snapshot);
-    for (const { entry } of committed) this.#apply(entry);
+    if (snapshot) this.#sessions.restore(this.#machine.restore(snapshot.data));
+    for (const { entry, index } of committed) this.#apply(entry, index);
     for (const id of reads) {
-      this.#requests.answer(
-        id,
-        // A query is JSON that a caller passed to `read`, here or on a peer.
-        (query) => this.#runMachine(() => this.#machine.read(query as Query)),
-      );
+      this.#requests.answer(id, (query) => this.#machine.read(query));
     }
     const { cluster } = this.#journaled.ensureOpen();
     for (const message of messages) {
@@ -335,7 +350,7 @@ export class Replica<Command, Query> {
     this.#compactIfDue();
   }
 
-  #apply({ members, command }: Entry): void {
+  #apply({ members, command, term }: Entry, index: number): void {
     if (members) this.#sessions.setMembers(members);
     // Configuration changes and a leader's first entry have no command.
     if (command === undefined) return;
@@ -343,20 +358,9 @@ export class Replica<Command, Query> {
     const sessionCommand = command as SessionCommand;
     const result = this.#sessions.apply(
       sessionCommand,
-      (command) =>
-        this.#runMachine(() => this.#machine.apply(command as Command)),
+      (command) => this.#machine.apply({ index, term, command }),
     );
     this.#requests.settle(sessionCommand, result);
-  }
-
-  #runMachine(method: () => unknown): Result {
-    return captureResult(method, (error) => logFailure(this.#node, error));
-  }
-
-  #restore({ data }: Snapshot): void {
-    const { state, sessions } = JSON.parse(data) as SavedState;
-    this.#machine.restore(state);
-    this.#sessions.restore(sessions);
   }
 
   /** Replaces the applied entries with a snapshot once enough have accumulated. */
@@ -367,14 +371,12 @@ export class Replica<Command, Query> {
       this.#settings.compactAfter,
       snapshot.data.length / SNAPSHOT_CHARS_PER_ENTRY,
     );
-    if (commitIndex - snapshot.index < entriesPerSnapshot) return;
-    const saved: SavedState = {
-      state: this.#machine.save(),
-      sessions: this.#sessions.save(),
-    };
-    raft.compact(
-      JSON.stringify(saved),
-      Math.ceil(entriesPerSnapshot * RETAINED_FRACTION),
-    );
+    // After a failed attempt, the next one waits for a whole interval too.
+    const lastIndex = Math.max(snapshot.index, this.#lastSaveIndex);
+    if (commitIndex - lastIndex < entriesPerSnapshot) return;
+    this.#lastSaveIndex = commitIndex;
+    const data = this.#machine.save(this.#sessions.save());
+    if (data === undefined) return;
+    raft.compact(data, Math.ceil(entriesPerSnapshot * RETAINED_FRACTION));
   }
 }

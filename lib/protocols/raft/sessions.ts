@@ -30,7 +30,7 @@ export interface SessionCommand {
  * cached result also records the command's `process`, if it has one.
  */
 export type Result =
-  & ({ value: unknown } | { code: number; text: string })
+  & ({ value: unknown } | { code: number; text: string; details?: object })
   & Pick<SessionCommand, "process">;
 
 interface Session {

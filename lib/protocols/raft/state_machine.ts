@@ -1,25 +1,24 @@
 /** The interface of a replicated state machine. */
-import { ErrorCode, isRpcError } from "../../util/errors.ts";
-import { isThenable } from "../../util/guard.ts";
-import { describeError } from "../../util/describe_error.ts";
-import type { Result } from "./sessions.ts";
 
 /**
  * A state machine that a `Replica` replicates. Commands, queries, results and
- * states are JSON values. Don't change a result after returning it.
+ * states are JSON values. The replica copies each of them, so the machine may keep
+ * and change any object that it gets or returns. All methods must be synchronous.
  */
 export interface StateMachine<Command, Query> {
   /**
-   * Applies a command and returns its result. It must be synchronous and
-   * deterministic: its effect may depend only on the command and the state.
+   * Applies a command and returns its result. It must be deterministic: its
+   * effect may depend only on the command and the state. Nothing else may change
+   * the state, except `restore`.
    *
    * To refuse a command, throw an {@linkcode RpcError} without changing the
-   * state. The client gets that error. Other errors are logged as failures.
+   * state. The caller gets an error with the same code, text and details. Other
+   * errors are logged as failures, and the caller gets error 13.
    */
   apply(command: Command): unknown;
   /** Answers a query without changing the state. */
   read(query: Query): unknown;
-  /** Returns the whole state, for a snapshot. */
+  /** Returns the whole state without changing it, for a snapshot. */
   save(): unknown;
   /**
    * Replaces the state.
@@ -28,27 +27,4 @@ export interface StateMachine<Command, Query> {
    * node or another one.
    */
   restore(state: unknown): void;
-}
-
-/**
- * Runs a method of a state machine, and returns its result or its error.
- *
- * @param onFailure Called with any error other than an `RpcError`, which
- * indicates a bug in the state machine.
- */
-export function captureResult(
-  method: () => unknown,
-  onFailure: (error: unknown) => void,
-): Result {
-  try {
-    const value = method();
-    if (!isThenable(value)) return { value };
-    throw new TypeError(
-      "a state machine can't be async, but it returned a promise",
-    );
-  } catch (error) {
-    if (isRpcError(error)) return { code: error.code, text: error.message };
-    onFailure(error);
-    return { code: ErrorCode.crash, text: describeError(error) };
-  }
 }

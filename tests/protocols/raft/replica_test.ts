@@ -346,7 +346,7 @@ Deno.test("replica: if `apply` throws or returns a promise, the client gets erro
   for (
     const [apply, text] of [
       [() => JSON.parse("{"), "JSON"],
-      [() => Promise.resolve(1), "can't be async"],
+      [() => Promise.resolve(1), "must be synchronous"],
       [() => {
         throw Object.assign(new Error("no file"), { code: "ENOENT" });
       }, "no file"],

@@ -2,7 +2,7 @@
 import type { AnyNode } from "../../../core/node/node.ts";
 import { serverOf } from "../../../protocols/raft/messages.ts";
 import type { Raft } from "../../../protocols/raft/raft.ts";
-import { onReplicaTick, raftOf } from "../../../protocols/raft/inspection.ts";
+import { lastTickOf, raftOf } from "../../../protocols/raft/inspection.ts";
 import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import {
   type IndexedEntry,
@@ -21,13 +21,11 @@ export function showReplica(
   process: SimulatedProcess,
   tickMs: number,
 ): void {
-  let lastTickAtMs = node.now();
-  onReplicaTick(node, () => {
-    lastTickAtMs = node.now();
-  });
+  const startedAtMs = node.now();
   process.show(() => {
     const raft = raftOf(node);
     if (raft === undefined) return undefined;
+    const lastTickAtMs = lastTickOf(node) ?? startedAtMs;
     return snapshotReplica(raft, tickMs, node.now() - lastTickAtMs);
   });
 }

@@ -1,0 +1,112 @@
+/** Keeps a user's state machine apart from Raft's log and from the sessions. */
+import type { AnyNode } from "../../core/node/node.ts";
+import { copyJson } from "../../util/copy_json.ts";
+import { describeError } from "../../util/describe_error.ts";
+import { ErrorCode, isRpcError, type RpcError } from "../../util/errors.ts";
+import { isThenable } from "../../util/guard.ts";
+import { mistakeLoggerOf } from "../../util/mistakes.ts";
+import { requireSync } from "../../util/require_sync.ts";
+import { logFailure } from "./errors.ts";
+import {
+  createMachineObserver,
+  type LoggedCommand,
+  type MachineObserver,
+} from "./inspection.ts";
+import { toJson, toJsonValue } from "./json_values.ts";
+import type { Result, SavedSessions } from "./sessions.ts";
+import type { StateMachine } from "./state_machine.ts";
+
+/** The data of a snapshot, as JSON. */
+interface SavedState {
+  state: unknown;
+  sessions: SavedSessions;
+}
+
+const ASYNC_RESTORE_WARNING =
+  "'restore' must be synchronous, but it returned a promise: remove 'async'";
+
+/**
+ * Calls a state machine. The machine gets copies, and its results are copied, so
+ * it shares no object with the replica.
+ */
+export class IsolatedMachine {
+  readonly #node: AnyNode;
+  readonly #machine: StateMachine<unknown, unknown>;
+  readonly #observer: MachineObserver;
+
+  constructor(node: AnyNode, machine: StateMachine<unknown, unknown>) {
+    this.#node = node;
+    this.#machine = machine;
+    this.#observer = createMachineObserver(node, () => this.#saveState());
+  }
+
+  /** Applies a command of the log, and returns the machine's result or error. */
+  apply(logged: LoggedCommand): Result {
+    return this.#observer.observeApply(
+      logged,
+      () => this.#captureResult("apply", logged.command),
+    );
+  }
+
+  /** Answers a query with the machine's result or error. */
+  read(query: unknown): Result {
+    return this.#captureResult("read", query);
+  }
+
+  /**
+   * Returns the data of a snapshot: a {@linkcode SavedState} as JSON. If the
+   * machine's `save` fails, logs that and returns `undefined`.
+   */
+  save(sessions: SavedSessions): string | undefined {
+    try {
+      const state = this.#saveState();
+      const stateField = state === undefined ? "" : `"state":${state},`;
+      return `{${stateField}"sessions":${JSON.stringify(sessions)}}`;
+    } catch (error) {
+      logFailure(this.#node, error);
+      this.#observer.onFailedSnapshot(error);
+      return undefined;
+    }
+  }
+
+  /** Restores the state in a snapshot's data, and returns the snapshot's sessions. */
+  restore(data: string): SavedSessions {
+    const { state, sessions }: SavedState = JSON.parse(data);
+    this.#observer.observeRestore(state, () => {
+      // This only warns, because an async function without `await` works.
+      if (!isThenable(this.#machine.restore(state))) return;
+      const mistakes = mistakeLoggerOf(this.#node);
+      mistakes.warn(ASYNC_RESTORE_WARNING, ASYNC_RESTORE_WARNING);
+    });
+    return sessions;
+  }
+
+  #saveState(): string | undefined {
+    const state = requireSync(this.#machine.save(), "save");
+    return toJson(this.#node, state, "the result of 'save'");
+  }
+
+  /** Any error other than an `RpcError` is a bug in the machine, and is logged. */
+  #captureResult(method: "apply" | "read", input: unknown): Result {
+    try {
+      const value = requireSync(this.#machine[method](copyJson(input)), method);
+      const name = `the result of '${method}'`;
+      return { value: toJsonValue(this.#node, value, name) };
+    } catch (error) {
+      if (isRpcError(error)) return this.#toRefusal(error);
+      logFailure(this.#node, error);
+      return { code: ErrorCode.crash, text: describeError(error) };
+    }
+  }
+
+  /** The error's code and text reach the caller even if its details are not JSON. */
+  #toRefusal({ code, message: text, details }: RpcError): Result {
+    if (Object.keys(details).length === 0) return { code, text };
+    try {
+      return { code, text, details: copyJson(details) };
+    } catch (error) {
+      logFailure(this.#node, error);
+      return { code, text };
+    }
+  }
+}
