@@ -5,16 +5,7 @@ import type { Raft } from "../../protocols/raft/raft.ts";
 import { raftOf } from "../../protocols/raft/inspection.ts";
 import type { Check } from "./check.ts";
 import { PROPERTIES, RaftChecker } from "./raft_checker.ts";
-
-/** A node's state at the end of a simulation. */
-interface FinalState {
-  id: string;
-  isMember: boolean;
-  /** Whether the node's log is fully committed and ends in the current term. */
-  isSettled: boolean;
-  /** The values on which all nodes must agree, as JSON. */
-  summary: string;
-}
+import { Convergence } from "./replicas/convergence.ts";
 
 /**
  * Creates the checks for nodes with a `Replica`. The checks are stateful and can't
@@ -30,19 +21,25 @@ interface FinalState {
  *
  * At the end, every node with a `Replica` must be a member. They must agree on the
  * term, the leader and the end of the log, which must be fully committed and end in
- * the current term. A violation of these rules is reported as `log-matching`.
+ * the current term. If the nodes keep sending commands until the end, as periodic
+ * work does, each need only have committed an entry of the current term. A violation
+ * of these rules is reported as `log-matching`.
  */
 export function raftChecks(): Check[] {
   const checker = new RaftChecker();
-  return PROPERTIES.map((name, i) => {
+  const convergence = new Convergence();
+  return PROPERTIES.map((name, i): Check => {
     const check: Check["check"] = (nodes, _nowMs, steppedNodeId) => {
       // The simulator runs the checks in order. The first check evaluates all
       // properties in one pass, and the others only look up their results.
-      if (i === 0) checkStep(checker, nodes, steppedNodeId);
+      if (i === 0) {
+        checkStep(checker, nodes, steppedNodeId);
+        convergence.observe(nodes.get(steppedNodeId));
+      }
       return checker.problems.get(name);
     };
     return name === "log-matching"
-      ? { name, check, atEnd: checkConverged }
+      ? { name, check, atEnd: (nodes) => convergence.check(nodes) }
       : { name, check };
   });
 }
@@ -62,41 +59,4 @@ function checkStep(
     if (id === steppedNodeId) steppedMember = raft;
   }
   checker.check(members, steppedMember);
-}
-
-/** Checks that all Raft nodes are members and have the same, settled state. */
-function checkConverged(
-  nodes: ReadonlyMap<string, AnyNode>,
-): string | undefined {
-  const states: FinalState[] = [];
-  for (const [id, node] of nodes) {
-    const raft = raftOf(node);
-    if (raft) states.push(readFinalState(id, raft));
-  }
-  const [first] = states;
-  if (first === undefined) return undefined;
-  const diverged = states.find(({ summary }) => summary !== first.summary);
-  if (diverged) {
-    return `at the end, ${first.id} and ${diverged.id} have different states: ${first.summary} and ${diverged.summary}`;
-  }
-  if (!first.isSettled) {
-    return `at the end, some entries are not committed, or none of the current term (§8): ${first.summary}`;
-  }
-  const nonMember = states.find(({ isMember }) => !isMember);
-  if (nonMember) {
-    return `at the end, ${nonMember.id} is not a member of the cluster`;
-  }
-  return undefined;
-}
-
-function readFinalState(id: string, raft: Raft): FinalState {
-  const { currentTerm, leader, commitIndex, log } = raft;
-  const { lastIndex, lastTerm } = log;
-  const shared = { currentTerm, leader, commitIndex, lastIndex, lastTerm };
-  return {
-    id,
-    isMember: log.members.includes(raft.id),
-    isSettled: commitIndex === lastIndex && lastTerm === currentTerm,
-    summary: JSON.stringify(shared),
-  };
 }

@@ -16,8 +16,8 @@ export interface Violation extends Facts {
   /**
    * The name of the check: one of {@linkcode INVARIANTS}, a check of the workload
    * or your own, "set-up", "progress", "unfinished", "unhandled",
-   * "answered-once", "late-reply", "reply-type", "malformed-reply", "addressed"
-   * or "limit".
+   * "answered-once", "late-reply", "reply-type", "malformed-reply", "addressed",
+   * "replicas-agree" or "limit".
    */
   check: string;
   /** A description of the problem. */

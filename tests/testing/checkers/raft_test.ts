@@ -7,13 +7,13 @@ import { Replica } from "../../../lib/protocols/raft/replica.ts";
 import { raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import {
   linKvWorkload,
-  pnCounterWorkload,
   raftChecks,
   Simulation,
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
 import { linKv } from "../../../lib/protocols/solutions/lin_kv.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
+import { recordingMachine } from "../../protocols/raft/replicas.ts";
 
 /** Delivers a forged message from each other member. */
 function forge(raft: Raft, payload: Payload): void {
@@ -171,29 +171,39 @@ Deno.test("raftChecks: finds that no entry of the last term was committed", asyn
   assertStringIncludes(violations[0]!.text, "none of the current term");
 });
 
-Deno.test("raftChecks: finds a state machine that doesn't restore the saved state", async () => {
-  const { violations } = await new Simulation({
+Deno.test("raftChecks: a cluster that is busy until the end need not have committed its last commands", async () => {
+  const { reasons } = await new Simulation({
     seed: 1,
-    setUp: (node) => {
-      let count = 0;
-      const replica = new Replica<number, null>(node, {
-        apply: (by) => count += by,
-        read: () => count,
-        save: () => count,
-        restore: () => count = 0,
-      }, { compactAfter: 10 });
-      node.on("add", async ({ body }) => {
-        await replica.command(body["delta"] as number);
-        return {};
-      });
-      node.on("read", async () => ({ value: await replica.read(null) }));
+    setUp(node) {
+      const replica = new Replica(node, recordingMachine());
+      node.every(30, () => void replica.command(1).catch(() => {}));
+      // It keeps the simulation going long after Raft's last tick.
+      node.every(500, () => node.rpc("nobody", { type: "a" }, () => {}, { timeoutMs: 9000 }));
     },
-    workload: pnCounterWorkload,
-    operations: 300,
+    services: () => ({ nobody: { handle: () => undefined } }),
+    network: { latency: { distribution: "constant", meanMs: 20 } },
+    durationMs: 1000,
+    quietMs: 0,
     checks: raftChecks,
-    faults: [{ kind: "crash", node: "n1", at: 4000, until: 4500 }],
   }).run();
-  assertEquals(violations[0]?.check, "state-machine-safety");
+  assertEquals(reasons, []);
+});
+
+Deno.test("raftChecks: a command must be committed everywhere within 5 s of ticks", async () => {
+  const test = new TestNode(linKv, { nodeIds: ["n1"] });
+  await test.advance(1000);
+  const raft = raftOf(test.node)!;
+  raft.log.append({ term: raft.currentTerm, command: 1 });
+  raft.ready = () => ({ snapshot: undefined, committed: [], reads: [], messages: [] }); // it commits nothing more
+  const nodes = new Map([["n1", test.node]]);
+  const checks = raftChecks();
+  const problemsAfter = async (ms: number) => {
+    checks[0]!.check(nodes, 0, "n1");
+    await test.advance(ms);
+    return checks.flatMap((check) => check.atEnd?.(nodes) ?? []);
+  };
+  assertEquals(await problemsAfter(4900), []);
+  assertStringIncludes((await problemsAfter(200)).join(), "not committed");
 });
 
 Deno.test("raftChecks: at the end, all nodes are members with the same settled state", async () => {

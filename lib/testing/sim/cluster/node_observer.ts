@@ -20,6 +20,14 @@ export interface HandledRequest {
  */
 export type Handling = "replied" | "returned nothing";
 
+/** A call of a handler, as an observer tracks it. */
+export interface HandlerCall {
+  /** Called with the handler's result, or with the value of its promise. */
+  onValue(value: unknown): void;
+  /** Whether the request expects a reply, and has none yet. */
+  owesReply(): boolean;
+}
+
 /** The way in which the sender of an RPC gets the result. */
 export type RpcStyle = "callback" | "promise";
 
@@ -62,16 +70,16 @@ export interface NodeObserver {
   continueTurn(): void;
   /**
    * Called when a handler, callback or timer has returned. If the result is a
-   * promise, it must settle before the simulation ends.
+   * promise, the simulation tracks it as unfinished work.
    *
    * @param describe Returns a name for the function, such as "the callback of
    *   an RPC to n1".
-   * @param onValue Called with the result, or with the value of the promise.
+   * @param handler Given only if the function is a handler.
    */
   trackResult(
     result: unknown,
     describe: () => string,
-    onValue?: (value: unknown) => void,
+    handler?: HandlerCall,
   ): void;
   /**
    * Called when the node replies to a request, or a handler returns nothing.

@@ -21,6 +21,7 @@ import { ENDINGS, Pipes } from "./pipes.ts";
 import type { PipesWorld } from "./pipes_world.ts";
 import { ProcessClock } from "./process_clock.ts";
 import {
+  type AllowedTimers,
   type ObservedProcess,
   type ObserverOptions,
   type ObserverWorld,
@@ -92,8 +93,8 @@ export class NodeProcess implements ObservedProcess {
   throwProbability = 0;
   /** The offset of the wall clock, in ms. */
   wallOffsetMs = 0;
-  /** Whether the simulation is ending, which stops periodic timers. */
-  isWindingDown = false;
+  /** The timers that may fire. They stop at the end of the simulation. */
+  allowedTimers: AllowedTimers = "all";
   /** The disk. It survives crashes. */
   readonly journal: MemoryJournal = new MemoryJournal();
   /** Whether the disk will be wiped at the next start. */
@@ -369,14 +370,20 @@ export class NodeProcess implements ObservedProcess {
     return this.#node === undefined ? 0 : this.#observer.drainsInMs;
   }
 
-  /**
-   * Checks that no RPC or async work is left when the process or run ends.
-   *
-   * @returns A description of the unfinished async work, if any.
-   */
-  checkDrained(): string | undefined {
+  /** Decides which of the unfinished work must end before the simulation does. */
+  requireEndOfWork(): void {
+    this.#observer.requireEndOfWork();
+  }
+
+  /** Describes the work that must end and hasn't, if there is any. */
+  describeUnfinishedWork(): string | undefined {
     if (this.#node === undefined) return undefined;
-    return this.#observer.checkDrained(this.#node);
+    return this.#observer.describeUnfinishedWork();
+  }
+
+  /** Checks that no RPC is left when the process or the run ends. */
+  checkDrained(): void {
+    if (this.#node) this.#observer.oracle.checkAtEnd(this.#node);
   }
 
   // ---- The node's environment ----

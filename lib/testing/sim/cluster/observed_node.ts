@@ -65,6 +65,8 @@ export function createObservedClass(
      * line is not blamed on the user's code.
      */
     #hasThrownInjectedError = false;
+    /** The requests that were passed to `reply`. */
+    readonly #answered: WeakSet<object> = new WeakSet();
 
     constructor(options: NodeOptions, observer: NodeObserver) {
       super(options);
@@ -96,9 +98,13 @@ export function createObservedClass(
         this.#observer.trackResult(
           result,
           () => describeHandler(type, summary),
-          (value) => {
-            if (value !== undefined) return;
-            this.#observer.onRequestHandled(summary, "returned nothing");
+          {
+            onValue: (value) => {
+              if (value !== undefined) return;
+              this.#observer.onRequestHandled(summary, "returned nothing");
+            },
+            owesReply: () =>
+              summary.msgId !== undefined && !this.#answered.has(request),
           },
         );
         return result;
@@ -111,6 +117,7 @@ export function createObservedClass(
     ): void {
       FORMS.reply.check(arguments, this);
       super.reply(request, body);
+      this.#answered.add(request);
       this.#observer.onRequestHandled(summarizeRequest(request), "replied");
     }
 

@@ -23,6 +23,7 @@ import {
 } from "./node_snapshot.ts";
 import type {
   HandledRequest,
+  HandlerCall,
   Handling,
   NodeObserver,
   RpcEndListener,
@@ -36,6 +37,13 @@ import { UnfinishedWork } from "./unfinished_work.ts";
 
 /** The way in which an RPC ended: a reply, a timeout or a cancellation. */
 type RpcOutcome = EndedCallback["how"];
+
+/**
+ * The timers of `node.every` and `node.after` that may fire. At the end of a
+ * simulation, only one-shot timers fire, and only while unfinished work may be
+ * waiting for them ("awaited"). Later, none do.
+ */
+export type AllowedTimers = "all" | "awaited" | "none";
 
 /** The environment of a {@linkcode ProcessObserver}. */
 export interface ObserverWorld {
@@ -90,8 +98,8 @@ export interface ObservedProcess {
   readonly callbackMs: number;
   /** The probability that an RPC's callback throws. */
   readonly throwProbability: number;
-  /** Whether the simulation is ending, which stops periodic timers. */
-  readonly isWindingDown: boolean;
+  /** The timers that may fire. */
+  readonly allowedTimers: AllowedTimers;
   /** The input and output. */
   readonly io: ProcessIo;
   /**
@@ -120,6 +128,9 @@ export interface ObserverOptions {
  * apart, plus a 16 ms margin for changes in the clock's speed.
  */
 const INPUT_CHECK_MS = 48;
+
+/** Stands in for the handler if the work is a callback or a timer's function. */
+const NO_HANDLER: HandlerCall = { onValue() {}, owesReply: () => false };
 
 /**
  * Observes a node's messages, RPCs, timers and async work. It feeds an
@@ -212,15 +223,16 @@ export class ProcessObserver implements NodeObserver {
     this.#isReaperTurn = false;
   }
 
-  /**
-   * Runs the oracle's final checks when the process or run ends. Reporting
-   * unfinished async work is left to the caller.
-   *
-   * @returns A description of the unfinished async work, if any.
-   */
-  checkDrained(node: AnyNode): string | undefined {
-    this.#oracle.checkAtEnd(node);
-    return this.#unfinishedWork.describe();
+  /** Decides which of the unfinished work must end before the simulation does. */
+  requireEndOfWork(): void {
+    const isNodeWaiting = this.#oracle.pendingCount > 0 ||
+      this.#timerCounts.after > 0;
+    this.#unfinishedWork.requireEnd(isNodeWaiting);
+  }
+
+  /** Describes the work that must end and hasn't, if there is any. */
+  describeUnfinishedWork(): string | undefined {
+    return this.#unfinishedWork.describeProblem();
   }
 
   /**
@@ -354,14 +366,14 @@ export class ProcessObserver implements NodeObserver {
   trackResult(
     result: unknown,
     describe: () => string,
-    onValue: (value: unknown) => void = () => {},
+    { onValue, owesReply }: HandlerCall = NO_HANDLER,
   ): void {
     if (!isThenable(result)) return onValue(result);
     this.#world.continueTurn();
     // Other thenables aren't tracked: calling `then` could have side effects.
     if (!(result instanceof Promise)) return;
     const description = `${describe()} at ${this.#world.nowUs() / 1000} ms`;
-    this.#unfinishedWork.add(result, description, onValue);
+    this.#unfinishedWork.add(result, { description, owesReply }, onValue);
   }
 
   onRequestHandled(request: HandledRequest, handling: Handling): void {
@@ -378,9 +390,8 @@ export class ProcessObserver implements NodeObserver {
 
   admitUserTimer(kind: TimerKind): boolean {
     this.#isReaperTurn = false;
-    if (!this.#process.isWindingDown) return true;
-    // While winding down, periodic timers stop. A one-shot timer fires only if
-    // unfinished work may be waiting for it.
+    const { allowedTimers } = this.#process;
+    if (allowedTimers !== "awaited") return allowedTimers === "all";
     return kind === "after" && this.hasUnfinishedWork;
   }
 

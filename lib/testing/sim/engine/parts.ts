@@ -6,6 +6,10 @@ import {
   type SometimesCounts,
 } from "../../checkers/sometimes.ts";
 import type { Check } from "../../checkers/check.ts";
+import {
+  ReplicaComparison,
+  REPLICAS_CHECK,
+} from "../../checkers/replicas/comparison.ts";
 import { checkServices } from "../../unit/check_options.ts";
 import { Random } from "../../../util/random.ts";
 import { checkWorkload } from "../check_options.ts";
@@ -39,6 +43,8 @@ export interface SharedParts {
   readonly processes: NodeMap<NodeProcess>;
   /** The services by id. A service that the user has removed maps to `null`. */
   readonly services: ReadonlyMap<string, Service | null>;
+  /** Compares the states of the nodes' replicas, if they have any. */
+  readonly replicas: ReplicaComparison;
   /** Counts of messages, RPCs and operations. */
   readonly counts: SimulationCounts;
   /** Counts of rare events, such as a crash while RPCs are pending. */
@@ -57,6 +63,7 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
     : resolveWorkload(options.workload);
   if (workload !== undefined) checkWorkload(workload);
   const scheduler = new VirtualScheduler();
+  const recorder = new Recorder(scheduler, options.onTrace);
   return {
     options,
     workload,
@@ -64,10 +71,13 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
     nodeIds: Array.from({ length: nodeCount }, (_, i) => `n${i}`),
     recoveryMs: workload?.probe === undefined ? 0 : options.recoveryMs,
     scheduler,
-    recorder: new Recorder(scheduler, options.onTrace),
+    recorder,
     network: new Network(new Random(seed, "network"), options.network),
     processes: new NodeMap(),
     services: createServices(options),
+    replicas: new ReplicaComparison((text, nodes) =>
+      recorder.recordViolation(REPLICAS_CHECK, text, undefined, { nodes })
+    ),
     counts: createCounts(),
     sometimes: createSometimesCounts(),
   };

@@ -6,6 +6,7 @@ import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import type { Finding, OperationStatus } from "../../checkers/history.ts";
 import { toEnvelope } from "../cluster/envelope.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
+import type { AllowedTimers } from "../cluster/process_observer.ts";
 import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
@@ -13,11 +14,14 @@ import type { SharedParts } from "./parts.ts";
 import type { UserChecks } from "./user_checks.ts";
 
 /**
- * The maximum number of times that the run is extended for pending RPCs.
+ * The maximum number of times that a phase is extended for pending RPCs.
  * Without a limit, a handler that always sends another RPC would keep it going
  * forever.
  */
 const MAX_DRAIN_ROUNDS = 20;
+/** Overtime is granted in steps of this length, up to `MAX_OVERTIME_ROUNDS` times. */
+const OVERTIME_STEP_MS = 1000;
+const MAX_OVERTIME_ROUNDS = 60;
 /**
  * The time limit for processes to exit. It allows for the handlers' one-second
  * grace period and for a stalled reader of stdout.
@@ -30,7 +34,13 @@ const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {
   info: "unknown",
 };
 
-type Phase = "requests" | "draining" | "stopping" | "over";
+type Phase =
+  | "requests"
+  | "draining"
+  | "overtime"
+  | "settling"
+  | "stopping"
+  | "over";
 
 /** The parts of a simulation that {@linkcode Phases} needs. */
 export interface PhaseParts extends SharedParts {
@@ -46,15 +56,21 @@ export interface PhaseParts extends SharedParts {
  *
  * 1. "requests": clients send requests.
  * 2. "draining": periodic work has stopped, and pending RPCs end.
- * 3. "stopping": processes exit. This phase requires the option `bytes`.
- * 4. "over": the history has been checked, unless a violation cut it short.
+ * 3. "overtime": all timers run again while work that must end is unfinished. It
+ *    may be waiting for periodic work, or just take long.
+ * 4. "settling": all timers have stopped, so that the last RPCs end even if the
+ *    node has an endless loop in the background.
+ * 5. "stopping": processes exit. This phase requires the option `bytes`.
+ * 6. "over": the history has been checked, unless a violation cut it short.
  *
- * A phase lasts until the scheduler's `endUs`, or until a violation.
+ * A phase lasts until the scheduler's `endUs`, or until a violation. Most runs
+ * need no time for phases 3 and 4.
  */
 export class Phases {
   readonly #parts: PhaseParts;
   #phase: Phase = "requests";
-  #drainRounds = 0;
+  /** The number of times that the current phase has been extended. */
+  #rounds = 0;
   #isHistoryCutShort = false;
   #findings: Finding[] = [];
 
@@ -81,10 +97,18 @@ export class Phases {
   advance(): void {
     switch (this.#phase) {
       case "requests":
-        this.#startDraining();
+        this.#begin("draining", "awaited");
         break;
       case "draining":
-        this.#extendOrFinishDraining();
+        if (this.#extendForPendingWork()) break;
+        for (const process of this.#processes) process.requireEndOfWork();
+        this.#begin("overtime", "all");
+        break;
+      case "overtime":
+        if (!this.#extendOvertime()) this.#begin("settling", "none");
+        break;
+      case "settling":
+        if (!this.#extendForPendingWork()) this.#finishSettling();
         break;
       case "stopping":
         this.#checkProcessesEnded();
@@ -97,30 +121,41 @@ export class Phases {
     return [...this.#parts.processes.values()];
   }
 
-  #startDraining(): void {
-    for (const process of this.#processes) process.isWindingDown = true;
-    this.#phase = "draining";
-    this.#extendOrFinishDraining();
+  /** Enters a phase, and leaves it at once if it has nothing to wait for. */
+  #begin(phase: Phase, allowedTimers: AllowedTimers): void {
+    this.#phase = phase;
+    this.#rounds = 0;
+    for (const process of this.#processes) {
+      process.allowedTimers = allowedTimers;
+    }
+    this.advance();
   }
 
-  /**
-   * Postpones the end, up to `MAX_DRAIN_ROUNDS` times, while nodes wait for RPCs
-   * or timers.
-   */
-  #extendOrFinishDraining(): void {
-    const { scheduler } = this.#parts;
+  /** Extends the phase if nodes wait for RPCs or timers. Returns whether it did. */
+  #extendForPendingWork(): boolean {
     const drainMs = Math.max(
       ...this.#processes.map(({ drainsInMs }) => drainsInMs),
     );
-    if (drainMs > 0 && this.#drainRounds < MAX_DRAIN_ROUNDS) {
-      this.#drainRounds++;
-      scheduler.endUs += Math.ceil(drainMs * 1000);
-    } else {
-      this.#finishDraining();
-    }
+    return drainMs > 0 && this.#extend(drainMs, MAX_DRAIN_ROUNDS);
   }
 
-  #finishDraining(): void {
+  /** Extends the phase if work that must end is unfinished. Returns whether it did. */
+  #extendOvertime(): boolean {
+    const isNeeded = this.#processes.some((process) =>
+      process.describeUnfinishedWork() !== undefined
+    );
+    return isNeeded && this.#extend(OVERTIME_STEP_MS, MAX_OVERTIME_ROUNDS);
+  }
+
+  /** Extends the phase unless it has had all its rounds. Returns whether it did. */
+  #extend(ms: number, maxRounds: number): boolean {
+    if (this.#rounds === maxRounds) return false;
+    this.#rounds++;
+    this.#parts.scheduler.endUs += Math.ceil(ms * 1000);
+    return true;
+  }
+
+  #finishSettling(): void {
     const { recorder, options } = this.#parts;
     // Decide this before the final checks, whose violations leave the history
     // complete.
@@ -133,7 +168,8 @@ export class Phases {
 
   /** Runs the final checks of the nodes, and adds up their late replies. */
   #checkNodes(): void {
-    const { recorder, counts, setUp, userChecks, clients } = this.#parts;
+    const { recorder, counts, setUp, userChecks, clients, replicas } =
+      this.#parts;
     for (const process of this.#processes) {
       const { id } = process;
       const missingReply = setUp.describeMissingReply(id);
@@ -142,12 +178,14 @@ export class Phases {
           kind: "no-set-up",
         });
       }
-      const unfinished = process.checkDrained();
+      process.checkDrained();
+      const unfinished = process.describeUnfinishedWork();
       if (unfinished !== undefined) {
         recorder.recordViolation("unfinished", unfinished, id);
       }
       counts.late += process.node?.stats().late ?? 0;
     }
+    replicas.compareAtEnd(this.#processes.flatMap(({ node }) => node ?? []));
     userChecks.runAtEnd();
     // Report a lack of progress last, because the other problems may explain
     // it.

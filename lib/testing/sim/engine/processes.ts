@@ -31,7 +31,7 @@ export function addProcesses(parts: ProcessParts): void {
 
 function createProcess(
   id: string,
-  { options, plannedFaults }: ProcessParts,
+  { options, plannedFaults, replicas }: ProcessParts,
   world: ProcessWorld,
 ): NodeProcess {
   const { seed, nodeOptions = {}, nodeClass = Node, bytes } = options;
@@ -63,6 +63,7 @@ function createProcess(
         journal,
         show: (fn) => process.show(fn),
       });
+      replicas.add(node);
       setUpNode(node, environment);
       return node;
     },

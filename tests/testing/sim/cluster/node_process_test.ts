@@ -62,7 +62,8 @@ Deno.test("NodeProcess: a crash loses the input, the timers, the RPCs and the pa
     process.timers.size,
     process.drainsInMs,
   ], [false, false, 0, 0]);
-  assertEquals(process.checkDrained(), undefined);
+  process.checkDrained();
+  assertEquals(test.violations, []);
   assertEquals(test.rareEvents, ["crash with RPCs pending"]);
 });
 

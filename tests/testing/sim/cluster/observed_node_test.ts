@@ -24,8 +24,9 @@ Deno.test("an observed node names each kind of function that has not ended", asy
     setUp(test.node);
     await test.deliver({ type: "a", msg_id: 7 });
     await test.advance(2);
+    test.process.requireEndOfWork();
     assertStringIncludes(
-      test.process.checkDrained() ?? "",
+      test.process.describeUnfinishedWork() ?? "",
       `${name} has not ended.`,
     );
   }

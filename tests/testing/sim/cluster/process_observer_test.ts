@@ -101,7 +101,7 @@ Deno.test("ProcessObserver: at the end, only timers that a handler may await sti
   const test = await TestProcess.start();
   const { node, process } = test;
   const fired: string[] = [];
-  process.isWindingDown = true;
+  process.allowedTimers = "awaited";
   node.every(4, () => fired.push("every"));
   node.after(1, () => fired.push("without a handler"));
   assertEquals(process.drainsInMs, 0);

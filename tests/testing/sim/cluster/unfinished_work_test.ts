@@ -3,9 +3,10 @@ import { UnfinishedWork } from "../../../../lib/testing/sim/cluster/unfinished_w
 
 Deno.test("UnfinishedWork: names the oldest promise, and counts the others", () => {
   const work = new UnfinishedWork();
-  const texts = ["a", "b", "c"].map((name) => {
-    work.add(new Promise(() => {}), name, () => {});
-    return work.describe();
+  const texts = ["a", "b", "c"].map((description) => {
+    work.add(new Promise(() => {}), { description, owesReply: () => false }, () => {});
+    work.requireEnd(false);
+    return work.describeProblem();
   });
   const advice =
     "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";

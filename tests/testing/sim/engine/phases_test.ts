@@ -1,6 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { type AnyNode, Replica } from "../../../../lib/mod.ts";
 import { ErrorCode, RpcError } from "../../../../lib/util/errors.ts";
-import { idleRun, smallRun } from "../small_run.ts";
+import { recordingMachine } from "../../../protocols/raft/replicas.ts";
+import { echoNode, idleRun, smallRun } from "../small_run.ts";
 
 Deno.test("the end: counts operations by status", async () => {
   const codes = [ErrorCode.abort, ErrorCode.crash, ErrorCode.crash];
@@ -66,4 +69,98 @@ Deno.test("the end: later messages change neither the trace nor the counts", asy
     0,
     [],
   ]);
+});
+
+/** Returns the violations of a run in which n0 also does some other work. */
+async function violationsWith(work: (node: AnyNode) => void) {
+  const { violations } = await smallRun({
+    nodes: 1,
+    setUp(node) {
+      echoNode(node);
+      work(node);
+    },
+  }).run();
+  return violations.map(({ check, text }) => `${check}: ${text}`);
+}
+
+/** Asks the node itself, soon after `init`. */
+function askItself(node: AnyNode, type: string): void {
+  node.after(100, () => node.rpc(node.nodeId, { type }, () => {}));
+}
+
+async function sleepForever(node: AnyNode): Promise<void> {
+  for (;;) await node.sleep(70);
+}
+
+const CORRECT_WORK: Record<string, (node: AnyNode) => void> = {
+  "periodic work that sleeps a hundred times": (node) =>
+    node.every(500, async () => {
+      for (let i = 0; i < 100; i++) await node.sleep(20);
+    }),
+  "periodic work that waits for other periodic work": (node) => {
+    const waiting: (() => void)[] = [];
+    node.every(100, () => new Promise<void>((wake) => waiting.push(wake)));
+    node.every(3000, () => waiting.splice(0).forEach((wake) => wake()));
+  },
+  "an endless loop that sleeps": (node) =>
+    node.after(1, () => sleepForever(node)),
+  "an endless loop that sleeps and sends RPCs": (node) => {
+    node.on("slow", () => node.sleep(50).then(() => ({})));
+    node.after(100, async () => {
+      for (;;) {
+        await node.sleep(1);
+        await node.rpc(node.nodeId, { type: "slow" });
+      }
+    });
+  },
+  "a handler that replies, and then loops": (node) => {
+    node.on("start", (request) => {
+      node.reply(request, {});
+      return sleepForever(node);
+    });
+    askItself(node, "start");
+  },
+  "a handler of a one-way message that loops": (node) => {
+    node.on("start", () => sleepForever(node));
+    node.after(100, () => node.send(node.nodeId, { type: "start" }));
+  },
+  "a handler that sleeps for long, beside periodic work": (node) => {
+    node.every(50, () => {});
+    node.on("slow", () => node.sleep(50_000));
+    askItself(node, "slow");
+  },
+};
+
+for (const [name, work] of Object.entries(CORRECT_WORK)) {
+  Deno.test(`the end: accepts ${name}`, async () => {
+    assertEquals(await violationsWith(work), []);
+  });
+}
+
+Deno.test("the end: accepts a periodic command of a replica that finds no leader", async () => {
+  const { reasons } = await smallRun({
+    setUp(node) {
+      echoNode(node);
+      const replica = new Replica(node, recordingMachine(), { heartbeatMs: 5000 });
+      node.every(500, () => replica.command(null).catch(() => {}));
+    },
+  }).run();
+  assertEquals(reasons, []);
+});
+
+Deno.test("the end: blames a real timer if the node waits for none of its own, despite periodic work", async () => {
+  const [violation] = await violationsWith((node) => {
+    node.every(500, () => node.sleep(100));
+    node.after(200, () => new Promise(() => {}));
+  });
+  match(violation!, /^unfinished: the function of node.after\(200, …\).* not ended\. .*setTimeout$/);
+});
+
+Deno.test("the end: reports a handler that never replies, without blaming a real timer for the node's own", async () => {
+  const [violation] = await violationsWith((node) => {
+    node.on("poll", () => sleepForever(node));
+    askItself(node, "poll");
+  });
+  match(violation!, /^unfinished: the handler of "poll".* its own timers or RPCs/);
+  assert(!violation!.includes("setTimeout"));
 });
