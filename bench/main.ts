@@ -31,6 +31,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
   ],
   sim: ["the speed of the simulator", () => import("./sim.ts")],
   raft: ["lin-kv: latencies, messages, failover", () => import("./raft.ts")],
+  replica: [
+    "Raft's throughput, beside an earlier commit",
+    () => import("./replica.ts"),
+  ],
   workloads: [
     "the workloads in simulation: messages, latencies",
     () => import("./workloads.ts"),

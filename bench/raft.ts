@@ -11,8 +11,8 @@ import {
   type SimulationOptions,
 } from "../lib/testing/sim/mod.ts";
 import { waits } from "./cluster.ts";
-import { threadCpuMs } from "./cpu.ts";
 import type { Suite } from "./harness.ts";
+import { AT_ONCE, quantile, requestOf, throughput } from "./raft_throughput.ts";
 import { format, machine } from "./report.ts";
 
 /** The longest time until a cluster is ready, in ms. */
@@ -21,8 +21,6 @@ const BEGUN_MS = 1000;
 const SEEDS = 20;
 /** Runs of measurements in real time. */
 const ROUNDS = 3;
-/** Requests in flight when throughput is measured. */
-const AT_ONCE = 300;
 /** The time of the leader's crash, or of a partition's end. */
 const AT_MS = 10_000;
 /** The default election timeout. */
@@ -43,11 +41,6 @@ function simulate(
     clients: 20 * (options.nodes ?? 3),
     network: { latency },
   });
-}
-
-function quantile(values: readonly number[], part: number): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))]!;
 }
 
 /** Returns the median of each column. */
@@ -124,55 +117,6 @@ async function standstill(
   return { times, elections };
 }
 
-/** Measures the throughput of nodes that share a thread and exchange lines directly: operations per second of CPU time, and their median and 99th percentile in ms of CPU time. */
-async function throughput(count: number): Promise<number[]> {
-  const nodes = new Map<string, Node>();
-  const ids = Array.from({ length: count }, (_, i) => `n${i}`);
-  let startedAt = 0;
-  const took: number[] = [];
-  const deliver = (line: string) => {
-    const { dest } = JSON.parse(line);
-    const node = nodes.get(dest);
-    if (node) queueMicrotask(() => node.receive(line));
-    else took.push(threadCpuMs() - startedAt);
-  };
-  for (const id of ids) {
-    const node = new Node();
-    nodes.set(id, node);
-    node.connect({ send: deliver });
-    linKv(node);
-  }
-  const ask = (dest: string, body: object) =>
-    nodes.get(dest)!.receive(JSON.stringify({ src: "c", dest, body }));
-  for (const id of ids) {
-    ask(id, { type: "init", msg_id: 0, node_id: id, node_ids: ids });
-  }
-  const answered = async (count: number) => {
-    while (took.length < count) await new Promise((done) => setTimeout(done));
-  };
-  await answered(count);
-  let msg_id = 1;
-  const rounds = async (rounds: number) => {
-    took.length = 0;
-    const before = threadCpuMs();
-    for (let round = 1; round <= rounds; round++) {
-      startedAt = threadCpuMs();
-      for (let i = 0; i < AT_ONCE; i++) {
-        ask(ids[i % count]!, { ...requestOf(i), msg_id: msg_id++ });
-      }
-      await answered(round * AT_ONCE);
-    }
-    return threadCpuMs() - before;
-  };
-  await rounds(20); // until then the cluster begins, and its code is compiled
-  const ms = await rounds(200);
-  await Promise.all([...nodes.values()].map((node) => node.close()));
-  return [
-    Math.round(took.length / ms * 10) * 100,
-    ...[0.5, 0.99].map((part) => quantile(took, part)),
-  ];
-}
-
 /** Compares operations of three processes with echo requests. Returns the difference of the medians in ms, at the leader and at the followers. */
 async function aboveEcho(): Promise<number[]> {
   const rounds: number[][] = [];
@@ -185,14 +129,6 @@ async function aboveEcho(): Promise<number[]> {
     );
   }
   return medians(rounds);
-}
-
-/** Half writes, half reads. */
-function requestOf(number: number): object {
-  const key = number % 100;
-  return number % 2 === 0
-    ? { type: "write", key, value: number }
-    : { type: "read", key };
 }
 
 /** A row of the table of goals. */
@@ -209,7 +145,9 @@ function goal(
 async function throughputs(): Promise<Map<number, number[][]>> {
   const most = new Map([3, 5, 7].map((nodes) => [nodes, [] as number[][]]));
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [nodes, rows] of most) rows.push(await throughput(nodes));
+    for (const [nodes, rows] of most) {
+      rows.push(await throughput({ Node, linKv }, nodes));
+    }
   }
   return most;
 }
