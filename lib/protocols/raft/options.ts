@@ -74,7 +74,7 @@ export interface ReplicaOptions {
    * the state in its journal. Each node needs its own journal, and a new cluster
    * needs new journals.
    *
-   * @default none: a restarted node rejoins the cluster with an empty state
+   * @default none, so a restarted node rejoins the cluster with an empty state
    */
   journal?: Journal | ((nodeId: string) => Journal) | undefined;
 }
