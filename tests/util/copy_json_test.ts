@@ -1,4 +1,5 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
+import { deepStrictEqual } from "node:assert";
 import { copyJson } from "../../lib/util/copy_json.ts";
 
 Deno.test("a copy shares no object with its original", () => {
@@ -19,5 +20,25 @@ Deno.test("a copy has only what a message would carry", () => {
 });
 
 Deno.test("a value that JSON can't represent has no copy", () => {
+  const cycle: unknown[] = [];
+  cycle.push(cycle, cycle);
   assertThrows(() => copyJson({ n: 1n }), TypeError);
+  assertThrows(() => copyJson(cycle), TypeError);
+});
+
+Deno.test("a copy equals the parsed JSON of any value, also inside a list or an object", () => {
+  const parts = [
+    ...[0, -0, 1.5, Infinity, "", true, null, undefined, Symbol("a"), () => 1],
+    ...[[], {}, Array(2), new Map([[1, 2]]), new Number(1), Uint8Array.of(1)],
+    JSON.parse('{"__proto__":{"a":1}}'),
+    JSON.parse("[".repeat(200) + "]".repeat(200)),
+    Object.assign([1], { toJSON: () => 2 }),
+    Object.assign(Object.create(null), { a: 1 }),
+    { [Symbol("a")]: 1 },
+  ];
+  for (const part of parts) {
+    for (const value of [[1, part], { a: 1, part }]) {
+      deepStrictEqual(copyJson(value), JSON.parse(JSON.stringify(value)));
+    }
+  }
 });

@@ -1,6 +1,7 @@
 /** Converts the values of a replica's caller and state machine to JSON. */
 import { warnIfLossy } from "../../core/node/lost_contents.ts";
 import type { AnyNode } from "../../core/node/node.ts";
+import { copyJson } from "../../util/copy_json.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import { mistakeLoggerOf } from "../../util/mistakes.ts";
 
@@ -33,6 +34,5 @@ export function toJsonValue(
   value: unknown,
   name: string,
 ): unknown {
-  const json = toJson(node, value, name);
-  return json === undefined ? undefined : JSON.parse(json);
+  return copyJson(value, () => toJson(node, value, name));
 }
