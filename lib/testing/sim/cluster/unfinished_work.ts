@@ -4,7 +4,7 @@ import { plural } from "../../../util/plural.ts";
 const REAL_TIMER_ADVICE =
   "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";
 const ENDLESS_HANDLER_ADVICE =
-  "The node keeps waiting for its own timers or RPCs: give the handler a time limit, or reply before it waits";
+  "The node still waits for its own timers or RPCs, so the handler may be in an endless loop. If not, it waits for something that never happens in a simulation";
 
 /** A call of a handler, a callback or a timer's function that has returned a promise. */
 export interface Work {
