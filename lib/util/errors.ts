@@ -5,6 +5,7 @@ import {
   type ParameterKind,
   STRING,
 } from "./call_form.ts";
+import { copyData } from "./copy_data.ts";
 import { isObject } from "./is_object.ts";
 
 // Keep each code's doc comment on one line. `deno pack` puts the comment between
@@ -73,7 +74,8 @@ export function isDefinite(code: number): boolean {
 export interface RpcErrorOptions extends ErrorOptions {
   /**
    * Additional fields of the error reply's body, such as the node to ask instead.
-   * The fields `type`, `code`, `text`, `msg_id` and `in_reply_to` are ignored.
+   * The fields `type`, `code`, `text`, `msg_id` and `in_reply_to` are ignored. The
+   * error keeps a copy.
    *
    * @default none
    */
@@ -149,7 +151,7 @@ export class RpcError extends Error {
     CONSTRUCTOR_FORM.check(arguments);
     this.code = code;
     this.details = options?.details
-      ? omitReservedFields(options.details)
+      ? copyData(omitReservedFields(options.details))
       : NO_DETAILS;
   }
 

@@ -86,12 +86,17 @@ export interface RetryOptions extends RpcOptions {
    */
   readOnly?: boolean;
   /**
-   * Decides whether to retry after an error.
+   * Decides whether to retry after an error. It may be async. Its time then counts
+   * towards `totalMs`, but no limit interrupts it. If it throws or rejects, the
+   * retries end with that error.
    *
    * @param byDefault The decision without this option.
    * @default returns `byDefault`
    */
-  retryIf?: (error: unknown, byDefault: boolean) => boolean;
+  retryIf?: (
+    error: unknown,
+    byDefault: boolean,
+  ) => boolean | PromiseLike<boolean>;
 }
 
 /** Options of {@linkcode Kv.read}. */
@@ -107,7 +112,7 @@ export interface ReadOptions extends RpcOptions {
 
 /** A reply to a request that was sent to several nodes. */
 export interface Answer<R = Body> {
-  /** The node that replied. */
+  /** The node that was asked. With `mayForward`, another node may have replied. */
   from: string;
   /** The reply's body. */
   reply: R;
@@ -117,11 +122,13 @@ export interface Answer<R = Body> {
 export interface QuorumOptions<R = Body> extends RpcOptions {
   /**
    * Whether a reply counts towards the quorum. Any other reply is treated as an
-   * error.
+   * error. The function may be async: a reply then counts once the promise has
+   * resolved, and only `signal` ends that wait. If the function throws or rejects,
+   * the call fails with that error.
    *
    * @default every reply counts
    */
-  isGood?: (answer: Answer<R>) => boolean;
+  isGood?: (answer: Answer<R>) => boolean | PromiseLike<boolean>;
 }
 
 /** Options of {@linkcode rpcHedged}, and of each of its RPCs. */

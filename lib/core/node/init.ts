@@ -54,7 +54,7 @@ interface InvalidInit {
 export class Identity {
   /** Undefined before `init`. */
   nodeId: string | undefined;
-  nodeIds: readonly string[] = [];
+  nodeIds: readonly string[] = Object.freeze([]);
   peers: readonly string[] = Object.freeze([]);
   isRestarted = false;
   startsIndependently = false;

@@ -1,7 +1,9 @@
 /** A client for Maelstrom's key-value stores. */
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { canonical } from "../../util/canonical.ts";
+import { copyData } from "../../util/copy_data.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { isThenable } from "../../util/guard.ts";
 import type {
   ReadOptions,
   RetryOptions,
@@ -89,7 +91,10 @@ export class Kv<V = unknown> {
     const { sync = false, ...rpcOptions } = withCallSite(
       optionsOrEmpty(options),
     );
-    if (sync) await this.#catchUp(rpcOptions);
+    if (sync) {
+      key = copyData(key); // the caller may change it during the wait
+      await this.#catchUp(rpcOptions);
+    }
     const { value } = await this.#request<{ value: V }>(
       { type: "read", key },
       rpcOptions,
@@ -101,7 +106,8 @@ export class Kv<V = unknown> {
    * Returns the value of a key, or a fallback if the key does not exist or its
    * value is `null`.
    *
-   * @param fallback The result for a key without a value.
+   * @param fallback The result for a key without a value. It is returned itself,
+   * not as a copy.
    * @param options Options of {@linkcode Kv.read}.
    * @throws {RpcError} The read failed.
    */
@@ -184,7 +190,9 @@ export class Kv<V = unknown> {
    *
    * @param fn Returns the new value for the current one, or for `undefined` if
    * there is none. It may be called several times. If it returns an equal
-   * value, nothing is written. An error that it throws ends the update.
+   * value, nothing is written. An error that it throws ends the update. It may
+   * change its argument, which is a copy. It may be async: no time limit or signal
+   * interrupts it, but they apply to the write that follows.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
    * @throws {TypeError} `fn` returned `NaN` or an infinite number.
@@ -193,23 +201,31 @@ export class Kv<V = unknown> {
    */
   async update(
     key: Key,
-    fn: (value: V | undefined) => V,
+    fn: (value: V | undefined) => V | PromiseLike<V>,
     options: RetryOptions = {},
   ): Promise<V> {
     KV_FORMS.update.check(arguments, this.#node);
+    key = copyData(key); // the caller may change it between the requests
     options = optionsOrEmpty(options);
     const { retryIf = (_, byDefault) => byDefault } = options;
     // An error of `fn` ends the update, even if its code would allow a retry.
     let computeError: unknown;
-    function compute(from: V | undefined): V {
+    function fail(error: unknown): never {
+      computeError = error;
+      throw error;
+    }
+    function compute(from: V | undefined): V | Promise<V> {
+      const accept = (to: V): V => {
+        checkFinite(to, from);
+        return copyData(to); // `fn` may keep its result, and change it later
+      };
       try {
         // `fn` may mutate its argument, but the compare-and-set needs the original.
-        const to = fn(structuredClone(from));
-        checkFinite(to, from);
-        return to;
+        const to = fn(copyData(from));
+        if (!isThenable(to)) return accept(to);
+        return Promise.resolve(to as PromiseLike<V>).then(accept).catch(fail);
       } catch (error) {
-        computeError = error;
-        throw error;
+        fail(error);
       }
     }
     const attempt = (rpcOptions: RpcOptions) =>
@@ -227,13 +243,15 @@ export class Kv<V = unknown> {
    */
   async #tryUpdate(
     key: Key,
-    compute: (value: V | undefined) => V,
+    compute: (value: V | undefined) => V | Promise<V>,
     options: RpcOptions,
   ): Promise<V> {
     const from = await this.readOr(key, undefined, options).catch((error) => {
       throw isIndefinite(error) ? toRetryableError(error) : error; // a read changes nothing
     });
-    const to = compute(from);
+    const computed = compute(from);
+    // Awaiting a plain value would reorder the node's work, and change seeded runs.
+    const to = computed instanceof Promise ? await computed : computed;
     if (canonical(to) === canonical(from)) return to;
     try {
       // The expected value `null` makes the creation fail if the key now has a value.

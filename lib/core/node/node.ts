@@ -148,7 +148,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       log: output = (...args) => this.#sender.transport?.log?.(...args),
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
-    const mistakes = this.#createMistakeLogger(log, options);
+    const mistakes = this.#createMistakeLogger(log, options.log);
     const sender = new Sender(mistakes, options.firstMsgId);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
@@ -186,9 +186,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * Creates the logger for API misuse. It falls back to the console if the node
    * and its transport have no `log` function.
    */
-  #createMistakeLogger(log: NodeLog, options: NodeOptions): MistakeLogger {
+  #createMistakeLogger(
+    log: NodeLog,
+    ownOutput: NodeOptions["log"],
+  ): MistakeLogger {
     return new MistakeLogger((text) => {
-      const output = options.log ?? this.#sender.transport?.log;
+      const output = ownOutput ?? this.#sender.transport?.log;
       if (output) log.warnOfMistake(text);
       else CONSOLE_MISTAKE_LOGGER.warn(text, text);
     });
@@ -512,7 +515,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /**
    * The ids of all nodes of the cluster, including this one. Empty before
-   * `init`; reading them then logs a warning.
+   * `init`; reading them then logs a warning. The list is frozen: copy it to
+   * change it.
    */
   get nodeIds(): readonly string[] {
     if (!this.#identity.isInitialized) {

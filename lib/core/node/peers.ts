@@ -6,8 +6,9 @@
  */
 export abstract class NodePeers {
   /**
-   * The ids of the other nodes. Before `init`, the list is empty and reading it
-   * logs a warning. A program may assign its own list, which doesn't affect Gyre.
+   * The ids of the other nodes, as a frozen list. Before `init`, the list is empty
+   * and reading it logs a warning. A program may assign its own list, which
+   * doesn't affect Gyre.
    */
   abstract get peers(): readonly string[];
   /** @ignore */

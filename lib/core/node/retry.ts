@@ -14,6 +14,7 @@ import {
 import { MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange, quoteIfString } from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { isThenable } from "../../util/guard.ts";
 import { NODE } from "./call_forms.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
 
@@ -107,6 +108,7 @@ export async function retry<T>(
   const policy = resolvePolicy(node, options);
   const { deadline, rpcOptions, retryIf } = policy;
   const { signal } = rpcOptions;
+  const usesDefaultPolicy = !options.retryIf;
   let backoffMs = policy.minDelayMs;
   let mayHaveTakenEffect = false;
   for (let attempts = 1;; attempts++) {
@@ -116,12 +118,14 @@ export async function retry<T>(
     } catch (error) {
       signal?.throwIfAborted();
       const isDefinite = error instanceof RpcError && error.definite;
-      const wantsRetry = retryIf(error, isRetriedByDefault(error, policy));
+      const verdict = retryIf(error, isRetriedByDefault(error, policy));
+      // Awaiting a plain value would reorder the node's work, and change seeded runs.
+      const wantsRetry = isThenable(verdict) ? await verdict : verdict;
       const delayMs = Math.max(MIN_DURATION_MS, node.random() * backoffMs);
       const isLastAttempt = attempts >= policy.maxAttempts;
       const isAtLimit = isLastAttempt || node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
-        const isStoppedByDefaultPolicy = !isAtLimit && !options.retryIf;
+        const isStoppedByDefaultPolicy = !isAtLimit && usesDefaultPolicy;
         if (isStoppedByDefaultPolicy && isPlainTimeout(error)) {
           throw withNotRetriedHint(error);
         }

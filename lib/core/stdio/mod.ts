@@ -6,6 +6,7 @@
 import type { AnyNode } from "../node/node.ts";
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { copyData } from "../../util/copy_data.ts";
 import { CALL_FORMS } from "./call_forms.ts";
 import { SERVE_OPTIONS, type ServeOptions } from "./options.ts";
 import type { SetUp, Subcommand } from "./program_types.ts";
@@ -61,6 +62,7 @@ export async function serve(
   CALL_FORMS.serve.check(arguments);
   options = optionsOrEmpty(options);
   checkNames(options, SERVE_OPTIONS, "serve");
+  options = { ...options }; // they are read after the runtime has loaded
   return await serveNode(node, options, connectTo(options));
 }
 
@@ -110,5 +112,12 @@ export async function run(
   CALL_FORMS.run.check(arguments);
   options = optionsOrEmpty(options);
   checkNames(options, RUN_OPTIONS, "run");
-  return await runProgram(node, options, connectTo(options));
+  // The arguments are read after the runtime has loaded, so they are copied.
+  const { input, lines, output, ...program } = options;
+  const definition = typeof node === "function" ? node : { ...node };
+  return await runProgram(
+    definition,
+    { ...copyData(program), output },
+    connectTo({ input, lines, output }),
+  );
 }

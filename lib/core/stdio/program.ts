@@ -6,6 +6,7 @@ import {
   parseValues,
   UsageError,
 } from "../../util/usage.ts";
+import { warnIfAsync } from "../../util/warn_if_async.ts";
 import type { AnyNode } from "../node/node.ts";
 import type { LogLevel, NodeOptions } from "../node/options.ts";
 import { type Log, refuseOtherWorkloads } from "./other_workloads.ts";
@@ -210,7 +211,7 @@ async function loadNodeCommand(
       logLevel: values["log-level"],
     },
     setUp(node, log) {
-      setUpWorkload(node);
+      warnIfAsync(setUpWorkload(node), "setUp", node);
       refuseOtherWorkloads(node, program, log);
     },
   };

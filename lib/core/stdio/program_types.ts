@@ -2,7 +2,10 @@
 import type { CommandHelp } from "../../util/help.ts";
 import type { AnyNode } from "../node/node.ts";
 
-/** Sets up a node: registers its handlers and periodic work. */
+/**
+ * Sets up a node: registers its handlers and periodic work. The node doesn't wait for
+ * an async function, and logs a warning. Do async work in the handler of `init`.
+ */
 export type SetUp = (node: AnyNode) => void;
 
 /** A command-line option of one workload: a choice, a duration or free text. */

@@ -11,6 +11,7 @@ import { currentProcess } from "../../core/stdio/current_process.ts";
 import { stderrLog } from "../../core/stdio/log.ts";
 import { SERVE_DEFAULTS } from "../../core/stdio/options.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { copyData } from "../../util/copy_data.ts";
 import { onUnhandledRejection } from "../../util/unhandled.ts";
 import { connectTo } from "./connection.ts";
 import { readLogin } from "./login.ts";
@@ -132,8 +133,8 @@ export async function connect(
   options: ClusterOptions,
 ): Promise<Membership> {
   checkNames(options, CLUSTER_OPTIONS, "connect");
-  const { id, nodeIds, cluster = "gyre", server, user, isNew = false } =
-    options;
+  const { id, cluster = "gyre", server, user, isNew = false } = options;
+  const nodeIds = copyData(options.nodeIds); // it is used long after this call
   checkToken("'id'", id);
   checkToken("'cluster'", cluster);
   if (nodeIds !== undefined && !nodeIds.includes(id)) {
@@ -189,6 +190,7 @@ export async function serve(
   options: ClusterOptions,
 ): Promise<number> {
   checkNames(options, CLUSTER_OPTIONS, "serve");
+  options = copyData(options); // they are read after the runtime has loaded
   const removeRejectionListener = onUnhandledRejection((reason) =>
     node.unhandled(reason)
   );

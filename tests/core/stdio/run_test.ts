@@ -1,9 +1,19 @@
 /** The log and the exit code of a program whose streams are in memory. */
-import { assertEquals, assertStrictEquals } from "@std/assert";
+import {
+  assertEquals,
+  assertStrictEquals,
+  assertStringIncludes,
+} from "@std/assert";
 import { stderr } from "../../../lib/core/stdio/deno.ts";
-import { run, type RunOptions } from "../../../lib/core/stdio/mod.ts";
+import {
+  run,
+  type RunOptions,
+  serve,
+  type ServeOptions,
+} from "../../../lib/core/stdio/mod.ts";
 import { Shutdown } from "../../../lib/core/stdio/shutdown.ts";
 import { Node } from "../../../lib/mod.ts";
+import { assertNothingShared } from "../../support/careless_caller.ts";
 import { memoryStreams } from "../../support/memory_streams.ts";
 import { replaced } from "../../support/replaced.ts";
 
@@ -88,4 +98,38 @@ Deno.test("shutdown: it waits for a slow reader, but not for a stalled one", asy
     "stdout can't be written to: nobody read it for 5000 ms, and 2 bytes are lost",
     1,
   ]);
+});
+
+Deno.test("run and serve use the options as they were at the call", async () => {
+  const init = { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] };
+  const line = JSON.stringify({ src: "c1", dest: "n1", body: init });
+  const [version, reply] = await assertNothingShared(async (caller) => {
+    const program = memoryStreams("");
+    const runOptions = {
+      ...program.streams,
+      version: "2",
+      args: ["--version"],
+    };
+    const workloads = { a: { does: "", load: () => () => {} } };
+    const served = memoryStreams(`${line}\n`);
+    const serveOptions: ServeOptions = { ...served.streams, log: () => {} };
+    const codes = [run(workloads, runOptions), serve(new Node(), serveOptions)];
+    caller.holds([runOptions.args, workloads]);
+    caller.movesOn();
+    runOptions.version = "3";
+    serveOptions.maxLineBytes = 1;
+    await Promise.all(codes);
+    return [program.output(), served.output()];
+  });
+  assertEquals(version, "maelstrom-node 2\n");
+  assertEquals(JSON.parse(reply!).body.type, "init_ok");
+});
+
+Deno.test("run warns of an async set-up function, and logs its rejection", async () => {
+  const log = memoryStreams("");
+  using _stderr = replaced(stderr, log.streams.output);
+  const setUp = () => Promise.reject(new Error("no config"));
+  assertEquals(await run(setUp, { ...memoryStreams("").streams, args: [] }), 0);
+  assertStringIncludes(log.output(), "mistake: 'setUp' returned a promise");
+  assertStringIncludes(log.output(), "no config");
 });
