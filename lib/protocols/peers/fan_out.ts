@@ -78,12 +78,12 @@ export async function rpcAll(
   options: RpcOptions = {},
 ): Promise<Answer[]> {
   FORMS.rpcAll.check(arguments, node);
-  const request = { dests, body, quorumSize: dests.length };
+  const request = { dests: [...dests], body, quorumSize: dests.length };
   const answers = await collectAnswers(node, request, optionsOrEmpty(options));
   // Sort the answers into the order of `dests`. Each match is removed, so that
   // a node that is listed twice gets both of its replies. There is always a match,
   // because the quorum consists of all nodes.
-  return dests.flatMap((dest) => {
+  return request.dests.flatMap((dest) => {
     const index = answers.findIndex(({ from }) => from === dest);
     return answers.splice(index, 1);
   });
@@ -178,14 +178,15 @@ export async function rpcQuorum(
       `'dests' must be different nodes, got "${repeated}" twice`,
     );
   }
-  const request = { dests, body, quorumSize: n };
+  const request = { dests: [...dests], body, quorumSize: n };
   return await collectAnswers(node, request, optionsOrEmpty(options));
 }
 
 /**
  * Sends a request to one node, and to the next one as soon as a node fails or has
  * not replied for `hedgeMs`. It resolves with the first good reply, and cancels the
- * other RPCs. Several nodes may execute the request.
+ * other RPCs. Several nodes may execute the request. Later changes to `dests` and
+ * `body` don't affect the call.
  *
  * @example
  * ```ts
@@ -251,7 +252,7 @@ export async function rpcHedged(
   if (dests.length === 0) {
     throw new RangeError("'dests' must contain at least one node, got none");
   }
-  const request = { dests, body, quorumSize: 1, hedgeMs };
+  const request = { dests: Array.from(dests), body, quorumSize: 1, hedgeMs };
   const [answer] = await new QuorumCall(node, request, callOptions).start();
   return answer;
 }

@@ -3,9 +3,11 @@ import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { checkDuration } from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { requireSync } from "../../util/require_sync.ts";
 import { FORMS } from "./call_forms.ts";
 import { type GossipBody, GossipLink } from "./gossip_link.ts";
-import { star, type Topology } from "./topology.ts";
+import { type GossipState, toGossipState } from "./gossip_state.ts";
+import { type GossipPeers, star, type Topology } from "./topology.ts";
 
 const DEFAULT_ACK_MS = 500;
 const DEFAULT_RETRY_MS = 800;
@@ -17,6 +19,11 @@ const URGENT_ACK_MS = 1;
  * Options of {@linkcode Gossip}: the gossiped state, and when to send it. The
  * state must only grow, and merging an update must have the same effect if it is
  * repeated, late or out of order.
+ *
+ * The functions must be synchronous: one that returns a promise causes a
+ * `TypeError`. They may change or keep their arguments, and may return a part of the
+ * state itself, because `Gossip` works with copies. It copies arrays, plain objects,
+ * maps, sets and dates, but not instances of your own classes.
  *
  * @typeParam D An update: a part of the state as JSON, such as some of a set's elements.
  */
@@ -37,9 +44,9 @@ export interface GossipOptions<D> {
    */
   split?(delta: D, maxParts: number): D[];
   /**
-   * Maximum number of parts per message. Up to ten full messages are queued for
-   * an unresponsive peer. If the queue overflows, the peer gets the whole state
-   * once it replies.
+   * Maximum number of parts per message. It has no effect without `split`. Up to
+   * ten full messages are queued for an unresponsive peer. If the queue overflows,
+   * the peer gets the whole state once it replies.
    *
    * @default {1000}
    */
@@ -153,7 +160,7 @@ export function chunks<T>(list: readonly T[], max: number): T[][] {
  */
 export class Gossip<D> {
   readonly #node: AnyNode;
-  readonly #options: GossipOptions<D>;
+  readonly #state: GossipState<D>;
   readonly #topology: Topology;
   readonly #type: string;
   readonly #ackMs: number;
@@ -193,7 +200,7 @@ export class Gossip<D> {
     const tickIntervalMs = retryMs / 2;
     checkDuration(tickIntervalMs, "retryMs / 2");
     this.#node = node;
-    this.#options = options;
+    this.#state = toGossipState(options);
     this.#topology = topology;
     this.#type = type;
     this.#ackMs = ackMs;
@@ -206,11 +213,13 @@ export class Gossip<D> {
 
   /**
    * Merges an update into this node's state, and sends the part that was new to the
-   * other nodes.
+   * other nodes. `merge` gets a copy, so the caller may reuse the update.
+   *
+   * @throws {TypeError} A function of the options has returned a promise.
    */
   add(delta: D): void {
     FORMS.add.check(arguments, this.#node);
-    this.#mergeAndForward(delta, undefined);
+    this.#mergeAndForward(this.#state.copy(delta), undefined);
   }
 
   /** Number of messages that are queued or unacknowledged, summed over all peers. */
@@ -258,7 +267,7 @@ export class Gossip<D> {
     // Create the links before merging, because a new link sends the whole state
     // unless that is empty.
     this.#ensureLinks();
-    const added = this.#options.merge(delta);
+    const added = this.#state.copy(this.#state.merge(delta));
     if (added === undefined) return;
     for (const link of this.#links.values()) {
       if (link === from) continue;
@@ -293,19 +302,16 @@ export class Gossip<D> {
    * substitute until it replies.
    */
   #applyTopology(): void {
-    const { nodeId, nodeIds } = this.#node;
+    const { nodeIds } = this.#node;
     // Ask the topology twice: the reachable nodes yield any substitutes, and all
     // nodes yield the regular peers. A node without a link counts as reachable.
     const reachable = nodeIds.filter((id) =>
       !this.#links.get(id)?.isUnreachable
     );
-    const { peers: reachablePeers, delayMs } = this.#topology(
-      nodeId,
-      reachable,
-    );
+    const { peers: reachablePeers, delayMs } = this.#askTopology(reachable);
     checkDuration(delayMs, "delayMs");
     this.#batchDelayMs = delayMs;
-    const regularPeers = this.#topology(nodeId, nodeIds).peers;
+    const regularPeers = this.#askTopology(nodeIds).peers;
     const allPeers = new Set([...regularPeers, ...reachablePeers]);
     for (const peer of allPeers) this.#getOrCreateLink(peer);
     for (const [peer, link] of this.#links) {
@@ -314,12 +320,19 @@ export class Gossip<D> {
     }
   }
 
+  /** Calls the topology, which may change its argument and reuse its result. */
+  #askTopology(nodeIds: readonly string[]): GossipPeers {
+    const result = this.#topology(this.#node.nodeId, [...nodeIds]);
+    const { peers, delayMs } = requireSync(result, "topology");
+    return { peers: [...peers], delayMs };
+  }
+
   #getOrCreateLink(peer: string): GossipLink<D> {
     return this.#links.get(peer) ?? this.#addLink(peer);
   }
 
   #addLink(peer: string): GossipLink<D> {
-    const link = new GossipLink(this.#node, this.#options, {
+    const link = new GossipLink(this.#node, this.#state, {
       epoch: this.#epoch,
       retryMs: this.#retryMs,
       maxParts: this.#maxParts,

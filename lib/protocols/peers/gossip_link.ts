@@ -1,6 +1,7 @@
 /** The link from a gossiping node to one of its peers. */
 import type { AnyNode } from "../../core/node/node.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
+import type { GossipState } from "./gossip_state.ts";
 
 /**
  * Maximum number of full messages queued for an unresponsive peer. If the queue
@@ -36,15 +37,8 @@ export interface GossipBody<D> {
   of?: number | undefined;
 }
 
-/** The state that is gossiped. An update, or "delta", is a part of it. */
-export interface GossipState<D> {
-  /** Combines two updates into one. */
-  join(a: D, b: D): D;
-  /** Splits an update into several that each fit into a message. */
-  split?(delta: D, maxParts: number): D[];
-  /** Returns the whole state; `undefined` while it is empty. */
-  full(): D | undefined;
-}
+/** The part of the gossiped state that a link uses. */
+type LinkState<D> = Omit<GossipState<D>, "merge">;
 
 /** Options of a {@linkcode GossipLink}. */
 export interface GossipLinkOptions<D> {
@@ -70,10 +64,13 @@ interface SentBatch<D> {
  * each batch until the peer acknowledges it. Memory use is bounded: if too many
  * updates pile up, the link drops them, and later sends the whole state
  * instead.
+ *
+ * The link owns its updates: it copies those that it gets from `queue`, `full` and
+ * `split`. It passes an update to `join` or `split` only if it no longer needs it.
  */
 export class GossipLink<D> {
   readonly #node: AnyNode;
-  readonly #state: GossipState<D>;
+  readonly #state: LinkState<D>;
   readonly #options: GossipLinkOptions<D>;
   /** Whether this node's topology lists the remote node as a peer. */
   isPeer = false;
@@ -106,7 +103,7 @@ export class GossipLink<D> {
 
   constructor(
     node: AnyNode,
-    state: GossipState<D>,
+    state: LinkState<D>,
     options: GossipLinkOptions<D>,
   ) {
     this.#node = node;
@@ -165,7 +162,8 @@ export class GossipLink<D> {
     if (this.#needsFullState) return; // the whole state includes the update
     // Fill up the last queued message before starting another.
     const last = this.#unsentUpdates.pop();
-    const joined = last === undefined ? update : this.#state.join(last, update);
+    const own = this.#state.copy(update);
+    const joined = last === undefined ? own : this.#state.join(last, own);
     for (const part of this.#split(joined)) this.#unsentUpdates.push(part);
     if (this.#unsentUpdates.length > MAX_QUEUED_MESSAGES) {
       this.#fallBackToFullState();
@@ -321,7 +319,7 @@ export class GossipLink<D> {
    */
   #takeNextUpdate(): D | undefined {
     if (this.#needsFullState && this.#stateParts.length === 0) {
-      const state = this.#state.full();
+      const state = this.#state.copy(this.#state.full());
       const parts = state === undefined ? [] : this.#split(state);
       // The peer may be down, so send an empty greeting before a multi-part
       // state.
@@ -339,7 +337,7 @@ export class GossipLink<D> {
   }
 
   #split(delta: D): D[] {
-    return this.#state.split?.(delta, this.#options.maxParts) ?? [delta];
+    return this.#state.copy(this.#state.split(delta, this.#options.maxParts));
   }
 
   /** Sends a message with all pending acknowledgements, unless it would be empty. */

@@ -7,8 +7,10 @@ import {
 } from "../../core/node/call_options.ts";
 import { DEST } from "../../core/node/call_forms.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
+import { copyJson } from "../../util/copy_json.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
+import { isThenable } from "../../util/guard.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { onAbort } from "../../util/on_abort.ts";
 
@@ -21,6 +23,7 @@ const MISSING_DEST_TEXT =
 
 /** A request to several nodes. */
 export interface QuorumRequest {
+  /** The nodes to ask. The list must not change during the call. */
   dests: readonly string[];
   body: SendBody;
   /** The number of replies that must pass `isGood` for the call to succeed. */
@@ -49,6 +52,11 @@ class RejectedReplyError extends Error {
 export class QuorumCall {
   readonly #node: AnyNode;
   readonly #request: QuorumRequest;
+  /**
+   * The body for all nodes but the first. A hedged call sends it after the caller
+   * has had time to change the original.
+   */
+  readonly #laterBody: SendBody;
   readonly #isGood: NonNullable<QuorumOptions["isGood"]>;
   readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
@@ -68,14 +76,16 @@ export class QuorumCall {
     const { isGood = () => true, signal, ...rpcOptions } = options;
     this.#node = node;
     this.#request = request;
+    const { body, hedgeMs } = request;
+    this.#laterBody = hedgeMs === undefined ? body : copyJson({ ...body });
     this.#isGood = isGood;
     this.#callerSignal = signal;
     this.#rpcOptions = rpcOptions;
   }
 
   /**
-   * Sends the request, and resolves with the accepted replies in order of
-   * arrival. The request's `quorumSize` must be at least 1.
+   * Sends the request, and resolves with the replies in the order in which they
+   * were accepted. The request's `quorumSize` must be at least 1.
    */
   start(): Promise<NonEmpty<Answer>> {
     this.#removeAbortListener = onAbort(
@@ -89,13 +99,14 @@ export class QuorumCall {
   }
 
   #askNext(): void {
-    const { dests, body, hedgeMs } = this.#request;
+    const { dests, hedgeMs } = this.#request;
     if (this.#isSettled || this.#askedCount === dests.length) return;
-    // `dests` is not copied, so that the caller can add nodes to a hedged call.
     const dest = dests[this.#askedCount];
     if (dest === undefined) {
       return this.#reject(new TypeError(MISSING_DEST_TEXT));
     }
+    // The original gets the node's warnings about values that JSON loses.
+    const body = this.#askedCount === 0 ? this.#request.body : this.#laterBody;
     this.#askedCount++;
     if (hedgeMs !== undefined) {
       this.#cancelHedge?.();
@@ -106,7 +117,7 @@ export class QuorumCall {
       this.#node.rpc(dest, body, (error, reply) => {
         if (this.#isSettled) return;
         if (error) this.#handleFailure(error);
-        else if (reply) this.#handleAnswer({ from: dest, reply });
+        else if (reply) this.#judge({ from: dest, reply });
       }, options);
     } catch (error) {
       if (error instanceof RpcError) this.#handleFailure(error);
@@ -114,13 +125,23 @@ export class QuorumCall {
     }
   }
 
-  #handleAnswer(answer: Answer): void {
-    let isGood: boolean;
+  /** Asks `isGood` about an answer. A synchronous verdict takes effect at once. */
+  #judge(answer: Answer): void {
+    let verdict: boolean | PromiseLike<boolean>;
     try {
-      isGood = this.#isGood(answer);
+      verdict = this.#isGood(answer);
     } catch (error) {
       return this.#reject(error);
     }
+    if (!isThenable(verdict)) return this.#handleVerdict(answer, verdict);
+    Promise.resolve(verdict).then(
+      (isGood) => this.#handleVerdict(answer, isGood),
+      (error) => this.#reject(error),
+    );
+  }
+
+  #handleVerdict(answer: Answer, isGood: boolean): void {
+    if (this.#isSettled) return;
     if (!isGood) {
       return this.#handleFailure(new RejectedReplyError(answer.from));
     }

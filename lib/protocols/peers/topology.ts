@@ -24,6 +24,7 @@ export type Neighbourhood = GossipPeers;
  * Returns the peers of a node. Updates reach all nodes if the resulting graph
  * is connected. While some nodes are unreachable, {@linkcode Gossip} calls the
  * topology again with only the reachable nodes, and adds the peers it returns.
+ * A topology must be synchronous.
  */
 export type Topology = (
   nodeId: string,

@@ -1,6 +1,7 @@
 /** Maelstrom's `g-set`: a grow-only set. */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { trusted } from "../../util/trusted.ts";
 import { chunks, Gossip, type GossipOptions } from "../peers/gossip.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
@@ -29,23 +30,26 @@ export function gossipedSet(
 ): GossipedSet {
   /** The elements by canonical JSON, so that equal objects are stored once. */
   const elementsByJson = new Map<string, unknown>();
-  const gossip = new Gossip<unknown[]>(node, {
-    merge(delta) {
-      const added: unknown[] = [];
-      for (const element of delta) {
-        const key = canonical(element);
-        if (elementsByJson.has(key)) continue;
-        elementsByJson.set(key, element);
-        added.push(element);
-      }
-      return added.length > 0 ? added : undefined;
-    },
-    join: (older, newer) => [...older, ...newer],
-    split: chunks,
-    full: () =>
-      elementsByJson.size > 0 ? [...elementsByJson.values()] : undefined,
-    ...settings,
-  });
+  const gossip = new Gossip<unknown[]>(
+    node,
+    trusted({
+      merge(delta) {
+        const added: unknown[] = [];
+        for (const element of delta) {
+          const key = canonical(element);
+          if (elementsByJson.has(key)) continue;
+          elementsByJson.set(key, element);
+          added.push(element);
+        }
+        return added.length > 0 ? added : undefined;
+      },
+      join: (older, newer) => [...older, ...newer],
+      split: chunks,
+      full: () =>
+        elementsByJson.size > 0 ? [...elementsByJson.values()] : undefined,
+      ...settings,
+    }),
+  );
   return {
     add: (element) => gossip.add([element]),
     elements: () => [...elementsByJson.values()],

@@ -48,6 +48,7 @@
  */
 import type { AnyNode } from "../../core/node/node.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
+import { trusted } from "../../util/trusted.ts";
 import { Gossip } from "../peers/gossip.ts";
 import { star } from "../peers/topology.ts";
 import { Log } from "./kafka_log.ts";
@@ -113,16 +114,19 @@ class GossipedLogs {
 
   constructor(node: AnyNode) {
     this.#node = node;
-    this.#gossip = new Gossip<Update>(node, {
-      merge: (update) => this.#merge(update),
-      join: joinUpdates,
-      split: splitUpdate,
-      full: () => this.#fullState(),
-      topology: star({
-        hubDelayMs: BATCH_DELAY_MS,
-        leafDelayMs: BATCH_DELAY_MS,
+    this.#gossip = new Gossip<Update>(
+      node,
+      trusted({
+        merge: (update) => this.#merge(update),
+        join: joinUpdates,
+        split: splitUpdate,
+        full: () => this.#fullState(),
+        topology: star({
+          hubDelayMs: BATCH_DELAY_MS,
+          leafDelayMs: BATCH_DELAY_MS,
+        }),
       }),
-    });
+    );
   }
 
   /** Appends a message, and returns its offset. */

@@ -1,5 +1,6 @@
 /** Maelstrom's `pn-counter`: a counter that can be increased and decreased. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { trusted } from "../../util/trusted.ts";
 import { Gossip } from "../peers/gossip.ts";
 import { star } from "../peers/topology.ts";
 import { show } from "../../core/rpc/message.ts";
@@ -49,13 +50,20 @@ export function serveCounter(node: AnyNode, minDelta?: number): () => number {
   // Distinguishes this process from the node's processes before a restart.
   const incarnation = node.random();
   const knownSums = new Map<string, Sums>();
-  const gossip = new Gossip<SumsByProcess>(node, {
-    merge: (update) => mergeSums(knownSums, update),
-    // Sums only grow, so the newer update takes precedence.
-    join: (older, newer) => ({ ...older, ...newer }),
-    full: () => knownSums.size > 0 ? Object.fromEntries(knownSums) : undefined,
-    topology: star({ hubDelayMs: BATCH_DELAY_MS, leafDelayMs: BATCH_DELAY_MS }),
-  });
+  const gossip = new Gossip<SumsByProcess>(
+    node,
+    trusted({
+      merge: (update) => mergeSums(knownSums, update),
+      // Sums only grow, so the newer update takes precedence.
+      join: (older, newer) => ({ ...older, ...newer }),
+      full: () =>
+        knownSums.size > 0 ? Object.fromEntries(knownSums) : undefined,
+      topology: star({
+        hubDelayMs: BATCH_DELAY_MS,
+        leafDelayMs: BATCH_DELAY_MS,
+      }),
+    }),
+  );
   node.on("add", ({ body: { delta } }) => {
     assertValidDelta(delta, minDelta);
     const processId = `${node.nodeId} ${incarnation}`;

@@ -1,5 +1,6 @@
 /** Maelstrom's `txn-rw-register`: transactions that read and write registers. */
 import { canonical } from "../../util/canonical.ts";
+import { trusted } from "../../util/trusted.ts";
 import { chunks, Gossip } from "../peers/gossip.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { readOperations } from "./operations.ts";
@@ -40,24 +41,27 @@ export function txnRwRegister(node: AnyNode): void {
   /** The winning write of each key, by the key's canonical JSON. */
   const registers = new Map<string, Write>();
   let lamportTime = 0;
-  const gossip = new Gossip<Write[]>(node, {
-    merge(writes) {
-      const applied: Write[] = [];
-      for (const write of writes) {
-        const [key, , time] = write;
-        lamportTime = Math.max(lamportTime, time);
-        const keyJson = canonical(key);
-        const current = registers.get(keyJson);
-        if (current && !isLater(write, current)) continue;
-        registers.set(keyJson, write);
-        applied.push(write);
-      }
-      return applied.length > 0 ? applied : undefined;
-    },
-    join: (older, newer) => keepLastPerKey([...older, ...newer]),
-    split: chunks,
-    full: () => registers.size > 0 ? [...registers.values()] : undefined,
-  });
+  const gossip = new Gossip<Write[]>(
+    node,
+    trusted({
+      merge(writes) {
+        const applied: Write[] = [];
+        for (const write of writes) {
+          const [key, , time] = write;
+          lamportTime = Math.max(lamportTime, time);
+          const keyJson = canonical(key);
+          const current = registers.get(keyJson);
+          if (current && !isLater(write, current)) continue;
+          registers.set(keyJson, write);
+          applied.push(write);
+        }
+        return applied.length > 0 ? applied : undefined;
+      },
+      join: (older, newer) => keepLastPerKey([...older, ...newer]),
+      split: chunks,
+      full: () => registers.size > 0 ? [...registers.values()] : undefined,
+    }),
+  );
   node.on("txn", ({ body }) => {
     const operations = readOperations(body, "w");
     const writer = `${node.nodeId} ${incarnation}`;

@@ -16,6 +16,7 @@ function setUp({ state = [] as number[], isKnown = true } = {}) {
     join: (a, b) => [...a, ...b],
     split: chunks,
     full: () => state.length > 0 ? state : undefined,
+    copy: structuredClone,
   }, {
     epoch: 1,
     retryMs: 100,

@@ -26,16 +26,6 @@ Deno.test("QuorumCall: rejects an unknown option", () => {
   );
 });
 
-Deno.test("QuorumCall: a hedged call also asks a node that is added to `dests` later", async () => {
-  const test = new TestNode(() => {});
-  const dests = ["n2"];
-  const request = { ...REQUEST, dests, hedgeMs: 10 };
-  void new QuorumCall(test.node, request, {}).start();
-  dests.push("n3");
-  await test.advance(10);
-  assertEquals(test.sent().map(({ dest }) => dest), ["n2", "n3"]);
-});
-
 Deno.test("QuorumCall: rejects an undefined node id with the same error as `node.rpc`", async () => {
   const { node } = new TestNode(() => {});
   const dest = undefined as never;
