@@ -1,8 +1,14 @@
 /** Storage that outlives a process. */
+import { requireSync } from "../../util/require_sync.ts";
+import { type CallbackOwner, warnIfAsync } from "../../util/warn_if_async.ts";
 
 /**
  * Lines of text that outlive the process that writes them. `FileJournal` of
  * `@gyre/node/journal` keeps them in a file.
+ *
+ * All methods must be synchronous. A replica can't use a journal whose `read` returns
+ * a promise. If another method returns one, the replica logs a warning: it may then
+ * acknowledge a command that a crash loses.
  */
 export interface Journal {
   /** Returns all lines, oldest first. */
@@ -27,6 +33,27 @@ export interface Journal {
    * being read.
    */
   setAside?(): void;
+}
+
+/**
+ * Opens a user's journal, and wraps it so that no async method goes unnoticed.
+ *
+ * @param open The `journal` option, as a function.
+ * @param node The node that owns the journal. Its log gets the warnings.
+ * @throws {TypeError} `open` has returned a promise.
+ */
+export function openJournal(
+  open: (nodeId: string) => Journal,
+  node: CallbackOwner & { readonly nodeId: string },
+): Journal {
+  const journal = requireSync(open(node.nodeId), "journal");
+  return {
+    read: () => requireSync(journal.read(), "journal.read"),
+    append: (line) => warnIfAsync(journal.append(line), "journal.append", node),
+    replace: (line) =>
+      warnIfAsync(journal.replace(line), "journal.replace", node),
+    setAside: () => warnIfAsync(journal.setAside?.(), "journal.setAside", node),
+  };
 }
 
 /** A journal in memory, for simulated processes. */
