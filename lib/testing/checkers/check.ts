@@ -1,7 +1,10 @@
 /** The interface for invariant checks that run during a simulation. */
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** A custom invariant check. It runs each time a node takes a step. */
+/**
+ * A custom invariant check. It runs each time a node takes a step. Its methods must
+ * be synchronous: a simulation fails with a `TypeError` if one returns a promise.
+ */
 export interface Check {
   /** The name of the check, used in violations. */
   name: string;

@@ -1,7 +1,9 @@
 /** Gives each message of a diagram its label and its colour. */
 import type { Body } from "../../core/rpc/message.ts";
+import { copyData } from "../../util/copy_data.ts";
 import { isDefinite } from "../../util/errors.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
+import { requireSync } from "../../util/require_sync.ts";
 import {
   baseType,
   COLOURS,
@@ -39,8 +41,9 @@ export class MessageStyler {
    * has its request's colour, unless it is an error or a refusal.
    */
   style(body: Body): MessageStyle {
-    const described: Described = this.#describe?.(body) ??
-      { text: body.type, kind: baseType(body.type) };
+    const described: Described =
+      requireSync(this.#describe?.(copyData(body)), "describe") ??
+        { text: body.type, kind: baseType(body.type) };
     return {
       label: described.text,
       colour: this.#chooseColour(described, body),

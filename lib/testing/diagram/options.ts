@@ -55,7 +55,7 @@ export interface DiagramOptions {
   laneGap?: number | undefined;
   /**
    * Describes a message. If it returns `undefined`, the diagram shows the
-   * message's type.
+   * message's type. It must be synchronous.
    *
    * @default the message's type
    */

@@ -15,7 +15,10 @@ export interface WorkloadClient {
   readonly id: string;
   /** The node that gets the client's next operation. */
   readonly node: string;
-  /** The client's operations that have ended, whatever their status, oldest first. */
+  /**
+   * The client's operations that have ended, whatever their status, oldest first. An
+   * entry doesn't show a reply that came after its timeout.
+   */
   readonly history: readonly HistoryEntry[];
 }
 
@@ -23,6 +26,10 @@ export interface WorkloadClient {
  * Defines the operations that clients send, and how their results are checked. The
  * methods must use neither a clock nor global state, so that runs are
  * reproducible.
+ *
+ * The methods must be synchronous: a simulation fails with a `TypeError` if one returns
+ * a promise. A simulation passes copies to them, and copies their results. They may
+ * therefore change their arguments, for example by sorting the history.
  *
  * @example Clients that release the locks they hold
  * ```ts

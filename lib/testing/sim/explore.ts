@@ -3,11 +3,16 @@
  * problem. An ordering is called a schedule.
  */
 import { Random } from "../../util/random.ts";
+import { requireSync } from "../../util/require_sync.ts";
+import { warnIfAsync } from "../../util/warn_if_async.ts";
 import { hashState } from "./hash_state.ts";
 
 /**
  * A system in which several actions may be possible at a time. It is created anew
  * for each schedule, and the same actions must lead to the same state.
+ *
+ * The methods, and the function that creates the system, must be synchronous. A promise
+ * from `act` causes a warning, and any other causes a `TypeError`.
  */
 export interface Explorable {
   /**
@@ -172,7 +177,7 @@ class BreadthFirstSearch {
     this.#start = start;
     this.#maxStates = maxStates;
     this.#deadlineMs = performance.now() + maxMs;
-    const system = start();
+    const system = create(start);
     const problem = system.problem();
     if (problem !== undefined) {
       this.result.counterexample = { schedule: [], problem };
@@ -223,7 +228,7 @@ class BreadthFirstSearch {
 
   /** Creates a system in the state that a schedule leads to. */
   #recreate(schedule: readonly string[]): Explorable {
-    const system = this.#start();
+    const system = create(this.#start);
     for (const action of schedule) system.act(action);
     return system;
   }
@@ -274,7 +279,7 @@ export function walk(
       return { walks: walkCount, counterexample: undefined };
     }
     const random = new Random(seed + walkCount, "walk");
-    const system = start();
+    const system = create(start);
     const schedule: string[] = [];
     while (schedule.length < length) {
       const actions = system.actions();
@@ -304,7 +309,7 @@ export function replay(
   schedule: readonly string[],
   onAction: (action: string) => void = () => {},
 ): string | undefined {
-  const system = start();
+  const system = create(start);
   for (const [i, action] of schedule.entries()) {
     const problem = system.problem();
     if (problem !== undefined) return problem;
@@ -321,6 +326,18 @@ export function replay(
     if (newProblem !== undefined) return newProblem;
   }
   return system.problem();
+}
+
+/** Creates a system, and wraps it so that no async method goes unnoticed. */
+function create(start: () => Explorable): Explorable {
+  const system = requireSync(start(), "start");
+  return {
+    // The system may return its own list, which the next action changes.
+    actions: () => [...requireSync(system.actions(), "actions")],
+    act: (action) => warnIfAsync(system.act(action), "act"),
+    state: () => requireSync(system.state(), "state"),
+    problem: () => requireSync(system.problem(), "problem"),
+  };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { AnyNode, LogLevel, NodeOptions } from "../../core/node/node.ts";
 import type { Service } from "../maelstrom/services.ts";
 import type { TopologyShape } from "../maelstrom/topology.ts";
 import type { SimulatedProcess } from "../unit/simulated_process.ts";
+import { copyData } from "../../util/copy_data.ts";
 import type { Random } from "../../util/random.ts";
 import type { Check } from "../checkers/check.ts";
 import type { Intervention } from "./cluster/intervention.ts";
@@ -26,7 +27,8 @@ export interface LogEntry extends Partial<LogFacts> {
 
 /**
  * Options of a {@linkcode Simulation}. Unknown options are rejected, to catch
- * typos.
+ * typos. A simulation copies its options, so later changes to them have no effect.
+ * The functions `services`, `workload` and `checks` must be synchronous.
  */
 export interface SimulationOptions {
   /** The seed of all random choices: a whole number from 0 to below 2^53. */
@@ -39,7 +41,7 @@ export interface SimulationOptions {
   nodes?: number;
   /**
    * Adds a node's handlers and periodic work. Use the same function as your
-   * `main.ts`.
+   * `main.ts`. An async function is not awaited, and causes a warning.
    */
   setUp: (node: AnyNode, process: SimulatedProcess) => void;
   /** Options of the nodes, except the clock. */
@@ -205,7 +207,10 @@ export interface RunLimit {
    * @default {Infinity}
    */
   atMs?: number;
-  /** Called before each step. The simulation stops when it returns `true`. */
+  /**
+   * Called before each step. The simulation stops when it returns `true`. It must be
+   * synchronous: a promise causes a `TypeError`.
+   */
   when?: () => boolean;
 }
 
@@ -213,6 +218,20 @@ export interface RunLimit {
 export type FullSimulationOptions =
   & SimulationOptions
   & Required<Pick<SimulationOptions, keyof typeof SIMULATION_DEFAULTS>>;
+
+/**
+ * Copies a simulation's options. The workload and each check stay the same objects,
+ * because their methods may keep state in them.
+ */
+export function copyOptions(options: SimulationOptions): SimulationOptions {
+  const { workload, checks, ...data } = options;
+  const copy: SimulationOptions = copyData(data);
+  if (workload !== undefined) copy.workload = workload;
+  if (checks !== undefined) {
+    copy.checks = Array.isArray(checks) ? [...checks] : checks;
+  }
+  return copy;
+}
 
 /**
  * Adds default values to a simulation's options.

@@ -1,6 +1,12 @@
 /** A simulation that can go back in time. */
+import { copyData } from "../../util/copy_data.ts";
 import { checkRunLimit } from "./check_options.ts";
-import type { LogEntry, RunLimit, SimulationOptions } from "./options.ts";
+import {
+  copyOptions,
+  type LogEntry,
+  type RunLimit,
+  type SimulationOptions,
+} from "./options.ts";
 import { Simulation } from "./simulation.ts";
 import type {
   Intervention,
@@ -13,11 +19,17 @@ import type {
  */
 const CHECKPOINT_DISTANCES: readonly number[] = [250, 2500, 25_000];
 
+/** Numbers of trace and log lines. */
+interface LineCounts {
+  trace: number;
+  log: number;
+}
+
 /** One of several simulations of the same run. */
 interface Replay {
   readonly simulation: Simulation;
-  /** The numbers of trace and log lines that this simulation has emitted. */
-  readonly emitted: { trace: number; log: number };
+  /** The lines that this simulation has emitted. */
+  readonly emitted: LineCounts;
 }
 
 /**
@@ -55,6 +67,8 @@ export class Playback {
   #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
   readonly #log: LogEntry[] = [];
+  /** The lines recorded so far. The lists can't tell, because the user may change them. */
+  #recorded: LineCounts = { trace: 0, log: 0 };
 
   /**
    * Creates a playback at the start of the run.
@@ -65,7 +79,7 @@ export class Playback {
    * @throws {RangeError} An option is out of range.
    */
   constructor(options: SimulationOptions) {
-    this.#options = options;
+    this.#options = copyOptions(options);
     this.#currentReplay = this.#createReplay(options.interventions ?? []);
   }
 
@@ -141,12 +155,15 @@ export class Playback {
     // Restore it if the intervention is rejected.
     const laterTrace = this.#trace.splice(this.#currentReplay.emitted.trace);
     const laterLog = this.#log.splice(this.#currentReplay.emitted.log);
+    const recorded = this.#recorded;
+    this.#recorded = { ...this.#currentReplay.emitted };
     try {
       return await this.simulation.intervene(action);
     } catch (error) {
       // Spreading a long list into `push` would overflow the stack.
       for (const line of laterTrace) this.#trace.push(line);
       for (const entry of laterLog) this.#log.push(entry);
+      this.#recorded = recorded;
       throw error;
     } finally {
       // The checkpoints must replay the same run as the current simulation.
@@ -170,6 +187,7 @@ export class Playback {
     this.#checkpoints = [];
     this.#trace.length = 0;
     this.#log.length = 0;
+    this.#recorded = { trace: 0, log: 0 };
     await this.goTo({ atMs });
   }
 
@@ -211,14 +229,16 @@ export class Playback {
       interventions,
       onTrace: (line) => {
         emitted.trace++;
-        if (emitted.trace <= this.#trace.length) return;
+        if (emitted.trace <= this.#recorded.trace) return;
+        this.#recorded.trace++;
         this.#trace.push(line);
         onTrace?.(line);
       },
       onLog: (entry) => {
         emitted.log++;
-        if (emitted.log <= this.#log.length) return;
-        this.#log.push(entry);
+        if (emitted.log <= this.#recorded.log) return;
+        this.#recorded.log++;
+        this.#log.push(copyData(entry));
         onLog?.(entry);
       },
     });

@@ -1,7 +1,12 @@
 /** Reduces a failing simulation to a smaller one. */
+import { copyData } from "../../util/copy_data.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import type { InterventionAction } from "./cluster/intervention.ts";
-import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
+import {
+  copyOptions,
+  SIMULATION_DEFAULTS,
+  type SimulationOptions,
+} from "./options.ts";
 import type { SimulationResult, Violation } from "./result.ts";
 import { Simulation } from "./simulation.ts";
 
@@ -48,7 +53,10 @@ export interface ShrinkOptions {
    * it.
    */
   accepts?: (options: SimulationOptions) => Promise<boolean>;
-  /** Called after each simulation but the original, with the smallest one so far. */
+  /**
+   * Called after each simulation but the original, with a copy of the smallest one so
+   * far. If it is async, the search waits for it.
+   */
   onRun?: (best: ShrunkSoFar) => void;
 }
 
@@ -71,15 +79,21 @@ export async function shrink(
   limits: ShrinkOptions = {},
 ): Promise<Shrunk> {
   const budget = startBudget(limits);
-  const { onTrace: _onTrace, onLog: _onLog, ...silentOptions } = options;
+  const callbacks: Callbacks = {
+    accepts: limits.accepts?.bind(limits),
+    onRun: limits.onRun?.bind(limits),
+  };
+  const { onTrace: _onTrace, onLog: _onLog, ...silentOptions } = copyOptions(
+    options,
+  );
   const result = await new Simulation(silentOptions).run();
   const check = rankViolations(result)[0]?.check;
   if (check === undefined) {
     throw new Error(
-      `Cannot shrink: seed ${options.seed} has no violation with these options`,
+      `Cannot shrink: seed ${result.seed} has no violation with these options`,
     );
   }
-  const shrinker = new Shrinker(check, budget, limits, {
+  const shrinker = new Shrinker(check, budget, callbacks, {
     options: silentOptions,
     result,
   });
@@ -217,7 +231,11 @@ function listNamedIds(action: InterventionAction): string[] {
   return "node" in action ? [action.node] : [];
 }
 
-type Callbacks = Pick<ShrinkOptions, "accepts" | "onRun">;
+interface Callbacks {
+  accepts: ShrinkOptions["accepts"];
+  onRun: ShrinkOptions["onRun"];
+}
+
 type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
 
 /** Tries smaller simulations, and keeps the smallest in which one check still fails. */
@@ -322,9 +340,14 @@ class Shrinker {
     const failsSameCheck =
       rankViolations(result)[0]?.check === this.#failingCheck;
     const isKept = failsSameCheck &&
-      (await this.#callbacks.accepts?.(options) ?? true);
+      (await this.#callbacks.accepts?.(copyOptions(options)) ?? true);
     if (isKept) this.best = { options, result };
-    this.#callbacks.onRun?.({ ...this.best, runs: this.runs });
+    // The next simulation would blame its nodes for a rejection that isn't awaited.
+    await this.#callbacks.onRun?.({
+      options: copyOptions(this.best.options),
+      result: copyData(this.best.result),
+      runs: this.runs,
+    });
     return isKept;
   }
 

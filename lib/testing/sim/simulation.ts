@@ -1,4 +1,5 @@
 /** Simulates a cluster of real nodes in virtual time. */
+import { copyData } from "../../util/copy_data.ts";
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
 import { checkRunLimit } from "./check_options.ts";
 import type {
@@ -28,6 +29,9 @@ import type { Snapshot } from "./snapshot.ts";
  * interventions. To track it, pass the option `interventions`, or take a step
  * or a snapshot first.
  *
+ * A simulation copies the data that it gets and returns. Changing options,
+ * interventions, snapshots or results afterwards doesn't affect it.
+ *
  * Only one simulation runs at a time in a process. The others wait, so that an
  * unhandled promise rejection can be attributed to the right one.
  *
@@ -48,6 +52,8 @@ export class Simulation {
   readonly #engine: Engine;
   #isRunning = false;
   #wasRunCalled = false;
+  /** The user's copy of the result. */
+  #result: SimulationResult | undefined;
 
   /**
    * Creates a simulation without starting it.
@@ -71,7 +77,7 @@ export class Simulation {
     this.#checkNotRunning();
     this.#wasRunCalled = true;
     await this.#continue(undefined);
-    const { result } = this.#engine;
+    const { result } = this;
     if (result === undefined) {
       throw new Error("a simulation without a limit stopped before its end");
     }
@@ -115,6 +121,7 @@ export class Simulation {
    *
    * @throws {Error} The simulation is running, or `run` started it untracked.
    * @throws {RangeError} `limit.step` or `limit.atMs` is `NaN`.
+   * @throws {TypeError} `limit.when` has returned a promise.
    */
   async runUntil(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity, when } = limit;
@@ -136,17 +143,21 @@ export class Simulation {
     return this.#engine.loop.reachedUs / 1000;
   }
 
-  /** The result; `undefined` until the simulation has ended. */
+  /**
+   * The result; `undefined` until the simulation has ended. It is the same object that
+   * {@linkcode Simulation.run} returns.
+   */
   get result(): SimulationResult | undefined {
-    return this.#engine.result;
+    this.#result ??= copyData(this.#engine.result);
+    return this.#result;
   }
 
   /**
    * The clients' operations so far. Operations without a reply have the status
-   * "info".
+   * "info". The list is a copy that the simulation keeps up to date, but never reads.
    */
   get history(): readonly HistoryEntry[] {
-    return this.#engine.clients.history;
+    return this.#engine.clients.mirroredHistory;
   }
 
   /**
@@ -197,12 +208,12 @@ export class Simulation {
     );
     if (obstacle !== undefined) throw new Error(`Cannot ${kind}: ${obstacle}`);
     const { steps: step, nowMs: atMs } = this;
-    const intervention = { step, atMs, ...action };
+    const intervention = copyData({ step, atMs, ...action });
     engine.ensureInterventionRunner().insert(intervention);
     // With the current step as its limit, the loop applies the intervention but
     // runs no event.
     await this.#continue({ step, atUs: toMicroseconds(atMs) });
-    return intervention;
+    return copyData(intervention);
   }
 
   /**
@@ -210,7 +221,7 @@ export class Simulation {
    * added later.
    */
   get interventions(): readonly InterventionOutcome[] {
-    return this.#engine.interventions;
+    return copyData(this.#engine.interventions);
   }
 
   /**
@@ -226,7 +237,7 @@ export class Simulation {
     for (const intervention of interventions) {
       this.#engine.checkIntervention(intervention);
     }
-    this.#engine.ensureInterventionRunner().replan(interventions);
+    this.#engine.ensureInterventionRunner().replan(copyData(interventions));
   }
 
   /**
@@ -238,7 +249,9 @@ export class Simulation {
    */
   snapshot(): Snapshot {
     const inFlight = this.#engine.planWithTracking();
-    return this.#atReachedTime(() => takeSnapshot(this.#engine, inFlight));
+    return copyData(
+      this.#atReachedTime(() => takeSnapshot(this.#engine, inFlight)),
+    );
   }
 
   /**
@@ -248,8 +261,9 @@ export class Simulation {
    * @param history A history to check instead, such as a prefix of the current history.
    */
   verdicts(history?: readonly HistoryEntry[]): Finding[] {
-    if (history === undefined && this.result) return this.result.findings;
-    return this.#engine.checkHistory(history);
+    const { result } = this.#engine;
+    if (history === undefined && result) return copyData(result.findings);
+    return copyData(this.#engine.checkHistory(history));
   }
 
   #checkNotRunning(): void {

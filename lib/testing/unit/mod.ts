@@ -22,6 +22,8 @@
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
+import { requireSync } from "../../util/require_sync.ts";
+import { warnIfAsync } from "../../util/warn_if_async.ts";
 import { MemoryJournal } from "../../protocols/raft/journal.ts";
 import {
   type Body,
@@ -148,18 +150,18 @@ export class TestNode {
    * no `init`, or the node answered synchronously.
    */
   readonly #initSettled: Promise<void> | undefined;
-  #initOk: Message | undefined;
+  #hasAnsweredInit = false;
   #serviceRequests: ServiceRequest[] = [];
   readonly #messages: Message[] = [];
-  /** The index in `#messages` at which the next call of `sent` starts. */
-  #nextUnreadIndex = 0;
+  /** The messages for the next call of `sent`. */
+  #unread: Message[] = [];
 
   /**
    * Creates a node and initializes it. {@linkcode TestNode.deliver} and
    * {@linkcode TestNode.advance} wait for an async `init` handler.
    *
    * @param setUp Adds the node's handlers. Use the same function as your
-   *   `main.ts`.
+   *   `main.ts`. An async function is not awaited, and causes a warning.
    * @throws {RangeError} An option of the node is out of range.
    * @throws {TypeError} An option doesn't exist or has the wrong type, or
    *   `nodeIds` doesn't contain `nodeId`.
@@ -184,6 +186,7 @@ export class TestNode {
     } = options;
     checkIds(nodeId, nodeIds);
     checkServices(services);
+    const initLine = formatInit(nodeId, nodeIds);
     const allServices = { ...maelstromServices(chooseNewest), ...services };
     this.#services = new Map(Object.entries(allServices));
     const nodeRandom = new Random(seed, `numbers ${nodeId}`);
@@ -202,13 +205,17 @@ export class TestNode {
       journal: new MemoryJournal(),
       show: () => {},
     });
-    this.#realTimers.run(() => setUp(this.node, process));
+    const result = this.#realTimers.run(() => setUp(this.node, process));
+    warnIfAsync(result, "setUp", this.node);
     if (!init) return;
-    this.#passToNode(formatInit(nodeId, nodeIds));
-    if (this.#initOk === undefined) this.#initSettled = this.#settle();
+    this.#passToNode(initLine);
+    if (!this.#hasAnsweredInit) this.#initSettled = this.#settle();
   }
 
-  /** All messages that the node has sent, including its `init_ok`. */
+  /**
+   * All messages that the node has sent, including its `init_ok`. The list grows as
+   * the node sends. Changing it affects neither {@linkcode TestNode.sent} nor a service.
+   */
   get messages(): readonly Message[] {
     return this.#messages;
   }
@@ -229,8 +236,9 @@ export class TestNode {
       this.#passToNode(line);
       return this.#settle();
     };
-    const hasAnsweredInit = this.#initOk !== undefined;
-    if (hasAnsweredInit || this.#initSettled === undefined) return receive();
+    if (this.#hasAnsweredInit || this.#initSettled === undefined) {
+      return receive();
+    }
     return this.#initSettled.then(receive);
   }
 
@@ -243,9 +251,8 @@ export class TestNode {
    */
   sent(): Message[] {
     FORMS.sent.check(arguments);
-    const unread = this.#messages.slice(this.#nextUnreadIndex);
-    this.#nextUnreadIndex = this.#messages.length;
-    const messages = unread.filter((message) => message !== this.#initOk);
+    const messages = this.#unread;
+    this.#unread = [];
     if (messages.length === 0) this.#checkRealTimers();
     return messages;
   }
@@ -302,14 +309,17 @@ export class TestNode {
     return JSON.stringify(message);
   }
 
-  /** Records a message from the node, and queues it if it is a request to a service. */
+  /**
+   * Records a message from the node, and queues it if it is a request to a service.
+   * Each reader gets its own copy.
+   */
   #capture(line: string): void {
     const message = decode(line);
-    this.#messages.push(message);
+    this.#messages.push(decode(line));
     const { dest, body } = message;
-    if (dest === INIT_CLIENT && body.type === "init_ok") {
-      this.#initOk ??= message;
-    }
+    const isInitOk = dest === INIT_CLIENT && body.type === "init_ok";
+    if (isInitOk && !this.#hasAnsweredInit) this.#hasAnsweredInit = true;
+    else this.#unread.push(decode(line));
     const service = this.#services.get(dest);
     const isRequest = body.in_reply_to === undefined;
     if (service && isRequest) {
@@ -329,12 +339,16 @@ export class TestNode {
   }
 
   #answer({ service, message: { src, dest, body } }: ServiceRequest): void {
-    const reply = service.handle({ src, dest, body });
+    const { msg_id } = body; // the service may change the request
+    const reply = requireSync(
+      service.handle({ src, dest, body }),
+      `services["${dest}"].handle`,
+    );
     if (reply === undefined) return;
     this.#passToNode(JSON.stringify({
       src: dest,
       dest: src,
-      body: { ...reply, in_reply_to: body.msg_id },
+      body: { ...reply, in_reply_to: msg_id },
     }));
   }
 }

@@ -1,4 +1,4 @@
-import { assert, assertEquals, assertRejects } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { idleRun, smallRun } from "./small_run.ts";
 
 Deno.test("Simulation: `intervene` validates an action, and returns it with its time", async () => {
@@ -19,7 +19,7 @@ Deno.test("Simulation: `intervene` validates an action, and returns it with its 
 Deno.test("Simulation: `verdicts` returns the result's findings, or checks another history", async () => {
   const simulation = smallRun();
   const { findings } = await simulation.run();
-  assert(simulation.verdicts() === findings);
+  assertEquals(simulation.verdicts(), findings);
   assertEquals(simulation.verdicts([]).at(-1)?.outcome, "unknown");
 });
 

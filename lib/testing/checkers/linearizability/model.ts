@@ -1,7 +1,11 @@
 /** The specification against which a history is checked for linearizability. */
+import { requireSync } from "../../../util/require_sync.ts";
 import type { HistoryEntry } from "../history.ts";
 
-/** The behaviour of an object when operations are applied one at a time. */
+/**
+ * The behaviour of an object when operations are applied one at a time. The methods
+ * must be synchronous: a promise causes a `TypeError`.
+ */
 export interface SequentialModel<State> {
   /** The initial state. */
   initial: State;
@@ -41,12 +45,22 @@ export interface SequentialModel<State> {
   looks?(entry: HistoryEntry): boolean;
 }
 
+/** Calls a model's `step`. */
+export function step<State>(
+  model: SequentialModel<State>,
+  state: State,
+  entry: HistoryEntry,
+): State | undefined {
+  return requireSync(model.step(state, entry), "model.step");
+}
+
 /** Calls a model's `constrainsState`. The deprecated alias `tells` takes precedence. */
 export function constrainsState<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,
 ): boolean {
-  return model.tells?.(entry) ?? model.constrainsState?.(entry) ?? false;
+  const result = model.tells?.(entry) ?? model.constrainsState?.(entry);
+  return requireSync(result, "model.constrainsState") ?? false;
 }
 
 /** Calls a model's `isReadOnly`. The deprecated alias `looks` takes precedence. */
@@ -54,5 +68,6 @@ export function isReadOnly<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,
 ): boolean {
-  return model.looks?.(entry) ?? model.isReadOnly?.(entry) ?? false;
+  const result = model.looks?.(entry) ?? model.isReadOnly?.(entry);
+  return requireSync(result, "model.isReadOnly") ?? false;
 }

@@ -4,7 +4,7 @@
  */
 import { canonical } from "../../../util/canonical.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
-import { isReadOnly, type SequentialModel } from "./model.ts";
+import { isReadOnly, type SequentialModel, step } from "./model.ts";
 import { type Call, NEVER, Timeline } from "./timeline.ts";
 
 /** The result of a search. */
@@ -98,7 +98,7 @@ function searchWithStrategy<State>(
     const call = choice.candidates[choice.nextCandidateIndex];
     if (call) {
       choice.nextCandidateIndex++;
-      const state = model.step(choice.state, call.entry);
+      const state = step(model, choice.state, call.entry);
       if (state === undefined) continue;
       const key = `${timeline.keyAfterRemoving(call)} ${canonical(state)}`;
       if (visited.has(key)) continue;
@@ -145,7 +145,7 @@ function createChoicePoint<State>(
   // A read-only operation doesn't change the state. If the model accepts such an
   // operation now, it is safe to linearize it without trying the other candidates.
   const readOnlyCall = candidates.find(({ entry }) =>
-    isReadOnly(model, entry) && model.step(state, entry) !== undefined
+    isReadOnly(model, entry) && step(model, state, entry) !== undefined
   );
   if (readOnlyCall) {
     candidates = [readOnlyCall];

@@ -6,6 +6,7 @@
 import type { SendBody } from "../../../core/node/node.ts";
 import type { Body } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
+import { copyData } from "../../../util/copy_data.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { isJsonObject } from "../../../util/json_types.ts";
 
@@ -19,13 +20,9 @@ interface Outcome {
   newValue?: unknown;
 }
 
-const MISSING_KEY_REPLY = errorReply(
-  ErrorCode.keyDoesNotExist,
-  "key does not exist",
-);
-
 /**
  * Works out the effect of a `read`, `write` or `cas`. The caller stores the new value.
+ * The outcome shares no data with the request or the current value.
  *
  * @param current The key's value; `undefined` if the key doesn't exist.
  * @param formatFrom Formats the `from` of a failed `cas` for its error text. `lww-kv`
@@ -40,10 +37,13 @@ export function evaluate(
     return compareAndSet(request, current, formatFrom);
   }
   if (request.type === "write") {
-    return { reply: { type: "write_ok" }, newValue: request["value"] ?? null };
+    return {
+      reply: { type: "write_ok" },
+      newValue: copyData(request["value"] ?? null),
+    };
   }
-  if (current === undefined) return { reply: MISSING_KEY_REPLY };
-  return { reply: { type: "read_ok", value: current } };
+  if (current === undefined) return { reply: missingKeyReply() };
+  return { reply: { type: "read_ok", value: copyData(current) } };
 }
 
 function compareAndSet(
@@ -53,13 +53,17 @@ function compareAndSet(
 ): Outcome {
   const keyExists = current !== undefined;
   if (!keyExists && !isTruthy(create_if_not_exists)) {
-    return { reply: MISSING_KEY_REPLY };
+    return { reply: missingKeyReply() };
   }
   if (keyExists && canonical(current) !== canonical(from)) {
     const text = `current value ${toEdn(current)} is not ${formatFrom(from)}`;
     return { reply: errorReply(ErrorCode.preconditionFailed, text) };
   }
-  return { reply: { type: "cas_ok" }, newValue: to };
+  return { reply: { type: "cas_ok" }, newValue: copyData(to) };
+}
+
+function missingKeyReply(): SendBody {
+  return errorReply(ErrorCode.keyDoesNotExist, "key does not exist");
 }
 
 function errorReply(code: number, text: string): SendBody {

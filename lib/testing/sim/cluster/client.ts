@@ -28,6 +28,8 @@ export interface ClientWorld extends Scheduler {
   allocateFollowUpIndex(entry: HistoryEntry): number;
   /** Called twice per operation: when it is sent, and when it ends. */
   onHistoryEntry(entry: HistoryEntry, stage: "sent" | "ended"): void;
+  /** Called when an entry is marked as answered after its timeout. */
+  onAnsweredLate?(entry: HistoryEntry): void;
   /** Reports a node's reply that Maelstrom would not accept. */
   reportViolation(
     check: string,
@@ -258,7 +260,10 @@ export class Client {
     const { entry } = request;
     const isFromAskedNode = src === entry.node;
     if (isFromAskedNode) this.#checkAnsweredOnce(request, body);
-    if (entry.unanswered) entry.isAnsweredLate = true;
+    if (entry.unanswered) {
+      entry.isAnsweredLate = true;
+      this.#world.onAnsweredLate?.(entry);
+    }
     if (request !== this.#inFlight) return;
     if (!isFromAskedNode && !this.#world.acceptsAnySender) return;
     if (body.type === "error") this.#handleError(request, body);

@@ -1,5 +1,6 @@
 /** Copies the state of a simulated node into plain data. */
 import type { AnyNode } from "../../../core/node/node.ts";
+import { requireSync } from "../../../util/require_sync.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";
 import { nextReapAtMs } from "./observed_node.ts";
 
@@ -27,7 +28,7 @@ export function snapshotNode(
   if (reapsAtMs !== Infinity) fields.reapsAtMs = reapsAtMs;
   try {
     if (getUserData !== undefined) {
-      fields.shown = structuredClone(getUserData());
+      fields.shown = structuredClone(requireSync(getUserData(), "show"));
     }
   } catch (error) {
     fields.shownError = String(error);

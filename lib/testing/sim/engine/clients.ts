@@ -14,6 +14,7 @@ import { type Envelope, toEnvelope } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY } from "../cluster/network.ts";
 import type { Recovery, StuckNode } from "../cluster/recovery.ts";
 import type { Workload } from "../../maelstrom/workload.ts";
+import { HistoryMirror } from "./history_mirror.ts";
 import { OperationPlanner, type Target } from "./operation_planner.ts";
 import type { SharedParts } from "./parts.ts";
 import { planRecovery } from "./plan_recovery.ts";
@@ -56,6 +57,8 @@ export class Clients {
   readonly history: HistoryEntry[] = [];
   readonly #parts: ClientParts;
   readonly #clients: Map<string, Client> = new Map();
+  /** Created when the user first asks for the history. */
+  #mirror: HistoryMirror | undefined;
   #areStarted = false;
   /** The index to assign to the next operation. */
   #nextIndex = 0;
@@ -67,6 +70,12 @@ export class Clients {
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
+  }
+
+  /** A copy of `history` for the user, which stays up to date. */
+  get mirroredHistory(): readonly HistoryEntry[] {
+    this.#mirror ??= new HistoryMirror(this.history);
+    return this.#mirror.entries;
   }
 
   /** Returns a client, if it exists. */
@@ -198,6 +207,7 @@ export class Clients {
           if (stage === "sent") this.#onInvoked(entry);
           else this.#onCompleted(entry);
         },
+        onAnsweredLate: (entry) => this.#mirror?.update(entry),
         allocateFollowUpIndex: (entry) => {
           if (isLoad(entry)) this.#unfinishedLoadCount++;
           return this.#nextIndex++;
@@ -216,10 +226,12 @@ export class Clients {
 
   #onInvoked(entry: HistoryEntry): void {
     this.history.push(entry);
+    this.#mirror?.update(entry);
     this.#parts.recorder.recordRawEvent("invoke", formatInvocation(entry));
   }
 
   #onCompleted(entry: HistoryEntry): void {
+    this.#mirror?.update(entry);
     this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;

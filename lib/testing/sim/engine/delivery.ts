@@ -3,7 +3,9 @@ import { isSetUpClient } from "../../maelstrom/clients.ts";
 import { checkReplySchema } from "../../maelstrom/reply_schema.ts";
 import { type Service, STORED_REPLY_TYPE } from "../../maelstrom/services.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
+import { copyData } from "../../../util/copy_data.ts";
 import { Random } from "../../../util/random.ts";
+import { requireSync } from "../../../util/require_sync.ts";
 import type { MessageCounts } from "../../checkers/metrics.ts";
 import { type Envelope, messageOf, toEnvelope } from "../cluster/envelope.ts";
 import {
@@ -308,15 +310,18 @@ export class Delivery {
 
   /**
    * Passes a request to a service, and sends its reply, if any. Services ignore
-   * replies.
+   * replies. Both messages are copied, because the service may keep and change them.
    */
   #serve(service: Service, request: Message): void {
     const { src, dest, body } = request;
     if (body.in_reply_to !== undefined) return;
-    const result = service.handle(request);
+    const result = requireSync(
+      service.handle(copyData(request)),
+      `services["${dest}"].handle`,
+    );
     if (result === undefined) return;
     if (STORED_REPLY_TYPE.test(result.type)) this.hasServiceWrites = true;
-    const reply: Body = { ...result };
+    const reply: Body = copyData({ ...result });
     if (body.msg_id === undefined) delete reply.in_reply_to;
     else reply.in_reply_to = body.msg_id;
     this.send(toEnvelope({ src: dest, dest: src, body: reply }));

@@ -19,7 +19,11 @@ import type {
 } from "../cluster/intervention.ts";
 import { InterventionRunner } from "../cluster/intervention_runner.ts";
 import { SetUp } from "../cluster/set_up.ts";
-import { type SimulationOptions, withDefaults } from "../options.ts";
+import {
+  copyOptions,
+  type SimulationOptions,
+  withDefaults,
+} from "../options.ts";
 import type {
   SimulationCounts,
   SimulationResult,
@@ -72,7 +76,7 @@ export class Engine {
 
   constructor(options: SimulationOptions) {
     checkOptions(options);
-    const parts = createSharedParts(withDefaults(options));
+    const parts = createSharedParts(withDefaults(copyOptions(options)));
     this.parts = parts;
     this.#setUp = this.#createSetUp();
     const { nodeIds, recoveryMs, options: { durationMs } } = parts;
@@ -114,7 +118,7 @@ export class Engine {
       plannedFaults: plan.faults,
     });
 
-    const { interventions } = options;
+    const { interventions } = parts.options;
     if (interventions) {
       for (const intervention of interventions) {
         this.checkIntervention(intervention);

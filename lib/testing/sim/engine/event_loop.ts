@@ -1,4 +1,5 @@
 /** Runs the events of a simulation one after the other. */
+import { requireSync } from "../../../util/require_sync.ts";
 import {
   microtaskTurns,
   nextEventLoopTurn,
@@ -193,7 +194,7 @@ export class EventLoop {
     // paused at a later time. That pause still applies if no further event runs.
     const earlierPauseUs = this.#pausedAtUs;
     this.#pausedAtUs = undefined;
-    const isConditionMet = when?.() === true;
+    const isConditionMet = requireSync(when?.(), "when") === true;
     if (isConditionMet) this.#pausedAtUs = earlierPauseUs;
     return isConditionMet;
   }

@@ -12,10 +12,12 @@ import {
 } from "../../checkers/replicas/comparison.ts";
 import { checkServices } from "../../unit/check_options.ts";
 import { Random } from "../../../util/random.ts";
+import { requireSync } from "../../../util/require_sync.ts";
 import { checkWorkload } from "../check_options.ts";
 import { Network } from "../cluster/network.ts";
 import { NodeMap } from "../cluster/node_map.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
+import { isolateWorkload } from "../isolate_workload.ts";
 import type { FullSimulationOptions } from "../options.ts";
 import type { SimulationCounts } from "../result.ts";
 import { Recorder } from "./recorder.ts";
@@ -54,20 +56,20 @@ export interface SharedParts {
 /**
  * Creates the shared parts. The caller adds the processes.
  *
- * @throws {TypeError} The `workload` or `services` function returned an invalid value.
+ * @throws {TypeError} The `workload`, `checks` or `services` function returned an
+ * invalid value.
  */
 export function createSharedParts(options: FullSimulationOptions): SharedParts {
   const { seed, nodes: nodeCount, checks = [] } = options;
-  const workload = options.workload === undefined
-    ? undefined
-    : resolveWorkload(options.workload);
-  if (workload !== undefined) checkWorkload(workload);
+  const workload = createWorkload(options);
   const scheduler = new VirtualScheduler();
   const recorder = new Recorder(scheduler, options.onTrace);
   return {
     options,
     workload,
-    checks: typeof checks === "function" ? checks() : checks,
+    checks: typeof checks === "function"
+      ? [...requireSync(checks(), "checks")]
+      : checks,
     nodeIds: Array.from({ length: nodeCount }, (_, i) => `n${i}`),
     recoveryMs: workload?.probe === undefined ? 0 : options.recoveryMs,
     scheduler,
@@ -83,11 +85,19 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
   };
 }
 
+function createWorkload(options: FullSimulationOptions): Workload | undefined {
+  if (options.workload === undefined) return undefined;
+  const workload = requireSync(resolveWorkload(options.workload), "workload");
+  if (workload === undefined) return undefined;
+  checkWorkload(workload);
+  return isolateWorkload(workload);
+}
+
 function createServices(
   options: FullSimulationOptions,
 ): SharedParts["services"] {
   const random = new Random(options.seed, "services");
-  const userServices = options.services?.(random);
+  const userServices = requireSync(options.services?.(random), "services");
   checkServices(userServices);
   return new Map(
     Object.entries({ ...maelstromServices(random), ...userServices }),

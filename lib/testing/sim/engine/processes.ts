@@ -4,6 +4,8 @@ import { isSetUpClient } from "../../maelstrom/clients.ts";
 import type { Fault } from "../../trace/fault.ts";
 import { SetUpProcess } from "../../unit/simulated_process.ts";
 import { Random } from "../../../util/random.ts";
+import { isThenable } from "../../../util/guard.ts";
+import { warnOfPromise } from "../../../util/warn_if_async.ts";
 import { NodeProcess, type ProcessWorld } from "../cluster/node_process.ts";
 import { createObservedClass } from "../cluster/observed_node.ts";
 import type { SetUp } from "../cluster/set_up.ts";
@@ -64,7 +66,10 @@ function createProcess(
         show: (fn) => process.show(fn),
       });
       replicas.add(node);
-      setUpNode(node, environment);
+      // If the promise rejects, the simulation reports it like any other of a node.
+      if (isThenable(setUpNode(node, environment))) {
+        warnOfPromise("setUp", node);
+      }
       return node;
     },
   });

@@ -1,6 +1,7 @@
 /** Runs the checks that a simulation's user has added. */
 import type { AnyNode } from "../../../core/node/node.ts";
 import { show } from "../../../core/rpc/message.ts";
+import { requireSync } from "../../../util/require_sync.ts";
 import type { Check } from "../../checkers/check.ts";
 import type { SharedParts } from "./parts.ts";
 
@@ -22,11 +23,9 @@ export class UserChecks {
    * @param actingNode The id of the node that has just run.
    */
   runAfterTurn(actingNode: string): void {
-    if (this.#checks.length === 0) return;
-    const nodes = this.#runningNodes();
     const { nowMs } = this.#parts.scheduler;
     for (const check of this.#checks) {
-      this.#report(check, check.check(nodes, nowMs, actingNode));
+      this.#report(check, check.check(this.#runningNodes(), nowMs, actingNode));
     }
   }
 
@@ -44,6 +43,7 @@ export class UserChecks {
    */
   #report({ name }: Check, problem: unknown): void {
     if (problem === undefined) return;
+    requireSync(problem, name);
     if (typeof problem !== "string") {
       const actual = show(problem);
       throw new TypeError(
@@ -53,7 +53,10 @@ export class UserChecks {
     this.#parts.recorder.recordViolation(name, problem);
   }
 
-  /** Returns the running nodes. The map is cached until a node starts or stops. */
+  /**
+   * Returns the running nodes. The map is cached until a node starts or stops, or a
+   * check changes it.
+   */
   #runningNodes(): ReadonlyMap<string, AnyNode> {
     if (!this.#haveNodesChanged()) return this.#cachedNodes;
     const nodes = new Map<string, AnyNode>();
@@ -65,9 +68,11 @@ export class UserChecks {
   }
 
   #haveNodesChanged(): boolean {
+    let runningCount = 0;
     for (const { id, node } of this.#parts.processes.values()) {
       if (this.#cachedNodes.get(id) !== node) return true;
+      if (node) runningCount++;
     }
-    return false;
+    return this.#cachedNodes.size !== runningCount;
   }
 }

@@ -25,6 +25,7 @@ import {
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { errorMessage } from "../../../util/describe_error.ts";
+import { trusted } from "../../../util/trusted.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import {
@@ -119,7 +120,11 @@ function chooseScenario(
 ): NamedScenario {
   const builtIn = (name: string) => {
     const { workload, ...scenario } = scenarioNamed(name);
-    return { ...scenario, name, workload: withFewerKinds(workload, seed) };
+    return {
+      ...scenario,
+      name,
+      workload: trusted(withFewerKinds(workload, seed)),
+    };
   };
   if (named !== undefined) return builtIn(named);
   if (node === undefined) return builtIn(drawn);
