@@ -23,7 +23,7 @@ import {
 import type { AnyNode } from "../../lib/mod.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { printedWarnings } from "../support/printed_warnings.ts";
-import { echoNode, SMALL_RUN, smallRun } from "./sim/small_run.ts";
+import { echoNode, idleRun, SMALL_RUN, smallRun } from "./sim/small_run.ts";
 
 /** An async callback. Its rejection would fail the test if nothing handled it. */
 const rejecting = () => Promise.reject(new Error("async failure")) as never;
@@ -184,4 +184,15 @@ Deno.test("diagram fails if `describe` is async", async () => {
   await smallRun({ onTrace: (line) => trace.push(line) }).run();
   const draw = () => diagram(trace, { describe: rejecting });
   assertThrows(draw, TypeError, refusal("describe"));
+});
+
+Deno.test("Simulation: a rejection of onReap is logged, as in a real node", async () => {
+  const logs: string[] = [];
+  const { simulation, n0 } = await idleRun({
+    nodeOptions: { onReap: () => Promise.reject(new Error("no metrics")) },
+    onLog: ({ text }) => logs.push(text),
+  });
+  n0.rpc("n1", { type: "echo" }, () => {}, { timeoutMs: 1 });
+  assertEquals((await simulation.run()).violations, []);
+  assertStringIncludes(logs.join("\n"), "no metrics");
 });

@@ -3,9 +3,8 @@ import type { AnyNode } from "../../core/node/node.ts";
 import { copyJson } from "../../util/copy_json.ts";
 import { describeError } from "../../util/describe_error.ts";
 import { ErrorCode, isRpcError, type RpcError } from "../../util/errors.ts";
-import { isThenable } from "../../util/guard.ts";
-import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import { requireSync } from "../../util/require_sync.ts";
+import { warnIfAsync } from "../../util/warn_if_async.ts";
 import { logFailure } from "./errors.ts";
 import {
   createMachineObserver,
@@ -21,9 +20,6 @@ interface SavedState {
   state: unknown;
   sessions: SavedSessions;
 }
-
-const ASYNC_RESTORE_WARNING =
-  "'restore' must be synchronous, but it returned a promise: remove 'async'";
 
 /**
  * Calls a state machine. The machine gets copies, and its results are copied, so
@@ -72,12 +68,9 @@ export class IsolatedMachine {
   /** Restores the state in a snapshot's data, and returns the snapshot's sessions. */
   restore(data: string): SavedSessions {
     const { state, sessions }: SavedState = JSON.parse(data);
-    this.#observer.observeRestore(state, () => {
-      // This only warns, because an async function without `await` works.
-      if (!isThenable(this.#machine.restore(state))) return;
-      const mistakes = mistakeLoggerOf(this.#node);
-      mistakes.warn(ASYNC_RESTORE_WARNING, ASYNC_RESTORE_WARNING);
-    });
+    const restore = () =>
+      warnIfAsync(this.#machine.restore(state), "restore", this.#node);
+    this.#observer.observeRestore(state, restore);
     return sessions;
   }
 

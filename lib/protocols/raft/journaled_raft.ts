@@ -3,7 +3,7 @@ import { describeError } from "../../util/describe_error.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { logFailure, maybeApplied } from "./errors.ts";
 import { clusterIdOf, firstMemberOf, uniqueName } from "./identity.ts";
-import type { Journal } from "./journal.ts";
+import { type Journal, openJournal } from "./journal.ts";
 import { charsPerMessage } from "./message_size.ts";
 import { type Member, memberOf } from "./messages.ts";
 import type { ReplicaSettings } from "./options.ts";
@@ -185,7 +185,7 @@ export class JournaledRaft {
       };
     }
     const storage = this.#useJournal(() => {
-      const opened = journal(nodeId);
+      const opened = openJournal(journal, this.#node);
       const usable = isJournalOutdated ? setAsideAndStartEmpty(opened) : opened;
       return new RaftStorage(usable, id, founders, nodeIds);
     });

@@ -254,6 +254,12 @@ Deno.test("replica: an async `restore` gets a warning, and a state of `undefined
   assertEquals(states, [undefined]);
   assertStringIncludes(
     cluster.logs.join("\n"),
-    "mistake: 'restore' must be synchronous",
+    "mistake: 'restore' returned a promise",
   );
+});
+
+Deno.test("replica: a journal whose writes are async gets a warning", async () => {
+  const journal = { read: () => [], append() {}, replace: () => Promise.resolve() };
+  const { logs } = await Replicas.start(recordingMachine, { journal });
+  assertStringIncludes(logs.join("\n"), "mistake: 'journal.replace' returned a promise");
 });

@@ -3,7 +3,9 @@ import { assert, assertEquals } from "@std/assert";
 import {
   type AnyNode,
   explore,
+  type HistoryEntry,
   type Intervention,
+  isLinearizable,
   maelstromServices,
   Playback,
   Random,
@@ -262,4 +264,24 @@ Deno.test("explore tries all actions of a system that returns its own list of th
     };
   };
   assertEquals(explore({ start }).counterexample?.schedule, ["b"]);
+});
+
+Deno.test("isLinearizable: a model may change the state that it gets", () => {
+  // The two appends overlap, and only the second order explains the read.
+  const history = [
+    { f: "append", value: "a", invokedAt: 0, completedAt: 2 },
+    { f: "append", value: "b", invokedAt: 1, completedAt: 3 },
+    { f: "read", result: "ba", invokedAt: 4, completedAt: 5 },
+  ].map((entry, index): HistoryEntry => (
+    { ...entry, index, process: `c${index}`, node: "n0", status: "ok", final: false }
+  ));
+  const { outcome } = isLinearizable(history, {
+    initial: [] as unknown[],
+    step(list, { f, value, result }) {
+      if (f === "read") return list.join("") === result ? list : undefined;
+      list.push(value);
+      return list;
+    },
+  });
+  assertEquals(outcome, "pass");
 });

@@ -1,4 +1,5 @@
 /** The specification against which a history is checked for linearizability. */
+import { copyData } from "../../../util/copy_data.ts";
 import { requireSync } from "../../../util/require_sync.ts";
 import type { HistoryEntry } from "../history.ts";
 
@@ -10,9 +11,10 @@ export interface SequentialModel<State> {
   /** The initial state. */
   initial: State;
   /**
-   * Applies an operation, without mutating `state`.
+   * Applies an operation.
    *
-   * @param state The state before the operation.
+   * @param state A copy of the state before the operation, which the method may
+   * change and return. An instance of your own class is not copied: don't change it.
    * @param entry The operation. Its result is meaningful only if its status is "ok".
    * @returns The next state, or `undefined` if the result is impossible in `state`.
    */
@@ -45,13 +47,13 @@ export interface SequentialModel<State> {
   looks?(entry: HistoryEntry): boolean;
 }
 
-/** Calls a model's `step`. */
+/** Calls a model's `step` with a copy, because the search returns to earlier states. */
 export function step<State>(
   model: SequentialModel<State>,
   state: State,
   entry: HistoryEntry,
 ): State | undefined {
-  return requireSync(model.step(state, entry), "model.step");
+  return requireSync(model.step(copyData(state), entry), "model.step");
 }
 
 /** Calls a model's `constrainsState`. The deprecated alias `tells` takes precedence. */

@@ -401,7 +401,7 @@ export class NodeProcess implements ObservedProcess {
         if (incarnation === this.incarnation) {
           this.#observer.oracle.onReapReport(report);
         }
-        nodeOptions.onReap?.(report);
+        return nodeOptions.onReap?.(report);
       },
     };
     const { onLog } = this.#world;
