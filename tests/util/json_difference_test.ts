@@ -5,12 +5,20 @@ import {
 } from "../../lib/util/json_difference.ts";
 
 Deno.test("findJsonDifference: ignores the order of fields, but not of items", () => {
-  assertEquals(findJsonDifference({ a: 1, b: [2] }, { b: [2], a: 1 }), undefined);
-  assertEquals(findJsonDifference([1, 2], [2, 1]), { path: "[0]", values: [1, 2] });
+  assertEquals(
+    findJsonDifference({ a: 1, b: [2] }, { b: [2], a: 1 }),
+    undefined,
+  );
+  assertEquals(findJsonDifference([1, 2], [2, 1]), {
+    path: "[0]",
+    values: [1, 2],
+  });
 });
 
 Deno.test("findJsonDifference: names the path as JavaScript would", () => {
-  const withHolder = (holder: string) => ({ locks: { "a b": [0, { holder }] } });
+  const withHolder = (holder: string) => ({
+    locks: { "a b": [0, { holder }] },
+  });
   assertEquals(findJsonDifference(withHolder("ann"), withHolder("bob")), {
     path: '.locks["a b"][1].holder',
     values: ["ann", "bob"],
@@ -18,7 +26,10 @@ Deno.test("findJsonDifference: names the path as JavaScript would", () => {
 });
 
 Deno.test("findJsonDifference: finds a part that either side lacks, and different types", () => {
-  assertEquals(findJsonDifference({}, { constructor: 1 })?.values, [undefined, 1]);
+  assertEquals(findJsonDifference({}, { constructor: 1 })?.values, [
+    undefined,
+    1,
+  ]);
   assertEquals(findJsonDifference([null], [])?.values, [null, undefined]);
   assertEquals(findJsonDifference([], {}), { path: "", values: [[], {}] });
   assertEquals(findJsonDifference({}, null), { path: "", values: [{}, null] });

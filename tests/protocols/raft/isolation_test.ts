@@ -234,7 +234,9 @@ Deno.test("replica: after `save` has failed, it is tried again only when the nex
       throw new Error("no");
     },
   }), { compactAfter: 3 });
-  for (let n = 0; n < 7; n++) await cluster.outcomeOf(cluster.replicas.n1.command(n));
+  for (let n = 0; n < 7; n++) {
+    await cluster.outcomeOf(cluster.replicas.n1.command(n));
+  }
   assertEquals(savedCounts, [2, 5]); // the log's first entry has no command
 });
 
@@ -259,7 +261,14 @@ Deno.test("replica: an async `restore` gets a warning, and a state of `undefined
 });
 
 Deno.test("replica: a journal whose writes are async gets a warning", async () => {
-  const journal = { read: () => [], append() {}, replace: () => Promise.resolve() };
+  const journal = {
+    read: () => [],
+    append() {},
+    replace: () => Promise.resolve(),
+  };
   const { logs } = await Replicas.start(recordingMachine, { journal });
-  assertStringIncludes(logs.join("\n"), "mistake: 'journal.replace' returned a promise");
+  assertStringIncludes(
+    logs.join("\n"),
+    "mistake: 'journal.replace' returned a promise",
+  );
 });

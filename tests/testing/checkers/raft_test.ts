@@ -178,7 +178,10 @@ Deno.test("raftChecks: a cluster that is busy until the end need not have commit
       const replica = new Replica(node, recordingMachine());
       node.every(30, () => void replica.command(1).catch(() => {}));
       // It keeps the simulation going long after Raft's last tick.
-      node.every(500, () => node.rpc("nobody", { type: "a" }, () => {}, { timeoutMs: 9000 }));
+      node.every(
+        500,
+        () => node.rpc("nobody", { type: "a" }, () => {}, { timeoutMs: 9000 }),
+      );
     },
     services: () => ({ nobody: { handle: () => undefined } }),
     network: { latency: { distribution: "constant", meanMs: 20 } },
@@ -194,7 +197,12 @@ Deno.test("raftChecks: a command must be committed everywhere within 5 s of tick
   await test.advance(1000);
   const raft = raftOf(test.node)!;
   raft.log.append({ term: raft.currentTerm, command: 1 });
-  raft.ready = () => ({ snapshot: undefined, committed: [], reads: [], messages: [] }); // it commits nothing more
+  raft.ready = () => ({
+    snapshot: undefined,
+    committed: [],
+    reads: [],
+    messages: [],
+  }); // it commits nothing more
   const nodes = new Map([["n1", test.node]]);
   const checks = raftChecks();
   const problemsAfter = async (ms: number) => {

@@ -2,7 +2,10 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { type AnyNode, Replica, type StateMachine } from "../../../lib/mod.ts";
-import { Simulation, type SimulationOptions } from "../../../lib/testing/sim/mod.ts";
+import {
+  Simulation,
+  type SimulationOptions,
+} from "../../../lib/testing/sim/mod.ts";
 
 type Machine = StateMachine<number, null>;
 
@@ -23,7 +26,11 @@ const LATE_N2: Partial<SimulationOptions> = {
  * Simulates a list of numbers. From 200 ms on, n0 appends 1 to 12, one every 50 ms,
  * and reads after each.
  */
-async function simulate(change: Change, options: Partial<SimulationOptions> = {}, compactAfter = 4) {
+async function simulate(
+  change: Change,
+  options: Partial<SimulationOptions> = {},
+  compactAfter = 4,
+) {
   const logs: string[] = [];
   const result = await new Simulation({
     seed: 1,
@@ -75,8 +82,17 @@ Deno.test("replicas: the first command after which the states differ is named, w
 });
 
 Deno.test("replicas: a machine that reads a clock or draws random numbers is found", async () => {
-  for (const value of [(node: AnyNode) => node.now(), (node: AnyNode) => node.random(), Math.random]) {
-    assertStringIncludes((await simulate(noting(3, value))).text, "first differ after the command 3 ");
+  for (
+    const value of [
+      (node: AnyNode) => node.now(),
+      (node: AnyNode) => node.random(),
+      Math.random,
+    ]
+  ) {
+    assertStringIncludes(
+      (await simulate(noting(3, value))).text,
+      "first differ after the command 3 ",
+    );
   }
 });
 
@@ -86,12 +102,18 @@ Deno.test("replicas: a single node that replays its journal is compared with its
     durationMs: 2500,
     faults: [{ kind: "crash", node: "n0", at: 1000, until: 1100 }],
   }, 1000);
-  assertStringIncludes(text, "n0's earlier process and n0 first differ after the command 3 ");
+  assertStringIncludes(
+    text,
+    "n0's earlier process and n0 first differ after the command 3 ",
+  );
 });
 
 Deno.test("replicas: no command is blamed for a change by a read, a timer or the initial state", async () => {
   const changes: [Change, string][] = [
-    [(own) => ({ read: () => own.state.note = "read" }), "before the command 2 "],
+    [
+      (own) => ({ read: () => own.state.note = "read" }),
+      "before the command 2 ",
+    ],
     [(own, node) => {
       own.state.note = node.random();
       return {};
@@ -109,7 +131,10 @@ Deno.test("replicas: no command is blamed for a change by a read, a timer or the
 });
 
 Deno.test("replicas: a `restore` that loses a part of the state is blamed", async () => {
-  const { text, violations } = await simulate(() => ({ restore() {} }), LATE_N2);
+  const { text, violations } = await simulate(
+    () => ({ restore() {} }),
+    LATE_N2,
+  );
   assertStringIncludes(
     text,
     "n2 has restored a snapshot, but has another state: save().numbers[0] is 1 in the snapshot, but undefined after 'restore'",
@@ -128,7 +153,8 @@ Deno.test("replicas: order counts, unless a snapshot may have changed it", async
   assertEquals((await simulate(reversing, LATE_N2)).text, "");
   assert(restoreCount > 0);
   const { text } = await simulate((own, node) => ({
-    apply: (n) => own.state.numbers[node.nodeId === "n1" ? "unshift" : "push"](n),
+    apply: (n) =>
+      own.state.numbers[node.nodeId === "n1" ? "unshift" : "push"](n),
   }));
   assertStringIncludes(text, "first differ after the command 2 ");
 });
@@ -147,15 +173,28 @@ Deno.test("replicas: a faulty `save` gets a warning, and fails the run only if a
   const faulty: Change = () => ({ save: () => Promise.resolve() });
   const { text, logs } = await simulate(faulty, {}, 1000);
   assertEquals(text, "");
-  assertStringIncludes(logs.join("\n"), "mistake: the replicas' states can't be compared");
-  assertStringIncludes((await simulate(faulty)).text, "n0 can't take a snapshot, as 'save' fails: TypeError: 'save' must be synchronous");
+  assertStringIncludes(
+    logs.join("\n"),
+    "mistake: the replicas' states can't be compared",
+  );
+  assertStringIncludes(
+    (await simulate(faulty)).text,
+    "n0 can't take a snapshot, as 'save' fails: TypeError: 'save' must be synchronous",
+  );
 });
 
 Deno.test("replicas: huge states are compared less often, and then no single command is blamed", async () => {
   const ballast = "x".repeat(4_000_000);
-  const { text } = await simulate((own, node) => ({
-    ...noting(9, (node) => node.nodeId)(own, node),
-    save: () => [own.state, ballast],
-  }), {}, 1000);
-  match(text, /differ at the end: save\(\)\[0\].note .* not compared during the last 10 commands/);
+  const { text } = await simulate(
+    (own, node) => ({
+      ...noting(9, (node) => node.nodeId)(own, node),
+      save: () => [own.state, ballast],
+    }),
+    {},
+    1000,
+  );
+  match(
+    text,
+    /differ at the end: save\(\)\[0\].note .* not compared during the last 10 commands/,
+  );
 });

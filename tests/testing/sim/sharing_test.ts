@@ -273,7 +273,14 @@ Deno.test("isLinearizable: a model may change the state that it gets", () => {
     { f: "append", value: "b", invokedAt: 1, completedAt: 3 },
     { f: "read", result: "ba", invokedAt: 4, completedAt: 5 },
   ].map((entry, index): HistoryEntry => (
-    { ...entry, index, process: `c${index}`, node: "n0", status: "ok", final: false }
+    {
+      ...entry,
+      index,
+      process: `c${index}`,
+      node: "n0",
+      status: "ok",
+      final: false,
+    }
   ));
   const { outcome } = isLinearizable(history, {
     initial: [] as unknown[],

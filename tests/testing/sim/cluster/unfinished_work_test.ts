@@ -4,7 +4,11 @@ import { UnfinishedWork } from "../../../../lib/testing/sim/cluster/unfinished_w
 Deno.test("UnfinishedWork: names the oldest promise, and counts the others", () => {
   const work = new UnfinishedWork();
   const texts = ["a", "b", "c"].map((description) => {
-    work.add(new Promise(() => {}), { description, owesReply: () => false }, () => {});
+    work.add(
+      new Promise(() => {}),
+      { description, owesReply: () => false },
+      () => {},
+    );
     work.requireEnd(false);
     return work.describeProblem();
   });

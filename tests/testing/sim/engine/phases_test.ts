@@ -141,7 +141,9 @@ Deno.test("the end: accepts a periodic command of a replica that finds no leader
   const { reasons } = await smallRun({
     setUp(node) {
       echoNode(node);
-      const replica = new Replica(node, recordingMachine(), { heartbeatMs: 5000 });
+      const replica = new Replica(node, recordingMachine(), {
+        heartbeatMs: 5000,
+      });
       node.every(500, () => replica.command(null).catch(() => {}));
     },
   }).run();
@@ -153,7 +155,10 @@ Deno.test("the end: blames a real timer if the node waits for none of its own, d
     node.every(500, () => node.sleep(100));
     node.after(200, () => new Promise(() => {}));
   });
-  match(violation!, /^unfinished: the function of node.after\(200, …\).* not ended\. .*setTimeout$/);
+  match(
+    violation!,
+    /^unfinished: the function of node.after\(200, …\).* not ended\. .*setTimeout$/,
+  );
 });
 
 Deno.test("the end: reports a handler that never replies, without blaming a real timer for the node's own", async () => {
@@ -161,6 +166,9 @@ Deno.test("the end: reports a handler that never replies, without blaming a real
     node.on("poll", () => sleepForever(node));
     askItself(node, "poll");
   });
-  match(violation!, /^unfinished: the handler of "poll".* its own timers or RPCs/);
+  match(
+    violation!,
+    /^unfinished: the handler of "poll".* its own timers or RPCs/,
+  );
   assert(!violation!.includes("setTimeout"));
 });
