@@ -25,6 +25,18 @@ export function clusterOf(node: AnyNode): string | undefined {
   return rafts.get(node)?.clusterId;
 }
 
+const nodesWithReplica = new WeakSet<AnyNode>();
+
+/** Whether a `Replica` has been created on a node, even if it hasn't started yet. */
+export function hasReplica(node: AnyNode): boolean {
+  return nodesWithReplica.has(node);
+}
+
+/** Records that a node has a replica. */
+export function registerReplica(node: AnyNode): void {
+  nodesWithReplica.add(node);
+}
+
 const lastTicksMs = new WeakMap<AnyNode, number>();
 
 /**
@@ -69,8 +81,8 @@ export interface MachineObserver {
    * @param state The state in the snapshot, which `restore` may change.
    */
   observeRestore(state: unknown, restore: () => void): void;
-  /** Called when a snapshot was due, but the machine's `save` failed. */
-  onFailedSnapshot(error: unknown): void;
+  /** Called when the machine has failed to save or restore a snapshot. */
+  onFailure(method: "save" | "restore", error: unknown): void;
 }
 
 /** Returns a state machine's state as JSON. Throws if the machine's `save` is faulty. */
@@ -79,7 +91,7 @@ export type SaveState = () => string | undefined;
 const NO_OBSERVER: MachineObserver = {
   observeApply: (_logged, apply) => apply(),
   observeRestore: (_state, restore) => restore(),
-  onFailedSnapshot() {},
+  onFailure() {},
 };
 
 const observerFactories = new WeakMap<

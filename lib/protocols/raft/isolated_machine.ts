@@ -29,6 +29,11 @@ export class IsolatedMachine {
   readonly #node: AnyNode;
   readonly #machine: StateMachine<unknown, unknown>;
   readonly #observer: MachineObserver;
+  /**
+   * Set while the state is unknown, because the last `restore` has failed. The
+   * machine then gives no answers and no snapshots, which could be wrong.
+   */
+  #restoreFailure: string | undefined;
 
   constructor(node: AnyNode, machine: StateMachine<unknown, unknown>) {
     this.#node = node;
@@ -54,13 +59,14 @@ export class IsolatedMachine {
    * machine's `save` fails, logs that and returns `undefined`.
    */
   save(sessions: SavedSessions): string | undefined {
+    if (this.#restoreFailure !== undefined) return undefined;
     try {
       const state = this.#saveState();
       const stateField = state === undefined ? "" : `"state":${state},`;
       return `{${stateField}"sessions":${JSON.stringify(sessions)}}`;
     } catch (error) {
       logFailure(this.#node, error);
-      this.#observer.onFailedSnapshot(error);
+      this.#observer.onFailure("save", error);
       return undefined;
     }
   }
@@ -70,7 +76,14 @@ export class IsolatedMachine {
     const { state, sessions }: SavedState = JSON.parse(data);
     const restore = () =>
       warnIfAsync(this.#machine.restore(state), "restore", this.#node);
-    this.#observer.observeRestore(state, restore);
+    try {
+      this.#observer.observeRestore(state, restore);
+      this.#restoreFailure = undefined;
+    } catch (error) {
+      logFailure(this.#node, error);
+      this.#observer.onFailure("restore", error);
+      this.#restoreFailure = describeError(error);
+    }
     return sessions;
   }
 
@@ -81,6 +94,10 @@ export class IsolatedMachine {
 
   /** Any error other than an `RpcError` is a bug in the machine, and is logged. */
   #captureResult(method: "apply" | "read", input: unknown): Result {
+    if (this.#restoreFailure !== undefined) {
+      const text = `'restore' has failed on this node: ${this.#restoreFailure}`;
+      return { code: ErrorCode.crash, text };
+    }
     try {
       const value = requireSync(this.#machine[method](copyJson(input)), method);
       const name = `the result of '${method}'`;

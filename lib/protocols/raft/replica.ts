@@ -7,7 +7,7 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { FORMS } from "./call_forms.ts";
 import { notApplied } from "./errors.ts";
 import { Forwarder } from "./forwarder.ts";
-import { recordTick, registerRaft } from "./inspection.ts";
+import { recordTick, registerRaft, registerReplica } from "./inspection.ts";
 import { Founding } from "./founding.ts";
 import { clusterIdOf, uniqueName } from "./identity.ts";
 import { IsolatedMachine } from "./isolated_machine.ts";
@@ -106,6 +106,7 @@ export class Replica<Command, Query> {
   ) {
     FORMS.create.check(arguments, node);
     const settings = replicaSettings(optionsOrEmpty(options));
+    registerReplica(node);
     this.#node = node;
     this.#machine = new IsolatedMachine(node, machine);
     this.#settings = settings;

@@ -272,3 +272,34 @@ Deno.test("replica: a journal whose writes are async gets a warning", async () =
     "mistake: 'journal.replace' returned a promise",
   );
 });
+
+Deno.test("replica: after `restore` has failed, the node gives no answers and no snapshots until another succeeds", async () => {
+  const calls: string[] = [];
+  const cluster = await Replicas.start((id) => {
+    const note = (method: string) => id === "n3" && calls.push(method);
+    return {
+      apply: () => note("apply"),
+      read: () => note("read"),
+      save: () => void note("save"),
+      restore() {
+        if (note("restore") === 1) throw new Error("damaged");
+      },
+    };
+  }, { compactAfter: 1 });
+  const missSomeCommands = async () => {
+    cluster.cutOff = ["n3"];
+    for (const n of [1, 2, 3]) {
+      await cluster.outcomeOf(cluster.replicas.n1.command(n));
+    }
+    cluster.cutOff = [];
+    await cluster.advance(200);
+    await cluster.outcomeOf(cluster.replicas.n1.command(4));
+    await cluster.advance(100);
+  };
+  calls.length = 0;
+  await missSomeCommands();
+  assertEquals(calls, ["restore"]);
+  assertStringIncludes(cluster.logs.join("\n"), "damaged");
+  await missSomeCommands();
+  assertEquals(calls, ["restore", "restore", "apply", "save"]);
+});

@@ -142,6 +142,28 @@ Deno.test("replicas: a `restore` that loses a part of the state is blamed", asyn
   assertEquals(violations[0]?.nodes, ["n2"]);
 });
 
+Deno.test("replicas: a `restore` that throws is blamed, and nothing else", async () => {
+  const { text } = await simulate(
+    () => ({ restore: () => JSON.parse("") }),
+    LATE_N2,
+  );
+  match(
+    text,
+    /^replicas-agree: n2 can't restore a snapshot, as 'restore' fails: SyntaxError.*$/,
+  );
+});
+
+Deno.test("replicas: after a snapshot, the advice names a `save` that omits a part of the state", async () => {
+  const { text } = await simulate((own) => {
+    let count = 0;
+    return { apply: () => own.state.note = ++count };
+  }, { faults: [{ kind: "crash", node: "n2", at: 150, until: 500 }] });
+  assertStringIncludes(
+    text,
+    "n2 has restored a snapshot, so check that 'save' returns the whole state",
+  );
+});
+
 Deno.test("replicas: order counts, unless a snapshot may have changed it", async () => {
   let restoreCount = 0;
   const reversing: Change = (own) => ({
@@ -179,7 +201,7 @@ Deno.test("replicas: a faulty `save` gets a warning, and fails the run only if a
   );
   assertStringIncludes(
     (await simulate(faulty)).text,
-    "n0 can't take a snapshot, as 'save' fails: TypeError: 'save' must be synchronous",
+    "n0 can't save a snapshot, as 'save' fails: TypeError: 'save' must be synchronous",
   );
 });
 

@@ -17,7 +17,8 @@ import { mistakeLoggerOf } from "../../../util/mistakes.ts";
 import {
   describeBadRestore,
   describeDivergence,
-  describeFailedSnapshot,
+  describeFailure,
+  type Holder,
   type Moment,
 } from "./divergence.ts";
 
@@ -43,10 +44,8 @@ interface ObservedReplica {
 }
 
 /** A replica's state at one moment. */
-interface State {
-  nodeId: string;
+interface State extends Holder {
   json: string;
-  isRestored: boolean;
 }
 
 /** The facts about one command of the log, from the replica that applied it first. */
@@ -98,10 +97,10 @@ export class ReplicaComparison {
         observeApply: (logged, apply) => this.#onApply(replica, logged, apply),
         observeRestore: (state, restore) =>
           this.#onRestore(replica, state, restore),
-        onFailedSnapshot: (error) =>
-          this.#report(describeFailedSnapshot(node.nodeId, error), [
-            node.nodeId,
-          ]),
+        onFailure: (method, error) => {
+          const { nodeId } = node;
+          this.#report(describeFailure(nodeId, method, error), [nodeId]);
+        },
       };
     });
   }
@@ -202,8 +201,8 @@ export class ReplicaComparison {
     if (first === undefined || state === undefined) return;
     const difference = findDifference(first, state);
     if (difference === undefined) return;
-    const nodeIds = [first.nodeId, state.nodeId] as const;
-    this.#report(describeDivergence(nodeIds, difference, moment), nodeIds);
+    const text = describeDivergence([first, state], difference, moment);
+    this.#report(text, [first.nodeId, state.nodeId]);
   }
 }
 

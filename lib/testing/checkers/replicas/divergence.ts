@@ -11,9 +11,16 @@ const MAX_SHOWN_LENGTH = 200;
 const RULE_OF_APPLY =
   "'apply' may depend only on its command and on the state that 'save' returns, not on a clock, random numbers or the node's id";
 const RULE_OF_CHANGES =
-  "All replicas must start with the same state, each with its own, and only 'apply' and 'restore' may change it";
+  "All replicas must start with the same state, each with its own, and only 'apply' and 'restore' may change it, not 'read', a handler or a timer";
 const RULE_OF_RESTORE =
   "'restore' must replace the whole state with the one that it gets";
+
+/** The replica that holds a state. */
+export interface Holder {
+  nodeId: string;
+  /** Whether the state stems from a snapshot. */
+  isRestored: boolean;
+}
 
 /** The moment at which two replicas were found to differ. */
 export type Moment =
@@ -31,17 +38,20 @@ export type Moment =
 
 /** Describes the difference between the states of two nodes at the same index. */
 export function describeDivergence(
-  [firstNode, other]: readonly [string, string],
+  holders: readonly [Holder, Holder],
   difference: JsonDifference,
   moment: Moment,
 ): string {
+  const [{ nodeId: firstNode }, { nodeId: other }] = holders;
   const hasRestarted = firstNode === other;
   const one = hasRestarted ? `${firstNode}'s earlier process` : firstNode;
   const detail = describeDifference(difference, `on ${one}`, `on ${other}`);
   const subject = `the states of ${one} and ${other}`;
   if (moment.kind === "after-command") {
     const command = describeCommand(moment.logged);
-    return `${subject} first differ after ${command}: ${detail}. ${RULE_OF_APPLY}`;
+    return `${subject} first differ after ${command}: ${detail}. ${
+      adviseOnApply(holders)
+    }`;
   }
   const { next, skippedCount } = moment;
   const time = next ? `before ${describeCommand(next)}` : "at the end";
@@ -65,11 +75,22 @@ export function describeBadRestore(
   return `${node} has restored a snapshot, but has another state: ${detail}. ${RULE_OF_RESTORE}`;
 }
 
-/** Describes the error of a `save` that was called for a snapshot. */
-export function describeFailedSnapshot(node: string, error: unknown): string {
-  return `${node} can't take a snapshot, as 'save' fails: ${
+/** Describes the error of a machine that has failed to save or restore a snapshot. */
+export function describeFailure(
+  node: string,
+  method: "save" | "restore",
+  error: unknown,
+): string {
+  return `${node} can't ${method} a snapshot, as '${method}' fails: ${
     describeError(error)
   }`;
+}
+
+/** A state that `save` omits first shows on a node that has restored a snapshot. */
+function adviseOnApply(holders: readonly Holder[]): string {
+  const restored = holders.findLast(({ isRestored }) => isRestored);
+  if (restored === undefined) return RULE_OF_APPLY;
+  return `${restored.nodeId} has restored a snapshot, so check that 'save' returns the whole state. ${RULE_OF_APPLY}`;
 }
 
 function describeCommand({ command, index }: LoggedCommand): string {

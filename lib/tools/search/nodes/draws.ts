@@ -34,6 +34,9 @@ const LONG_MESSAGES: Readonly<Record<string, number>> = {
   "txn-rw-register-raft": 40_000,
 };
 
+/** The size of an output buffer that is not meant to fill up, in bytes. */
+export const ROOMY_OUTPUT_BYTES = 524_288;
+
 /** The probabilities of a seed's draws. */
 const CHANCES = {
   crowded: 0.02,
@@ -152,6 +155,6 @@ export function drawByteLimits(
   // There must be room for replies to all clients of a crowded run. Otherwise
   // some might never get one.
   const tight = isCrowded ? 40_000 : 2 * messageBytes;
-  const maxOutputBytes = random.pick([tight, 524_288]);
+  const maxOutputBytes = random.pick([tight, ROOMY_OUTPUT_BYTES]);
   return { maxLineBytes: 70_000, maxOutputBytes };
 }

@@ -40,6 +40,7 @@ import {
   type Outline,
 } from "./draws.ts";
 import { load, type NodeModule, toModuleUrl } from "./load.ts";
+import { withRoomForRaft } from "./room_for_raft.ts";
 import { scenarioNamed } from "./scenario_named.ts";
 
 /**
@@ -158,7 +159,11 @@ export async function plan(choices: Choices): Promise<Planned> {
   const node = choices.node === undefined
     ? undefined
     : await load(choices.nodeUrl ?? toModuleUrl(choices.node));
-  if (!choices.challenge) return planScenario(choices, node);
+  if (!choices.challenge) {
+    const planned = planScenario(choices, node);
+    if (!node) return planned;
+    return { ...planned, options: await withRoomForRaft(planned.options) };
+  }
   if (!node) throw new Error("A challenge needs the module of a node");
   return planChallenge(choices, choices.challenge, node);
 }
