@@ -1,5 +1,6 @@
 /** Finds the source lines at which the nodes of a failed run are stuck. */
 import { isClient } from "../../testing/explain/messages/message.ts";
+import type { Mark } from "../../testing/explain/pointers.ts";
 import type {
   SourceLines,
   StuckAt,
@@ -59,7 +60,8 @@ function findRunningStacks(
 
 /** Returns the handler of the first marked request of a client that has arrived and got no reply. */
 function findSilentHandler(run: ObservedRun & Failed): StuckAt[] {
-  const marked = run.marks.flatMap(({ m }) => run.table.at(m) ?? []);
+  const marked = run.marks.filter((mark) => !wasCutShort(mark, run))
+    .flatMap(({ m }) => run.table.at(m) ?? []);
   for (const { src, dest: node, body, reply, arrivals } of marked) {
     if (!isClient(src) || arrivals === 0 || reply !== undefined) continue;
     const process = lastProcess(run, node);
@@ -68,6 +70,17 @@ function findSilentHandler(run: ObservedRun & Failed): StuckAt[] {
     if (stack) return [{ node, isRunning: false, stack, handles: body.type }];
   }
   return [];
+}
+
+/**
+ * Whether a mark is only context, and its client was still waiting when another
+ * problem ended the run. Its handler might well have replied.
+ */
+function wasCutShort({ m, role }: Mark, { table }: Failed): boolean {
+  const message = table.at(m);
+  const operation = message && table.operationOf(message);
+  if (role !== "context" || operation === undefined) return false;
+  return operation.unanswered === undefined;
 }
 
 /**
