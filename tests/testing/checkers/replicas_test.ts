@@ -220,3 +220,18 @@ Deno.test("replicas: huge states are compared less often, and then no single com
     /differ at the end: save\(\)\[0\].note .* not compared during the last 10 commands/,
   );
 });
+
+Deno.test("replicas: a pass says which commands were not compared, and why", async () => {
+  const gapsWith = async (save: () => unknown) => {
+    const { findings } = await simulate(() => ({ save }), {}, 1000);
+    return findings.filter(({ check }) => check === "replicas-agree")
+      .map(({ outcome, text }) => `${outcome}: ${text}`);
+  };
+  assertEquals(await gapsWith(() => 1), []);
+  assertEquals(await gapsWith(() => "x".repeat(4_000_000)), [
+    "pass: the states were not compared after 10 of 12 commands, as they are too large",
+  ]);
+  assertEquals(await gapsWith(() => 1n), [
+    "pass: the states were not compared after 12 of 12 commands, as 'save' fails",
+  ]);
+});

@@ -14,6 +14,8 @@ import {
   type JsonDifference,
 } from "../../../util/json_difference.ts";
 import { mistakeLoggerOf } from "../../../util/mistakes.ts";
+import { plural } from "../../../util/plural.ts";
+import type { Finding } from "../history.ts";
 import {
   describeBadRestore,
   describeDivergence,
@@ -119,6 +121,19 @@ export class ReplicaComparison {
         skippedCount: countSkippedUpTo(replica.lastEntry),
       });
     }
+  }
+
+  /** Says how many commands the comparison has left out, if there were any. */
+  describeGaps(): Finding[] {
+    const entries = [...this.#entries.values()];
+    const gaps = entries.filter(({ states }) => states?.after === undefined);
+    if (gaps.length === 0) return [];
+    const hasFaultySave = gaps.some(({ states }) => states !== undefined);
+    const reason = hasFaultySave ? "'save' fails" : "they are too large";
+    const text = `the states were not compared after ${gaps.length} of ${
+      plural(entries.length, "command")
+    }, as ${reason}`;
+    return [{ check: REPLICAS_CHECK, outcome: "pass", text }];
   }
 
   #onApply<T>(

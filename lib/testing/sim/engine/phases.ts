@@ -215,13 +215,16 @@ export class Phases {
    * short.
    */
   #end(): void {
-    const { recorder, counts, clients, checkHistory } = this.#parts;
+    const { recorder, counts, clients, replicas, checkHistory } = this.#parts;
     this.#phase = "over";
     if (this.#isHistoryCutShort) return;
     for (const { status } of clients.history) {
       counts[COUNTER_BY_STATUS[status]]++;
     }
     this.#findings = checkHistory();
+    if (!recorder.hasViolations) {
+      this.#findings.push(...replicas.describeGaps());
+    }
     for (const { check, outcome, text, ...facts } of this.#findings) {
       if (outcome === "fail") {
         recorder.recordViolation(check, text, undefined, facts);
