@@ -91,9 +91,9 @@ export async function rpcAll(
 
 /**
  * Sends a request to several nodes, and resolves with the first `n` good
- * replies, in order of arrival. A reply is good unless it is an error or
- * `isGood` rejects it. The remaining RPCs are cancelled. Rejects as soon as the
- * quorum is out of reach.
+ * replies, in the order in which they were accepted. A reply is good unless it is
+ * an error or `isGood` rejects it. The remaining RPCs are cancelled. Rejects as
+ * soon as the quorum is out of reach.
  *
  * The error is definite (the request had no effect) only if every node refused
  * with a definite error. It then has their common code, or 14 (abort) if the

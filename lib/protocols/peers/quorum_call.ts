@@ -57,7 +57,7 @@ export class QuorumCall {
    * has had time to change the original.
    */
   readonly #laterBody: SendBody;
-  readonly #isGood: NonNullable<QuorumOptions["isGood"]>;
+  readonly #isGood: QuorumOptions["isGood"];
   readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
   readonly #result = deferred<NonEmpty<Answer>>();
@@ -73,7 +73,7 @@ export class QuorumCall {
   /** Checks the options, but sends nothing yet. */
   constructor(node: AnyNode, request: QuorumRequest, options: QuorumOptions) {
     checkCallOptions(options, "an RPC to several nodes");
-    const { isGood = () => true, signal, ...rpcOptions } = options;
+    const { isGood, signal, ...rpcOptions } = options;
     this.#node = node;
     this.#request = request;
     const { body, hedgeMs } = request;
@@ -125,11 +125,12 @@ export class QuorumCall {
     }
   }
 
-  /** Asks `isGood` about an answer. A synchronous verdict takes effect at once. */
+  /** Shows `isGood` a copy of an answer. A synchronous verdict takes effect at once. */
   #judge(answer: Answer): void {
+    if (this.#isGood === undefined) return this.#handleVerdict(answer, true);
     let verdict: boolean | PromiseLike<boolean>;
     try {
-      verdict = this.#isGood(answer);
+      verdict = this.#isGood(copyJson(answer));
     } catch (error) {
       return this.#reject(error);
     }

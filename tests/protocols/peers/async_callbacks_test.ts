@@ -87,3 +87,18 @@ for (const name of ["merge", "join", "split", "full", "topology"]) {
     assertThrows(addTwice, TypeError, `'${name}' must be synchronous`);
   });
 }
+
+Deno.test("rpcQuorum: `isGood` can't change the answer that it judges", async () => {
+  const test = new TestNode(() => {});
+  const call = rpcQuorum(test.node, ["n2"], VOTE, 1, {
+    isGood(answer) {
+      answer.from = "nobody";
+      return delete answer.reply.granted;
+    },
+  });
+  await vote(test, { n2: true });
+  assertEquals((await call).map(({ from, reply }) => [from, reply.granted]), [[
+    "n2",
+    true,
+  ]]);
+});
