@@ -303,3 +303,17 @@ Deno.test("replica: after `restore` has failed, the node gives no answers and no
   await missSomeCommands();
   assertEquals(calls, ["restore", "restore", "apply", "save"]);
 });
+
+Deno.test("replica: a refusal without details is sent as released versions send it", async () => {
+  const cluster = await Replicas.start(() => ({
+    ...recordingMachine(),
+    apply() {
+      throw new RpcError(ErrorCode.preconditionFailed, "held");
+    },
+  }));
+  await cluster.outcomeOf(cluster.replicas.n2.command(1));
+  assertStringIncludes(
+    cluster.lines.join("\n"),
+    '"result":{"code":22,"text":"held"}',
+  );
+});

@@ -235,3 +235,12 @@ Deno.test("replicas: a pass says which commands were not compared, and why", asy
     "pass: the states were not compared after 12 of 12 commands, as 'save' fails",
   ]);
 });
+
+Deno.test("replicas: only the first difference is reported, even if a node applies several commands at once", async () => {
+  const { violations } = await simulate(
+    noting(3, (node) => node.nodeId === "n2"),
+    LATE_N2,
+    1000,
+  );
+  assertEquals(violations.length, 1);
+});

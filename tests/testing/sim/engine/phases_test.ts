@@ -71,13 +71,13 @@ Deno.test("the end: later messages change neither the trace nor the counts", asy
   ]);
 });
 
-/** Returns the violations of a run in which n0 also does some other work. */
+/** Returns the violations of a run in which one of two nodes also does some other work. */
 async function violationsWith(work: (node: AnyNode) => void) {
+  let setUpCount = 0;
   const { violations } = await smallRun({
-    nodes: 1,
     setUp(node) {
       echoNode(node);
-      work(node);
+      if (setUpCount++ === 0) work(node);
     },
   }).run();
   return violations.map(({ check, text }) => `${check}: ${text}`);
@@ -152,7 +152,7 @@ Deno.test("the end: accepts a periodic command of a replica that finds no leader
 
 Deno.test("the end: blames a real timer if the node waits for none of its own, despite periodic work", async () => {
   const [violation] = await violationsWith((node) => {
-    node.every(500, () => node.sleep(100));
+    node.every(100, () => node.sleep(250));
     node.after(200, () => new Promise(() => {}));
   });
   match(
@@ -171,4 +171,15 @@ Deno.test("the end: reports a handler that never replies, without blaming a real
     /^unfinished: the handler of "poll".* its own timers or RPCs/,
   );
   assert(!violation!.includes("setTimeout"));
+});
+
+Deno.test("the end: doesn't blame a real timer for a handler that keeps waiting for RPCs", async () => {
+  const violations = await violationsWith((node) => {
+    node.on("ignore", () => {});
+    node.on("poll", async () => {
+      for (;;) await node.rpc(node.nodeId, { type: "ignore" }).catch(() => {});
+    });
+    askItself(node, "poll");
+  });
+  match(violations.join("\n"), /^unfinished: .* its own timers or RPCs/m);
 });
