@@ -51,14 +51,16 @@ function isPartOfNumber(line: string, at: number): boolean {
 
 /** Whether a line has enough digits in a row for an integer that may be rounded. */
 function hasLongDigitRun(line: string): boolean {
-  // A run of 16 digits includes a position that is a multiple of 16.
-  for (let at = 0; at < line.length; at += MIN_UNSAFE_DIGITS) {
-    if (!isDigit(line.charCodeAt(at))) continue;
-    let start = at;
-    let end = at + 1;
-    while (isDigit(line.charCodeAt(start - 1))) start--;
-    while (isDigit(line.charCodeAt(end))) end++;
-    if (end - start >= MIN_UNSAFE_DIGITS) return true;
+  // Each window of 16 characters is read backwards, so that one character that
+  // is not a digit usually rules out the whole window.
+  let windowStart = 0;
+  let at = MIN_UNSAFE_DIGITS - 1;
+  while (at < line.length) {
+    if (!isDigit(line.charCodeAt(at))) {
+      windowStart = at + 1;
+      at += MIN_UNSAFE_DIGITS;
+    } else if (at === windowStart) return true;
+    else at--;
   }
   return false;
 }

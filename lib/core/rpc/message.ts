@@ -80,6 +80,12 @@ export const MAX_DEPTH = 10_000;
  */
 export const MAX_PARTS = 250_000;
 
+/**
+ * JSON of up to this length is within both limits, because each level or part
+ * takes at least two characters.
+ */
+const MAX_UNCHECKED_LENGTH = 2 * Math.min(MAX_DEPTH, MAX_PARTS);
+
 /** Maximum length of a value in an error message, in characters. */
 const MAX_SHOWN_LENGTH = 40;
 
@@ -233,6 +239,7 @@ function findIntegerProblem(line: string): string | undefined {
  * if it is not.
  */
 export function findExceededLimit(line: string): string | undefined {
+  if (line.length <= MAX_UNCHECKED_LENGTH) return undefined; // fast path
   // Pruning changes a line only if it has a value beyond the maximum depth.
   const isTooDeep = mayExceedCount(line, "[{", MAX_DEPTH) &&
     pruneBelow(line, MAX_DEPTH) !== line;

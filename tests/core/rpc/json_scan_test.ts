@@ -36,3 +36,14 @@ Deno.test("findRoundedInteger: it finds one at any position, but no part of a fl
     undefined,
   );
 });
+
+Deno.test("findRoundedInteger: shorter runs of digits don't hide one that ends the line", () => {
+  const digits = "9007199254740993";
+  assertEquals(findRoundedInteger(digits), digits);
+  for (let length = 0; length < digits.length; length++) {
+    for (let indent = 0; indent <= digits.length; indent++) {
+      const before = " ".repeat(indent) + "1".repeat(length);
+      assertEquals(findRoundedInteger(`${before},${digits}`), digits);
+    }
+  }
+});
