@@ -198,8 +198,8 @@ export class Outbox {
         // the encoded length, which differs for expired lines and non-ASCII text.
         const estimatedBytes = this.#unwrittenBytes;
         const lines = this.#takeUnexpired();
-        const text = lines.length === 0 ? "" : lines.join("\n") + "\n";
-        const bytes = this.#encoder.encode(text);
+        lines.push(""); // adds the last newline without another copy of the text
+        const bytes = this.#encoder.encode(lines.join("\n"));
         // Without any `await`, this method would clear `#writing` before `flush` sets it.
         if (bytes.length === 0) await Promise.resolve();
         for (let offset = 0; offset < bytes.length;) {
