@@ -1,5 +1,6 @@
 /** Derives a reply from its request and from a handler's result. */
 import { type Message, show } from "../rpc/message.ts";
+import { isObject } from "../../util/is_object.ts";
 import type { ReplyBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";
 import type { TimedRequest } from "./reply_limits.ts";
@@ -68,12 +69,22 @@ export function requestTypeOf(replyType: unknown): string {
  * or a `Map`.
  */
 export function checkReplyBody(body: unknown): asserts body is ReplyBody {
+  if (isObjectLiteral(body)) return; // fast path
   const tag = Object.prototype.toString.call(body);
   if (tag === "[object Object]") return;
   const shown = typeof body === "object" ? tag : show(body);
   throw new TypeError(
     `Cannot reply with ${shown}: a reply's body is an object with fields, such as { value: 1 }`,
   );
+}
+
+/**
+ * Whether a value is an ordinary object literal. Some built-ins have the same
+ * constructor, such as `Math`, `arguments`, and iterators in Node.js 20.
+ */
+function isObjectLiteral(value: unknown): boolean {
+  if (!isObject(value) || value.constructor !== Object) return false;
+  return !(Symbol.toStringTag in value || Symbol.iterator in value);
 }
 
 /**

@@ -26,9 +26,12 @@ export interface TimedRequest {
   readableAt: number | undefined;
 }
 
-/** A request with the expiry time of its reply. */
-interface CachedExpiry extends TimedRequest {
-  expiresAt: number | undefined;
+/** The time limit for one sender and type of request. */
+interface CachedLimit {
+  src: string;
+  type: string;
+  /** Undefined if the sender is not a client. */
+  limitMs: number | undefined;
 }
 
 /** Computes when replies to clients expire, and counts and logs the dropped ones. */
@@ -38,11 +41,8 @@ export class ReplyLimits {
   readonly #log: (level: LogLevel, text: string) => void;
   /** Overrides of the default limit. */
   readonly #limitMsByType: Map<string, number> = new Map();
-  /**
-   * The latest result of `expiryOf`. Requests that are read in one batch often
-   * share it.
-   */
-  #cachedExpiry: CachedExpiry | undefined;
+  /** The limit of the latest request. The next request often shares it. */
+  #cachedLimit: CachedLimit | undefined;
   /** Types of request whose dropped reply has been logged. */
   readonly #loggedTypes: Set<string> = new Set();
   #droppedCount = 0;
@@ -76,7 +76,7 @@ export class ReplyLimits {
   set(type: string, limitMs: number): void {
     checkReplyLimit(limitMs);
     this.#limitMsByType.set(type, limitMs);
-    this.#cachedExpiry = undefined;
+    this.#cachedLimit = undefined;
   }
 
   /**
@@ -88,20 +88,29 @@ export class ReplyLimits {
    * unknown, and `Infinity` if the limit is disabled.
    */
   expiryOf(
-    request: TimedRequest,
+    { src, type, readableAt }: TimedRequest,
     nodeIds: readonly string[],
   ): number | undefined {
-    const { src, type, readableAt } = request;
-    const cached = this.#cachedExpiry;
-    if (cached && haveSameExpiry(request, cached)) return cached.expiresAt;
-    const hasLimit = readableAt !== undefined && isClient(src, nodeIds);
-    const expiresAt = hasLimit ? readableAt + this.#limitMsOf(type) : undefined;
+    if (readableAt === undefined) return undefined;
+    const cached = this.#cachedLimit;
+    const isCached = cached && cached.src === src && cached.type === type;
+    const limitMs = isCached
+      ? cached.limitMs
+      : this.#lookUpLimitMs(src, type, nodeIds);
+    return limitMs === undefined ? undefined : readableAt + limitMs;
+  }
+
+  /** Finds and caches a request's limit; `undefined` if the sender is not a client. */
+  #lookUpLimitMs(
+    src: string,
+    type: string,
+    nodeIds: readonly string[],
+  ): number | undefined {
+    const limitMs = isClient(src, nodeIds) ? this.#limitMsOf(type) : undefined;
     // Don't cache before `init`, when peers can't be told apart from clients.
     const isInitialized = nodeIds.length > 0;
-    if (isInitialized) {
-      this.#cachedExpiry = { src, type, readableAt, expiresAt };
-    }
-    return expiresAt;
+    if (isInitialized) this.#cachedLimit = { src, type, limitMs };
+    return limitMs;
   }
 
   /**
@@ -125,10 +134,6 @@ export class ReplyLimits {
   #limitMsOf(type: string): number {
     return this.#limitMsByType.get(type) ?? this.defaultMs;
   }
-}
-
-function haveSameExpiry(a: TimedRequest, b: TimedRequest): boolean {
-  return a.readableAt === b.readableAt && a.type === b.type && a.src === b.src;
 }
 
 function isClient(id: string, nodeIds: readonly string[]): boolean {

@@ -397,6 +397,14 @@ Deno.test("a handler result that can't be a body, such as an array, becomes erro
     [new Map([["a", 1]]), "[object Map]"],
     [new Set([1]), "[object Set]"],
     [new Date(0), "[object Date]"],
+    [new Set([1]).values(), "[object Set Iterator]"],
+    [Math, "[object Math]"],
+    [
+      (function () {
+        return arguments;
+      })(),
+      "[object Arguments]",
+    ],
     [null, "[object Null]"],
     [new Uint8Array(1), "[object Uint8Array]"],
     [Symbol("x"), "Symbol(x)"],

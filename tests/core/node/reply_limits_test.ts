@@ -70,3 +70,17 @@ for (
     }]);
   });
 }
+
+Deno.test("reply limits: consecutive requests expire by their own sender, type and time", () => {
+  const limits = new ReplyLimits(100, () => {});
+  limits.set("slow", 500);
+  const expiryOf = (src: string, type: string, readableAt?: number) =>
+    limits.expiryOf({ src, type, readableAt }, ["n1", "n2"]);
+  assertEquals(expiryOf("c1", "read", 1), 101);
+  assertEquals(expiryOf("c1", "read", 2), 102);
+  assertEquals(expiryOf("c1", "read"), undefined);
+  assertEquals(expiryOf("c1", "slow", 2), 502);
+  assertEquals(expiryOf("n2", "slow", 2), undefined);
+  assertEquals(expiryOf("n2", "slow", 3), undefined);
+  assertEquals(expiryOf("c1", "slow", 3), 503);
+});
