@@ -1,4 +1,4 @@
-/** Compares the CPU time and start-up of a node in the working tree with those at an earlier commit. */
+/** Compares the CPU time and start-up of a node in the working tree with those at an earlier commit, and with a bare program. */
 import { formatThousands } from "../lib/util/format_thousands.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
@@ -7,6 +7,16 @@ import { oneAtATime, pump } from "./pipe_echoes.ts";
 import { answered, reapedSoon } from "./pipe_rpcs.ts";
 
 const BASE = "29bdb28";
+
+const BARE = "TextLineStream";
+const LAYERS_MAIN = "bench/ceilings/layers.ts";
+
+/** The steps from the bare program to Gyre. Each includes the earlier ones. */
+const LAYERS = {
+  "+ pipe": gyreAt(LAYERS_MAIN),
+  "+ decode": gyreAt(LAYERS_MAIN, "decode"),
+  "+ encode": gyreAt(LAYERS_MAIN, "decode", "encode"),
+};
 
 function cpuOf(
   what: string,
@@ -39,9 +49,20 @@ export default {
         answered(variant, count, { overtake: true, inFlight: 1000 }),
     ),
     "rpc-lost": cpuOf("RPCs that are lost and reaped", 60_000, reapedSoon),
+    "layers": {
+      ...cpuOf(
+        "echo requests pumped, from a bare program to Gyre",
+        200_000,
+        pump,
+      ),
+      variants: [BARE, ...Object.keys(LAYERS), "gyre"],
+      base: BARE,
+      long: true,
+    },
   },
   prepare() {
     nodes[BASE] = gyreAt(mainOf(BASE));
+    Object.assign(nodes, LAYERS);
     return Promise.resolve({});
   },
 } satisfies Suite;

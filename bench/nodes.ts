@@ -51,10 +51,9 @@ async function exists(path: string, hint: string): Promise<void> {
 }
 
 /** Returns the program that runs a `main.ts` as `deno task start` does. */
-export function gyreAt(main: string): NodeProgram {
-  return {
-    command: [...run, "--v8-flags=--max-semi-space-size=8,--expose-gc", main],
-  };
+export function gyreAt(main: string, ...args: string[]): NodeProgram {
+  const v8Flags = "--v8-flags=--max-semi-space-size=8,--expose-gc";
+  return { command: [...run, v8Flags, main, ...args] };
 }
 
 /** All programs, in the order of the tables. */
