@@ -27,6 +27,6 @@ export default {
   rounds: 10,
   benchmarks: {
     numbers: throughputWith("numbers", "numbers"),
-    objects: throughputWith("objects", "values of eleven objects"),
+    objects: throughputWith("objects", "objects with a list of ten objects"),
   },
 } satisfies Suite;
