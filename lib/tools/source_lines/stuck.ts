@@ -73,14 +73,15 @@ function findSilentHandler(run: ObservedRun & Failed): StuckAt[] {
 }
 
 /**
- * Whether a mark is only context, and its client was still waiting when another
- * problem ended the run. Its handler might well have replied.
+ * Whether a mark is only context, and its client was still waiting for a working
+ * node when another problem ended the run. Its handler might well have replied.
  */
-function wasCutShort({ m, role }: Mark, { table }: Failed): boolean {
+function wasCutShort({ m, role }: Mark, { table, symptoms }: Failed): boolean {
   const message = table.at(m);
   const operation = message && table.operationOf(message);
   if (role !== "context" || operation === undefined) return false;
-  return operation.unanswered === undefined;
+  const isNodeStuck = operation.node === symptoms.silent;
+  return operation.unanswered === undefined && !isNodeStuck;
 }
 
 /**
