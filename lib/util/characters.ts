@@ -40,6 +40,7 @@ export interface OddCharacter {
 
 /** Returns the distinct odd characters in a string, in order of appearance. */
 export function oddCharacters(text: string): OddCharacter[] {
+  if (isAscii(text)) return []; // fast path
   const found: OddCharacter[] = [];
   for (const character of new Set(text.match(NOT_ASCII))) {
     const category = findCategory(character);
@@ -80,7 +81,12 @@ export function escapeInvisible(text: string): string {
  * spaces with plain ones. Keeps control characters.
  */
 export function withPlainSpaces(text: string): string {
+  if (isAscii(text)) return text; // fast path
   return text.replace(/\p{Cf}/gu, "").replace(/(?! )\p{Z}/gu, " ");
+}
+
+function isAscii(text: string): boolean {
+  return text.search(NOT_ASCII) === -1;
 }
 
 function findCategory(character: string): Category | undefined {

@@ -1,5 +1,6 @@
 /** A page that was damaged by copying is read correctly, or gets the blame. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
+import { MAX_BROKEN_LINES } from "../../../lib/commands/test/samples/broken_lines.ts";
 import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { compare } from "../../../lib/tools/runner/samples/compare.ts";
@@ -182,3 +183,28 @@ Deno.test("samples: marks in the middle of a line are text", () => {
 
 Deno.test("samples: an example in the prose is no sample", () =>
   assertEquals(read('Input: {"type":"a"}\nOutput: {"type":"b"}'), []));
+
+Deno.test("samples: reading stops after a few broken lines of any kind, and names the first", () => {
+  const pages: Record<string, (count: number) => string> = {
+    "task:2 is not JSON": (count) => `Input\n${"{x}\n".repeat(count)}Output`,
+    "task:3 is not JSON": (count) =>
+      `Input\nOutput\n${'{"type":}\n'.repeat(count)}`,
+    "task:4 is not JSON": (count) => "Input\n1\nOutput\n{x}\n".repeat(count),
+    "task:3 is text": (count) =>
+      `Input\n{"type":"a"}\n${"x\n".repeat(count)}Output`,
+  };
+  for (const [first, pageWith] of Object.entries(pages)) {
+    assert(read(pageWith(MAX_BROKEN_LINES)).length > 0);
+    assertThrows(() => read(pageWith(MAX_BROKEN_LINES + 1)), UsageError, first);
+  }
+});
+
+Deno.test("samples: code around the samples has no broken lines", () => {
+  const code = "{\n".repeat(2 * MAX_BROKEN_LINES);
+  assertEquals(read(`${code}Input\n1\nOutput\n1`).length, 1);
+});
+
+Deno.test("samples: JSON is too deep even if it is spread over lines", () => {
+  const page = `Input\n${'{"a":\n'.repeat(1001)}Output`;
+  assertThrows(() => read(page), UsageError, "task:2: Gyre can't compare");
+});

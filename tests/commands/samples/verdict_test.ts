@@ -28,6 +28,7 @@ interface Options {
   test?: object;
   args?: string[];
   isVerbose?: boolean;
+  isStrict?: boolean;
   skipped?: string[];
   output?: Partial<Output>;
   /** The number of samples that run before an interruption. */
@@ -55,7 +56,13 @@ async function verdictOn(
   }
   const isInterrupted = options.endsAfter !== undefined;
   const { ending, lines, json, repeat } = samplesVerdict(
-    { samples, skipped, results, isInterrupted },
+    {
+      samples,
+      skipped,
+      results,
+      isInterrupted,
+      isStrict: options.isStrict ?? false,
+    },
     { ...options.test } as never,
     { program: "node", isVerbose },
   );
@@ -342,17 +349,93 @@ Deno.test("samples: a button or an unseen character in a sample of text blames t
   assertEquals(await gradeOf("“A B”"), "invalid");
 });
 
-Deno.test("samples: a crash before an unlisted reply shows its error", async () => {
-  const textOf = async (lines: string[], code: number) => {
-    const output = { exit: { code, signal: null }, log: ["KeyError"] };
-    return (await verdictOn(PARTIAL, lines, { output })).text;
-  };
+const ERROR = "KeyError (a.py:7)";
+const CRASH = { exit: { code: 1, signal: null }, error: ERROR, log: ["Trace"] };
+
+Deno.test("samples: a crash while a reply is missing fails, and the first line names it", async () => {
+  const crashes: [Partial<Output>, string][] = [
+    [CRASH, `the program crashed: it exited with code 1: ${ERROR}`],
+    [
+      { exit: { code: null, signal: "SIGSEGV" } },
+      "the program crashed: it got SIGSEGV",
+    ],
+    [{ error: ERROR }, `a thread or task of the program crashed: ${ERROR}`],
+  ];
+  for (const page of [PARTIAL, COMPLETE]) {
+    for (const [output, words] of crashes) {
+      const { grade, text, json } = await verdictOn(page, [reply(1)], {
+        output,
+      });
+      const [summary, row] = text.split("\n");
+      assertEquals(
+        summary,
+        `Invalid: 1 of 1 sample failed. In sample 1, ${words}.`,
+      );
+      assertEquals([grade, row], ["invalid", "  1  failed"]);
+      assertEquals([json.samples[0].passed, json.samples[0].runs, json.hints], [
+        false,
+        1,
+        [],
+      ]);
+    }
+  }
   match(
-    await textOf([reply(1)], 1),
-    /code 1, and a reply is missing[^]*KeyError/,
+    (await verdictOn(PARTIAL, [reply(1)], { output: CRASH })).text,
+    /\nSample 1: the request "delays" in line 2 got no reply\.\n.*stderr:\n +Trace$/,
   );
-  doesNotMatch(await textOf([reply(1)], 0), /KeyError/);
-  doesNotMatch(await textOf([reply(1), reply(2)], 1), /KeyError/);
+});
+
+Deno.test("samples: a crash after the last reply is only a hint", async () => {
+  const lines = [reply(1), reply(2)];
+  const { text } = await verdictOn(PARTIAL, lines, { output: CRASH });
+  match(text, /^Valid: 1 sample passed, with 1 hint[^]*exited with code 1/);
+});
+
+Deno.test("samples: a crash in a later run fails", async () => {
+  let runs = 0;
+  const program = () => ++runs === 3 ? [reply(1)] : [reply(1), reply(2)];
+  const { text } = await verdictOn(PARTIAL, program, { output: CRASH });
+  match(text, /^Invalid[^]*got no reply, but only in run 3\./);
+});
+
+Deno.test("samples: only a damaged input excuses a crash", async () => {
+  const gradeOf = async (page: string) =>
+    (await verdictOn(page, [reply(1)], { output: CRASH })).grade;
+  assertEquals(
+    await gradeOf(sample([...REQUESTS, "oops"], [reply(1)])),
+    "refused",
+  );
+  const cutOff = sample(REQUESTS, [reply(1), "", "Page 2 of 3", reply(2)]);
+  assertEquals(await gradeOf(cutOff), "invalid");
+  const quoted = sample([request("“a”", 1), request("b", 2)], [reply(1)]);
+  assertEquals(await gradeOf(quoted), "invalid");
+});
+
+Deno.test("samples: --strict fails a pass only for a hint about a mistake", async () => {
+  const strictly = (lines: string[], output: Partial<Output> = {}) =>
+    verdictOn(PARTIAL, lines, { isStrict: true, output });
+  for (const further of [[], [reply(2, { type: "error", code: 10 })]]) {
+    const { grade, text, json } = await strictly([reply(1), ...further]);
+    assertEquals([grade, json.verdict, json.passed], [
+      "invalid",
+      "valid",
+      false,
+    ]);
+    match(
+      text,
+      /^Invalid: 1 sample passed, but --strict allows no such hints\.[^]*Hint: /,
+    );
+  }
+  assertEquals((await strictly([reply(1), reply(2)], CRASH)).grade, "valid");
+});
+
+Deno.test('samples: a pass says if it needed ".*"', async () => {
+  const page = sample(REQUESTS, [reply(1), reply(2, { id: "a-.*" }, ".*")]);
+  const { text } = await verdictOn(page, [reply(1), reply(2, { id: "a-7" })]);
+  match(text, /^Valid: 1 sample passed\.\n[^]*\nIn 1 sample, Gyre let "\.\*"/);
+  const wrong = await verdictOn(page, [reply(1), reply(2, { id: "b-7" })]);
+  match(wrong.text, /^Invalid/);
+  doesNotMatch(wrong.text, /Gyre let/);
 });
 
 Deno.test("samples: a slow program runs less often", async () => {

@@ -81,7 +81,7 @@ test("samples: Ctrl-C keeps the results so far, unless a watch cancels its round
       };
       return runSamples(
         readSamples(join(folder, "task")),
-        { test, round, invocation: {} } as never,
+        { test, round, invocation: {}, grading: {} } as never,
         { signal: controller.signal, progress } as never,
       );
     };

@@ -91,6 +91,7 @@ function withError(scan: Scan, expected: JsonError["expected"]): Scan {
 /** Moves a scan past spaces. A gap with a line break is dropped, so that the value stays on one line. */
 function consumeGap(text: string, scan: Scan): void {
   const gap = matchAt(GAP, text, scan.end);
+  if (gap === "") return; // fast path
   for (const { kind } of oddCharacters(gap)) scan.repairs.add(kind);
   if (!gap.includes("\n")) scan.json += withPlainSpaces(gap);
   scan.end += gap.length;

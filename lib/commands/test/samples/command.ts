@@ -30,6 +30,7 @@ const ALLOWED_FLAGS: readonly string[] = [
   "watch",
   "json",
   "verbose",
+  "strict",
   "test-count",
   "virtual-time",
   "real-time",
@@ -87,7 +88,12 @@ export async function runSamples(
     // A watch cancels a round only to start the next one, or to end.
     if (graded.round) return NOT_RUN;
   }
-  const run = { ...set, results, isInterrupted: signal.aborted };
+  const run = {
+    ...set,
+    results,
+    isInterrupted: signal.aborted,
+    isStrict: graded.grading.strict,
+  };
   return samplesVerdict(run, test, graded.invocation);
 }
 

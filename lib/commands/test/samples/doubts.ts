@@ -4,6 +4,7 @@
  */
 import type { Difference } from "../../../tools/runner/samples/difference.ts";
 import { readMessage } from "../../../tools/runner/samples/messages.ts";
+import { WILDCARD } from "../../../tools/runner/samples/wildcards.ts";
 import {
   describeCharacter,
   oddCharacters,
@@ -14,6 +15,7 @@ import {
   type JsonError,
   scanWholeJson,
 } from "../../shared/copied/scan_json.ts";
+import type { BrokenLines } from "./broken_lines.ts";
 import {
   isBlank,
   isButton,
@@ -49,19 +51,19 @@ export interface Doubt extends Place {
 
 /** Matches a message, even after a line number, a bullet or other markup. */
 const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
-/** Ends a string such as "id-.*". Some exercises write that for a value that varies. */
-const WILDCARD = '.*"';
 
 /**
  * Finds the signs that a sample itself is wrong, for example after copying.
  *
  * @param repairs The kinds of character that were repaired in the sample. They
  * may have changed its strings, too.
+ * @throws {UsageError} There are too many broken lines.
  */
 export function findDoubts(
   input: readonly Line[],
   expected: readonly Line[],
   repairs: ReadonlySet<OddKind>,
+  brokenLines: BrokenLines,
 ): Doubt[] {
   const inputPlaces = input.map((line) => ({ line }));
   const outputPlaces = expected.map((line, index) => ({
@@ -69,8 +71,8 @@ export function findDoubts(
     outputLine: index + 1,
   }));
   return [
-    ...findDamage(outputPlaces, repairs),
-    ...findDamage(inputPlaces, repairs),
+    ...findDamage(outputPlaces, repairs, brokenLines),
+    ...findDamage(inputPlaces, repairs, brokenLines),
     ...findStrayReplies(input, outputPlaces),
     ...findWildcards(outputPlaces),
   ];
@@ -80,6 +82,7 @@ export function findDoubts(
 function findDamage(
   places: readonly Place[],
   repairs: ReadonlySet<OddKind>,
+  brokenLines: BrokenLines,
 ): Doubt[] {
   const hasMessages = places.some(({ line }) => isMessage(line.text));
   const doubts: Doubt[] = [];
@@ -88,7 +91,9 @@ function findDamage(
     const syntaxFlaw = findSyntaxFlaw(text, hasMessages);
     if (syntaxFlaw) {
       // The file gets the blame, since no known exercise has bad syntax on purpose.
-      doubts.push({ ...place, flaw: syntaxFlaw, blamesFile: true });
+      const doubt = { ...place, flaw: syntaxFlaw, blamesFile: true };
+      brokenLines.add(doubt);
+      doubts.push(doubt);
     }
     for (const { character, kind } of oddCharacters(text)) {
       const blamesFile = isLikelyDamage(kind, text, repairs);
@@ -147,6 +152,13 @@ function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
   return error ? { kind: "broken-json", error } : undefined;
 }
 
+/** Returns a doubt if a line is not JSON. */
+export function doubtAboutJson(line: Line): Doubt | undefined {
+  const { error } = scanWholeJson(line.text);
+  if (!error) return undefined;
+  return { line, flaw: { kind: "broken-json", error }, blamesFile: true };
+}
+
 /** Returns a doubt if a line after a sample is a whole message. A page's footer may have separated it from its sample. */
 export function doubtAfterSample(line: Line): Doubt | undefined {
   const isWhole = LIKE_MESSAGE.test(line.text) && /\bdest\b/.test(line.text);
@@ -175,6 +187,13 @@ export function relevantDoubt(
     doubts.find(mayCauseDifference);
 }
 
+/** Returns the doubt that may explain a crash: a damaged line that was piped in. */
+export function doubtAboutInput(doubts: readonly Doubt[]): Doubt | undefined {
+  return doubts.find(({ outputLine, flaw, blamesFile }) =>
+    blamesFile && outputLine === undefined && flaw.kind !== "outside-sample"
+  );
+}
+
 /** Describes a doubt, starting with its file and line. */
 export function describeDoubt({ flaw, line }: Doubt): string {
   const place = placeOf(line);
@@ -196,6 +215,6 @@ export function describeDoubt({ flaw, line }: Doubt): string {
     case "stray-reply":
       return `${place} replies to a msg_id that is not in the input`;
     case "pattern":
-      return `${place} has ".*", which may stand for any text, but Gyre compares it as it is`;
+      return `${place} has ".*", which matches any text inside a JSON string. Gyre compares all else as it is`;
   }
 }

@@ -9,6 +9,7 @@ import { groupBy } from "../../../util/group_by.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { decodeText } from "../../shared/copied/decode.ts";
+import { BrokenLines } from "./broken_lines.ts";
 import {
   isFence,
   type Line,
@@ -77,13 +78,18 @@ function readFolder(folder: string): SampleSet {
   const paired = new Set(pairedFiles(folder));
   const skipped = pathsIn(folder).filter((path) => !paired.has(path))
     .map((path) => basename(path));
-  const samples = [...groupBy([...paired], sampleIdOf).values()].map(readPair);
+  const brokenLines = new BrokenLines();
+  const samples = [...groupBy([...paired], sampleIdOf).values()]
+    .map((files) => readPair(files, brokenLines));
   samples.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   return { samples, skipped };
 }
 
 /** Reads a sample from the files that have its id. There must be exactly two. */
-function readPair(files: readonly string[]): CopiedSample {
+function readPair(
+  files: readonly string[],
+  brokenLines: BrokenLines,
+): CopiedSample {
   const input = files.find((path) => /^input/i.test(basename(path)));
   const expected = files.find((path) => /^expected/i.test(basename(path)));
   const names = listFiles(files);
@@ -99,7 +105,7 @@ function readPair(files: readonly string[]): CopiedSample {
     );
   }
   const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };
-  return sampleFrom(title, readBlock(input), readBlock(expected));
+  return sampleFrom(title, readBlock(input), readBlock(expected), brokenLines);
 }
 
 /** Reads an input or an output. It may have been copied with its code fence. */

@@ -1,6 +1,6 @@
 /** Recognises labels such as "Input" around the samples on an exercise's page, which the user has copied. */
 import { scanJson } from "../../shared/copied/scan_json.ts";
-import { asSeen, isBlank, isButton, isJson, type Line } from "./lines.ts";
+import { asSeen, isBlank, isButton, type Line } from "./lines.ts";
 
 // These patterns apply to a line without its markup. Pasting may append the label of a button.
 export const INPUT = /^(sample )?input( \d+)?( \(stdin\))?( ?copy)?$/i;
@@ -56,10 +56,7 @@ export function isLabel(text: string): boolean {
 
 /** Splits a line in which pasting has joined labels to messages, or to each other. */
 export function splitAtLabels(line: Line): Line[] {
-  const { text } = line;
-  // Most lines are whole messages, and parsing is faster than scanning.
-  if (text.trimEnd().endsWith("}") && isJson(text)) return [line];
-  const parts = splitIntoParts(text) ?? [];
+  const parts = splitIntoParts(line.text) ?? [];
   const hasLabel = parts.some((part) => !part.startsWith("{"));
   const isJoined = hasLabel && parts.length > 1;
   return isJoined ? parts.map((part) => ({ ...line, text: part })) : [line];

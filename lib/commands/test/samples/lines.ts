@@ -2,8 +2,9 @@
 import { readMessage } from "../../../tools/runner/samples/messages.ts";
 import { withPlainSpaces } from "../../../util/characters.ts";
 import { UsageError } from "../../../util/command_line.ts";
-import { tryParseExact } from "../../../util/exact_json.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
+import { scanWholeJson } from "../../shared/copied/scan_json.ts";
 
 /** A line, and its place for error messages. */
 export interface Line {
@@ -36,6 +37,16 @@ export function mistakeIn(line: Line, problem: string): UsageError {
   return new UsageError(`${placeOf(line)}: ${problem}`);
 }
 
+/**
+ * Checks the nesting of JSON that starts in a line.
+ *
+ * @throws {UsageError} It is nested too deeply.
+ */
+export function refuseDeepJson(line: Line, json: string): void {
+  if (!isTooDeep(json)) return;
+  throw mistakeIn(line, `Gyre can't compare ${TOO_DEEP_DESCRIPTION}`);
+}
+
 /** Returns a text as a reader sees it, without the spaces around it. */
 export function asSeen(text: string): string {
   return withPlainSpaces(text).trim();
@@ -55,8 +66,10 @@ export function isButton(text: string): boolean {
 }
 
 export function isJson(text: string): boolean {
-  // A failed parse is slow, and a file may have millions of broken lines.
-  return LIKE_JSON.test(text.trim()) && tryParseExact(text) !== undefined;
+  if (!LIKE_JSON.test(text.trim())) return false;
+  // `JSON.parse` is slow if it fails, and a file may have millions of broken lines.
+  const { error, repairs } = scanWholeJson(text);
+  return !error && repairs.size === 0;
 }
 
 export function isMessage(text: string): boolean {

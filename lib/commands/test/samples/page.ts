@@ -4,6 +4,7 @@ import {
   SAMPLE_TIMEOUT_MS,
 } from "../../../testing/maelstrom/test_workload.ts";
 import { readBlock } from "./block.ts";
+import { BrokenLines } from "./broken_lines.ts";
 import { type Doubt, doubtAfterSample } from "./doubts.ts";
 import {
   FIRST_HEADING,
@@ -47,6 +48,7 @@ class PageReader {
   /** Whether the page lacks the labels "Input" and "Output", and has only pairs of code fences. Web clippers save it like that. */
   readonly #isClipped: boolean;
   readonly #samples: CopiedSample[] = [];
+  readonly #brokenLines = new BrokenLines();
   #title = NO_TITLE;
   /** The input whose output is still to come. */
   #openInput: { lines: Line[]; label: Line } | undefined;
@@ -123,7 +125,12 @@ class PageReader {
     if (!this.#openInput) {
       throw mistakeIn(label, 'this output has no "Input" before it');
     }
-    const sample = sampleFrom(this.#title, this.#openInput.lines, output);
+    const sample = sampleFrom(
+      this.#title,
+      this.#openInput.lines,
+      output,
+      this.#brokenLines,
+    );
     const cutOff = this.#findCutOff();
     if (cutOff) sample.doubts.push(cutOff);
     this.#samples.push(sample);

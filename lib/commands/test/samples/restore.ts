@@ -5,12 +5,15 @@ import {
   type OddKind,
 } from "../../../util/characters.ts";
 import { scanJson } from "../../shared/copied/scan_json.ts";
+import type { BrokenLines } from "./broken_lines.ts";
+import { doubtAboutJson } from "./doubts.ts";
 import {
   isJson,
   isMessage,
   type Line,
   mistakeIn,
   opensObject,
+  refuseDeepJson,
 } from "./lines.ts";
 
 /** The most lines over which Gyre looks for the rest of a wrapped message. */
@@ -30,9 +33,12 @@ export interface Restored {
  * again.
  *
  * @throws {UsageError} Copying has damaged a message, and its meaning is
- * uncertain.
+ * uncertain. Or there are too many broken lines.
  */
-export function restoreMessages(block: readonly Line[]): Restored {
+export function restoreMessages(
+  block: readonly Line[],
+  brokenLines: BrokenLines,
+): Restored {
   const text = block.map((line) => line.text).join("\n");
   const restored: Restored = { lines: [], repairs: new Set() };
   /** The offset of the current line in `text`. */
@@ -47,6 +53,7 @@ export function restoreMessages(block: readonly Line[]): Restored {
         text,
         start,
         restored.repairs,
+        brokenLines,
       );
       for (const restoredLine of lines) restored.lines.push(restoredLine);
       nextIndex = index + usedCount;
@@ -74,17 +81,22 @@ function restoreAt(
   text: string,
   { line, index, offset }: Position,
   repairs: Set<OddKind>,
+  brokenLines: BrokenLines,
 ): { lines: Line[]; usedCount: number } {
   const isIntact = !opensObject(line.text) || isJson(line.text);
   if (isIntact) return { lines: [line], usedCount: 1 };
   const { messages, end } = readMessages(text, offset, repairs);
-  const breakCount = text.slice(offset, end).split("\n").length - 1;
+  const scanned = text.slice(offset, end);
+  refuseDeepJson(line, scanned);
+  const breakCount = scanned.split("\n").length - 1;
   if (messages) {
     const lines = messages.map((json) => ({ ...line, text: json }));
     return { lines, usedCount: breakCount + 1 };
   }
   const following = block.slice(index, index + MAX_WRAPPED);
   refuseDamage(following, following[breakCount] ?? line);
+  const doubt = doubtAboutJson(line);
+  if (doubt) brokenLines.add(doubt);
   // Leave the line in which the JSON breaks, because it may start a message of its own.
   const usedCount = Math.max(breakCount, 1);
   return { lines: block.slice(index, index + usedCount), usedCount };

@@ -13,17 +13,22 @@ import {
 import type { Invocation } from "../../../tools/report/invocation.ts";
 import type { CheckResult } from "../../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../../tools/runner/options.ts";
-import type { SampleResult } from "../../../tools/runner/samples/check.ts";
+import {
+  hasCrashed,
+  type SampleResult,
+} from "../../../tools/runner/samples/check.ts";
+import { crashText } from "../../../tools/runner/samples/words.ts";
 import { indentedTable } from "../../../util/columns.ts";
 import { plural } from "../../../util/plural.ts";
 import { describeRepeat } from "../../shared/challenges/raw_arguments.ts";
-import { describeDoubt, relevantDoubt } from "./doubts.ts";
+import { describeDoubt, doubtAboutInput, relevantDoubt } from "./doubts.ts";
 import type { SampleSet } from "./sample.ts";
 import {
   collectHints,
   collectRemarks,
   describeSample,
   type Judged,
+  mistakeHints,
   replyReservations,
   tableRow,
 } from "./words.ts";
@@ -33,6 +38,8 @@ export interface SamplesRun extends SampleSet {
   /** The results of the samples, in their order. After an interruption, the last ones are missing. */
   results: readonly SampleResult[];
   isInterrupted: boolean;
+  /** Whether the user has given `--strict`. */
+  isStrict: boolean;
 }
 
 /** Grades a run, and returns its lines and its JSON. */
@@ -43,7 +50,10 @@ export function samplesVerdict(
 ): CheckResult {
   const { seed, date } = options;
   const judged = judge(run);
-  const grade = gradeOf(judged, run);
+  const verdict = verdictOf(judged, run);
+  const failsStrictly = verdict === "valid" && run.isStrict &&
+    mistakeHints(judged).length > 0;
+  const grade = failsStrictly ? "invalid" : verdict;
   const passed = grade === "valid";
   const hints = collectHints(judged);
   const ending = checkEnding(grade, options, listReservations(judged, hints));
@@ -62,7 +72,7 @@ export function samplesVerdict(
   const json = {
     kind: "samples",
     program,
-    verdict: grade === "valid" || grade === "invalid" ? grade : "unknown",
+    verdict: verdict === "valid" || verdict === "invalid" ? verdict : "unknown",
     passed,
     ...timing,
     samples: judged.map(toJson),
@@ -95,18 +105,22 @@ function listReservations(
   return [...reservations, { kind: "risk", hints: hints.length }];
 }
 
-/** Gives each sample its outcome. A sample whose output differs has failed, unless its file is probably at fault. It is then "unclear". */
+/** Gives each sample its outcome. A sample has failed if its output differs or the program has crashed, unless its file is probably at fault. It is then "unclear". */
 function judge({ samples, results }: SamplesRun): Judged[] {
   return results.map((result, index) => {
     const { difference } = result;
-    const doubt = relevantDoubt(samples[index]?.doubts ?? [], difference);
+    const doubts = samples[index]?.doubts ?? [];
+    const isCrash = hasCrashed(result);
+    const doubt = isCrash && !difference
+      ? doubtAboutInput(doubts)
+      : relevantDoubt(doubts, difference);
     const failure = doubt?.blamesFile ? "unclear" : "failed";
-    const outcome = difference ? failure : "passed";
+    const outcome = difference || isCrash ? failure : "passed";
     return { ...result, number: index + 1, outcome, doubt };
   });
 }
 
-function gradeOf(judged: readonly Judged[], run: SamplesRun): Grade {
+function verdictOf(judged: readonly Judged[], run: SamplesRun): Grade {
   const has = (wanted: Judged["outcome"]) =>
     judged.some(({ outcome }) => outcome === wanted);
   if (run.isInterrupted) return "interrupted";
@@ -125,11 +139,24 @@ function summarize(
     const failures = failed > 0 ? `, of which ${failed} failed` : "";
     return `No verdict: interrupted after ${judged.length} of ${all}${failures}.`;
   }
-  if (grade === "invalid") return `Invalid: ${failed} of ${all} failed.`;
+  if (failed > 0) {
+    return `Invalid: ${failed} of ${all} failed.${describeFirstCrash(judged)}`;
+  }
+  if (grade === "invalid") {
+    return `Invalid: ${all} passed, but --strict allows no such hints.`;
+  }
   const doubt = judged.find(({ outcome }) => outcome === "unclear")?.doubt;
   return doubt
     ? `Unclear sample: ${describeDoubt(doubt)}.`
     : `Valid: ${all} passed${mainQualifier(reservations)}.`;
+}
+
+/** Returns a sentence that continues the summary, or "" if no failure is a crash. */
+function describeFirstCrash(judged: readonly Judged[]): string {
+  const crash = judged.find((result) =>
+    result.outcome === "failed" && hasCrashed(result)
+  );
+  return crash ? ` In sample ${crash.number}, ${crashText(crash)}.` : "";
 }
 
 function describeUnchecked(options: TestOptions): string {
@@ -143,7 +170,7 @@ function toJson(result: Judged): object {
   const { sample, lines, log, number: _, doubt, ...facts } = result;
   return {
     name: sample.name,
-    passed: !facts.difference,
+    passed: facts.outcome === "passed",
     ...facts,
     doubt: doubt ? describeDoubt(doubt) : undefined,
     stdout: lines,

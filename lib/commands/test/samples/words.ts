@@ -8,8 +8,8 @@ import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../../util/plain_text.ts";
-import { exitText } from "../../../tools/process/machine.ts";
 import {
+  hasCrashed,
   isFailed,
   type SampleResult,
 } from "../../../tools/runner/samples/check.ts";
@@ -24,6 +24,7 @@ import {
   exitHints,
   failureText,
   logLines,
+  runQualifier,
 } from "../../../tools/runner/samples/words.ts";
 import { escapeInvisible } from "../../../util/characters.ts";
 import { plural } from "../../../util/plural.ts";
@@ -45,7 +46,8 @@ export interface Judged extends SampleResult {
 export function tableRow(result: Judged): string[] {
   const { number, outcome, sample } = result;
   const name = plainText(sample.name.slice(0, MAX_NAME_LENGTH));
-  const qualifier = mainQualifier(replyReservations([result]));
+  const reservations = outcome === "passed" ? replyReservations([result]) : [];
+  const qualifier = mainQualifier(reservations);
   return [String(number), outcome + qualifier, name];
 }
 
@@ -67,23 +69,21 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 
 /** Returns the evidence of a failure, or the remarks on a pass. */
 export function describeSample(result: Judged, isVerbose: boolean): string[] {
-  const { number, doubt, uncompared, unanswered, exit, log } = result;
+  const { number, doubt, uncompared, unanswered: [request], log } = result;
+  const describeFailure = (heading: string, evidence: readonly string[]) => {
+    const advice = doubt ? [adviseOnDoubt(doubt)] : [];
+    return formatParagraph(number, `${heading}.`, [...evidence, ...advice]);
+  };
   if (isFailed(result)) {
-    const evidence = evidenceLines(result);
-    if (doubt) evidence.push(adviseOnDoubt(doubt));
-    return formatParagraph(number, `${failureText(result)}.`, evidence);
+    return describeFailure(failureText(result), evidenceLines(result));
   }
-  const lines: string[] = [];
-  const hasCrashed = exit && exit.code !== 0;
-  if (hasCrashed && unanswered.length > 0) {
-    const heading = `the program ${exitText(exit)}, and a reply is missing.`;
-    lines.push(...formatParagraph(number, heading, logLines(log)));
+  if (request && hasCrashed(result)) {
+    const heading = `${describeRequest(request)} got no reply`;
+    return describeFailure(heading + runQualifier(result), logLines(log));
   }
-  if (isVerbose && uncompared.length > 0) {
-    const messages = uncompared.map((line) => wholeLine(line));
-    lines.push(...formatParagraph(number, "not compared:", messages));
-  }
-  return lines;
+  if (!isVerbose || uncompared.length === 0) return [];
+  const messages = uncompared.map((line) => wholeLine(line));
+  return formatParagraph(number, "not compared:", messages);
 }
 
 function formatParagraph(
@@ -117,6 +117,7 @@ export function collectRemarks(
 ): string[] {
   return [
     uncomparedRemark(results, isVerbose),
+    wildcardRemark(results),
     harmlessDoubtRemark(results),
     addedArgumentsRemark(results),
     skippedFilesRemark(skippedFiles),
@@ -133,6 +134,13 @@ function uncomparedRemark(
   const messages = plural(count, "further message");
   const advice = isVerbose ? "" : ` To see ${them}, add --verbose.`;
   return `${messages} ${verb} not compared, because a sample may list only the start of the output.${advice}`;
+}
+
+function wildcardRemark(results: readonly Judged[]): string | undefined {
+  const count = results.filter(({ usesWildcard }) => usesWildcard).length;
+  if (count === 0) return undefined;
+  const samples = plural(count, "sample");
+  return `In ${samples}, Gyre let ".*" in an expected string match any text.`;
 }
 
 /** Mentions the first input that looks wrong although its sample has passed. */
@@ -160,16 +168,29 @@ function skippedFilesRemark(files: readonly string[]): string | undefined {
 
 /** Returns each kind of hint at most once, for the first sample that has it. */
 export function collectHints(results: readonly Judged[]): string[] {
-  const firstOf = (hintFor: (result: Judged) => string | undefined) =>
-    results.flatMap((result) => hintFor(result) ?? []).slice(0, 1);
   return [
-    ...firstOf(unansweredHint),
-    ...firstOf(unhandledHint),
-    ...firstOf(emptySampleHint),
-    ...firstOf(outsideLineHint),
+    ...mistakeHints(results),
+    ...firstHint(results, emptySampleHint),
+    ...firstHint(results, outsideLineHint),
     ...exitHints(results),
-    ...firstOf(extraLineHint),
+    ...firstHint(results, extraLineHint),
   ];
+}
+
+/** Returns the hints that show a mistake of the program. They fail a run with `--strict`. */
+export function mistakeHints(results: readonly Judged[]): string[] {
+  const passes = results.filter(({ outcome }) => outcome === "passed");
+  return [
+    ...firstHint(passes, unansweredHint),
+    ...firstHint(passes, unhandledHint),
+  ];
+}
+
+function firstHint(
+  results: readonly Judged[],
+  hintFor: (result: Judged) => string | undefined,
+): string[] {
+  return results.flatMap((result) => hintFor(result) ?? []).slice(0, 1);
 }
 
 function unansweredHint(result: Judged): string | undefined {
@@ -178,14 +199,14 @@ function unansweredHint(result: Judged): string | undefined {
   const when = incompleteRuns < runs
     ? ` in ${incompleteRuns} of ${runs} runs`
     : "";
-  const subject = describeRequest(request, number);
+  const subject = `${describeRequest(request)} of sample ${number}`;
   return `${subject} got no reply${when}. The sample doesn't list that reply, but the exercise may still want it`;
 }
 
 function unhandledHint({ number, unhandled }: Judged): string | undefined {
   const [request] = unhandled;
   if (request === undefined) return undefined;
-  const subject = describeRequest(request, number);
+  const subject = `${describeRequest(request)} of sample ${number}`;
   return `${subject} got error ${request.code}. The sample doesn't list that reply, but the exercise may want another one`;
 }
 
@@ -204,12 +225,9 @@ function outsideLineHint({ outcome, doubt }: Judged): string | undefined {
   return `${flaw}. If it is part of the output, remove the text before it`;
 }
 
-function describeRequest(
-  { type, line }: Request,
-  sampleNumber: number,
-): string {
+function describeRequest({ type, line }: Request): string {
   const name = escapeInvisible(formatValue(type));
-  return `the request ${name} in line ${line} of sample ${sampleNumber}`;
+  return `the request ${name} in line ${line}`;
 }
 
 /** Explains why a line beyond the expected output has failed a sample. */

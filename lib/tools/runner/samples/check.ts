@@ -9,8 +9,9 @@ import { canonical } from "../../../util/canonical.ts";
 import { compare, type Comparison } from "./compare.ts";
 import type { Difference } from "./difference.ts";
 import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
-import type { Output, Piping } from "./pipe.ts";
+import { isFailedExit, type Output, type Piping } from "./pipe.ts";
 import { readJson } from "./messages.ts";
+import { fillWildcards } from "./wildcards.ts";
 
 /**
  * A handler may race with the end of the input, so a sample runs more than
@@ -60,9 +61,20 @@ export interface FailedSample extends SampleResult {
   difference: Difference;
 }
 
-/** Whether a sample has failed. */
+/** Whether the output of a sample differs from the expected one. */
 export function isFailed(result: SampleResult): result is FailedSample {
   return result.difference !== undefined;
+}
+
+/**
+ * Whether the program, or one of its threads, has crashed while a reply was
+ * missing. That fails a sample even if the sample doesn't list the reply.
+ */
+export function hasCrashed(result: SampleResult): boolean {
+  const { exit, error, unanswered, lines, sample } = result;
+  const lacksReply = unanswered.length > 0 ||
+    lines.length < sample.expected.length;
+  return lacksReply && (isFailedExit(exit) || error !== undefined);
 }
 
 /**
@@ -105,7 +117,7 @@ async function runRepeatedly(
     return { ...output, ...compare(sample, output.lines), sample, runs };
   };
   const first = await run(1, { favoursMain: false });
-  if (first.difference) return first;
+  if (first.difference || hasCrashed(first)) return first;
   // A process that doesn't exit can't race with the end of its input.
   if (!first.exit) return first;
   // In virtual time, a write is so fast that a handler may always finish before
@@ -121,7 +133,7 @@ async function runRepeatedly(
     const hasFailed = isVirtual
       ? hasExitedEarly(result)
       : result.difference !== undefined;
-    if (hasFailed) return result;
+    if (hasFailed || hasCrashed(result)) return result;
     results.push(result);
     spentMs += result.ms;
   }
@@ -163,7 +175,8 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
   const timeoutMs = Math.min(piping.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
     const { lines, ms } = await pipe({ ...piping, timeoutMs, staysOpen: true });
-    if (toKindsKey(lines) !== toKindsKey(piping.expected)) return false;
+    const expected = fillWildcards(piping.expected, lines);
+    if (toKindsKey(lines) !== toKindsKey(expected)) return false;
     // One slow run uses up the time for further runs.
     if (ms > BUDGET_MS) break;
   }

@@ -6,6 +6,7 @@
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
+import { isSameList } from "../../../util/is_same_list.ts";
 import { type Difference, firstDifference } from "./difference.ts";
 import {
   findReplies,
@@ -13,6 +14,7 @@ import {
   type Request,
   requestsIn,
 } from "./messages.ts";
+import { fillWildcards } from "./wildcards.ts";
 
 /**
  * A library answers with these errors if a handler is missing or has thrown.
@@ -38,12 +40,14 @@ export interface Comparison {
    * {@linkcode UNHANDLED_CODES}.
    */
   unhandled: readonly (Request & { code: number })[];
+  /** Whether the output has passed only because ".*" matches any text. */
+  usesWildcard?: true;
 }
 
 /** Compares the printed lines with a sample. */
 export function compare(sample: Sample, lines: readonly string[]): Comparison {
-  const { input, expected } = sample;
-  const requests = requestsIn(input);
+  const expected = fillWildcards(sample.expected, lines);
+  const requests = requestsIn(sample.input);
   const listed = findReplies(requests, expected);
   const unlisted = requests.filter((request) => !listed.has(request));
   const isPartial = unlisted.length > 0;
@@ -60,7 +64,9 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
     return { difference, uncompared: [], unanswered: [], unhandled: [] };
   }
 
-  return checkRest(unlisted, expected, lines);
+  const comparison = checkRest(unlisted, expected, lines);
+  if (!isSameList(expected, sample.expected)) comparison.usesWildcard = true;
+  return comparison;
 }
 
 /**

@@ -13,6 +13,7 @@ import {
 } from "../../process/machine.ts";
 import { deferred } from "../../../util/deferred.ts";
 import { onAbort } from "../../../util/on_abort.ts";
+import { LogErrors } from "../log_errors.ts";
 
 /**
  * A program is ended if it prints this many lines besides the expected ones and
@@ -27,6 +28,11 @@ export interface Output {
   log: readonly string[];
   /** The process's own exit; missing if Gyre has ended it. */
   exit?: ProcessExit;
+  /**
+   * The error that has ended the process, with its source line. If the process
+   * has not failed, it is the first uncaught error of a thread.
+   */
+  error?: string;
   /** Whether Gyre has ended the process because of the number of its lines. */
   isCut: boolean;
   /** The duration on the machine's clock. */
@@ -69,7 +75,9 @@ export async function pipeSample(
   const lines: string[] = [];
   const ended = deferred<Pick<Output, "exit" | "unsupported">>();
   const end = () => ended.resolve({});
+  const errors = new LogErrors();
   const onLine = (line: string) => {
+    errors.sentMs = time.nowUs() / 1000;
     if (lines.length < maxLines) lines.push(line);
     if (lines.length === maxLines) end();
   };
@@ -80,6 +88,7 @@ export async function pipeSample(
     favoursMain,
     onLine,
     onLongLine: onLine,
+    onLog: (line) => errors.add(line, time.nowUs() / 1000),
     onLoop: end,
     onUnsupported: (unsupported) => ended.resolve({ unsupported }),
     onExit: (exit) => ended.resolve({ exit }),
@@ -98,6 +107,7 @@ export async function pipeSample(
     ...findUnsupportedNeed(process, lines.length, expected.length),
     ...ending,
     ...collectOutput(process, printed),
+    ...findError(ending.exit, errors),
     ms: (time.nowUs() - startUs) / 1000,
   };
   cancelTimeout();
@@ -105,6 +115,23 @@ export async function pipeSample(
   await process.stop();
   signal.throwIfAborted();
   return output;
+}
+
+/** Whether a process has ended by itself, with an error code or a signal. */
+export function isFailedExit(
+  exit: ProcessExit | undefined,
+): exit is ProcessExit {
+  return exit !== undefined && exit.code !== 0;
+}
+
+function findError(
+  exit: ProcessExit | undefined,
+  errors: LogErrors,
+): Pick<Output, "error"> {
+  const error = isFailedExit(exit)
+    ? errors.crashReason()
+    : errors.threadError();
+  return error ? { error: error.text } : {};
 }
 
 /**

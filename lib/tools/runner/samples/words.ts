@@ -4,10 +4,11 @@
 import { exitText } from "../../process/machine.ts";
 import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
-import type { FailedSample, SampleResult } from "./check.ts";
+import { type FailedSample, hasCrashed, type SampleResult } from "./check.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
+import { isFailedExit } from "./pipe.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
 /** The number of log lines that are shown, and the most characters of each. */
@@ -15,9 +16,22 @@ const LOG = { lines: 8, width: 200 };
 
 /** Describes the difference of a sample that has failed. */
 export function failureText(result: FailedSample): string {
-  const { runs } = result;
-  const when = runs > 1 ? `, but only in run ${runs}` : "";
-  return differenceText(result) + when;
+  return differenceText(result) + runQualifier(result);
+}
+
+/** Returns a clause such as ", but only in run 3" if earlier runs have passed. */
+export function runQualifier({ runs }: SampleResult): string {
+  return runs > 1 ? `, but only in run ${runs}` : "";
+}
+
+/** Names a crash with its error, as in "the program crashed: it exited with code 1: KeyError (a.py:7)". */
+export function crashText({ exit, error }: SampleResult): string {
+  const crash = isFailedExit(exit)
+    ? `the program crashed: it ${exitText(exit)}`
+    : "a thread or task of the program crashed";
+  return error === undefined
+    ? crash
+    : `${crash}: ${sanitizeForTerminal(error)}`;
 }
 
 function differenceText(result: FailedSample): string {
@@ -100,9 +114,9 @@ export function exitHints(results: readonly SampleResult[]): string[] {
   ];
 }
 
-function hasPassedButEndedBadly({ difference, exit }: SampleResult): boolean {
-  const hasExitedCleanly = exit?.code === 0;
-  return !difference && !hasExitedCleanly;
+function hasPassedButEndedBadly(result: SampleResult): boolean {
+  const hasPassed = !result.difference && !hasCrashed(result);
+  return hasPassed && result.exit?.code !== 0;
 }
 
 function describeEnding({ exit, isCut, lines, sample }: SampleResult): string {

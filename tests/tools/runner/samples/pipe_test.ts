@@ -153,3 +153,22 @@ Deno.test("a workload's samples have their own logs, and run once in a search", 
     await run({ pace, script: { requests: [], faults: [] } }),
   ], [20, 2, 1]);
 });
+
+Deno.test("a piped program's output names its fatal error, or else that of a thread", async () => {
+  const traceback = [
+    "Traceback (most recent call last):",
+    '  File "a.py", line 7, in handle',
+    "KeyError: 'b'",
+  ];
+  const errorOf = async (log: string[], code: number) => {
+    const machine = machineWith(({ onLog, onExit }) => {
+      for (const line of log) onLog(line);
+      onExit({ code, signal: null });
+    });
+    return (await pipe(machine)).error;
+  };
+  const inThread = ["Exception in thread Thread-1:", ...traceback];
+  assertEquals(await errorOf(traceback, 1), "KeyError: 'b' (a.py:7)");
+  assertEquals(await errorOf(inThread, 0), "KeyError: 'b' (a.py:7)");
+  assertEquals(await errorOf(traceback, 0), undefined);
+});
