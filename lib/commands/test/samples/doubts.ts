@@ -15,7 +15,6 @@ import {
   type JsonError,
   scanWholeJson,
 } from "../../shared/copied/scan_json.ts";
-import type { BrokenLines } from "./broken_lines.ts";
 import {
   isBlank,
   isButton,
@@ -57,13 +56,13 @@ const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
  *
  * @param repairs The kinds of character that were repaired in the sample. They
  * may have changed its strings, too.
- * @throws {UsageError} There are too many broken lines.
+ * @param onBrokenLine Gets each doubt about syntax as soon as it is found.
  */
 export function findDoubts(
   input: readonly Line[],
   expected: readonly Line[],
   repairs: ReadonlySet<OddKind>,
-  brokenLines: BrokenLines,
+  onBrokenLine: (doubt: Doubt) => void,
 ): Doubt[] {
   const inputPlaces = input.map((line) => ({ line }));
   const outputPlaces = expected.map((line, index) => ({
@@ -71,8 +70,8 @@ export function findDoubts(
     outputLine: index + 1,
   }));
   return [
-    ...findDamage(outputPlaces, repairs, brokenLines),
-    ...findDamage(inputPlaces, repairs, brokenLines),
+    ...findDamage(outputPlaces, repairs, onBrokenLine),
+    ...findDamage(inputPlaces, repairs, onBrokenLine),
     ...findStrayReplies(input, outputPlaces),
     ...findWildcards(outputPlaces),
   ];
@@ -82,7 +81,7 @@ export function findDoubts(
 function findDamage(
   places: readonly Place[],
   repairs: ReadonlySet<OddKind>,
-  brokenLines: BrokenLines,
+  onBrokenLine: (doubt: Doubt) => void,
 ): Doubt[] {
   const hasMessages = places.some(({ line }) => isMessage(line.text));
   const doubts: Doubt[] = [];
@@ -92,7 +91,7 @@ function findDamage(
     if (syntaxFlaw) {
       // The file gets the blame, since no known exercise has bad syntax on purpose.
       const doubt = { ...place, flaw: syntaxFlaw, blamesFile: true };
-      brokenLines.add(doubt);
+      onBrokenLine(doubt);
       doubts.push(doubt);
     }
     for (const { character, kind } of oddCharacters(text)) {

@@ -40,6 +40,11 @@ export function sampleFrom(
     ...title,
     input: input.lines.map(({ text }) => text),
     expected: expected.lines.map(({ text }) => text),
-    doubts: findDoubts(input.lines, expected.lines, repairs, brokenLines),
+    doubts: findDoubts(
+      input.lines,
+      expected.lines,
+      repairs,
+      (doubt) => brokenLines.add(doubt),
+    ),
   };
 }
