@@ -436,7 +436,7 @@ export interface HeldLock {
   mutex: string;
   /** Whether the lock is a read lock, which lets other readers in. */
   isShared: boolean;
-  /** The line that declares a method with a value receiver, if the mutex is a field of that copy. */
+  /** The line that declares a method with a value receiver, if that copy contains the mutex itself. */
   copiedAt?: number | undefined;
 }
 

@@ -68,13 +68,90 @@ test("a lock says whether it is for readers, and whether its receiver is a copy"
     const facts = (start: string, call: string) => {
       const lock = lockIn(
         folder,
-        `func (${start}) a() {\n\t${call}()\n\taccess\n}`,
+        `type S struct{ mu sync.RWMutex }\nfunc (${start}) a() {\n\t${call}()\n\taccess\n}`,
       );
       return [lock?.mutex, lock?.isShared, lock?.copiedAt];
     };
-    assertEquals(facts("s S", "s.mu.Lock"), ["s.mu", false, 1]);
+    assertEquals(facts("s S", "s.mu.Lock"), ["s.mu", false, 2]);
     assertEquals(facts("s *S", "s.mu.RLock"), ["s.mu", true, undefined]);
     assertEquals(facts("s S", "mu.Lock"), ["mu", false, undefined]);
+  }));
+
+/** The declarations of a type S, the mutex that its method locks, and whether a copy of S has its own. */
+const RECEIVERS: readonly [types: string, mutex: string, isCopied: boolean][] =
+  [
+    [
+      "type S struct {\n\tn  int\n\tmu sync.Mutex // guards {n\n}",
+      "s.mu",
+      true,
+    ],
+    ['type S struct{ a, mu sync.RWMutex `json:"-"` }', "s.mu", true],
+    ["type S struct{ mu *sync.Mutex }", "s.mu", false],
+    ["type S struct{ mu *sync.RWMutex }", "s.mu", false],
+    ["type S struct{ mu sync.Locker }", "s.mu", false],
+    ["type S struct{ sync.Mutex }", "s", true],
+    ["type S struct{ sync.RWMutex }", "s.RWMutex", true],
+    ["type S struct{ *sync.Mutex }", "s", false],
+    ["type S struct{ sync.Locker }", "s", false],
+    ["type S struct{ own sync.Mutex; shared *sync.Mutex }", "s.own", true],
+    ["type S struct{ own sync.Mutex; shared *sync.Mutex }", "s.shared", false],
+    ["type S struct{ own sync.Mutex; *sync.Mutex }", "s", false],
+    [
+      "type S struct{ T; *sync.Mutex }\ntype T struct{ sync.Mutex }",
+      "s",
+      false,
+    ],
+    [
+      "type S struct{ T; *sync.Mutex }\ntype T struct{ mu sync.Mutex }",
+      "s.mu",
+      true,
+    ],
+    ["type S struct{ T }\ntype T struct{ sync.Mutex }", "s", true],
+    ["type S struct{ *T }\ntype T struct{ mu sync.Mutex }", "s.mu", false],
+    [
+      "type (\n\tS struct{ t T }\n\tT = struct{ mu sync.Mutex }\n)",
+      "s.t.mu",
+      true,
+    ],
+    ["type S struct{ t *T }\ntype T struct{ mu sync.Mutex }", "s.t.mu", false],
+    [
+      "type S struct {\n\tt struct {\n\t\tmu sync.Mutex\n\t}\n\tmu *sync.Mutex\n}",
+      "s.mu",
+      false,
+    ],
+    [
+      "type S[K any] struct{ t T[K] }\ntype T[K any] struct{ sync.Mutex }",
+      "s.t",
+      true,
+    ],
+    ["type S struct{ locks [8]sync.Mutex }", "s.locks[k.id]", true],
+    ["type S struct{ locks []sync.Mutex }", "s.locks[i]", false],
+    ["type S map[string]*sync.Mutex", "s[key]", false],
+    ["type S struct{ t other.T }", "s.t", false],
+    ["type S struct{ S }", "s.mu", false],
+    ["", "s.mu", false],
+  ];
+const method = (mutex: string) =>
+  `func (s S) a() {\n\t${mutex}.Lock()\n\taccess\n}`;
+
+test("a value receiver copies a mutex only if it contains the mutex itself, whichever file declares it", () =>
+  inFolder({}, (folder) => {
+    for (const [types, mutex, isCopied] of RECEIVERS) {
+      Deno.writeTextFileSync(join(folder, "types.go"), types);
+      const lock = lockIn(folder, method(mutex));
+      assertEquals(lock?.mutex, mutex);
+      assertEquals(
+        lock?.copiedAt !== undefined,
+        isCopied,
+        `${mutex}: ${types}`,
+      );
+    }
+  }));
+
+test("a file's own type hides that of another program in its folder", () =>
+  inFolder({ "other.go": "type S struct{ mu sync.Mutex }" }, (folder) => {
+    const source = `type S struct{ mu *sync.Mutex }\n${method("s.mu")}`;
+    assertEquals(lockIn(folder, source)?.copiedAt, undefined);
   }));
 
 Deno.test("the advice on a data race is specific only if both accesses lock the same field", () => {
@@ -101,7 +178,7 @@ Deno.test("the advice on a data race is specific only if both accesses lock the 
     fix({ isShared: true }, { mutex: "n.mu" }),
     "a.go:7 takes only RLock",
   );
-  assertStringIncludes(fix({}, { isShared: true }), "one may lock a copy");
+  assertStringIncludes(fix({}, { isShared: true }), "but not the same one");
   assertStringIncludes(
     fix({}, { copiedAt: 3 }),
     "the method at a.go:3 gets a copy",

@@ -24,7 +24,7 @@ export function raceFixText({ accesses }: Race): string {
   }
   const copy = locks.find(({ copiedAt }) => copiedAt !== undefined);
   if (copy === undefined) {
-    return `${ONE_MUTEX}. Both lock ${first.mutex}, so one may lock a copy: go vet finds those`;
+    return `${ONE_MUTEX}. Both lock ${first.mutex}, but not the same one: create it once, and share a pointer to it`;
   }
   const method = fileAndLine({ file: copy.file, line: copy.copiedAt });
   return `the method at ${method} gets a copy of its receiver, and so of a mutex in it: give it a pointer receiver`;

@@ -5,6 +5,7 @@
  */
 import type { Frame, HeldLock } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
+import { containsMutex } from "./struct_fields.ts";
 
 /**
  * Captures the mutex in a call such as "s.mu.RLock()", and the "R" of a read
@@ -20,8 +21,13 @@ const FUNCTION_START = /\bfunc\b.*\{$/;
  * about its block. "default:" looks like a label, but opens a block.
  */
 const HAS_NO_DEPTH = /^$|^\/\/|^(?!default:)\w+:$/;
-/** Captures the receiver of a method that gets a copy: "func (s Server)", but not "func (s *Server)". */
-const VALUE_RECEIVER = /^func \((\w+) \w/;
+/**
+ * Captures the receiver of a method that gets a copy, and its type: "func (s
+ * Server)", but not "func (s *Server)".
+ */
+const VALUE_RECEIVER = /^func \((\w+) (\w+)/;
+/** Captures the variable and the selector in a mutex's name, such as "s" and ".mu". */
+const MUTEX_NAME = /^(\w+)(.*)/;
 /**
  * Matches a call that runs later, when the lock may be gone. Go may place the
  * call of a function literal at its closing "}()".
@@ -62,8 +68,8 @@ export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
     const isCaller = i > 0;
     const statement = source[line - 1]?.trim() ?? "";
     if (isCaller && RUNS_LATER.test(statement)) return undefined;
-    const lock = lockAbove(source, line, released);
-    if (lock) return { ...lock, file };
+    const lock = lockAbove(file, source, line, released);
+    if (lock) return lock;
   }
   return undefined;
 }
@@ -74,15 +80,16 @@ export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
  * @param released Collects the mutexes that may have been unlocked on the way to the access.
  */
 function lockAbove(
+  file: string,
   source: readonly string[],
   line: number,
   released: Set<string>,
-): Omit<HeldLock, "file"> | undefined {
+): HeldLock | undefined {
   const { signature, body } = readUpwards(source, line);
   const held = findNearestLock(body, released);
   if (held === undefined || signature === undefined) return undefined;
-  const isCopied = copiesMutex(signature.text, held.mutex);
-  return { ...held, copiedAt: isCopied ? signature.line : undefined };
+  const isCopied = copiesMutex(file, signature.text, held.mutex);
+  return { ...held, file, copiedAt: isCopied ? signature.line : undefined };
 }
 
 /** Reads the lines above an access, up to the start of its function. */
@@ -130,8 +137,9 @@ function findNearestLock(
 }
 
 /** Whether a method's first line declares a value receiver that contains a mutex, such as `s` for "s.mu". */
-function copiesMutex(signature: string, mutex: string): boolean {
-  const [, receiver] = VALUE_RECEIVER.exec(signature) ?? [];
-  const [owner] = mutex.split(".");
-  return receiver !== undefined && owner === receiver;
+function copiesMutex(file: string, signature: string, mutex: string): boolean {
+  const [, receiver, type] = VALUE_RECEIVER.exec(signature) ?? [];
+  const [, owner, selector = ""] = MUTEX_NAME.exec(mutex) ?? [];
+  if (type === undefined || owner !== receiver) return false;
+  return containsMutex(file, type, selector);
 }

@@ -340,7 +340,7 @@ export const THREADS = {
           (!mutex || racyLine(run, count).startsWith(`${mutex}.`)),
       ),
       says(
-        "hold the same mutex at both accesses. Both lock {mutex}, so one may lock a copy: go vet finds those",
+        "hold the same mutex at both accesses. Both lock {mutex}, but not the same one: create it once, and share a pointer to it",
         (run, { mutex }) =>
           hasAnyRace(run) &&
           run.story.places.some((place) =>
