@@ -29,9 +29,21 @@ function reportNoSuccess(
   type: string,
   entries: NonEmpty<HistoryEntry>,
 ): Finding {
-  const lastWithError = entries.findLast(({ error }) => error !== undefined);
-  const reason = lastWithError?.error ?? "no reply";
+  const example = findLastingFailure(entries);
+  const reason = example.error ?? "no reply";
   const text = `none of ${entries.length} "${type}" succeeded: ${reason}`;
-  const facts = problem("none-succeeded", [entries[0]], text, { type });
+  const facts = problem("none-succeeded", [example], text, { type });
   return { check: CHECK, outcome: "unknown", ...facts };
+}
+
+/**
+ * Returns the request from which on all failed in the same way. Earlier ones may
+ * have failed for a good reason, such as an election that had not ended yet.
+ */
+function findLastingFailure(entries: NonEmpty<HistoryEntry>): HistoryEntry {
+  // A request without an error is still in flight.
+  const failed = entries.filter(({ error }) => error !== undefined);
+  const lastError = failed.at(-1)?.error;
+  const lastOther = failed.findLastIndex(({ error }) => error !== lastError);
+  return failed[lastOther + 1] ?? entries[0];
 }

@@ -122,11 +122,15 @@ function findStuckNode(history: readonly HistoryEntry[]): Finding[] {
   if (stuck === undefined) return [];
   const { node } = stuck;
   const type = requestTypeOf(stuck);
-  const text = `${node} is stuck: it did not answer its final "${type}"`;
   // The node's first unanswered request shows where it got stuck.
   const first =
     history.find((entry) => entry.node === node && entry.unanswered) ?? stuck;
   const operations = first === stuck ? [stuck] : [first, stuck];
+  const earlier = first === stuck
+    ? ""
+    : `operation ${first.index}, "${requestTypeOf(first)}", or `;
+  const text =
+    `${node} is stuck: it did not answer ${earlier}its final "${type}"`;
   return [{
     check: "progress",
     outcome: "fail",

@@ -16,13 +16,21 @@ Deno.test("succeeded: a pass counts the successes by the request's type", () => 
   );
 });
 
+Deno.test("succeeded: the example is the request from which on all fail for the reported reason", () => {
+  const exampleAmong = (...errors: string[]) =>
+    check(...errors.map((error) => ({ ...lost, error })))[0]?.operations;
+  assertEquals(exampleAmong("no reply", "no reply"), [0]);
+  assertEquals(exampleAmong("no leader", "no reply", "no reply"), [1]);
+  assertEquals(exampleAmong("no reply", "no leader", "no reply"), [2]);
+});
+
 Deno.test("succeeded: a type without a success is reported with its last error", () => {
   const facts =
     'succeeded (unknown): none-succeeded, operations [0], type "read"';
   assertProblems(check(lost), facts, 'none of 1 "read" succeeded: no reply');
   assertProblems(
     check({ ...lost, error: "first" }, { ...lost, error: "last" }, lost),
-    facts,
+    facts.replace("[0]", "[1]"),
     'none of 3 "read" succeeded: last',
   );
   assertProblems(

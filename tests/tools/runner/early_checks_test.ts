@@ -52,6 +52,7 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
       kind = "malformed-reply",
       optional = [] as string[],
       last = {} as Partial<HistoryEntry>,
+      operations = [1],
     },
   ) =>
     findAlwaysMalformed(
@@ -61,7 +62,10 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
         invokedAt: 5 + ms,
         ...last,
       }),
-      times(replies, { kind, type: "read" } as Rejection),
+      times(
+        replies,
+        { kind, type: "read", operations } as unknown as Rejection,
+      ),
     );
   assertEquals(find({}), {
     check: "succeeded",
@@ -72,6 +76,7 @@ Deno.test("a type is always malformed after 20 replies and a second without a su
     operations: [1],
     type: "read",
   });
+  assertEquals(find({ operations: [2] })?.operations, [2]);
   for (
     const change of [{ replies: 19 }, { ms: 999 }, { kind: "invalid-output" }, {
       optional: ["read"],

@@ -60,7 +60,8 @@ Deno.test("a node is stuck if it misses a final request, unless its output is ig
   assertEquals(judge({ history: STUCK }).findings[0], {
     check: "progress",
     outcome: "fail",
-    text: 'n0 is stuck: it did not answer its final "read"',
+    text:
+      'n0 is stuck: it did not answer operation 2, "read", or its final "read"',
     kind: "no-progress",
     nodes: ["n0"],
     operations: [2, 3],

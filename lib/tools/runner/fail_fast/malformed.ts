@@ -33,12 +33,15 @@ export function findAlwaysMalformed(
     const [first] = entries;
     if (!first || entries.some(({ status }) => status === "ok")) continue;
     if (lastItem(history).invokedAt - first.invokedAt < ENOUGH.ms) continue;
+    // The first request may have failed for another reason.
+    const firstMalformed = replies[0].operations?.[0];
+    const example = entries.find(({ index }) => index === firstMalformed);
     const text =
       `no "${type}" has succeeded. Unless one does, the whole test fails`;
     return {
       check: "succeeded",
       outcome: "unknown",
-      ...problem("none-succeeded", [first], text, { type }),
+      ...problem("none-succeeded", [example ?? first], text, { type }),
     };
   }
   return undefined;
