@@ -22,9 +22,9 @@ import {
   linkOf,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
+import { isSentWhileServing } from "../../testing/explain/messages/serving.ts";
 import type { Route } from "../../testing/explain/messages/spread.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
-import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 import { formatValue, MAX_WORD_LENGTH } from "../../testing/explain/phrases.ts";
 import type {
   Label,
@@ -141,10 +141,12 @@ function withoutRepeats(labels: readonly Label[]): Label[] {
  */
 function mayServeOtherRequest(
   call: TracedMessage,
-  { history, involved, owners }: BlamedCase,
+  { history, involved, owners, table }: BlamedCase,
 ): boolean {
   if (owners.has(call)) return false;
-  const open = history.filter((entry) => isSentDuring(call, entry));
+  const open = history.filter((entry) =>
+    isSentWhileServing(call, entry, table)
+  );
   return open.length > 1 && open.some((entry) => involved.includes(entry));
 }
 

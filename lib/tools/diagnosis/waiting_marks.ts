@@ -7,7 +7,7 @@ import {
   explainMissingReply,
   findUnansweredRequest,
 } from "../../testing/explain/detectors/missing_reply.ts";
-import { isSentDuring } from "../../testing/explain/messages/timing.ts";
+import { createServingTest } from "../../testing/explain/messages/serving.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isProven } from "./case.ts";
 
@@ -19,14 +19,15 @@ import { type Case, isProven } from "./case.ts";
 export function waitingMarks(run: Case): Mark[] {
   const { table, main, operations: [failed] } = run;
   if (run.problem.kind === "no-set-up") return setUpMarks(run);
-  if (!failed?.unanswered) return [];
+  const request = failed?.unanswered ? table.requestOf(failed) : undefined;
+  if (request === undefined) return [];
   // A proven cause has its own marks. Without any main cause, as after a crash,
   // the calls prove nothing.
   if (!main || isProven(main)) return [];
   const [_request, chainEnd] = explainMissingReply(run)?.messages ?? [];
+  const mayServe = createServingTest(request, table);
   const failedCall = table.internal.findLast((call) =>
-    isSentDuring(call, failed) && call.sentMs < failed.completedAt &&
-    table.errorOf(call)
+    table.errorOf(call) && mayServe(call)
   );
   const isStuckAtChainEnd = chainEnd &&
     (!chainEnd.reply || table.errorOf(chainEnd));

@@ -17,7 +17,7 @@ import {
   isCollection,
 } from "../../testing/explain/messages/relevance.ts";
 import { lookUpOperations } from "../../testing/explain/messages/subject.ts";
-import { isSentDuring } from "../../testing/explain/messages/timing.ts";
+import { isSentWhileServing } from "../../testing/explain/messages/serving.ts";
 import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
@@ -143,7 +143,9 @@ function findServedOperation(
   const access = table.at(m);
   if (access === undefined) return undefined;
   return owners.get(access) ??
-    [...involved, ...history].find((entry) => isSentDuring(access, entry));
+    [...involved, ...history].find((entry) =>
+      isSentWhileServing(access, entry, table)
+    );
 }
 
 function leadTo(verb: Verb, message: TracedMessage | undefined): Lead[] {

@@ -7,6 +7,7 @@ import {
   type TracedMessage,
   wasSentBefore,
 } from "../messages/message.ts";
+import { createServingTest } from "../messages/serving.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
@@ -116,6 +117,7 @@ function findLastRpc(
   table: MessageTable,
 ): Exchange | undefined {
   const chainInputs = new Set([request]);
+  const mayServe = createServingTest(request, table);
   let lastExchange: Exchange | undefined;
   let errorCount = 0;
   for (const rpc of table.internal) {
@@ -123,7 +125,7 @@ function findLastRpc(
     if (input === undefined) continue;
     const continuesChain = chainInputs.has(input) &&
       rpc.sentMs <= input.arrivedMs + REACTION_MS;
-    if (!continuesChain || !table.isRequest(rpc)) continue;
+    if (!continuesChain || !table.isRequest(rpc) || !mayServe(rpc)) continue;
 
     const reply = table.firstReplyTo(rpc);
     if (reply === undefined) return [rpc];

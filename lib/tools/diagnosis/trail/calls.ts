@@ -22,6 +22,7 @@ import {
   hasData,
   toExactContentKey,
 } from "../../../testing/explain/messages/relevance.ts";
+import { createServingTest } from "../../../testing/explain/messages/serving.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import type { Mark, Role } from "../../../testing/explain/pointers.ts";
@@ -101,10 +102,7 @@ function listCalls(
   const { table } = subject;
   const request = table.requestOf(operation);
   if (request === undefined) return [];
-  // Calls after the client's timeout may already serve the next request.
-  const timeoutMs = operation.unanswered ? operation.completedAt : Infinity;
-  const direct = listCallsDuring(request, ownCalls, subject)
-    .filter(({ sentMs }) => sentMs < timeoutMs);
+  const direct = listCallsDuring(request, ownCalls, subject);
   // A node may forward the operation to the owner of its key.
   const forwarded = direct
     .filter(({ dest }) => table.roleOf(dest) === "node")
@@ -152,9 +150,7 @@ function listCallsDuring(
   const reply = table.at(request.reply);
   if (reply === undefined) return [];
   const key = problem.keys?.[0];
-  const isDuringRequest = ({ m, src, sentMs }: TracedMessage) =>
-    request.m < m && m < reply.m && src === request.dest &&
-    sentMs >= request.arrivedMs;
+  const mayServe = createServingTest(request, table);
   const keepsUnanswered = canDependOnSilentPeer(request, subject);
   const wasAnswered = (call: TracedMessage) =>
     call.reply !== undefined && call.reply < reply.m;
@@ -162,7 +158,7 @@ function listCallsDuring(
   const mayMatter = (call: TracedMessage) =>
     wasAnswered(call) || isStore(call.dest) || keepsUnanswered;
   const calls = table.internal
-    .filter((call) => isDuringRequest(call) && !table.isAcknowledgement(call))
+    .filter((call) => mayServe(call) && !table.isAcknowledgement(call))
     .filter(mayMatter);
   return key === undefined ? calls : narrowToKey(calls, key, ownCalls, subject);
 }
