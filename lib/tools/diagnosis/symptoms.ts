@@ -63,7 +63,11 @@ export function findSymptoms(
   );
   if (missed.length > 0) return describeMissedLimits(missed);
   const hasFailed = !summary.passed && !summary.undecided;
-  return hasFailed || summary.stuck ? describeFailure(run, summary) : undefined;
+  // Maelstrom may accept a run in which a node's messages ran into each other.
+  const hasSharedLine = run.result.rejections[0]?.sharedLine !== undefined;
+  return hasFailed || summary.stuck || hasSharedLine
+    ? describeFailure(run, summary)
+    : undefined;
 }
 
 /** Returns the symptoms of a run that has failed or got stuck, unless no node is to blame. */

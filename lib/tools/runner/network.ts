@@ -26,7 +26,13 @@ import {
   judgeLongLine,
   judgeSyntax,
 } from "./bad_output.ts";
-import { parseLine } from "./parse_line.ts";
+import { isEmptyLine, parseLine } from "./parse_line.ts";
+import {
+  describeSharedLine,
+  LATE_LINE_BREAK,
+  type SharedLine,
+  toSharedLine,
+} from "./shared_lines.ts";
 import { Mailbox } from "./mailbox.ts";
 import { excerpt } from "../../util/shorten.ts";
 
@@ -73,6 +79,8 @@ export interface Rejection extends Facts {
   goneClient?: string;
   /** The key of a runtime's advice that may explain the rejection. */
   pitfall?: "secondInit";
+  /** Set if the line has several messages. */
+  sharedLine?: SharedLine;
   /** The time of a line that made Maelstrom ignore its node, in µs. */
   atUs?: number;
 }
@@ -156,6 +164,8 @@ export class TestNetwork {
    */
   readonly #ignored = new Set<string>();
   readonly #whenIgnored = new Map<string, Deferred<void>>();
+  /** The nodes whose process has printed several messages on one line. */
+  readonly #withSharedLine = new Set<string>();
   /** The nodes that were killed, and have not started again. */
   readonly #killed = new Set<string>();
   #nextClient = 0;
@@ -181,6 +191,7 @@ export class TestNetwork {
   started(node: string, write: Write): void {
     this.nodes.set(node, write);
     this.#killed.delete(node);
+    this.#withSharedLine.delete(node);
     const wasIgnored = this.#ignored.delete(node);
     // The promise has resolved for the old process, so the new one needs another.
     if (wasIgnored) this.#whenIgnored.delete(node);
@@ -240,19 +251,29 @@ export class TestNetwork {
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
     if ("problem" in parsed) {
-      return this.#reject(node, line, judgeSyntax(node, parsed.problem));
+      const isLate = this.#withSharedLine.has(node) && isEmptyLine(line);
+      const problem = isLate ? LATE_LINE_BREAK : parsed.problem;
+      return this.#reject(node, line, judgeSyntax(node, problem));
     }
     const { message, rest } = parsed;
     const badLine = judgeAddresses(node, message, this.#addresses);
     if (badLine !== undefined) return this.#reject(node, line, badLine);
     const misreading = describeMisreading(message, rest);
-    if (misreading !== undefined) {
-      this.#options.onRejection({
-        kind: "misread-output",
-        ...quoteLine(node, line, misreading),
-      });
-    }
+    if (misreading !== undefined) this.#reportMisread(node, line, misreading);
     this.send(message, printed);
+  }
+
+  /** Reports a line that Maelstrom accepts, but reads in another way than its node means it. */
+  #reportMisread(node: string, line: string, misreading: string): void {
+    const kind = "misread-output";
+    const sharedLine = toSharedLine(line);
+    if (sharedLine === undefined) {
+      this.#options.onRejection({ kind, ...quoteLine(node, line, misreading) });
+      return;
+    }
+    this.#withSharedLine.add(node);
+    const quote = quoteLine(node, line, describeSharedLine(sharedLine));
+    this.#options.onRejection({ kind, ...quote, sharedLine });
   }
 
   /**

@@ -100,8 +100,13 @@ function isEmptyBody(body: unknown): boolean {
   return body === undefined || body === null || body === "";
 }
 
+/** Whether a line has only white space. */
+export function isEmptyLine(line: string): boolean {
+  return line.trim() === "";
+}
+
 function describeInvalidJson(line: string): string {
-  if (line.trim() === "") {
+  if (isEmptyLine(line)) {
     return "an empty line: end each message with exactly one line break";
   }
   if (line.startsWith("\ufeff")) {

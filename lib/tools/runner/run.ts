@@ -49,6 +49,7 @@ import {
   SetUpFailure,
   setUpNodes,
 } from "./set_up.ts";
+import { blameThreads } from "./shared_lines.ts";
 import { shiftTimes } from "./shift_times.ts";
 import { Traffic } from "./traffic.ts";
 import { findSuspectNodes } from "./unanswered.ts";
@@ -269,7 +270,8 @@ export class TestRun {
     try {
       const result = await this.#runNodes();
       const { cwd } = this.#machine;
-      return { ...result, files: cwd ? readNodeFiles(cwd) : undefined };
+      const files = cwd ? readNodeFiles(cwd) : undefined;
+      return { ...result, rejections: blameThreads(result), files };
     } finally {
       this.#machine.close();
     }

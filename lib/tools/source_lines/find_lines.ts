@@ -7,6 +7,7 @@ import type { Lack } from "../diagnosis/analysis/source_lines.ts";
 import type { FoundLines } from "../diagnosis/story/create_story.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
+import type { TestOptions } from "../runner/options.ts";
 import { inFailedRun, NO_LINES } from "./in_failed_run.ts";
 import {
   lackOfObserver,
@@ -20,10 +21,12 @@ import {
   type FailedRun,
   lackAfter,
   NoLines,
+  observe,
   repeat,
   repeatInRealTime,
   wantsUnusedCode,
 } from "./repeat.ts";
+import { findSharedLinePrinter } from "./shared_line.ts";
 import { openSourceFiles } from "./source_files.ts";
 import { withUnusedCode } from "./unused_code.ts";
 
@@ -50,8 +53,15 @@ export async function findLines(
   try {
     const way = await chooseWayToRepeat(failed);
     if (way === "real-time") isRealTime = true;
-    const run = await repeatIn(way, failed, signal);
     const files = openSourceFiles();
+    const [rejection] = first.result.rejections;
+    if (rejection?.sharedLine) {
+      // Threads rarely collide twice, so this repeat need not fail.
+      const run = await observeIn(way, failed, signal);
+      const sent = findSharedLinePrinter(rejection, run, files);
+      return { lines: { ...NO_LINES, sent, isRealTime } };
+    }
+    const run = await repeatIn(way, failed, signal);
     found = inFailedRun(first, run, findPlaces(run, files));
     if (wantsUnusedCode(failed)) {
       // A compiled program only counts its lines after a build with counters.
@@ -95,9 +105,27 @@ async function repeatIn(
   signal: AbortSignal,
 ): Promise<Repeat> {
   if (way === "real-time") return await repeatInRealTime(failed, signal);
-  const { options, source, build } = failed;
+  return await repeat(failed, await prepareOptions(way, failed), signal);
+}
+
+/** Plays a failed run once more with observers, and accepts any outcome. */
+async function observeIn(
+  way: Way,
+  failed: FailedRun,
+  signal: AbortSignal,
+): Promise<ObservedRun> {
+  if (way === "real-time") failed.announce?.(failed.first.result.elapsedMs, 1);
+  return await observe(failed, await prepareOptions(way, failed), signal);
+}
+
+/** Returns the options of a repeat, after any build that it needs. */
+async function prepareOptions(
+  way: Way,
+  { options, source, build }: FailedRun,
+): Promise<TestOptions> {
+  if (way === "real-time") return { ...options, pace: undefined };
   const bin = source && way === "new-build" ? await build(source) : options.bin;
-  return await repeat(failed, { ...options, bin }, signal);
+  return { ...options, bin };
 }
 
 /**

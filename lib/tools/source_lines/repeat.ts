@@ -129,6 +129,19 @@ export async function repeat(
   options: TestOptions,
   interruption: AbortSignal,
 ): Promise<Repeat> {
+  return examineRepeat(failed, await observe(failed, options, interruption));
+}
+
+/**
+ * Like {@linkcode repeat}, but accepts any outcome.
+ *
+ * @throws {NoLines} The run was stopped before its end.
+ */
+export async function observe(
+  failed: FailedRun,
+  options: TestOptions,
+  interruption: AbortSignal,
+): Promise<ObservedRun> {
   const { first, source, holdMs, play } = failed;
   const timeout = AbortSignal.timeout(
     Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * first.summary.durationMs),
@@ -150,7 +163,7 @@ export async function repeat(
   if (interruption.aborted) throw new NoLines({ kind: "interrupted" });
   if (timeout.aborted) throw new NoLines({ kind: "slow" });
   if (unobserved.signal.aborted) throw new NoLines({ kind: "no-report" });
-  return examineRepeat(failed, run);
+  return run;
 }
 
 /**

@@ -1,12 +1,14 @@
 /** The network of `gyre test` reads, numbers and delays messages as Maelstrom does. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { maelstromServices } from "../../../lib/testing/maelstrom/services.ts";
+import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
 import { MessageLog } from "../../../lib/tools/runner/message_log.ts";
 import {
   type Rejection,
   TestNetwork,
 } from "../../../lib/tools/runner/network.ts";
 import { askOnce } from "../../../lib/tools/runner/set_up.ts";
+import { blameThreads } from "../../../lib/tools/runner/shared_lines.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { ManualScheduler } from "./manual_scheduler.ts";
 
@@ -81,6 +83,46 @@ Deno.test("network: text after a message is dropped, with a warning", () => {
   );
   assertEquals([got.length, network.isIgnored("n0")], [1, false]);
   assertEquals(rejections.map(({ kind }) => kind), ["misread-output"]);
+});
+
+const TELL = from("n0", "n1", '{"type":"tell"}');
+
+/** Returns the texts of the rejections after n0 has printed some lines. */
+function rejectionsOf(lines: string[], coverage?: Partial<Coverage>): string[] {
+  const { network, rejections } = setUp();
+  for (const line of lines) network.fromNode("n0", line);
+  const run = { rejections, coverage: coverage && [coverage as Coverage] };
+  return blameThreads(run).map(({ text }) => text);
+}
+
+Deno.test("network: a second message on a line is told from other text, even from JSON", () => {
+  const firstAfter = (rest: string) => rejectionsOf([TELL + rest, ""])[0]!;
+  assertStringIncludes(firstAfter(TELL), "2 messages on one line");
+  assertStringIncludes(
+    firstAfter(` ${TELL}${TELL}done`),
+    "3 messages on one line",
+  );
+  for (const text of ["done", '{"level":"info"}', `sending ${TELL}`]) {
+    assertStringIncludes(firstAfter(text), "and logs to stderr");
+  }
+});
+
+Deno.test("network: threads are blamed for a shared line only if its line break comes later, and the node may have threads", () => {
+  const blames = (lines: string[], coverage?: Partial<Coverage>) =>
+    rejectionsOf([TELL + TELL, ...lines], coverage)[0]?.includes("threads");
+  assertEquals(blames([""]), true);
+  assertEquals(blames([TELL, "\r"]), true);
+  assertEquals(blames([""], { machine: "traced", hasThreads: true }), true);
+  assertEquals(blames([""], { machine: "traced", hasThreads: false }), false);
+  assertEquals(blames([TELL]), false);
+  assertEquals(blames(["done"]), false);
+});
+
+Deno.test("network: an empty line after a shared one gets no advice of its own", () => {
+  const lastOf = (...lines: string[]) => rejectionsOf(lines).at(-1)!;
+  assertStringIncludes(lastOf(TELL + TELL, ""), "after a line with several");
+  assertStringIncludes(lastOf(TELL + TELL, "done"), "text to stdout");
+  assertStringIncludes(lastOf(TELL, ""), "exactly one line break");
 });
 
 Deno.test("network: services tell 1.0 from 1, and keep large integers", () => {

@@ -72,7 +72,7 @@ posixTest(
     const folder = folderWith(PROGRAMS);
     const lackWith = async (source: FailedRun["source"]) => {
       const failed = {
-        first: { symptoms: { waitsForLock: true } },
+        first: { symptoms: { waitsForLock: true }, result: { rejections: [] } },
         options: { bin: join(folder, "python3") },
         source,
         build: () => Promise.reject(new Error("a build has started")),

@@ -71,6 +71,8 @@ export async function findSwitch(
   experiments: Experiments,
   buildWithLines?: BuildWithLines,
 ): Promise<Played | undefined> {
+  // A line with several messages shows its cause without any experiment.
+  if (failing.result.rejections[0]?.sharedLine) return undefined;
   try {
     return await isolateSwitch(failing, experiments, buildWithLines);
   } catch (error) {

@@ -86,6 +86,14 @@ function reusesId(calls: readonly Message[]): boolean {
   return byId.values().some((same) => copiesAmong(same).length > 1);
 }
 
+/** Counts the messages on the first line of a node that Maelstrom has misread. */
+function countOnSharedLine({ results }: Run, node: string): number {
+  const misread = results.rejectedOutput.find(({ kind, nodes }) =>
+    kind === "misread-output" && nodes[0] === node
+  );
+  return misread?.line.match(/"src":/g)?.length ?? 0;
+}
+
 export const REPLIES = {
   "undelivered": {
     fact: "A client's request, or its reply, was lost for that reason.",
@@ -427,8 +435,25 @@ export const REPLIES = {
     ],
   },
   "output": {
-    fact: "The node printed the quoted line, after its client had given up.",
+    fact:
+      "The node printed the quoted line, after its client had given up, or with so many messages. A late line break is an empty line.",
     checks: [
+      says(
+        "{node} printed {count} messages on one line and a line break later, as happens if threads print at the same time: write each message and its line break in one call, or hold a lock while printing[ ({times})]",
+        (run, { node, count }) =>
+          countOnSharedLine(run, node) === +count &&
+          rejectedLines(run, node).includes(""),
+      ),
+      says(
+        "{node} printed {count} messages on one line, of which only the first counts: print each message together with its line break[ ({times})]",
+        (run, { node, count }) => countOnSharedLine(run, node) === +count,
+      ),
+      says(
+        "{node} printed an empty line, after a line with several messages. Maelstrom ignores all later output of {node}[ ({times})]",
+        (run, { node }) =>
+          countOnSharedLine(run, node) > 1 &&
+          rejectedLines(run, node).includes(""),
+      ),
       says(
         '{node} printed a message to {client}, which is gone: it waited 5 s for the reply to "{type}". Maelstrom ignores all later output of {node}[ ({count} times[, in {count2} nodes])]',
         (run, { node, client, type, count, count2 }, { rows: [line] = [] }) =>
