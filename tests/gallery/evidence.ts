@@ -47,7 +47,7 @@ function falseRows(
   const marked = marks.map(({ m }) => m).sort((a, b) => a - b);
   const drawn = [...page.matchAll(/name="shown" value="(\d+)"/g)].map(([, m]) =>
     +m!
-  );
+  ).sort((a, b) => a - b);
   const textOf = ({ src, dest, body }: StoredMessage) =>
     `${src} ${dest} ${body.type ?? "(no"}`;
   const own = messages.filter(({ m }) => marked.includes(m));

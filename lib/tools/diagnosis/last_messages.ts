@@ -12,6 +12,8 @@ import { findCrash } from "./analysis/node_error.ts";
 
 /** The number of a node's last inputs, and of its last outputs, that are shown before an error. */
 const MAX_LAST = 3;
+/** The largest number of inputs that are shown if a node may have crashed at any of them. */
+const MAX_SUSPECT_INPUTS = 5;
 
 type Moment = Pick<Blame, "node" | "atMs">;
 
@@ -50,6 +52,17 @@ export function lastMessagesBefore(
   const inputs = earlier.filter(({ dest }) => dest === node).sort(byArrival);
   const outputs = earlier.filter(({ src }) => src === node);
   return [inputs, outputs].flatMap((list) => list.slice(-MAX_LAST).reverse());
+}
+
+/** Returns the inputs that a node may have been handling when it crashed. */
+export function listSuspectInputs(
+  result: TestResult,
+  table: MessageTable,
+): TracedMessage[] {
+  const lines = findCrash(result)?.lastInputs ?? [];
+  // The network gives each message its number as its `id`.
+  return lines.slice(-MAX_SUSPECT_INPUTS)
+    .flatMap((line) => table.at(JSON.parse(line).id) ?? []);
 }
 
 /** Leaves out the messages of the set-up, if an operation follows them. */

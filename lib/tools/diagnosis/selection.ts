@@ -24,6 +24,7 @@ import { type Case, isFlood } from "./case.ts";
 import {
   findErrorMoment,
   lastMessagesBefore,
+  listSuspectInputs,
   withoutSetUp,
 } from "./last_messages.ts";
 import type { CopyLookup } from "./lost_copies.ts";
@@ -147,10 +148,13 @@ function failureGroups(
   const evidenceGroups = evidence.map(toGroup);
   const operations = [...racingOperations(run), ...run.involved];
   const errorMoment = findErrorMoment(run.result, run.blame);
+  const suspectInputs = listSuspectInputs(run.result, table);
   // The role "last" marks a call after which a client got no reply.
   const lastCalls = leads.filter(({ role }) => role === "last");
   const essential = [
+    ...suspectInputs.map(alone),
     ...lastMessagesBefore(errorMoment, run).map(alone),
+    ...suspectInputs.map(listExchange),
     ...evidenceGroups.slice(0, LEADING_EVIDENCE),
     ...operations.map((entry) => clientExchange(entry, table)),
     ...lastCalls.map(exchange),

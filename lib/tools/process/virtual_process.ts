@@ -5,8 +5,8 @@
  */
 import { Buffer } from "node:buffer";
 import { deferred } from "../../util/deferred.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 import { Random } from "../../util/random.ts";
-import { excerpt } from "../../util/shorten.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import {
   EndlessLoop,
@@ -15,6 +15,7 @@ import {
   MAX_COMPUTE_MS,
   Unsupported,
 } from "./guest.ts";
+import { describeLastInputs } from "./input_words.ts";
 import type { LockExperiment } from "./lock_experiment.ts";
 import { LoopWatch } from "./loop_watch.ts";
 import type {
@@ -58,8 +59,6 @@ const MAX_DUMP_BYTES = 400_000;
  * virtual time.
  */
 const MAX_DUMP_CPU_MS = 10_000;
-/** The maximum length of an input in a failure. */
-const MAX_SHOWN_INPUT = 200;
 const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
 
 /** The surroundings of a {@linkcode VirtualProcess}. */
@@ -313,9 +312,10 @@ export class VirtualProcess implements NodeProcess {
     const sentences = [error.message];
     if (error instanceof EndlessLoop) {
       // Each line ends with a line break, so the last part is empty.
-      const input = this.#lastInput.split("\n").at(-2) ?? "";
-      const line = excerpt(input, 0, MAX_SHOWN_INPUT);
-      if (line) sentences.push(`Its last input before that was ${line}`);
+      const lines = this.#lastInput.split("\n").slice(0, -1);
+      if (isNonEmpty(lines)) {
+        sentences.push(describeLastInputs(lines, " before that"));
+      }
       this.#options.onLoop?.();
       this.dumpStacks(true);
       this.#output.cutLog();

@@ -1,12 +1,11 @@
 /** Describes the unexpected end of a node's process. */
-import { excerpt } from "../../util/shorten.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
+import { describeLastInputs } from "../process/input_words.ts";
 import { exitText, type ProcessExit } from "../process/machine.ts";
 import type { LogErrors, LoggedError } from "./log_errors.ts";
 import type { NodeCrash } from "./result.ts";
 import { REPORT_BORDER } from "./threads/races.ts";
 
-/** The maximum length of a message in a failure. */
-const MAX_SHOWN = 200;
 /** The default limit of Go's `bufio.Scanner` for a line. */
 const SCANNER_MAX_BYTES = 64 * 1024;
 /** The exit code of a program that its race detector has ended. */
@@ -38,7 +37,7 @@ interface EndedProcess {
 /** Says how a process has ended, and why. */
 export function describeCrash(
   { exit, log, fatalError, hasSent }: EndedProcess,
-): Omit<NodeCrash, "node" | "atMs"> {
+): Omit<NodeCrash, "node" | "atMs" | "lastInputs"> {
   const isEarlyEnd = exit.code === 0 && !hasSent;
   const noError = log.length > 0
     ? "its log shows no reason"
@@ -51,27 +50,26 @@ export function describeCrash(
   };
 }
 
-/**
- * Returns the text with which a crash fails a test.
- *
- * @param lastInput The last line that the node was given, if any.
- */
+/** Returns the text with which a crash fails a test. */
 export function crashFailureText(
-  { node, how, text, isEarlyEnd }: NodeCrash,
-  lastInput: string | undefined,
+  { node, how, text, isEarlyEnd, lastInputs = [] }: NodeCrash,
 ): string {
   const crash = `${node} ${how}: ${text}`;
-  if (!lastInput || isEarlyEnd) return crash;
-  return `${crash}. Its last input was ${describeLastInput(lastInput, text)}`;
+  if (!isNonEmpty(lastInputs) || isEarlyEnd) return crash;
+  const inputs = describeLongInput(lastInputs, text) ??
+    describeLastInputs(lastInputs);
+  return `${crash}. ${inputs}`;
 }
 
-/**
- * Quotes the last input of a crashed node, or gives its length if that explains
- * the error.
- */
-function describeLastInput(line: string, error: string): string {
-  const bytes = new TextEncoder().encode(line).length;
-  return error.includes("Scanner: token too long") && bytes >= SCANNER_MAX_BYTES
-    ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
-    : excerpt(line, 0, MAX_SHOWN);
+/** Gives the length of an input, if that explains the error. */
+function describeLongInput(
+  lines: readonly string[],
+  error: string,
+): string | undefined {
+  if (!error.includes("Scanner: token too long")) return undefined;
+  const bytes = lines.map((line) => new TextEncoder().encode(line).length)
+    .find((length) => length >= SCANNER_MAX_BYTES);
+  if (bytes === undefined) return undefined;
+  const input = lines.length > 1 ? "One of its last inputs" : "Its last input";
+  return `${input} was a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`;
 }

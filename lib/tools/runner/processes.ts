@@ -18,6 +18,7 @@ import {
   describeCrash,
   findFatalError,
 } from "./crash_words.ts";
+import { LastInputs } from "./last_inputs.ts";
 import { LogErrors, type LoggedError, type ThreadError } from "./log_errors.ts";
 import { LoggedMistakes } from "./logged_mistakes.ts";
 import type { TestNetwork } from "./network.ts";
@@ -59,6 +60,7 @@ export interface ProcessesContext {
 /** The input of one process. */
 interface ProcessInput {
   readonly gate: StartGate;
+  readonly last: LastInputs;
   /** Whether a client has sent a request since the process's last message. */
   hasRequest: boolean;
 }
@@ -77,8 +79,6 @@ export class Processes {
   readonly #ended = new Set<string>();
   /** The closed inputs and the crashes, as events of the trace. */
   readonly #events: TraceEvent[] = [];
-  /** The latest line that was written to each node's stdin. */
-  readonly #lastInputs = new Map<string, string>();
   /** The errors of each node's latest process. */
   readonly #errors = new Map<string, LogErrors>();
   /** The first process with an uncaught error in a thread. */
@@ -120,11 +120,12 @@ export class Processes {
     await this.#processes.get(node)?.exited;
     if (this.#isOver) return;
     this.#ended.delete(node);
+    const last = new LastInputs(this.#options.pace ? "virtual" : "real");
     const gate = new StartGate((line) => {
-      this.#lastInputs.set(node, line);
+      last.add(line, machine.time.nowUs());
       this.#processOf(node).send(line);
     });
-    const input: ProcessInput = { gate, hasRequest: false };
+    const input: ProcessInput = { gate, last, hasRequest: false };
     const options = this.#prepareProcess(node, input);
     const process = await machine.start(options).catch((error) => {
       failed(`${options.file} can't be started: ${error.message}`);
@@ -165,13 +166,14 @@ export class Processes {
           this.#heldBackLine ??= input.gate.firstWaiting;
         }
         input.hasRequest = false;
+        input.last.notePrint();
         input.gate.open();
         errors.sentMs = machine.time.nowUs() / 1000;
         network.fromNode(node, line);
       },
       onLogError: (error) => this.#context.onLogError?.(node, error),
       onLongLine: (start) => network.lineTooLong(node, start),
-      onExit: (exit) => this.#handleExit(node, exit, errors),
+      onExit: (exit) => this.#handleExit(node, exit, errors, input.last),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
       onLoop: () => {
         this.threads.expectStacks(node);
@@ -333,7 +335,12 @@ export class Processes {
     return !this.#isOver && !this.#ended.has(node);
   }
 
-  #handleExit(node: string, exit: ProcessExit, errors: LogErrors): void {
+  #handleExit(
+    node: string,
+    exit: ProcessExit,
+    errors: LogErrors,
+    inputs: LastInputs,
+  ): void {
     if (!this.#isUnderTest(node)) return;
     const runtime = this.threads.deadlockOf(node);
     if (runtime !== undefined) {
@@ -342,11 +349,16 @@ export class Processes {
         `${node} is deadlocked: ${runtime.name} ended it, as none of its ${threads} could run`,
       );
     }
-    this.#reportCrash(node, exit, errors);
+    this.#reportCrash(node, exit, errors, inputs.lines);
   }
 
   /** Records the unexpected end of a process, and fails the test. */
-  #reportCrash(node: string, exit: ProcessExit, errors: LogErrors): void {
+  #reportCrash(
+    node: string,
+    exit: ProcessExit,
+    errors: LogErrors,
+    lastInputs: readonly string[],
+  ): void {
     const { machine, failed } = this.#context;
     const { log } = this.#processOf(node);
     const fatalError = findFatalError(exit, log, errors);
@@ -355,6 +367,7 @@ export class Processes {
     const crash = {
       node,
       atMs,
+      lastInputs,
       ...describeCrash({ exit, log, fatalError, hasSent }),
     };
     this.#crash ??= crash;
@@ -364,7 +377,7 @@ export class Processes {
       node,
       text: fatalError?.text ?? "",
     });
-    failed(crashFailureText(crash, this.#lastInputs.get(node)));
+    failed(crashFailureText(crash));
   }
 }
 

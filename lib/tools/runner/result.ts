@@ -173,4 +173,6 @@ export interface NodeCrash extends ThreadError {
   how: string;
   /** Whether the process exited with code 0 before it had printed a line. */
   isEarlyEnd?: boolean;
+  /** The lines that the node may have been handling, in the order of their arrival. */
+  lastInputs?: readonly string[];
 }

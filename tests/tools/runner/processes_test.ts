@@ -118,6 +118,23 @@ Deno.test("each way to end has its own description", async () => {
   );
 });
 
+Deno.test("a crash names all inputs that the node may not have got past", async () => {
+  const { write, exit, program } = await start();
+  const give = (src: string, type?: string) =>
+    write(JSON.stringify({ src, body: { type } }), src);
+  give("c0", "init");
+  program.onLine(REPLY);
+  give("n1", "share_ok");
+  give("c1", "read");
+  program.onLine(REPLY);
+  give("n1", "share_ok");
+  give("n2");
+  assertEquals(
+    exit(1, "bye"),
+    'n0 crashed: it exited with code 1: bye. Its last 4 inputs came close together: 2 times "share_ok" from n1, "read" from c1 and a message from n2',
+  );
+});
+
 Deno.test("an exit with code 0 after the first message is a crash, with its time and an event", async () => {
   const { time, program, processes, exit } = await start({ unfinished: "{" });
   program.onLine(REPLY);
@@ -130,6 +147,7 @@ Deno.test("an exit with code 0 after the first message is a crash, with its time
     text: "bye",
     stack: [],
     isEarlyEnd: false,
+    lastInputs: [],
   });
   assertEquals(processes.pipeEvents(9), [{
     t: 3,

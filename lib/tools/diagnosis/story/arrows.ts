@@ -22,6 +22,7 @@ import { canonical } from "../../../util/canonical.ts";
 import { excerpt } from "../../../util/shorten.ts";
 import { lookUpSenderStack, type Senders } from "../analysis/source_lines.ts";
 import type { Examination } from "../examine.ts";
+import { listSuspectInputs } from "../last_messages.ts";
 import { messageAt } from "../message_at.ts";
 import { repeatMarks } from "../stacks/places.ts";
 import { describeFate } from "../words/event_words.ts";
@@ -53,6 +54,8 @@ interface Scene {
   wrongReplyFocus: Focus;
   /** The numbers of the failed request, its reply, and the call that it waited for. */
   essential: readonly number[];
+  /** The inputs that a node may have been handling when it crashed. */
+  suspectInputs: readonly TracedMessage[];
 }
 
 /** Returns an arrow for each marked message, in the order of their sending. */
@@ -87,6 +90,7 @@ function createScene(run: Examination, senders: Senders | undefined): Scene {
     focus,
     wrongReplyFocus,
     essential,
+    suspectInputs: listSuspectInputs(run.result, table),
   };
 }
 
@@ -110,6 +114,7 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     ? scene.wrongReplyFocus
     : scene.focus;
   const stack = senders ? lookUpSenderStack(m, senders) : [];
+  const precedesCrash = scene.suspectInputs.includes(message);
   return {
     m,
     reply,
@@ -127,7 +132,8 @@ function toArrow(mark: Mark, scene: Scene): Arrow {
     isFromService: table.roleOf(src) === "service",
     operation,
     isFinal: table.operationOf(message)?.final ?? false,
-    isEssential: scene.essential.includes(m),
+    isEssential: scene.essential.includes(m) || precedesCrash,
+    precedesCrash,
     labels: labelsWithCount(mark),
     isBlamed: labels.some((label) => isBlaming(label, { isOfWrongOperation })),
     senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),

@@ -105,10 +105,15 @@ export interface Arrow {
   /** Whether the message is the request or the reply of a final operation. */
   isFinal: boolean;
   /**
-   * Whether the message is the failed request, its reply, or the call for which
-   * the request waited. Earlier versions of Gyre did not store this field.
+   * Whether the message is the failed request, its reply, the call for which
+   * the request waited, or a crash's last input. Earlier versions of Gyre did not store this field.
    */
   isEssential?: boolean;
+  /**
+   * Whether its receiver may have been handling the message when it crashed. A
+   * timeline then shows the arrival. Earlier versions did not store this field.
+   */
+  precedesCrash?: boolean;
   labels: readonly Label[];
   /** Whether a label points out something wrong with the message. */
   isBlamed: boolean;

@@ -7,6 +7,7 @@ import { isClient } from "../../../testing/explain/messages/message.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Arrow, Period } from "../../diagnosis/story/story.ts";
+import { arrivalRemarks, shownMs } from "../evidence/arrivals.ts";
 import { formatEventTime } from "../text/event_time.ts";
 import { Lanes } from "./lanes.ts";
 
@@ -71,7 +72,7 @@ function listRows(
   periods: readonly Period[],
 ): Row[] {
   const rows = arrows.map((arrow): Row => (
-    { atMs: arrow.atMs, tie: TIES.message, arrow }
+    { atMs: shownMs(arrow), tie: TIES.message, arrow }
   ));
   for (const period of periods) {
     const { kind, fromMs, end } = period;
@@ -169,8 +170,9 @@ function drawArrowCaption(
 }
 
 /** Describes a message's part in the failure. Returns "" if it has none. */
-function describeRole({ src, operation, labels }: Arrow): string {
-  const texts = labels.map(({ text }) => text);
+function describeRole(arrow: Arrow): string {
+  const { src, operation, labels } = arrow;
+  const texts = [...labels.map(({ text }) => text), ...arrivalRemarks(arrow)];
   // Verdicts name operations by their numbers, so the diagram has those too.
   const startsOperation = isClient(src) && operation !== undefined;
   if (startsOperation) texts.unshift(`operation ${operation}`);

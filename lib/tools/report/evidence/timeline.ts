@@ -1,8 +1,9 @@
 /**
  * Decides which events a timeline keeps if not all of them fit.
  *
- * The essential events are always kept: the failed request, its reply, and the
- * call that it waited for. A blamed event is one that shows the mistake.
+ * The essential events are always kept: the failed request, its reply, the
+ * call that it waited for, and a crash's last inputs.
+ * A blamed event is one that shows the mistake.
  */
 import { groupBy } from "../../../util/group_by.ts";
 import type { Story } from "../../diagnosis/story/story.ts";

@@ -11,6 +11,7 @@ import type {
   Story,
 } from "../../diagnosis/story/story.ts";
 import type { Place } from "../../languages/shared/place.ts";
+import { arrivalRemarks, shownMs } from "../evidence/arrivals.ts";
 
 /** One entry of a timeline. */
 export interface TimelineEvent {
@@ -29,8 +30,8 @@ export interface TimelineEvent {
    */
   isUnowned?: boolean;
   /**
-   * Whether the event is the failed request, its reply, or the call for which
-   * the request waited.
+   * Whether the event is the failed request, its reply, the call for which
+   * the request waited, or a crash's last input.
    */
   isEssential?: boolean | undefined;
   text: string;
@@ -66,11 +67,12 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
 /**
  * Whether a message is a reply that shares the event of its request. That holds
  * for a service's reply, and for a peer's bare acknowledgement or error, unless
- * the reply was lost. A reply to a client always has its own event.
+ * the reply was lost. A reply to a client always has its own event, and so does
+ * one whose arrival precedes a crash.
  */
 function sharesEvent(request: Arrow, reply: Arrow): boolean {
   if (reply.m !== request.reply || isClient(request.src)) return false;
-  if (reply.isLost) return false;
+  if (reply.isLost || reply.precedesCrash) return false;
   return reply.isFromService || reply.fields === "" || reply.type === "error";
 }
 
@@ -84,14 +86,16 @@ function messageEvent(arrow: Arrow, reply: Arrow | undefined): TimelineEvent {
   const labels = [...arrow.labels, ...reply?.labels ?? []]
     .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
   return {
-    atMs: moment.atMs,
+    atMs: shownMs(moment),
     order: moment.m,
     ends: `${src} → ${dest}`,
     hasClient: isClient(src) || isClient(dest),
     isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
     isEssential: arrow.isEssential,
     text: contentOf(arrow) + (reply ? `: ${replyText(reply)}` : ""),
-    remark: labels.map(({ text }) => text).join(", "),
+    remark: [...labels.map(({ text }) => text), ...arrivalRemarks(arrow)].join(
+      ", ",
+    ),
     isBlamed: arrow.isBlamed || reply?.isBlamed,
     origin: originOf(arrow),
   };
