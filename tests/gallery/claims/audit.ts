@@ -16,6 +16,7 @@ export function blankRun(messages = 0): Run {
     program: { bin: "" },
     notes: [],
     arrows: [],
+    periods: [],
     places: [],
     functions: [],
   };

@@ -10,6 +10,7 @@ import { FACTS, locateFact } from "./table.ts";
 
 /** The kind of a hint's advice that no check knows. */
 const UNKNOWN_FIX = "fix";
+const CRASH_WITH_INPUTS = /^\S+ crashed: .*[Ii]ts last (\d+ )?input/;
 
 function noteClaims(note: Statement, run: Run): Claim[] {
   // Only a search opens with plain lines.
@@ -18,10 +19,12 @@ function noteClaims(note: Statement, run: Run): Claim[] {
   const rows = [...note.rows ?? [], ...note.evidence ?? []];
   const claim = { kind: note.kind, text, rows, label: note.label };
   if (fix === undefined) return [claim];
-  // The fix at the end of a hint has no kind, so its words decide.
+  // The fix at the end of a hint has no kind, so its words decide. The fact of an
+  // example accepts any words.
   const unknown = { kind: UNKNOWN_FIX, text: fix };
   const [kind = unknown.kind] =
-    FACTS.entries().find(([, { checks }]) =>
+    FACTS.entries().find(([name, { checks }]) =>
+      name !== "example" &&
       checks.some((check) => check(run, unknown) !== undefined)
     ) ?? [];
   return [claim, { kind, text: fix }];
@@ -63,6 +66,16 @@ function contrastClaims({ story }: Run): Claim[] {
   ];
 }
 
+/** Returns the headline, if a timeline shows its example or the last inputs that it names. */
+function exampleClaims({ story: { problems, arrows } }: Run): Claim[] {
+  const { headline = "", details = [], contrast } = problems;
+  const hasExample = contrast || CRASH_WITH_INPUTS.test(headline);
+  if (!hasExample || arrows.length === 0) return [];
+  // A dead thread takes the headline's place.
+  const [, failedCheck] = /^The failed check: (.*)/.exec(`${details[0]}`) ?? [];
+  return [{ kind: "example", text: failedCheck ?? headline }];
+}
+
 export function claimsOf(run: Run): Claim[] {
   const { opening, notes, caveats, remarks, arrows, places } = run.story;
   return [
@@ -73,6 +86,7 @@ export function claimsOf(run: Run): Claim[] {
     ...arrows.flatMap((arrow) => arrowClaims(arrow, run)),
     ...places.map(placeClaim),
     ...contrastClaims(run),
+    ...exampleClaims(run),
   ];
 }
 

@@ -3,6 +3,7 @@ import type { ClaimKind } from "../../../lib/tools/diagnosis/words/claim_kind.ts
 import type { Fact, Facts } from "./fact.ts";
 import { COMMAND } from "./facts/command.ts";
 import { CONTRASTS } from "./facts/contrast.ts";
+import { EXAMPLES } from "./facts/example.ts";
 import { FLOODS } from "./facts/floods.ts";
 import { LINES } from "./facts/lines.ts";
 import { ARROWS, LABELS, ROLES } from "./facts/marks.ts";
@@ -25,12 +26,13 @@ const KINDS: Readonly<Record<ClaimKind, Fact>> = {
 };
 
 export const FACTS: ReadonlyMap<string, Fact> = new Map(
-  Object.entries({ ...KINDS, ...ROLES, ...ARROWS, ...CONTRASTS }),
+  Object.entries({ ...KINDS, ...ROLES, ...ARROWS, ...CONTRASTS, ...EXAMPLES }),
 );
 
 const FACTS_BY_FILE: Readonly<Record<string, Facts>> = {
   "command.ts": COMMAND,
   "contrast.ts": CONTRASTS,
+  "example.ts": EXAMPLES,
   "floods.ts": FLOODS,
   "lines.ts": LINES,
   "marks.ts": { ...ARROWS, ...LABELS, ...ROLES },
