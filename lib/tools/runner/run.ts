@@ -49,7 +49,7 @@ import {
   SetUpFailure,
   setUpNodes,
 } from "./set_up.ts";
-import { blameThreads } from "./shared_lines.ts";
+import { blameThreads } from "./threads/collisions.ts";
 import { shiftTimes } from "./shift_times.ts";
 import { Traffic } from "./traffic.ts";
 import { findSuspectNodes } from "./unanswered.ts";

@@ -55,7 +55,8 @@ export async function findLines(
     if (way === "real-time") isRealTime = true;
     const files = openSourceFiles();
     const [rejection] = first.result.rejections;
-    if (rejection?.sharedLine) {
+    const { isFlood, isSlow } = first.symptoms;
+    if (rejection?.sharedLine && !isFlood && !isSlow) {
       // Threads rarely collide twice, so this repeat need not fail.
       const run = await observeIn(way, failed, signal);
       const sent = findSharedLinePrinter(rejection, run, files);

@@ -8,7 +8,7 @@ import {
   TestNetwork,
 } from "../../../lib/tools/runner/network.ts";
 import { askOnce } from "../../../lib/tools/runner/set_up.ts";
-import { blameThreads } from "../../../lib/tools/runner/shared_lines.ts";
+import { blameThreads } from "../../../lib/tools/runner/threads/collisions.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { ManualScheduler } from "./manual_scheduler.ts";
 
