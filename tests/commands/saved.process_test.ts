@@ -269,7 +269,7 @@ test("gyre.json: in a parent folder, it counts only if the user owns it", () =>
       const cases = [[".", ${owner}], [".", ${owner + 1}], ["..", ${
         owner + 1
       }]];
-      console.log(JSON.stringify(cases.map(([bin, id]) => locateSaved(bin, () => id))));`;
+      console.log(JSON.stringify(cases.map(([bin, id]) => locateSaved(bin, [id]))));`;
       const { stdout } = await outcome([Deno.execPath(), "eval", script], {
         cwd: join(cwd, "mine"),
       });

@@ -217,7 +217,7 @@ posixTest(
       describeIgnored({ path: "a", reason: "foreign" }),
     ], [
       "a is ignored: to use it, rename it to gyre.json",
-      "a is ignored, because another user owns it. If you trust it, run Gyre in its folder",
+      `a is ignored, because another user owns it. If you trust it, run Gyre in ${Deno.cwd()}`,
     ]);
   },
 );

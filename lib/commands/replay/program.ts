@@ -1,6 +1,7 @@
 /** Chooses the program of a replay: the run's own, or the one that `--bin` names. */
 import type { OpenRun } from "../../tools/debugging/stored_run.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
+import { warnOfForeignFiles } from "../../tools/languages/shared/ownership.ts";
 import { ProgramError } from "../../tools/languages/shared/program_errors.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
@@ -23,6 +24,7 @@ export async function prepareProgram(
   const { challenge } = run;
   const { bin } = parsed.values;
   const warn = (text: string) => console.error(`${REPLAY.name}: ${text}`);
+  warnOfForeignFiles(warn);
   if (bin !== undefined) {
     const prepareNamed = (path: string, stated?: Start) =>
       prepare(path, stated, parsed);

@@ -6,6 +6,7 @@
 import { basename, dirname, parse } from "node:path";
 import { quoted } from "../../util/shell.ts";
 import { ancestorsOf, hasAny, pathsIn, textOf } from "./shared/folders.ts";
+import { hasTrusted } from "./shared/ownership.ts";
 
 /** Matches the names of source files that Gyre can neither build nor start. */
 export const FOREIGN_SOURCE =
@@ -76,7 +77,8 @@ export function toolsFor(folder: string): BuildTool[] {
   return TOOLS.flatMap(([sources, manifestName, template, requiredText]) => {
     const manifests = paths.filter((path) =>
       manifestName.test(basename(path)) &&
-      (!requiredText || requiredText.test(textOf(path)))
+      (!requiredText || requiredText.test(textOf(path))) &&
+      hasTrusted(folder, dirname(path), basename(path))
     );
     const [nearest] = manifests;
     const outermost = manifests.findLast((path) => NESTED_MANIFEST.test(path));

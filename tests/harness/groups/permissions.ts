@@ -5,5 +5,5 @@ export const TEST_PERMISSIONS: readonly string[] = [
   "--allow-write",
   "--allow-env",
   "--allow-net=127.0.0.1",
-  "--allow-sys=homedir,hostname",
+  "--allow-sys=homedir,hostname,uid",
 ];

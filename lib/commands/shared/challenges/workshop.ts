@@ -1,4 +1,5 @@
 /** Shares builds and warnings between the tasks of one command. */
+import { warnOfForeignFiles } from "../../../tools/languages/shared/ownership.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { createBuilder } from "../build.ts";
 import { takeNewNotes } from "../round/round.ts";
@@ -12,12 +13,10 @@ export function createWorkshop<T extends Flags, Options>(
   const note = (text: string) => {
     for (const fresh of takeNewNotes(round, [text])) console.error(fresh);
   };
-  return {
-    build: createBuilder(note),
-    gyre,
-    warn(text) {
-      if (!warnings.has(text)) note(`${line.name}: ${text}`);
-      warnings.add(text);
-    },
+  const warn = (text: string) => {
+    if (!warnings.has(text)) note(`${line.name}: ${text}`);
+    warnings.add(text);
   };
+  warnOfForeignFiles(warn);
+  return { build: createBuilder(note), gyre, warn };
 }

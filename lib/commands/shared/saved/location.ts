@@ -1,12 +1,14 @@
 /** Finds the `gyre.json` that applies to a command. */
-import { lstatSync, statSync } from "node:fs";
-import { basename, join, relative } from "node:path";
-import process from "node:process";
+import { basename, dirname, join, relative } from "node:path";
 import {
   ancestorsOf,
   hasAny,
   pathsIn,
 } from "../../../tools/languages/shared/folders.ts";
+import {
+  describeForeign,
+  isOwned,
+} from "../../../tools/languages/shared/ownership.ts";
 import { orElse } from "../../../util/or_else.ts";
 
 /** The name of the file with the saved challenges. */
@@ -31,14 +33,13 @@ export interface IgnoredFile {
 
 /**
  * Looks for the file in the folder of `--bin`, and then from the working directory up to
- * the repository's root. The file can start any program, and anyone may write to a parent
- * folder such as `/tmp`. So a file in a parent folder counts only if the user owns it.
+ * the repository's root. A file in a parent folder counts only if the user owns it.
  *
- * @param getUserId Returns `undefined` on Windows.
+ * @param userIds The owners to trust, by default the user.
  */
 export function locateSaved(
   bin: string,
-  getUserId: () => number | undefined = () => process.geteuid?.(),
+  userIds?: readonly number[],
 ): Location {
   const named = [bin, "."];
   let ignored: IgnoredFile | undefined;
@@ -48,7 +49,8 @@ export function locateSaved(
       ignored ??= findMisnamed(folder);
       continue;
     }
-    const isTrusted = named.includes(folder) || isOwnedBy(getUserId(), path);
+    const isTrusted = named.includes(folder) ||
+      isOwned(folder, FILE_NAME, userIds);
     if (isTrusted) return { path, ignored };
     ignored ??= { path, reason: "foreign" };
   }
@@ -59,7 +61,7 @@ export function locateSaved(
 export function describeIgnored({ path, reason }: IgnoredFile): string {
   return reason === "misnamed"
     ? `${path} is ignored: to use it, rename it to ${FILE_NAME}`
-    : `${path} is ignored, because another user owns it. If you trust it, run Gyre in its folder`;
+    : describeForeign(path, dirname(path));
 }
 
 /** Returns the folders above the working directory, up to the repository's root. Outside a repository, there are none. */
@@ -78,17 +80,6 @@ function findMisnamed(folder: string): IgnoredFile | undefined {
     SIMILAR_NAME.test(basename(file))
   );
   return path === undefined ? undefined : { path, reason: "misnamed" };
-}
-
-/**
- * Whether a user owns a file, and also the symbolic link to it, if the path is one. Another
- * user could link to the user's own file, whose paths would then start at the link's folder.
- */
-function isOwnedBy(userId: number | undefined, path: string): boolean {
-  if (userId === undefined) return true;
-  const ownsLinkAndFile = () =>
-    lstatSync(path).uid === userId && statSync(path).uid === userId;
-  return orElse(ownsLinkAndFile, false);
 }
 
 function hasEntry(folder: string, name: string): boolean {

@@ -7,9 +7,12 @@
  * observed target also counts how often each line runs. A probe is
  * code that reports a node's memory to `gyre leaks`.
  */
-import { dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
+import { isFile } from "../shared/folders.ts";
+import { adviseOnForeign, mayUse } from "../shared/ownership.ts";
+import { ProgramError, shownPath } from "../shared/program_errors.ts";
 import {
   BuildFailure,
   InterruptedBuild,
@@ -172,6 +175,27 @@ function commandText(target: Target, failure?: BuildFailure): string {
   }
 }
 
+/**
+ * Go finds its manifests in parent folders by itself, so Gyre can't pass over
+ * them.
+ *
+ * @throws {ProgramError} Gyre may not use one of them.
+ */
+function refuseForeignManifests(
+  { folder, typed }: Source,
+  { GOMOD, GOWORK }: Settings,
+): void {
+  const foreign = [GOMOD, GOWORK].filter(isFile)
+    .find((path) => !mayUse(folder, dirname(path), basename(path)));
+  if (foreign === undefined) return;
+  const advice = adviseOnForeign(dirname(foreign));
+  throw new ProgramError(
+    `Go would build ${typed} with ${
+      shownPath(foreign)
+    }, which another user owns. ${advice}`,
+  );
+}
+
 /** Asks Go for its settings, and finds the files of the program. */
 async function prepare(order: BuildOrder): Promise<Job> {
   const { source, target } = order;
@@ -179,6 +203,7 @@ async function prepare(order: BuildOrder): Promise<Job> {
   const settings: Settings = JSON.parse(
     await runTool(source, ["go", "env", "-json", ...SETTINGS]),
   );
+  refuseForeignManifests(source, settings);
   // The user's own variables may be set for another system.
   const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
   const platform = isWasm ? WASM : host;

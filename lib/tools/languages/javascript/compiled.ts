@@ -4,7 +4,8 @@
  */
 import { dirname, join, relative, resolve } from "node:path";
 import type { StaleBuild } from "../runtime.ts";
-import { ancestorsOf, isFile, nearestWith, textOf } from "../shared/folders.ts";
+import { ancestorsOf, isFile, textOf } from "../shared/folders.ts";
+import { nearestTrusted } from "../shared/ownership.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
 import { findNeeds } from "./needs.ts";
 import { manifestAt, type Project, projectOf } from "./project.ts";
@@ -127,7 +128,7 @@ function findTypeScript(file: string): string | undefined {
 
 /** Returns the paths that a compiled file would have in the folders that may hold its source. */
 function inSourceFolders(file: string): string[] {
-  const project = nearestWith(dirname(file), ["tsconfig.json"]) ??
+  const project = nearestTrusted(dirname(file), ["tsconfig.json"]) ??
     projectOf(file).folder;
   const { compilerOptions } = manifestAt(join(project, "tsconfig.json"));
   const { outDir, rootDir, noEmit }: Record<string, unknown> = Object(

@@ -3,13 +3,12 @@ import { dirname, join, relative, resolve } from "node:path";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
 import type { Projects } from "../runtime.ts";
+import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
 import {
-  ancestorsOf,
-  hasAny,
-  isFile,
-  nearestWith,
-  textOf,
-} from "../shared/folders.ts";
+  findTrusted,
+  hasTrusted,
+  nearestTrusted,
+} from "../shared/ownership.ts";
 import { parseCommand } from "./start_script.ts";
 
 /** The names of Deno's configuration file. */
@@ -34,6 +33,8 @@ const OUTPUT = /^(?:\.\/)?(?:(?:dist|build|out)\/)?(.*)\.js$/;
 export interface Project {
   /** The folder of its manifest, or else that of the script. */
   folder: string;
+  /** The folder of the script, in which searches start. */
+  scriptFolder: string;
   hasDenoJson: boolean;
   hasPackageJson: boolean;
   /** The package manager, such as "npm". */
@@ -99,27 +100,38 @@ function findSource(folder: string, name: string): string | undefined {
 /** Finds and describes the project that a script belongs to. */
 export function projectOf(script: string): Project {
   const scriptFolder = resolve(dirname(script));
-  const folder = nearestWith(scriptFolder, MANIFESTS) ?? scriptFolder;
-  // The first ancestor is the folder itself.
-  const [own = {}, ...outer] = ancestorsOf(folder).map((ancestor) =>
-    manifestAt(join(ancestor, "package.json"))
-  );
-  const workspaces = outer.filter((manifest) => manifest["workspaces"]);
-  const packages = [own, ...workspaces].flatMap(listDependencies);
-  const scripts = scriptsIn(folder);
+  const manifestFolder = nearestTrusted(scriptFolder, MANIFESTS);
+  const folder = manifestFolder ?? scriptFolder;
+  const has = (names: readonly string[]) =>
+    manifestFolder !== undefined && hasAny(manifestFolder, names);
+  const hasPackageJson = has(["package.json"]);
+  const own = hasPackageJson ? manifestAt(join(folder, "package.json")) : {};
+  const packages = [own, ...workspacesAbove(folder)].flatMap(listDependencies);
+  const scripts = manifestFolder ? scriptsIn(manifestFolder) : {};
   // Without a lock file, "@types/bun" or "bun run" still shows that the project is for Bun.
   const namesBun = stringsIn([packages, scripts]).some((text) =>
     /\bbun\b/.test(text)
   );
   return {
     folder,
-    hasDenoJson: hasAny(folder, DENO_MANIFESTS),
-    hasPackageJson: hasAny(folder, ["package.json"]),
+    scriptFolder,
+    hasDenoJson: has(DENO_MANIFESTS),
+    hasPackageJson,
     manager: findManager(scriptFolder) ?? (namesBun ? "bun" : "npm"),
     packages,
     isModule: own["type"] === "module",
     scripts,
   };
+}
+
+/** Returns the manifests of the workspaces that contain a project. */
+function workspacesAbove(folder: string): Record<string, unknown>[] {
+  return ancestorsOf(folder).slice(1).flatMap((ancestor) => {
+    const manifest = manifestAt(join(ancestor, "package.json"));
+    const isWorkspace = Boolean(manifest["workspaces"]) &&
+      hasTrusted(folder, ancestor, "package.json");
+    return isWorkspace ? [manifest] : [];
+  });
 }
 
 function listDependencies(manifest: Record<string, unknown>): string[] {
@@ -134,7 +146,9 @@ function listDependencies(manifest: Record<string, unknown>): string[] {
 function findManager(folder: string): string | undefined {
   for (const ancestor of ancestorsOf(folder)) {
     for (const [manager, files] of Object.entries(MANAGERS)) {
-      if (hasAny(ancestor, files)) return manager;
+      if (files.some((file) => hasTrusted(folder, ancestor, file))) {
+        return manager;
+      }
     }
   }
   return undefined;
@@ -160,12 +174,10 @@ function commandOfTask(task: unknown): string {
 
 /** Returns the path of a file in the `node_modules` of a project, or of its workspace. */
 export function findInstalled(
-  { folder }: Project,
+  { scriptFolder }: Project,
   path: string,
 ): string | undefined {
-  return ancestorsOf(folder)
-    .map((ancestor) => join(ancestor, "node_modules", path))
-    .find(isFile);
+  return findTrusted(scriptFolder, `node_modules/${path}`);
 }
 
 /**

@@ -5,7 +5,8 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ancestorsOf, isFile } from "../shared/folders.ts";
+import { isFile } from "../shared/folders.ts";
+import { findTrusted } from "../shared/ownership.ts";
 import { findInstalled, type Project } from "./project.ts";
 import { type Flag, wordsOfFlag } from "./start_script.ts";
 
@@ -67,9 +68,7 @@ export function settingsOf(
   flags: readonly Flag[],
 ): Record<string, string> {
   const [, chosen] = flags.find(([name]) => TSCONFIG_FLAG.test(name)) ?? [];
-  const candidates = ancestorsOf(folder)
-    .map((ancestor) => join(ancestor, "tsconfig.json"));
-  const config = chosen ?? candidates.find(isFile);
+  const config = chosen ?? findTrusted(folder, "tsconfig.json");
   const settings = {
     TS_NODE_TRANSPILE_ONLY: "true",
     DOTENV_CONFIG_PATH: join(folder, ".env"),

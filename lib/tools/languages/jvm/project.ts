@@ -8,10 +8,10 @@ import {
   hasAny,
   isFile,
   lastChangedMs,
-  nearestWith,
   pathsIn,
   textOf,
 } from "../shared/folders.ts";
+import { hasTrusted, nearestTrusted } from "../shared/ownership.ts";
 import { isOlder, staleBuild } from "../shared/stale.ts";
 import {
   ProgramError,
@@ -129,7 +129,7 @@ function findJava(): string {
  * that it depends on.
  */
 function staleBuildOf(file: string): StaleBuild | undefined {
-  const folder = nearestWith(dirname(file), MANIFESTS);
+  const folder = nearestTrusted(dirname(file), MANIFESTS);
   if (!folder || !BUILD_PATH.test(relative(folder, file))) return undefined;
   const { root, command } = readBuildSettings(folder);
   const names = readManifests(folder).match(MODULE_NAME) ?? [];
@@ -210,8 +210,9 @@ function readBuildSettings(folder: string): BuildSettings {
   const isMaven = hasAny(folder, ["pom.xml"]);
   const isRoot = (ancestor: string) =>
     isMaven
-      ? textOf(join(ancestor, "pom.xml")).includes("<modules>")
-      : hasAny(ancestor, GRADLE_SETTINGS);
+      ? textOf(join(ancestor, "pom.xml")).includes("<modules>") &&
+        hasTrusted(folder, ancestor, "pom.xml")
+      : GRADLE_SETTINGS.some((name) => hasTrusted(folder, ancestor, name));
   const root = ancestorsOf(folder).find(isRoot) ?? folder;
   const manifests = [folder, root].map(readManifests).join();
   const tool = preferWrapper(isMaven ? "mvn" : "gradle", root);

@@ -4,13 +4,14 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import type { Variables } from "../runtime.ts";
 import { ancestorsOf, hasAny, isFile } from "../shared/folders.ts";
+import { hasTrusted } from "../shared/ownership.ts";
 
 const PYTHON = process.platform === "win32"
   ? ".venv/Scripts/python.exe"
   : ".venv/bin/python";
 
 /**
- * Returns the interpreter in the nearest `.venv`, unless the user has activated
+ * Returns the interpreter in the nearest trusted `.venv`, unless the user has activated
  * an environment. The search ends at the root of the Git repository, or below
  * the user's home.
  */
@@ -19,9 +20,11 @@ export function interpreterOf(
   env: Variables,
 ): string | undefined {
   if (env["VIRTUAL_ENV"] || env["CONDA_PREFIX"]) return undefined;
-  for (const folder of ancestorsOf(dirname(script))) {
+  const start = dirname(script);
+  for (const folder of ancestorsOf(start)) {
     if (folder === homedir()) break;
-    if (isFile(join(folder, PYTHON))) return join(folder, PYTHON);
+    const python = join(folder, PYTHON);
+    if (isFile(python) && hasTrusted(start, folder, PYTHON)) return python;
     if (hasAny(folder, [".git"])) break;
   }
   return undefined;

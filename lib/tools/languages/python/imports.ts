@@ -8,7 +8,8 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import type { ImportRoot, Variables } from "../runtime.ts";
-import { ancestorsOf, isFile, pathsIn, textOf } from "../shared/folders.ts";
+import { ancestorsOf, pathsIn, textOf } from "../shared/folders.ts";
+import { hasTrusted } from "../shared/ownership.ts";
 
 /** Captures the package of an import. A relative import has none. */
 const IMPORT = /^(?:from|import) (\w*)/gm;
@@ -38,7 +39,8 @@ export function importRootOf(
   if (hasRelativeImport) return runAsModule(path, env);
   const importsOnlyIn = (folder: string) =>
     names.filter((name) =>
-      hasModule(folder, name) && !hasModule(scriptFolder, name)
+      !hasModule(scriptFolder, scriptFolder, name) &&
+      hasModule(scriptFolder, folder, name)
     );
   const isInCwd = (folder: string) =>
     ancestorsOf(folder).includes(resolve("."));
@@ -57,16 +59,20 @@ export function importRootOf(
 /** Runs a script as a module of its outermost package, as its relative imports require. */
 function runAsModule(path: string, env: Variables): ImportRoot {
   const scriptFolder = resolve(dirname(path));
-  const isPackage = (folder: string) => isFile(join(folder, "__init__.py"));
+  const isPackage = (folder: string) =>
+    hasTrusted(scriptFolder, folder, "__init__.py");
   const ancestors = ancestorsOf(scriptFolder).slice(1);
   const root = ancestors.find((folder) => !isPackage(folder)) ?? scriptFolder;
   const module = relative(root, path).replace(/\.py$/, "").replaceAll(sep, ".");
   return { env: variablesFor(root, env), args: ["-m", module] };
 }
 
-function hasModule(folder: string, name: string): boolean {
-  return isFile(join(folder, `${name}.py`)) ||
-    pathsIn(join(folder, name)).some((path) => path.endsWith(".py"));
+/** @param start The folder in which the search for the module has started. */
+function hasModule(start: string, folder: string, name: string): boolean {
+  if (hasTrusted(start, folder, `${name}.py`)) return true;
+  const files = pathsIn(join(folder, name));
+  return files.some((path) => path.endsWith(".py")) &&
+    hasTrusted(start, folder, name);
 }
 
 function variablesFor(root: string, { PYTHONPATH }: Variables): Variables {

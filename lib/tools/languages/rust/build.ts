@@ -9,7 +9,7 @@ import { basename, dirname, join } from "node:path";
 import process from "node:process";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { workFolder } from "../shared/cache.ts";
-import { nearestWith } from "../shared/folders.ts";
+import { nearestTrusted } from "../shared/ownership.ts";
 import type { BuildOrder, Compiler } from "../runtime.ts";
 import { BuildFailure, runTool } from "../shared/toolchain.ts";
 import { type Addition, observerAddition, probeAddition } from "./additions.ts";
@@ -47,7 +47,7 @@ export const compiler: Compiler = {
 async function build(order: BuildOrder): Promise<string> {
   const { source, target, isProbed } = order;
   const isInProject =
-    nearestWith(source.folder, compiler.manifests) !== undefined;
+    nearestTrusted(source.folder, compiler.manifests) !== undefined;
   const compile = isInProject ? buildProject : buildFile;
   if (target === "observed") {
     return await compile(order, await observerAddition(source));

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { ancestorsOf } from "../../languages/shared/folders.ts";
+import { findTrusted } from "../../languages/shared/ownership.ts";
 import { EXPORTS, moduleUrl } from "../../../util/installation.ts";
 import { COPIES } from "./own_frames.ts";
 import { stripTypes } from "./strip_types.ts";
@@ -52,8 +52,7 @@ export class Translation {
   translate(url: string): string {
     const file = fileURLToPath(url);
     if (!existsSync(file)) throw new Error(`Module not found "${url}"`);
-    const packages = ancestorsOf(dirname(file))
-      .map((folder) => join(folder, "node_modules")).find(existsSync);
+    const packages = findTrusted(dirname(file), "node_modules");
     if (packages !== undefined) {
       symlinkSync(packages, join(this.#directory, "node_modules"), "junction");
     }

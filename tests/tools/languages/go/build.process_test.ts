@@ -7,6 +7,7 @@ import {
 } from "@std/assert";
 import { match } from "node:assert/strict";
 import { basename, join } from "node:path";
+import process from "node:process";
 import { compiler } from "../../../../lib/tools/languages/go/build.ts";
 import { findInputs } from "../../../../lib/tools/languages/go/inputs.ts";
 import { adviseOnRaces } from "../../../../lib/tools/languages/go/race_advice.ts";
@@ -342,5 +343,25 @@ posixTest(
       "the race detector needs cgo: set CGO_ENABLED=1",
     );
     assertEquals(tools.calls[1]!.line, "zig --version");
+  },
+);
+
+posixTest(
+  "Go: another user's manifest in a parent folder is refused",
+  async () => {
+    const manifest = join(folderWith({ "go.mod": "" }), "go.mod");
+    const { geteuid } = process;
+    Object.assign(process, { geteuid: () => 54321 });
+    try {
+      for (const name of ["GOMOD", "GOWORK"]) {
+        await assertRejects(
+          () => build("plain", { settings: { [name]: manifest } }),
+          Error,
+          "go.mod, which another user owns",
+        );
+      }
+    } finally {
+      Object.assign(process, { geteuid });
+    }
   },
 );

@@ -165,6 +165,7 @@ posixTest(
     });
     assertEquals(projectOf(join(folder, "w/p/src/a.ts")), {
       folder: join(folder, "w/p"),
+      scriptFolder: join(folder, "w/p/src"),
       hasDenoJson: true,
       hasPackageJson: true,
       manager: "yarn",
