@@ -1,6 +1,8 @@
 /** The list of `gyre serve`. */
 import { assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
 import { runsPage } from "../../../lib/tools/report/pages/runs_page.ts";
+import { quotedForSh, quotedForWindows } from "../../../lib/util/shell.ts";
 import { testOn } from "./test_on.ts";
 
 Deno.test("for older runs, the list reads the program, the kind of run and the challenge from the command", () => {
@@ -105,4 +107,28 @@ Deno.test("the list has the terminal's words for verdicts", () => {
     Object.keys(words),
   );
   assertEquals(cellsOf({ kind: "leaks", verdict: "unknown" })[3], "no verdict");
+});
+
+Deno.test("the list hides the values of --env, however the stored command quotes them", () => {
+  const { summary } = testOn(["1"], [{ f: "echo", value: 1, result: 1 }]);
+  const values = [
+    "sesame",
+    "open sesame",
+    "it's sesame",
+    'a"sesame"<b>',
+    "a$sesame",
+    "x=sesame\n",
+  ];
+  for (const value of values) {
+    for (const quote of [quotedForSh, quotedForWindows]) {
+      for (const words of [["--env", `KEY=${value}`], [`--env=KEY=${value}`]]) {
+        const command = ["gyre", "test", ...words, "--env", "KEY=2"].map(quote)
+          .join(" ");
+        const results = { ...summary, command, text: [`n0 got ${value}`] };
+        const html = runsPage([{ workload: "echo", time: "", results }]);
+        doesNotMatch(html, /sesame|KEY=2/);
+        match(html, /--env.*KEY.*\[hidden][^]*n0 got \[hidden]/);
+      }
+    }
+  }
 });

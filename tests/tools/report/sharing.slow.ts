@@ -2,8 +2,13 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { once } from "node:events";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import { answer } from "../../../lib/tools/report/pages/store_server.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { latestRun } from "../../support/latest_run.ts";
 import { type Outcome, outcome } from "../../support/outcome.ts";
@@ -79,4 +84,62 @@ test("no report has the value of a script's variable, not even in its player", (
         "[hidden]",
       );
     }
+  }));
+
+/** Returns each page that `gyre serve` links to, by its path, with the messages of its player. */
+async function crawl(store: string): Promise<Map<string, string>> {
+  const server = createServer((request, response) =>
+    answer(store, request, response)
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const pages = new Map<string, string>();
+  const paths = new Set(["/", "/tables/"]);
+  try {
+    for (const path of paths) {
+      const response = await fetch(`http://127.0.0.1:${port}${path}`);
+      const text = await response.text();
+      // The manual says that the other files of a run show the values.
+      if (!response.headers.get("content-type")?.startsWith("text/html")) {
+        continue;
+      }
+      const [, data] = /id="recording">([^<]*)/.exec(text) ?? [];
+      const recording = data ? gunzipSync(Buffer.from(data, "base64")) : "";
+      pages.set(path, text + recording);
+      for (const [, link] of text.matchAll(/href="(\/[^"]*)"/g)) {
+        paths.add(link!);
+      }
+    }
+  } finally {
+    server.closeAllConnections();
+    await once(server.close(), "close");
+  }
+  return pages;
+}
+
+test("whichever command has stored a run, no page has a value of --env or of gyre.json", () =>
+  inFolder({
+    "echo.ts": refusing("process.env.SAVED + ' ' + process.env.TYPED"),
+    "gyre.json": JSON.stringify({
+      challenges: Object.fromEntries(
+        ["1", "2"].map((
+          id,
+        ) => [id, { bin: "echo.ts", env: { SAVED: "it's <sesame>" } }]),
+      ),
+    }),
+  }, async (folder) => {
+    const lines = [
+      "test 1 --time-limit 0.3 --rate 50 --json",
+      "test all --time-limit 0.3 --rate 50",
+      "sim 1 --seed 2 --only-ops 0 --must-succeed echo",
+      "leaks 1 --max-seconds 1",
+    ];
+    for (const line of lines) {
+      await gyre(folder, `${line} --env=TYPED=sesame'2`);
+    }
+    const store = join(folder, "store");
+    const pages = await crawl(store);
+    for (const [path, page] of pages) doesNotMatch(page, /sesame/, path);
+    const commands = pages.get("/")?.match(/TYPED=\[hidden]/g);
+    assertEquals(commands?.length, lines.length + 1); // the table has two runs
   }));

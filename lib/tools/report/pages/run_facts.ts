@@ -2,6 +2,7 @@
  * Describes a stored run for the list of `gyre serve`: its program, its command
  * and its challenge.
  */
+import type { Variables } from "../../languages/runtime.ts";
 import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
 /** The texts that identify a run in the list. */
@@ -17,11 +18,15 @@ const VIRTUAL_TEST = "test, virtual time";
 
 /**
  * Matches a word of a command line, as Gyre quotes it for a shell, such as
- * `node.py`, `'my node.py'` or `'it'"'"'s'`.
+ * `node.py`, `'my node.py'`, `'it'"'"'s'`, or on Windows `"my node.py"`.
  */
-const SHELL_WORD = /(?:'[^']*'|"'"|\S)+/g;
-/** Captures the contents of `'a b'`, or of the quoted apostrophe `"'"`. */
-const QUOTED = /'([^']*)'|"(')"/g;
+const SHELL_WORD = /(?:'[^']*'|"[^"]*"|\S)+/g;
+/** Captures the contents of `'a b'` or of `"a b"`. */
+const QUOTED = /'([^']*)'|"((?:[^"]|"")*)"/g;
+/** Captures a character that is escaped inside double quotes on Windows. */
+const ESCAPED = /["`](.)/gs;
+/** Captures the name and the value of a variable. */
+const VARIABLE = /^(\w+)=(.*)$/s;
 /** Matches the `=` in `--bin=node.py`. */
 const FLAG_SEPARATOR = /(?<=^--\w+)=/;
 /** Matches the name of a command. A project may start `gyre sim` as the module `…/sim/cli`. */
@@ -77,10 +82,31 @@ function readChallenge(word = ""): string {
 /** Returns the words of a command line before `--`. Those after it belong to the node. */
 function splitOwnWords(command: string): string[] {
   const words = [...command.matchAll(SHELL_WORD)]
-    .map(([word]) => word.replace(QUOTED, "$1$2"));
+    .map(([word]) => withoutQuotes(word));
   const end = words.indexOf("--");
   const own = end === -1 ? words : words.slice(0, end);
   return own.flatMap((word) => word.split(FLAG_SEPARATOR));
+}
+
+function withoutQuotes(word: string): string {
+  return word.replace(
+    QUOTED,
+    (_, inSingle: string | undefined, inDouble = "") =>
+      inSingle ?? inDouble.replace(ESCAPED, "$1"),
+  );
+}
+
+/**
+ * Returns the variables of `--env` in a stored command. It includes those of
+ * `gyre.json` and of a project's scripts. A name may occur more than once.
+ */
+export function readVariables(command: string): Variables[] {
+  const words = splitOwnWords(command);
+  return words.flatMap((word, index) => {
+    const [, name, value] = VARIABLE.exec(word) ?? [];
+    const isVariable = words[index - 1] === "--env" && name !== undefined;
+    return isVariable ? { [name]: value } : [];
+  });
 }
 
 /** Returns the value of the last `--bin`, or else of the last `--node`. */

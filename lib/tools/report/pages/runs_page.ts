@@ -18,7 +18,8 @@ import type { StoredRun } from "../store/store.ts";
 import { FIGURES, figureText } from "../text/limits_table.ts";
 import { describeServiceFault } from "../text/service_fault.ts";
 import { LOGO, page } from "./page.ts";
-import { describeRun } from "./run_facts.ts";
+import { describeRun, readVariables } from "./run_facts.ts";
+import { createHider, type Hide } from "./secrets.ts";
 
 /**
  * A run in the list. Maelstrom's own runs and unfinished runs have no results.
@@ -83,17 +84,27 @@ function runRow({ workload, time, results }: ListedRun): Html {
   const facts = results ? describeRun(results) : undefined;
   const test = `${facts?.challenge ?? ""} ${workload}`.trim();
   const verdict = describeVerdict(results);
-  const command = results?.command;
-  const headline = results?.text?.[0];
+  const hide = hiderOf(results?.command ?? "", facts?.program);
+  const command = hide(results?.command ?? "");
+  const headline = hide(results?.text?.[0] ?? "");
   const cells = [
     markup`<td><a href="${url}">${timeText(time)}</a></td>`,
-    markup`<td>${facts?.program}</td><td>${facts?.kind}</td>`,
+    markup`<td>${hide(facts?.program ?? "")}</td><td>${facts?.kind}</td>`,
     markup`<td title="${command}">${test}</td>`,
-    markup`<td class="${verdict.shade}" title="${headline}">${verdict.text}</td>`,
+    markup`<td class="${verdict.shade}" title="${headline}">${
+      hide(verdict.text)
+    }</td>`,
     numberCells(results),
     markup`<td><a href="${url}?files">files</a></td>`,
   ];
   return markup`<tr>${cells}</tr>\n`;
+}
+
+/** Returns a function that hides the values of a command's `--env`, as a report does. */
+function hiderOf(command: string, program: string | undefined): Hide {
+  const hiders = readVariables(command)
+    .flatMap((env) => createHider({ env, program }) ?? []);
+  return (text) => hiders.reduce((visible, hide) => hide(visible), text);
 }
 
 /** Returns the terminal's words for a verdict, and its colour. */

@@ -6,7 +6,7 @@
 import { SERVICES } from "../../../core/node/services.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { HIDDEN, listSpellings } from "../../../util/secrets.ts";
-import { quoted } from "../../../util/shell.ts";
+import { quotedForSh, quotedForWindows } from "../../../util/shell.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 
 /**
@@ -54,10 +54,14 @@ export function createHider(variables: Variables): Hide | undefined {
 function hideAssignment(text: string, { name, value }: Secret): string {
   const visible = `${name}=${value}`;
   const hidden = `${name}=${HIDDEN}`;
-  return text.replaceAll(quoted(visible), quoted(hidden)).replaceAll(
-    visible,
-    hidden,
-  );
+  // The flag may be part of the quoted word, and a stored run may come from
+  // another system.
+  for (const flag of ["--env=", ""]) {
+    for (const quote of [quotedForSh, quotedForWindows]) {
+      text = text.replaceAll(quote(flag + visible), quote(flag + hidden));
+    }
+  }
+  return text.replaceAll(visible, hidden);
 }
 
 /** Returns all substrings of `PART_LENGTH` characters, or a shorter value itself. */
