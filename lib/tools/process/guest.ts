@@ -72,6 +72,8 @@ export interface GuestHost {
   random(purpose: string): Random;
   /** Takes bytes of the guest's stdout. The guest may reuse them afterwards. */
   output(bytes: Uint8Array): void;
+  /** Whether the guest has printed so much that its run should end at once. */
+  isPipeFull?(): boolean;
   /** Takes bytes of the guest's stderr. The guest may reuse them afterwards. */
   log(bytes: Uint8Array): void;
   /**

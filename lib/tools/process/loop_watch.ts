@@ -34,6 +34,8 @@ const UNMEASURED_MS = 100;
 const SUSPECT_CPU_MS = 500;
 /** A guest may log this much without output, unless it waits in between. */
 const MAX_LOGGED_BYTES = 32e6;
+/** A guest may log this much in one `CPU_PERIOD_US`, even if it waits in between. */
+const MAX_PERIOD_LOG_BYTES = 200e6;
 /**
  * The count of logged bytes restarts after this much virtual time, in µs, so a
  * node that polls may keep a modest log.
@@ -67,7 +69,8 @@ const MAX_GAP_US = 100_000;
  */
 const SET_UP_OUTPUTS = 2;
 
-const LOOK_FOR_LOOP = "Look for a loop that never ends";
+/** The next step for a guest in an endless loop. */
+export const LOOK_FOR_LOOP = "Look for a loop that never ends";
 
 type WatchOptions = Pick<ProcessOptions, "checkForStall" | "hasRequest">;
 
@@ -90,6 +93,8 @@ export class LoopWatch {
   #loggedBytes = 0;
   /** The time at which the guest logged the first of those bytes. */
   #loggedSinceUs = 0;
+  /** The size of the guest's log in the present period. */
+  #periodLogBytes = 0;
   /** The time for which the guest has been busy while a request was waiting. */
   #ignoredUs = 0;
   /** The number of the guest's writes to stdout. */
@@ -104,6 +109,11 @@ export class LoopWatch {
   constructor(guest: Guest, options: WatchOptions) {
     this.#guest = guest;
     this.#options = options;
+  }
+
+  /** Whether the guest's latest run has ended in a wait of its own choice. */
+  get isWaiting(): boolean {
+    return this.#busySinceUs === Infinity;
   }
 
   /** Whether the guest has been computing without output. */
@@ -150,6 +160,7 @@ export class LoopWatch {
     }
     if (this.#loggedBytes === 0) this.#loggedSinceUs = this.#nowUs;
     this.#loggedBytes += bytes;
+    this.#periodLogBytes += bytes;
   }
 
   /** Notes that the guest has written to stdout. */
@@ -236,6 +247,13 @@ export class LoopWatch {
         LOOK_FOR_LOOP,
       );
     }
+    if (this.#periodLogBytes > MAX_PERIOD_LOG_BYTES) {
+      const megabytes = MAX_PERIOD_LOG_BYTES / 1e6;
+      throw new EndlessLoop(
+        `logs ${megabytes} MB in a second without sending a message`,
+        LOOK_FOR_LOOP,
+      );
+    }
     if (this.#ignoredUs > MAX_IGNORED_US && this.#fellSilent) {
       const seconds = MAX_IGNORED_US / 1e6;
       throw new EndlessLoop(
@@ -257,6 +275,7 @@ export class LoopWatch {
     if (nowUs < this.#periodEndUs) return;
     this.#periodEndUs = nowUs + CPU_PERIOD_US;
     this.#realMs = 0;
+    this.#periodLogBytes = 0;
     this.#cpuMs = 0;
   }
 

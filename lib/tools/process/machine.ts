@@ -109,6 +109,8 @@ export interface ProcessOptions {
   checkForStall?: (() => boolean) | undefined;
   /** Returns whether a client's request has arrived since its last message. */
   hasRequest?: (() => boolean) | undefined;
+  /** Returns whether the test drops all further lines of the program's stdout. */
+  isIgnored?: (() => boolean) | undefined;
 }
 
 /** The errors of a node's clocks. */

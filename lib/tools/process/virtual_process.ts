@@ -29,6 +29,7 @@ import type {
 } from "./machine.ts";
 import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
+import { OutputWatch } from "./output_watch.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
 
@@ -98,6 +99,7 @@ export class VirtualProcess implements NodeProcess {
   readonly #refusals = new Refusals();
   readonly #guest: Guest;
   readonly #watch: LoopWatch;
+  readonly #outputWatch: OutputWatch;
   /** The input that has arrived while the guest was busy. */
   #input = "";
   /** The time at which the guest gets that input; `Infinity` if there is none. */
@@ -109,7 +111,8 @@ export class VirtualProcess implements NodeProcess {
   #next: { us: number; cancel(): void } | undefined;
   /** The number of system calls in that slice. */
   #calls = MAX_CALLS;
-  #logBytes = 0;
+  /** The size of all that the guest has written, to stdout and to stderr. */
+  #writtenBytes = 0;
   /** The guest's exit, if it has ended by itself. */
   #exit: ProcessExit | undefined;
   #isPaused = false;
@@ -137,13 +140,16 @@ export class VirtualProcess implements NodeProcess {
         () => this.#clock.usAt(this.#clock.ns) / 1000,
       ),
       output: (bytes) => {
+        this.#writtenBytes += bytes.length;
         this.#calls = MAX_CALLS;
         this.#refusals.recordOutput();
         this.#watch.recordOutput();
+        this.#outputWatch.recordOutput(bytes);
         this.#output.stdout(bytes);
       },
+      isPipeFull: () => this.#outputWatch.isPipeFull,
       log: (bytes) => {
-        this.#logBytes += bytes.length;
+        this.#writtenBytes += bytes.length;
         this.#watch.recordLog(bytes.length);
         this.#output.stderr(bytes);
       },
@@ -151,6 +157,7 @@ export class VirtualProcess implements NodeProcess {
       exited: (exit) => this.#exit = exit,
     });
     this.#watch = new LoopWatch(this.#guest, options);
+    this.#outputWatch = new OutputWatch(options.isIgnored);
     this.#output = new ProcessOutput(options, { batchesLog: true });
     this.#runAt(time.nowUs() + this.#delays.int(MAX_START_US));
   }
@@ -235,7 +242,7 @@ export class VirtualProcess implements NodeProcess {
   /** Runs the guest on its own clock, as the test's time has stopped. */
   #awaitStacks(isInEndlessLoop: boolean): void {
     const clock = this.#clock;
-    const endBytes = this.#logBytes + MAX_DUMP_BYTES;
+    const endBytes = this.#writtenBytes + MAX_DUMP_BYTES;
     const endNs = clock.ns + DUMP_MS * 1e6;
     // A loop may go on afterwards, and its slices take long in real time. Other
     // guests have only the limit on CPU time, so that a busy machine doesn't cut
@@ -243,14 +250,15 @@ export class VirtualProcess implements NodeProcess {
     const endMs = isInEndlessLoop
       ? performance.now() + MAX_COMPUTE_MS
       : Infinity;
+    const isBusy = isInEndlessLoop || this.#outputWatch.isSuspect;
+    const calls = isBusy ? MIN_CALLS : MAX_CALLS;
     const readCpuMs = () => this.#guest.cpuMs?.() ?? 0;
     const endCpuMs = readCpuMs() + MAX_DUMP_CPU_MS;
-    while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
+    while (!this.#exit && clock.ns < endNs && this.#writtenBytes < endBytes) {
       if (performance.now() > endMs || readCpuMs() > endCpuMs) return;
       // Go sleeps before it prints its stacks. A slice must take time, as it
       // does in a test, or that sleep would never end beside a busy thread.
       const sliceEndNs = clock.ns + SLICE_US * 1000;
-      const calls = isInEndlessLoop ? MIN_CALLS : MAX_CALLS;
       const untilNs = this.#guest.run(calls) ?? sliceEndNs;
       clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
     }
@@ -279,7 +287,7 @@ export class VirtualProcess implements NodeProcess {
 
   #runSlice(): void {
     this.#next = undefined;
-    if (this.#isPaused) return;
+    if (this.#isPaused || this.#outputWatch.isPipeFull) return;
     const nowUs = this.#time.nowUs();
     this.#clock.advanceTo(nowUs, this.#clockSteps.int(1000));
     const { onRun } = this.#options;
@@ -291,6 +299,7 @@ export class VirtualProcess implements NodeProcess {
     let untilNs: number | undefined;
     try {
       untilNs = this.#watch.run(calls, nowUs);
+      this.#outputWatch.checkRun({ hasWaited: this.#watch.isWaiting });
     } catch (error) {
       return this.#giveUp(toUnsupported(error));
     }
@@ -326,9 +335,14 @@ export class VirtualProcess implements NodeProcess {
   }
 
   #passInput(): void {
-    if (!this.#watch.isOccupied) this.#lastInput = this.#input;
-    // For short texts, `Buffer.from` is twice as fast as a `TextEncoder`.
-    if (this.#input !== "") this.#guest.write(Buffer.from(this.#input));
+    const isOccupied = this.#watch.isOccupied || this.#outputWatch.isSuspect;
+    if (!isOccupied) this.#lastInput = this.#input;
+    if (this.#input !== "") {
+      // For short texts, `Buffer.from` is twice as fast as a `TextEncoder`.
+      const bytes = Buffer.from(this.#input);
+      this.#outputWatch.recordInput(bytes);
+      this.#guest.write(bytes);
+    }
     if (this.#endsInput) this.#guest.endInput();
     this.#input = "";
     this.#inputUs = Infinity;

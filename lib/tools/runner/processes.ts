@@ -181,6 +181,7 @@ export class Processes {
       },
       checkForStall: this.#context.checkForStall,
       hasRequest: () => input.hasRequest,
+      isIgnored: () => network.isIgnored(node),
       onRun: this.#context.onRun,
       onLog,
     };

@@ -45,6 +45,16 @@ Deno.test("a loop that logs is ended, also if a full pipe holds it up", () => {
   }
 });
 
+Deno.test("a loop that logs very fast is ended even if it waits, unless it sends", () => {
+  const step = { logs: 1e6, waits: true, pausedUs: 1000 };
+  assertThrows(
+    () => watched(() => step),
+    EndlessLoop,
+    "logs 200 MB in a second",
+  );
+  watched((i) => ({ ...step, sends: i % 100 === 0 }));
+});
+
 Deno.test("a chatty node that waits, sends, or logs slowly is in no loop", () => {
   watched((i) => ({ logs: 1e6, waits: i % 30 === 0 }));
   watched((i) => ({ logs: 1e6, sends: i % 30 === 0 }));

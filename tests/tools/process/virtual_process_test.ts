@@ -8,7 +8,13 @@ import {
   Unsupported,
 } from "../../../lib/tools/process/guest.ts";
 import { LockExperiment } from "../../../lib/tools/process/lock_experiment.ts";
+import { LOOK_FOR_LOOP } from "../../../lib/tools/process/loop_watch.ts";
 import type { ProcessOptions } from "../../../lib/tools/process/machine.ts";
+import {
+  MAX_OUTPUT,
+  PIECES_PER_INPUT,
+  SUSPECT_OUTPUT,
+} from "../../../lib/tools/process/output_watch.ts";
 import { VirtualProcess } from "../../../lib/tools/process/virtual_process.ts";
 import { VirtualTime } from "../../../lib/tools/process/virtual_time.ts";
 import { Random } from "../../../lib/util/random.ts";
@@ -406,4 +412,88 @@ Deno.test("virtual time goes on after it has run out of events", async () => {
   await setImmediate();
   await time.sleep(1);
   assertEquals(time.nowUs(), 2000);
+});
+
+interface Printer {
+  /** The output of each slice. */
+  output: Uint8Array;
+  waits?: boolean;
+  isIgnored?: boolean;
+  inputLines?: number;
+}
+
+/** Runs a guest that prints in each slice for 1 s. Returns its number of slices, and the reason for its end. */
+async function print(
+  { output, waits, isIgnored = false, inputLines = 0 }: Printer,
+) {
+  let slices = 0;
+  let ending: string | undefined;
+  const { time, process } = start((host) => {
+    let hasInput = inputLines === 0;
+    return {
+      write: () => hasInput = true,
+      run() {
+        if (!hasInput) return Infinity;
+        slices++;
+        host.output(output);
+        return waits ? host.clock.ns + 1e6 : undefined;
+      },
+    };
+  }, {
+    isIgnored: () => isIgnored,
+    onUnsupported: (action) => ending = action,
+  });
+  for (let line = 0; line < inputLines; line++) process.send("");
+  await time.sleep(1000);
+  await process.stop();
+  return { slices, ending };
+}
+
+const LINES = new Uint8Array(MAX_OUTPUT.pieces / 500).fill(10);
+
+Deno.test("a guest that prints without end and without waiting is given up", async () => {
+  assertEquals(await print({ output: LINES }), {
+    slices: 501,
+    ending: `prints 150,000 times to stdout without waiting. ${LOOK_FOR_LOOP}`,
+  });
+  assertEquals(await print({ output: new Uint8Array(MAX_OUTPUT.bytes / 8) }), {
+    slices: 9,
+    ending: `prints 128 MB to stdout without waiting. ${LOOK_FOR_LOOP}`,
+  });
+});
+
+Deno.test("a guest may print a lot if it waits in between, or has much input", async () => {
+  const inputLines = 1000 * LINES.length / PIECES_PER_INPUT;
+  for (const excuse of [{ waits: true }, { inputLines }]) {
+    const { slices, ending } = await print({ output: LINES, ...excuse });
+    assertEquals([slices > 900, ending], [true, undefined]);
+  }
+});
+
+Deno.test("an ignored guest that prints without end runs no further, but the test goes on", async () => {
+  const outputs = [
+    new Uint8Array(SUSPECT_OUTPUT.pieces / 10).fill(10),
+    new Uint8Array(SUSPECT_OUTPUT.bytes / 10),
+  ];
+  for (const output of outputs) {
+    for (const waits of [false, true]) {
+      const outcome = await print({ output, waits, isIgnored: true });
+      assertEquals(outcome, { slices: 11, ending: undefined });
+    }
+  }
+});
+
+Deno.test("a guest's stacks end soon if it goes on printing to stdout", () => {
+  let slices = 0;
+  const { process } = start((host) => ({
+    askForStacks: () => true,
+    run() {
+      slices++;
+      host.output(new Uint8Array(100_000));
+      return undefined;
+    },
+  }));
+  process.dumpStacks();
+  assertEquals(slices, 4);
+  process.stop();
 });

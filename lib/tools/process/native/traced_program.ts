@@ -153,6 +153,7 @@ export class TracedProgram implements Guest {
         this.#stepper.step(thread, isFree ? 0 : CALL_NS);
         thread.process.goMonitor?.stopped(thread);
       } else if (this.#streams.moveBytes()) {
+        if (this.#host.isPipeFull?.()) break;
         callsLeft--; // a thread may be able to go on now
       } else {
         this.#freeStart.end();

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     Stack = Tuple[Tuple[str, int, str], ...]
 
 MAX_RECORDED = 100_000_000
+# Reading a stack is slow, so a short write counts as this many characters.
+MIN_WRITE = 50
 # The number of callers that are kept for the place at which a task was created.
 ORIGIN_DEPTH = 2
 POLL_SECONDS = 0.02
@@ -74,7 +76,7 @@ def sender() -> Stack:
 
 def record(data: str | bytes) -> None:
     global recorded
-    recorded += len(data)
+    recorded += max(len(data), MIN_WRITE)
     if recorded > MAX_RECORDED:
         return
     index = stacks.setdefault(sender(), len(stacks))
