@@ -2,6 +2,7 @@
  * Describes a stored run for the list of `gyre serve`: its program, its command
  * and its challenge.
  */
+import { splitWords } from "../../../util/shell_words.ts";
 import type { Variables } from "../../languages/runtime.ts";
 import type { StoredLeaks, StoredResults } from "../store/results.ts";
 
@@ -16,15 +17,6 @@ export interface RunFacts {
 const OWN_NODES = "Gyre's own nodes";
 const VIRTUAL_TEST = "test, virtual time";
 
-/**
- * Matches a word of a command line, as Gyre quotes it for a shell, such as
- * `node.py`, `'my node.py'`, `'it'"'"'s'`, or on Windows `"my node.py"`.
- */
-const SHELL_WORD = /(?:'[^']*'|"[^"]*"|\S)+/g;
-/** Captures the contents of `'a b'` or of `"a b"`. */
-const QUOTED = /'([^']*)'|"((?:[^"]|"")*)"/g;
-/** Captures a character that is escaped inside double quotes on Windows. */
-const ESCAPED = /["`](.)/gs;
 /** Captures the name and the value of a variable. */
 const VARIABLE = /^(\w+)=(.*)$/s;
 /** Matches the `=` in `--bin=node.py`. */
@@ -81,19 +73,10 @@ function readChallenge(word = ""): string {
 
 /** Returns the words of a command line before `--`. Those after it belong to the node. */
 function splitOwnWords(command: string): string[] {
-  const words = [...command.matchAll(SHELL_WORD)]
-    .map(([word]) => withoutQuotes(word));
+  const words = splitWords(command);
   const end = words.indexOf("--");
   const own = end === -1 ? words : words.slice(0, end);
   return own.flatMap((word) => word.split(FLAG_SEPARATOR));
-}
-
-function withoutQuotes(word: string): string {
-  return word.replace(
-    QUOTED,
-    (_, inSingle: string | undefined, inDouble = "") =>
-      inSingle ?? inDouble.replace(ESCAPED, "$1"),
-  );
 }
 
 /**
@@ -103,9 +86,9 @@ function withoutQuotes(word: string): string {
 export function readVariables(command: string): Variables[] {
   const words = splitOwnWords(command);
   return words.flatMap((word, index) => {
-    const [, name, value] = VARIABLE.exec(word) ?? [];
+    const [, name, value = ""] = VARIABLE.exec(word) ?? [];
     const isVariable = words[index - 1] === "--env" && name !== undefined;
-    return isVariable ? { [name]: value } : [];
+    return isVariable ? [{ [name]: value }] : [];
   });
 }
 
