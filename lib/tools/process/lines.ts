@@ -1,6 +1,8 @@
 /** Splits a program's output into lines of limited length. */
 import { excerpt } from "../../util/shorten.ts";
 
+const LINE_FEED = 0x0a;
+
 /** Options of {@linkcode LineSplitter}. */
 export interface LineReader {
   /** The maximum length of a line, in UTF-16 code units. */
@@ -61,4 +63,15 @@ export class LineSplitter {
     this.unfinished = "";
     this.#isDropping = true;
   }
+}
+
+/** Returns the number of line breaks in a chunk. */
+export function countLines(bytes: Uint8Array): number {
+  let count = 0;
+  let index = bytes.indexOf(LINE_FEED);
+  while (index !== -1) {
+    count++;
+    index = bytes.indexOf(LINE_FEED, index + 1);
+  }
+  return count;
 }

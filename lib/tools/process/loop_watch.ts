@@ -34,6 +34,8 @@ const UNMEASURED_MS = 100;
 const SUSPECT_CPU_MS = 500;
 /** A guest may log this much without output, unless it waits in between. */
 const MAX_LOGGED_BYTES = 32e6;
+/** The same limit in lines. Short lines cost much real time for their size. */
+const MAX_LOGGED_LINES = 2e6;
 /** A guest may log this much in one `CPU_PERIOD_US`, even if it waits in between. */
 const MAX_PERIOD_LOG_BYTES = 200e6;
 /**
@@ -91,6 +93,8 @@ export class LoopWatch {
   #cpuMs = 0;
   /** The size of the guest's log since it last waited or sent a message. */
   #loggedBytes = 0;
+  /** The number of lines in those bytes. */
+  #loggedLines = 0;
   /** The time at which the guest logged the first of those bytes. */
   #loggedSinceUs = 0;
   /** The size of the guest's log in the present period. */
@@ -154,11 +158,15 @@ export class LoopWatch {
   }
 
   /** Notes that the guest has written to stderr. */
-  recordLog(bytes: number): void {
+  recordLog(bytes: number, lines = 0): void {
     if (this.#nowUs > this.#loggedSinceUs + LOG_PERIOD_US) {
       this.#loggedBytes = 0;
     }
-    if (this.#loggedBytes === 0) this.#loggedSinceUs = this.#nowUs;
+    if (this.#loggedBytes === 0) {
+      this.#loggedSinceUs = this.#nowUs;
+      this.#loggedLines = 0;
+    }
+    this.#loggedLines += lines;
     this.#loggedBytes += bytes;
     this.#periodLogBytes += bytes;
   }
@@ -177,6 +185,7 @@ export class LoopWatch {
    */
   #resetSilence(): void {
     this.#loggedBytes = 0;
+    this.#loggedLines = 0;
     this.#ignoredUs = 0;
   }
 
@@ -240,10 +249,13 @@ export class LoopWatch {
    * @throws {EndlessLoop}
    */
   #checkLimits(): void {
-    if (this.#loggedBytes > MAX_LOGGED_BYTES) {
-      const megabytes = MAX_LOGGED_BYTES / 1e6;
+    const hasLoggedTooMuch = this.#loggedBytes > MAX_LOGGED_BYTES;
+    if (hasLoggedTooMuch || this.#loggedLines > MAX_LOGGED_LINES) {
+      const amount = hasLoggedTooMuch
+        ? `${MAX_LOGGED_BYTES / 1e6} MB`
+        : `${MAX_LOGGED_LINES / 1e6} million lines`;
       throw new EndlessLoop(
-        `logs ${megabytes} MB without waiting or sending a message`,
+        `logs ${amount} without waiting or sending a message`,
         LOOK_FOR_LOOP,
       );
     }

@@ -7,6 +7,7 @@
  */
 import { formatThousands } from "../../util/format_thousands.ts";
 import { EndlessLoop } from "./guest.ts";
+import { countLines } from "./lines.ts";
 import { LOOK_FOR_LOOP } from "./loop_watch.ts";
 
 /** An amount of output. */
@@ -30,8 +31,6 @@ export const SUSPECT_OUTPUT: Amount = { pieces: 5000, bytes: 1e6 };
  * of its input. It may never wait, because it polls or has a backlog.
  */
 export const PIECES_PER_INPUT = 100;
-
-const LINE_FEED = 0x0a;
 
 /** Counts the input and the output of one guest. */
 export class OutputWatch {
@@ -94,14 +93,4 @@ export class OutputWatch {
     if (pieces <= PIECES_PER_INPUT * this.#inputLines) return false;
     return pieces > limit.pieces || bytes > limit.bytes;
   }
-}
-
-function countLines(bytes: Uint8Array): number {
-  let count = 0;
-  let index = bytes.indexOf(LINE_FEED);
-  while (index !== -1) {
-    count++;
-    index = bytes.indexOf(LINE_FEED, index + 1);
-  }
-  return count;
 }

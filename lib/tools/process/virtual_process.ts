@@ -16,6 +16,7 @@ import {
   Unsupported,
 } from "./guest.ts";
 import { describeLastInputs } from "./input_words.ts";
+import { countLines } from "./lines.ts";
 import type { LockExperiment } from "./lock_experiment.ts";
 import { LoopWatch } from "./loop_watch.ts";
 import type {
@@ -150,7 +151,7 @@ export class VirtualProcess implements NodeProcess {
       isPipeFull: () => this.#outputWatch.isPipeFull,
       log: (bytes) => {
         this.#writtenBytes += bytes.length;
-        this.#watch.recordLog(bytes.length);
+        this.#watch.recordLog(bytes.length, countLines(bytes));
         this.#output.stderr(bytes);
       },
       refused: (refusal) => this.#refusals.add(refusal),

@@ -9,6 +9,7 @@ interface Step {
   hasRequest?: boolean;
   pausedUs?: number;
   logs?: number;
+  logsLines?: number;
   sends?: boolean;
   waits?: boolean;
   isHeldUp?: boolean;
@@ -21,7 +22,7 @@ function watched(stepAt: (index: number) => Step): LoopWatch {
     isHeldUp: () => step.isHeldUp ?? false,
     run() {
       if (step.sends) watch.recordOutput();
-      watch.recordLog(step.logs ?? 0);
+      watch.recordLog(step.logs ?? 0, step.logsLines);
       return step.waits || step.isHeldUp ? 1 : undefined;
     },
   };
@@ -43,6 +44,13 @@ Deno.test("a loop that logs is ended, also if a full pipe holds it up", () => {
       "logs 32 MB",
     );
   }
+});
+
+Deno.test("a loop that logs short lines is ended sooner, unless it waits or logs slowly", () => {
+  const step = { logs: 1e5, logsLines: 5e4 };
+  assertThrows(() => watched(() => step), EndlessLoop, "logs 2 million lines");
+  watched((i) => ({ ...step, waits: i % 41 === 0 }));
+  watched(() => ({ ...step, pausedUs: 1e6 }));
 });
 
 Deno.test("a loop that logs very fast is ended even if it waits, unless it sends", () => {
