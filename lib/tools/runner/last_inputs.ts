@@ -1,10 +1,17 @@
 /** Remembers the inputs that a node may have been handling when it crashed. */
 
-/**
- * The time for which a node may go on getting inputs after the fatal one, in
- * µs. In real time, a runtime is slow to print its error and to exit.
- */
-const DYING_US = { virtual: 1000, real: 100_000 };
+/** The times after which a node is assumed to have got past an input, in µs. */
+interface Delays {
+  /** For a node that still prints. */
+  printingUs: number;
+  /** For a silent node, which may be slow to log its error and to exit. */
+  silentUs: number;
+}
+
+const DELAYS = {
+  virtual: { printingUs: 1000, silentUs: 1000 },
+  real: { printingUs: 20_000, silentUs: 500_000 },
+} as const satisfies Record<string, Delays>;
 
 interface Input {
   line: string;
@@ -12,34 +19,38 @@ interface Input {
 }
 
 /**
- * The last input of a process, and the earlier ones that it may not have got
- * past. Gyre sees when it writes a line, but not when the node reads it.
+ * The inputs that a process may not have got past. Gyre sees when it writes a
+ * line, but not when the node reads it.
  */
 export class LastInputs {
-  readonly #dyingUs: number;
-  #inputs: Input[] = [];
-  /** Whether the node has reacted to its only input, so that the next one replaces it. */
-  #hasCaughtUp = false;
+  readonly #delays: Delays;
+  /** The inputs that the node may still be handling, the oldest first. */
+  readonly #open: Input[] = [];
+  #lastLine: string | undefined;
 
-  constructor(time: keyof typeof DYING_US) {
-    this.#dyingUs = DYING_US[time];
+  constructor(time: keyof typeof DELAYS) {
+    this.#delays = DELAYS[time];
   }
 
-  /** The inputs in the order of their arrival. */
+  /** The inputs that the node may still be handling, or else its last one. */
   get lines(): string[] {
-    return this.#inputs.map(({ line }) => line);
+    if (this.#open.length > 0) return this.#open.map(({ line }) => line);
+    return this.#lastLine === undefined ? [] : [this.#lastLine];
   }
 
   add(line: string, atUs: number): void {
-    if (this.#hasCaughtUp) this.#inputs = [];
-    this.#hasCaughtUp = false;
-    const isOld = (input: Input) => atUs - input.atUs > this.#dyingUs;
-    while (this.#inputs[0] && isOld(this.#inputs[0])) this.#inputs.shift();
-    this.#inputs.push({ line, atUs });
+    this.#forgetBefore(atUs - this.#delays.silentUs);
+    this.#open.push({ line, atUs });
+    this.#lastLine = line;
   }
 
   /** Notes that the node has printed a line. After several inputs, that doesn't show how far it has got. */
-  notePrint(): void {
-    this.#hasCaughtUp = this.#inputs.length === 1;
+  notePrint(atUs: number): void {
+    if (this.#open.length === 1) this.#open.pop();
+    else this.#forgetBefore(atUs - this.#delays.printingUs);
+  }
+
+  #forgetBefore(us: number): void {
+    while (this.#open[0] && this.#open[0].atUs < us) this.#open.shift();
   }
 }

@@ -166,9 +166,10 @@ export class Processes {
           this.#heldBackLine ??= input.gate.firstWaiting;
         }
         input.hasRequest = false;
-        input.last.notePrint();
+        const nowUs = machine.time.nowUs();
+        input.last.notePrint(nowUs);
         input.gate.open();
-        errors.sentMs = machine.time.nowUs() / 1000;
+        errors.sentMs = nowUs / 1000;
         network.fromNode(node, line);
       },
       onLogError: (error) => this.#context.onLogError?.(node, error),

@@ -20,10 +20,21 @@ Deno.test("an input is forgotten once the node has survived it, which takes long
 Deno.test("an answered input stays the last one until the next comes", () => {
   const inputs = new LastInputs("real");
   inputs.add("answered", 0);
-  inputs.notePrint();
+  inputs.notePrint(0);
   assertEquals(inputs.lines, ["answered"]);
   inputs.add("next", 0);
   assertEquals(inputs.lines, ["next"]);
+});
+
+Deno.test("a line of output clears several inputs only if the node has had time for them", () => {
+  const inputs = new LastInputs("real");
+  inputs.add("old", 0);
+  inputs.add("first", 100_000);
+  inputs.add("second", 100_000);
+  inputs.notePrint(100_100);
+  assertEquals(inputs.lines, ["first", "second"]);
+  inputs.notePrint(200_000);
+  assertEquals(inputs.lines, ["second"]);
 });
 
 Deno.test("a long list of last inputs counts those that it doesn't name", () => {
