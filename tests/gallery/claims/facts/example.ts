@@ -33,7 +33,7 @@ function areInTimeline(examples: readonly Message[], { story }: Run): boolean {
     (!examples.some(isUnanswered) || unanswered.some(({ m }) => isExample(m)));
 }
 
-/** Whether the first line that is marked for a client's reply has answered an example. */
+/** Whether the first line that is marked for a client's reply has answered an example, or a request that explains it. */
 function leadsSource(examples: readonly Message[], run: Run): boolean {
   const [op] = run.story.places.flatMap(({ text = "" }) =>
     /^The reply ".*" to operation (\d+)$/.exec(text)?.[1] ?? []
@@ -46,7 +46,11 @@ function leadsSource(examples: readonly Message[], run: Run): boolean {
   const isExcess = run.story.arrows.some(({ m, labels }) =>
     m === request?.reply?.m && labels.some(({ kind }) => kind === "exceeds-sum")
   );
-  return isExcess || examples.some((one) => one === request);
+  // The row "expected" may name the request whose effect the example lacks.
+  const isExpected = run.story.problems.contrast?.rule.endsWith(
+    `in operation ${op}`,
+  );
+  return isExcess || isExpected || examples.some((one) => one === request);
 }
 
 /** Whether the timeline has a call that a node made after it had answered a request. */
