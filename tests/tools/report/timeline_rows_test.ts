@@ -20,6 +20,27 @@ const rows = (parts: Partial<Story>, style = BRIEF) =>
 const label = (kind: string, text: string) =>
   ({ kind, text }) as Story["arrows"][0]["labels"][0];
 
+Deno.test("timeline: a crash's last input has its own row, at the time of its arrival", () => {
+  const eventsWith = (arrivedMs: number) =>
+    eventsOf({
+      arrows: [
+        arrow(1, "n0", "n1", { reply: 2 }),
+        arrow(2, "n1", "n0", {
+          type: "tell_ok",
+          arrivedMs,
+          precedesCrash: true,
+        }),
+        arrow(3, "n0", "n1", { type: "retry" }),
+      ],
+    }).map(({ text, remark }) => remark ? `${text}: ${remark}` : text);
+  assertEquals(eventsWith(2000.5), ["tell", "tell_ok", "retry"]);
+  assertEquals(eventsWith(4000), [
+    "tell",
+    "retry",
+    "tell_ok: arrives now, sent at 2.000 s",
+  ]);
+});
+
 Deno.test("timeline: a service's reply, a bare acknowledgement and an error share their request's row", () => {
   const texts = (fields: Parameters<typeof arrow>[3], src = "n0") =>
     eventsOf({

@@ -102,6 +102,7 @@ Deno.test("network: a second message on a line is told from other text, even fro
     firstAfter(` ${TELL}${TELL}done`),
     "3 messages on one line",
   );
+  assertStringIncludes(rejectionsOf([TELL + TELL])[0]!, "with its line break");
   for (const text of ["done", '{"level":"info"}', `sending ${TELL}`]) {
     assertStringIncludes(firstAfter(text), "and logs to stderr");
   }
@@ -114,6 +115,7 @@ Deno.test("network: threads are blamed for a shared line only if its line break 
   assertEquals(blames([TELL, "\r"]), true);
   assertEquals(blames([""], { machine: "traced", hasThreads: true }), true);
   assertEquals(blames([""], { machine: "traced", hasThreads: false }), false);
+  assertEquals(blames([""], { machine: "wasm", hasThreads: false }), true);
   assertEquals(blames([TELL]), false);
   assertEquals(blames(["done"]), false);
 });

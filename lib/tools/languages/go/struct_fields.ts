@@ -11,7 +11,7 @@ const COMMENT_OR_LITERAL =
 /** Captures the text after "type", or the list in "type (…)". */
 const TYPE_STATEMENT = /^type (?:\(([^]*)\)$|([^]*))/;
 /** Captures the name and the type in "Server[T any] struct {…}" or "Lock = sync.Mutex". */
-const TYPE_DECLARATION = /^(\w+)(?:\[[^\]]*\])?\s+(?:=\s*)?([^]*)/;
+const TYPE_DECLARATION = /^(\w+)(?:\[[^\]]*\])?\s+(?:= )?([^]*)/;
 /** Captures the names and the type in "mu, other sync.Mutex". */
 const NAMED_FIELDS = /^(\w+(?:,\s*\w+)*)\s+([^]*)/;
 /** Captures the name of an embedded field, such as "Mutex" in "*sync.Mutex". */

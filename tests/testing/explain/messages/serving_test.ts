@@ -1,6 +1,9 @@
 /** The calls that a node may have made for a request. */
 import { assertEquals } from "@std/assert";
-import { createServingTest } from "../../../../lib/testing/explain/messages/serving.ts";
+import {
+  createServingTest,
+  isSentWhileServing,
+} from "../../../../lib/testing/explain/messages/serving.ts";
 import { play, type Run, type Script } from "../scripted_run.ts";
 
 /** Returns the keys of the calls that may serve the request of c1. */
@@ -29,6 +32,23 @@ Deno.test("a call may serve a request only between the request's arrival and its
   assertEquals(keys, ["during"]);
 });
 
+Deno.test("an operation with an unknown outcome is served only until its reply", () => {
+  const run = play((run) => {
+    run.operation({ f: "txn", unanswered: "timeout" }, (request) => {
+      read(run, "during");
+      run.reply(request, { type: "error", code: 13 });
+      read(run, "after the reply");
+    });
+  });
+  const table = run.table();
+  assertEquals(
+    table.internal.map((call) =>
+      isSentWhileServing(call, run.history[0]!, table)
+    ),
+    [true, false],
+  );
+});
+
 Deno.test("a call for a key that only another open request of the node has serves that request", () => {
   const keys = servingKeys((run) => {
     transact(run, "c1", 1);
@@ -36,6 +56,7 @@ Deno.test("a call for a key that only another open request of the node has serve
     transact(run, "c3", 2);
     run.reply(transact(run, "c4", 3));
     transact(run, "c5", 4, "n1");
+    transact(run, "n1", 5);
     for (const key of [1, 2, 3, 4, 5]) read(run, `lock-${key}`);
     read(run, "peer-2", "n0", "n1");
   });
