@@ -14,6 +14,7 @@ import { hasIgnoredNode } from "../diagnosis/analysis/stuck.ts";
 import { provenCause } from "../diagnosis/case.ts";
 import type { TestResult } from "../runner/result.ts";
 import { raceText } from "../diagnosis/stacks/data_race.ts";
+import { findMixedUpRequests } from "./mixed_up_requests.ts";
 
 /** The demands on a short run, besides the workload's checks. */
 export interface Demands {
@@ -29,14 +30,18 @@ export interface Demands {
  * Returns the result with only the findings that hold for a run of any length.
  * A run doesn't fail just because there was nothing to check, or no request of
  * some type succeeded. It does fail if a node has a data race, is stuck at the
- * end, keeps refusing a final request, or prints a line that Maelstrom rejects.
+ * end, keeps refusing a final request, mixes up requests, or prints a line that
+ * Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) return judgeOnlyRaces(result);
   // A run that has ended early keeps its verdict.
   if (result.failure !== undefined) return { ...result, isShort: true };
   const hasRejectedOutput = hasIgnoredNode(result);
-  const allFindings = judgedFindings(result, demands);
+  const allFindings = [
+    ...judgedFindings(result, demands),
+    ...findMixedUpRequests(result),
+  ];
   // A node whose output is rejected only seems to be stuck.
   const findings = hasRejectedOutput
     ? allFindings.filter(({ kind }) => kind !== "no-progress")

@@ -11,7 +11,13 @@ import {
   differenceLines,
   isSameRun,
 } from "../../../lib/tools/search/short_run.ts";
-import { historyOf, messageOf, resultOf, SILENT } from "../runner/records.ts";
+import {
+  faultOf,
+  historyOf,
+  messageOf,
+  resultOf,
+  SILENT,
+} from "../runner/records.ts";
 import { FAILS, raceAt, WRONG } from "./made_up_runs.ts";
 
 const REJECTED: Rejection = {
@@ -54,6 +60,36 @@ Deno.test("hints fail a short run only if it is strict", () => {
     kindOf({ hints: [WRONG] }, { strict: true }),
     "echo/wrong-value",
   );
+});
+
+Deno.test("a node fails if it sends as many surplus replies as it omits, in a run without faults", () => {
+  const surplus: Rejection = {
+    ...REJECTED,
+    kind: "repeated-reply",
+    operations: [1],
+  };
+  const mixedUp = { history: historyOf(SILENT, {}), rejections: [surplus] };
+  assertEquals(judge(mixedUp).findings, [{
+    check: "answered-once",
+    outcome: "fail",
+    kind: "repeated-reply",
+    nodes: ["n0"],
+    operations: [1, 0],
+    text: "n0 answered operation 1 more than once, and operation 0 never",
+  }]);
+  const innocent: Partial<TestResult>[] = [
+    { rejections: [] },
+    { rejections: [{ ...surplus, kind: "malformed-reply" }] },
+    { rejections: [surplus, surplus] },
+    { history: historyOf({}, {}) },
+    { history: historyOf(SILENT, {}, SILENT) },
+    { history: historyOf({ ...SILENT, node: "n1" }, {}) },
+    { history: historyOf({ ...SILENT, isAnsweredLate: true }, {}) },
+    { causedFaults: [faultOf("duplication", 0, 1)] },
+  ];
+  for (const change of innocent) {
+    assertEquals(kindOf({ ...mixedUp, ...change }), undefined);
+  }
 });
 
 Deno.test("a node is stuck if it misses a final request, unless its output is ignored", () => {
