@@ -32,6 +32,17 @@ jobs:
         with:
           go-version: ${{ env.GO_VERSION }}
           cache: false
+      # For the check "python". The last version becomes python3.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: |
+            3.8
+            3.9
+            3.10
+            3.11
+            3.13
+            3.14
+            3.12
       # Each release of Clippy has new rules.
       - run: rustup default 1.95.0
       - run: CHROMIUM=$(command -v google-chrome) .ci/run "$FORM"

@@ -93,6 +93,8 @@ export interface Coverage {
    * The places at which threads were paused. Only a search in Python sets it.
    */
   pauses?: PauseCoverage | undefined;
+  /** The reasons for which some of those pauses were left out. */
+  pauseGaps?: readonly PauseGap[] | undefined;
 }
 
 /**
@@ -100,6 +102,12 @@ export interface Coverage {
  * calls and loops. Gyre can't pause other interpreters, or the threads of asyncio.
  */
 export type PauseCoverage = "none" | "at-calls" | "anywhere";
+
+/**
+ * A reason to leave out pauses, which would change a correct program: the code
+ * is a signal handler, or a function that uses `locals()`.
+ */
+export type PauseGap = "signal-handlers" | "locals";
 
 /**
  * The results of trying to switch threads at locks, from the worst to the best.

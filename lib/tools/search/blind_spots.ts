@@ -25,8 +25,10 @@ export function joinCoverage(
   const withPauses = coverages.find(({ pauses }) => pauses !== "none");
   const rank = ({ locks }: Coverage) => LOCK_COVERAGES.indexOf(locks);
   const withBestLocks = coverages.reduce((a, b) => rank(b) > rank(a) ? b : a);
+  const gaps = new Set(coverages.flatMap(({ pauseGaps = [] }) => pauseGaps));
   return {
     ...first,
+    ...gaps.size > 0 && { pauseGaps: [...gaps].sort() },
     hasThreads: coverages.some(({ hasThreads }) => hasThreads),
     pauses: withPauses?.pauses ?? first.pauses,
     locks: withBestLocks.locks,

@@ -52,6 +52,13 @@ export const PROGRAMS: Checks = {
     full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
     short: tests("gallery/programs.system"),
   },
+  "python": {
+    does: "correct Python programs in unusual styles, with all that Gyre adds",
+    details:
+      "The short form uses Python 3.9, and the full form each version from 3.8 on. It needs commands such as python3.9, or else micromamba. It installs gevent in dist/pythons/.",
+    full: tests("tools/languages/python/styles.system"),
+    reuses: BINARY,
+  },
   "languages": {
     does: "format, lint and types of the Python, Go, Rust and Java in lib/",
     details:

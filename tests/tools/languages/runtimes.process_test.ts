@@ -424,9 +424,8 @@ posixTest(
     assertEquals(load(env, plan), env);
     assertEquals(
       pathsIn(modules),
-      ["_gyre_files.py", "_gyre_pauses", "sitecustomize.py"].map((name) =>
-        join(modules, name)
-      ),
+      ["_gyre_files.py", "_gyre_isolation", "_gyre_pauses", "sitecustomize.py"]
+        .map((name) => join(modules, name)),
     );
     assertEquals(
       ['loggyre-pauses {"waitMs":1}', "gyre-pauses {", "12345678901 2"].map(

@@ -217,6 +217,76 @@ Deno.test("JavaScript's probe names the package and its function, in Node.js and
   }
 });
 
+Deno.test("Go's probe reports although the program has replaced os.Stderr and its variables", async () => {
+  await using project = new Project();
+  write(project, {
+    "go.mod": "module app\ngo 1.21",
+    "main.go": `package main
+import "os"
+func main() { os.Stderr = os.Stdout; os.Clearenv(); println("ready"); os.Stdin.Read([]byte{0}) }`,
+  });
+  const output = `${project.dir}/node`;
+  const source = sourceOf(go, project);
+  await go.compiler!.build({ source, target: "plain", output, isProbed: true });
+  await sitesOf(withProbe(go, project.dir, output));
+});
+
+Deno.test("Rust's probe takes no signal that the program waits for", async () => {
+  await using project = new Project();
+  write(project, {
+    "main.rs": `extern "C" {
+      fn pthread_sigmask(how: i32, set: &[u64; 16], old: usize) -> i32;
+      fn sigwait(set: &[u64; 16], signal: &mut i32) -> i32;
+      fn kill(process: u32, signal: i32) -> i32;
+    }
+    const SIG_BLOCK: i32 = 0;
+    const SIGUSR1: i32 = 10;
+    fn main() {
+      let _kept = std::hint::black_box(Box::new(1));
+      let mut set = [0; 16];
+      set[0] = 1 << (SIGUSR1 - 1);
+      unsafe { pthread_sigmask(SIG_BLOCK, &set, 0) };
+      eprintln!("ready");
+      for _ in 0..6000 { // a minute
+        unsafe { kill(std::process::id(), SIGUSR1) };
+        std::thread::sleep(std::time::Duration::from_millis(10));
+        unsafe { sigwait(&set, &mut 0) };
+      }
+    }`,
+  });
+  const output = `${project.dir}/node`;
+  const source = { ...sourceOf(rust, project), file: "main.rs" };
+  await rust.compiler!.build({
+    source,
+    target: "plain",
+    output,
+    isProbed: true,
+  });
+  await sitesOf(withProbe(rust, project.dir, output));
+});
+
+Deno.test("JavaScript's probe stays out of a process whose stderr is its stdout", async () => {
+  await using project = new Project();
+  const { bin, env, requests } = withProbe(
+    javascript,
+    project.dir,
+    findProgram("node")!,
+  );
+  Deno.writeTextFileSync(requests, ".");
+  // This timer comes after the probe's first one.
+  const code = "setTimeout(() => console.log(7), 600)";
+  const { stdout } = await outcome([
+    "sh",
+    "-c",
+    '"$@" 2>&1',
+    "sh",
+    bin,
+    "-e",
+    code,
+  ], { env });
+  assertEquals(stdout, "7\n");
+});
+
 Deno.test("Node.js runs with its permission model, which forbids a probe", async () => {
   await using project = new Project();
   const node = findProgram("node")!;

@@ -28,6 +28,24 @@ Deno.test("several runs together cover what the best one covers", () => {
   assertEquals(joinCoverage([undefined]), undefined);
 });
 
+Deno.test("a pass names each kind of pause that any run has left out", () => {
+  const python: Coverage = {
+    ...TRACED,
+    runtime: "Python",
+    hasThreads: true,
+    pauses: "anywhere",
+  };
+  const joined = joinCoverage([
+    python,
+    { ...python, pauseGaps: ["signal-handlers"] },
+    { ...python, pauseGaps: ["locals", "signal-handlers"] },
+  ]);
+  assertEquals(describeBlindSpots(joined!).slice(1, -1), [
+    "races in functions that use locals() or vars() (search with Python 3.11 or later)",
+    "races inside signal handlers (Gyre doesn't pause them)",
+  ]);
+});
+
 Deno.test("each machine has its own blind spots, and leaks come last", () => {
   assertEquals(describeBlindSpots(TRACED, {}, ["latency"]), [
     "latency",

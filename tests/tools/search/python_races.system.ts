@@ -41,8 +41,8 @@ function commandFor(name: string): string {
   return `${COMMAND.exec(read(name))?.[1]} --bin ${name}`;
 }
 
-Deno.test("Python: threads are paused exactly where this version can switch them", async () => {
-  using project = projectWith("switch_points.py");
+/** Runs a script without pausing it, and returns the reports on its places. */
+async function reportsOf(project: Project, name: string) {
   const experiment = { action: null, place: null };
   const env = installPauses(project.path("."))({}, {
     seed: 1,
@@ -51,10 +51,15 @@ Deno.test("Python: threads are paused exactly where this version can switch them
     experiment,
   });
   const { stderr } = await outcome(
-    ["python3", project.path("switch_points.py")],
+    ["python3", project.path(name)],
     { env: env as Record<string, string> },
   );
-  const reports = stderr.trim().split("\n").map(readReport);
+  return stderr.trim().split("\n").map(readReport);
+}
+
+Deno.test("Python: threads are paused exactly where this version can switch them", async () => {
+  using project = projectWith("switch_points.py");
+  const reports = await reportsOf(project, "switch_points.py");
   const lines = reports.flatMap((report) =>
     report && "place" in report && report.place.name === "run"
       ? report.place.line
@@ -67,6 +72,18 @@ Deno.test("Python: threads are paused exactly where this version can switch them
     reports.filter((report) => report && "switches" in report).length,
     1,
   );
+});
+
+Deno.test("Python: a thread is paused at the start of its target, however it got that", async () => {
+  const name = "thread_starts.py";
+  using project = projectWith(name);
+  const places = (await reportsOf(project, name)).flatMap((report) =>
+    report && "place" in report && report.place.name !== "<module>"
+      ? report.place.line
+      : []
+  );
+  const starts = markedLines(name, /# start/);
+  assertEquals(starts.filter((line) => !places.includes(line)), []);
 });
 
 for (const name of byForm(["sum_across_builtin.py"], RACY)) {

@@ -87,6 +87,19 @@ test("pauses: a node gets extra time only once it has reported a thread", () =>
     assertEquals(pauses?.record, undefined);
   }));
 
+test("pauses: a result has each gap that a node has reported, once", () =>
+  inFolder(FILES, (folder) => {
+    const { pauses, start } = open(folder);
+    const gaps = () =>
+      pauses?.describe({ coverage: [{}] } as unknown as TestResult).coverage
+        ?.[0]?.pauseGaps;
+    assertEquals(gaps(), undefined);
+    for (const node of ["n0", "n1"]) {
+      start(node)?.takes('gyre-pauses {"gap":"locals"}');
+    }
+    assertEquals(gaps(), ["locals"]);
+  }));
+
 test("pauses: an experiment acts at its line in its node, and records the places and waits", () =>
   inFolder(FILES, (folder) => {
     const experiment = {

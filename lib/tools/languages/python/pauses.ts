@@ -4,12 +4,12 @@
  * environment variable, and reads its reports from stderr.
  */
 import { orElse } from "../../../util/or_else.ts";
-import type { PauseCoverage, Variables } from "../runtime.ts";
+import type { PauseCoverage, PauseGap, Variables } from "../runtime.ts";
 import type { Place } from "../shared/place.ts";
 import { installModules } from "./probe.ts";
 
 /** Matches the embedded files that the pauses need. */
-const FILES = /sitecustomize|_gyre_(files|pauses)/;
+const FILES = /sitecustomize|_gyre_(files|isolation|pauses)/;
 const VARIABLE = "GYRE_PAUSES";
 /** A report is a line of stderr with this text, and then JSON. */
 const MARKER = "gyre-pauses ";
@@ -43,6 +43,8 @@ export interface PausePlan {
 export type PauseReport =
   /** The program has started its first thread. */
   | { switches: Exclude<PauseCoverage, "none"> }
+  /** The node has left out pauses, because they weren't safe. */
+  | { gap: PauseGap }
   /**
    * A thread has come to a line for the first time. `isChosen` says whether the
    * seed has chosen that line for pauses.

@@ -9,6 +9,7 @@ import type {
   Coverage,
   Crash,
   Frame,
+  PauseGap,
   Runtime,
   Variables,
   VirtualRun,
@@ -54,6 +55,18 @@ const THREAD_ERROR = /^Exception (in|ignored in) thread /;
 /** The heading of an exception in a callback, task or future of `asyncio`. */
 const ASYNCIO_ERROR =
   /^(\S*asyncio\S*)?(Exception in callback |(Task|Future) exception was never retrieved)/;
+
+/** The races that stay hidden where pauses were left out. */
+const GAP_SPOTS: Readonly<Record<PauseGap, BlindSpot>> = {
+  "signal-handlers": {
+    bugs: "races inside signal handlers",
+    step: "Gyre doesn't pause them",
+  },
+  "locals": {
+    bugs: "races in functions that use locals() or vars()",
+    step: "search with Python 3.11 or later",
+  },
+};
 
 /** The runtime for CPython and PyPy. */
 export const python: Runtime = {
@@ -121,14 +134,17 @@ function variables(env: Variables, virtual?: VirtualRun): Variables {
 
 /** Lists the races that a search can't find. They depend on where it could pause threads. */
 function blindSpots(search: Coverage): BlindSpot[] {
-  const { hasThreads, pauses } = search;
+  const { hasThreads, pauses, pauseGaps = [] } = search;
   const racyExample = "n += 1";
   if (pauses === "none") return betweenThreads(search, racyExample);
   if (!hasThreads) return [];
   const bugs = pauses === "anywhere"
     ? "races inside libraries or without the GIL"
     : "races inside libraries, before Python 3.10, or without the GIL";
-  return [{ bugs, step: "look for shared data without a lock" }];
+  return [
+    { bugs, step: "look for shared data without a lock" },
+    ...pauseGaps.map((gap) => GAP_SPOTS[gap]),
+  ];
 }
 
 /**

@@ -13,7 +13,11 @@ import {
   readReport,
 } from "../../languages/python/pauses.ts";
 import { python } from "../../languages/python/python.ts";
-import type { PauseCoverage, Variables } from "../../languages/runtime.ts";
+import type {
+  PauseCoverage,
+  PauseGap,
+  Variables,
+} from "../../languages/runtime.ts";
 import {
   type ExperimentPlan,
   type ExperimentRecord,
@@ -71,6 +75,7 @@ export class ThreadPauses {
     waits: [],
   };
   #coverage: PauseCoverage = "none";
+  readonly #gaps = new Set<PauseGap>();
 
   /**
    * Installs the package in the run's folder. Returns `undefined` if the
@@ -107,8 +112,9 @@ export class ThreadPauses {
   /** Returns the result with the kind of pauses that the run had. */
   describe(result: TestResult): TestResult {
     const pauses = this.#coverage;
+    const pauseGaps = this.#gaps.size > 0 ? [...this.#gaps] : undefined;
     const coverage = result.coverage?.map((node) =>
-      node === undefined ? undefined : { ...node, pauses }
+      node === undefined ? undefined : { ...node, pauses, pauseGaps }
     );
     return { ...result, coverage, hasPauses: pauses !== "none" };
   }
@@ -134,6 +140,7 @@ export class ThreadPauses {
 
   #recordReport(report: PauseReport, node: string): void {
     if ("switches" in report) this.#coverage = report.switches;
+    if ("gap" in report) this.#gaps.add(report.gap);
     if ("place" in report) {
       const { place: frame, isChosen } = report;
       const place = {

@@ -78,7 +78,15 @@ function report(_error, { profile }) {
   print("end", "JavaScript");
 }
 
+/** A node may start a child with `2>&1`, and parse its output. Windows gives pipes no number. */
+function isStderrStdout() {
+  if (process.versions.deno) return false;
+  const [stdout, stderr] = [1, 2].map((fd) => fs.fstatSync(fd));
+  return stderr.ino !== 0 && stderr.ino === stdout.ino;
+}
+
 function start() {
+  if (isStderrStdout()) return;
   // A node may give up its permissions later.
   const file = fs.openSync(REQUESTS);
   const session = new (require("node:inspector").Session)();

@@ -16,6 +16,11 @@ import javax.management.ObjectName;
 public class GyreProbe extends Thread {
   private static final long POLL_MS = 500;
 
+  /** In the program's own group, the thread would count for {@link Thread#activeCount}. */
+  private GyreProbe() {
+    super(currentThread().getThreadGroup().getParent(), "gyre-probe");
+  }
+
   /** Packs this class, as the tool "jar" is often not in the PATH. */
   public static void main(String[] args) throws IOException {
     Manifest manifest = new Manifest();

@@ -35,11 +35,32 @@ static HEAP: Mutex<Heap> = Mutex::new(Heap {
     groups: Vec::new(),
 });
 
+/// Blocks all signals during a step. A new thread inherits that. Otherwise it would get the signals
+/// that the program blocks in its own threads, and they would end the process.
+#[cfg(unix)]
+fn without_signals(step: impl FnOnce()) {
+    /// This has room for the set of any system.
+    type Signals = [u64; 16];
+    const SIG_SETMASK: i32 = if cfg!(target_os = "linux") { 2 } else { 3 };
+    extern "C" {
+        fn pthread_sigmask(how: i32, new: &Signals, old: Option<&mut Signals>) -> i32;
+    }
+    let mut blocked = Signals::default();
+    unsafe { pthread_sigmask(SIG_SETMASK, &[u64::MAX; 16], Some(&mut blocked)) };
+    step();
+    unsafe { pthread_sigmask(SIG_SETMASK, &blocked, None) };
+}
+
+#[cfg(windows)]
+fn without_signals(step: impl FnOnce()) {
+    step()
+}
+
 /// Records an allocation. A size of 0 means that the memory is being freed.
 #[no_mangle]
 extern "C" fn gyre_count(address: usize, size: usize) {
     static START: Once = Once::new();
-    START.call_once(|| drop(std::thread::spawn(watch)));
+    START.call_once(|| without_signals(|| drop(std::thread::spawn(watch))));
     let Heap { live, ids, groups } = &mut *HEAP.lock().unwrap();
     if size > 0 {
         let id = *ids.entry(stack()).or_insert_with(|| {

@@ -21,15 +21,17 @@ type gyreKey struct {
 	unit  string
 }
 
+// gyreLog is set before the program can assign another file to os.Stderr.
+var gyreLog = gyreOS.Stderr
+
 var gyreSites = map[gyreKey]string{}
 
 func init() {
 	gyreRuntime.MemProfileRate = 1
-	go gyreWatch()
+	go gyreWatch(gyreOS.Getenv("GYRE_PROBE"))
 }
 
-func gyreWatch() {
-	path := gyreOS.Getenv("GYRE_PROBE")
+func gyreWatch(path string) {
 	for done := int64(0); ; gyreTime.Sleep(gyrePollMs * gyreTime.Millisecond) {
 		info, err := gyreOS.Stat(path)
 		if path == "" { // WebAssembly has no shared files
@@ -66,9 +68,9 @@ func gyreReport() {
 		add(record.Stack0, "goroutine", 1, 2048) // its smallest stack
 	}
 	for site, sum := range live {
-		gyreFmt.Fprintf(gyreOS.Stderr, "gyre-probe\t%d\t%d\t%s\n", sum[0], sum[1], site)
+		gyreFmt.Fprintf(gyreLog, "gyre-probe\t%d\t%d\t%s\n", sum[0], sum[1], site)
 	}
-	gyreFmt.Fprint(gyreOS.Stderr, "gyre-probe\tend\tGo\n")
+	gyreFmt.Fprint(gyreLog, "gyre-probe\tend\tGo\n")
 }
 
 func gyreSite(key gyreKey) string {

@@ -6,13 +6,15 @@ It imports little until the report, because each file delays the node's start.
 from __future__ import annotations
 
 import _signal  # type: ignore[import-not-found]
-import _thread
 import atexit
 import os
 import sys
-import time
 
 from _gyre_files import is_own
+from _gyre_isolation.imports import StandardImports
+from _gyre_isolation.originals import get_ident, settrace, sleep
+from _gyre_isolation.threads import start_hidden_thread, wrap_new_threads
+from _gyre_isolation.variables import can_trace, keep_variables
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -43,7 +45,6 @@ steps = 0
 last_thread = 0
 # Lines may run unseen in a forked process, or under another tracer.
 sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
-set_trace = sys.settrace
 
 
 def callers(frame: FrameType | None) -> list[FrameType]:
@@ -64,7 +65,8 @@ def stack_of(frames: list[FrameType]) -> Stack:
 
 def sender() -> Stack:
     """Returns the present calls, followed by those that created the present task."""
-    frames = callers(sys._getframe())
+    # With its own frame, the list would be in a cycle, and keep all variables alive.
+    frames = callers(sys._getframe(1))
     try:
         coroutine = sys.modules["asyncio"].current_task().get_coro()
         inside = frames[: frames.index(coroutine.cr_frame) + 1]
@@ -86,6 +88,12 @@ def record(data: str | bytes) -> None:
         byte_writes.append((index, bytes(data).decode(errors="replace")))
 
 
+def replace_until_exit(owner: Any, name: str, function: Any) -> None:
+    """Finalizers may still write when Python has cleared the observer's variables."""
+    atexit.register(setattr, owner, name, getattr(owner, name))
+    setattr(owner, name, function)
+
+
 def watch_stream(stream: Any) -> None:
     write = stream.write
 
@@ -93,7 +101,7 @@ def watch_stream(stream: Any) -> None:
         record(data)
         return write(data)
 
-    stream.write = recording_write
+    replace_until_exit(stream, "write", recording_write)
 
 
 def recording_os_write(fd: int, data: Any, write: Callable[..., int] = os.write) -> int:
@@ -103,19 +111,24 @@ def recording_os_write(fd: int, data: Any, write: Callable[..., int] = os.write)
     return count
 
 
+@keep_variables
 def trace_call(frame: FrameType, event: str, argument: Any) -> Any:
     code = frame.f_code
     if not is_own(code.co_filename):
+        return None
+    if not can_trace(code):
+        lose_sight()
         return None
     if code.co_name == "<module>":
         modules.append(code)
     return trace_line
 
 
+@keep_variables
 def trace_line(frame: FrameType, event: str, argument: Any) -> Any:
     global steps, last_thread
     steps += 1
-    last_thread = _thread.get_ident()
+    last_thread = get_ident()
     ran.add((frame.f_code.co_filename, frame.f_lineno))
     return trace_line
 
@@ -128,40 +141,35 @@ def lose_sight() -> None:
 def replace_trace(function: Any) -> None:
     if function is not trace_call:
         lose_sight()
-    set_trace(function)
+    settrace(function)
 
 
-def trace_threads(name: str) -> None:
-    """Replaces a function that starts threads. The module threading uses it, too."""
-    start_thread = getattr(_thread, name)
+def with_trace(function: Callable[..., Any]) -> Callable[..., Any]:
+    def run(*args: Any, **keywords: Any) -> None:
+        settrace(trace_call)
+        function(*args, **keywords)
 
-    def start_traced(function: Any, *args: Any, **options: Any) -> Any:
-        def run(*args: Any, **keywords: Any) -> None:
-            set_trace(trace_call)
-            function(*args, **keywords)
-
-        return start_thread(run, *args, **options)
-
-    setattr(_thread, name, start_traced)
+    return run
 
 
 def looping_thread() -> int | None:
     steps_before, recorded_before = steps, recorded
-    time.sleep(LOOP_SECONDS)
+    sleep(LOOP_SECONDS)
     is_busy = steps - steps_before >= LOOP_LINES and recorded == recorded_before
     return last_thread if is_busy else None
 
 
 def start(folder: str) -> None:
     def report(frame: FrameType | None = None, looping: int | None = None) -> None:
-        frames = {**sys._current_frames(), _thread.get_ident(): frame}
+        frames = {**sys._current_frames(), get_ident(): frame}
         running = stack_of(callers(frames.pop(looping, None))) if looping else ()
-        set_trace(None)
-        # One of the user's files may have the name of a standard module.
-        sys.path[:] = [path for path in sys.path if not is_own(path + os.sep)]
-        from .report import write_report
+        settrace(None)
+        loaded = list(sys.modules.values())
+        with StandardImports():
+            from .report import write_report
 
-        write_report(folder, [callers(one) for one in frames.values()], running)
+            threads = [callers(one) for one in frames.values()]
+            write_report(folder, threads, running, loaded)
 
     def end(frame: FrameType | None, looping: int | None = None) -> None:
         try:
@@ -171,13 +179,12 @@ def start(folder: str) -> None:
 
     def await_end() -> None:
         while not os.path.exists(f"{folder}/end"):
-            time.sleep(POLL_SECONDS)
+            sleep(POLL_SECONDS)
         end(None, looping_thread())
 
     if os.environ["GYRE_REAL_TIME"] == "1":
         open(f"{folder}/watching", "w").close()
-        # threading doesn't list this thread, so a node that joins all can end.
-        _thread.start_new_thread(await_end, ())
+        start_hidden_thread(await_end)
     else:
         _signal.signal(_signal.SIGQUIT, lambda _, frame: end(frame))
     atexit.register(report)
@@ -186,16 +193,12 @@ def start(folder: str) -> None:
     sys.set_coroutine_origin_tracking_depth(ORIGIN_DEPTH)
     watch_stream(sys.stdout)
     watch_stream(sys.stdout.buffer)
-    os.write = recording_os_write
+    replace_until_exit(os, "write", recording_os_write)
     if sees_all_lines:
         trace_lines()
 
 
 def trace_lines() -> None:
-    for name in ("start_new_thread", "start_joinable_thread"):
-        if hasattr(_thread, name):
-            trace_threads(name)
-    if "threading" in sys.modules:
-        sys.modules["threading"].settrace(trace_call)
+    wrap_new_threads(with_trace)
     sys.settrace = replace_trace
-    set_trace(trace_call)
+    settrace(trace_call)

@@ -8,7 +8,7 @@ import json
 import os
 import sys
 import traceback
-from types import CodeType, FrameType
+from types import CodeType, FrameType, ModuleType
 from typing import Any, Iterable, Sequence, Tuple
 
 from _gyre_files import is_own
@@ -28,7 +28,10 @@ Call = Tuple[str, int, str]
 
 
 def write_report(
-    folder: str, threads: list[list[FrameType]], running: Sequence[Call]
+    folder: str,
+    threads: list[list[FrameType]],
+    running: Sequence[Call],
+    loaded: list[ModuleType],
 ) -> None:
     writes = [*text_writes, (0, "\n"), *byte_writes] if stacks else []
     threads = threads + tasks()
@@ -37,7 +40,7 @@ def write_report(
         "runtime": "Python",
         "stacks": [places_of(stack) for stack in list(stacks)],
         "writes": writes,
-        "files": own_files(),
+        "files": own_files(loaded),
         "waiting": [places_of(stack_of(frames)) for frames in handlers],
         "parked": [],
         "sleeping": [],
@@ -51,11 +54,11 @@ def write_report(
     if sees_all_lines and "multiprocessing.spawn" not in sys.modules:
         report["counts"] = [counts_of(module) for module in modules]
     with open(f"{folder}/python-{os.getpid()}.json", "w") as file:
-        file.write(json.dumps(report))
+        file.write(json.JSONEncoder().encode(report))  # dumps may be replaced.
 
 
-def own_files() -> list[str]:
-    files = [str(getattr(one, "__file__", "")) for one in list(sys.modules.values())]
+def own_files(loaded: list[ModuleType]) -> list[str]:
+    files = [str(getattr(one, "__file__", "")) for one in loaded]
     return [os.path.abspath(one) for one in files if one[-3:] == ".py" and is_own(one)]
 
 

@@ -6,47 +6,63 @@ program starts a thread, so a program without threads runs at full speed.
 
 from __future__ import annotations
 
-import _thread
+import os
 import sys
 
 from _gyre_files import is_own
+from _gyre_isolation import log, originals
+from _gyre_isolation.threads import wrap_new_threads
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import FrameType
     from typing import Any, Callable
 
+    Function = Callable[..., Any]
 
-def await_threads(set_trace: Callable[[Any], None]) -> None:
-    """Replaces the functions that start threads. The module threading uses them."""
-    if sys.implementation.name != "cpython":
-        return
-    threading = sys.modules.get("threading")
-    for name in ("start_new_thread", "start_joinable_thread"):
-        if hasattr(_thread, name):
-            start = with_pauses(getattr(_thread, name), set_trace)
-            setattr(_thread, name, start)
-            if hasattr(threading, f"_{name}"):
-                setattr(threading, f"_{name}", start)
+# The program may change its environment before it starts a thread.
+PLAN = os.environ["GYRE_PAUSES"]
+
+# Prepares the function of a new thread. The first thread sets it.
+prepare: Callable[[Function], Function] | None = None
 
 
-def with_pauses(
-    start_thread: Callable[..., Any], set_trace: Callable[[Any], None]
-) -> Callable[..., Any]:
-    def start(function: Callable[..., Any], *args: Any, **options: Any) -> Any:
-        if is_called_by_asyncio(sys._getframe()):
-            return start_thread(function, *args, **options)
-        if sys.version_info >= (3, 12):
-            from .monitoring import monitor_threads
+def await_threads() -> None:
+    # A .pth file can load gevent even before Gyre's code.
+    has_real_sleep = isinstance(originals.sleep, type(len))
+    if sys.implementation.name == "cpython" and has_real_sleep:
+        wrap_new_threads(with_pauses)
 
-            monitor_threads()
-        else:
-            from .tracing import trace_threads
 
-            function = trace_threads(function, set_trace)
-        return start_thread(function, *args, **options)
+def with_pauses(function: Function) -> Function:
+    global prepare
+    if is_called_by_asyncio(sys._getframe()):
+        return function
+    if prepare is None:
+        prepare = unchanged  # Another thread may get here during the imports.
+        prepare = start_pauses()
+    return prepare(function)
 
-    return start
+
+def start_pauses() -> Callable[[Function], Function]:
+    """Without a report from here, a pass says that threads were not paused."""
+    if not log.leads_to_gyre():
+        return unchanged
+    try:
+        from _gyre_isolation.imports import StandardImports
+
+        with StandardImports():
+            if sys.version_info >= (3, 12):
+                from .monitoring import start
+            else:
+                from .tracing import start
+        return start()
+    except Exception:
+        return unchanged  # For example, the program may have no free descriptor.
+
+
+def unchanged(function: Function) -> Function:
+    return function
 
 
 def is_called_by_asyncio(frame: FrameType | None) -> bool:

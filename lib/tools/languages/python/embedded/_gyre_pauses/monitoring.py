@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import atexit
 import sys
 from functools import lru_cache
 
 from _gyre_files import is_own
 
-from .pauses import begin, count_point, reach
+from . import unchanged
+from .pauses import begin, count_point, reach, reach_start
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import CodeType, FrameType
-    from typing import Any
+    from typing import Any, Callable
+
+    from . import Function
 
 monitoring: Any = vars(sys)["monitoring"]
 EVENTS = monitoring.events
@@ -26,19 +30,24 @@ NEVER_SWITCH = (len, isinstance, type, list.append)
 watched: set[CodeType] = set()
 
 
-def monitor_threads() -> None:
-    if monitoring.get_tool(TOOL) is not None:
-        return
-    begin()
+def start() -> Callable[[Function], Function]:
+    """Monitors all present and future threads, so a new one needs no preparation."""
     monitoring.use_tool_id(TOOL, "gyre")
-    monitoring.register_callback(TOOL, EVENTS.PY_START, on_start)
-    monitoring.register_callback(TOOL, EVENTS.JUMP, on_jump)
-    monitoring.register_callback(TOOL, EVENTS.C_RETURN, on_return_from_c)
+    begin()
+    for event, callback in (
+        (EVENTS.PY_START, on_start),
+        (EVENTS.JUMP, on_jump),
+        (EVENTS.C_RETURN, on_return_from_c),
+    ):
+        monitoring.register_callback(TOOL, event, callback)
+        # Finalizers may still run when Python has cleared the variables of this module.
+        atexit.register(monitoring.register_callback, TOOL, event, None)
     monitoring.set_events(TOOL, EVENTS.PY_START)
     frame: FrameType | None = sys._getframe()
     while frame:
         watch(frame.f_code)
         frame = frame.f_back
+    return unchanged
 
 
 def watch(code: CodeType) -> None:
@@ -51,9 +60,7 @@ def on_start(code: CodeType, offset: int) -> Any:
     if not count_point():
         return monitoring.DISABLE
     watch(code)
-    caller = sys._getframe(1).f_back
-    if caller and is_own(caller.f_code.co_filename):
-        reach(caller.f_code, caller.f_lineno)
+    reach_start(sys._getframe(1))
     return None
 
 

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-import _thread
 import json
 import os
 import sys
-from time import monotonic, sleep
+
+from _gyre_files import is_own
+from _gyre_isolation import originals
+from _gyre_isolation.log import STDERR
+from _gyre_isolation.originals import count_threads, monotonic, sleep
+
+from . import PLAN
+from .signals import is_in_signal_handler
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from types import CodeType
+    from types import CodeType, FrameType
     from typing import Any, Callable
 
 MARKER = "gyre-pauses "
@@ -24,19 +30,35 @@ MAX_POINTS = 50_000
 # Gyre's own functions run between any two instructions, and Python could switch threads
 # in them. With this interval, it switches only if a thread waits or is paused.
 SWITCH_INTERVAL = 1.0
+# Gyre's own calls count towards the limit for recursion, which grows by this much.
+OWN_DEPTH = 20
+# The flags of a coroutine and of an asynchronous generator.
+IS_ASYNC = 0x80 | 0x200
 
-plan = json.loads(os.environ["GYRE_PAUSES"])
+# The program may have replaced json.loads and json.dumps.
+plan = json.JSONDecoder().decode(PLAN)
+encode = json.JSONEncoder().encode
 points_left = MAX_POINTS
 usual_interval = sys.getswitchinterval()
 # The time from which the pauses so far no longer count.
 repaid_at = 0.0
 # How often threads have come to each line, by file and line.
 visits: dict[tuple[str, int], int] = {}
+# The kinds of code in which pauses were left out.
+gaps: set[str] = set()
 
 
 def begin() -> None:
     sys.setswitchinterval(SWITCH_INTERVAL)
+    sys.setrecursionlimit(sys.getrecursionlimit() + OWN_DEPTH)
     report({"switches": "anywhere" if sys.version_info < (3, 10) else "at-calls"})
+
+
+def leave_out(gap: str) -> None:
+    """Reports that pauses aren't safe in some kind of code."""
+    if gap not in gaps:
+        gaps.add(gap)
+        report({"gap": gap})
 
 
 def is_active() -> bool:
@@ -53,9 +75,23 @@ def count_point() -> bool:
     return is_active()
 
 
+def reach_start(frame: FrameType) -> None:
+    """Called at the start of any function. It counts as the line of the user's call.
+
+    If a library calls the user's function, such as the target of a thread, it counts as
+    the function's first line.
+    """
+    code, caller = frame.f_code, frame.f_back
+    if caller and is_own(caller.f_code.co_filename):
+        reach(caller.f_code, caller.f_lineno)
+    elif is_own(code.co_filename) and code.co_name != "<module>":
+        if not code.co_flags & IS_ASYNC:
+            reach(code, code.co_firstlineno)
+
+
 def reach(code: CodeType, line: int | None) -> None:
     """Called in a line of the user's code at which Python could switch threads."""
-    if not line or _thread._count() == 0:
+    if not line or count_threads() == 0:
         return
     place = (code.co_filename, line)
     visit = visits[place] = visits.get(place, 0) + 1
@@ -79,6 +115,9 @@ def pause(action: str, line: int, visit: int) -> None:
     now = monotonic()
     luck = draw(line, visit)
     if luck < 0.5 or repaid_at > now + PERIOD:
+        return
+    if is_in_signal_handler(sys._getframe()):
+        leave_out("signal-handlers")
         return
     # An experiment needs pauses that are at least as long as those of the failure.
     seconds = plan["maxMs"] / 1000 * (1 if "experiment" in plan else luck)
@@ -108,10 +147,10 @@ def find_writer() -> Callable[[bytes], int]:
             from ctypes import PyDLL, c_size_t
 
             write_with_gil = PyDLL(None).write
-            return lambda line: write_with_gil(2, line, c_size_t(len(line)))
+            return lambda line: write_with_gil(STDERR, line, c_size_t(len(line)))
         except (ImportError, OSError, TypeError, AttributeError):
             pass  # Windows has no such function, and some builds lack ctypes.
-    return lambda line: os.write(2, line)
+    return lambda line: originals.write(STDERR, line)
 
 
 write = find_writer()
@@ -119,6 +158,6 @@ write = find_writer()
 
 def report(fields: dict[str, Any]) -> None:
     try:
-        write(f"{MARKER}{json.dumps(fields)}\n".encode())
+        write(f"{MARKER}{encode(fields)}\n".encode())
     except OSError:
         pass  # The program has closed stderr. A pass then says what is unchecked.

@@ -2,11 +2,23 @@
 
 from __future__ import annotations
 
+import atexit
 import sys
+from functools import partial
 
 from _gyre_files import is_own
+from _gyre_isolation.originals import gettrace, settrace
+from _gyre_isolation.variables import can_trace, keep_variables
 
-from .pauses import begin, count_point, is_active, reach
+from .pauses import (
+    IS_ASYNC,
+    begin,
+    count_point,
+    is_active,
+    leave_out,
+    reach,
+    reach_start,
+)
 from .switch_points import (
     IF_CALLED_C,
     IF_JUMPED_BACK,
@@ -19,32 +31,67 @@ if TYPE_CHECKING:
     from types import FrameType
     from typing import Any, Callable
 
-# The flags of a coroutine and of an asynchronous generator.
-IS_ASYNC = 0x80 | 0x200
-
-begin()
+    from . import Function
 
 
-def trace_threads(
-    function: Callable[..., Any], set_trace: Callable[[Any], None]
-) -> Callable[..., Any]:
+def start() -> Callable[[Function], Function]:
+    """Returns the function that prepares each new thread."""
+    begin()
+    share_tracing()
+    atexit.register(stop)
+    return trace_threads
+
+
+def stop() -> None:
+    """Finalizers may still run when Python has cleared the variables of this module."""
+    current = gettrace()
+    if isinstance(current, PausingTrace):
+        settrace(current.tracer.other)
+
+
+def share_tracing() -> None:
+    """A thread has only one trace function. So the program's goes behind Gyre's."""
+    set_their_trace = sys.settrace  # The observer may have replaced it.
+
+    def set_trace(function: Any) -> None:
+        current = gettrace()
+        set_their_trace(function)
+        if isinstance(current, PausingTrace):
+            current.tracer.other = function
+            settrace(current)
+
+    def get_trace() -> Any:
+        current = gettrace()
+        return current.tracer.other if isinstance(current, PausingTrace) else current
+
+    sys.settrace, sys.gettrace = set_trace, get_trace
+
+
+def trace_threads(function: Function) -> Function:
     """Traces this thread, and returns a function for a new one that traces itself."""
 
     def run(*args: Any, **keywords: Any) -> Any:
-        Tracer(set_trace).start()
+        Tracer().start()
         return function(*args, **keywords)
 
-    if not isinstance(getattr(sys.gettrace(), "__self__", None), Tracer):
-        Tracer(set_trace).start()
+    if not is_active():
+        return function
+    if not isinstance(gettrace(), PausingTrace):
+        Tracer().start()
     return run
 
 
-class Tracer:
-    """Traces one thread. An earlier tracer, such as the observer's, keeps working."""
+class PausingTrace(partial):  # type: ignore[type-arg]
+    """The trace function of a Tracer."""
 
-    def __init__(self, set_trace: Callable[[Any], None]) -> None:
-        self.set_trace = set_trace
-        self.earlier: Any = sys.gettrace()
+    tracer: Tracer
+
+
+class Tracer:
+    """Traces one thread. Another tracer, such as the observer's, keeps working."""
+
+    def __init__(self) -> None:
+        self.other: Any = gettrace()
         self.has_run_python = False
 
     def start(self) -> None:
@@ -52,33 +99,46 @@ class Tracer:
         while frame:
             frame.f_trace = self.follow(frame, frame.f_trace)
             frame = frame.f_back
-        self.set_trace(self.on_call)
+        trace = PausingTrace(keep_variables(self.on_call))
+        trace.tracer = self
+        settrace(trace)
+
+    def leave(self, frame: FrameType | None) -> None:
+        settrace(self.other)
+        # Before 3.10, only tracing updates the line of a frame that has a tracer.
+        while frame and self.other is None:
+            frame.f_trace = None
+            frame = frame.f_back
 
     def on_call(self, frame: FrameType, event: str, argument: Any) -> Any:
-        earlier = self.earlier and self.earlier(frame, event, argument)
+        other = self.other and self.other(frame, event, argument)
         if not count_point():
-            self.set_trace(self.earlier)
-            return earlier
-        code, caller = frame.f_code, frame.f_back
+            self.leave(frame)
+            return other
+        code = frame.f_code
         # Python doesn't switch when a coroutine goes on after an await.
-        if caller and is_own(caller.f_code.co_filename):
-            if not code.co_flags & IS_ASYNC and not is_guarded(code, 0):
-                reach(caller.f_code, caller.f_lineno)
+        if not code.co_flags & IS_ASYNC and not is_guarded(code, 0):
+            reach_start(frame)
         self.has_run_python = True
-        return self.follow(frame, earlier)
+        return self.follow(frame, other)
 
-    def follow(self, frame: FrameType, earlier: Any) -> Any:
+    def follow(self, frame: FrameType, other: Any) -> Any:
         """Returns the tracer for the events in one frame."""
         code = frame.f_code
         if not is_own(code.co_filename):
-            return earlier
+            return other
+        if not can_trace(code):
+            leave_out("locals")
+            return other
         points = find_switch_points(code)
         previous = -1
 
+        @keep_variables
         def on_event(frame: FrameType, event: str, argument: Any) -> Any:
-            nonlocal previous, earlier
+            nonlocal previous, other
             if event != "opcode":
-                earlier = earlier and earlier(frame, event, argument)
+                if other and self.other:
+                    other = other(frame, event, argument) or other
                 if event in ("exception", "return"):
                     previous, self.has_run_python = -1, True
                 return on_event
@@ -92,7 +152,7 @@ class Tracer:
             return on_event
 
         frame.f_trace_opcodes = True
-        frame.f_trace_lines = earlier is not None
+        frame.f_trace_lines = other is not None
         return on_event
 
     def holds(self, condition: str, previous: int, offset: int) -> bool:

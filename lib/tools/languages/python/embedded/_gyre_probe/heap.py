@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from time import sleep  # gevent later replaces the function in its module.
 from typing import Any
+
+from _gyre_isolation.originals import sleep
 
 from .layout import Layout
 

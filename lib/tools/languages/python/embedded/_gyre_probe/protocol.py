@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import gc
 import os
-from time import sleep  # gevent later replaces the function in its module.
+
+from _gyre_isolation import log, originals
 
 from .report import report
 
@@ -15,9 +16,10 @@ POLL_MS = 500
 def watch(path: str) -> None:
     done = 0
     while True:
-        sleep(POLL_MS / 1000)
+        originals.sleep(POLL_MS / 1000)
         requests = os.stat(path).st_size
-        if requests > done:
+        # Any other pipe may lead to a launcher that passes the report on.
+        if requests > done and not log.is_stdout():
             try:
                 answer()
                 done = requests
@@ -43,4 +45,4 @@ def answer() -> None:
 
 
 def write(fields: list[object]) -> None:
-    os.write(2, os.fsencode(MARK + "\t".join(map(str, fields)) + "\n"))
+    originals.write(log.STDERR, os.fsencode(MARK + "\t".join(map(str, fields)) + "\n"))

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import gc
 import sys
-from _thread import get_ident  # gevent later replaces the function in its module.
 from types import CoroutineType, FrameType
 from typing import Any
+
+from _gyre_isolation.originals import get_ident
 
 from .heap import Heap
 from .layout import NUMBERS

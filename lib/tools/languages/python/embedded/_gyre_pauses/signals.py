@@ -1,0 +1,24 @@
+"""Recognizes signal handlers. During a pause, the next signal would reenter one."""
+
+from __future__ import annotations
+
+import _signal  # type: ignore[import-not-found]
+from functools import partial
+from types import CodeType, FrameType, FunctionType, MethodType
+
+
+def is_in_signal_handler(frame: FrameType | None) -> bool:
+    handlers = {code_of(_signal.getsignal(one)) for one in range(1, _signal.NSIG)}
+    while frame:
+        if frame.f_code in handlers:
+            return True
+        frame = frame.f_back
+    return False
+
+
+def code_of(handler: object) -> CodeType | None:
+    if isinstance(handler, partial):
+        return code_of(handler.func)
+    if isinstance(handler, MethodType):
+        return code_of(handler.__func__)
+    return handler.__code__ if isinstance(handler, FunctionType) else None
