@@ -17,17 +17,18 @@ import {
   withProgram,
 } from "../../lib/commands/shared/challenges/edit_request.ts";
 import {
-  describeRepeat,
   takesValue,
   withoutSwitch,
-  withSeed,
 } from "../../lib/commands/shared/challenges/raw_arguments.ts";
-import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { SIM } from "../../lib/commands/sim/flags.ts";
 import {
   changeFlags,
-  formatRepeatCommand,
-} from "../../lib/commands/sim/repeat_command.ts";
+  describeRepeat,
+  withSeed,
+} from "../../lib/commands/shared/suggestions/same_command.ts";
+import { shellCommand } from "../../lib/commands/shared/suggestions/typed_command.ts";
+import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
+import { keepLastNode } from "../../lib/commands/sim/arguments.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { quoted } from "../../lib/util/shell.ts";
@@ -155,14 +156,14 @@ Deno.test("arguments: added and removed flags never touch those of the program",
 
 Deno.test("arguments: a repeat gets the seed and the date that it lacks", () => {
   const repeat = (line: string, date?: string) =>
-    withSeed(words(line), { seed: 5, date });
+    withSeed(words(line), { seed: 5, date }).join(" ");
   assertEquals([
     repeat("1 -- --seed"),
     repeat("1 --seed=1", "2026-01-01"),
     repeat("1 --date d", "2026-01-01"),
   ], [
     "1 --seed 5 -- --seed",
-    `1 ${quoted("--seed=1")} --date 2026-01-01`,
+    "1 --seed=1 --date 2026-01-01",
     "1 --date d --seed 5",
   ]);
   assertEquals(
@@ -180,6 +181,7 @@ Deno.test("arguments: gyre sim replaces a flag in both spellings, with its value
   } as const;
   assertEquals(
     changeFlags(
+      SIM.flags,
       words("--seed 1 --json 3c --seeds=9 --ops 3 -- --seed"),
       changes,
     ),
@@ -233,13 +235,13 @@ Deno.test("grades: an interruption outweighs a refusal, which outweighs any verd
 
 Deno.test("the command that repeats a run quotes its arguments, but not its start", () => {
   assertEquals(
-    formatRepeatCommand("gyre sim", ["--bin", "my node"], { seed: "2" }),
+    shellCommand("gyre sim", ["--bin", "my node", "--seed", "2"]),
     `gyre sim --bin ${quoted("my node")} --seed 2`,
   );
 });
 
 Deno.test("the command that repeats a run names only the last --node", () => {
-  const repeat = (line: string) => changeFlags(line.split(" "), {}).join(" ");
+  const repeat = (line: string) => keepLastNode(line.split(" ")).join(" ");
   assertEquals(repeat("--node a.ts 3b --node b.ts"), "3b --node b.ts");
   assertEquals(repeat("--node=a.ts 3b --node b.ts"), "3b --node b.ts");
   assertEquals(repeat("--node a.ts --node=b.ts"), repeat("--node=b.ts"));

@@ -9,7 +9,6 @@ import {
 import { runCommandIn } from "../../lib/commands/shared/dispatcher.ts";
 import { withNodeAsBin } from "../../lib/commands/shared/challenges/node_flag.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
-import { simArguments } from "../../lib/commands/test/to_sim.ts";
 import { BRIEF } from "../../lib/tools/report/story/style.ts";
 import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { resultWith, storedIn } from "../support/results.ts";
@@ -82,23 +81,6 @@ posixTest(
       place,
       `Repeat: ${repeat}`,
     ]);
-  },
-);
-
-posixTest(
-  "test: gyre sim gets the workload, the variables and the nodes as the user has named them",
-  () => {
-    const named = { bin: "a", args: ["x"], env: { A: "1" } };
-    const test = { workload: "echo", nodeIds: ["p", "q"], bin: "built", named };
-    const start = "--bin a --env A=1";
-    return checkTable(
-      (line) => simArguments(requestOf(TEST, line), test as never).join(" "),
-      {
-        "1 --seed 1 --rate 5": `1 ${start} -- x`,
-        "-w echo --node-count 2": `-w echo ${start} --nodes 2 -- x`,
-        "1 --nodes p,q --latency 5": `1 ${start} --nodes p,q --latency 5 -- x`,
-      },
-    );
   },
 );
 

@@ -42,7 +42,7 @@ async function stepsOf(
     logs: new TimedLogs(),
     invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     repeat: "gyre test 1",
-    args: "test 1",
+    args: ["test", "1"],
     openStore: () => store,
     observe: () => Promise.resolve(void step("repeat")),
     play: () => Promise.reject(),
@@ -75,7 +75,7 @@ test("conclude: the first line comes before the files, and those before the repe
 test("conclude: a row gets a command in place of the repeat", async () => {
   const { steps, forLines } = await stepsOf(() => false);
   assertEquals(steps.filter((step) => /repeat|lines/.test(step)), []);
-  assertEquals(forLines, "test 1");
+  assertEquals(forLines, ["test", "1"]);
 });
 
 test("conclude: Ctrl-C after the first line keeps the grade and the first files", async () => {

@@ -36,7 +36,7 @@ export function requestOf<T extends Flags>(
 export function newRound(changes: Partial<Round> = {}): Round {
   const journal = join(folderWith(), "journal");
   const lists = { args: [], failed: [], passed: [], changed: [], said: [] };
-  return { journal, ...lists, ...changes };
+  return { journal, isSeedDrawn: false, ...lists, ...changes };
 }
 
 /** Replaces the computer with a free one that has a tracer, runs `program`, and stores runs in a temporary folder. */

@@ -222,7 +222,7 @@ test("test: only changes that matter make a challenge unofficial, and those go t
     "3b",
     "--bin",
     DENO,
-    ...words("--env A=1 --nodes 2 --latency 5 -- x"),
+    ...words("--env A=1 --nodes 2 --latency 5 --strict -- x"),
   ]);
   assertEquals((await prepared("-w echo --nodes a,b")).sim, [
     "-w",

@@ -20,7 +20,7 @@ import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { readProgramSearch } from "../../lib/commands/sim/program_options.ts";
 import { toShownRun } from "../../lib/commands/sim/shown_run.ts";
-import { canShrink } from "../../lib/commands/test/to_sim.ts";
+import { canShrink } from "../../lib/commands/test/can_shrink.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import {
   type Ending,
@@ -98,16 +98,16 @@ Deno.test("table: the totals count passes with a reservation apart", () => {
 
 Deno.test("table: a row without source lines names the command that finds them, if Gyre's is known", () => {
   const run = diagnosedResult(testOn(["1"], [WRONG]).summary);
-  const advice = (forLines: string | undefined, gyre: string | undefined) =>
+  const advice = (forLines: string[] | undefined, gyre: string | undefined) =>
     formatRowSection(
       { id: "1", program: "a", result: { ...run, forLines } },
       gyre,
     )
       .split("\n").filter((line) => line.startsWith("To run it again"));
-  assertEquals(advice("test 1", "gyre"), [
+  assertEquals(advice(["test", "1"], "gyre"), [
     "To run it again, and look for the lines of your code: gyre test 1",
   ]);
-  assertEquals([advice(undefined, "gyre"), advice("test 1", undefined)], [
+  assertEquals([advice(undefined, "gyre"), advice(["test", "1"], undefined)], [
     [],
     [],
   ]);
@@ -240,16 +240,21 @@ posixTest(
     const found = { played, flags: {}, searched: { facts: {} } };
     const run = toShownRun(found as never, {
       challenge: { id: "1", changed: ["nodes"] },
-      commandWith: (_, start = "gyre sim") => `${start} 1`,
+      simWords: "gyre sim",
+      args: ["1"],
       directory: folderWith(),
       invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     });
-    assertEquals([run.args, run.repeat, run.grading], ["sim 1", "gyre sim 1", {
-      command: "gyre sim 1",
-      seed: 1,
-      challenge: { id: "1", changed: ["nodes"] },
-      strict: false,
-    }]);
+    assertEquals([run.args, run.repeat, run.grading], [
+      ["sim", "1"],
+      "gyre sim 1",
+      {
+        command: "gyre sim 1",
+        seed: 1,
+        challenge: { id: "1", changed: ["nodes"] },
+        strict: false,
+      },
+    ]);
     const { directory } = run.openStore();
     assertEquals(
       options.nodeIds.map((id) =>
@@ -284,7 +289,7 @@ async function concluded(
     logs: new TimedLogs(),
     invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     repeat: "gyre test 1",
-    args: "test 1",
+    args: ["test", "1"],
     openStore: () => store,
     play: () => Promise.reject(),
     ...changes(store.directory),

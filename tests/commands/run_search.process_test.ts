@@ -6,7 +6,7 @@ import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
 import { runExperiment } from "../../lib/commands/leaks/run.ts";
 import type { RunContext } from "../../lib/commands/shared/challenges/command.ts";
-import { describeRepeat } from "../../lib/commands/shared/challenges/raw_arguments.ts";
+import { describeRepeat } from "../../lib/commands/shared/suggestions/same_command.ts";
 import { simCommand, type SimOptions } from "../../lib/commands/sim/command.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { sim } from "../../lib/commands/sim/main.ts";

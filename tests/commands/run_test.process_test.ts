@@ -1,7 +1,7 @@
 /** One run of `gyre test`, with and without `--samples`, on a made-up computer. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { RunContext } from "../../lib/commands/shared/challenges/command.ts";
 import { eventsIn, type Round } from "../../lib/commands/shared/round/round.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
@@ -9,6 +9,7 @@ import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { prepareTest } from "../../lib/commands/test/prepare.ts";
 import type { GradedTest } from "../../lib/commands/test/run.ts";
 import { readSamples } from "../../lib/commands/test/samples/files.ts";
+import type { Summary } from "../../lib/tools/diagnosis/analysis/summary.ts";
 import { statementLines } from "../../lib/tools/diagnosis/words/note.ts";
 import { jvm } from "../../lib/tools/languages/jvm/jvm.ts";
 import { MachineError } from "../../lib/tools/process/machine.ts";
@@ -17,7 +18,10 @@ import {
   NOT_RUN,
   runOf,
 } from "../../lib/tools/report/terminal/command_result.ts";
+import { findSplittingSeed } from "../../lib/tools/runner/splitting_seed.ts";
 import { quoted } from "../../lib/util/shell.ts";
+import { replaced } from "../support/replaced.ts";
+import { testCommand } from "../support/test_command.ts";
 import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { fakeMachine, type FakeProgram } from "../tools/runner/fake_machine.ts";
 import { checkTable } from "./check_table.ts";
@@ -54,6 +58,35 @@ async function run(line: string, { round, context, graded }: {
   const { grade } = result.ending;
   return { task, result, grade, notes, lines: statementLines(result.lines) };
 }
+
+posixTest(
+  "test: a seed that Gyre draws has a split, also in a watch, and the user's seed stays",
+  async () => {
+    using _ = fakeComputer();
+    // Seed 1 has no split.
+    using _draws = replaced(Math, { random: () => 1.5e-6 });
+    const line =
+      "-w echo --node-count 5 --nemesis partition --time-limit 20 --rate 0.2";
+    const seedOf = async (flags: string, round?: Round) => {
+      const { result } = await run(`${line} ${flags}`, { round });
+      const { seed, command } = runOf(result)!.json as Summary;
+      return `${seed}, ${/--seed \d+/.exec(command) ?? "no flag"}`;
+    };
+    const next = findSplittingSeed(testCommand(line.split(" ")).options, 1);
+    assert(next > 1);
+    assertEquals([
+      await seedOf(""),
+      await seedOf("--seed 1"),
+      await seedOf("--seed 1", newRound()),
+      await seedOf("--seed 1", newRound({ isSeedDrawn: true })),
+    ], [
+      `${next}, no flag`,
+      "1, --seed 1",
+      "1, --seed 1",
+      `${next}, --seed ${next}`,
+    ]);
+  },
+);
 
 /** An echo node that needs a socket, which its first process doesn't get. */
 function unsupportedOnce(): FakeProgram {
@@ -206,7 +239,7 @@ posixTest(
       graded: { blindSpots: ["data races"] },
     });
     assertEquals(lines.filter((line) => line.startsWith("Not checked")), [
-      "Not checked: other seeds (use gyre sim) and data races.",
+      "Not checked: other seeds and data races.",
     ]);
   },
 );
@@ -420,8 +453,8 @@ posixTest(
       await uncheckedWith("--virtual-time", false),
       await uncheckedWith("", true),
     ], [
-      "Not checked: races around RPCs and sleeps (use gyre sim) and other races between threads.",
-      "Not checked: races, which virtual time can hide (use gyre sim).",
+      "Not checked: races, which virtual time can hide (in this language, a search finds only those around RPCs and sleeps).",
+      "Not checked: races, which virtual time can hide.",
       undefined,
     ]);
   },

@@ -40,11 +40,15 @@ test("sim: --seeds prints the totals of all seeds", async () => {
   );
   assertEquals(code, 0, stdout);
   assert(
-    /^Seeds from (\d+): .* task sim --ops 100 .* --seed \1 --seeds 6\n/.test(
+    /^Seeds from (\d+): .* task sim --ops 100 .* --seed \1 --seeds 6\n/m.test(
       stdout,
     ),
     stdout,
   );
+  const lines = stdout.trimEnd().split("\n");
+  for (const line of [lines[0]!, lines.at(-1)!]) {
+    assertStringIncludes(line, "Gyre's own nodes");
+  }
   assert(/^loss +6 +\d+/m.test(stdout), stdout);
   assert(/^all +6 +\d+/m.test(stdout), stdout);
   assertStringIncludes(stdout, "6 seeds in ");
@@ -369,7 +373,10 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
   ];
   await Promise.all(cases.map(async ([args, text]) => {
     const { code, stdout, stderr } = await sim(...args);
-    assertEquals([code, stdout], [2, ""]);
+    assertEquals([code, stdout.replace(/^This search tests .*\n/, "")], [
+      2,
+      "",
+    ]);
     assertStringIncludes(stderr, text);
     assertEquals(stderr.trimEnd().split("\n").length, 1, stderr);
     assert(stderr.endsWith(" (try --help)\n"), stderr);

@@ -18,14 +18,12 @@ import {
   packResult,
   RowThreads,
 } from "../../lib/commands/shared/table/row_threads.ts";
-import {
-  createSaveCommand,
-  unsavedLines,
-} from "../../lib/commands/shared/table/saving_advice.ts";
+import { unsavedLines } from "../../lib/commands/shared/table/saving_advice.ts";
 import {
   dropUnsolved,
   untested,
 } from "../../lib/commands/shared/table/unsolved.ts";
+import { createSaveCommand } from "../../lib/commands/shared/suggestions/save_command.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";

@@ -25,10 +25,7 @@ import {
   packResult,
   unpackResult,
 } from "../../lib/commands/shared/table/row_threads.ts";
-import {
-  choiceLines,
-  createSaveCommand,
-} from "../../lib/commands/shared/table/saving_advice.ts";
+import { choiceLines } from "../../lib/commands/shared/table/saving_advice.ts";
 import { formatRowAsJson } from "../../lib/commands/shared/table/row_json.ts";
 import { tableLines } from "../../lib/commands/shared/table/table.ts";
 import { createView } from "../../lib/commands/shared/table/table_view.ts";
@@ -36,6 +33,7 @@ import {
   NO_PROGRAM,
   untested,
 } from "../../lib/commands/shared/table/unsolved.ts";
+import { createSaveCommand } from "../../lib/commands/shared/suggestions/save_command.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import {

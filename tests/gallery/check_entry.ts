@@ -12,6 +12,7 @@ import type { Gyre } from "./gyre.ts";
 import { unclearPasses, unclearSearches } from "./passes.ts";
 import type { Rendered } from "./render.ts";
 import { readRun, type StoredRun } from "./stored_run.ts";
+import { assertSuggestions } from "./suggestions.ts";
 import { folderFor, transcriptOf } from "./transcript.ts";
 
 export interface Played {
@@ -27,6 +28,7 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
     const outcome = await gyre.run(folder, withLatestTable(args, folder));
     played.transcripts.push(transcriptOf(args, outcome, folder));
     assertEquals(unclearSearches(args.join(" "), outcome.stdout), []);
+    await assertSuggestions(gyre, folder, args, outcome.stdout);
     // A run of `gyre leaks` stores no messages.
     if (args[0] === "leaks") continue;
     // A table, a listing and a search without a failure have no run of their own.

@@ -27,7 +27,7 @@ test({
       [script, "sim", "-w", "echo", "--seeds", "2", `--seed=${seed}`],
       { cwd: home },
     );
-    match(stdout, /^Seeds from \d+: gyre sim -w echo/);
+    match(stdout, /^Seeds from \d+: gyre sim -w echo/m);
 
     Deno.symlinkSync(script, `${home}/maelstrom`);
     const echo = `test 1 --time-limit 0.2 --rate 100 --seed ${seed} --bin`

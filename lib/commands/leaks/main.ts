@@ -5,7 +5,7 @@ import type { Flags } from "../../util/command_line.ts";
 import type { ChallengeCommand } from "../shared/challenges/command.ts";
 import { eachChallenge } from "../shared/challenges/each_challenge.ts";
 import type { Self } from "../shared/commands.ts";
-import { typedCommand } from "../shared/typed_command.ts";
+import { typedCommand } from "../shared/suggestions/typed_command.ts";
 import { CHECKABLE, LEAKS } from "./flags.ts";
 import { type ExperimentSettings, prepareExperiment } from "./prepare.ts";
 import { runExperiment } from "./run.ts";

@@ -10,6 +10,7 @@ import { givenValues, UsageError } from "../../util/command_line.ts";
 import { describeRealTime } from "../shared/build.ts";
 import type { Request, Task, Workshop } from "../shared/challenges/command.ts";
 import { computer } from "../shared/computer.ts";
+import { commandsAfterLeaks } from "../shared/suggestions/other_commands.ts";
 import {
   randomSeed,
   readTestCommand,
@@ -74,7 +75,10 @@ export async function prepareExperiment(
       strict: parsed.values.strict,
       challenge,
       args,
-      invocation,
+      invocation: {
+        ...invocation,
+        otherCommands: commandsAfterLeaks(request, options),
+      },
     },
     test: { ...options, bin },
     needs: isRealTime ? "machine" : "core",

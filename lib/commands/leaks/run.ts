@@ -22,13 +22,13 @@ import {
 } from "../../tools/report/terminal/command_result.ts";
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { quoted } from "../../util/shell.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import { computer } from "../shared/computer.ts";
 import {
   describeRepeat,
   withSeed,
-} from "../shared/challenges/raw_arguments.ts";
-import { computer } from "../shared/computer.ts";
+} from "../shared/suggestions/same_command.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import type { ExperimentSettings } from "./prepare.ts";
 
 /** The contents of `results.json`, which `--json` prints, too. */
@@ -89,9 +89,10 @@ function judgeAndStore(
     lines,
     json,
     repeat: describeRepeat(seed, date),
+    otherCommands: invocation.otherCommands,
   };
   return withStore(check, async () => {
-    const repeatArgs = withSeed(args, { seed, date });
+    const repeatArgs = ["leaks", ...withSeed(args, { seed, date })];
     const path = store.directory;
     await saveLeaks(path, {
       stored: json,
@@ -99,7 +100,7 @@ function judgeAndStore(
       options: reportOptions,
       invocation,
       shown: shownPath,
-      repeat: `${invocation.gyre} leaks ${repeatArgs}`,
+      repeat: shellCommand(invocation.gyre, repeatArgs),
     });
     return {
       directory: shownPath,
@@ -155,7 +156,7 @@ function toJson(
     challenge,
     seed: test.seed,
     date: test.date,
-    command: ["gyre", "leaks", ...args].map(quoted).join(" "),
+    command: shellCommand("gyre leaks", args),
     text,
     // The sample's tables of live memory would be far longer than the rest.
     last: last && { ...last, live: undefined, control: undefined },

@@ -37,6 +37,10 @@ import { lackOfObserver } from "../../tools/source_lines/observable.ts";
 import { errorMessage } from "../../util/describe_error.ts";
 import type { RunContext } from "./challenges/command.ts";
 import { lookForLines, type Repeatable } from "./look_for_lines.ts";
+import {
+  suggestAllAfterPass,
+  suggestForReport,
+} from "./suggestions/next_steps.ts";
 
 /** The results of a run, as they are stored and as `--json` prints them. */
 type ResultsJson = Conclusion["results"];
@@ -45,8 +49,8 @@ type ResultsJson = Conclusion["results"];
 export interface ShownRun extends StorableRun, Repeatable {
   /** Returns the run's directory, which has the nodes' logs. */
   openStore(): Store;
-  /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
-  args: string;
+  /** The arguments of `gyre` that repeat the run and show its lines. */
+  args: readonly string[];
   /** The arguments with which `gyre sim` can look for a smaller run. */
   sim?: readonly string[] | undefined;
   /** A short way to repeat the run, such as "add --seed 1". The terminal shows it instead of the whole command. */
@@ -127,6 +131,7 @@ function createResult(
     isVerbose: run.invocation.isVerbose ?? false,
     repeat: shortRepeat,
     search: searched?.facts,
+    otherCommands: run.invocation.otherCommands,
   };
 }
 
@@ -143,10 +148,24 @@ async function storeRun(
   const isCutShort = grade === "interrupted" && !search;
   const hasFailed = !json.passed && !isCutShort;
   const nextSteps = hasFailed ? suggestSteps(run, json, path) : undefined;
-  await saveRun(path, run, { results: json, nextSteps });
+  await saveRun(path, run, toConclusion(run, json, nextSteps, path));
   const files = result.files && saveNodeFiles(path, result.files);
   const directory = relative(".", isRow ? path : shown());
   return { path, directory, files, nextSteps };
+}
+
+/** Adds the commands that a run's report suggests to its results. */
+function toConclusion(
+  { invocation }: ShownRun,
+  results: ResultsJson,
+  nextSteps: NextSteps | undefined,
+  path: string,
+): Conclusion {
+  const commands = {
+    ...suggestForReport(nextSteps ?? { show: [] }, path, invocation),
+    ...results.passed ? suggestAllAfterPass(invocation) : {},
+  };
+  return { results, commands };
 }
 
 /**
@@ -202,7 +221,7 @@ async function storeLines(
     };
   }
   try {
-    await saveLines(path, run, { results: json, nextSteps }, found);
+    await saveLines(path, run, toConclusion(run, json, nextSteps, path), found);
     return nextSteps;
   } catch (error) {
     note(`The lines can't be stored: ${errorMessage(error)}`);

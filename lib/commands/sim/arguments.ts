@@ -3,6 +3,7 @@ import { isFile } from "../../tools/languages/shared/folders.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { isChallengeWord } from "../shared/challenges/arguments.ts";
+import { endOfOptions } from "../shared/challenges/raw_arguments.ts";
 import { locateSaved } from "../shared/saved/location.ts";
 import {
   DEFAULT_SECONDS,
@@ -52,4 +53,14 @@ export function readSeedRange(
 export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
   const [name] = flagsWithTrait<Trait>(SIM.flags, trait, given);
   if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
+}
+
+/** Removes each `--node` that a later one overrides, such as that of a project's sim task. */
+export function keepLastNode(args: readonly string[]): string[] {
+  const isNodeFlag = (word: string) => /^--node(=|$)/.test(word);
+  const last = args.slice(0, endOfOptions(args)).findLastIndex(isNodeFlag);
+  return args.filter((word, index) => {
+    const namesNode = isNodeFlag(word) || args[index - 1] === "--node";
+    return !namesNode || index >= last;
+  });
 }

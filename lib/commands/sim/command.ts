@@ -17,11 +17,14 @@ import type {
   TaskResult,
 } from "../shared/challenges/command.ts";
 import { conclude } from "../shared/conclude.ts";
-import { needsBin } from "./arguments.ts";
+import { commandsAfterSearch } from "../shared/suggestions/other_commands.ts";
+import { changeFlags } from "../shared/suggestions/same_command.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
+import { keepLastNode, needsBin } from "./arguments.ts";
 import { SIM } from "./flags.ts";
 import { prepareNodeSearch } from "./node_search.ts";
+import { describeOwnNodes } from "./own_nodes.ts";
 import { type Prepared, prepareProgramSearch } from "./program_search.ts";
-import { formatRepeatCommand } from "./repeat_command.ts";
 import { toShownRun } from "./shown_run.ts";
 
 /**
@@ -48,8 +51,8 @@ export interface SimOptions extends Prepared {
   invocation: Invocation;
 }
 
-/** Returns the user's command with other values for some flags. `command` replaces its first words. */
-type CommandWith = (flags: FlagChanges, command?: string) => string;
+/** Returns the user's command with other values for some flags. */
+type CommandWith = (flags: FlagChanges) => string;
 
 export type SimCommand = ChallengeCommand<typeof SIM.flags, SimOptions>;
 
@@ -73,10 +76,17 @@ export function simCommand(simWords: string, gyre?: string): SimCommand {
       const prepared = request.parsed.given.includes("bin")
         ? await prepareProgramSearch(request, workshop)
         : await prepareNodeSearch(request);
+      const { test } = prepared;
+      const otherCommands = test && commandsAfterSearch(request, test);
       return {
-        options: { ...prepared, args: request.args, invocation },
-        test: prepared.test,
+        options: {
+          ...prepared,
+          args: keepLastNode(request.args),
+          invocation: { ...invocation, otherCommands },
+        },
+        test,
         needs: "machine",
+        notice: describeOwnNodes(request.parsed, simWords),
         errorGrade: prepared.plan.noVerdictGrade,
       };
     },
@@ -94,8 +104,8 @@ async function search(
   const { signal } = context;
   const stopListening = onAbort(signal, () => workers.end());
   const cleanUps = [() => workers.end(), stopListening];
-  const commandWith: CommandWith = (flags, command = simWords) =>
-    formatRepeatCommand(command, args, { ...NOT_REPEATED, ...flags });
+  const commandWith: CommandWith = (flags) =>
+    shellCommand(simWords, argumentsWith(args, flags));
   try {
     const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
@@ -115,8 +125,10 @@ async function search(
       progress: createProgress(context),
     }).run();
     // Without a run to show, as after a pass, the search has returned the whole result.
-    if (!("played" in found)) return found;
-    return await concludeFound(found, engine, options, commandWith, context);
+    if (!("played" in found)) {
+      return { ...found, otherCommands: options.invocation.otherCommands };
+    }
+    return await concludeFound(found, engine, options, simWords, context);
   } catch (error) {
     if (!(error instanceof WorkerError)) throw error;
     throw explainWorkerError(error, plan, commandWith);
@@ -125,12 +137,17 @@ async function search(
   }
 }
 
+/** Returns the user's arguments with other values for some flags, and without those that are not repeated. */
+function argumentsWith(args: readonly string[], flags: FlagChanges): string[] {
+  return changeFlags(SIM.flags, args, { ...NOT_REPEATED, ...flags });
+}
+
 /** Diagnoses and stores the run that a search has found. */
 function concludeFound(
   found: FoundRun,
   engine: Engine,
-  { plan, workers, invocation }: SimOptions,
-  commandWith: CommandWith,
+  { plan, workers, args, invocation }: SimOptions,
+  simWords: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
   const observe = engine.observerOf?.(found.played);
@@ -139,7 +156,8 @@ function concludeFound(
   if (observe === undefined) workers.end();
   const run = toShownRun(found, {
     challenge: plan.challenge,
-    commandWith,
+    simWords,
+    args: argumentsWith(args, found.flags),
     directory: process.cwd(),
     invocation,
     observe,
@@ -164,7 +182,7 @@ function explainWorkerError(
 function describeSeeds({ plan, args }: SimOptions, simWords: string): string {
   const flags: Record<string, string> = { seed: String(plan.firstSeed) };
   if (plan.maxMs === Infinity) flags["seeds"] = String(plan.seeds);
-  const command = formatRepeatCommand(simWords, args, flags);
+  const command = shellCommand(simWords, changeFlags(SIM.flags, args, flags));
   return `Seeds from ${plan.firstSeed}: ${command}`;
 }
 

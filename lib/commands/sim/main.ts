@@ -2,7 +2,7 @@
 import process from "node:process";
 import { eachChallenge } from "../shared/challenges/each_challenge.ts";
 import type { Self } from "../shared/commands.ts";
-import { typedCommand } from "../shared/typed_command.ts";
+import { typedCommand } from "../shared/suggestions/typed_command.ts";
 import { simCommand } from "./command.ts";
 
 /** Runs `gyre sim`, and returns its exit code. */

@@ -11,25 +11,28 @@ import { playRun } from "../../tools/search/programs/play_run.ts";
 import { createInputDelays } from "../../tools/search/real_time/runs.ts";
 import type { FoundRun } from "../../tools/search/search.ts";
 import type { ShownRun } from "../shared/conclude.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import { USUAL_PACE } from "../shared/test_options/options.ts";
 
 /** The facts about the `gyre sim` command that has found the run. */
 export interface SearchCommand
   extends Pick<ShownRun, "invocation" | "observe"> {
   challenge: ChosenChallenge | undefined;
-  /** Returns the user's command with other values for some flags, and optionally with other words before its arguments. */
-  commandWith(flags: FoundRun["flags"], start?: string): string;
+  /** The shell command that starts a search, such as `gyre sim`. */
+  simWords: string;
+  /** The arguments that repeat the run. */
+  args: readonly string[];
   /** The directory that contains `store`. */
   directory: string;
 }
 
 /** Gives a found run the means to be stored and repeated. */
 export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
-  const { played, words, flags, elapsedMs, searched } = found;
-  const { commandWith, directory, invocation, observe } = search;
+  const { played, words, elapsedMs, searched } = found;
+  const { simWords, args, directory, invocation, observe } = search;
   const chosen = search.challenge;
   const { seed, result, options, logs, demands } = played;
-  const command = commandWith(flags);
+  const command = shellCommand(simWords, args);
   const challenge = chosen
     ? { id: chosen.id, changed: chosen.changed }
     : undefined;
@@ -43,7 +46,7 @@ export function toShownRun(found: FoundRun, search: SearchCommand): ShownRun {
     search: words,
     invocation,
     repeat: command,
-    args: commandWith(flags, "sim"),
+    args: ["sim", ...args],
     searched,
     observe,
     holdMs: createInputDelays({ ...asScripted(options), pace: USUAL_PACE }),

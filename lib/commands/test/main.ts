@@ -8,7 +8,7 @@ import type { Self } from "../shared/commands.ts";
 import { ROUND_VARIABLE } from "../shared/round/round.ts";
 import { wrapConsole } from "../shared/round/wrap_console.ts";
 import { TEST } from "../shared/test_options/flags.ts";
-import { typedCommand } from "../shared/typed_command.ts";
+import { typedCommand } from "../shared/suggestions/typed_command.ts";
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import { prepareTest } from "./prepare.ts";
 import { type GradedTest, runTest } from "./run.ts";

@@ -4,6 +4,7 @@ import { sourceAt } from "../../tools/languages/source.ts";
 import type { Lack } from "../../tools/process/native/open.ts";
 import { isWebAssembly } from "../../tools/process/program_file.ts";
 import { startInvocation } from "../../tools/report/invocation.ts";
+import { findSplittingSeed } from "../../tools/runner/splitting_seed.ts";
 import { system } from "../../tools/system/system.ts";
 import { givenValues, UsageError } from "../../util/command_line.ts";
 import { describeRealTime } from "../shared/build.ts";
@@ -16,6 +17,8 @@ import type {
 import { withFlags } from "../shared/challenges/edit_request.ts";
 import { computer } from "../shared/computer.ts";
 import { record, type Round } from "../shared/round/round.ts";
+import { commandsAfterTest } from "../shared/suggestions/other_commands.ts";
+import { changeFlags } from "../shared/suggestions/same_command.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import {
   readTestCommand,
@@ -24,7 +27,6 @@ import {
 import { isNamedMaelstrom } from "./maelstrom_name.ts";
 import type { GradedTest } from "./run.ts";
 import { readRequestedSamples } from "./samples/command.ts";
-import { simArguments } from "./to_sim.ts";
 import { collectWarnings } from "./warnings.ts";
 import { programsAmong } from "./watch/source_files.ts";
 
@@ -63,17 +65,32 @@ export async function prepareTest(
     stopsIfMalformed: isWatched,
   };
   checkPauseIsPossible(test);
+  const otherCommands = commandsAfterTest(request, test);
   const graded: GradedTest = {
     test,
     samples,
     args: request.args,
     grading: { challenge: command.challenge, strict: command.strict },
-    sim: simArguments(request, test),
-    invocation,
+    sim: otherCommands.sim,
+    invocation: { ...invocation, otherCommands },
     round,
     triesVirtualTime,
   };
-  return createTask(graded, command);
+  return createTask(
+    round?.isSeedDrawn ? withSplittingSeed(graded) : graded,
+    command,
+  );
+}
+
+/** A watch draws one seed for all challenges, so each test must move on to a seed that suits its partitions. */
+function withSplittingSeed(graded: GradedTest): GradedTest {
+  const { test, args } = graded;
+  const seed = findSplittingSeed(test, test.seed ?? 0);
+  return {
+    ...graded,
+    test: { ...test, seed },
+    args: changeFlags(TEST.flags, args, { seed: String(seed) }),
+  };
 }
 
 function createTask(
@@ -117,7 +134,9 @@ function readCommand(
     throw new UsageError("--date needs --virtual-time");
   }
   const command = readTestCommand(givenValues(parsed), request);
-  for (const text of collectWarnings(command, args)) workshop.warn(text);
+  for (const text of collectWarnings(command, args, workshop.gyre)) {
+    workshop.warn(text);
+  }
   for (const path of programsAmong(command.options.args)) {
     record(round, { kind: "program", path });
   }

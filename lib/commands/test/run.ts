@@ -15,26 +15,27 @@ import { progressText } from "../../tools/report/terminal/progress.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { TestResult } from "../../tools/runner/result.ts";
 import { TestRun } from "../../tools/runner/run.ts";
+import { findSplittingSeed } from "../../tools/runner/splitting_seed.ts";
 import { hasBlindSpot, joinCoverage } from "../../tools/search/blind_spots.ts";
 import { mayBeDelay } from "../../tools/search/delays.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { quoted } from "../../util/shell.ts";
 import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
-import {
-  describeRepeat,
-  withoutSwitch,
-  withSeed,
-} from "../shared/challenges/raw_arguments.ts";
+import { withoutSwitch } from "../shared/challenges/raw_arguments.ts";
 import { computer } from "../shared/computer.ts";
 import { conclude, type ShownRun } from "../shared/conclude.ts";
 import { record, recordFolders, type Round } from "../shared/round/round.ts";
+import {
+  describeRepeat,
+  withSeed,
+} from "../shared/suggestions/same_command.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import { TEST } from "../shared/test_options/flags.ts";
 import {
   randomSeed,
   type TestCommand,
 } from "../shared/test_options/options.ts";
+import { canShrink } from "./can_shrink.ts";
 import type { SampleSet } from "./samples/sample.ts";
-import { canShrink } from "./to_sim.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -69,7 +70,10 @@ export async function runTest(
 ): Promise<TaskResult<GradedTest>> {
   const { test, round } = graded;
   const start = performance.now();
-  const options = { ...test, seed: test.seed ?? randomSeed() };
+  const options = {
+    ...test,
+    seed: test.seed ?? findSplittingSeed(test, randomSeed()),
+  };
   // If the machine is busy before or after a run, that may explain a missed limit.
   const measuresLoad = hasLimits(graded) && !options.pace;
   const wasFreeBefore = measuresLoad && await computer.staysFree();
@@ -150,7 +154,7 @@ function hasLimits({ grading, test }: GradedTest): boolean {
 }
 
 function commandLineOf({ args }: GradedTest): string {
-  return ["gyre", "test", ...args].map(quoted).join(" ");
+  return shellCommand(TEST.name, args);
 }
 
 /** Returns a context that also tells a watch when the run is stored at `path`. */
@@ -191,10 +195,10 @@ function waysToRepeat(
 > {
   const { seed } = options;
   const date = options.pace ? options.date : undefined;
-  const again = `test ${withSeed(args, { seed, date })}`;
+  const again = ["test", ...withSeed(args, { seed, date })];
   return {
     args: again,
-    repeat: `${invocation.gyre} ${again}`,
+    repeat: shellCommand(invocation.gyre, again),
     shortRepeat: describeRepeat(seed, date),
     sim: canShrink(result, options) ? sim : undefined,
     isWatched: round !== undefined,
@@ -215,14 +219,14 @@ function listBlindSpots(
   { coverage = [] }: TestResult,
 ): string[] {
   if (!test.pace) return [];
-  if (blindSpots) return ["other seeds (use gyre sim)", ...blindSpots];
-  // Suggest gyre sim only for the races that it can find in this language.
+  if (blindSpots) return ["other seeds", ...blindSpots];
+  const races = "races, which virtual time can hide";
+  // A search is suggested next, so say if it can't find all races either.
   return hasBlindSpot(joinCoverage(coverage), "thread-races")
     ? [
-      "races around RPCs and sleeps (use gyre sim)",
-      "other races between threads",
+      `${races} (in this language, a search finds only those around RPCs and sleeps)`,
     ]
-    : ["races, which virtual time can hide (use gyre sim)"];
+    : [races];
 }
 
 /** Tells the user that virtual time has failed, and returns the same test in real time. */

@@ -1,13 +1,14 @@
 /** Warns of arguments of `gyre test` that probably don't mean what the user thinks. */
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
-import { quoted } from "../../util/shell.ts";
 import { endOfOptions } from "../shared/challenges/raw_arguments.ts";
+import { shellCommand } from "../shared/suggestions/typed_command.ts";
 import type { TestCommand } from "../shared/test_options/options.ts";
 
 /** Returns the warnings of a command, and adds those for likely misunderstandings. */
 export function collectWarnings(
   command: TestCommand,
   args: readonly string[],
+  gyre: string,
 ): string[] {
   const warnings = [...command.warnings];
   const [id = "", ...otherIds] = command.options.nodeIds;
@@ -17,7 +18,7 @@ export function collectWarnings(
     );
   }
   if (command.hasDefaultWorkload) {
-    warnings.push(describeDefaultWorkload(command, args));
+    warnings.push(describeDefaultWorkload(command, args, gyre));
   }
   return warnings;
 }
@@ -26,6 +27,7 @@ export function collectWarnings(
 function describeDefaultWorkload(
   { options: { workload, args: programArgs } }: TestCommand,
   args: readonly string[],
+  gyre: string,
 ): string {
   const usualAdvice =
     `the workload is ${workload}. For another, use -w, or start with a challenge: gyre test 3b --bin …`;
@@ -34,6 +36,6 @@ function describeDefaultWorkload(
   const index = args.lastIndexOf(id);
   const isBeforeDashes = index !== -1 && index < endOfOptions(args);
   if (!isBeforeDashes) return usualAdvice;
-  const meant = [id, ...args.toSpliced(index, 1)].map(quoted).join(" ");
-  return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${workload}. For challenge ${id}, run: gyre test ${meant}`;
+  const meant = shellCommand(gyre, ["test", id, ...args.toSpliced(index, 1)]);
+  return `as in Maelstrom, ${id} is an argument for the program, and the workload is ${workload}. For challenge ${id}, run: ${meant}`;
 }

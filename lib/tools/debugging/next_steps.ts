@@ -5,6 +5,7 @@ import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { NextSteps } from "../report/terminal/command_result.ts";
+import type { SentMessage } from "../runner/network.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
@@ -30,17 +31,27 @@ export function nextStepsOf(
   const centreMs = blame?.atMs ?? 0;
   const atBlamedNode = { ends: blame ? [blame.node] : [] };
   // The suggested conditions may match nothing, because the end of a very long
-  // run isn't stored. Then fall back to the blamed node's events.
+  // run isn't stored. Then fall back to the blamed node's events, or to all.
   const conditions = narrow(suggested, centreMs, result, logs) ??
-    narrow(atBlamedNode, centreMs, result, logs) ?? {};
+    narrow(atBlamedNode, centreMs, result, logs) ??
+    narrow({}, centreMs, result, logs);
   // A replay needs a program that the user has named, and can't reproduce a
   // race between threads.
   const canReplay = blame && program && !blame.isRace &&
-    nodeIds.includes(blame.node);
+    nodeIds.includes(blame.node) && hasInput(blame.node, result);
   return {
-    show: toFlags(conditions),
+    show: conditions && toFlags(conditions),
     replay: canReplay ? blame.node : undefined,
   };
+}
+
+function hasInput(
+  node: string,
+  { setUp = [], messages }: TestResult,
+): boolean {
+  const isInput = ({ dest, arrivedUs }: SentMessage) =>
+    dest === node && arrivedUs !== undefined;
+  return setUp.some(isInput) || messages.some(isInput);
 }
 
 /**

@@ -2,11 +2,11 @@
  * Writes the hints of a valid test. A hint points out a bug or a risk that
  * Maelstrom overlooks.
  */
-import { formatValue } from "../../testing/explain/phrases.ts";
+import { formatSeconds, formatValue } from "../../testing/explain/phrases.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
-import { Exercised } from "../runner/exercised.ts";
+import { Exercised, type UnsharedCommit } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
 import type { Case } from "./case.ts";
@@ -52,14 +52,25 @@ export function listCautions(result: TestResult): Note[] {
 
 /**
  * Returns a hint if the nodes of one or more valid runs don't seem to replicate
- * their writes.
+ * their writes or commits.
  */
 export function replicationHints(exercised: Exercised): string[] {
+  const { unsharedCommit } = exercised;
+  if (unsharedCommit) return [describeUnsharedCommit(unsharedCommit)];
   return exercised.lacksReplication
     ? [
       `no node ever read another node's write, although ${exercised.chances} reads asked for a key that another node had written last. The checks accept nodes without replication, so make sure that yours pass their writes on`,
     ]
     : [];
+}
+
+function describeUnsharedCommit(
+  { key, offset, confirmedBy, missedBy, ageMs }: UnsharedCommit,
+): string {
+  const age = formatSeconds(ageMs);
+  return `${missedBy} did not list offset ${offset} of key ${
+    formatValue(key)
+  }, which ${confirmedBy} had confirmed ${age} before, and no node ever listed another node's commit. The checks accept that, but a client that changes nodes would get old messages again, so make sure that your nodes share their committed offsets`;
 }
 
 /** Returns the hint of {@linkcode replicationHints} for a single run. */

@@ -26,13 +26,17 @@ const AT_TOP = /^(src[/\\]main\.\w+|[^/\\]+)$/;
 /** The end of the path of a package's main file. */
 const MAIN_FILE = /([/\\]src)?[/\\]main\.\w+$/;
 
-/** Returns the possible nodes below a folder, sorted by their paths. */
-export function programsIn(folder: string): Found[] {
-  const paths = filesIn(
-    folder,
-    MAX_DEPTH,
-    (path) => SKIPPED.test(basename(path)) || isCopyOfGyre(path),
-  );
+/**
+ * Returns the possible nodes below a folder, sorted by their paths.
+ *
+ * @param maxFolders The search enters no further subfolders after this many.
+ */
+export function programsIn(folder: string, maxFolders = Infinity): Found[] {
+  let folders = 0;
+  const skips = (path: string) =>
+    SKIPPED.test(basename(path)) || isCopyOfGyre(path) ||
+    ++folders > maxFolders;
+  const paths = filesIn(folder, MAX_DEPTH, skips);
   const projects = findProjects(paths);
   const declared = new Set(
     projects.flatMap((project) => project.programsOf(project.folder)),

@@ -2,7 +2,7 @@
  * The parts of a verdict of `gyre leaks`. The terminal and the report lay them
  * out differently.
  */
-import type { Statement } from "../diagnosis/words/note.ts";
+import type { Note, Statement } from "../diagnosis/words/note.ts";
 import type { GrownSite } from "./verdict.ts";
 
 /**
@@ -12,7 +12,12 @@ import type { GrownSite } from "./verdict.ts";
 export type LeakStatement =
   | Statement
   | SiteList
-  | { unchecked: readonly string[] };
+  | UncheckedList;
+
+/** The bugs that a pass doesn't rule out, and the commands that can find some of them. */
+export interface UncheckedList extends Pick<Note, "suggests"> {
+  unchecked: readonly string[];
+}
 
 /** Sites (places that hold memory, usually source lines) that have grown. */
 export interface SiteList {

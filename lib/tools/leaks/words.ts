@@ -48,7 +48,8 @@ function layOut(
 ): Statement[] {
   if (typeof statement === "string") return [statement];
   if ("unchecked" in statement) {
-    return [uncheckedNote(statement.unchecked.join("; "))];
+    const { unchecked, suggests } = statement;
+    return [uncheckedNote(unchecked.join("; "), suggests)];
   }
   if ("text" in statement) {
     // As a plain string, the fix is printed without the indentation of a note.

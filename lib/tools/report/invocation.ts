@@ -3,7 +3,11 @@
  * Gyre again, which program was named, and which variables must stay secret.
  */
 import { registerSecrets } from "../../util/shorten.ts";
+import type { CommandName } from "../diagnosis/words/note.ts";
 import type { NodeCommand } from "../languages/runtime.ts";
+
+/** The arguments with which other commands run the same program and workload. */
+export type OtherCommands = Partial<Record<CommandName, readonly string[]>>;
 
 /** The facts about a command that are not part of its run's result. */
 export interface Invocation {
@@ -16,6 +20,8 @@ export interface Invocation {
   /** The variables from `--env`, or from a script. A report hides their values. */
   env?: NodeCommand["env"];
   isVerbose?: boolean;
+  /** They are missing for nodes in the simulator. */
+  otherCommands?: OtherCommands | undefined;
 }
 
 /** Records a command and its start, and registers its secrets: from now on, shortened texts keep no part of them. */

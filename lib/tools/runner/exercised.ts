@@ -2,7 +2,13 @@
  * Counts how far runs have put replication and partitions to the test, so that
  * a pass can warn if they had no effect.
  */
+import {
+  type ListedOffset,
+  listedOffsets,
+} from "../../testing/checkers/kafka/listed_offsets.ts";
+import type { Offset } from "../../testing/checkers/kafka/operations.ts";
 import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
+import { isBetweenNodes } from "../../testing/explain/messages/message.ts";
 import { type Disruption, findDisruptions } from "./disruptions.ts";
 import type { TestResult } from "./result.ts";
 
@@ -22,6 +28,16 @@ const SILENT_CATCH_UP_MS = 1000;
  */
 const ENOUGH_CHANCES = 10;
 
+/** An offset that a node did not list, although another node had confirmed it long before. */
+export interface UnsharedCommit {
+  key: string;
+  offset: Offset;
+  confirmedBy: string;
+  missedBy: string;
+  /** The time between the commit's reply and the listing, in ms. */
+  ageMs: number;
+}
+
 /** The counts of one run, or the sums of several. */
 export class Exercised {
   /**
@@ -35,6 +51,14 @@ export class Exercised {
   partitioned = 0;
   /** The number of runs in which a partition cut a message. */
   cut = 0;
+  /** Whether a node has listed an offset that only other nodes were asked to commit. */
+  #sharesCommits = false;
+  #unsharedCommit: UnsharedCommit | undefined;
+
+  /** An example of a missing offset, if no node has ever listed another node's commit. */
+  get unsharedCommit(): UnsharedCommit | undefined {
+    return this.#sharesCommits ? undefined : this.#unsharedCommit;
+  }
 
   /**
    * Whether no node has read another node's write, although there were enough
@@ -59,7 +83,23 @@ export class Exercised {
     if (disruptions.some(isPartition)) this.cut++;
     // A single shared read proves replication, so further runs need no search.
     if (this.sharedReads === 0) this.#countReads(result, disruptions);
+    if (!this.#sharesCommits) this.#checkListings(result, disruptions);
     return this;
+  }
+
+  #checkListings(
+    { history, messages }: TestResult,
+    disruptions: readonly Disruption[],
+  ): void {
+    // Nodes that share their logs through a service need no batches.
+    const isSilent = !messages.some(isBetweenNodes);
+    for (const listed of listedOffsets(history)) {
+      if (listed.isFromOtherNode) this.#sharesCommits = true;
+      this.#unsharedCommit ??= findUnsharedCommit(listed, {
+        isSilent,
+        disruptions,
+      });
+    }
   }
 
   /**
@@ -70,22 +110,45 @@ export class Exercised {
     { history, messagesBetweenNodes }: TestResult,
     disruptions: readonly Disruption[],
   ): void {
+    const network = { isSilent: messagesBetweenNodes === 0, disruptions };
     const reads = transactionReads(history);
     const firstWrite = reads.find((read) => read.latestWriter)?.latestWriter;
     const firstWriteMs = firstWrite?.completedAt ?? 0;
-    const hadTimeToReplicate = (readMs: number) => {
-      if (messagesBetweenNodes === 0) {
-        return readMs > firstWriteMs + SILENT_CATCH_UP_MS;
-      }
-      return readMs > firstWriteMs + CATCH_UP_MS && isCalm(readMs, disruptions);
-    };
     for (const { reader, writers, latestWriter } of reads) {
       const isRemote = ({ node }: { node: string }) => node !== reader.node;
       if (writers.some(isRemote)) this.sharedReads++;
       if (!latestWriter || !isRemote(latestWriter)) continue;
-      if (hadTimeToReplicate(reader.invokedAt)) this.chances++;
+      const times = { writeMs: firstWriteMs, readMs: reader.invokedAt };
+      if (hadTimeToReplicate(times, network)) this.chances++;
     }
   }
+}
+
+/** The facts that decide how long replication may take. */
+interface NetworkFacts {
+  isSilent: boolean;
+  disruptions: readonly Disruption[];
+}
+
+function findUnsharedCommit(
+  { listing, key, missed }: ListedOffset,
+  network: NetworkFacts,
+): UnsharedCommit | undefined {
+  if (missed === undefined) return undefined;
+  const { entry: commit, offset } = missed;
+  const times = { writeMs: commit.completedAt, readMs: listing.invokedAt };
+  if (!hadTimeToReplicate(times, network)) return undefined;
+  const ageMs = times.readMs - times.writeMs;
+  const nodes = { confirmedBy: commit.node, missedBy: listing.node };
+  return { key, offset, ...nodes, ageMs };
+}
+
+function hadTimeToReplicate(
+  { writeMs, readMs }: { writeMs: number; readMs: number },
+  { isSilent, disruptions }: NetworkFacts,
+): boolean {
+  if (isSilent) return readMs > writeMs + SILENT_CATCH_UP_MS;
+  return readMs > writeMs + CATCH_UP_MS && isCalm(readMs, disruptions);
 }
 
 /** Whether a time is neither during a disruption nor shortly after one. */

@@ -9,6 +9,12 @@ import { partitionDrops } from "../../testing/sim/cluster/partition_drops.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import type { NemesisFault, TestOptions } from "./options.ts";
 
+/** The options that decide on a test's faults. */
+export type NemesisOptions = Pick<
+  TestOptions,
+  "nemesis" | "nemesisIntervalMs" | "timeLimitMs" | "nodeIds"
+>;
+
 /** A fault that a test caused. */
 export interface CausedFault {
   /** The kind of fault. */
@@ -87,7 +93,7 @@ export class Nemesis {
   readonly faults: CausedFault[] = [];
   readonly #time: Scheduler;
   readonly #random: Random;
-  readonly #options: TestOptions;
+  readonly #options: NemesisOptions;
   readonly #target: NemesisTarget;
   readonly #active: Set<CausedFault> = new Set();
   /** The restarts in progress, by node. */
@@ -97,7 +103,7 @@ export class Nemesis {
   #isOver = false;
 
   constructor(
-    options: TestOptions,
+    options: NemesisOptions,
     time: Scheduler,
     random: Random,
     target: NemesisTarget,

@@ -80,9 +80,9 @@ export function describeBlindSpots(
   const spots = [
     ...listMachineSpots(coverage, virtualTimeFix),
     ...runtimeSpots,
-    { bugs: "leaks", step: "use gyre leaks" },
   ];
-  return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];
+  const withSteps = spots.map(({ bugs, step }) => `${bugs} (${step})`);
+  return [...unchecked, ...withSteps, "leaks"];
 }
 
 /** Lists the bugs that a run in real time or as WebAssembly can't reveal. */

@@ -61,12 +61,12 @@ export function describePass(search: PassedSearch): Pass {
   const hints = collectHints(search.seeds);
   const facts = collectFacts(search, hints.length);
   const reservations = listReservations(facts);
-  const blindSpots = listBlindSpots(search);
+  const blindSpots = [...listMissingFaults(search), ...listBlindSpots(search)];
   const verdict = describeVerdict(search, reservations);
   const opening = [...listLimits(search, facts), ...hints];
   if (search.seeds.exercised.cutsNothing) opening.push(NOTHING_CUT);
   if (blindSpots.length > 0) {
-    opening.push(uncheckedNote(joinWithAnd(blindSpots)));
+    opening.push(uncheckedNote(joinWithAnd(blindSpots), ["leaks"]));
   }
   return { verdict, opening, reservations, blindSpots };
 }
@@ -88,7 +88,7 @@ function listLimits(
   { seeds, elapsedMs }: PassedSearch,
   facts: PassFacts,
 ): Statement[] {
-  const notes = shortfallNotes(facts, { isSearch: true });
+  const notes = shortfallNotes(facts);
   const limits: Statement[] = notes.map(({ text }) => text);
   if (seeds.unread) limits.push(describeUnreadState(seeds.unread));
   if (facts.hasFewSeeds) limits.push(describeFewSeeds(seeds.passed, elapsedMs));
@@ -132,6 +132,23 @@ function collectHints({ hints, exercised }: Seeds): Note[] {
   const onReplication = replicationHints(exercised)
     .flatMap((text) => hint("replication", [`${text}.`]));
   return [...inSeeds, ...onReplication];
+}
+
+/** Names partitions if the nodes could have had some, but the command asks for none. */
+function listMissingFaults(
+  { last: { options }, seeds, plan }: PassedSearch,
+): string[] {
+  const { nemesis, nodeIds, workload } = options;
+  const hasPartitions = nemesis.includes("partition") ||
+    seeds.exercised.partitioned > 0;
+  const isRefused = WORKLOADS[workload]?.refused?.includes("nemesis");
+  if (hasPartitions || isRefused || nodeIds.length < 2) return [];
+  // Without a challenge, the simulator draws its own faults, and has no --nemesis.
+  if (!plan.challenge && !options.named) return [];
+  const reason = plan.challenge
+    ? `challenge ${plan.challenge.id} has none`
+    : "no seed had any";
+  return [`partitions (${reason}: add --nemesis partition)`];
 }
 
 function listBlindSpots(

@@ -74,7 +74,7 @@ posixTest(
       "go.mod a/main.go b/main.go":
         "no program in DIR is named after challenge 1: name one of a, b",
       "a/echo.py b/echo.py":
-        "the program for challenge 1 is unclear: name one of a/echo.py, b/echo.py. To record your choice:",
+        "the program for challenge 1 is unclear: name one of a/echo.py, b/echo.py",
     }),
 );
 

@@ -20,6 +20,10 @@ import {
   noProgramError,
   unclearProgramError,
 } from "../../../lib/commands/shared/picking/words.ts";
+import { withSaveCommand } from "../../../lib/commands/shared/suggestions/save_command.ts";
+import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
+import { parseWithoutHelp } from "../../../lib/util/command_line.ts";
+import { errorMessage } from "../../../lib/util/describe_error.ts";
 import { words } from "../helpers.ts";
 import { checkTable, forAll } from "../check_table.ts";
 
@@ -143,23 +147,28 @@ Deno.test("picking: without a choice, the error names candidates, and an example
   );
   assertEquals(
     unclearProgramError("4", ["a", "b"]).message,
-    "the program for challenge 4 is unclear: name one of a, b. To record your choice:\n  gyre test 4 --bin a --save",
+    "the program for challenge 4 is unclear: name one of a, b",
   );
   const files = filesOf(
     "test.py deaf.py:deaf echo.py kafka.py:script 4.py:module 2.py:module a.py",
   );
   const advice = "name one of test.py, deaf.py, echo.py, kafka.py, 4.py, a.py";
+  const selection = { parsed: parseWithoutHelp(TEST, ["--", "x"]), args: [] };
+  const example = ". To record your choice, for example:\n  npx gyre test 4";
   assertEquals(
     [
+      unclearProgramError("4", ["a", "b"]),
       noProgramError(".", ["4"], files),
-      noProgramError(".", ["4"], files, "gyre test"),
-      noProgramError(".", ["4", "6a"], files, "gyre sim"),
-      noProgramError(".", ["4"], [], "gyre test"),
-    ].map(({ message }) => message),
+      noProgramError(".", ["4", "6a"], files),
+      noProgramError(".", ["4"], []),
+    ].map((error) =>
+      errorMessage(withSaveCommand(error, selection, "npx gyre"))
+        .replaceAll('"', "")
+    ),
     [
-      `no program in . is named after challenge 4: ${advice}`,
-      `no program in . is named after challenge 4: ${advice}. For example:\n  gyre test 4 --bin a.py --save`,
-      `no program in . is named after these challenges: ${advice}. For example:\n  gyre sim 4 --bin a.py`,
+      `the program for challenge 4 is unclear: name one of a, b${example} --bin a --save -- x`,
+      `no program in . is named after challenge 4: ${advice}${example} --bin a.py --save -- x`,
+      `no program in . is named after these challenges: ${advice}${example} --bin a.py --save -- x`,
       "no program in . is named after challenge 4: name the program itself",
     ],
   );

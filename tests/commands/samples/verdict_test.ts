@@ -1,7 +1,7 @@
 /** The verdict on samples, with programs that are functions. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { describeRepeat } from "../../../lib/commands/shared/challenges/raw_arguments.ts";
+import { describeRepeat } from "../../../lib/commands/shared/suggestions/same_command.ts";
 import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";

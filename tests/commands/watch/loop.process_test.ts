@@ -100,7 +100,7 @@ posixTest(
       `${STATUS} 1 file. Enter runs again. Ctrl-C ends this.`,
       "! Short search: not run. Test: failed.",
       CLEAR,
-      "! ──── again, with seed #2 ────",
+      "! ──── again, with a new seed ────",
       "round 1 --seed #2",
       `${STATUS} 1 file. Enter runs again. Ctrl-C ends this.`,
       "! Short search: not run. Test: not run.",

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // $ gyre test 3c --node-count 3 --time-limit 4 --nemesis-interval 2
 // $ gyre sim 3c --seeds 3 --ops 10
+// $ gyre sim 3b --seeds 1 --ops 4
 const node = require("./node.cjs");
 
 const seen = new Set();

@@ -49,8 +49,12 @@ export const PROGRAMS: Checks = {
       "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
     details:
       "tests/gallery/README.md explains the entries, GYRE_ENTRY and GYRE_UPDATE.",
-    full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
-    short: tests("gallery/programs.system"),
+    full: tests(
+      "gallery/programs.system",
+      "gallery/suggestions.system",
+      "gallery/wrong_rules.system",
+    ),
+    short: tests("gallery/programs.system", "gallery/suggestions.system"),
   },
   "python": {
     does: "correct Python programs in unusual styles, with all that Gyre adds",

@@ -16,7 +16,7 @@ function flagsFor(
   );
   const options = { ...testCommand(["1"]).options, seed: 1 };
   const blame = { node: "n0", atMs, operations: [], messages: [] };
-  return nextStepsOf(result, options, { blame, filter }).show.join(" ");
+  return nextStepsOf(result, options, { blame, filter }).show!.join(" ");
 }
 
 Deno.test("next steps: up to 70 lines need no time range", () => {

@@ -3,9 +3,9 @@ import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
-import { canShrink, simArguments } from "../../../lib/commands/test/to_sim.ts";
+import { canShrink } from "../../../lib/commands/test/can_shrink.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
-import { nextStepLines } from "../../../lib/tools/report/terminal/details.ts";
+import { nextStepLines } from "../../../lib/commands/shared/suggestions/next_steps.ts";
 import { resultWith, storedIn } from "../../support/results.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
@@ -38,7 +38,7 @@ async function failure(line: string, program: FakeProgram) {
     result,
     options,
     summary,
-    show: nextSteps.show.join(" "),
+    show: nextSteps.show!.join(" "),
   };
 }
 
@@ -118,22 +118,6 @@ Deno.test("nextSteps: a missed limit gets neither a search nor a replay", async 
     undefined,
     false,
   ]);
-});
-
-Deno.test("nextSteps: the search keeps the test's nodes and faults, and no flag that it refuses", () => {
-  const args =
-    "-w g-set -n a -n b --nemesis kill,pause --seed 3 --log-stderr --rate 9"
-      .split(" ");
-  const parsed = parseFlags(TEST, args);
-  assert(parsed !== "help");
-  const options = {
-    ...testCommand(args).options,
-    named: { bin: "x", args: ["y"] },
-  };
-  assertEquals(
-    simArguments(singleRequest(parsed, args), options).join(" "),
-    "-w g-set --bin x --nodes a,b --nemesis kill,pause -- y",
-  );
 });
 
 Deno.test("nextSteps: a missing value without a known cause leads to the node that accepted it", async () => {

@@ -448,7 +448,7 @@ Deno.test("words: a pass lists what it has tried, and what it has not", () => {
       "With and without loss, the nodes kept 12 kB for 30 requests with new data. Gyre takes that for data, so make sure that you need it:",
       "  Callback    40 objects",
       "  B           40 objects",
-      "Not checked: a single peer that stays down; memory that grows with new data, also for RPCs that pass it on and are answered; replies that miss a timeout of more than 6 s; all 5 nodes (--node-count 5 runs them); whether callbacks are gone after 3 s (use gyre test).",
+      "Not checked: a single peer that stays down; memory that grows with new data, also for RPCs that pass it on and are answered; replies that miss a timeout of more than 6 s; all 5 nodes (--node-count 5 runs them); whether callbacks are gone after 3 s.",
       "With only 3 nodes, memory did keep growing: --node-count 3 shows where.",
       "It ran in real time, and waited 9 s for deadlines, as nothing was left after that.",
     ],

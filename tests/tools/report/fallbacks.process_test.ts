@@ -5,6 +5,7 @@ import process from "node:process";
 import { gunzipSync } from "node:zlib";
 import { Buffer } from "node:buffer";
 import { assertEquals, assertThrows } from "@std/assert";
+import { nextStepLines } from "../../../lib/commands/shared/suggestions/next_steps.ts";
 import {
   coloured,
   formatted,
@@ -12,10 +13,7 @@ import {
 import { playerPart } from "../../../lib/tools/report/pages/player.ts";
 import { describeRun } from "../../../lib/tools/report/pages/run_facts.ts";
 import { FILE_LIMITS } from "../../../lib/tools/process/node_files.ts";
-import {
-  filesLines,
-  nextStepLines,
-} from "../../../lib/tools/report/terminal/details.ts";
+import { filesLines } from "../../../lib/tools/report/terminal/details.ts";
 import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
 import { resultJson } from "../../../lib/tools/report/terminal/result_text.ts";
 import {

@@ -380,7 +380,7 @@ Deno.test("a pass has its figures beside the limits, and says what it did not ch
   assertStringIncludes(figures!, "maximum latency 0 ms 600 ms met");
   match(
     unchecked!,
-    /^Not checked .*gyre sim.* partitions and restarts of nodes, .* leaks/,
+    /^Not checked rare orders .* partitions and restarts of nodes, .* leaks/,
   );
 });
 

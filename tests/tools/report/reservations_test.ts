@@ -232,7 +232,7 @@ Deno.test("a partition cuts a cluster in two unless all nodes still reach each o
 Deno.test("a pass says that no partition has split its cluster, if its nodes talk", async () => {
   const run = await testProgram("3c", gossip(1000));
   assertEquals(kindsOf(run), ["no-split"]);
-  match(run.text, /may not have needed retries.*gyre sim/);
+  match(run.text, /may not have needed retries/);
   const lacksSplit = (changes: object, options = run.options) =>
     diagnose(endedRun({ ...run.result, ...changes }, options)).lacksSplit;
   const drops = partitionDrops("single", run.options.nodeIds);

@@ -17,6 +17,7 @@ import {
   countFrom,
   TimedLogs,
 } from "../../../lib/tools/report/store/timed_logs.ts";
+import { suggestForReport } from "../../../lib/commands/shared/suggestions/next_steps.ts";
 import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { NO_LINES } from "../../../lib/tools/source_lines/in_failed_run.ts";
@@ -43,7 +44,11 @@ test("a stored run has Maelstrom's files and a report, and later the stacks of i
   const results = resultsOf(run, diagnose(run));
   const conclusion = {
     results,
-    nextSteps: { show: [], sim: ["3b"], replay: "n0" },
+    commands: suggestForReport(
+      { show: [], sim: ["3b"], replay: "n0" },
+      directory,
+      invocation,
+    ),
   };
   const read = (name: string) => Deno.readTextFileSync(join(directory, name));
   const headerOf = (name: string) => JSON.parse(read(name).split("\n")[0]!);

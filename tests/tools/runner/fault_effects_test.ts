@@ -132,6 +132,74 @@ Deno.test("replication is lacking after ten chances without a read of another no
   assertEquals(lacks(10, transaction("n1", 6000, ["r", 1, 7])), false);
 });
 
+function commit(node: string, invokedAt: number, offset: number) {
+  return { f: "commit", node, invokedAt, value: { a: offset } };
+}
+function listing(node: string, invokedAt: number, offset?: number) {
+  const result = offset === undefined ? {} : { a: offset };
+  return { f: "committed", node, invokedAt, value: ["a"], result };
+}
+/** A commit that ends at 100 ms. */
+const COMMIT = commit("n0", 99, 5);
+
+function unsharedIn(
+  entries: Partial<HistoryEntry>[],
+  changes: Partial<TestResult> = {},
+) {
+  const history = historyOf(...entries);
+  return new Exercised().add(resultOf({ history, ...changes })).unsharedCommit;
+}
+
+Deno.test("a commit is unshared if another node lacks it after the nodes have had time", () => {
+  assertEquals(unsharedIn([COMMIT, listing("n1", 1101)]), {
+    key: "a",
+    offset: 5,
+    confirmedBy: "n0",
+    missedBy: "n1",
+    ageMs: 1001,
+  });
+  const talks = { messages: [messageOf("n0", "n1", {})] };
+  const usesStore = { messages: [messageOf("n0", "lin-kv", {})] };
+  const ages = [
+    unsharedIn([COMMIT, listing("n1", 1100)]),
+    unsharedIn([COMMIT, listing("n1", 2100)], talks),
+    unsharedIn([COMMIT, listing("n1", 2101)], talks),
+    unsharedIn([COMMIT, listing("n1", 1101)], usesStore),
+    unsharedIn([COMMIT, commit("n1", 200, 4), listing("n1", 3100, 4)]),
+    unsharedIn([COMMIT, listing("n1", 3100, 0)]),
+  ].map((example) => example?.ageMs);
+  assertEquals(ages, [undefined, undefined, 2001, 1001, 3000, 3000]);
+});
+
+Deno.test("a commit is not unshared if it is the node's own, unconfirmed, 0, or listed", () => {
+  const late = listing("n1", 5000);
+  for (
+    const entries of [
+      [COMMIT, listing("n0", 5000)],
+      [{ ...COMMIT, ...SILENT }, late],
+      [commit("n0", 99, 0), listing("n1", 5000, -1)],
+      [COMMIT, { ...late, ...REFUSED }],
+      [COMMIT, commit("n1", 200, 5), listing("n1", 5000, 5)],
+    ]
+  ) assertEquals(unsharedIn(entries), undefined, JSON.stringify(entries));
+});
+
+Deno.test("one listing of another node's commit proves that nodes share them, in any run", () => {
+  const stale = [COMMIT, listing("n1", 5000)];
+  const shared = [COMMIT, listing("n1", 6000, 5)];
+  for (const runs of [[stale, shared], [shared, stale]]) {
+    const exercised = new Exercised();
+    for (const run of runs) {
+      exercised.add(resultOf({ history: historyOf(...run) }));
+    }
+    assertEquals(exercised.unsharedCommit, undefined);
+  }
+  // The node's own commit of that offset explains the listing only if it came first.
+  const withOwn = (ms: number) =>
+    unsharedIn([...stale, commit("n1", ms, 5), listing("n1", 6000, 5)])?.offset;
+  assertEquals([withOwn(5500), withOwn(7000)], [5, undefined]);
+});
+
 function unanswered(
   entries: Partial<HistoryEntry>[],
   changes: Partial<TestResult> = {},

@@ -49,7 +49,7 @@ Deno.test("a pass names each kind of pause that any run has left out", () => {
 Deno.test("each machine has its own blind spots, and leaks come last", () => {
   assertEquals(describeBlindSpots(TRACED, {}, ["latency"]), [
     "latency",
-    "leaks (use gyre leaks)",
+    "leaks",
   ]);
   assertEquals(
     describeBlindSpots({ ...TRACED, machine: "real" }, {
@@ -85,7 +85,7 @@ Deno.test("data races are a blind spot without a detector, and advice replaces t
     [
       "data races (install gcc)",
       "thread switches at locks (Gyre has found no lock in your code)",
-      "leaks (use gyre leaks)",
+      "leaks",
     ],
   );
 });

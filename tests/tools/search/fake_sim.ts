@@ -5,7 +5,8 @@ import { assert } from "@std/assert";
 import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
 import { EXIT_CODES } from "../../../lib/commands/shared/challenges/command.ts";
 import { SIM } from "../../../lib/commands/sim/flags.ts";
-import { formatRepeatCommand } from "../../../lib/commands/sim/repeat_command.ts";
+import { changeFlags } from "../../../lib/commands/shared/suggestions/same_command.ts";
+import { shellCommand } from "../../../lib/commands/shared/suggestions/typed_command.ts";
 import { readProgramSearch } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
 import type { Lack } from "../../../lib/tools/process/native/open.ts";
@@ -106,14 +107,15 @@ export async function sim(
     });
   const directory = Deno.makeTempDirSync();
   try {
-    const commandWith = (flags: FoundRun["flags"]) =>
-      formatRepeatCommand("sim", args, { seeds: undefined, ...flags });
+    const argsWith = (flags: FoundRun["flags"]) =>
+      changeFlags(SIM.flags, args, { seeds: undefined, ...flags });
     const searched = await new Search(plan, {
       engine,
       width: 2,
       signal,
-      commandWith,
-      searchWith: (flags) => formatRepeatCommand("sim", args, flags),
+      commandWith: (flags) => shellCommand("sim", argsWith(flags)),
+      searchWith: (flags) =>
+        shellCommand("sim", changeFlags(SIM.flags, args, flags)),
       progress() {},
     }).run();
     const isVerbose = args.includes("--verbose");
@@ -125,7 +127,8 @@ export async function sim(
     };
     const command = {
       challenge: plan.challenge,
-      commandWith,
+      simWords: "sim",
+      args: "flags" in searched ? argsWith(searched.flags) : [],
       directory,
       invocation,
     };

@@ -1,6 +1,7 @@
 /** The steps of a search, with made-up engines. */
 import { assert, assertEquals } from "@std/assert";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
+import type { TestOptions } from "../../../lib/tools/runner/options.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import {
   beyondChallenge,
@@ -222,10 +223,46 @@ Deno.test("a pass names its blind spots, with advice on a missing race detector"
     (await search(engine, { seeds: 1 }, { adviseOnRaces })).lines,
     [
       "Seed 1 passed in 0.0 s, with no race detector. 1 of 1 request succeeded",
-      "Not checked: data races (install gcc) and leaks (use gyre leaks).",
+      "Not checked: data races (install gcc) and leaks.",
       undefined,
     ],
   );
+});
+
+Deno.test("a pass without partitions says so, if its nodes could have had some", async () => {
+  const unchecked = async (
+    changes: Partial<TestOptions>,
+    result = PASSES,
+    challenge?: SearchedChallenge,
+  ) => {
+    const engine = engineOf(() => result);
+    const { play } = engine;
+    const cluster = { nodeIds: ["n0", "n1"], named: { bin: "a", args: [] } };
+    engine.play = async (trial) => {
+      const played = await play(trial);
+      return {
+        ...played,
+        options: { ...played.options, ...cluster, ...changes },
+      };
+    };
+    const { lines } = await search(engine, { challenge });
+    return lines.find((line) => line?.startsWith("Not checked"));
+  };
+  const step = "add --nemesis partition).";
+  assertEquals([
+    await unchecked({}),
+    await unchecked({ named: undefined }, PASSES, CHALLENGE),
+  ], [
+    `Not checked: partitions (no seed had any: ${step}`,
+    `Not checked: partitions (challenge 1 has none: ${step}`,
+  ]);
+  assertEquals([
+    await unchecked({ nodeIds: ["n0"] }),
+    await unchecked({ nemesis: ["partition"] }),
+    await unchecked({}, { causedFaults: [faultOf("partition", 0, 1)] }),
+    await unchecked({ workload: "callbacks" }),
+    await unchecked({ named: undefined }),
+  ], Array(5).fill(undefined));
 });
 
 Deno.test("after a pass, crowded seeds run with a race detector", async () => {
@@ -250,7 +287,7 @@ Deno.test("after a pass, crowded seeds run with a race detector", async () => {
   };
   assertEquals(await searchRaces(PASSES), [
     "All 2 seeds passed in 0.0 s. 2 of 2 requests succeeded.",
-    "Not checked: leaks (use gyre leaks).",
+    "Not checked: leaks.",
   ]);
   assertEquals(await searchRaces(RACES), [
     "Seed 2 fails",

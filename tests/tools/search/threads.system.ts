@@ -298,7 +298,7 @@ Deno.test("threads: advice on races can be followed", async () => {
       .stdout;
   match(
     await tested("two.py"),
-    /races, which virtual time can hide \(use gyre sim\)\./,
+    /races, which virtual time can hide\./,
   );
   const searched = async (...program: string[]) =>
     (await project.run([...GYRE, "sim", "1", "--seeds=2", "--bin", ...program]))
@@ -315,6 +315,6 @@ Deno.test("threads: advice on races can be followed", async () => {
   );
   match(
     await tested("one.py"),
-    /races, which virtual time can hide \(use gyre sim\)\./,
+    /races, which virtual time can hide\./,
   );
 });

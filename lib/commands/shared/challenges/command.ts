@@ -84,6 +84,12 @@ export interface RunContext {
  */
 export type Needs = "cpu-time" | "core" | "machine";
 
+/** A fact about a task that the user must not overlook. It is the first and the last line of the output. */
+export interface Notice {
+  first: string;
+  last: string;
+}
+
 /** A checked request, whose program is built. */
 export interface Task<Options> {
   /**
@@ -116,6 +122,7 @@ export interface Task<Options> {
    * default, none are printed in that case.
    */
   logMs?: number | undefined;
+  notice?: Notice | undefined;
 }
 
 export type TaskResult<Options> = CommandResult & {

@@ -3,6 +3,7 @@ import type { Grade } from "../../../tools/diagnosis/analysis/ending.ts";
 import { type Flags, runCommand } from "../../../util/command_line.ts";
 import { unlessInterrupted } from "../build.ts";
 import { describeIgnored } from "../saved/location.ts";
+import { withSaveCommand } from "../suggestions/save_command.ts";
 import { runTable } from "../table/run_table.ts";
 import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
 import {
@@ -39,7 +40,11 @@ export function eachChallenge<T extends Flags, Options>(
     const selections = command.findsExercise
       ? await withExercise(command, selection, typed, workshop)
       : [selection];
-    return exitCodes[await runInTurn(command, selections, workshop)];
+    const grade = await runInTurn(command, selections, workshop)
+      .catch((error) => {
+        throw withSaveCommand(error, selection, workshop.gyre);
+      });
+    return exitCodes[grade];
   });
   return unlessInterrupted(running, exitCodes.interrupted);
 }

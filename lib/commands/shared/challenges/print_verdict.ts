@@ -9,16 +9,14 @@ import {
   type CommandResult,
   verdictOf,
 } from "../../../tools/report/terminal/command_result.ts";
-import {
-  detailsLines,
-  nextStepLines,
-} from "../../../tools/report/terminal/details.ts";
+import { detailsLines } from "../../../tools/report/terminal/details.ts";
 import { resultJson } from "../../../tools/report/terminal/result_text.ts";
 import { StatusLine } from "../../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
 import { interruptibly } from "../../../tools/system/interrupt.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
+import { linesAfterPass, nextStepLines } from "../suggestions/next_steps.ts";
 import { attempt } from "./attempt.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { mayBeUnloadable } from "./substitute.ts";
@@ -136,7 +134,9 @@ function printRest<T extends Flags, Options>(
     for (const detail of details) console.error(detail);
   } else if (rows !== undefined) {
     const rowsLeft = rows - rowsOf(opening, style);
-    print(shortStoryRows(result, rowsLeft, style));
+    const story = shortStoryRows(result, rowsLeft, style);
+    const whole = [...story, ...gyre ? linesAfterPass(result, gyre) : []];
+    print(rowsOf(whole, style) <= rowsLeft ? whole : story);
   } else if (opening.length > 0) {
     const closing = closingLines?.(result) ?? [];
     print(fullStoryRows(result, [...details, ...closing], style));

@@ -1,7 +1,6 @@
 /** Reads and builds unparsed arguments. Those after `--` belong to the user's program. */
 import type { NodeCommand } from "../../../tools/languages/runtime.ts";
 import type { Flags } from "../../../util/command_line.ts";
-import { quoted } from "../../../util/shell.ts";
 
 /** Whether an argument is a flag whose value is the next argument. */
 export function takesValue(flags: Flags, arg: string | undefined): boolean {
@@ -29,26 +28,6 @@ export function withArguments(
 export function withoutSwitch(args: readonly string[], flag: string): string[] {
   const end = endOfOptions(args);
   return args.filter((arg, i) => i >= end || arg !== flag);
-}
-
-/** Joins arguments for a shell, and adds the seed and the date unless they are given. */
-export function withSeed(
-  args: readonly string[],
-  { seed, date }: { seed: number; date?: string | undefined },
-): string {
-  const options = args.slice(0, endOfOptions(args));
-  const given = options.map((word) => word.split("=")[0]);
-  const added: string[] = [];
-  if (!given.includes("--seed")) added.push("--seed", String(seed));
-  if (date !== undefined && !given.includes("--date")) {
-    added.push("--date", date);
-  }
-  return withArguments(args, added).map(quoted).join(" ");
-}
-
-/** Tells the user which flags repeat a run. Only a run in virtual time has a date. */
-export function describeRepeat(seed: number, date: string | undefined): string {
-  return date ? `add --seed ${seed} --date ${date}` : `add --seed ${seed}`;
 }
 
 /** Returns an `--env` flag for each variable. */

@@ -32,10 +32,15 @@ export async function runOne<T extends Flags, Options>(
 ): Promise<Grade> {
   const task = await prepare(command, selection, workshop);
   const output = chooseOutput(command, selection.parsed);
+  const { notice } = task;
+  // With --json, stdout has nothing else.
+  const print = output.isJson ? console.error : console.log;
+  if (notice) print(notice.first);
   const { result } = await runAndPrint(command, task, workshop, output);
   for (const line of takeNewNotes(command.round, storeSizeLines())) {
     console.error(line);
   }
+  if (notice) print(notice.last);
   return result.ending.grade;
 }
 

@@ -161,7 +161,7 @@ export interface Programs {
  * Chooses the programs for several challenges.
  *
  * @param named The challenges as the user has typed them, possibly with "all".
- * @param command The command as the user types it, for an example in an error.
+ * @param command The name of the command, for its warnings.
  * @param hasKnownRows Whether the table has further rows, whose programs are known.
  * @throws {UsageError} No row has a program.
  */
@@ -179,7 +179,7 @@ export async function programsFor(
   const hasCandidate = [...picks.values()]
     .some(({ candidates }) => candidates.length > 0);
   if (!hasCandidate && !hasKnownRows) {
-    throw noProgramError(bin, ids, folder.files, command);
+    throw noProgramError(bin, ids, folder.files);
   }
   // Several challenges may share a program, which gets only one warning.
   const preferSource = memoized((program: string) =>

@@ -1,7 +1,7 @@
 /** The messages that tell the user which program Gyre has chosen, or why it can't choose one. */
 import { plainText } from "../../../util/plain_text.ts";
 import { ProgramError } from "../../../tools/languages/shared/program_errors.ts";
-import type { NonEmpty } from "../../../util/non_empty.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Start } from "../challenges/edit_request.ts";
 import { isProgram, isRunnable } from "./main_program.ts";
@@ -41,30 +41,33 @@ export function adviceOn(candidates: readonly string[]): string {
     : `name ${paths} if you mean it`;
 }
 
+/** Gyre can't choose a program, but knows a likely one. The caller can suggest the command that records it. */
+export class UnclearProgram extends ProgramError {
+  readonly challenge: string;
+  readonly candidate: string;
+
+  constructor(message: string, challenge: string, candidate: string) {
+    super(message);
+    this.challenge = challenge;
+    this.candidate = candidate;
+  }
+}
+
 /** Creates the error for a challenge that several programs, or a doubtful one, may solve. */
 export function unclearProgramError(
   id: string,
   candidates: Readonly<NonEmpty<string>>,
 ): ProgramError {
   const advice = adviceOn(candidates);
-  const example = `gyre test ${id} --bin ${quoted(candidates[0])} --save`;
-  return new ProgramError(
-    `the program for challenge ${id} is unclear: ${advice}. To record your choice:\n  ${example}`,
-  );
+  const problem = `the program for challenge ${id} is unclear: ${advice}`;
+  return new UnclearProgram(problem, id, candidates[0]);
 }
 
-/**
- * Creates the error for a folder in which no program is named after the
- * challenges.
- *
- * @param command The command as the user types it. With it, the error gives an
- * example.
- */
+/** Creates the error for a folder in which no program is named after the challenges. */
 export function noProgramError(
   bin: string,
   ids: readonly string[],
   files: readonly NamedFile[],
-  command?: string,
 ): ProgramError {
   const challenges = ids.length === 1
     ? `challenge ${ids[0]}`
@@ -76,11 +79,9 @@ export function noProgramError(
   const problem =
     `no program in ${bin} is named after ${challenges}: ${advice}`;
   const likely = files.find(isLikelyNode);
-  if (!command || !likely) return new ProgramError(problem);
-  // Only `gyre test` has the flag `--save`.
-  const save = command === "gyre test" ? " --save" : "";
-  const example = `${command} ${ids[0]} --bin ${quoted(likely.path)}${save}`;
-  return new ProgramError(`${problem}. For example:\n  ${example}`);
+  return likely && isNonEmpty(ids)
+    ? new UnclearProgram(problem, ids[0], likely.path)
+    : new ProgramError(problem);
 }
 
 /** Whether a program suits the example in an error: it reads its input, and belongs to no other challenge. */

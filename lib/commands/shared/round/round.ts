@@ -19,6 +19,8 @@ export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
 export interface Round {
   /** The arguments of `gyre test`. */
   args: readonly string[];
+  /** Whether the watch, rather than the user, has chosen the `--seed` in `args`. */
+  isSeedDrawn: boolean;
   /** The file to which the round appends its events. */
   journal: string;
   /** The challenges that failed their latest search or test, and those that passed. */

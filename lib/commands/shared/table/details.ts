@@ -14,6 +14,7 @@ import {
   type RowOutcome,
   summaryOfRow,
 } from "./row.ts";
+import { linesAfterPass } from "../suggestions/next_steps.ts";
 import { describeRow } from "./row_details.ts";
 import { withLabels } from "./row_labels.ts";
 
@@ -67,7 +68,7 @@ export function tableDetails(
   const command = storeDetails();
   if (command === undefined) return complete;
   return {
-    lines: [...lines, "", ...closingLines(abridged, command)],
+    lines: [...lines, "", ...closingLines(abridged, command, gyre)],
     isShort: true,
   };
 }
@@ -151,13 +152,18 @@ function omitMiddle(text: string): string {
 function closingLines(
   abridged: readonly EndedRow[],
   command: string,
+  gyre: string | undefined,
 ): string[] {
   const ids = abridged.filter((row) => !hasValidTest(row)).map(({ id }) => id);
   const subject = ids.length > 0
     ? `the details of ${joinWithAnd(ids)}`
     : "the notes on the rows that passed";
+  const passed = abridged.filter(hasValidTest);
+  const lastPassed = passed.at(-1);
   return [
-    ...uncheckedLines(abridged.filter(hasValidTest)),
+    ...uncheckedLines(passed),
+    // The last challenge is the hardest one, so it makes the best example.
+    ...gyre && lastPassed ? linesAfterPass(lastPassed.result, gyre) : [],
     `For ${subject}: ${command}`,
   ];
 }

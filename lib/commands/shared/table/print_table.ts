@@ -4,21 +4,20 @@ import { storeSizeLines } from "../../../tools/report/store/size.ts";
 import { saveTable } from "../../../tools/report/store/tables.ts";
 import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
 import type { Flags } from "../../../util/command_line.ts";
-import { quoted } from "../../../util/shell.ts";
 import type { ChallengeCommand } from "../challenges/command.ts";
 import {
   type CommonValues,
   commonValues,
 } from "../challenges/common_values.ts";
 import type { Selection, Table } from "../challenges/selection.ts";
-import { record, type Round, takeNewNotes } from "../round/round.ts";
-import type { EndedRow, Row } from "./row.ts";
 import {
-  choiceLines,
   createSaveCommand,
   type SaveCommand,
-  unsavedLines,
-} from "./saving_advice.ts";
+} from "../suggestions/save_command.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
+import { record, type Round, takeNewNotes } from "../round/round.ts";
+import type { EndedRow, Row } from "./row.ts";
+import { choiceLines, unsavedLines } from "./saving_advice.ts";
 import { type TableLayout, tableLines } from "./table.ts";
 
 /**
@@ -101,5 +100,5 @@ function storeDetails(
   const path = saveTable(tableLines(rows, { gyre }));
   if (!path) return undefined;
   record(round, { kind: "stored", name: "table", path });
-  return `${gyre} show ${quoted(path)}`;
+  return shellCommand(gyre, ["show", path]);
 }

@@ -6,9 +6,10 @@ import {
 import {
   detailsLines,
   filesLines,
-  nextStepLines,
 } from "../../../tools/report/terminal/details.ts";
 import { resultText } from "../../../tools/report/terminal/result_text.ts";
+import { nextStepLines } from "../suggestions/next_steps.ts";
+import { shellCommand } from "../suggestions/typed_command.ts";
 import { type EndedRow, hasValidTest, sameCrashAs, summarize } from "./row.ts";
 
 /**
@@ -27,8 +28,9 @@ export function describeRow(row: EndedRow, gyre: string | undefined): string[] {
     ? [...verdict.slice(1), ...filesLines(runOf(result)?.stored)]
     : [...verdict, ...detailsLines(result), ...nextStepLines(result, gyre)];
   if (gyre && result.kind === "run" && result.forLines) {
+    const command = shellCommand(gyre, result.forLines);
     lines.push(
-      `To run it again, and look for the lines of your code: ${gyre} ${result.forLines}`,
+      `To run it again, and look for the lines of your code: ${command}`,
     );
   }
   if (result.kind === "error") lines.push(result.error);

@@ -1,47 +1,14 @@
-/** The commands that record a row's program in `gyre.json`, for the user to copy. */
+/** Tells the user how to record the programs of a table's rows in `gyre.json`. */
 import { relative } from "node:path";
-import { plainText } from "../../../util/plain_text.ts";
-import type { Flags } from "../../../util/command_line.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
-import { quoted } from "../../../util/shell.ts";
-import { leadingChallenges } from "../challenges/arguments.ts";
-import { commonValues } from "../challenges/common_values.ts";
-import { envFlags, programArguments } from "../challenges/raw_arguments.ts";
-import type { Selection, Table } from "../challenges/selection.ts";
+import type { Table } from "../challenges/selection.ts";
 import { fits, type NamedFile } from "../picking/pick_program.ts";
 import { FILE_NAME } from "../saved/location.ts";
+import type { SaveCommand } from "../suggestions/save_command.ts";
 import type { Row } from "./row.ts";
 
 /** The largest number of commands for one row. */
 const MAX_CANDIDATES = 4;
-
-/** Returns the command that saves a program for one challenge, or for "all". */
-export type SaveCommand = (
-  challenge: string,
-  bin: string,
-  args?: readonly string[],
-) => string;
-
-/** Creates a {@linkcode SaveCommand} that keeps the user's variables and arguments, because the programs may need them. */
-export function createSaveCommand<T extends Flags>(
-  { parsed, args }: Pick<Selection<T>, "parsed" | "args">,
-  gyre: string,
-): SaveCommand {
-  const { env = [] } = commonValues(parsed);
-  const challengeCount = leadingChallenges(parsed, args).length;
-  const typedArgs = [
-    ...parsed.positionals.slice(challengeCount),
-    ...parsed.rest,
-  ];
-  return (challenge, bin, programArgs = typedArgs) => {
-    const words = ["test", challenge];
-    const isDefaultBin = challenge === "all" && bin === ".";
-    if (!isDefaultBin) words.push("--bin", bin);
-    words.push(...envFlags(Object.fromEntries(env)), "--save");
-    words.push(...programArguments(programArgs));
-    return plainText([gyre, ...words.map(quoted)].join(" "));
-  };
-}
 
 /** Names the programs and the challenges that a `gyre.json` lacks. */
 export function unsavedLines(

@@ -23,7 +23,7 @@ export class Memory {
   readonly #said = new Set<string>();
 
   /** The facts that the next round gets. */
-  get facts(): Omit<Round, "args" | "journal"> {
+  get facts(): Omit<Round, "args" | "isSeedDrawn" | "journal"> {
     const names = [...new Set([...this.#tests.keys(), ...this.#findings])];
     const passed = names.filter((name) =>
       this.#tests.get(name) && !this.#findings.has(name)

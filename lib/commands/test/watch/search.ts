@@ -17,7 +17,6 @@ import {
   type Abridged,
   runWithVerdict,
 } from "../../shared/challenges/print_verdict.ts";
-import { withArguments } from "../../shared/challenges/raw_arguments.ts";
 import {
   endingOfProgram,
   isFinding,
@@ -25,6 +24,7 @@ import {
   recordResult,
 } from "../../shared/round/round.ts";
 import { VERDICT_ROWS } from "../../shared/round/screen.ts";
+import { changeFlags } from "../../shared/suggestions/same_command.ts";
 import {
   type SimCommand,
   simCommand,
@@ -34,7 +34,7 @@ import { SIM } from "../../sim/flags.ts";
 import type { GradedTest } from "../run.ts";
 
 /** The flags of the search. A seed selects one of four styles of run, so four seeds in a row cover them all. */
-const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
+const FLAGS = { seeds: "4", "shrink-seconds": "0" };
 /** No further seed starts after this time, so that a slow program gets its test, in ms. */
 const MAX_MS = 10_000;
 
@@ -113,9 +113,8 @@ async function prepare(
   { sim, test: { seed, date } }: GradedTest,
   workshop: Workshop,
 ): Promise<Task<SimOptions> | undefined> {
-  const flags = [...FLAGS, "--seed", String(seed)];
-  if (date) flags.push("--date", date);
-  const args = withArguments(sim, flags);
+  const changes = { ...FLAGS, seed: String(seed), date };
+  const args = changeFlags(SIM.flags, sim, changes);
   try {
     const parsed = parseWithoutHelp(SIM, args);
     // The test has given the same warnings.

@@ -20,7 +20,11 @@ import {
   withoutSwitch,
 } from "../../shared/challenges/raw_arguments.ts";
 import type { Self } from "../../shared/commands.ts";
-import { eventsIn, type StepResult } from "../../shared/round/round.ts";
+import {
+  eventsIn,
+  type Round,
+  type StepResult,
+} from "../../shared/round/round.ts";
 import { clearScreen, measureScreen } from "../../shared/round/screen.ts";
 import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
 import { randomSeed } from "../../shared/test_options/options.ts";
@@ -137,12 +141,14 @@ class Watch {
     { ownsScreen, hasKeyboard }: Terminal,
     signal: AbortSignal,
   ): Promise<void> {
+    const isSeedDrawn = fixedSeed === undefined;
     let seed = randomSeed();
     while (!signal.aborted) {
-      const seedArgs = fixedSeed === undefined ? ["--seed", String(seed)] : [];
+      const seedArgs = isSeedDrawn ? ["--seed", String(seed)] : [];
+      const order = { args: withArguments(args, seedArgs), isSeedDrawn };
       // A change during the round cancels it.
       const change = this.#nextChange();
-      const results = await this.#play(withArguments(args, seedArgs), change);
+      const results = await this.#play(order, change);
       if (signal.aborted) break;
       this.#nextRound = this.#surroundings.startRound(this.#self);
       if (results) this.#printEnd(results, { hasKeyboard });
@@ -151,7 +157,7 @@ class Watch {
       if (signal.aborted) break;
       this.#memory.addChanges(files);
       if (!this.#mayHaveFixedFailure(files)) seed = randomSeed();
-      printHeading(describeReason(files, fixedSeed ?? seed), { ownsScreen });
+      printHeading(describeReason(files, fixedSeed), { ownsScreen });
     }
   }
 
@@ -168,10 +174,10 @@ class Watch {
 
   /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */
   async #play(
-    args: readonly string[],
+    order: Pick<Round, "args" | "isSeedDrawn">,
     cancellation: Promise<unknown>,
   ): Promise<StepResult[] | undefined> {
-    const round = { ...this.#memory.facts, args, journal: this.#journal };
+    const round = { ...this.#memory.facts, ...order, journal: this.#journal };
     const startMs = Date.now();
     const hasFinished = await this.#nextRound.play(round, cancellation);
     const events = eventsIn(this.#journal);
@@ -211,9 +217,10 @@ function printHeading(
 /** Says why a round starts. Without changed files, the user has pressed Enter. */
 function describeReason(
   [first, ...others]: readonly string[],
-  seed: number,
+  fixedSeed: number | undefined,
 ): string {
-  if (first === undefined) return `again, with seed ${seed}`;
+  const seed = fixedSeed === undefined ? "a new seed" : `seed ${fixedSeed}`;
+  if (first === undefined) return `again, with ${seed}`;
   const more = others.length > 0
     ? ` and ${plural(others.length, "other file")}`
     : "";

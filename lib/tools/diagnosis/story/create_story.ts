@@ -162,7 +162,7 @@ function describeRepeat(
 function listRemarks(summary: Summary, { options, search }: EndedRun): Note[] {
   // The terminal has these in its opening, or before the run starts.
   const common = onlyIn("report", [
-    ...shortfallNotes(summary, { isSearch: search !== undefined }),
+    ...shortfallNotes(summary),
     ...inflatedNotes(summary.inflated),
     ...programNotes(options),
   ]);

@@ -8,17 +8,14 @@ import { type Note, uncheckedNote } from "../words/note.ts";
 
 /** Returns the full list, for a report. */
 export function listUnchecked(ended: EndedRun): string[] {
-  const { options, blindSpots = [], search } = ended;
+  const { blindSpots = [], search } = ended;
   if (search) return ["other seeds (use --seeds)", ...blindSpots];
-  const workload = WORKLOADS[options.workload]?.create(options);
-  // `gyre leaks` needs a program that the user has named, and a suitable workload.
-  const canFindLeaks = options.named && workload?.leakLoad;
   return [
     ...listUncheckedRequirements(ended),
-    "rare orders of messages, as a test tries only one (use gyre sim)",
+    "rare orders of messages, as a test tries only one",
     "most races between threads",
     ...listMissingConditions(ended),
-    canFindLeaks ? "leaks (use gyre leaks)" : "leaks",
+    "leaks",
   ];
 }
 
@@ -28,20 +25,19 @@ export function listUnchecked(ended: EndedRun): string[] {
  * such requirements, the note names only the blind spots of virtual time or a search.
  */
 export function uncheckedNotes(ended: EndedRun): Note[] {
-  const { options: { workload }, blindSpots = [] } = ended;
+  const { blindSpots = [] } = ended;
   const requirements = listUncheckedRequirements(ended);
   if (requirements.length === 0) {
     return blindSpots.length > 0
-      ? [uncheckedNote(joinWithAnd(blindSpots))]
+      ? [uncheckedNote(joinWithAnd(blindSpots), ["sim"])]
       : [];
   }
   const limits = [
     ...requirements,
-    `races around messages and sleeps (use gyre sim -w ${workload})`,
-    "other races between threads",
-    `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`,
+    "races between messages, sleeps and threads",
+    "memory that the counts leave out, such as old timestamps",
   ];
-  return [uncheckedNote(limits.join("; "))];
+  return [uncheckedNote(limits.join("; "), ["sim", "leaks"])];
 }
 
 /** Returns the requirements of the workload that the run has not checked. */

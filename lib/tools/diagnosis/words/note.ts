@@ -1,6 +1,9 @@
 /** The statements below a verdict. The terminal and the report lay them out differently. */
 import type { ClaimKind } from "./claim_kind.ts";
 
+/** One of the commands that run a workload. */
+export type CommandName = "test" | "sim" | "leaks";
+
 /** A statement about a run, such as its cause, a fix, or a limit of the verdict. */
 export interface Note {
   label?: "Cause" | "Seen" | "Hint" | "Fix" | "Also" | "Not checked";
@@ -27,6 +30,8 @@ export interface Note {
    * Whether the note is shown only with `--verbose`, because it rarely helps.
    */
   isOptional?: boolean;
+  /** The commands that can check what the note leaves open. They are printed below the verdict. */
+  suggests?: readonly CommandName[];
 }
 
 /** A note, or a plain line. */
@@ -57,8 +62,19 @@ export function onlyIn(
 }
 
 /** Returns the note that lists what a pass has not checked. */
-export function uncheckedNote(limits: string): Note {
-  return { label: "Not checked", kind: "unchecked", text: `${limits}.` };
+export function uncheckedNote(
+  limits: string,
+  suggests: readonly CommandName[] = [],
+): Note {
+  const text = `${limits}.`;
+  return { label: "Not checked", kind: "unchecked", text, suggests };
+}
+
+/** Returns the commands that some statements suggest. */
+export function suggestedBy(statements: readonly Statement[]): CommandName[] {
+  return statements.flatMap((statement) =>
+    typeof statement === "string" ? [] : statement.suggests ?? []
+  );
 }
 
 /** Whether a statement is a note with the label "Hint". */

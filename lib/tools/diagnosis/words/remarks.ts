@@ -24,6 +24,13 @@ import { createNotes, type Note } from "./note.ts";
 /** The maximum number of kinds of errors that are named. */
 const MAX_KINDS = 3;
 
+const NO_SPLIT: Note = {
+  kind: "no-split",
+  text:
+    "The partitions always left a path between all nodes, so they may not have needed retries. Try more seeds.",
+  suggests: ["sim"],
+};
+
 /** Counts error replies in a few words, such as "34 requests got error 22". */
 export function briefErrorsText(
   { count, code }: Pick<ErrorReplies, "count" | "code">,
@@ -43,13 +50,12 @@ export function briefMissingText(
 /** Describes the errors and the missing replies of a valid test or search, and partitions that were too mild. */
 export function shortfallNotes(
   facts: Pick<Summary, "errorReplies" | "missingReplies" | "lacksSplit">,
-  { isSearch }: { isSearch: boolean },
 ): Note[] {
   const { errorReplies = [], missingReplies = [], lacksSplit } = facts;
   return [
     ...createNotes("error-replies", errorsText(errorReplies)),
     ...createNotes("missing-replies", missingText(missingReplies)),
-    ...createNotes("no-split", lacksSplit ? noSplitText(isSearch) : undefined),
+    ...lacksSplit ? [NO_SPLIT] : [],
   ];
 }
 
@@ -88,13 +94,6 @@ export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
     "inflated",
     `This run had ${figure}, but the limit of ${limit} doesn't apply. A shorter or slower test can inflate that figure, so check it with the official options.`,
   );
-}
-
-function noSplitText(isSearch: boolean): string {
-  const step = isSearch
-    ? "Try more seeds"
-    : "To try more partitions, use gyre sim";
-  return `The partitions always left a path between all nodes, so they may not have needed retries. ${step}.`;
 }
 
 /** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */

@@ -7,7 +7,7 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 import { storedMark } from "../../diagnosis/marks.ts";
@@ -19,11 +19,10 @@ import {
 } from "../../process/node_files.ts";
 import type { TestResult } from "../../runner/result.ts";
 import type { Invocation } from "../invocation.ts";
+import type { Report } from "../pages/first_screen.ts";
 import { reportPage } from "../pages/report_page.ts";
 import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
-import type { NextSteps } from "../terminal/command_result.ts";
-import { nextCommands } from "../terminal/details.ts";
 import { readLogEnds } from "./log_ends.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { type StoredResults, writeResults } from "./results.ts";
@@ -41,7 +40,7 @@ export interface StorableRun extends EndedRun {
 /** A run's results, and the commands that its report suggests. */
 export interface Conclusion {
   results: StoredResults & Diagnosed;
-  nextSteps: NextSteps | undefined;
+  commands: Report["commands"];
 }
 
 /** Returns the contents of `results.json`. Its verdict is as long as the user has asked for. */
@@ -151,25 +150,13 @@ function writeMessagesWithStacks(
 function renderReport(
   directory: string,
   run: StorableRun,
-  { results, nextSteps }: Conclusion,
+  { results, commands }: Conclusion,
   repeat?: TestResult,
 ): Promise<string> {
-  // A report outlives the link store/latest, so its commands name the directory.
-  const { sim, show, replay } = nextCommands(
-    { show: [], ...nextSteps },
-    relative("", directory),
-    run.invocation.gyre,
-  );
-  const commands: Record<string, string | undefined> = {
-    "Repeat this run": run.repeat,
-    "Look for a short run": sim,
-    "List messages and logs": show,
-  };
-  if (nextSteps?.replay) commands[`Debug ${nextSteps.replay}`] = replay;
   return reportPage(results, {
     ...run,
     logEnds: readLogEnds(directory),
     repeat,
-    commands,
+    commands: { "Repeat this run": run.repeat, ...commands },
   });
 }

@@ -38,7 +38,7 @@ function describePass(run: Diagnosed): Statement[] {
     `${line}. ${describeCost(run)}`,
     ...figureTable(run),
     ...lateLines(run),
-    ...shortfallNotes(run, { isSearch: false }),
+    ...shortfallNotes(run),
     ...inflatedLines(run),
     ...opening,
   ];

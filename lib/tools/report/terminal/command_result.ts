@@ -9,6 +9,7 @@ import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import type { Statement } from "../../diagnosis/words/note.ts";
 import type { FileCounts } from "../../process/node_files.ts";
+import type { OtherCommands } from "../invocation.ts";
 
 /** Any result of a command. `kind` tells the variants apart. */
 export type CommandResult =
@@ -25,6 +26,8 @@ interface Verdict {
   summary: string;
   /** The verdict, and its evidence unless a story follows. */
   lines: readonly Statement[];
+  /** The arguments of the commands that `lines` may suggest. */
+  otherCommands?: OtherCommands | undefined;
 }
 
 /** A verdict without details, as for a program that doesn't build. */
@@ -56,11 +59,8 @@ export interface RunResult extends PlayedVerdict {
   /** Whether the user wants the whole story. */
   isVerbose: boolean;
   search: SearchFacts | undefined;
-  /**
-   * The arguments of `gyre` that show the lines of the user's code, quoted for
-   * a shell. Only the rows of a table have them.
-   */
-  forLines: string | undefined;
+  /** The arguments of `gyre` that show the lines of the user's code. Only the rows of a table have them. */
+  forLines: readonly string[] | undefined;
 }
 
 /** A search that has no run to show. */
@@ -118,8 +118,8 @@ export interface NextSteps {
   sim?: readonly string[] | undefined;
   /** The run's own directory, if the commands must not rely on `store/latest`. */
   run?: string;
-  /** The filters of `gyre show`. */
-  show: readonly string[];
+  /** The filters of `gyre show`, unless the run has nothing to show. */
+  show: readonly string[] | undefined;
   /** The node to replay, if that can help. */
   replay?: string | undefined;
 }

@@ -1,66 +1,8 @@
-/** The lines below a verdict: the stored files, and the commands to run next. */
-import { basename, join } from "node:path";
+/** The lines below a verdict: the stored files, and the way to repeat the run. */
+import { join } from "node:path";
 import { plural } from "../../../util/plural.ts";
-import { quoted } from "../../../util/shell.ts";
 import { FILE_LIMITS, FILES_FOLDER } from "../../process/node_files.ts";
-import {
-  type CommandResult,
-  type NextSteps,
-  runOf,
-  type StoredRun,
-} from "./command_result.ts";
-
-/** The shell commands that look into a failed run. */
-interface NextCommands {
-  /** Searches for a shorter run with the same failure. */
-  sim: string | undefined;
-  /** Prints the messages and logs. */
-  show: string;
-  /** Replays a node for a debugger. */
-  replay: string | undefined;
-}
-
-/**
- * Returns the commands that look into a failed run, for a shell.
- *
- * @param gyre The command that starts Gyre.
- */
-export function nextCommands(
-  nextSteps: NextSteps,
-  directory: string,
-  gyre: string,
-): NextCommands {
-  const { sim, show, replay, run: path = directory } = nextSteps;
-  // The commands use the latest run by default.
-  const runArgs = basename(path) === "latest" ? [] : [path];
-  const command = (...words: string[]) =>
-    [gyre, ...words.map(quoted)].join(" ");
-  return {
-    sim: sim ? command("sim", ...sim) : undefined,
-    show: command("show", ...runArgs, ...show),
-    replay: replay ? command("replay", replay, ...runArgs) : undefined,
-  };
-}
-
-/**
- * Returns the line that suggests the next command. With `isVerbose`, it
- * suggests all commands.
- */
-export function nextStepLines(
-  result: CommandResult,
-  gyre: string | undefined,
-  isVerbose = false,
-): string[] {
-  const stored = runOf(result)?.stored;
-  if (!stored?.nextSteps || !gyre) return [];
-  const { nextSteps, directory } = stored;
-  const { sim, show, replay } = nextCommands(nextSteps, directory, gyre);
-  const debug = replay ? `    Debug: ${replay}` : "";
-  const showLine = `Messages and logs: ${show}${debug}`;
-  if (!sim) return [showLine];
-  const simLine = `Look for a short run: ${sim}`;
-  return isVerbose ? [simLine, showLine] : [simLine];
-}
+import { type CommandResult, runOf, type StoredRun } from "./command_result.ts";
 
 /** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */
 export function detailsLines(result: CommandResult): string[] {

@@ -118,20 +118,21 @@ export const COMMAND = {
     except: "the list of the limits",
     checks: [
       says(
-        "races, which virtual time can hide (use gyre sim)",
+        "races, which virtual time can hide[ (in this language, {limit})]",
         (run) => run.results.passed && hasFlag(run, "--virtual-time"),
       ),
       says(
-        "races around RPCs and sleeps (use gyre sim) and other races between threads",
-        (run) => run.results.passed && hasFlag(run, "--virtual-time"),
+        "{duties}; races between messages, sleeps and threads; memory that the counts leave out, such as old timestamps",
+        ({ results }) => results.passed && results.workload === "callbacks",
       ),
       says(
-        "{duties}; races around messages and sleeps (use gyre sim -w {workload}); other races between threads; memory that the counts leave out, such as old timestamps (use gyre leaks -w {workload})",
-        ({ results }, { workload }) =>
-          results.passed && results.workload === workload,
+        "partitions ({reason}: add --nemesis partition)[{others}]",
+        (run) =>
+          run.results.passed && hasFlag(run, "sim") &&
+          !hasFault(run, "partition"),
       ),
       says(
-        "[{others} ]leaks (use gyre leaks)",
+        "[{others} ]leaks",
         (run) =>
           run.results.passed &&
           (hasFlag(run, "sim") || hasFlag(run, "--watch")),

@@ -19,6 +19,10 @@ import { isAt, itemsOf, json, shows } from "../texts.ts";
 
 export type Step = [action: string, key: unknown, value: unknown];
 
+function offsetsOf({ body }: Message): Record<string, number> {
+  return body.offsets as Record<string, number>;
+}
+
 export function stepsOf(message: Message | undefined): Step[] {
   const steps = message?.body.txn;
   return Array.isArray(steps) ? steps : [];
@@ -289,8 +293,35 @@ export const RESULTS = {
   },
   "replication": {
     fact:
-      "No read returned another node's write, and at least so many followed one.",
+      "No read returned another node's write, and at least so many followed one. Or a listing lacks the named offset, and none has another node's.",
     checks: [
+      says(
+        `{node} did not list offset {count} of key "{key}", which {other} had confirmed {time} s before, and no node ever listed another node's commit. {advice}`,
+        (run, { node, count, key, other, time }) => {
+          const commits = operations(run, "commit_offsets");
+          const listings = operations(run, "list_committed_offsets")
+            .filter(isOk);
+          const isOwn = (listing: Message, log: string, offset: number) =>
+            offset <= 0 ||
+            commits.some((commit) =>
+              commit.dest === listing.dest && offsetsOf(commit)[log] === offset
+            );
+          const lacks = (listing: Message, commit: Message) =>
+            listing.dest === node && commit.dest === other && isOk(commit) &&
+            offsetsOf(commit)[key] === +count &&
+            (listing.body.keys as string[]).includes(key) &&
+            (offsetsOf(listing.reply!)[key] ?? 0) < +count &&
+            Math.abs(listing.t - arrival(commit.reply) - +time * 1000) <= 6;
+          return listings.every((listing) =>
+            Object.entries(offsetsOf(listing.reply!)).every(([log, offset]) =>
+              isOwn(listing, log, offset)
+            )
+          ) &&
+            listings.some((listing) =>
+              commits.some((commit) => lacks(listing, commit))
+            );
+        },
+      ),
       says(
         "no node ever read another node's write, although {count} reads asked for a key that another node had written last. {advice}",
         (run, { count }) => {

@@ -166,11 +166,12 @@ Deno.test("unchecked: a test that has missed some duties also names the other co
   ];
   assertEquals(uncheckedNotes(endedWith(["1"])), []);
   assertEquals(
-    uncheckedNotes(endedWith(["1"], { findings })).map((note) =>
-      noteText(note)
-    ),
+    uncheckedNotes(endedWith(["1"], { findings })).flatMap((
+      note,
+    ) => [noteText(note), note.suggests]),
     [
-      "Not checked: late replies, as this run had too few requests; races around messages and sleeps (use gyre sim -w echo); other races between threads; memory that the counts leave out, such as old timestamps (use gyre leaks -w echo).",
+      "Not checked: late replies, as this run had too few requests; races between messages, sleeps and threads; memory that the counts leave out, such as old timestamps.",
+      ["sim", "leaks"],
     ],
   );
 });

@@ -184,7 +184,7 @@ Deno.test("story: the remarks name a substitute only in the report, and lag only
   );
 });
 
-Deno.test("story: if no partition has split the cluster, a test suggests a search, and a search more seeds", () => {
+Deno.test("story: if no partition has split the cluster, a note suggests a search", () => {
   const result = resultOf((run) =>
     run.operation({ f: "echo" }, () => run.call("n0", "n1", { type: "a" }))
   );
@@ -196,10 +196,10 @@ Deno.test("story: if no partition has split the cluster, a test suggests a searc
         nemesis: ["partition"],
       }),
       search,
-    }).remarks.find(({ kind }) => kind === "no-split")?.text.split(". ").at(-1);
+    }).remarks.find(({ kind }) => kind === "no-split")?.suggests;
   assertEquals([undefined, { verdict: "Passed" }].map(stepAfter), [
-    "To try more partitions, use gyre sim.",
-    "Try more seeds.",
+    ["sim"],
+    ["sim"],
   ]);
 });
 

@@ -15,18 +15,13 @@ Deno.test("remarks: missing replies are counted by type, and partitions that spl
     { type: "read", count: 2, late: 1, of: 5 },
     { type: "add", count: 1, late: 0, of: 3 },
   ];
-  const texts = (facts: object, isSearch: boolean) =>
-    shortfallNotes(facts, { isSearch }).map(({ kind, text }) =>
-      `${kind}: ${text}`
-    );
+  const texts = (facts: object) =>
+    shortfallNotes(facts).map(({ kind, text }) => `${kind}: ${text}`);
   const noSplit =
     "no-split: The partitions always left a path between all nodes, so they may not have needed retries.";
-  assertEquals(texts({}, false), []);
-  assertEquals(texts({ missingReplies, lacksSplit: true }, false), [
+  assertEquals(texts({}), []);
+  assertEquals(texts({ missingReplies, lacksSplit: true }), [
     'missing-replies: 3 requests got no reply in time: 2 of 5 "read", 1 of 3 "add".',
-    `${noSplit} To try more partitions, use gyre sim.`,
-  ]);
-  assertEquals(texts({ lacksSplit: true }, true), [
     `${noSplit} Try more seeds.`,
   ]);
 });

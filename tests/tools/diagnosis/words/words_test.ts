@@ -257,7 +257,7 @@ Deno.test("remarks: three kinds of errors are named, and the others counted", ()
   }));
   const missingReplies = [{ type: "read", count: 2, late: 1, of: 9 }];
   assertEquals(
-    shortfallNotes({ errorReplies, missingReplies }, { isSearch: false }).map((
+    shortfallNotes({ errorReplies, missingReplies }).map((
       { text },
     ) => text),
     [

@@ -11,7 +11,11 @@ import {
 } from "../../../../util/non_empty.ts";
 import { amount, counted, rounded } from "../../amounts.ts";
 import { reasonText } from "../../reasons.ts";
-import type { LeakStatement, LeakText } from "../../statement.ts";
+import type {
+  LeakStatement,
+  LeakText,
+  UncheckedList,
+} from "../../statement.ts";
 import type { ByLine, LateReplies, NoLeak, NoVerdict } from "../../verdict.ts";
 import { totalBytes } from "../grown_sites.ts";
 import { QUESTIONS } from "../questions.ts";
@@ -32,13 +36,13 @@ const MAX_DATA_SITES = 2;
  * Puts a pass into words, with its blind spots.
  *
  * @param withLoss The samples of the run in which messages were lost.
- * @param unchecked The bugs that this workload can't reveal.
+ * @param ofWorkload The bugs that this workload can't reveal.
  */
 export function describePass(
   pass: NoLeak,
   run: ByLine,
   withLoss: readonly LineSample[],
-  unchecked: readonly string[],
+  ofWorkload: UncheckedList,
 ): LeakText {
   const { leakedWith, lingering } = run;
   const statements: LeakStatement[] = [];
@@ -48,7 +52,10 @@ export function describePass(
     ...describeSilentServices(run),
     ...describeLateReplies(run),
     ...describeData(run, withLoss),
-    { unchecked: [...listBlindSpots(run, withLoss), ...unchecked] },
+    {
+      ...ofWorkload,
+      unchecked: [...listBlindSpots(run, withLoss), ...ofWorkload.unchecked],
+    },
   );
   if (leakedWith) {
     statements.push(

@@ -5,7 +5,7 @@
 import { probeAdvice } from "../../../languages/runtimes.ts";
 import { effortLines, noVerdictHeadline, stormLines } from "../../reasons.ts";
 import type { LeakOptions } from "../../sample.ts";
-import type { LeakText } from "../../statement.ts";
+import type { LeakText, UncheckedList } from "../../statement.ts";
 import type {
   ByLine,
   LeakResult,
@@ -133,12 +133,10 @@ function describeLingeringLeak(
 /** Returns the bugs that a workload can't reveal. */
 function listUncheckedBugs(
   { unchecked = [], leakLoad }: LeakOptions["load"],
-): readonly string[] {
+): UncheckedList {
   const lifetimeMs = leakLoad.maxCallbackLifetimeMs;
-  if (lifetimeMs === undefined) return unchecked;
+  if (lifetimeMs === undefined) return { unchecked };
   const seconds = lifetimeMs / 1000;
-  return [
-    ...unchecked,
-    `whether callbacks are gone after ${seconds} s (use gyre test)`,
-  ];
+  const deadline = `whether callbacks are gone after ${seconds} s`;
+  return { unchecked: [...unchecked, deadline], suggests: ["test"] };
 }

@@ -1,11 +1,11 @@
 /** The commands that Gyre prints for the user to run. */
 import { assertEquals } from "@std/assert";
-import { quoted } from "../../lib/util/shell.ts";
-import { outcome } from "../support/outcome.ts";
-import { test } from "../support/permissions.ts";
+import { quoted } from "../../../lib/util/shell.ts";
+import { outcome } from "../../support/outcome.ts";
+import { test } from "../../support/permissions.ts";
 
 const module = new URL(
-  "../../lib/commands/shared/typed_command.ts",
+  "../../../lib/commands/shared/suggestions/typed_command.ts",
   import.meta.url,
 );
 

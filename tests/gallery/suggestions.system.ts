@@ -1,0 +1,110 @@
+/** Runs each kind of command that the gallery suggests. It must keep its promise, and must notice if the program breaks. */
+import { assert, assertEquals } from "@std/assert";
+import { match, notEqual } from "node:assert/strict";
+import { join } from "node:path";
+import { entriesIn, type Entry } from "./entry.ts";
+import { startGyre } from "./gyre.ts";
+import { WANTED } from "./selection.ts";
+import { suggestionsIn } from "./suggestions.ts";
+import { folderFor } from "./transcript.ts";
+
+interface Promised {
+  /** The output of the command. */
+  prints: RegExp;
+  /** Flags that shorten a command which would find nothing for half a minute. */
+  limit?: string[];
+}
+
+const FEW_SEEDS = ["--seeds", "2"];
+const QUOTE = /^ +>? +\d+ \| /m;
+
+const PROMISES: Record<string, Promised> = {
+  "Repeat": { prints: /^Details: /m },
+  "Look for a short run": { prints: /^Smallest failing run: /m },
+  "Messages and logs": { prints: /^ *[>\s]*\d+\.\d+ s /m },
+  "Debug": { prints: /^Started n\d+: /m },
+  "Look for rare bugs": {
+    prints: /^All 2 seeds passed|^Seed \d.* fails/m,
+    limit: FEW_SEEDS,
+  },
+  "Look for leaks": {
+    prints: /^(No leak|Leak|No verdict)/m,
+    limit: ["--max-seconds", "2"],
+  },
+  "Test the replies": { prints: /^Valid: /m },
+  "For the details": { prints: /^== /m },
+  "For the notes on the rows that passed": { prints: /^== /m },
+  "To run it again, and look for the lines of your code": { prints: QUOTE },
+  "To search without added faults": {
+    prints: /^Seed 1 passed/m,
+    limit: ["--seed", "1"],
+  },
+  "With only partitions": { prints: /: 0 failed/, limit: FEW_SEEDS },
+  "The node also fails with only partitions": { prints: /^Seed \d+ fails/m },
+};
+
+/** An entry's command that prints a kind of suggestion. */
+interface Example {
+  entry: Entry;
+  typed: string[];
+}
+
+/** Entries of the simplest workloads run fastest, so they come first. */
+function entriesBySpeed(): Entry[] {
+  const entries = [...entriesIn("entries"), ...entriesIn("programs")];
+  const isQuick = ({ name }: Entry) => /^(echo|ids|table|correct)_/.test(name);
+  return [
+    ...entries.filter(isQuick),
+    ...entries.filter((one) => !isQuick(one)),
+  ];
+}
+
+/** Returns the first example of each kind, from the expected outputs. */
+function findExamples(): Map<string, Example> {
+  const examples = new Map<string, Example>();
+  for (const entry of entriesBySpeed()) {
+    const transcripts = Deno.readTextFileSync(`${entry.path}.out`)
+      .split(/^\$ gyre .*/m).slice(1);
+    for (const [index, typed] of entry.commands.entries()) {
+      if (typed[0] === "show" || typed.includes("--json")) continue;
+      for (const { kind } of suggestionsIn(transcripts[index]!, typed)) {
+        if (!examples.has(kind)) examples.set(kind, { entry, typed });
+      }
+    }
+  }
+  return examples;
+}
+
+Deno.test({
+  name: "each kind of suggested command keeps its promise",
+  ignore: WANTED !== undefined,
+  async fn(t) {
+    await using gyre = startGyre(false);
+    const examples = findExamples();
+    assertEquals([...examples.keys()].sort(), Object.keys(PROMISES).sort());
+    for (const [kind, { entry, typed }] of examples) {
+      await t.step(`${kind}, in ${entry.name}`, async () => {
+        const { prints, limit = [] } = PROMISES[kind]!;
+        const folder = folderFor(entry, entry.source);
+        const { stdout: verdict } = await gyre.run(folder, typed);
+        const suggestion = suggestionsIn(verdict, typed)
+          .find((one) => one.kind === kind);
+        assert(suggestion, verdict);
+        const args = [...suggestion.args, ...limit];
+        const { stdout, stderr } = await gyre.run(folder, args);
+        match(stderr + stdout, prints);
+        if (args[0] === "show") return;
+
+        const broken = entry.name.endsWith(".py")
+          ? '#!/usr/bin/env python3\nraise Exception("on purpose")\n'
+          : '#!/usr/bin/env node\nthrow new Error("on purpose");\n';
+        Deno.writeTextFileSync(join(folder, entry.name), broken);
+        // The first process has cached the code of a module.
+        await using fresh = startGyre(false);
+        const after = await fresh.run(folder, args);
+        notEqual(after.code, 0);
+        match(after.stderr + after.stdout, /on purpose/);
+      });
+    }
+  },
+});
