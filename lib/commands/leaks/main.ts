@@ -22,5 +22,10 @@ export const LEAKS_COMMAND: ChallengeCommand<Flags, ExperimentSettings> = {
 /** Runs `gyre leaks`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
   const gyre = typedCommand(self.typed, process);
-  return eachChallenge({ ...LEAKS_COMMAND, gyre, findsExercise: true }, args);
+  return eachChallenge({
+    ...LEAKS_COMMAND,
+    gyre,
+    typed: `${gyre} leaks`,
+    findsExercise: true,
+  }, args);
 }

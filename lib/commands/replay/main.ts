@@ -1,9 +1,12 @@
 /** `gyre replay`: gives one node the input that it had in a stored run. */
+import process from "node:process";
 import { readScript } from "../../tools/debugging/node_script.ts";
 import { checkNode, openRun } from "../../tools/debugging/stored_run.ts";
 import { runCommand, UsageError } from "../../util/command_line.ts";
 import { unlessInterrupted } from "../shared/build.ts";
-import { EXIT_INTERRUPTED } from "../shared/commands.ts";
+import { EXIT_INTERRUPTED, type Self } from "../shared/commands.ts";
+import { refuseCommandAsBin } from "../shared/suggestions/command_as_bin.ts";
+import { typedCommand } from "../shared/suggestions/typed_command.ts";
 import { REPLAY, type ReplayArguments } from "./flags.ts";
 import { prepareProgram } from "./program.ts";
 import { Session } from "./session.ts";
@@ -11,8 +14,17 @@ import { Session } from "./session.ts";
 const NODE_ID = /^n\d+$/;
 
 /** Runs `gyre replay`, and returns its exit code. */
-export function main(args: readonly string[]): Promise<number> {
-  return unlessInterrupted(runCommand(REPLAY, args, replay), EXIT_INTERRUPTED);
+export function main(
+  args: readonly string[],
+  self: Pick<Self, "typed"> = { typed: ["gyre"] },
+): Promise<number> {
+  const start = typedCommand([...self.typed, "replay"], process);
+  const running = runCommand(REPLAY, args, (parsed) => {
+    const typed = { start, flags: REPLAY.flags, args };
+    refuseCommandAsBin(parsed.values.bin ?? "", typed);
+    return replay(parsed);
+  });
+  return unlessInterrupted(running, EXIT_INTERRUPTED);
 }
 
 async function replay(parsed: ReplayArguments): Promise<number> {

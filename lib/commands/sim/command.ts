@@ -65,6 +65,7 @@ export function simCommand(simWords: string, gyre?: string): SimCommand {
   return {
     line: SIM,
     gyre,
+    typed: simWords,
     needsBin,
     async prepare(request, workshop) {
       const { values } = request.parsed;

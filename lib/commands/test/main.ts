@@ -61,6 +61,7 @@ function testEach(
     ...TEST_COMMAND,
     line: TEST,
     gyre,
+    typed: `${gyre} test`,
     closingLines,
     round,
     search,

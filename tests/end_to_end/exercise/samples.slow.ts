@@ -47,7 +47,7 @@ test("samples: each has a row, a failure has its evidence, and a pass its limit"
       /A «C»\n.*A «B»\n.*stderr:\n +a log line[^]*line 2 .* not expected/,
     );
     doesNotMatch(failed.stdout + failed.stderr, /Cause|lin-kv|Maelstrom/);
-    const passed = await run("--samples task.md --json");
+    const passed = await run("--samples task.md --json --strict");
     equal(passed.code, 0, passed.stdout);
     const { samples, text } = JSON.parse(passed.stdout);
     deepEqual(samples[0].stdout, ["$(A) %S \\N"]);

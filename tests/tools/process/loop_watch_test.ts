@@ -49,6 +49,7 @@ Deno.test("a loop that logs is ended, also if a full pipe holds it up", () => {
 Deno.test("a loop that logs short lines is ended sooner, unless it waits or logs slowly", () => {
   const step = { logs: 1e5, logsLines: 5e4 };
   assertThrows(() => watched(() => step), EndlessLoop, "logs 2 million lines");
+  assertThrows(() => watched((i) => i < 500 ? {} : step), EndlessLoop);
   watched((i) => ({ ...step, waits: i % 41 === 0 }));
   watched(() => ({ ...step, pausedUs: 1e6 }));
 });

@@ -183,6 +183,8 @@ export interface ChallengeCommand<T extends Flags, Options> {
    * undefined when a project's `sim` task runs the search directly.
    */
   gyre?: string | undefined;
+  /** The shell command that starts this command (default: its name). */
+  typed?: string;
   /** Returns further lines after the verdict of a single test. */
   closingLines?: ((result: CommandResult) => string[]) | undefined;
   /** The default is {@linkcode EXIT_CODES}. */

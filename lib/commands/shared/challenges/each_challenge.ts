@@ -3,6 +3,7 @@ import type { Grade } from "../../../tools/diagnosis/analysis/ending.ts";
 import { type Flags, runCommand } from "../../../util/command_line.ts";
 import { unlessInterrupted } from "../build.ts";
 import { describeIgnored } from "../saved/location.ts";
+import { refuseCommandAsBin } from "../suggestions/command_as_bin.ts";
 import { withSaveCommand } from "../suggestions/save_command.ts";
 import { runTable } from "../table/run_table.ts";
 import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
@@ -26,6 +27,11 @@ export function eachChallenge<T extends Flags, Options>(
 ): Promise<number> {
   const { line, exitCodes = EXIT_CODES } = command;
   const running = runCommand(line, words, async (given) => {
+    refuseCommandAsBin(commonValues(given).bin ?? "", {
+      start: command.typed ?? line.name,
+      flags: line.flags,
+      args: words,
+    });
     const typed = withNodeAsBin(given, words);
     const selection = readSelection(command, typed);
     if (command.watch && commonValues(selection.parsed).watch) {
