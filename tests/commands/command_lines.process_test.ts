@@ -14,7 +14,6 @@ import { parseWithoutHelp } from "../../lib/util/command_line.ts";
 import { resultWith, storedIn } from "../support/results.ts";
 import { folderWith, posixTest } from "../tools/languages/fakes.ts";
 import { checkTable } from "./check_table.ts";
-import { requestOf } from "./fake_computer.ts";
 import { captureConsole, refusal, words } from "./helpers.ts";
 
 posixTest(

@@ -211,7 +211,7 @@ Deno.test("table: the limits of a pass name its row only if the others differ", 
   assertEquals(limits([pass("1", "a"), pass("2", "a")]), "Not checked: a.");
   assertEquals(
     limits([row("1", "valid", ["note"]), pass("2", "a"), pass("4", "b")]),
-    "2: Not checked: a.",
+    "4: Not checked: b.",
   );
 });
 

@@ -1,5 +1,6 @@
 /** Finds the commands that Gyre suggests, and checks the promises that need no further run of a node. */
 import { assert, assertEquals } from "@std/assert";
+import { splitWords } from "../../lib/util/shell_words.ts";
 import type { Gyre } from "./gyre.ts";
 
 export interface Suggestion {
@@ -13,8 +14,6 @@ export interface Suggestion {
 const SUGGESTION = /([A-Z][^:.\n]*): gyre (.+?)(?= {4}|$)/gm;
 /** `Repeat: add --seed 1` asks for the user's own command, with further flags. */
 const ADDED_FLAGS = /Repeat: add (.+)/;
-/** A word of a POSIX shell, or one in Windows' quotes. */
-const WORD = /(?:'[^']*'|"[^"]*"|\S)+/g;
 /** The flags that say which code runs. */
 const PROGRAM_FLAGS = ["--bin", "--node", "--env"];
 
@@ -25,20 +24,14 @@ export function suggestionsIn(
 ): Suggestion[] {
   const found = [...text.matchAll(SUGGESTION)].map(([, label, command]) => ({
     kind: label!.replace(/ of \d.*|, \d+ seeds passed/, ""),
-    args: wordsOf(command!),
+    args: splitWords(command!),
   }));
   const added = ADDED_FLAGS.exec(text)?.[1];
   // The gallery's commands already have a seed and a date, and the last ones count.
   const repeat = added
-    ? [{ kind: "Repeat", args: [...typed, ...wordsOf(added)] }]
+    ? [{ kind: "Repeat", args: [...typed, ...splitWords(added)] }]
     : [];
   return [...found, ...repeat];
-}
-
-function wordsOf(command: string): string[] {
-  return (command.match(WORD) ?? []).map((word) =>
-    word.replace(/'([^']*)'|"([^"]*)"/g, "$1$2")
-  );
 }
 
 /** Returns the flags that name the code, and the workload or the challenges. */

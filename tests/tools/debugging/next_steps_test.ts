@@ -1,18 +1,14 @@
 /** The commands in the last lines of a failure. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { singleRequest } from "../../../lib/commands/shared/challenges/arguments.ts";
-import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
 import { canShrink } from "../../../lib/commands/test/can_shrink.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { nextStepLines } from "../../../lib/commands/shared/suggestions/next_steps.ts";
 import { resultWith, storedIn } from "../../support/results.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
-import { parseFlags } from "../../../lib/util/command_line.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
-import { testCommand } from "../../support/test_command.ts";
 
 /** Sends each value to all peers, once. The node `deaf` ignores those messages. */
 const sendsOnce = (deaf?: string): FakeProgram => (node) => {

@@ -135,7 +135,7 @@ function printRest<T extends Flags, Options>(
   } else if (rows !== undefined) {
     const rowsLeft = rows - rowsOf(opening, style);
     const story = shortStoryRows(result, rowsLeft, style);
-    const whole = [...story, ...gyre ? linesAfterPass(result, gyre) : []];
+    const whole = [...story, ...linesAfterPass(result, gyre)];
     print(rowsOf(whole, style) <= rowsLeft ? whole : story);
   } else if (opening.length > 0) {
     const closing = closingLines?.(result) ?? [];

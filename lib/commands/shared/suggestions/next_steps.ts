@@ -60,9 +60,12 @@ export function nextStepLines(
 }
 
 /** Returns a line for each command that the notes of a pass refer to. */
-export function linesAfterPass(result: CommandResult, gyre: string): string[] {
+export function linesAfterPass(
+  result: CommandResult,
+  gyre: string | undefined,
+): string[] {
   const { ending, lines, otherCommands = {} } = verdictOf(result);
-  if (ending.grade !== "valid") return [];
+  if (!gyre || ending.grade !== "valid") return [];
   return toLines(suggest(suggestedBy(lines), otherCommands, gyre));
 }
 

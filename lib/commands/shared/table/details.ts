@@ -158,26 +158,27 @@ function closingLines(
   const subject = ids.length > 0
     ? `the details of ${joinWithAnd(ids)}`
     : "the notes on the rows that passed";
-  const passed = abridged.filter(hasValidTest);
-  const lastPassed = passed.at(-1);
   return [
-    ...uncheckedLines(passed),
-    // The last challenge is the hardest one, so it makes the best example.
-    ...gyre && lastPassed ? linesAfterPass(lastPassed.result, gyre) : [],
+    ...uncheckedLines(abridged.filter(hasValidTest), gyre),
     `For ${subject}: ${command}`,
   ];
 }
 
 /**
- * Repeats the first note about the things that a passing test did not check. The
- * line starts with the row's id, unless all rows have the same note.
+ * Repeats the note about the things that a passing test did not check, with the
+ * commands that check them. It takes the last row, whose challenge is the hardest. The
+ * note starts with the row's id, unless all rows have the same one.
  */
-function uncheckedLines(passed: readonly EndedRow[]): string[] {
+function uncheckedLines(
+  passed: readonly EndedRow[],
+  gyre: string | undefined,
+): string[] {
   const uncheckedBy = ({ result }: EndedRow) =>
     statementLines(result.lines.filter(isUnchecked)).join();
-  const first = passed.find((row) => uncheckedBy(row) !== "");
-  if (first === undefined) return [];
-  const text = uncheckedBy(first);
+  const last = passed.findLast((row) => uncheckedBy(row) !== "");
+  if (last === undefined) return [];
+  const text = uncheckedBy(last);
   const isCommon = passed.every((row) => uncheckedBy(row) === text);
-  return [isCommon ? text : `${first.id}: ${text}`];
+  const note = isCommon ? text : `${last.id}: ${text}`;
+  return [note, ...linesAfterPass(last.result, gyre)];
 }
