@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { canShrink } from "../../../lib/commands/test/can_shrink.ts";
+import type { SentMessage } from "../../../lib/tools/runner/network.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { nextStepLines } from "../../../lib/commands/shared/suggestions/next_steps.ts";
 import { resultWith, storedIn } from "../../support/results.ts";
@@ -86,6 +87,31 @@ Deno.test("nextSteps: a duplicate id shows both operations, and a race gets no r
     nextStepsOf(raced, options, diagnosed(raced).diagnosis).replay,
     undefined,
   );
+});
+
+Deno.test("nextSteps: nothing is suggested that has nothing to show", async () => {
+  const { result, options, summary } = await failure("3b", sendsOnce("n2"));
+  const node = summary.diagnosis.blame!.node;
+  const stepsWith = (setUp: SentMessage[], messages: SentMessage[] = []) => {
+    const run = { ...result, history: [], causedFaults: [], setUp, messages };
+    const { show, replay } = nextStepsOf(run, options, summary.diagnosis);
+    return [show !== undefined, replay];
+  };
+  const init = result.setUp!.find(({ dest }) => dest === node)!;
+  const { arrivedUs: _, ...undelivered } = init;
+  assertEquals([
+    stepsWith([]),
+    stepsWith([init]),
+    stepsWith([], [init, undelivered]),
+    stepsWith([undelivered]),
+    stepsWith([{ ...init, dest: "other" }]),
+  ], [
+    [false, undefined],
+    [true, node],
+    [true, node],
+    [true, undefined],
+    [true, undefined],
+  ]);
 });
 
 Deno.test("nextSteps: a late crash shows only the last two screens of its node", async () => {

@@ -166,7 +166,7 @@ Deno.test("a commit is unshared if another node lacks it after the nodes have ha
     unsharedIn([COMMIT, listing("n1", 2101)], talks),
     unsharedIn([COMMIT, listing("n1", 1101)], usesStore),
     unsharedIn([COMMIT, commit("n1", 200, 4), listing("n1", 3100, 4)]),
-    unsharedIn([COMMIT, listing("n1", 3100, 0)]),
+    unsharedIn([commit("n0", 0, 0), COMMIT, listing("n1", 3100, 0)]),
   ].map((example) => example?.ageMs);
   assertEquals(ages, [undefined, undefined, 2001, 1001, 3000, 3000]);
 });

@@ -40,7 +40,9 @@ Deno.test("a drawn seed is skipped exactly if its test has no lasting split", as
 });
 
 Deno.test("the seed that replaces a drawn one has a split, beside other faults, too", async () => {
-  for (const flags of ["--nemesis partition", "--nemesis pause,partition"]) {
+  for (
+    const flags of ["--nemesis partition", "--nemesis kill,pause,partition"]
+  ) {
     for (const start of SEEDS) {
       const seed = findSplittingSeed(optionsOf(flags), start);
       assert(await longestSplitMs(flags, seed) >= 2500, `${flags}: ${seed}`);
@@ -57,4 +59,9 @@ Deno.test("a test that can't have a split keeps its drawn seed", () => {
   for (const options of cases) {
     assertEquals(SEEDS.map((seed) => findSplittingSeed(options, seed)), SEEDS);
   }
+});
+
+Deno.test("a seed is found at once, even for a billion partitions", () => {
+  const flags = "--nemesis partition --nemesis-interval 0.001 --time-limit 1e6";
+  assertEquals(findSplittingSeed(optionsOf(flags), 3), 3);
 });
