@@ -53,11 +53,14 @@ export class Exercised {
   cut = 0;
   /** Whether a node has listed an offset that only other nodes were asked to commit. */
   #sharesCommits = false;
+  /** Whether a node has listed any commit. If none has, the mistake isn't in the sharing. */
+  #listsCommits = false;
   #unsharedCommit: UnsharedCommit | undefined;
 
-  /** An example of a missing offset, if no node has ever listed another node's commit. */
+  /** An example of a missing offset, if the nodes have only ever listed their own commits. */
   get unsharedCommit(): UnsharedCommit | undefined {
-    return this.#sharesCommits ? undefined : this.#unsharedCommit;
+    const listsOnlyOwn = this.#listsCommits && !this.#sharesCommits;
+    return listsOnlyOwn ? this.#unsharedCommit : undefined;
   }
 
   /**
@@ -94,6 +97,7 @@ export class Exercised {
     // Nodes that share their logs through a service need no batches.
     const isSilent = !messages.some(isBetweenNodes);
     for (const listed of listedOffsets(history)) {
+      if ((listed.offset ?? 0) > 0) this.#listsCommits = true;
       if (listed.isFromOtherNode) this.#sharesCommits = true;
       this.#unsharedCommit ??= findUnsharedCommit(listed, {
         isSilent,

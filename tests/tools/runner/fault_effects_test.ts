@@ -141,12 +141,13 @@ function listing(node: string, invokedAt: number, offset?: number) {
 }
 /** A commit that ends at 100 ms. */
 const COMMIT = commit("n0", 99, 5);
+const OWN_LISTING = listing("n0", 9000, 5);
 
 function unsharedIn(
   entries: Partial<HistoryEntry>[],
   changes: Partial<TestResult> = {},
 ) {
-  const history = historyOf(...entries);
+  const history = historyOf(...entries, OWN_LISTING);
   return new Exercised().add(resultOf({ history, ...changes })).unsharedCommit;
 }
 
@@ -184,8 +185,14 @@ Deno.test("a commit is not unshared if it is the node's own, unconfirmed, 0, or 
   ) assertEquals(unsharedIn(entries), undefined, JSON.stringify(entries));
 });
 
+Deno.test("nodes that don't even list their own commits have another mistake", () => {
+  const history = historyOf(COMMIT, listing("n0", 200, 0), listing("n1", 5000));
+  const { unsharedCommit } = new Exercised().add(resultOf({ history }));
+  assertEquals(unsharedCommit, undefined);
+});
+
 Deno.test("one listing of another node's commit proves that nodes share them, in any run", () => {
-  const stale = [COMMIT, listing("n1", 5000)];
+  const stale = [COMMIT, listing("n1", 5000), OWN_LISTING];
   const shared = [COMMIT, listing("n1", 6000, 5)];
   for (const runs of [[stale, shared], [shared, stale]]) {
     const exercised = new Exercised();
