@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Variables } from "../../tools/languages/runtime.ts";
-import { all } from "../../tools/languages/runtimes.ts";
+import { hasSourceName } from "../../tools/languages/runtimes.ts";
 import { isFile } from "../../tools/languages/shared/folders.ts";
 import { sourceAt } from "../../tools/languages/source.ts";
 import {
@@ -75,12 +75,6 @@ function findProgramIn(
   if (!needsProject) return { bin: installed, args: rest };
   const args = rest.includes("--") ? rest.slice(rest.indexOf("--") + 1) : [];
   return sourceAt(".") ? { bin: ".", args } : undefined;
-}
-
-function hasSourceName(word: string): boolean {
-  return [...all("compiler"), ...all("scripts")].some(({ files }) =>
-    files.test(word)
-  );
 }
 
 /** Makes the path of an existing file absolute, because nodes start in a temporary folder. */

@@ -144,3 +144,9 @@ function listProbed(
   });
   return joinWithAnd(languages);
 }
+
+/** Whether a name ends like a source file in one of the supported languages. */
+export function hasSourceName(name: string): boolean {
+  return [...all("compiler"), ...all("scripts")]
+    .some(({ files }) => files.test(name));
+}

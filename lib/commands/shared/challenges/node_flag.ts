@@ -1,6 +1,6 @@
 /** `gyre test --node` takes a file, as in `gyre sim`, or a node's id, as in Maelstrom. */
 import { existsSync } from "node:fs";
-import { all } from "../../../tools/languages/runtimes.ts";
+import { hasSourceName } from "../../../tools/languages/runtimes.ts";
 import { isFile } from "../../../tools/languages/shared/folders.ts";
 import {
   type Arguments,
@@ -57,10 +57,4 @@ function replaceFlag(args: readonly string[], file: string): string[] {
 
 function looksLikePath(name: string): boolean {
   return /[./\\]/.test(name) || isFile(name);
-}
-
-/** Whether a name ends like a source file in one of the supported languages. */
-function hasSourceName(name: string): boolean {
-  return [...all("compiler"), ...all("scripts")]
-    .some(({ files }) => files.test(name));
 }
