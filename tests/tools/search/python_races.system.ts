@@ -98,6 +98,10 @@ for (const name of byForm(["sum_across_builtin.py"], RACY)) {
         `${commandFor(name)} ${limits}`,
       );
       assertEquals(code, 1, stdout);
+      // The output itself proves this race, so the search needs no experiments.
+      if (name === "line_written_in_two_parts.py") {
+        return match(stdout, /^ +> \d+ \| .*# race.*← Printed/m);
+      }
       const { threadSwitch, diagnosis } = JSON.parse(
         project.read("store/latest/results.json"),
       );
