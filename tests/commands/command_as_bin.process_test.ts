@@ -41,7 +41,12 @@ posixTest(
       const forms: Record<string, string[] | undefined> = {
         "./node.sh --mode app": ["./node.sh", "--mode", "app"],
         "'./my node' 'a b' ./app": ["./my node", "a b", `${folder}/app`],
-        "python3 -u main.py -x": ["main.py", "-x"],
+        "python3 main.py -x": ["main.py", "-x"],
+        "python3 -u main.py": [
+          `${folder}/tools/python3`,
+          "-u",
+          `${folder}/main.py`,
+        ],
         ".venv/bin/python main.py": ["main.py"],
         "python3.9 main.py": [`${folder}/tools/python3.9`, `${folder}/main.py`],
         "sh node.sh": [`${folder}/tools/sh`, `${folder}/node.sh`],

@@ -6,7 +6,6 @@ import { LEAKS } from "../../lib/commands/leaks/flags.ts";
 import { prepareExperiment } from "../../lib/commands/leaks/prepare.ts";
 import { runExperiment } from "../../lib/commands/leaks/run.ts";
 import type { RunContext } from "../../lib/commands/shared/challenges/command.ts";
-import { describeRepeat } from "../../lib/commands/shared/suggestions/same_command.ts";
 import { simCommand, type SimOptions } from "../../lib/commands/sim/command.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { sim } from "../../lib/commands/sim/main.ts";
@@ -112,8 +111,8 @@ posixTest(
     ]);
     assertEquals(existsSync(join(row.stored!.path, "results.json")), true);
     assertEquals([single.repeat, row.repeat], [
-      describeRepeat(2, "2026-01-02"),
-      describeRepeat(2, undefined),
+      "add --seed 2 --date 2026-01-02",
+      "add --seed 2",
     ]);
   },
 );

@@ -88,7 +88,7 @@ function judgeAndStore(
     summary: json.text[0] ?? "",
     lines,
     json,
-    repeat: describeRepeat(seed, date),
+    repeat: describeRepeat(test),
     otherCommands: invocation.otherCommands,
   };
   return withStore(check, async () => {

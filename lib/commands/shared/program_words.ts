@@ -67,7 +67,9 @@ function findProgramIn(
   );
   const source = rest[sourceIndex];
   if (source !== undefined && !existsSync(source)) return undefined;
-  if (source !== undefined && !VERSION.test(first)) {
+  // A version, or an option such as Python's -u, may matter to the program.
+  const isSpecialInterpreter = VERSION.test(first) || rest[0]?.startsWith("-");
+  if (source !== undefined && !isSpecialInterpreter) {
     return { bin: source, args: rest.slice(sourceIndex + 1) };
   }
   // Such a tool needs the project's folder, but a node starts in another one.

@@ -199,7 +199,7 @@ function waysToRepeat(
   return {
     args: again,
     repeat: shellCommand(invocation.gyre, again),
-    shortRepeat: describeRepeat(seed, date),
+    shortRepeat: describeRepeat(options),
     sim: canShrink(result, options) ? sim : undefined,
     isWatched: round !== undefined,
     play(repeatOptions, machine, onStart) {

@@ -20,7 +20,7 @@ import type {
 import { isNonEmpty, lastItem } from "../../util/non_empty.ts";
 import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { findExit } from "./analysis/node_error.ts";
+import { findCrash, findExit } from "./analysis/node_error.ts";
 import { listProblems } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
@@ -66,7 +66,10 @@ function blameFailure(run: Case): BlameWithFilter | undefined {
   const { rejections: [rejection], startUs = 0 } = result;
   const exit = findExit(result);
   if (exit) {
-    const symptom: ReplayCheck = { kind: "crash", text: exit.text };
+    // If Gyre has ended the node, as in an endless loop, no replay will exit.
+    const symptom: ReplayCheck | undefined = findCrash(result)
+      ? { kind: "crash", text: exit.text }
+      : undefined;
     // An exit's time counts from the machine's start, but a blame's from the first request.
     const atMs = exit.t - startUs / 1000;
     return { ...blameNode(exit.node, atMs), symptom };

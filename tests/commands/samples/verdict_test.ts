@@ -1,7 +1,6 @@
 /** The verdict on samples, with programs that are functions. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { describeRepeat } from "../../../lib/commands/shared/suggestions/same_command.ts";
 import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";
@@ -482,7 +481,7 @@ Deno.test("samples: only a run in virtual time has a seed and a date to repeat i
   assertEquals(await factsOf({ seed, date }), { json, repeat: undefined });
   assertEquals<unknown>(await factsOf(IN_VIRTUAL_TIME), {
     json: { ...json, seed, date },
-    repeat: describeRepeat(seed, date),
+    repeat: `add --seed ${seed} --date ${date}`,
   });
 });
 

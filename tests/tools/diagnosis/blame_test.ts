@@ -41,6 +41,13 @@ Deno.test("blame: a crash is timed from the first request, and must recur with i
   assertEquals(filter, { ends: ["n0"] });
 });
 
+Deno.test("blame: a replay doesn't wait for the exit of a node that Gyre has ended", () => {
+  const { blame } = examined(
+    resultOf(echo, { ...crashed("boom"), outcome: "unknown" }),
+  );
+  assertEquals([blame?.node, blame?.symptom], ["n0", undefined]);
+});
+
 Deno.test("blame: the kind of a rejected output decides what a replay looks for", () => {
   const symptomAfter = (facts: object) =>
     blameIn({ outcome: "invalid", rejections: [rejection(facts)] })?.symptom;

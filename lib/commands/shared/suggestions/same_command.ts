@@ -1,4 +1,5 @@
 /** Changes the user's own arguments, for the commands that repeat or vary a run. */
+import type { TestOptions } from "../../../tools/runner/options.ts";
 import type { FlagChanges } from "../../../tools/search/engine.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import {
@@ -23,8 +24,16 @@ export function withSeed(
 }
 
 /** Tells the user which flags repeat a run. Only a run in virtual time has a date. */
-export function describeRepeat(seed: number, date: string | undefined): string {
-  return date ? `add --seed ${seed} --date ${date}` : `add --seed ${seed}`;
+export function describeRepeat(
+  { seed, date, pace, named }: Pick<
+    TestOptions,
+    "seed" | "date" | "pace" | "named"
+  >,
+): string {
+  const flags = withSeed([], { seed, date: pace ? date : undefined });
+  // At the end of such a command line, the flags would go to the program.
+  const place = named?.args.length ? ", before any --" : "";
+  return `add ${flags.join(" ")}${place}`;
 }
 
 /** Returns the arguments with some flags changed. Those after `--` stay as they are. */

@@ -79,7 +79,7 @@ export function samplesVerdict(
     skipped: run.skipped,
     hints,
   };
-  const repeat = isRepeatable ? describeRepeat(seed, date) : undefined;
+  const repeat = isRepeatable ? describeRepeat(options) : undefined;
   return {
     kind: "check",
     ending,

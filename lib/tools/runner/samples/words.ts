@@ -119,9 +119,11 @@ function hasPassedButEndedBadly(result: SampleResult): boolean {
   return hasPassed && result.exit?.code !== 0;
 }
 
-function describeEnding({ exit, isCut, lines, sample }: SampleResult): string {
+function describeEnding(result: SampleResult): string {
+  const { exit, error, isCut, lines, sample } = result;
   if (isCut) return `Gyre ended it after ${lines.length} lines`;
-  if (exit) return `then it ${exitText(exit)}`;
+  const reason = error === undefined ? "" : `: ${sanitizeForTerminal(error)}`;
+  if (exit) return `then it ${exitText(exit)}${reason}`;
   const seconds = sample.timeoutMs / 1000;
   return `it did not exit within ${seconds} s, although its input had ended`;
 }
