@@ -46,6 +46,7 @@ repaid_at = 0.0
 visits: dict[tuple[str, int], int] = {}
 # The kinds of code in which pauses were left out.
 gaps: set[str] = set()
+has_spared_handler = False
 
 
 def begin() -> None:
@@ -111,14 +112,17 @@ def reach(code: CodeType, line: int | None) -> None:
 
 def pause(action: str, line: int, visit: int) -> None:
     """Pauses at every other visit, so that later points of a line get their turn."""
-    global repaid_at
+    global has_spared_handler, repaid_at
     now = monotonic()
     luck = draw(line, visit)
     if luck < 0.5 or repaid_at > now + PERIOD:
         return
     if is_in_signal_handler(sys._getframe()):
-        leave_out("signal-handlers")
+        has_spared_handler = True
         return
+    # Writing the report can take time, too, so it must not happen inside the handler.
+    if has_spared_handler:
+        leave_out("signal-handlers")
     # An experiment needs pauses that are at least as long as those of the failure.
     seconds = plan["maxMs"] / 1000 * (1 if "experiment" in plan else luck)
     repaid_at = max(repaid_at, now) + SHARE * seconds
