@@ -61,6 +61,9 @@ class Style extends Project {
 
   /** The races that a pass must name as unchecked. */
   uncheckedIn(minor: number): string[] {
+    const inVersion = RegExp(`^# unchecked in 3\\.${minor}: (.*)`, "m");
+    const [, ownRaces] = inVersion.exec(this.read(this.main)) ?? [];
+    if (ownRaces !== undefined) return [ownRaces];
     const [, races, limit = Infinity] = UNCHECKED.exec(this.read(this.main)) ??
       [];
     return races !== undefined && minor < Number(limit) ? [races] : [];

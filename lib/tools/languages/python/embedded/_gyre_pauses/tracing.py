@@ -10,6 +10,7 @@ from _gyre_files import is_own
 from _gyre_isolation.originals import gettrace, settrace
 from _gyre_isolation.variables import can_trace, keep_variables
 
+from . import unchanged
 from .pauses import (
     IS_ASYNC,
     begin,
@@ -19,6 +20,7 @@ from .pauses import (
     reach,
     reach_start,
 )
+from .signals import handles_recurring_signal
 from .switch_points import (
     IF_CALLED_C,
     IF_JUMPED_BACK,
@@ -36,6 +38,10 @@ if TYPE_CHECKING:
 
 def start() -> Callable[[Function], Function]:
     """Returns the function that prepares each new thread."""
+    # In 3.11, a traced thread spins at a function's start until the main thread has
+    # handled a pending signal. In virtual time, that never happens.
+    if sys.version_info >= (3, 11) and handles_recurring_signal():
+        return unchanged
     begin()
     share_tracing()
     atexit.register(stop)
