@@ -55,6 +55,7 @@ posixTest(
         "missing --mode": undefined,
         "python3": undefined,
         "python3 missing.py": undefined,
+        "sh ./missing": undefined,
         "python3 -m main": undefined,
         "npm start": undefined,
         "./node.sh | tee log": undefined,

@@ -228,5 +228,5 @@ test("a challenge that goes to the program gets a warning", async () => {
   );
   Deno.removeSync(cwd, { recursive: true });
   match(stderr, /3c is an argument for the program/);
-  match(stderr, /4 is an argument .* lin-kv\. .*: deno .* test 4 --bin /);
+  match(stderr, /4 is an argument .* lin-kv\. .* run: .* test 4 --bin /);
 });

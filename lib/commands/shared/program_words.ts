@@ -61,6 +61,8 @@ function findProgramIn(
   if (isPath && !IN_VENV.test(first)) return { bin: first, args: rest };
   const installed = isPath ? first : findProgram(first);
   if (installed === undefined) return undefined;
+  const [second = ""] = rest;
+  if (second.startsWith("./") && !existsSync(second)) return undefined;
   // Gyre chooses the interpreter or the compiler for a source by itself.
   const sourceIndex = rest.findIndex((word) =>
     hasSourceName(word) || (LIKE_PATH.test(word) && sourceAt(word))
@@ -68,12 +70,12 @@ function findProgramIn(
   const source = rest[sourceIndex];
   if (source !== undefined && !existsSync(source)) return undefined;
   // A version, or an option such as Python's -u, may matter to the program.
-  const isSpecialInterpreter = VERSION.test(first) || rest[0]?.startsWith("-");
+  const isSpecialInterpreter = VERSION.test(first) || second.startsWith("-");
   if (source !== undefined && !isSpecialInterpreter) {
     return { bin: source, args: rest.slice(sourceIndex + 1) };
   }
   // Such a tool needs the project's folder, but a node starts in another one.
-  const needsProject = !rest.some(isFile) && LAUNCHING_WORD.test(rest[0] ?? "");
+  const needsProject = !rest.some(isFile) && LAUNCHING_WORD.test(second);
   if (!needsProject) return { bin: installed, args: rest };
   const args = rest.includes("--") ? rest.slice(rest.indexOf("--") + 1) : [];
   return sourceAt(".") ? { bin: ".", args } : undefined;
