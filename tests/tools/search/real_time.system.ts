@@ -22,7 +22,10 @@ Deno.test("real time: a script runs without virtual time, with few open files", 
     OFF,
   );
   match(stderr, /\ngyre sim: running in real time, as GYRE_NATIVE=off .*\n$/);
-  match(stdout, /^All 6 seeds passed.*\nNot checked: rare timings .* n \+= 1/);
+  match(
+    stdout,
+    /^All 6 seeds passed.*\nNot checked: .* rare timings .* n \+= 1/,
+  );
   doesNotMatch(stdout, /only at system calls/);
   assertEquals(code, 0);
 });

@@ -35,7 +35,7 @@ Deno.test("--virtual-time: a node doesn't take a new file for an old one, and Re
     ["/bin/sh", "-c", node, "sh", ...GYRE, "echo"],
   );
   Deno.removeSync(file); // throws if the node has deleted it
-  match(stdout, RegExp(`Repeat: add --seed \\d+ --date ${log.slice(0, 10)}\n`));
+  match(stdout, RegExp(`Repeat: add --seed \\d+ --date ${log.slice(0, 10)},`));
 });
 
 Deno.test("--virtual-time: no process survives kill -9 of Gyre", async () => {
