@@ -27,10 +27,7 @@ const PROMISES: Record<string, Promised> = {
     prints: /^All 2 seeds passed|^Seed \d.* fails/m,
     limit: FEW_SEEDS,
   },
-  "Look for leaks": {
-    prints: /^(No leak|Leak|No verdict)/m,
-    limit: ["--max-seconds", "2"],
-  },
+  "Look for leaks": { prints: /^No leak/m },
   "Test the replies": { prints: /^Valid: /m },
   "For the details": { prints: /^== /m },
   "For the notes on the rows that passed": { prints: /^== /m },
@@ -51,7 +48,7 @@ interface Example {
 
 /** Entries of the simplest workloads run fastest, so they come first. */
 function entriesBySpeed(): Entry[] {
-  const entries = [...entriesIn("entries"), ...entriesIn("programs")];
+  const entries = [...entriesIn("programs"), ...entriesIn("entries")];
   const isQuick = ({ name }: Entry) => /^(echo|ids|table|correct)_/.test(name);
   return [
     ...entries.filter(isQuick),
@@ -101,7 +98,7 @@ Deno.test({
         Deno.writeTextFileSync(join(folder, entry.name), broken);
         // The first process has cached the code of a module.
         await using fresh = startGyre(false);
-        const after = await fresh.run(folder, args);
+        const after = await fresh.run(folder, suggestion.args);
         notEqual(after.code, 0);
         match(after.stderr + after.stdout, /on purpose/);
       });
