@@ -8,6 +8,8 @@ import { Project } from "../support/source_project.ts";
 
 const GUIDE = readFromRoot("docs/guide.md");
 const BLOCKS = /^```(console|diff)\n([^]*?)\n```$/gm;
+/** The start of a suggested command, if Gyre runs from its source. */
+const UNINSTALLED = /(?<=: )(npx -y )?deno\S* run -A .*?main\.ts\S*/g;
 
 /** Hides the width of columns, and the figures that depend on the machine or on Go's version. Line numbers stay. */
 function steady(command: string, text: string) {
@@ -16,7 +18,7 @@ function steady(command: string, text: string) {
     : /\d+\.\d+(?= s)/g;
   // A timeline has a time only where it changes.
   return text.trimEnd().replace(/[\d.]+ s(?= +\S+ → )/g, "")
-    .replace(/ +/g, " ").replace(figures, "N");
+    .replace(UNINSTALLED, "gyre").replace(/ +/g, " ").replace(figures, "N");
 }
 
 /** In the manual, "…" stands for the rest of a line, or alone for any number of lines. */
