@@ -58,12 +58,14 @@ posixTest(
       search({ "main.py": NODE }),
       search({ "echo.py": NODE, "kafka.py": NODE }, "echo"),
       search({ "notes.txt": "" }, "echo"),
+      search({ "main.py": NODE, "deno.json": '{ "name": "@gyre/node" }' }),
     ], [
       "-w callbacks --bin main.py",
       "-w kafka --bin main.py",
       "-w callbacks --bin main.py",
       "all --bin main.py",
       "all",
+      undefined,
       undefined,
     ]);
   },

@@ -39,12 +39,11 @@ Deno.test("seeds pass, and each repeats exactly", async () => {
 
 for (const bytes of ["no", "yes"]) {
   Deno.test(`a seed has the same trace in both versions of Deno, with --bytes ${bytes}`, async () => {
-    const lastLine = async (deno: string) =>
-      (await sim(deno, `--seed 1 --ops 500 --bytes ${bytes}`)).trim().split(
-        "\n",
-      ).at(-1)!;
-    const line = await lastLine(Deno.execPath());
+    const hashLine = async (deno: string) =>
+      (await sim(deno, `--seed 1 --ops 500 --bytes ${bytes}`)).split("\n")
+        .find((line) => line.includes(" events, hash ")) ?? "";
+    const line = await hashLine(Deno.execPath());
     assertStringIncludes(line, "hash");
-    assertEquals(await lastLine(oldDeno), line);
+    assertEquals(await hashLine(oldDeno), line);
   });
 }

@@ -2,6 +2,7 @@
 import { WORKLOAD_NAMES } from "../../../testing/maelstrom/workloads.ts";
 import { programsIn } from "../../../tools/languages/programs.ts";
 import { textOf } from "../../../tools/languages/shared/folders.ts";
+import { hasGyreManifest } from "../../../tools/languages/shared/own_files.ts";
 import { findMainProgram, isRunnable } from "../picking/main_program.ts";
 import { onlyItem } from "../picking/narrow_down.ts";
 import { listCandidateFiles } from "../picking/pick_program.ts";
@@ -19,6 +20,8 @@ const MAX_FOLDERS = 100;
 export function searchOfFolder(
   asked: string | undefined,
 ): string[] | undefined {
+  // The programs in a clone of Gyre are its own, too.
+  if (hasGyreManifest(".")) return undefined;
   const found = programsIn(".", MAX_FOLDERS);
   const files = listCandidateFiles(found, ".").filter(({ isTool }) => !isTool);
   const runnable = files.filter(isRunnable);
