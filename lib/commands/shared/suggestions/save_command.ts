@@ -1,7 +1,7 @@
 /** The commands that record a program in `gyre.json`. */
 import { type Flags, UsageError } from "../../../util/command_line.ts";
 import { plainText } from "../../../util/plain_text.ts";
-import { leadingChallenges } from "../challenges/arguments.ts";
+import { leadingChallenges, singleRequest } from "../challenges/arguments.ts";
 import { commonValues } from "../challenges/common_values.ts";
 import { envFlags, programArguments } from "../challenges/raw_arguments.ts";
 import type { Selection } from "../challenges/selection.ts";
@@ -22,10 +22,11 @@ export function createSaveCommand<T extends Flags>(
 ): SaveCommand {
   const { env = [] } = commonValues(parsed);
   const challengeCount = leadingChallenges(parsed, args).length;
-  const typedArgs = [
-    ...parsed.positionals.slice(challengeCount),
-    ...parsed.rest,
-  ];
+  // A single challenge may also follow the options.
+  const positionals = challengeCount > 0
+    ? parsed.positionals.slice(challengeCount)
+    : singleRequest(parsed, args).parsed.positionals;
+  const typedArgs = [...positionals, ...parsed.rest];
   return (challenge, bin, programArgs = typedArgs) => {
     const words = ["test", challenge];
     const isDefaultBin = challenge === "all" && bin === ".";
